@@ -156,6 +156,13 @@ extension StreamView {
     return bytes
   }
 
+  private var isTrimmedPartDeleted: Bool {
+    guard let node = firstNode else { return trimmedBytes == 0 }
+    var bytes: Int = 0
+    while bytes < trimmedBytes, let entry = node.first(skipping: bytes), entry.isDeleted { bytes += entry.end - entry.offset }
+    return bytes == trimmedBytes
+  }
+
   /// The first thing that is wrong with the stream; nil when all is well. For tests.
   func violation() -> String? {
     var live: UInt64 = 0
@@ -177,6 +184,7 @@ extension StreamView {
       last = entry.id
     }
     if let problem { return problem }
+    if !isTrimmedPartDeleted { return "the first \(trimmedBytes) bytes of entries are not deleted entries" }
     let nodes = walkedRadixTreeNodeCount()
     if radixTreeNodeCount != nodes { return "\(nodes) nodes in a radix tree, the stream says \(radixTreeNodeCount)" }
     if live != count { return "\(live) entries, the stream says \(count)" }

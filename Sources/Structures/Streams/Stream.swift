@@ -103,6 +103,7 @@ struct Stream {
 
   private func removeNode(_ found: Found) {
     heap.discard(found.item.block, .sized)
+    view.trimmedBytes = 0
     var older = self.older
     if let position = found.position {
       older.remove(at: position)
@@ -181,23 +182,23 @@ struct Stream {
     older = CountedTree(heap: heap)
     view.newest = nil
     view.radixNodes = 0
+    view.trimmedBytes = 0
     view.count = 0
     view.firstID = .zero
     heap.discardCollection(.stream, .tree, husk.root)
     return removed
   }
 
-  /// Removes entries at the beginning of one node, which keeps some.
+  /// Removes entries at the beginning of the first node, which keeps some.
   private func trim(_ found: Found, to threshold: Threshold) -> UInt64 {
     var block = found.item.block
     var removed: Int64 = 0
-    var next = StreamNode(master: found.item.master, block: block).first
-    while let entry = next {
+    var next = StreamNode(master: found.item.master, block: block).first(skipping: view.trimmedBytes)
+    walk: while let entry = next {
       switch threshold {
-      case .count(let most): if view.count <= most { next = nil }
-      case .id(let least): if entry.id >= least { next = nil }
+      case .count(let most): if view.count <= most { break walk }
+      case .id(let least): if entry.id >= least { break walk }
       }
-      if next == nil { break }
       if !entry.isDeleted {
         block = StreamNode.setDeleted(heap, block, at: entry.offset)
         removed += 1
@@ -207,6 +208,8 @@ struct Stream {
       let node = StreamNode(master: found.item.master, block: block)
       next = node.entry(behind: node.entry(at: entry.offset))
     }
+    let node = StreamNode(master: found.item.master, block: block)
+    view.trimmedBytes = (next?.offset ?? node.pack.end) &- node.entriesStart
     if removed > 0 { block = StreamNode.countDeleted(heap, block, removed) }
     setNode(found, block)
     return UInt64(removed)

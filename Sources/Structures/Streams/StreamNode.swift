@@ -81,8 +81,11 @@ struct StreamNode {
     return entry(at: offset)
   }
 
-  var first: StreamEntry? {
-    let start = entriesStart
+  var first: StreamEntry? { first(skipping: 0) }
+
+  /// - Parameter bytes: of whole entries
+  func first(skipping bytes: Int) -> StreamEntry? {
+    let start: Int = entriesStart &+ bytes
     return start < pack.end ? entry(at: start) : nil
   }
   var last: StreamEntry? { entry(before: pack.end) }

@@ -11,7 +11,8 @@
 ///  88 newest node             Block?, nil in a stream without entries
 ///  96 older nodes             root of a CountedTree, and their number
 /// 112 groups                  NameTable, nil without one
-/// 120 nodes of the radix tree that Redis would have, Int
+/// 120 nodes of the radix tree that Redis would have, UInt32
+/// 124 bytes of deleted entries at the beginning of the first node, as far as known, UInt32
 /// ```
 ///
 /// The newest node is not in the tree: adding an entry changes this block and that node, and the tree once in a hundred times.
@@ -71,9 +72,17 @@ package struct StreamView {
 
   /// 0 without entries; see `radixTreeNodeCount`.
   @inline(__always) var radixNodes: Int {
-    get { root.load(fromByteOffset: 120, as: Int.self) }
-    nonmutating set { root.storeBytes(of: newValue, toByteOffset: 120, as: Int.self) }
+    get { Int(root.load(fromByteOffset: 120, as: UInt32.self)) }
+    nonmutating set { root.storeBytes(of: UInt32(truncatingIfNeeded: newValue), toByteOffset: 120, as: UInt32.self) }
   }
+
+  /// Each XADD with an exact MAXLEN marks one more entry of the first node as deleted. With this it need not walk over the earlier ones.
+  @inline(__always) var trimmedBytes: Int {
+    get { Int(root.load(fromByteOffset: 124, as: UInt32.self)) }
+    nonmutating set { root.storeBytes(of: UInt32(truncatingIfNeeded: newValue), toByteOffset: 124, as: UInt32.self) }
+  }
+
+  var firstNode: StreamNode? { (older.first.flatMap(older.item) ?? newest).map { StreamNode(master: $0.master, block: $0.block) } }
 
   package var nodeCount: Int { olderCount + (newest == nil ? 0 : 1) }
 
@@ -104,6 +113,7 @@ package struct StreamView {
 
   /// The first entry that is there.
   var firstEntry: StreamEntry? {
+    if let entry = firstNode?.first(skipping: trimmedBytes), !entry.isDeleted { return entry }
     var cursor = cursor()
     return cursor.next()
   }
