@@ -30,7 +30,14 @@ struct FlatSortedSet {
 
   /// The place for a member with this score.
   func place(_ score: Double, _ member: UnsafeRawBufferPointer) -> Int {
-    var offset = Listpack.headerBytes
+    // Scores are often times, so a new member is often the last. In a short set, looking there first would not pay.
+    if pack.byteCount > 512, let last = pack.last.flatMap(pack.previous), place(score, member, from: last) == pack.end { return pack.end }
+    return place(score, member, from: Listpack.headerBytes)
+  }
+
+  @inline(never)
+  private func place(_ score: Double, _ member: UnsafeRawBufferPointer, from start: Int) -> Int {
+    var offset: Int = start
     while !isEnd(offset) {
       let other = self.score(at: offset)
       if other > score { return offset }
