@@ -150,7 +150,7 @@ package final class Engine {
   var streamFailure = ""
   /// Subcommands of DEBUG that need more than the engine (RELOAD, LOADAOF, CHANGE-REPL-ID …). Returns false for an unknown one.
   package var debugExtension: ((Call) throws(CommandError) -> Bool)?
-  var tombs: [Tomb] = []
+  @exclusivity(unchecked) var tombs: [Tomb] = []
   /// The number of keys that were freed after the command that removed them, and of large values.
   var lazilyFreed = 0
   var retired: [KeyTable] = []

@@ -161,6 +161,8 @@ package struct LuaInterpreter: ~Copyable {
   var buffer: [UInt8] = []
   var random = Random48()
   var json = JSONSettings()
+  /// Empty arrays that cjson reuses, so that short documents need no allocation.
+  var spareJSON: (reading: [JSONReader.Container], writing: [JSONWriter.Table]) = ([], [])
   /// During marking: tables with weak keys or values.
   var weakTables: [UInt32] = []
 
@@ -224,9 +226,12 @@ package struct LuaInterpreter: ~Copyable {
   }
 
   /// No register may name an object that is gone.
+  @inline(__always)
   mutating func clearRegisters() {
-    let used = max(registersEnd - registers, LuaInterpreter.registersAtFirst)
-    registers.update(repeating: .none, count: used)
-    registersEnd = registers + LuaInterpreter.registersAtFirst
+    let end: Registers = registers + LuaInterpreter.registersAtFirst
+    // With a constant count, these are a few wide stores.
+    registers.update(repeating: .none, count: LuaInterpreter.registersAtFirst)
+    if registersEnd > end { end.update(repeating: .none, count: registersEnd - end) }
+    registersEnd = end
   }
 }

@@ -10,6 +10,8 @@ package struct LuaSettings: Sendable {
   package var collectionThreshold = 4 << 20
   /// The longest string that a script can make, in bytes.
   package var stringLengthMax = 512 << 20
+  /// Shorter strings are always allowed, and cost no steps.
+  static let shortStringBytes: Int = 256
   /// Of texts that are put together outside the heap.
   var textLengthMax: Int { min(stringLengthMax, memoryLimit) }
   /// Of a script's text. Compiling takes a microsecond for some ten bytes, and cannot be interrupted.

@@ -1,7 +1,15 @@
 /// EVAL and SCRIPT. (FUNCTION and FCALL: FunctionHandlers.swift.)
 extension ScriptingCommands {
   /// Checks `numkeys`, the second argument.
+  @inline(__always)
   static func keyCount(_ call: Call) throws(CommandError) -> Int {
+    let word: ArgumentView = call[2]
+    if word.count == 1, case let digit = Int(word.bytes.load(as: UInt8.self) &- 48), digit < 10, digit <= call.count &- 3 { return digit }
+    return try otherKeyCount(call)
+  }
+
+  @inline(never)
+  private static func otherKeyCount(_ call: Call) throws(CommandError) -> Int {
     let count = try call.integer(2)
     if count > Int64(call.count - 3) { throw CommandError("ERR Number of keys can't be greater than number of args") }
     if count < 0 { throw CommandError("ERR Number of keys can't be negative") }

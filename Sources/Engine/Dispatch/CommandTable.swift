@@ -34,7 +34,12 @@ package struct CommandRecord {
   }
 
   private mutating func noteInHistogram(_ nanoseconds: Int64, _ calls: Int) {
-    if histogram == nil { histogram = LatencyHistogram() }
+    if histogram?.add(nanoseconds, times: calls) == nil { beginHistogram(nanoseconds, calls) }
+  }
+
+  @inline(never)
+  private mutating func beginHistogram(_ nanoseconds: Int64, _ calls: Int) {
+    histogram = LatencyHistogram()
     histogram?.add(nanoseconds, times: calls)
   }
 }

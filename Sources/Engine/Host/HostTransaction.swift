@@ -143,7 +143,7 @@ extension Engine {
     hostTransaction.isUndoable = false
     guard hostTransaction.restorable != nil else { return }
     hostTransaction.restorable = nil
-    hostTransaction.libraries = nil
+    if hostTransaction.libraries != nil { hostTransaction.libraries = nil }
     hostTransaction.journal.removeAll()
     if heap.state.pointee.isTracking { heap.commitSavepoint() }
     hot.pointee.keepsNotices = false

@@ -33,7 +33,10 @@ struct KeyJournal {
     var valueBytes = 0
     if let entry {
       entryBytes = entry.byteCount
-      if let block = entry.shortValueBlock { valueBytes = Heap.sizedBytes(block) } else if !entry.isWhole { return false }
+      if !entry.isWhole {
+        guard let block = entry.shortValueBlock else { return false }
+        valueBytes = Heap.sizedBytes(block)
+      }
     }
     let content = entry == nil ? key.count : entryBytes &+ valueBytes
     let length = (Self.headerBytes &+ content &+ 7) & ~7 &+ 8

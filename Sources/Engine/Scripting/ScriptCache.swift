@@ -65,18 +65,27 @@ struct ScriptCache {
   }
 
   /// Finds a script for EVALSHA.
+  @inline(__always)
   mutating func code(sha1: UnsafeRawBufferPointer) -> ScriptCode? {
     guard sha1.count == 40 else { return nil }
     let name = sha1.loadUnaligned(as: SHA1Text.self)
     let place = Int(truncatingIfNeeded: name.place)
+    guard recent[place].name == name, let code = recent[place].code else { return remember(sha1: sha1, at: place) }
+    if recent[place].isEvictable { noteUse(at: place) }
+    return code
+  }
+
+  @inline(never)
+  private mutating func noteUse(at place: Int) {
     uses &+= 1
-    if recent[place].name == name, let code = recent[place].code {
-      recent[place].lastUse = uses
-      return code
-    }
+    recent[place].lastUse = uses
+  }
+
+  @inline(never)
+  private mutating func remember(sha1: UnsafeRawBufferPointer, at place: Int) -> ScriptCode? {
     guard let script = find(sha1: sha1) else { return nil }
     noteRecentUses()
-    recent[place] = Recent(name: name, code: script.code, lastUse: uses)
+    recent[place] = Recent(name: sha1.loadUnaligned(as: SHA1Text.self), code: script.code, lastUse: uses, isEvictable: !script.isLoaded)
     recentScripts[place] = script
     return script.code
   }
@@ -85,6 +94,7 @@ struct ScriptCache {
     var name = SHA1Text()
     var code: ScriptCode?
     var lastUse = 0
+    var isEvictable: Bool = false
   }
 
   /// 40 bytes, compared as five words.

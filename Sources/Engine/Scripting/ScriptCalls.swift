@@ -17,6 +17,7 @@ extension Scripts {
   }
 
   /// An error is a table with the field `err`. Another field marks it as counted in INFO.
+  @inline(never)
   private func giveError(_ lua: inout LuaInterpreter, _ a: LuaArguments, _ line: [UInt8], raises: Bool) throws(LuaError) -> Int {
     let table = try lua.makeTable(fieldCount: 2)
     try lua.setField(table, "err", try lua.makeString(line))
@@ -27,14 +28,20 @@ extension Scripts {
 
   /// Prepares a Lua function's arguments for a command. `views` refers to them without a copy, since the interpreter neither moves nor
   /// frees memory before the command ends.
+  @inline(__always)
   func takeArguments(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> CommandError? {
-    makeRoom(forArguments: a.count)
-    let views = self.views
-    if lua.texts(a, { views[$0] = ArgumentView($1.baseAddress ?? emptyBytes, $1.count) }), a.count > 0 { return nil }
-    return try convertArguments(&lua, a)
+    if a.count > views.count { makeRoom(forArguments: a.count) }
+    return try viewArguments(&lua, a) && a.count > 0 ? nil : try convertArguments(&lua, a)
   }
 
-  /// For arguments that are not all strings: converts numbers, and refuses other values.
+  /// Returns false unless all are strings or whole numbers.
+  @inline(__always)
+  private func viewArguments(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> Bool {
+    guard let first = views.baseAddress else { return false }
+    return try first.withMemoryRebound(to: LuaBytes.self, capacity: a.count) { texts throws(LuaError) in try lua.texts(a, into: texts) }
+  }
+
+  /// Converts fractions and very large numbers, and refuses other values.
   @inline(never)
   private func convertArguments(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> CommandError? {
     guard a.count > 0 else { return refuse("ERR Please specify at least one argument for this redis lib call") }
@@ -42,7 +49,8 @@ extension Scripts {
       guard let number = a[i].asNumber else { return refuse("ERR Lua redis lib command arguments must be strings or integers") }
       a.replace(i, try lua.makeString(ScriptNumber.text(number)))
     }
-    return try takeArguments(&lua, a)
+    _ = try viewArguments(&lua, a)
+    return nil
   }
 
   /// Executes the command in `views`. If it could be called, its reply is then in the session's buffer.
@@ -52,7 +60,8 @@ extension Scripts {
 
   /// The engine and the session are parameters, since each use of the properties would need reference counting.
   private func execute(_ count: Int, _ engine: Engine, _ session: Session) -> CommandError? {
-    guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let run, let record = engine.find(arguments, count) else {
+    guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let run, let record = knownCommands.find(arguments, count, engine)
+    else {
       return refuse("ERR Unknown Redis command called from script")
     }
     let arity = record.pointee.arity
@@ -91,14 +100,17 @@ extension Scripts {
   }
 
   /// The script's commands have the permissions of its caller.
+  @inline(never)
   private func accessRefusal(_ call: Call) -> CommandError? {
     guard let user = session.user, let denial = user.denial(of: call) else { return nil }
     engine.note(denial, call, user, .lua, client: run?.call.session)
     return CommandError("ERR ACL failure in script: \(denial.error(user, call.command).line.dropFirst("NOPERM ".count))")
   }
 
+  @inline(never)
   private func refuse(_ line: String) -> CommandError { refuse(CommandError(line)) }
 
+  @inline(never)
   private func reject(_ record: UnsafeMutablePointer<CommandRecord>, _ error: CommandError) -> CommandError {
     record.pointee.rejected &+= 1
     return refuse(error)
@@ -133,6 +145,7 @@ extension Scripts {
 
 extension Engine {
   /// Finds the command or subcommand with these names.
+  @inline(never)
   func find(_ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> UnsafeMutablePointer<CommandRecord>? {
     guard let record = table.find(arguments[0].bytes, arguments[0].count) else { return nil }
     guard record.pointee.hasSubcommands, count > 1 else { return record }

@@ -9,6 +9,7 @@ struct ScriptReplyReader {
   /// - Parameter bytes: a complete reply that this process has written
   init(_ bytes: UnsafeRawBufferPointer) { self.bytes = bytes }
 
+  @inline(__always)
   mutating func value(_ lua: inout LuaInterpreter) throws(LuaError) -> LuaValue {
     guard position < bytes.count else { return .nil }
     let type = bytes[position]
@@ -19,6 +20,14 @@ struct ScriptReplyReader {
     if type == UInt8(ascii: ":"), position &+ 1 < bytes.count, bytes[position &+ 1] != UInt8(ascii: "-") {
       return .number(nextLength() ?? 0)
     }
+    return try otherValue(type, &lua)
+  }
+
+  @inline(never)
+  private mutating func element(_ lua: inout LuaInterpreter) throws(LuaError) -> LuaValue { try value(&lua) }
+
+  @inline(never)
+  private mutating func otherValue(_ type: UInt8, _ lua: inout LuaInterpreter) throws(LuaError) -> LuaValue {
     let line = nextLine()
     switch type {
     case UInt8(ascii: ":"): return .number(Int(truncatingIfNeeded: Decimal.parse(line) ?? 0))
@@ -27,18 +36,18 @@ struct ScriptReplyReader {
     case UInt8(ascii: "*"), UInt8(ascii: ">"):
       guard let count = length(line) else { return .boolean(false) }
       let table = try lua.makeTable(listCount: min(count, bytes.count))
-      for i in 0..<count { try lua.setItem(table, i + 1, try value(&lua)) }
+      for i in 0..<count { try lua.setItem(table, i + 1, try element(&lua)) }
       return table
     case UInt8(ascii: "%"):
       let map = try lua.makeTable()
       for _ in 0..<(length(line) ?? 0) {
-        let key = try value(&lua)
-        try lua.set(map, key, try value(&lua))
+        let key = try element(&lua)
+        try lua.set(map, key, try element(&lua))
       }
       return try lua.table("map", map)
     case UInt8(ascii: "~"):
       let set = try lua.makeTable()
-      for _ in 0..<(length(line) ?? 0) { try lua.set(set, try value(&lua), .boolean(true)) }
+      for _ in 0..<(length(line) ?? 0) { try lua.set(set, try element(&lua), .boolean(true)) }
       return try lua.table("set", set)
     case UInt8(ascii: ","): return try lua.table("double", .number(Double(String(decoding: line, as: UTF8.self)) ?? 0))
     case UInt8(ascii: "#"): return .boolean(line.first == UInt8(ascii: "t"))
@@ -54,19 +63,17 @@ struct ScriptReplyReader {
   }
 
   /// Parses the number after the type, and moves to the next line. Returns nil for `-1`.
+  @inline(__always)
   private mutating func nextLength() -> Int? {
     var count = 0
-    position &+= 1
-    while position < bytes.count, case let digit = bytes[position] &- UInt8(ascii: "0"), digit < 10 {
+    var at: Int = position &+ 1
+    while at < bytes.count, case let digit = bytes[at] &- UInt8(ascii: "0"), digit < 10 {
       count = count &* 10 &+ Int(digit)
-      position &+= 1
+      at &+= 1
     }
-    guard position < bytes.count, bytes[position] == UInt8(ascii: "-") else {
-      position &+= 2
-      return count
-    }
-    position &+= 4
-    return nil
+    let isNull: Bool = at < bytes.count && bytes[at] == UInt8(ascii: "-")
+    position = at &+ (isNull ? 4 : 2)
+    return isNull ? nil : count
   }
 
   /// Returns the text after the type, and moves to the next line.
@@ -84,6 +91,7 @@ struct ScriptReplyReader {
     return Int(count)
   }
 
+  @inline(__always)
   private mutating func take(_ count: Int) -> UnsafeRawBufferPointer {
     let start = min(position, bytes.count)
     let end = min(start + count, bytes.count)

@@ -70,7 +70,7 @@ struct ScriptReplyWriter {
   }
 
   /// Truncates the fraction. Numbers that exceed 64 bits become the lowest integer, as on the processors that Redis runs on.
-  static func integer(_ number: Double) -> Int64 { Int64(exactly: number.rounded(.towardZero)) ?? .min }
+  static func integer(_ number: Double) -> Int64 { abs(number) < 0x1p63 ? Int64(number) : .min }
 
   private func beginTable(_ table: LuaValue, _ lua: inout LuaInterpreter, to reply: ReplyBuffer, depth: Int) -> Container? {
     guard depth < Self.depthMax else {

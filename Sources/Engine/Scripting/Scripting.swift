@@ -14,7 +14,7 @@ package final class Scripting {
   package var onUnusableLibrary: ((_ name: String, _ reason: String) -> Void)?
 
   /// Called after each command of a script.
-  package var onCommand: ((Call) -> Void)?
+  @exclusivity(unchecked) package var onCommand: ((Call) -> Void)?
   /// Called under the lock during long scripts.
   package var onLongScript: ((LongScriptPhase) -> Void)?
   package internal(set) var stopRequest = ScriptStopRequest()

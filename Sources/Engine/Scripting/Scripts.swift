@@ -35,7 +35,8 @@ final class Scripts {
   private(set) var globals: [(name: String, value: LuaReference)] = []
   /// The value of `redis` while a library is loaded.
   private(set) var loadingLibrary: LuaValue = .nil
-  /// The arguments of redis.call while the command runs.
+  let knownCommands = KnownCommands()
+  /// The arguments of redis.call while the command runs. `ArgumentView` and `LuaBytes` have the same layout.
   @exclusivity(unchecked) private(set) var views = UnsafeMutableBufferPointer<ArgumentView>.allocate(capacity: 32)
 
   init(_ engine: Engine) throws(CommandError) {
@@ -67,10 +68,13 @@ final class Scripts {
     }
   }
 
-  deinit { views.deallocate() }
+  deinit {
+    views.deallocate()
+    knownCommands.destroy()
+  }
 
+  @inline(never)
   func makeRoom(forArguments count: Int) {
-    guard count > views.count else { return }
     views.deallocate()
     views = .allocate(capacity: count * 2)
   }
@@ -118,9 +122,10 @@ final class Scripts {
       defer { end(call, engine) }
       let value: LuaValue
       do throws(LuaError) {
-        lua.setInput(inputs.keys, try list(call, 3, keyCount))
-        lua.setInput(inputs.arguments, try list(call, 3 + keyCount, call.count - 3 - keyCount))
-        value = try lua.run(script.function).first
+        let count: Int = call.count &- 3
+        value = try (call.arguments + 3).withMemoryRebound(to: LuaBytes.self, capacity: count) { items throws(LuaError) in
+          try lua.run(script.function, inputs.keys, inputs.arguments, items: items, counts: (keyCount, count &- keyCount))
+        }
       } catch {
         throw failure(error)
       }
@@ -151,9 +156,15 @@ final class Scripts {
   }
 
   /// A returned error becomes the command's error.
+  @inline(__always)
   private func answer(_ value: LuaValue, _ call: Call) throws(CommandError) {
     if value.isText { return call.reply.bulk(lua.bytes(value)) }
     if let number = value.asNumber { return call.reply.integer(ScriptReplyWriter.integer(number)) }
+    try answerOtherwise(value, call)
+  }
+
+  @inline(never)
+  private func answerOtherwise(_ value: LuaValue, _ call: Call) throws(CommandError) {
     if value.isList {
       let text = lua.getField(value, "err")
       if text.type == .string {
@@ -166,12 +177,14 @@ final class Scripts {
   }
 
   private func list(_ call: Call, _ start: Int, _ count: Int) throws(LuaError) -> LuaValue {
-    try lua.makeList(count) { call.arguments[start &+ $0].buffer }
+    try (call.arguments + start).withMemoryRebound(to: LuaBytes.self, capacity: count) { items throws(LuaError) in
+      try lua.makeList(items, count: count)
+    }
   }
 
   /// Checks the conditions for the whole script, and makes `call` its caller.
   private func begin(_ call: Call, _ engine: Engine, _ flags: ScriptFlags) throws(CommandError) {
-    let settings = engine.scripting.settings
+    let scripting: Scripting = engine.scripting
     let caller = call.session.hot
     let mustNotWrite = call.command.pointee.flags.contains(.readonly)
     if mustNotWrite, flags.isDisjoint(with: [.noWrites, .unmarked]) {
@@ -182,7 +195,7 @@ final class Scripts {
       throw .primaryIsDown
     }
     // FUNCTION LOAD may have set a lower limit.
-    lua.limitRun(memory: settings.bytesMax)
+    lua.limitRun(memory: scripting.settings.bytesMax)
     let isReadOnly = mustNotWrite || flags.contains(.noWrites)
     if isReadOnly { carriedState = lua.carriedState }
     // Holding the session would count references.
@@ -198,8 +211,8 @@ final class Scripts {
     let ownsTransaction = engine.beginScript()
     run = ScriptRun(
       call: call, flags: flags, isReadOnly: isReadOnly, startedAt: engine.round.startedAt,
-      doubtful: ScriptRun.doubtful(isReadOnly: isReadOnly, settings), ownsTransaction: ownsTransaction,
-      isTracked: caller.pointee.gates.contains(.tracking) || engine.scripting.onCommand != nil)
+      doubtful: ScriptRun.doubtful(isReadOnly: isReadOnly, scripting.settings), ownsTransaction: ownsTransaction,
+      isTracked: caller.pointee.gates.contains(.tracking) || scripting.onCommand != nil)
   }
 
   /// Frees all of the script's values.
@@ -224,6 +237,7 @@ final class Scripts {
   private var leavesNothing: Bool { engine.scripting.settings.undoesOnError || run?.flags.contains(.undoOnError) ?? false }
 
   /// The error for the client of a script that did not complete.
+  @inline(never)
   func failure(_ error: LuaError) -> CommandError {
     run?.isUndone = error == .stopped || leavesNothing
     var line: [UInt8]

@@ -137,7 +137,7 @@ package final class Session {
   /// Output that waits for durability.
   package var held: HeldOutput?
   /// Pushes that arrived while `isAnswering` was set.
-  var latePushes: ReplyBuffer?
+  @exclusivity(unchecked) var latePushes: ReplyBuffer?
   /// The blocked command, for the statistics.
   var unfinished: UnfinishedCommand?
   /// A command whose first bytes have arrived; see `RequestParser`.

@@ -159,7 +159,7 @@ extension LuaInterpreter {
   }
 
   package subscript(reference: LuaReference) -> LuaValue {
-    kept.indices.contains(Int(reference.index)) ? kept[Int(reference.index)] : .none
+    @inline(__always) get { kept.indices.contains(Int(reference.index)) ? kept[Int(reference.index)] : .none }
   }
 
   /// The state that one run leaves to the next, besides kept values. Copying it makes a run in another interpreter the same.
@@ -180,16 +180,16 @@ extension LuaInterpreter {
   }
 
   /// Sets a global until the run ends.
+  @inline(__always)
   package mutating func setInput(_ input: LuaInput, _ value: LuaValue) { set(inputs[input.index], value) }
 
   @inline(__always)
   private mutating func set(_ input: InputPlace, _ value: LuaValue) {
-    if input.offset != 0 {
-      cage.store(value, input.offset)
-    } else {
-      cage.findString(cage.table(globals), input.name)?.pointee.value = value
-    }
+    if input.offset != 0 { cage.store(value, input.offset) } else { setUnprotected(input.name, value) }
   }
+
+  @inline(never)
+  private mutating func setUnprotected(_ name: Value, _ value: Value) { cage.findString(cage.table(globals), name)?.pointee.value = value }
 
   /// Sets the limits of the next run.
   package mutating func limitRun(memory: Int, steps: Int = .max) {
@@ -202,12 +202,31 @@ extension LuaInterpreter {
 
   /// Runs a script, or any function that was kept, from the start.
   package mutating func run(_ script: LuaReference, _ arguments: [LuaValue] = []) throws(LuaError) -> LuaResults {
+    beginRun()
+    return try call(self[script], arguments, at: registers)
+  }
+
+  /// Sets two inputs to lists of strings, runs a compiled script, and returns its first result. This is what most runs do, and separate
+  /// calls from another module would take a tenth of a short script's time.
+  ///
+  /// - Parameter items: those of the first list, followed by those of the second
+  package mutating func run(
+    _ script: LuaReference, _ first: LuaInput, _ second: LuaInput, items: UnsafePointer<LuaBytes>, counts: (first: Int, second: Int)
+  ) throws(LuaError) -> LuaValue {
+    setInput(first, try makeList(items, count: counts.first))
+    setInput(second, try makeList(items + counts.first, count: counts.second))
+    beginRun()
+    registers.pointee = self[script]
+    return try callFromHost(registers, 0).first
+  }
+
+  @inline(__always)
+  private mutating func beginRun() {
     steps = min(stepsLeft, collectsEvery > 0 ? collectsEvery : LuaInterpreter.stepsPerSlice)
     stepsLeft -= steps
     stepsHeld = 0
     depth = 0
     errorOrigin = (0, .none)
-    return try call(kept.indices.contains(Int(script.index)) ? kept[Int(script.index)] : .none, arguments, at: registers)
   }
 
   /// Continues a suspended run. Throws like `run`, and may be suspended again.
@@ -228,8 +247,13 @@ extension LuaInterpreter {
     try reach(slot + arguments.count + 8)
     slot.pointee = function
     for (i, argument) in arguments.enumerated() { slot[i + 1] = argument }
+    return try callFromHost(slot, arguments.count)
+  }
+
+  @inline(__always)
+  private mutating func callFromHost(_ slot: Registers, _ count: Int) throws(LuaError) -> LuaResults {
     do throws(LuaError) {
-      return LuaResults(slot: slot, count: try call(slot, arguments.count, Site(pc: 0, r: slot + arguments.count + 1)))
+      return LuaResults(slot: slot, count: try call(slot, count, Site(pc: 0, r: slot + count + 1)))
     } catch {
       if error == .raised { completeError(0, slot) }
       throw error
@@ -245,7 +269,7 @@ extension LuaInterpreter {
     // Of a suspended run that is given up.
     suspension.pc = 0
     frames = cage.at(LuaInterpreter.framesStart)
-    restoreEnvironments()
+    if !changedClosures.isEmpty { restoreEnvironments() }
     if hasEscaped { tenure() } else { forgetRun() }
     if tenuredSinceCollection > max(1 << 20, tenuredInUse) { collectTenured() }
   }

@@ -1,5 +1,11 @@
 // How host functions read their arguments, and make and read tables.
 
+/// The bytes of a string, in the host's memory or the interpreter's.
+package struct LuaBytes {
+  let start: UnsafeRawPointer
+  let count: Int
+}
+
 extension LuaInterpreter {
   // MARK: arguments
 
@@ -32,15 +38,27 @@ extension LuaInterpreter {
     return cage.string(a[i])
   }
 
-  /// Calls `body` with the bytes of each argument, in order. Stops and returns false at the first one that is not a string.
-  package mutating func texts(_ a: LuaArguments, _ body: (Int, UnsafeRawBufferPointer) -> Void) -> Bool {
+  /// Stores the bytes of each argument, in order. Whole numbers are replaced by their digits. Stops and returns false at the first argument
+  /// of another kind.
+  ///
+  /// - Parameter texts: has room for all arguments
+  package mutating func texts(_ a: LuaArguments, into texts: UnsafeMutablePointer<LuaBytes>) throws(LuaError) -> Bool {
+    let cage: Cage = self.cage
     var i = 0
     while i < a.count {
-      let value = a.slot[i &+ 1]
-      guard value.isString else { return false }
-      body(i, cage.string(value))
+      if !a.slot[i &+ 1].isString, try !spellWholeNumber(a.slot + (i &+ 1)) { return false }
+      let bytes: UnsafeRawBufferPointer = cage.string(a.slot[i &+ 1])
+      texts[i] = LuaBytes(start: bytes.baseAddress.unsafelyUnwrapped, count: bytes.count)
       i &+= 1
     }
+    return true
+  }
+
+  @inline(never)
+  private mutating func spellWholeNumber(_ slot: Registers) throws(LuaError) -> Bool {
+    guard let whole = slot.pointee.asNumber.flatMap(Int64.init(exactly:)) else { return false }
+    let count: Int = formatInteger(whole, scratch.assumingMemoryBound(to: UInt8.self))
+    slot.pointee = try makeString(UnsafeRawBufferPointer(start: scratch, count: count))
     return true
   }
 
@@ -89,16 +107,20 @@ extension LuaInterpreter {
     return table
   }
 
-  /// A list of `count` strings, which `bytes` names.
-  package mutating func makeList(_ count: Int, _ bytes: (Int) -> UnsafeRawBufferPointer) throws(LuaError) -> LuaValue {
-    let list = try makeTable(listCount: count)
-    let table = cage.table(list)
-    for i in 0..<count {
-      let string = try makeString(bytes(i))
-      let place = UInt32(truncatingIfNeeded: i)
+  /// A list of strings.
+  @inline(never)
+  package mutating func makeList(_ items: UnsafePointer<LuaBytes>, count: Int) throws(LuaError) -> LuaValue {
+    guard count >= 0, count < 1 << 27 else { throw .outOfMemory }
+    let size = UInt32(truncatingIfNeeded: count)
+    let list: Value = try makeList(size: size)
+    let table: TablePointer = cage.table(list)
+    var place: UInt32 = 0
+    while place < size {
+      let string: Value = try makeString(items[Int(place)])
       cage.element(table.pointee.array, place).pointee = string
-      table.pointee.arrayCount = place &+ 1
+      place &+= 1
     }
+    table.pointee.arrayCount = size
     return list
   }
 

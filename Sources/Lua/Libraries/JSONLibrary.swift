@@ -15,6 +15,9 @@ struct JSONSettings {
   var sparseRatio = 2
   var sparseSafe = 10
 
+  /// Lists of open tables that have grown beyond this are not reused.
+  static let spareDepthMax: Int = 64
+
   enum InvalidNumbers: Int { case refused, written, null }
 }
 
@@ -86,7 +89,8 @@ extension LuaInterpreter {
   private mutating func addJSONFunctions(to library: LuaValue) throws(LuaError) {
     try add("encode", to: library) { lua, a throws(LuaError) in
       guard a.count == 1 else { throw lua.badArgument(0, "expected 1 argument") }
-      var writer = JSONWriter(lua.json, lengthMax: lua.settings.textLengthMax)
+      var writer = JSONWriter(&lua)
+      defer { writer.finish(&lua) }
       try writer.write(a[0], &lua)
       try lua.payForWork(writer.out.count / 16, a)
       return lua.give(a, try lua.makeString(writer.out))
@@ -94,7 +98,8 @@ extension LuaInterpreter {
     try add("decode", to: library) { lua, a throws(LuaError) in
       guard a.count == 1 else { throw lua.badArgument(0, "expected 1 argument") }
       let text = try lua.string(a, 0)
-      var reader = JSONReader(text, lua.json)
+      var reader = JSONReader(text, &lua)
+      defer { reader.finish(&lua) }
       let value = try reader.document(&lua)
       // In the argument's place, so that it is not collected.
       a.replace(0, value)

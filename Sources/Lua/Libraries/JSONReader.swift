@@ -30,7 +30,7 @@ struct JSONReader {
     }
   }
 
-  private struct Container {
+  struct Container {
     let table: LuaValue
     let isObject: Bool
     var count = 0
@@ -43,7 +43,15 @@ struct JSONReader {
   private var start = 0
   private var value = LuaValue.nil
 
-  init(_ text: UnsafeRawBufferPointer, _ settings: JSONSettings) { (self.text, self.settings) = (text, settings) }
+  /// Borrows an array from the interpreter until `finish`.
+  init(_ text: UnsafeRawBufferPointer, _ lua: inout LuaInterpreter) {
+    (self.text, settings) = (text, lua.json)
+    swap(&open, &lua.spareJSON.reading)
+  }
+
+  mutating func finish(_ lua: inout LuaInterpreter) {
+    if open.isEmpty, open.capacity <= JSONSettings.spareDepthMax { swap(&open, &lua.spareJSON.reading) }
+  }
 
   // MARK: structure
 
@@ -112,16 +120,26 @@ struct JSONReader {
     return key
   }
 
+  @inline(never)
   private func expected(_ what: String, _ lua: inout LuaInterpreter) -> LuaError {
     lua.fail("Expected \(what) but found \(token.name) at character \(start + 1)")
   }
 
   // MARK: tokens
 
+  @inline(__always)
   private func byte(_ i: Int) -> UInt8 { i < text.count ? text[i] : 0 }
 
+  /// The position of the first byte from `at` on that `isSkipped` refuses. It must refuse 0.
+  @inline(__always)
+  private func skipping(_ isSkipped: (UInt8) -> Bool) -> Int {
+    var i: Int = at
+    while isSkipped(byte(i)) { i &+= 1 }
+    return i
+  }
+
   private mutating func advance(_ lua: inout LuaInterpreter) throws(LuaError) {
-    while [32, 9, 10, 13].contains(byte(at)) { at += 1 }
+    at = skipping { $0 <= 32 && ($0 == 32 || $0 == 9 || $0 == 10 || $0 == 13) }
     start = at
     switch byte(at) {
     case 0: token = .end
@@ -181,7 +199,8 @@ struct JSONReader {
       whole = whole * 10 + Int(byte(at + used) - 48)
       used += 1
     }
-    if used > 0, [UInt8(ascii: ","), UInt8(ascii: "}"), UInt8(ascii: "]"), 0].contains(byte(at + used)) {
+    let next: UInt8 = byte(at + used)
+    if used > 0, next == UInt8(ascii: ",") || next == UInt8(ascii: "}") || next == UInt8(ascii: "]") || next == 0 {
       number = Double(whole)
     } else if let start = text.baseAddress {
       used = tern_parse_number((start + at).assumingMemoryBound(to: CChar.self), &number)
@@ -199,13 +218,18 @@ struct JSONReader {
   private mutating func readString(_ lua: inout LuaInterpreter) throws(LuaError) {
     at += 1
     let first = at
-    while byte(at) != UInt8(ascii: "\""), byte(at) != UInt8(ascii: "\\"), byte(at) != 0 { at += 1 }
+    at = skipping { $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") && $0 != 0 }
     token = .string
     if byte(at) == UInt8(ascii: "\"") {
       value = try lua.makeString(UnsafeRawBufferPointer(rebasing: text[first..<at]))
       at += 1
       return
     }
+    try readEscapedString(from: first, &lua)
+  }
+
+  @inline(never)
+  private mutating func readEscapedString(from first: Int, _ lua: inout LuaInterpreter) throws(LuaError) {
     var bytes = Array(text[first..<at])
     while byte(at) != UInt8(ascii: "\"") {
       if let problem = readCharacter(&bytes) {

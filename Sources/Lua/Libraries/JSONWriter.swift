@@ -4,9 +4,9 @@ internal import CTern
 struct JSONWriter {
   private let settings: JSONSettings
   private let lengthMax: Int
-  private(set) var out: [UInt8] = []
+  private(set) var out: [UInt8]
 
-  private struct Table {
+  struct Table {
     let value: LuaValue
     /// Of a list; 0 for an object.
     let count: Int
@@ -15,7 +15,20 @@ struct JSONWriter {
   }
   private var open: [Table] = []
 
-  init(_ settings: JSONSettings, lengthMax: Int) { (self.settings, self.lengthMax) = (settings, lengthMax) }
+  /// Borrows arrays from the interpreter until `finish`.
+  init(_ lua: inout LuaInterpreter) {
+    settings = lua.json
+    lengthMax = lua.settings.textLengthMax
+    out = lua.takeBuffer()
+    swap(&open, &lua.spareJSON.writing)
+  }
+
+  mutating func finish(_ lua: inout LuaInterpreter) {
+    lua.giveBack(&out)
+    if open.isEmpty, open.capacity <= JSONSettings.spareDepthMax { swap(&open, &lua.spareJSON.writing) }
+  }
+
+  private mutating func writeWord(_ word: StaticString) { word.withUTF8Buffer { out.append(contentsOf: $0) } }
 
   mutating func write(_ value: LuaValue, _ lua: inout LuaInterpreter) throws(LuaError) {
     defer { lua.charge(out.count) }
@@ -48,9 +61,9 @@ struct JSONWriter {
     switch value.type {
     case .string: try writeText(lua.bytes(value), &lua)
     case .number: try writeNumber(value.asNumber ?? 0, &lua)
-    case .boolean: out += Array((value.isTrue ? "true" : "false").utf8)
-    case .nil: out += Array("null".utf8)
-    case .userdata where lua.areEqual(value, LuaInterpreter.jsonNull): out += Array("null".utf8)
+    case .boolean: writeWord(value.isTrue ? "true" : "false")
+    case .nil: writeWord("null")
+    case .userdata where lua.areEqual(value, LuaInterpreter.jsonNull): writeWord("null")
     case .table:
       guard open.count < settings.writeDepthMax else { throw lua.fail("Cannot serialise, excessive nesting (\(open.count + 1))") }
       let count = try listCount(value, &lua)
@@ -99,8 +112,8 @@ struct JSONWriter {
     if !number.isFinite {
       switch settings.invalidNumbers {
       case .refused: throw refuse(.number(number), "must not be NaN or Inf", &lua)
-      case .null: return out += Array("null".utf8)
-      case .written: if number.isNaN { return out += Array("nan".utf8) }
+      case .null: return writeWord("null")
+      case .written: if number.isNaN { return writeWord("nan") }
       }
     }
     withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 32) { buffer in
@@ -109,7 +122,7 @@ struct JSONWriter {
         settings.precision == 14
         ? format(number, start)
         : start.withMemoryRebound(to: CChar.self, capacity: 32) { Int(tern_format_general(number, Int32(settings.precision), $0)) }
-      out.append(contentsOf: buffer.prefix(count))
+      out.append(contentsOf: UnsafeBufferPointer(start: start, count: count))
     }
   }
 
@@ -123,15 +136,20 @@ struct JSONWriter {
       guard byte < 32 || byte == UInt8(ascii: "\"") || byte == UInt8(ascii: "\\") || byte == UInt8(ascii: "/") || byte == 127 else {
         continue
       }
-      out.append(contentsOf: text[written..<i])
+      out.append(contentsOf: Self.part(text, written..<i))
       writeEscape(byte)
       written = i + 1
       // One byte can become six.
       guard out.count <= lengthMax else { throw lua.tooLong() }
     }
-    out.append(contentsOf: text[written...])
+    out.append(contentsOf: Self.part(text, written..<text.count))
     out.append(UInt8(ascii: "\""))
     guard out.count <= lengthMax else { throw lua.tooLong() }
+  }
+
+  /// An array appends this with one copy, and a slice of raw bytes one by one.
+  private static func part(_ text: UnsafeRawBufferPointer, _ range: Range<Int>) -> UnsafeBufferPointer<UInt8> {
+    UnsafeRawBufferPointer(rebasing: text[range]).assumingMemoryBound(to: UInt8.self)
   }
 
   private mutating func writeEscape(_ byte: UInt8) {

@@ -18,20 +18,27 @@ extension Cage {
     return (a, b)
   }
 
+  /// One to fifteen digits and nothing else, which most numbers are; nil for other texts.
+  @inline(__always)
+  func parseDigits(_ bytes: UnsafeRawBufferPointer) -> Double? {
+    guard bytes.count > 0, bytes.count < 16 else { return nil }
+    var whole = 0
+    var i = 0
+    repeat {
+      let digit: UInt8 = bytes[i] &- 48
+      guard digit < 10 else { return nil }
+      whole = whole &* 10 &+ Int(digit)
+      i &+= 1
+    } while i < bytes.count
+    return Double(whole)
+  }
+
   /// `bytes` end with a NUL, as all strings of the heap do.
   ///
   /// Never inlined: each copy would keep 300 bytes of its caller's stack, and callers nest.
   @inline(never)
   func parseNumber(_ bytes: UnsafeRawBufferPointer) -> Double? {
-    var i = 0
-    var whole = 0
-    if bytes.count < 16 {
-      while i < bytes.count, bytes[i] &- 48 < 10 {
-        whole = whole &* 10 &+ Int(bytes[i] &- 48)
-        i += 1
-      }
-      if i == bytes.count { return i == 0 ? nil : Double(whole) }
-    }
+    if let whole = parseDigits(bytes) { return whole }
     guard let start = bytes.baseAddress?.assumingMemoryBound(to: CChar.self) else { return nil }
     var value = 0.0
     var end = tern_parse_number(start, &value)
@@ -56,7 +63,7 @@ func formatInteger(_ number: Int64, _ out: UnsafeMutablePointer<UInt8>) -> Int {
   var digits = 1
   var bound: UInt64 = 10
   while rest >= bound, digits < 19 {
-    digits += 1
+    digits &+= 1
     bound &*= 10
   }
   if digits == 19, rest >= 10_000_000_000_000_000_000 { digits += 1 }

@@ -5,8 +5,8 @@ extension LuaInterpreter {
 
   /// Calls the value in `slot` with the `count` arguments after it. Returns the number of results, which begin in `slot`.
   mutating func call(_ slot: Registers, _ count: Int, _ site: Site) throws(LuaError) -> Int {
-    depth += 1
-    defer { depth -= 1 }
+    depth &+= 1
+    defer { depth &-= 1 }
     guard depth <= LuaInterpreter.depthMax else { throw fail("C stack overflow", at: site) }
     var count = count
     if !slot.pointee.isClosure {
@@ -19,7 +19,8 @@ extension LuaInterpreter {
   }
 
   /// Whether a native function needs the run loop: see Transfers.swift.
-  private func transfers(_ function: Value) -> Bool {
+  @inline(never)
+  private mutating func transfers(_ function: Value) -> Bool {
     switch function.tag {
     case Tag.native:
       [Native.pcall.rawValue, Native.getfenv.rawValue, Native.setfenv.rawValue, Native.xpcall.rawValue, Native.coroutineResume.rawValue]
@@ -31,7 +32,7 @@ extension LuaInterpreter {
 
   /// `call` for native functions, and for values with `__call`.
   mutating func callOther(_ slot: Registers, _ count: Int, _ site: Site) throws(LuaError) -> Int {
-    try reach(slot + count + 8)
+    if slot + count + 8 > registersEnd { try reach(slot + count + 8) }
     if slot.pointee.isNative { return try callNative(slot.pointee.handle, LuaArguments(slot: slot, count: count)) }
     if slot.pointee.tag == Tag.boundNative {
       return try callNative(cage.at(slot.pointee.handle, as: BoundNative.self).pointee.native, LuaArguments(slot: slot, count: count))
@@ -68,6 +69,10 @@ extension LuaInterpreter {
   @inline(__always)
   mutating func callNative(_ function: UInt32, _ a: LuaArguments) throws(LuaError) -> Int {
     let index = Int(function) - Native.hostStart
+    // Nearly every script converts some of ARGV, which holds strings.
+    if function == Native.tonumber.rawValue, a.count == 1, a[0].isString, let whole = cage.parseDigits(cage.string(a[0])) {
+      return a.give(Value(whole))
+    }
     if index < 0, let function = Native(rawValue: function) { return try callLibrary(function, a) }
     guard hostFunctions.indices.contains(index) else { throw fail("unknown function", at: nil) }
     // The array retains the function. Copying its closure would count references.

@@ -72,6 +72,7 @@ extension LuaInterpreter {
     object.pointee.prototype = at
   }
 
+  @inline(never)
   mutating func restoreEnvironments() {
     while let (closure, prototype) = changedClosures.popLast() { cage.at(closure, as: Closure.self).pointee.prototype = prototype }
   }

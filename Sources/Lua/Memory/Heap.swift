@@ -70,6 +70,7 @@ extension LuaInterpreter {
   }
 
   /// Cuts from fresh memory from now on: as much as may be taken before a collection, but 64 KB and `size` at least.
+  @inline(__always)
   mutating func startAtTop(_ size: UInt32) {
     isInHole = false
     bump = heapTop
@@ -149,6 +150,7 @@ extension LuaInterpreter {
   }
 
   /// A block for `count` elements; the offset of the first one, aligned to 16.
+  @inline(__always)
   mutating func allocateArray(_ count: UInt32, _ stride: Int) throws(LuaError) -> UInt32 {
     let bytes = UInt64(count) * UInt64(stride) + 16
     guard bytes < 1 << 31 else { throw .outOfMemory }
@@ -201,12 +203,10 @@ extension LuaInterpreter {
   }
 
   /// Everything above the watermark is gone. O(1), but for the pages of a large run, which go back to the system.
+  @inline(__always)
   mutating func forgetRun() {
     let used = max(heapTop, isInHole ? 0 : bump) - watermark
-    if used > 1 << 20 {
-      let from = (watermark + (1 << 20)) & ~4095
-      if from < committed { cage.forget(from, Int(committed - from)) }
-    }
+    if used > 1 << 20 { returnPages() }
     holes = Holes()
     heapTop = watermark
     allowance = settings.collectionThreshold
@@ -215,6 +215,12 @@ extension LuaInterpreter {
     openUpvalues = 0
     coroutine = 0
     clearRegisters()
+  }
+
+  @inline(never)
+  private mutating func returnPages() {
+    let from: UInt32 = (watermark + (1 << 20)) & ~4095
+    if from < committed { cage.forget(from, Int(committed - from)) }
   }
 
   /// Bytes that scripts and libraries take now.

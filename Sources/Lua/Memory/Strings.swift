@@ -11,7 +11,12 @@ func hash(_ bytes: UnsafeRawPointer, _ count: Int) -> UInt32 {
   let prime: UInt64 = 0x9E37_79B9_7F4A_7C15
   var hash = UInt64(truncatingIfNeeded: count) &* prime
   if count >= 8 {
-    if count > 16 { hash = hashLong(bytes, count, hash) }
+    if count > 32 {
+      hash = hashLong(bytes, count, hash)
+    } else if count > 16 {
+      hash = (hash ^ bytes.loadUnaligned(fromByteOffset: 8, as: UInt64.self)) &* prime
+      hash = (hash ^ hash &>> 32 ^ bytes.loadUnaligned(fromByteOffset: count &- 16, as: UInt64.self)) &* prime
+    }
     hash = (hash ^ bytes.loadUnaligned(as: UInt64.self)) &* prime
     hash = (hash ^ hash &>> 32 ^ bytes.loadUnaligned(fromByteOffset: count &- 8, as: UInt64.self)) &* prime
   } else if count >= 4 {
@@ -37,17 +42,30 @@ private func hashLong(_ bytes: UnsafeRawPointer, _ count: Int, _ hash: UInt64) -
   return hash
 }
 
-/// Like `copyMemory`, but faster for short strings: those with 8 to 32 bytes are copied in words that may overlap.
+/// Like `copyMemory`, but faster for up to 32 bytes, which are copied in two parts that may overlap.
 @inline(__always)
 private func copyShort(_ from: UnsafeRawPointer, _ to: UnsafeMutableRawPointer, _ count: Int) {
-  guard count >= 8, count <= 32 else { return to.copyMemory(from: from, byteCount: count) }
-  let last = from.loadUnaligned(fromByteOffset: count &- 8, as: UInt64.self)
-  var i = 0
-  while i < count &- 8 {
-    to.storeBytes(of: from.loadUnaligned(fromByteOffset: i, as: UInt64.self), toByteOffset: i, as: UInt64.self)
-    i &+= 8
+  @inline(__always)
+  func copyEnds<Part: BitwiseCopyable>(_ type: Part.Type) {
+    let last: Int = count &- MemoryLayout<Part>.size
+    to.storeBytes(of: from.loadUnaligned(as: Part.self), as: Part.self)
+    to.storeBytes(of: from.loadUnaligned(fromByteOffset: last, as: Part.self), toByteOffset: last, as: Part.self)
   }
-  to.storeBytes(of: last, toByteOffset: count &- 8, as: UInt64.self)
+  if count >= 8 {
+    if count > 32 {
+      to.copyMemory(from: from, byteCount: count)
+    } else if count > 16 {
+      copyEnds(SIMD16<UInt8>.self)
+    } else {
+      copyEnds(UInt64.self)
+    }
+  } else if count >= 4 {
+    copyEnds(UInt32.self)
+  } else if count >= 2 {
+    copyEnds(UInt16.self)
+  } else if count == 1 {
+    to.storeBytes(of: from.load(as: UInt8.self), as: UInt8.self)
+  }
 }
 
 extension Array<UInt8> {
@@ -85,15 +103,21 @@ extension LuaInterpreter {
   /// A block for a string of `count` bytes, to be filled in and then finished.
   @inline(__always)
   mutating func beginString(_ count: Int) throws(LuaError) -> UInt32 {
-    guard count <= settings.textLengthMax, count < 1 << 31 - 64 else { throw tooLong() }
-    // Copying takes time, which is counted in steps.
-    if count >= 256 { steps &-= count &>> 6 }
+    if count >= LuaSettings.shortStringBytes { try admitLongString(count) }
     let count = UInt32(truncatingIfNeeded: count)
     let at = try allocate(StringObject.bytesOffset &+ count &+ 1, .string)
-    cage.store(count, at &+ 4)
-    cage.store(0 as UInt32, at &+ 8)
+    let object: UnsafeMutablePointer<StringObject> = cage.at(at)
+    object.pointee.count = count
+    object.pointee.tableHash = 0
     cage.store(0 as UInt8, at &+ StringObject.bytesOffset &+ count)
     return at
+  }
+
+  @inline(never)
+  private mutating func admitLongString(_ count: Int) throws(LuaError) {
+    guard count <= settings.textLengthMax, count < 1 << 31 - 64 else { throw tooLong() }
+    // Copying takes time, which is counted in steps.
+    steps &-= count &>> 6
   }
 
   /// Raised before anything is allocated, so pcall may catch it, as in the C implementation.
@@ -107,12 +131,17 @@ extension LuaInterpreter {
     Value(string: string, hash: hash(stringBytes(string), Int(cage.load(string &+ 4, as: UInt32.self))))
   }
 
-  @inline(__always)
+  @inline(never)
   package mutating func makeString(_ bytes: UnsafeRawBufferPointer) throws(LuaError) -> LuaValue {
-    let string = try beginString(bytes.count)
-    guard let from = bytes.baseAddress else { return finishString(string) }
-    copyShort(from, UnsafeMutableRawPointer(stringBytes(string)), bytes.count)
-    return Value(string: string, hash: hash(from, bytes.count))
+    try makeString(LuaBytes(start: bytes.baseAddress ?? UnsafeRawPointer(scratch), count: bytes.count))
+  }
+
+  @inline(__always)
+  mutating func makeString(_ bytes: LuaBytes) throws(LuaError) -> Value {
+    let string: UInt32 = try beginString(bytes.count)
+    let value = Value(string: string, hash: hash(bytes.start, bytes.count))
+    copyShort(bytes.start, UnsafeMutableRawPointer(stringBytes(string)), bytes.count)
+    return value
   }
 
   package mutating func makeString(_ text: String) throws(LuaError) -> LuaValue { try makeString(Array(text.utf8)) }
@@ -168,8 +197,8 @@ extension LuaInterpreter {
       let b = cage.string(last.pointee)
       let string = try beginString(a.count + b.count)
       let out = UnsafeMutableRawPointer(stringBytes(string))
-      out.copyMemory(from: a.baseAddress.unsafelyUnwrapped, byteCount: a.count)
-      (out + a.count).copyMemory(from: b.baseAddress.unsafelyUnwrapped, byteCount: b.count)
+      copyShort(a.baseAddress.unsafelyUnwrapped, out, a.count)
+      copyShort(b.baseAddress.unsafelyUnwrapped, out + a.count, b.count)
       return finishString(string)
     }
     var count = 0
@@ -189,7 +218,7 @@ extension LuaInterpreter {
     slot = first
     while slot <= last {
       let bytes = cage.string(slot.pointee)
-      out.copyMemory(from: bytes.baseAddress.unsafelyUnwrapped, byteCount: bytes.count)
+      copyShort(bytes.baseAddress.unsafelyUnwrapped, out, bytes.count)
       out += bytes.count
       slot += 1
     }

@@ -3,6 +3,14 @@
 extension LuaInterpreter {
   /// With the same sizes as lua_createtable: the nodes are rounded up to a power of two.
   mutating func makeTable(arraySize: UInt32, nodeCount: UInt32 = 0) throws(LuaError) -> Value {
+    let table: Value = try makeList(size: arraySize)
+    if nodeCount > 0 { install(try makeNodes(nodeCount), in: cage.table(table)) }
+    return table
+  }
+
+  /// An empty table with room for a list, and no nodes.
+  @inline(__always)
+  mutating func makeList(size arraySize: UInt32) throws(LuaError) -> Value {
     let at = try allocate(UInt32(MemoryLayout<Table>.size), .table)
     let table = cage.at(at, as: Table.self)
     table.pointee = Table(header: table.pointee.header, nodes: emptyNodes)
@@ -10,7 +18,6 @@ extension LuaInterpreter {
       table.pointee.array = try allocateArray(arraySize, MemoryLayout<Value>.stride)
       table.pointee.arraySize = arraySize
     }
-    if nodeCount > 0 { install(try makeNodes(nodeCount), in: table) }
     return Value(tag: Tag.table, at)
   }
 
@@ -156,6 +163,12 @@ extension LuaInterpreter {
 
   /// The array gets the largest power of two of which more than half would be in use; every other key goes to the nodes.
   private mutating func layOutAnew(_ table: TablePointer, for newKey: Value) throws(LuaError) {
+    // Most tables that grow are records, which have no array before or after.
+    if !newKey.isNumber, table.pointee.arraySize == 0, table.pointee.flags & Table.hasNumberKeys == 0 {
+      var total: UInt32 = 1
+      for i in 0...table.pointee.nodeMask where !cage.node(table.pointee.nodes, i).pointee.value.isNil { total += 1 }
+      return try resize(table, arraySize: 0, nodeCount: total)
+    }
     // counts[i]: keys from 2ⁱ⁻¹ + 1 to 2ⁱ.
     let counts = scratch.assumingMemoryBound(to: UInt32.self)
     counts.update(repeating: 0, count: 32)

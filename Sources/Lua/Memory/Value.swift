@@ -7,8 +7,9 @@
 ///
 /// A string, table, function or coroutine is a handle: it is valid until the run that made it ends (`LuaInterpreter.finishRun`), unless a
 /// `LuaReference` keeps it.
+@usableFromInline
 package struct LuaValue: BitwiseCopyable, Sendable {
-  let bits: UInt64
+  @usableFromInline let bits: UInt64
 
   @inline(__always) init(bits: UInt64) { self.bits = bits }
   /// For a result of arithmetic, whose NaN is the processor's own.
@@ -20,12 +21,13 @@ package struct LuaValue: BitwiseCopyable, Sendable {
 typealias Value = LuaValue
 
 /// The type of a value, in its top 16 bits. Types from `string` on refer to objects in the heap.
+@usableFromInline
 enum Tag {
   /// nil, false, true, and the host's marks
-  static let special: UInt64 = 0xFFF9
+  @inlinable static var special: UInt64 { 0xFFF9 }
   static let native: UInt64 = 0xFFFA
-  static let string: UInt64 = 0xFFFB
-  static let table: UInt64 = 0xFFFC
+  @inlinable static var string: UInt64 { 0xFFFB }
+  @inlinable static var table: UInt64 { 0xFFFC }
   static let closure: UInt64 = 0xFFFD
   static let boundNative: UInt64 = 0xFFFE
   /// Coroutines, and with `LuaValue.proxyBit` what newproxy makes.
@@ -74,10 +76,10 @@ extension LuaValue {
     }
   }
   /// The same as `type == .string` and so on. Other modules compare enums through a witness table, which takes longer.
-  package var isText: Bool { isString }
-  package var isList: Bool { isTable }
+  @inlinable package var isText: Bool { isString }
+  @inlinable package var isList: Bool { isTable }
   /// The number, if it is one. Strings that spell numbers are converted by `LuaInterpreter.number`.
-  package var asNumber: Double? { isNumber ? number : nil }
+  @inlinable package var asNumber: Double? { isNumber ? number : nil }
   package var asBoolean: Bool? { type == .boolean ? handle == 2 : nil }
   package var asMark: UInt16? { tag == Tag.special && handle >= 3 ? UInt16(truncatingIfNeeded: handle - 3) : nil }
   /// Neither nil nor false.
@@ -92,10 +94,10 @@ extension LuaValue {
   @inline(__always) static var yes: LuaValue { LuaValue(tag: Tag.special, 2) }
   @inline(__always) init(_ condition: Bool) { self = condition ? .yes : .no }
 
-  @inline(__always) var isNumber: Bool { bits < Tag.special &<< 48 }
+  @inlinable @inline(__always) var isNumber: Bool { bits < Tag.special &<< 48 }
   /// Only for numbers; any bits are some double.
-  @inline(__always) var number: Double { Double(bitPattern: bits) }
-  @inline(__always) var tag: UInt64 { bits &>> 48 }
+  @inlinable @inline(__always) var number: Double { Double(bitPattern: bits) }
+  @inlinable @inline(__always) var tag: UInt64 { bits &>> 48 }
   /// Whether the other has the same bits. Numbers and strings can be equal without that.
   @inline(__always) func isSame(as other: LuaValue) -> Bool { bits == other.bits }
   /// Of two strings that are not the same: whether their bytes have to be compared.
@@ -103,8 +105,8 @@ extension LuaValue {
   @inline(__always) var isFalsy: Bool { bits &- LuaValue.none.bits <= 1 }
 
   package var isNil: Bool { @inline(__always) get { isSame(as: .none) } }
-  @inline(__always) var isString: Bool { tag == Tag.string }
-  @inline(__always) var isTable: Bool { tag == Tag.table }
+  @inlinable @inline(__always) var isString: Bool { tag == Tag.string }
+  @inlinable @inline(__always) var isTable: Bool { tag == Tag.table }
   @inline(__always) var isClosure: Bool { tag == Tag.closure }
   @inline(__always) var isNative: Bool { tag == Tag.native }
   var isFunction: Bool { isClosure || isNative || tag == Tag.boundNative }

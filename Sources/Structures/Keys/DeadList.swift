@@ -9,16 +9,20 @@ struct DeadList {
 
   var isEmpty: Bool { count == 0 }
 
+  @inline(__always)
   mutating func append(_ word: UInt) {
-    if chunk == nil || used == DeadList.chunkWords {
-      let next = UnsafeMutablePointer<UInt>.allocate(capacity: DeadList.chunkWords)
-      next[0] = UInt(bitPattern: chunk)
-      chunk = next
-      used = 1
-    }
+    if chunk == nil || used == DeadList.chunkWords { addChunk() }
     chunk?[used] = word
-    used += 1
-    count += 1
+    used &+= 1
+    count &+= 1
+  }
+
+  @inline(never)
+  private mutating func addChunk() {
+    let next = UnsafeMutablePointer<UInt>.allocate(capacity: DeadList.chunkWords)
+    next[0] = UInt(bitPattern: chunk)
+    chunk = next
+    used = 1
   }
 
   mutating func popLast() -> UInt? {
