@@ -47,7 +47,7 @@ extension SimulatedCluster: KeyspaceTransacting {
         guard core.offersQuorum || core.includes(token.position) else {
           throw TernError(.stale, "the token belongs to another history than the leader's data: a failover may have lost its write")
         }
-        return try checkingSlots(at: "\(fileID):\(line)") { watch in
+        return try checkingSlots("\(fileID):\(line)") { watch in
           let reader = try Reader(core.engine, database, coder: coder, watch: watch)
           return try body(reader)
         }
@@ -61,7 +61,7 @@ extension SimulatedCluster: KeyspaceTransacting {
     _ wait: Wait, _ limit: Duration?, _ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
     try perform(writes: false, wait, limit, fileID, line) { core in
-      try checkingSlots(at: "\(fileID):\(line)") { watch in
+      try checkingSlots("\(fileID):\(line)") { watch in
         let reader = try Reader(core.engine, database, coder: coder, watch: watch)
         return try body(reader)
       }
@@ -122,16 +122,12 @@ extension SimulatedCluster: KeyspaceTransacting {
     try writeOnLeader(.asked(durability), database, fileID, line, body) { core, value in (value, ConsistencyToken(core.notePosition())) }
   }
 
-  private func checkingSlots<Value>(at site: String, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    try slotRule.run(at: site, warn: { warnings.append($0.message) }, body)
-  }
-
   private func writeOnLeader<Value, Outcome>(
     _ wait: Wait, _ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Writer) throws -> Value,
     after: (NodeCore, Value) -> Outcome
   ) throws -> Outcome {
     try perform(writes: true, wait, nil, fileID, line) { core in
-      try checkingSlots(at: "\(fileID):\(line)") { watch in
+      try checkingSlots("\(fileID):\(line)") { watch in
         let writer = try Writer(core.engine, database, coder: coder, watch: watch)
         return try body(writer)
       }

@@ -50,7 +50,7 @@ extension SimulatedCluster: CommandHost {
   var virtualMilliseconds: Int64 { turn.withLock { world.now } }
 
   package func checkingSlots<Value>(_ command: String, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    try slotRule.run(command, warn: { warnings.append($0.message) }, body)
+    try slotRule.run(at: command, warn: { warnings.append($0.message) }, body)
   }
 
   package func running<Value>(_ command: String, _ body: () throws -> Value) throws -> Value {

@@ -58,7 +58,7 @@ public struct SimulatedLeader: KeyspaceLeading {
     for request in requests where try request.writes(in: cluster.commands) { writes = true }
     let wait = durability.map { SimulatedCluster.Wait.asked($0) } ?? .usual
     return try cluster.perform(writes: writes, wait, limit, #fileID, #line) { core in
-      try cluster.checkingSlots(KeyspaceRequest.names(requests)) { watch in
+      try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { watch in
         let writer = try Writer(core.engine, database, coder: cluster.coder, watch: watch)
         var replies: [Result<Reply, TernError>] = []
         for request in requests {

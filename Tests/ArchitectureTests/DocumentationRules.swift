@@ -38,6 +38,8 @@ enum DocumentationRules {
         isDocumented = true
         continue
       }
+      // Hidden symbols have no page.
+      if text.hasPrefix("@_documentation(visibility: internal)") { isDocumented = true }
       // A compiler condition or an attribute may stand between a comment and its declaration.
       if text.hasPrefix("#") { continue }
       if parentheses == 0, !isInBody(scopes), let declaration = Declaration(line.code) {

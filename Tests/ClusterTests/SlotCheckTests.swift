@@ -53,27 +53,48 @@ import Testing
     }
   }
 
-  private func expectRefusal(of names: String, _ body: () async throws -> Void) async {
+  /// `body` must be on the line of this call.
+  private func expectRefusal(of names: String, isOwn: Bool = false, line: UInt = #line, _ body: () async throws -> Void) async {
+    let site: String = isOwn ? names : "\(#fileID):\(line): \(names)"
     await #expect { try await body() } throws: { error in
       let error = error as? TernError
-      return error?.code == .severalSlots && error?.message.contains("\(names): the keys ") == true
+      return error?.code == .severalSlots && error?.message.contains("\(site): the keys ") == true
     }
   }
 
-  @Test func `commands, transactions and scripts are refused by name, and change nothing`() async throws {
+  @Test func `commands, transactions and scripts are refused with their place, and change nothing`() async throws {
     let node = try started(.refuse)
     defer { node.stop() }
     node.register(Swap.self)
     await expectRefusal(of: "INCR, INCR") { _ = try await node.leader.transaction([.incr("a"), .incr("b")]) }
     await expectRefusal(of: "MSET") { try node.mset(data: [.init(key: "a", value: "1"), .init(key: "b", value: "2")]) }
-    await expectRefusal(of: "TEST.SWAP") { _ = try await node.leader.run(Swap(first: "a", second: "b")) }
-    await expectRefusal(of: "TEST.SWAP") { _ = try await node.leader.run(Swap(first: "{x}a", second: "{x}b"), once: "id") }
+    await expectRefusal(of: "TEST.SWAP", isOwn: true) { _ = try await node.leader.run(Swap(first: "a", second: "b")) }
+    await expectRefusal(of: "TEST.SWAP", isOwn: true) { _ = try await node.leader.run(Swap(first: "{x}a", second: "{x}b"), once: "id") }
     // The script does not name its keys.
     let script = "redis.call('SET', 'a', 1) redis.call('SET', 'b', 1)"
     await expectRefusal(of: "EVAL") { _ = try await node.leader.run(.command("EVAL", script, "0")) }
+    await expectRefusal(of: "EVAL") { try node.eval(script) }
+    await expectRefusal(of: "EVAL") { try await node.leader.eval(script) }
+    await expectRefusal(of: "EVAL_RO") { _ = try node.evalRo(script: "return redis.call('MGET', 'a', 'b')") }
+    await expectRefusal(of: "MSET") { _ = try node.command("MSET", "a", 1, "b", 2) }
+    await expectRefusal(of: "MGET") { _ = try await node.leader.mget(keys: ["a", "b"]) }
+    await expectRefusal(of: "BLPOP") { try await node.blpop(keys: ["a", "b"], timeout: 0.01) }
+    let store: any KeyspaceLeading = node.leader
+    await expectRefusal(of: "SET, INCR") { _ = try await store.transaction(.set("a", to: 1), .incr("b")) }
     #expect(try node.dbsize() == 0)
     _ = try await node.leader.transaction(.incr("{x}a"), .incr("{x}b"))
     _ = try await node.leader.run(Swap(first: "{x}a", second: "{x}b"), once: "{x}id")
+  }
+
+  @Test func `a method can still be passed as a function`() async throws {
+    let node: Node = try started(.refuse)
+    defer { node.stop() }
+    let commands: [KeyspaceCommand<Int>] = ["{x}a", "{x}b"].map(KeyspaceCommand.incr)
+    #expect(try await node.leader.transaction(commands).map { try $0.get() } == [1, 1])
+    let count: ([String]) async throws -> Int = node.leader.exists(keys:)
+    #expect(try await count(["{x}a", "{x}b"]) == 2)
+    // Without a place in the program, the message does not name one in Tern.
+    await #expect { try await count(["a", "b"]) } throws: { ($0 as? TernError)?.message.hasPrefix("EXISTS: the keys ") == true }
   }
 
   @Test func `a simulated cluster checks as well`() throws {
@@ -86,7 +107,8 @@ import Testing
     }
     #expect(cluster.slotWarnings.count == 1)
     _ = try cluster.leader().transaction([.incr("a"), .incr("b")])
-    #expect(cluster.slotWarnings.last?.contains("INCR, INCR: the keys 'a' and 'b'") == true)
+    let line: Int = #line - 1
+    #expect(cluster.slotWarnings.last?.hasPrefix("\(#fileID):\(line): INCR, INCR: the keys 'a' and 'b'") == true)
     cluster.slotCheck = .refuse
     #expect(throws: TernError.self) { try cluster.read { db in (db.exists("a"), db.exists("b")) } }
     #expect(throws: TernError.self) { try cluster.mget(keys: ["a", "b"]) }

@@ -7,6 +7,8 @@ struct TypedCommandSource {
   /// All methods with their labels, `zcount(_:min:max:)`.
   private(set) var signatures: [String] = []
 
+  private(set) var located = LocatedCommandSource()
+
   private var options = TypedCommandOptions()
   private var values: [String] = []
   private var reading: [String] = []
@@ -19,11 +21,22 @@ struct TypedCommandSource {
   }
 
   var text: String {
-    var body = options.text
-    for (owner, methods, separator) in [
-      ("KeyspaceReading where Self: ~Copyable", reading, "\n\n"), ("KeyspaceWriting where Self: ~Copyable", writing, "\n\n"),
-      ("Node", waiting, "\n\n"), ("Leader", leading, "\n"), ("KeyspaceCommand", values, "\n"),
-    ] where !methods.isEmpty { body += "\nextension \(owner) {\n\(methods.joined(separator: separator))\n}\n" }
+    Self.file(
+      options.text,
+      [
+        (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"), ("Node", waiting, "\n\n"), ("Leader", leading, "\n"),
+        ("KeyspaceCommand", values, "\n"),
+      ])
+  }
+
+  static let readers: String = "KeyspaceReading where Self: ~Copyable"
+  static let writers: String = "KeyspaceWriting where Self: ~Copyable"
+
+  static func file(_ head: String, _ extensions: [(owner: String, methods: [String], separator: String)]) -> String {
+    var body: String = head
+    for (owner, methods, separator) in extensions where !methods.isEmpty {
+      body += "\nextension \(owner) {\n\(methods.joined(separator: separator))\n}\n"
+    }
     let foundation = """
 
       #if canImport(FoundationEssentials)
@@ -50,6 +63,10 @@ struct TypedCommandSource {
     let returned = result.type.map { " -> \($0)" } ?? ""
     let name = ".init(\"\(parts[0])\")" + parts.dropFirst().map { ".word(\"\($0)\")" }.joined()
     let isAlwaysWaiting = TypedCommandWriter.waiting.contains(fullName)
+    // These have an overload that notes the caller's place. A command with one key can only meet another slot in a transaction.
+    let locatesValue: Bool = spec.usesKeys
+    let locatesMethods: Bool = spec.mayUseSeveralKeys
+    let marks: String = (locatesMethods ? "@_disfavoredOverload " : "") + discardable
 
     if !isAlwaysWaiting {
       let arguments = TypedCommandWriter.shaped(spec.arguments, fullName).filter { !$0.isBlock }
@@ -60,22 +77,25 @@ struct TypedCommandSource {
 
       let method =
         Self.documentation(spec, fullName, waits: false)
-        + ["\(discardable)public func \(function)(\(list)) throws(TernError)\(returned) { try run(\(call)) }"]
+        + ["\(marks)public func \(function)(\(list)) throws(TernError)\(returned) { try run(\(call)) }"]
       if isWrite { writing.append(Self.indented(method)) } else { reading.append(Self.indented(method)) }
 
       let command = "`\(parts.joined(separator: " "))`"
       leading.append(
         Self.indented([
           "/// \(spec.summary) \(command).",
-          "\(discardable)public func \(function)(\(list)) async throws\(returned) { try await run(\(call)) }",
+          "\(marks)public func \(function)(\(list)) async throws\(returned) { try await run(\(call)) }",
         ]))
       let conversion = result == .nothing ? "_ in" : result == .reply ? "$0" : "try $0\(result.conversion)"
       values.append(
         Self.indented([
           "/// \(spec.summary) \(command).",
-          "public static func \(function)(\(list)) -> Self where Value == \(result.type ?? "Void") "
+          "\(locatesValue ? "@_disfavoredOverload " : "")public static func \(function)(\(list)) -> Self where Value == \(result.type ?? "Void") "
             + "{ Self(\(name)\(encoding)) { \(conversion) } }",
         ]))
+      let signature = LocatedCommandSource.Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
+      if locatesValue { located.addValue(signature) }
+      if locatesMethods { located.addMethods(signature) }
     }
     if isAlwaysWaiting || TypedCommandWriter.optionallyWaiting.contains(fullName) {
       var arguments = TypedCommandWriter.shaped(spec.arguments, fullName)
@@ -86,9 +106,11 @@ struct TypedCommandSource {
       waiting.append(
         Self.indented(
           Self.documentation(spec, fullName, waits: true) + [
-            "\(discardable)public func \(function)(\(list)) async throws\(returned) "
+            "\(marks)public func \(function)(\(list)) async throws\(returned) "
               + "{ try await executeWaiting(\(name)\(encoding))\(result.conversion) }"
           ]))
+      let signature = LocatedCommandSource.Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
+      if locatesMethods { located.addWaiting(signature, request: name + encoding, conversion: result.conversion) }
     }
   }
 
@@ -130,4 +152,14 @@ struct TypedCommandSource {
 extension CommandArgument {
   /// `BLOCK milliseconds`.
   fileprivate var isBlock: Bool { token.map { "\($0)" } == "BLOCK" }
+}
+
+extension CommandSpec {
+  /// Scripts can use keys that they do not declare.
+  fileprivate var usesKeys: Bool { flags.contains(.runsScript) || keys.contains { !$0.flags.contains(.notKey) } }
+
+  fileprivate var mayUseSeveralKeys: Bool {
+    if keys.count == 1, case .range(last: 0, _, _)? = keys.first?.find { return false }
+    return usesKeys
+  }
 }

@@ -45,7 +45,8 @@ enum TypedCommandWriter {
   }
 
   static var files: [(name: String, text: String)] {
-    commands.map { file, commands in ("Typed+\(file).swift", TypedCommandSource(commands).text) }
+    let sources: [(file: String, source: TypedCommandSource)] = commands.map { ($0.file, TypedCommandSource($0.commands)) }
+    return sources.map { ("Typed+\($0.file).swift", $0.source.text) } + LocatedCommandSource.files(sources.map(\.source.located))
   }
 
   /// All methods with their labels, `zcount(_:min:max:)`.

@@ -14,19 +14,27 @@ extension ClusterKeyspace {
   func perform(_ batch: ForwardedBatch, until end: ContinuousClock.Instant? = nil) async throws -> [Result<Reply, TernError>] {
     if let invalid = batch.invalid { throw invalid }
     let end = end ?? .after(limit)
-    // A single server takes any keys together.
-    let route = isCluster ? try SlotRoute(batch.commands, in: table) : .anywhere
-    switch route {
+    switch try route(batch.commands) {
     case .slot(let slot):
       let readsReplica = reads == .replicas && !batch.writes && !batch.isTransaction
       return try await perform(batch, at: .slot(slot, readsReplica: readsReplica), until: end)
     case .anywhere: return try await perform(batch, at: .anyone, until: end)
     case .everywhere(let summary):
       guard !batch.isTransaction, let command = batch.commands.first else {
-        let names = batch.commands.map(\.name).joined(separator: ", ")
-        throw TernError(.severalSlots, "\(names): a command about all keys or servers cannot be part of a cluster's transaction")
+        let site: String = KeyspaceRequest.site(of: batch.commands)
+        throw TernError(.severalSlots, "\(site): a command about all keys or servers cannot be part of a cluster's transaction")
       }
       return [.success(try await performEverywhere(command, summary, until: end))]
+    }
+  }
+
+  private func route(_ commands: [KeyspaceRequest]) throws(TernError) -> SlotRoute {
+    // A single server takes any keys together.
+    guard isCluster else { return .anywhere }
+    do throws(TernError) {
+      return try SlotRoute(commands, in: table)
+    } catch {
+      throw TernError(.severalSlots, SlotViolation(at: KeyspaceRequest.site(of: commands), error).message)
     }
   }
 

@@ -13,31 +13,22 @@ public enum SlotCheck: String, Hashable, Sendable {
 
 /// Keys of several slots that were used together.
 package struct SlotViolation: Sendable {
-  /// Begins with the closure's file and line, or the names of the commands.
+  /// Begins with the file and line in the program, or with the name of one of its own commands.
   package let message: String
-  /// The same for all violations at one place in the program. Commands do not know their place, but their keys are similar there.
+  /// The same for all violations at one place in the program.
   let id: String
 }
 
 extension SlotCheck {
-  /// Runs a closure of the program, and then looks at its keys.
+  /// Runs a closure or commands of the program, and then looks at their keys.
+  ///
+  /// - Parameter site: where they are in the program
   package func run<Value>(at site: String, warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    try run(warn: warn, body) { SlotViolation(message: "\(site): \($0)", id: site) }
-  }
-
-  /// The same for commands.
-  package func run<Value>(_ names: String, warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    try run(warn: warn, body) { SlotViolation(names, $0) }
-  }
-
-  private func run<Value>(
-    warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value, _ violation: (String) -> SlotViolation
-  ) throws -> Value {
     guard self != .off else { return try body(nil) }
     let watch = KeyWatch()
     let value = try withExtendedLifetime(watch) { try body(watch) }
     if let (first, second) = watch.conflict {
-      try tell(violation(TernError.severalSlots(first.array, second.array).message), warn)
+      try tell(SlotViolation(at: site, .severalSlots(first.array, second.array)), warn)
     }
     return value
   }
@@ -48,7 +39,7 @@ extension SlotCheck {
     do throws(TernError) {
       _ = try SlotRoute(commands, in: table)
     } catch {
-      try tell(SlotViolation(KeyspaceRequest.names(commands), error.message), warn)
+      try tell(SlotViolation(at: KeyspaceRequest.site(of: commands), error), warn)
     }
   }
 
@@ -59,14 +50,19 @@ extension SlotCheck {
 }
 
 extension SlotViolation {
-  fileprivate init(_ names: String, _ problem: String) {
-    message = "\(names): \(problem)"
-    id = message.filter { !$0.isNumber }
+  init(at site: String, _ problem: TernError) {
+    message = "\(site): \(problem.message)"
+    id = site
   }
 }
 
 extension KeyspaceRequest {
-  package static func names(_ commands: [KeyspaceRequest]) -> String { commands.map(\.name).joined(separator: ", ") }
+  /// The place of the first command that knows it, and the names of all: `Shop/Cart.swift:41: INCR, EXPIRE`.
+  package static func site(of commands: [KeyspaceRequest]) -> String {
+    let names: String = commands.map(\.name).joined(separator: ", ")
+    guard let site = commands.lazy.compactMap(\.site).first(where: \.isInProgram) else { return names }
+    return "\(site): \(names)"
+  }
 }
 
 extension Node {
@@ -79,10 +75,10 @@ extension Node {
   /// For commands that are not in a closure.
   func checkingSlots<Value>(of commands: [KeyspaceRequest], _ body: (KeyWatch?) throws -> Value) throws -> Value {
     if closures.slotCheck == .off { return try body(nil) }
-    return try closures.slotCheck.run(KeyspaceRequest.names(commands), warn: { closures.tell($0) }, body)
+    return try closures.slotCheck.run(at: KeyspaceRequest.site(of: commands), warn: { closures.tell($0) }, body)
   }
 
-  /// For commands that another node runs.
+  /// For commands that another node runs, and those that wait.
   func checkSlots(_ commands: [KeyspaceRequest]) throws(TernError) {
     try closures.slotCheck.check(commands, in: host.commandTable, warn: { closures.tell($0) })
   }

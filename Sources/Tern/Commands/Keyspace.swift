@@ -20,10 +20,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// - Throws: the command's error reply. Commands about connections (`AUTH`, `SELECT`, `MULTI`, `SUBSCRIBE` …) fail with
   ///   ``TernError/Code/other``, as do commands that write where only reading is possible.
+  @_disfavoredOverload
   public func command(_ name: String, _ arguments: any KeyspaceBytes...) throws(TernError) -> Reply {
-    var request = KeyspaceRequest(word: Bytes(name))
-    for argument in arguments { request.add(Bytes(argument)) }
-    return try execute(request)
+    try execute(KeyspaceRequest(name: name, arguments: arguments))
   }
 }
 
@@ -31,12 +30,17 @@ extension KeyspaceReading where Self: ~Copyable {
 public struct KeyspaceRequest: Sendable {
   private(set) var bytes: [UInt8] = []
   private(set) var ends: [Int] = []
+  var site: CallSite?
 
   init(_ name: StaticString) {
     bytes.reserveCapacity(128)
     token(name)
   }
   init(word: Bytes) { add(word) }
+  init(name: String, arguments: [any KeyspaceBytes]) {
+    add(Bytes(name))
+    for argument in arguments { add(Bytes(argument)) }
+  }
 
   mutating func token(_ word: StaticString) {
     word.withUTF8Buffer { bytes.append(contentsOf: $0) }

@@ -9,6 +9,7 @@ extension KeyspaceReading where Self: ~Copyable {
   /// ```
   ///
   /// - Throws: what the script raises; ``TernError/Code/notConvertible`` if the answer means no `Value`.
+  @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
   ) throws(TernError) -> Value {
@@ -18,6 +19,7 @@ extension KeyspaceReading where Self: ~Copyable {
   /// Calls a function that only reads (`no-writes`).
   ///
   /// - Throws: as `eval`.
+  @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
   ) throws(TernError) -> Value {
@@ -35,6 +37,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// - Throws: what the script raises: what it wrote before stays, unless the closure that it is a part of throws.
   ///   ``TernError/Code/notConvertible`` if the answer means no `Value`.
   @discardableResult
+  @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
   ) throws(TernError) -> Value {
@@ -45,6 +48,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// - Throws: as `eval`.
   @discardableResult
+  @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
   ) throws(TernError) -> Value {
@@ -57,6 +61,7 @@ extension KeyspaceLeading {
   ///
   /// - Throws: as ``run(_:)``, and what the script raises.
   @discardableResult
+  @_disfavoredOverload
   public func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
   ) async throws -> Value {
@@ -67,6 +72,7 @@ extension KeyspaceLeading {
   ///
   /// - Throws: as ``run(_:)``, and what the function raises.
   @discardableResult
+  @_disfavoredOverload
   public func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
   ) async throws -> Value {
@@ -76,6 +82,7 @@ extension KeyspaceLeading {
 
 extension KeyspaceCommand where Value: ReplyConvertible {
   /// Runs a Lua script.
+  @_disfavoredOverload
   public static func eval(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Value.self
   ) -> KeyspaceCommand<Value> {
@@ -83,13 +90,14 @@ extension KeyspaceCommand where Value: ReplyConvertible {
   }
 
   /// Calls a function of a library.
+  @_disfavoredOverload
   public static func call(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Value.self
   ) -> KeyspaceCommand<Value> {
     KeyspaceCommand(script: "FCALL", function, keys, args, "call")
   }
 
-  fileprivate init(
+  init(
     script command: StaticString, _ script: some KeyspaceBytes, _ keys: [any KeyspaceBytes], _ args: [any KeyspaceBytes],
     _ method: StaticString
   ) {

@@ -12,6 +12,9 @@ public struct KeyspaceCommand<Value>: Sendable {
     self.decode = decode
   }
 
+  /// See `KeyspaceRequest.at`.
+  func at(_ fileID: StaticString, _ line: UInt) -> KeyspaceCommand { KeyspaceCommand(request.at(fileID, line), decode) }
+
   func result(of reply: Reply) throws(TernError) -> Value {
     do { return try decode(reply) } catch let error as TernError { throw error } catch { throw TernError(.other, "\(error)") }
   }
@@ -31,10 +34,9 @@ public struct KeyspaceCommand<Value>: Sendable {
 
 extension KeyspaceCommand where Value == Reply {
   /// Any command by its words: `.command("OBJECT", "FREQ", key)`.
+  @_disfavoredOverload
   public static func command(_ name: String, _ arguments: any KeyspaceBytes...) -> KeyspaceCommand<Reply> {
-    var request = KeyspaceRequest(word: Bytes(name))
-    for argument in arguments { request.add(Bytes(argument)) }
-    return KeyspaceCommand(request) { $0 }
+    KeyspaceCommand(KeyspaceRequest(name: name, arguments: arguments)) { $0 }
   }
 }
 

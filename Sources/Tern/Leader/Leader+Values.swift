@@ -111,6 +111,7 @@ extension Leader {
 
 extension KeyspaceCommand where Value == Void {
   /// Sets `key` to `value`, whatever it held. Without `expiresIn` it does not expire. Times are in whole milliseconds.
+  @_disfavoredOverload
   public static func set(
     _ key: some KeyspaceBytes, to value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil
   ) -> KeyspaceCommand<Void> {
@@ -122,6 +123,7 @@ extension KeyspaceCommand where Value == Void {
   ///
   /// - Parameter coder: ``Leader/coder``, or the coder of those who read the key.
   /// - Throws: ``TernError/Code/notEncodable``.
+  @_disfavoredOverload
   public static func set<Content: Encodable>(
     _ key: Key<Content>, to value: Content, expiresIn lifetime: Duration? = nil, coder: any ValueCoder
   ) throws(TernError) -> KeyspaceCommand<Void> {

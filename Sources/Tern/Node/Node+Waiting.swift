@@ -100,6 +100,7 @@ extension Node {
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
     try Task.checkCancellation()
     try check(HostThread.current)
+    if closures.slotCheck != .off { try checkSlots([request]) }
     let writes = request.withViews { host.writes($0) }
     let call = WaitingCall()
     guard let id = waiters.addBlocked({ core in self.giveUp(call, core, Self.notRunning) }) else { throw Self.notRunning }

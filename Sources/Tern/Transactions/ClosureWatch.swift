@@ -11,17 +11,6 @@ import TernEngine
   internal import Darwin
 #endif
 
-/// The place of a closure in the source. Created for each closure, so it must cost nothing.
-struct CallSite: Sendable, CustomStringConvertible {
-  private let file: StaticString
-  private let line: UInt
-  init(_ file: StaticString, _ line: UInt) {
-    self.file = file
-    self.line = line
-  }
-  var description: String { "\(file):\(line)" }
-}
-
 /// Logs, once for each place, closures that hold the node's lock for long and so block every connection.
 final class ClosureWatch: Sendable {
   let limitNanoseconds: Int64

@@ -48,7 +48,7 @@ final class CommandRegistry: CommandHost {
   }
 
   package func checkingSlots<Value>(_ command: String, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    try closures.slotCheck.run(command, warn: { closures.tell($0) }, body)
+    try closures.slotCheck.run(at: command, warn: { closures.tell($0) }, body)
   }
 
   package func running<Value>(_ command: String, _ body: () throws -> Value) throws -> Value {

@@ -83,6 +83,7 @@ extension KeyspaceCommand {
   /// A command of the program, for ``Leader/transaction(_:)`` and ``Leader/runWithToken(_:)``.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
+  @_disfavoredOverload
   public static func command<Command: CustomCommand>(_ command: Command) throws(TernError) -> KeyspaceCommand
   where Command.Output == Value {
     KeyspaceCommand(try KeyspaceRequest(command)) { try CommandValue.output(Value.self, in: $0, of: Command.name) }

@@ -262,9 +262,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `BITOP`, since Redis 2.6.0. Complexity: O(N) in the bytes of the longest string.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func bitop(operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes])
-    throws(TernError) -> Int
-  { try run(.bitop(operation: operation, destkey: destkey, keys: keys)) }
+  @_disfavoredOverload @discardableResult public func bitop(
+    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  ) throws(TernError) -> Int { try run(.bitop(operation: operation, destkey: destkey, keys: keys)) }
 
   /// Sets or clears one bit of a string, and returns what it was.
   ///
@@ -289,9 +289,9 @@ extension Leader {
     try await run(.bitfieldRo(key, getBlocks: getBlocks))
   }
   /// Joins strings bit by bit and keeps the result. `BITOP`.
-  @discardableResult public func bitop(operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
-    -> Int
-  { try await run(.bitop(operation: operation, destkey: destkey, keys: keys)) }
+  @_disfavoredOverload @discardableResult public func bitop(
+    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]
+  ) async throws -> Int { try await run(.bitop(operation: operation, destkey: destkey, keys: keys)) }
   /// Finds the first bit that is set, or clear. `BITPOS`.
   public func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil) async throws -> Int {
     try await run(.bitpos(key, bit: bit, range: range))
@@ -306,31 +306,27 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Counts the bits that are set in a string, or in a part of it. `BITCOUNT`.
-  public static func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) -> Self where Value == Int {
+  @_disfavoredOverload public static func bitcount(_ key: some KeyspaceBytes, range: BITCOUNT.Range? = nil) -> Self where Value == Int {
     Self(.init("BITCOUNT").value(key).part(range)) { try $0.asInteger() }
   }
   /// Reads and writes integers of any width inside a string. `BITFIELD`.
-  public static func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) -> Self where Value == [Int?] {
-    Self(.init("BITFIELD").value(key).parts(operations)) { try $0.asOptionalIntegerArray() }
-  }
+  @_disfavoredOverload public static func bitfield(_ key: some KeyspaceBytes, operations: [BITFIELD.Operation] = []) -> Self
+  where Value == [Int?] { Self(.init("BITFIELD").value(key).parts(operations)) { try $0.asOptionalIntegerArray() } }
   /// Reads integers of any width inside a string. `BITFIELD_RO`.
-  public static func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = []) -> Self where Value == [Int] {
-    Self(.init("BITFIELD_RO").value(key).parts(getBlocks, eachAfter: "GET")) { try $0.asIntegerArray() }
-  }
+  @_disfavoredOverload public static func bitfieldRo(_ key: some KeyspaceBytes, getBlocks: [BITFIELDRO.GetBlock] = []) -> Self
+  where Value == [Int] { Self(.init("BITFIELD_RO").value(key).parts(getBlocks, eachAfter: "GET")) { try $0.asIntegerArray() } }
   /// Joins strings bit by bit and keeps the result. `BITOP`.
-  public static func bitop(operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self where Value == Int {
-    Self(.init("BITOP").part(operation).value(destkey).values(keys)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func bitop(operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  where Value == Int { Self(.init("BITOP").part(operation).value(destkey).values(keys)) { try $0.asInteger() } }
   /// Finds the first bit that is set, or clear. `BITPOS`.
-  public static func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil) -> Self where Value == Int {
-    Self(.init("BITPOS").value(key).value(bit).part(range)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func bitpos(_ key: some KeyspaceBytes, bit: Int, range: BITPOS.Range? = nil) -> Self
+  where Value == Int { Self(.init("BITPOS").value(key).value(bit).part(range)) { try $0.asInteger() } }
   /// Returns one bit of a string. `GETBIT`.
-  public static func getbit(_ key: some KeyspaceBytes, offset: Int) -> Self where Value == Int {
+  @_disfavoredOverload public static func getbit(_ key: some KeyspaceBytes, offset: Int) -> Self where Value == Int {
     Self(.init("GETBIT").value(key).value(offset)) { try $0.asInteger() }
   }
   /// Sets or clears one bit of a string, and returns what it was. `SETBIT`.
-  public static func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) -> Self where Value == Int {
+  @_disfavoredOverload public static func setbit(_ key: some KeyspaceBytes, offset: Int, value: Int) -> Self where Value == Int {
     Self(.init("SETBIT").value(key).value(offset).value(value)) { try $0.asInteger() }
   }
 }

@@ -319,7 +319,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `GEOSEARCHSTORE`, since Redis 6.2.0. Complexity: O(N + M log M): N places in the area searched, M found.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func geosearchstore(
+  @_disfavoredOverload @discardableResult public func geosearchstore(
     destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
     order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false
   ) throws(TernError) -> Int {
@@ -356,7 +356,7 @@ extension Leader {
         key, from: from, by: by, order: order, countBlock: countBlock, withcoord: withcoord, withdist: withdist, withhash: withhash))
   }
   /// Keeps the places inside a circle or a box. `GEOSEARCHSTORE`.
-  @discardableResult public func geosearchstore(
+  @_disfavoredOverload @discardableResult public func geosearchstore(
     destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
     order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false
   ) async throws -> Int {
@@ -368,23 +368,25 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Adds places to a geo index. `GEOADD`.
-  public static func geoadd(_ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data])
-    -> Self where Value == Int
-  { Self(.init("GEOADD").value(key).part(condition).word("CH", if: change).parts(data)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func geoadd(
+    _ key: some KeyspaceBytes, condition: GEOADD.Condition? = nil, change: Bool = false, data: [GEOADD.Data]
+  ) -> Self where Value == Int {
+    Self(.init("GEOADD").value(key).part(condition).word("CH", if: change).parts(data)) { try $0.asInteger() }
+  }
   /// Returns how far apart two places are. `GEODIST`.
-  public static func geodist(_ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil)
-    -> Self where Value == Double?
-  { Self(.init("GEODIST").value(key).value(member1).value(member2).part(unit)) { try $0.asOptionalDouble() } }
+  @_disfavoredOverload public static func geodist(
+    _ key: some KeyspaceBytes, member1: some KeyspaceBytes, member2: some KeyspaceBytes, unit: GEODIST.Unit? = nil
+  ) -> Self where Value == Double? {
+    Self(.init("GEODIST").value(key).value(member1).value(member2).part(unit)) { try $0.asOptionalDouble() }
+  }
   /// Returns the geohashes of places. `GEOHASH`.
-  public static func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
-    Self(.init("GEOHASH").value(key).values(members)) { try $0.asOptionalBytesArray() }
-  }
+  @_disfavoredOverload public static func geohash(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  where Value == [Bytes?] { Self(.init("GEOHASH").value(key).values(members)) { try $0.asOptionalBytesArray() } }
   /// Returns the coordinates of places. `GEOPOS`.
-  public static func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == [GeoCoordinates?] {
-    Self(.init("GEOPOS").value(key).values(members)) { try $0.asOptionalCoordinatesArray() }
-  }
+  @_disfavoredOverload public static func geopos(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  where Value == [GeoCoordinates?] { Self(.init("GEOPOS").value(key).values(members)) { try $0.asOptionalCoordinatesArray() } }
   /// Finds the places inside a circle or a box. `GEOSEARCH`.
-  public static func geosearch(
+  @_disfavoredOverload public static func geosearch(
     _ key: some KeyspaceBytes, from: GEOSEARCH.From, by: GEOSEARCH.By, order: GEOSEARCH.Order? = nil,
     countBlock: GEOSEARCH.CountBlock? = nil, withcoord: Bool = false, withdist: Bool = false, withhash: Bool = false
   ) -> Self where Value == [GeoMatch] {
@@ -395,7 +397,7 @@ extension KeyspaceCommand {
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Keeps the places inside a circle or a box. `GEOSEARCHSTORE`.
-  public static func geosearchstore(
+  @_disfavoredOverload public static func geosearchstore(
     destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
     order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false
   ) -> Self where Value == Int {

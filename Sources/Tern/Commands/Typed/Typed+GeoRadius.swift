@@ -217,7 +217,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `GEORADIUS`, since Redis 3.2.0. Complexity: O(N + M log M): N places in the area searched, M found.
   /// Deprecated since 6.2.0: `GEOSEARCH` or `GEOSEARCHSTORE`, `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func georadius(
+  @_disfavoredOverload @discardableResult public func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
     store: GEORADIUS.Store? = nil
@@ -233,7 +233,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `GEORADIUSBYMEMBER`, since Redis 3.2.0. Complexity: O(N + M log M): N places in the area searched, M found.
   /// Deprecated since 6.2.0: `GEOSEARCH` or `GEOSEARCHSTORE`, `FROMMEMBER` and `BYRADIUS`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func georadiusbymember(
+  @_disfavoredOverload @discardableResult public func georadiusbymember(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
@@ -247,7 +247,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
 extension Leader {
   /// Finds the places around a point, and may keep them. `GEORADIUS`.
-  @discardableResult public func georadius(
+  @_disfavoredOverload @discardableResult public func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
     store: GEORADIUS.Store? = nil
@@ -268,7 +268,7 @@ extension Leader {
         withhash: withhash, countBlock: countBlock, order: order))
   }
   /// Finds the places around a place, and may keep them. `GEORADIUSBYMEMBER`.
-  @discardableResult public func georadiusbymember(
+  @_disfavoredOverload @discardableResult public func georadiusbymember(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
@@ -293,7 +293,7 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Finds the places around a point, and may keep them. `GEORADIUS`.
-  public static func georadius(
+  @_disfavoredOverload public static func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
     store: GEORADIUS.Store? = nil
@@ -305,7 +305,7 @@ extension KeyspaceCommand {
     ) { try $0.asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a point. `GEORADIUS_RO`.
-  public static func georadiusRo(
+  @_disfavoredOverload public static func georadiusRo(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUSRO.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSRO.CountBlock? = nil, order: GEORADIUSRO.Order? = nil
   ) -> Self where Value == [GeoMatch] {
@@ -316,7 +316,7 @@ extension KeyspaceCommand {
     ) { try $0.asGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a place, and may keep them. `GEORADIUSBYMEMBER`.
-  public static func georadiusbymember(
+  @_disfavoredOverload public static func georadiusbymember(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
     store: GEORADIUSBYMEMBER.Store? = nil
@@ -328,7 +328,7 @@ extension KeyspaceCommand {
     ) { try $0.asStoredGeoMatches(hasDistance: withdist, hasHash: withhash, hasCoordinates: withcoord) }
   }
   /// Finds the places around a place. `GEORADIUSBYMEMBER_RO`.
-  public static func georadiusbymemberRo(
+  @_disfavoredOverload public static func georadiusbymemberRo(
     _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBERRO.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBERRO.CountBlock? = nil,
     order: GEORADIUSBYMEMBERRO.Order? = nil

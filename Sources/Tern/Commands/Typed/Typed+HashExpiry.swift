@@ -187,15 +187,15 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Lets fields of a hash expire after some seconds. `HEXPIRE`.
-  public static func hexpire(_ key: some KeyspaceBytes, seconds: Int, condition: HEXPIRE.Condition? = nil, fields: [some KeyspaceBytes])
-    -> Self where Value == [Int]
-  {
+  @_disfavoredOverload public static func hexpire(
+    _ key: some KeyspaceBytes, seconds: Int, condition: HEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
+  ) -> Self where Value == [Int] {
     Self(.init("HEXPIRE").value(key).value(seconds).part(condition).value(fields.count, after: "FIELDS").values(fields)) {
       try $0.asIntegerArray()
     }
   }
   /// Lets fields of a hash expire at a time in seconds. `HEXPIREAT`.
-  public static func hexpireat(
+  @_disfavoredOverload public static func hexpireat(
     _ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: HEXPIREAT.Condition? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(
@@ -204,15 +204,16 @@ extension KeyspaceCommand {
     ) { try $0.asIntegerArray() }
   }
   /// Returns when fields of a hash expire, in seconds. `HEXPIRETIME`.
-  public static func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
+  @_disfavoredOverload public static func hexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
+  where Value == [Int] {
     Self(.init("HEXPIRETIME").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
   /// Removes the expiry of fields of a hash. `HPERSIST`.
-  public static func hpersist(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
+  @_disfavoredOverload public static func hpersist(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
     Self(.init("HPERSIST").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
   /// Lets fields of a hash expire after some milliseconds. `HPEXPIRE`.
-  public static func hpexpire(
+  @_disfavoredOverload public static func hpexpire(
     _ key: some KeyspaceBytes, milliseconds: Int, condition: HPEXPIRE.Condition? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(.init("HPEXPIRE").value(key).value(milliseconds).part(condition).value(fields.count, after: "FIELDS").values(fields)) {
@@ -220,7 +221,7 @@ extension KeyspaceCommand {
     }
   }
   /// Lets fields of a hash expire at a time in milliseconds. `HPEXPIREAT`.
-  public static func hpexpireat(
+  @_disfavoredOverload public static func hpexpireat(
     _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: HPEXPIREAT.Condition? = nil, fields: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(
@@ -229,15 +230,16 @@ extension KeyspaceCommand {
     ) { try $0.asIntegerArray() }
   }
   /// Returns when fields of a hash expire, in milliseconds. `HPEXPIRETIME`.
-  public static func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
+  @_disfavoredOverload public static func hpexpiretime(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self
+  where Value == [Int] {
     Self(.init("HPEXPIRETIME").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
   /// Returns the milliseconds until fields of a hash expire. `HPTTL`.
-  public static func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
+  @_disfavoredOverload public static func hpttl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
     Self(.init("HPTTL").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
   /// Returns the seconds until fields of a hash expire. `HTTL`.
-  public static func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
+  @_disfavoredOverload public static func httl(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Int] {
     Self(.init("HTTL").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asIntegerArray() }
   }
 }

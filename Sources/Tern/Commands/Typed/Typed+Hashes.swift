@@ -347,69 +347,72 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Removes fields of a hash. `HDEL`.
-  public static func hdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func hdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("HDEL").value(key).values(fields)) { try $0.asInteger() }
   }
   /// Tells whether a hash has a field. `HEXISTS`.
-  public static func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func hexists(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("HEXISTS").value(key).value(field)) { try $0.asInteger() }
   }
   /// Returns the value of a field. `HGET`.
-  public static func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func hget(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("HGET").value(key).value(field)) { try $0.asOptionalBytes() }
   }
   /// Returns all fields of a hash with their values. `HGETALL`.
-  public static func hgetall(_ key: some KeyspaceBytes) -> Self where Value == [Bytes: Bytes] {
+  @_disfavoredOverload public static func hgetall(_ key: some KeyspaceBytes) -> Self where Value == [Bytes: Bytes] {
     Self(.init("HGETALL").value(key)) { try $0.asDictionary() }
   }
   /// Returns the values of fields and removes them. `HGETDEL`.
-  public static func hgetdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
+  @_disfavoredOverload public static func hgetdel(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
     Self(.init("HGETDEL").value(key).value(fields.count, after: "FIELDS").values(fields)) { try $0.asOptionalBytesArray() }
   }
   /// Returns the values of fields, and lets them expire or not. `HGETEX`.
-  public static func hgetex(_ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes]) -> Self
-  where Value == [Bytes?] {
+  @_disfavoredOverload public static func hgetex(
+    _ key: some KeyspaceBytes, expiration: HGETEX.Expiration? = nil, fields: [some KeyspaceBytes]
+  ) -> Self where Value == [Bytes?] {
     Self(.init("HGETEX").value(key).part(expiration).value(fields.count, after: "FIELDS").values(fields)) { try $0.asOptionalBytesArray() }
   }
   /// Adds to the integer in a field. `HINCRBY`.
-  public static func hincrby(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int) -> Self where Value == Int {
-    Self(.init("HINCRBY").value(key).value(field).value(increment)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func hincrby(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Int) -> Self
+  where Value == Int { Self(.init("HINCRBY").value(key).value(field).value(increment)) { try $0.asInteger() } }
   /// Adds to the floating-point number in a field. `HINCRBYFLOAT`.
-  public static func hincrbyfloat(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double) -> Self where Value == Bytes {
-    Self(.init("HINCRBYFLOAT").value(key).value(field).value(increment)) { try $0.asBytes() }
-  }
+  @_disfavoredOverload public static func hincrbyfloat(_ key: some KeyspaceBytes, field: some KeyspaceBytes, increment: Double) -> Self
+  where Value == Bytes { Self(.init("HINCRBYFLOAT").value(key).value(field).value(increment)) { try $0.asBytes() } }
   /// Returns the names of all fields of a hash. `HKEYS`.
-  public static func hkeys(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func hkeys(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("HKEYS").value(key)) { try $0.asBytesArray() }
   }
   /// Counts the fields of a hash. `HLEN`.
-  public static func hlen(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("HLEN").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func hlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("HLEN").value(key)) { try $0.asInteger() }
+  }
   /// Returns the values of several fields. `HMGET`.
-  public static func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
+  @_disfavoredOverload public static func hmget(_ key: some KeyspaceBytes, fields: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
     Self(.init("HMGET").value(key).values(fields)) { try $0.asOptionalBytesArray() }
   }
   /// Sets several fields of a hash. `HMSET`.
-  public static func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data]) -> Self where Value == Void {
+  @_disfavoredOverload public static func hmset(_ key: some KeyspaceBytes, data: [HMSET.Data]) -> Self where Value == Void {
     Self(.init("HMSET").value(key).parts(data)) { _ in }
   }
   /// Returns fields of a hash by chance. `HRANDFIELD`.
-  public static func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil) -> Self where Value == HashFields {
+  @_disfavoredOverload public static func hrandfield(_ key: some KeyspaceBytes, options: HRANDFIELD.Options? = nil) -> Self
+  where Value == HashFields {
     Self(.init("HRANDFIELD").value(key).part(options)) { try $0.asHashFields(hasValues: options?.withvalues == true) }
   }
   /// Walks over the fields of a hash in steps. `HSCAN`.
-  public static func hscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false) -> Self
-  where Value == ScanPage<HashFields> {
+  @_disfavoredOverload public static func hscan(
+    _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false
+  ) -> Self where Value == ScanPage<HashFields> {
     Self(.init("HSCAN").value(key).value(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT").word("NOVALUES", if: novalues)) {
       try $0.asHashScanPage(hasValues: !novalues)
     }
   }
   /// Sets fields of a hash. `HSET`.
-  public static func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) -> Self where Value == Int {
+  @_disfavoredOverload public static func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) -> Self where Value == Int {
     Self(.init("HSET").value(key).parts(data)) { try $0.asInteger() }
   }
   /// Sets fields of a hash, and when they expire. `HSETEX`.
-  public static func hsetex(
+  @_disfavoredOverload public static func hsetex(
     _ key: some KeyspaceBytes, fieldsCondition: HSETEX.FieldsCondition? = nil, expiration: HSETEX.Expiration? = nil,
     fieldsData: [HSETEX.FieldsData]
   ) -> Self where Value == Int {
@@ -418,15 +421,14 @@ extension KeyspaceCommand {
     }
   }
   /// Sets a field of a hash, if it does not exist. `HSETNX`.
-  public static func hsetnx(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
-    Self(.init("HSETNX").value(key).value(field).value(value)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func hsetnx(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("HSETNX").value(key).value(field).value(value)) { try $0.asInteger() } }
   /// Returns how many bytes the value of a field has. `HSTRLEN`.
-  public static func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func hstrlen(_ key: some KeyspaceBytes, field: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("HSTRLEN").value(key).value(field)) { try $0.asInteger() }
   }
   /// Returns the values of all fields of a hash. `HVALS`.
-  public static func hvals(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func hvals(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("HVALS").value(key)) { try $0.asBytesArray() }
   }
 }

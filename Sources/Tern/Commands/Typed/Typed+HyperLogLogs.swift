@@ -5,7 +5,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `PFCOUNT`, since Redis 2.8.9. Complexity: O(1) for one key; O(N) in the keys, at a higher constant cost.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func pfcount(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.pfcount(keys: keys)) }
+  @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.pfcount(keys: keys)) }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
@@ -21,7 +21,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `PFMERGE`, since Redis 2.8.9. Complexity: O(N) in the keys, at a high constant cost.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) throws(TernError) {
+  @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) throws(TernError) {
     try run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys))
   }
 }
@@ -32,24 +32,23 @@ extension Leader {
     try await run(.pfadd(key, elements: elements))
   }
   /// Estimates how many different elements HyperLogLogs have seen. `PFCOUNT`.
-  public func pfcount(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.pfcount(keys: keys)) }
+  @_disfavoredOverload public func pfcount(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.pfcount(keys: keys)) }
   /// Joins HyperLogLogs into one. `PFMERGE`.
-  public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) async throws {
+  @_disfavoredOverload public func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) async throws {
     try await run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys))
   }
 }
 
 extension KeyspaceCommand {
   /// Adds elements to a HyperLogLog. `PFADD`.
-  public static func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) -> Self where Value == Int {
+  @_disfavoredOverload public static func pfadd(_ key: some KeyspaceBytes, elements: [Bytes] = []) -> Self where Value == Int {
     Self(.init("PFADD").value(key).parts(elements)) { try $0.asInteger() }
   }
   /// Estimates how many different elements HyperLogLogs have seen. `PFCOUNT`.
-  public static func pfcount(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func pfcount(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("PFCOUNT").values(keys)) { try $0.asInteger() }
   }
   /// Joins HyperLogLogs into one. `PFMERGE`.
-  public static func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) -> Self where Value == Void {
-    Self(.init("PFMERGE").value(destkey).values(sourcekeys)) { _ in }
-  }
+  @_disfavoredOverload public static func pfmerge(destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes]) -> Self
+  where Value == Void { Self(.init("PFMERGE").value(destkey).values(sourcekeys)) { _ in } }
 }

@@ -163,37 +163,39 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Lets a key expire after some seconds. `EXPIRE`.
-  public static func expire(_ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil) -> Self where Value == Int {
-    Self(.init("EXPIRE").value(key).value(seconds).part(condition)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func expire(_ key: some KeyspaceBytes, seconds: Int, condition: EXPIRE.Condition? = nil) -> Self
+  where Value == Int { Self(.init("EXPIRE").value(key).value(seconds).part(condition)) { try $0.asInteger() } }
   /// Lets a key expire at a time in seconds. `EXPIREAT`.
-  public static func expireat(_ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil) -> Self
-  where Value == Int {
-    Self(.init("EXPIREAT").value(key).time(unixTimeSeconds, inMilliseconds: false).part(condition)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func expireat(_ key: some KeyspaceBytes, unixTimeSeconds: Date, condition: EXPIREAT.Condition? = nil)
+    -> Self where Value == Int
+  { Self(.init("EXPIREAT").value(key).time(unixTimeSeconds, inMilliseconds: false).part(condition)) { try $0.asInteger() } }
   /// Returns when a key expires, in seconds. `EXPIRETIME`.
-  public static func expiretime(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func expiretime(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("EXPIRETIME").value(key)) { try $0.asInteger() }
   }
   /// Removes the expiry of a key. `PERSIST`.
-  public static func persist(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func persist(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("PERSIST").value(key)) { try $0.asInteger() }
   }
   /// Lets a key expire after some milliseconds. `PEXPIRE`.
-  public static func pexpire(_ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil) -> Self where Value == Int {
-    Self(.init("PEXPIRE").value(key).value(milliseconds).part(condition)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func pexpire(_ key: some KeyspaceBytes, milliseconds: Int, condition: PEXPIRE.Condition? = nil) -> Self
+  where Value == Int { Self(.init("PEXPIRE").value(key).value(milliseconds).part(condition)) { try $0.asInteger() } }
   /// Lets a key expire at a time in milliseconds. `PEXPIREAT`.
-  public static func pexpireat(_ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil) -> Self
-  where Value == Int {
+  @_disfavoredOverload public static func pexpireat(
+    _ key: some KeyspaceBytes, unixTimeMilliseconds: Date, condition: PEXPIREAT.Condition? = nil
+  ) -> Self where Value == Int {
     Self(.init("PEXPIREAT").value(key).time(unixTimeMilliseconds, inMilliseconds: true).part(condition)) { try $0.asInteger() }
   }
   /// Returns when a key expires, in milliseconds. `PEXPIRETIME`.
-  public static func pexpiretime(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func pexpiretime(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("PEXPIRETIME").value(key)) { try $0.asInteger() }
   }
   /// Returns the milliseconds until a key expires. `PTTL`.
-  public static func pttl(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("PTTL").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func pttl(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("PTTL").value(key)) { try $0.asInteger() }
+  }
   /// Returns the seconds until a key expires. `TTL`.
-  public static func ttl(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("TTL").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func ttl(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("TTL").value(key)) { try $0.asInteger() }
+  }
 }

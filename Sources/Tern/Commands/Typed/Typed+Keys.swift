@@ -61,7 +61,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `EXISTS`, since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func exists(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.exists(keys: keys)) }
+  @_disfavoredOverload public func exists(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.exists(keys: keys)) }
 
   /// Lists the keys that match a pattern.
   ///
@@ -111,7 +111,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `SORT_RO`, since Redis 7.0.0. Complexity: O(N + M log M): N elements, M of them returned; O(N) unsorted.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func sortRo(
+  @_disfavoredOverload public func sortRo(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
     sorting: Bool = false
   ) throws(TernError) -> [Bytes?] {
@@ -122,7 +122,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `TOUCH`, since Redis 3.2.1. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func touch(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.touch(keys: keys)) }
+  @_disfavoredOverload public func touch(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.touch(keys: keys)) }
 
   /// Names the type of the value at a key.
   ///
@@ -136,7 +136,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `COPY`, since Redis 6.2.0. Complexity: O(N) in the size of the value.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func copy(
+  @_disfavoredOverload @discardableResult public func copy(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false
   ) throws(TernError) -> Int { try run(.copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace)) }
 
@@ -144,7 +144,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `DEL`, since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func del(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.del(keys: keys)) }
+  @_disfavoredOverload @discardableResult public func del(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.del(keys: keys)) }
 
   /// Moves a key to another database.
   ///
@@ -156,15 +156,17 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `RENAME`, since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) throws(TernError) { try run(.rename(key, newkey: newkey)) }
+  @_disfavoredOverload public func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) throws(TernError) {
+    try run(.rename(key, newkey: newkey))
+  }
 
   /// Gives a key another name, if that is free.
   ///
   /// `RENAMENX`, since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) throws(TernError) -> Int {
-    try run(.renamenx(key, newkey: newkey))
-  }
+  @_disfavoredOverload @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) throws(TernError)
+    -> Int
+  { try run(.renamenx(key, newkey: newkey)) }
 
   /// Makes a key from a serialized value.
   ///
@@ -182,7 +184,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SORT`, since Redis 1.0.0. Complexity: O(N + M log M): N elements, M of them returned; O(N) unsorted.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func sort(
+  @_disfavoredOverload @discardableResult public func sort(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
     sorting: Bool = false, destination: Bytes? = nil
   ) throws(TernError) -> FoundOrStored<Bytes?> {
@@ -194,20 +196,24 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `UNLINK`, since Redis 4.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func unlink(keys: [some KeyspaceBytes]) throws(TernError) -> Int { try run(.unlink(keys: keys)) }
+  @_disfavoredOverload @discardableResult public func unlink(keys: [some KeyspaceBytes]) throws(TernError) -> Int {
+    try run(.unlink(keys: keys))
+  }
 }
 
 extension Leader {
   /// Copies the value at a key to another key. `COPY`.
-  @discardableResult public func copy(
+  @_disfavoredOverload @discardableResult public func copy(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false
   ) async throws -> Int { try await run(.copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace)) }
   /// Removes keys. `DEL`.
-  @discardableResult public func del(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.del(keys: keys)) }
+  @_disfavoredOverload @discardableResult public func del(keys: [some KeyspaceBytes]) async throws -> Int {
+    try await run(.del(keys: keys))
+  }
   /// Returns the value at a key in serialized form. `DUMP`.
   public func dump(_ key: some KeyspaceBytes) async throws -> Bytes? { try await run(.dump(key)) }
   /// Counts how many of the given keys exist. `EXISTS`.
-  public func exists(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.exists(keys: keys)) }
+  @_disfavoredOverload public func exists(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.exists(keys: keys)) }
   /// Lists the keys that match a pattern. `KEYS`.
   public func keys(pattern: some KeyspaceBytes) async throws -> [Bytes] { try await run(.keys(pattern: pattern)) }
   /// Moves a key to another database. `MOVE`.
@@ -223,9 +229,11 @@ extension Leader {
   /// Returns some key. `RANDOMKEY`.
   public func randomkey() async throws -> Bytes? { try await run(.randomkey()) }
   /// Gives a key another name, over whatever has it. `RENAME`.
-  public func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) async throws { try await run(.rename(key, newkey: newkey)) }
+  @_disfavoredOverload public func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) async throws {
+    try await run(.rename(key, newkey: newkey))
+  }
   /// Gives a key another name, if that is free. `RENAMENX`.
-  @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) async throws -> Int {
+  @_disfavoredOverload @discardableResult public func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) async throws -> Int {
     try await run(.renamenx(key, newkey: newkey))
   }
   /// Makes a key from a serialized value. `RESTORE`.
@@ -241,7 +249,7 @@ extension Leader {
     try await run(.scan(cursor: cursor, pattern: pattern, count: count, type: type))
   }
   /// Sorts the elements of a list, set or sorted set, and may keep the result. `SORT`.
-  @discardableResult public func sort(
+  @_disfavoredOverload @discardableResult public func sort(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
     sorting: Bool = false, destination: Bytes? = nil
   ) async throws -> FoundOrStored<Bytes?> {
@@ -249,37 +257,41 @@ extension Leader {
       .sort(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting, destination: destination))
   }
   /// Sorts the elements of a list, set or sorted set. `SORT_RO`.
-  public func sortRo(
+  @_disfavoredOverload public func sortRo(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
     sorting: Bool = false
   ) async throws -> [Bytes?] {
     try await run(.sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting))
   }
   /// Counts how many of the given keys exist, and marks them as used. `TOUCH`.
-  public func touch(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.touch(keys: keys)) }
+  @_disfavoredOverload public func touch(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.touch(keys: keys)) }
   /// Names the type of the value at a key. `TYPE`.
   public func type(_ key: some KeyspaceBytes) async throws -> Bytes { try await run(.type(key)) }
   /// Removes keys, and frees large values later. `UNLINK`.
-  @discardableResult public func unlink(keys: [some KeyspaceBytes]) async throws -> Int { try await run(.unlink(keys: keys)) }
+  @_disfavoredOverload @discardableResult public func unlink(keys: [some KeyspaceBytes]) async throws -> Int {
+    try await run(.unlink(keys: keys))
+  }
 }
 
 extension KeyspaceCommand {
   /// Copies the value at a key to another key. `COPY`.
-  public static func copy(source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false)
-    -> Self where Value == Int
-  {
+  @_disfavoredOverload public static func copy(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false
+  ) -> Self where Value == Int {
     Self(.init("COPY").value(source).value(destination).part(destinationDb, after: "DB").word("REPLACE", if: replace)) {
       try $0.asInteger()
     }
   }
   /// Removes keys. `DEL`.
-  public static func del(keys: [some KeyspaceBytes]) -> Self where Value == Int { Self(.init("DEL").values(keys)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func del(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+    Self(.init("DEL").values(keys)) { try $0.asInteger() }
+  }
   /// Returns the value at a key in serialized form. `DUMP`.
-  public static func dump(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func dump(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("DUMP").value(key)) { try $0.asOptionalBytes() }
   }
   /// Counts how many of the given keys exist. `EXISTS`.
-  public static func exists(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func exists(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("EXISTS").values(keys)) { try $0.asInteger() }
   }
   /// Lists the keys that match a pattern. `KEYS`.
@@ -287,37 +299,37 @@ extension KeyspaceCommand {
     Self(.init("KEYS").value(pattern)) { try $0.asBytesArray() }
   }
   /// Moves a key to another database. `MOVE`.
-  public static func move(_ key: some KeyspaceBytes, db: Int) -> Self where Value == Int {
+  @_disfavoredOverload public static func move(_ key: some KeyspaceBytes, db: Int) -> Self where Value == Int {
     Self(.init("MOVE").value(key).value(db)) { try $0.asInteger() }
   }
   /// Names the encoding of a value. `OBJECT ENCODING`.
-  public static func objectEncoding(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func objectEncoding(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("OBJECT").word("ENCODING").value(key)) { try $0.asOptionalBytes() }
   }
   /// Returns how often a value is used. `OBJECT FREQ`.
-  public static func objectFreq(_ key: some KeyspaceBytes) -> Self where Value == Int? {
+  @_disfavoredOverload public static func objectFreq(_ key: some KeyspaceBytes) -> Self where Value == Int? {
     Self(.init("OBJECT").word("FREQ").value(key)) { try $0.asOptionalInteger() }
   }
   /// Returns the seconds since a value was last used. `OBJECT IDLETIME`.
-  public static func objectIdletime(_ key: some KeyspaceBytes) -> Self where Value == Int? {
+  @_disfavoredOverload public static func objectIdletime(_ key: some KeyspaceBytes) -> Self where Value == Int? {
     Self(.init("OBJECT").word("IDLETIME").value(key)) { try $0.asOptionalInteger() }
   }
   /// Returns the number of references to a value. `OBJECT REFCOUNT`.
-  public static func objectRefcount(_ key: some KeyspaceBytes) -> Self where Value == Int? {
+  @_disfavoredOverload public static func objectRefcount(_ key: some KeyspaceBytes) -> Self where Value == Int? {
     Self(.init("OBJECT").word("REFCOUNT").value(key)) { try $0.asOptionalInteger() }
   }
   /// Returns some key. `RANDOMKEY`.
   public static func randomkey() -> Self where Value == Bytes? { Self(.init("RANDOMKEY")) { try $0.asOptionalBytes() } }
   /// Gives a key another name, over whatever has it. `RENAME`.
-  public static func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self where Value == Void {
+  @_disfavoredOverload public static func rename(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self where Value == Void {
     Self(.init("RENAME").value(key).value(newkey)) { _ in }
   }
   /// Gives a key another name, if that is free. `RENAMENX`.
-  public static func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func renamenx(_ key: some KeyspaceBytes, newkey: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("RENAMENX").value(key).value(newkey)) { try $0.asInteger() }
   }
   /// Makes a key from a serialized value. `RESTORE`.
-  public static func restore(
+  @_disfavoredOverload public static func restore(
     _ key: some KeyspaceBytes, ttl: Int, serializedValue: some KeyspaceBytes, replace: Bool = false, absttl: Bool = false,
     seconds: Int? = nil, frequency: Int? = nil
   ) -> Self where Value == Void {
@@ -335,7 +347,7 @@ extension KeyspaceCommand {
     }
   }
   /// Sorts the elements of a list, set or sorted set, and may keep the result. `SORT`.
-  public static func sort(
+  @_disfavoredOverload public static func sort(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
     sorting: Bool = false, destination: Bytes? = nil
   ) -> Self where Value == FoundOrStored<Bytes?> {
@@ -345,7 +357,7 @@ extension KeyspaceCommand {
     ) { try $0.asSorted() }
   }
   /// Sorts the elements of a list, set or sorted set. `SORT_RO`.
-  public static func sortRo(
+  @_disfavoredOverload public static func sortRo(
     _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
     sorting: Bool = false
   ) -> Self where Value == [Bytes?] {
@@ -355,13 +367,15 @@ extension KeyspaceCommand {
     ) { try $0.asOptionalBytesArray() }
   }
   /// Counts how many of the given keys exist, and marks them as used. `TOUCH`.
-  public static func touch(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func touch(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("TOUCH").values(keys)) { try $0.asInteger() }
   }
   /// Names the type of the value at a key. `TYPE`.
-  public static func type(_ key: some KeyspaceBytes) -> Self where Value == Bytes { Self(.init("TYPE").value(key)) { try $0.asBytes() } }
+  @_disfavoredOverload public static func type(_ key: some KeyspaceBytes) -> Self where Value == Bytes {
+    Self(.init("TYPE").value(key)) { try $0.asBytes() }
+  }
   /// Removes keys, and frees large values later. `UNLINK`.
-  public static func unlink(keys: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func unlink(keys: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("UNLINK").values(keys)) { try $0.asInteger() }
   }
 }

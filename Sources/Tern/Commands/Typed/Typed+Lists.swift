@@ -114,7 +114,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `LMOVE`, since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func lmove(
+  @_disfavoredOverload @discardableResult public func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
   ) throws(TernError) -> Bytes? { try run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto)) }
 
@@ -122,9 +122,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `LMPOP`, since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil) throws(TernError) -> Popped<
-    [Bytes]
-  >? { try run(.lmpop(keys: keys, where: `where`, count: count)) }
+  @_disfavoredOverload @discardableResult public func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil)
+    throws(TernError) -> Popped<[Bytes]>?
+  { try run(.lmpop(keys: keys, where: `where`, count: count)) }
 
   /// Takes elements from the head of a list.
   ///
@@ -185,9 +185,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   /// `RPOPLPUSH`, since Redis 1.2.0. Complexity: O(1).
   /// Deprecated since 6.2.0: `LMOVE` from `RIGHT` to `LEFT`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) throws(TernError) -> Bytes? {
-    try run(.rpoplpush(source: source, destination: destination))
-  }
+  @_disfavoredOverload @discardableResult public func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes)
+    throws(TernError) -> Bytes?
+  { try run(.rpoplpush(source: source, destination: destination)) }
 
   /// Puts elements at the tail of a list.
   ///
@@ -211,7 +211,7 @@ extension Node {
   ///
   /// `BLMOVE`, since Redis 6.2.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func blmove(
+  @_disfavoredOverload @discardableResult public func blmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto, timeout: Double
   ) async throws -> Bytes? {
     try await executeWaiting(.init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout))
@@ -222,9 +222,9 @@ extension Node {
   ///
   /// `BLMPOP`, since Redis 7.0.0. Complexity: O(N + M): N keys, M elements returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func blmpop(timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil) async throws
-    -> Popped<[Bytes]>?
-  {
+  @_disfavoredOverload @discardableResult public func blmpop(
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil
+  ) async throws -> Popped<[Bytes]>? {
     try await executeWaiting(.init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
       .asPoppedElements()
   }
@@ -233,7 +233,7 @@ extension Node {
   ///
   /// `BLPOP`, since Redis 2.0.0. Complexity: O(N) in the keys.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
+  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
     try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement()
   }
 
@@ -241,7 +241,7 @@ extension Node {
   ///
   /// `BRPOP`, since Redis 2.0.0. Complexity: O(N) in the keys.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
+  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
     try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement()
   }
 
@@ -250,9 +250,11 @@ extension Node {
   /// `BRPOPLPUSH`, since Redis 2.2.0. Complexity: O(1).
   /// Deprecated since 6.2.0: `BLMOVE` from `RIGHT` to `LEFT`.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func brpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double) async throws
-    -> Bytes?
-  { try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout)).asOptionalBytes() }
+  @_disfavoredOverload @discardableResult public func brpoplpush(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double
+  ) async throws -> Bytes? {
+    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout)).asOptionalBytes()
+  }
 }
 
 extension Leader {
@@ -265,11 +267,12 @@ extension Leader {
   /// Counts the elements of a list. `LLEN`.
   public func llen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.llen(key)) }
   /// Moves an element from an end of a list to an end of another. `LMOVE`.
-  @discardableResult public func lmove(
+  @_disfavoredOverload @discardableResult public func lmove(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
   ) async throws -> Bytes? { try await run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto)) }
   /// Takes elements from the first list that has any. `LMPOP`.
-  @discardableResult public func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil) async throws -> Popped<[Bytes]>?
+  @_disfavoredOverload @discardableResult public func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil)
+    async throws -> Popped<[Bytes]>?
   { try await run(.lmpop(keys: keys, where: `where`, count: count)) }
   /// Takes elements from the head of a list. `LPOP`.
   @discardableResult public func lpop(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
@@ -306,9 +309,9 @@ extension Leader {
     try await run(.rpop(key, count: count))
   }
   /// Moves the last element of a list to the head of another. `RPOPLPUSH`.
-  @discardableResult public func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) async throws -> Bytes? {
-    try await run(.rpoplpush(source: source, destination: destination))
-  }
+  @_disfavoredOverload @discardableResult public func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) async throws
+    -> Bytes?
+  { try await run(.rpoplpush(source: source, destination: destination)) }
   /// Puts elements at the tail of a list. `RPUSH`.
   @discardableResult public func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
     try await run(.rpush(key, elements: elements))
@@ -321,73 +324,75 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Returns the element at an index. `LINDEX`.
-  public static func lindex(_ key: some KeyspaceBytes, index: Int) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func lindex(_ key: some KeyspaceBytes, index: Int) -> Self where Value == Bytes? {
     Self(.init("LINDEX").value(key).value(index)) { try $0.asOptionalBytes() }
   }
   /// Puts an element before or after another. `LINSERT`.
-  public static func linsert(_ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes)
-    -> Self where Value == Int
-  { Self(.init("LINSERT").value(key).part(`where`).value(pivot).value(element)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func linsert(
+    _ key: some KeyspaceBytes, `where`: LINSERT.Where, pivot: some KeyspaceBytes, element: some KeyspaceBytes
+  ) -> Self where Value == Int { Self(.init("LINSERT").value(key).part(`where`).value(pivot).value(element)) { try $0.asInteger() } }
   /// Counts the elements of a list. `LLEN`.
-  public static func llen(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("LLEN").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func llen(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("LLEN").value(key)) { try $0.asInteger() }
+  }
   /// Moves an element from an end of a list to an end of another. `LMOVE`.
-  public static func lmove(source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto)
-    -> Self where Value == Bytes?
-  { Self(.init("LMOVE").value(source).value(destination).part(wherefrom).part(whereto)) { try $0.asOptionalBytes() } }
+  @_disfavoredOverload public static func lmove(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto
+  ) -> Self where Value == Bytes? {
+    Self(.init("LMOVE").value(source).value(destination).part(wherefrom).part(whereto)) { try $0.asOptionalBytes() }
+  }
   /// Takes elements from the first list that has any. `LMPOP`.
-  public static func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil) -> Self where Value == Popped<[Bytes]>? {
+  @_disfavoredOverload public static func lmpop(keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil) -> Self
+  where Value == Popped<[Bytes]>? {
     Self(.init("LMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) { try $0.asPoppedElements() }
   }
   /// Takes elements from the head of a list. `LPOP`.
-  public static func lpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func lpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
     Self(.init("LPOP").value(key).part(count)) { try $0.asElements() }
   }
   /// Finds where elements are in a list. `LPOS`.
-  public static func lpos(_ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil)
-    -> Self where Value == [Int]
-  {
+  @_disfavoredOverload public static func lpos(
+    _ key: some KeyspaceBytes, element: some KeyspaceBytes, rank: Int? = nil, numMatches: Int? = nil, len: Int? = nil
+  ) -> Self where Value == [Int] {
     Self(.init("LPOS").value(key).value(element).part(rank, after: "RANK").part(numMatches, after: "COUNT").part(len, after: "MAXLEN")) {
       try $0.asIntegers()
     }
   }
   /// Puts elements at the head of a list. `LPUSH`.
-  public static func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("LPUSH").value(key).values(elements)) { try $0.asInteger() }
   }
   /// Puts elements at the head of a list, if it exists. `LPUSHX`.
-  public static func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func lpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("LPUSHX").value(key).values(elements)) { try $0.asInteger() }
   }
   /// Returns a part of a list. `LRANGE`.
-  public static func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func lrange(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == [Bytes] {
     Self(.init("LRANGE").value(key).value(start).value(stop)) { try $0.asBytesArray() }
   }
   /// Removes the elements that equal a value. `LREM`.
-  public static func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) -> Self where Value == Int {
-    Self(.init("LREM").value(key).value(count).value(element)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func lrem(_ key: some KeyspaceBytes, count: Int, element: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("LREM").value(key).value(count).value(element)) { try $0.asInteger() } }
   /// Replaces the element at an index. `LSET`.
-  public static func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes) -> Self where Value == Void {
-    Self(.init("LSET").value(key).value(index).value(element)) { _ in }
-  }
+  @_disfavoredOverload public static func lset(_ key: some KeyspaceBytes, index: Int, element: some KeyspaceBytes) -> Self
+  where Value == Void { Self(.init("LSET").value(key).value(index).value(element)) { _ in } }
   /// Removes all but a part of a list. `LTRIM`.
-  public static func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == Void {
+  @_disfavoredOverload public static func ltrim(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == Void {
     Self(.init("LTRIM").value(key).value(start).value(stop)) { _ in }
   }
   /// Takes elements from the tail of a list. `RPOP`.
-  public static func rpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func rpop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
     Self(.init("RPOP").value(key).part(count)) { try $0.asElements() }
   }
   /// Moves the last element of a list to the head of another. `RPOPLPUSH`.
-  public static func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) -> Self where Value == Bytes? {
-    Self(.init("RPOPLPUSH").value(source).value(destination)) { try $0.asOptionalBytes() }
-  }
+  @_disfavoredOverload public static func rpoplpush(source: some KeyspaceBytes, destination: some KeyspaceBytes) -> Self
+  where Value == Bytes? { Self(.init("RPOPLPUSH").value(source).value(destination)) { try $0.asOptionalBytes() } }
   /// Puts elements at the tail of a list. `RPUSH`.
-  public static func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("RPUSH").value(key).values(elements)) { try $0.asInteger() }
   }
   /// Puts elements at the tail of a list, if it exists. `RPUSHX`.
-  public static func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("RPUSHX").value(key).values(elements)) { try $0.asInteger() }
   }
 }

@@ -40,7 +40,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `EVAL_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
+  @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
     try run(.evalRo(script: script, keys: keys, args: args))
   }
 
@@ -48,7 +48,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `EVALSHA_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
+  @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
     try run(.evalshaRo(sha1: sha1, keys: keys, args: args))
   }
 
@@ -56,9 +56,8 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `FCALL_RO`, since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
-    try run(.fcallRo(function: function, keys: keys, args: args))
-  }
+  @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply
+  { try run(.fcallRo(function: function, keys: keys, args: args)) }
 
   /// All libraries as bytes for `FUNCTION RESTORE`.
   ///
@@ -104,25 +103,25 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `EVAL`, since Redis 2.6.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
-    try run(.eval(script: script, keys: keys, args: args))
-  }
+  @_disfavoredOverload @discardableResult public func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
+  { try run(.eval(script: script, keys: keys, args: args)) }
 
   /// Runs a script that the server has, by its SHA1.
   ///
   /// `EVALSHA`, since Redis 2.6.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
-    try run(.evalsha(sha1: sha1, keys: keys, args: args))
-  }
+  @_disfavoredOverload @discardableResult public func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
+  { try run(.evalsha(sha1: sha1, keys: keys, args: args)) }
 
   /// Calls a function.
   ///
   /// `FCALL`, since Redis 7.0.0. Complexity: Depends on what it runs.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) throws(TernError) -> Reply {
-    try run(.fcall(function: function, keys: keys, args: args))
-  }
+  @_disfavoredOverload @discardableResult public func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    throws(TernError) -> Reply
+  { try run(.fcall(function: function, keys: keys, args: args)) }
 
   /// Removes a library.
   ///
@@ -155,27 +154,27 @@ extension KeyspaceWriting where Self: ~Copyable {
 
 extension Leader {
   /// Runs a script. `EVAL`.
-  @discardableResult public func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
-    try await run(.eval(script: script, keys: keys, args: args))
-  }
+  @_disfavoredOverload @discardableResult public func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws
+    -> Reply
+  { try await run(.eval(script: script, keys: keys, args: args)) }
   /// Runs a script that only reads. `EVAL_RO`.
-  public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
+  @_disfavoredOverload public func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
     try await run(.evalRo(script: script, keys: keys, args: args))
   }
   /// Runs a script that the server has, by its SHA1. `EVALSHA`.
-  @discardableResult public func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
-    try await run(.evalsha(sha1: sha1, keys: keys, args: args))
-  }
+  @_disfavoredOverload @discardableResult public func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws
+    -> Reply
+  { try await run(.evalsha(sha1: sha1, keys: keys, args: args)) }
   /// Runs a script that the server has and that only reads, by its SHA1. `EVALSHA_RO`.
-  public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
+  @_disfavoredOverload public func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
     try await run(.evalshaRo(sha1: sha1, keys: keys, args: args))
   }
   /// Calls a function. `FCALL`.
-  @discardableResult public func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
-    try await run(.fcall(function: function, keys: keys, args: args))
-  }
+  @_disfavoredOverload @discardableResult public func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [])
+    async throws -> Reply
+  { try await run(.fcall(function: function, keys: keys, args: args)) }
   /// Calls a function that only reads. `FCALL_RO`.
-  public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
+  @_disfavoredOverload public func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) async throws -> Reply {
     try await run(.fcallRo(function: function, keys: keys, args: args))
   }
   /// Removes a library. `FUNCTION DELETE`.
@@ -208,29 +207,23 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Runs a script. `EVAL`.
-  public static func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self where Value == Reply {
-    Self(.init("EVAL").value(script).value(keys.count).parts(keys).parts(args)) { $0 }
-  }
+  @_disfavoredOverload public static func eval(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("EVAL").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that only reads. `EVAL_RO`.
-  public static func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self where Value == Reply {
-    Self(.init("EVAL_RO").value(script).value(keys.count).parts(keys).parts(args)) { $0 }
-  }
+  @_disfavoredOverload public static func evalRo(script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("EVAL_RO").value(script).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that the server has, by its SHA1. `EVALSHA`.
-  public static func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self where Value == Reply {
-    Self(.init("EVALSHA").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 }
-  }
+  @_disfavoredOverload public static func evalsha(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("EVALSHA").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Runs a script that the server has and that only reads, by its SHA1. `EVALSHA_RO`.
-  public static func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self where Value == Reply {
-    Self(.init("EVALSHA_RO").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 }
-  }
+  @_disfavoredOverload public static func evalshaRo(sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("EVALSHA_RO").value(sha1).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Calls a function. `FCALL`.
-  public static func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self where Value == Reply {
-    Self(.init("FCALL").value(function).value(keys.count).parts(keys).parts(args)) { $0 }
-  }
+  @_disfavoredOverload public static func fcall(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("FCALL").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Calls a function that only reads. `FCALL_RO`.
-  public static func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self where Value == Reply {
-    Self(.init("FCALL_RO").value(function).value(keys.count).parts(keys).parts(args)) { $0 }
-  }
+  @_disfavoredOverload public static func fcallRo(function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = []) -> Self
+  where Value == Reply { Self(.init("FCALL_RO").value(function).value(keys.count).parts(keys).parts(args)) { $0 } }
   /// Removes a library. `FUNCTION DELETE`.
   public static func functionDelete(libraryName: some KeyspaceBytes) -> Self where Value == Void {
     Self(.init("FUNCTION").word("DELETE").value(libraryName)) { _ in }

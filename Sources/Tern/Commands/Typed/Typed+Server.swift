@@ -121,7 +121,7 @@ extension KeyspaceCommand {
     Self(.init("LOLWUT").part(version, after: "VERSION")) { try $0.asBytes() }
   }
   /// Estimates the bytes that a key and its value take. `MEMORY USAGE`.
-  public static func memoryUsage(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == Int? {
+  @_disfavoredOverload public static func memoryUsage(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == Int? {
     Self(.init("MEMORY").word("USAGE").value(key).part(count, after: "SAMPLES")) { try $0.asOptionalInteger() }
   }
   /// Exchanges two databases. `SWAPDB`.

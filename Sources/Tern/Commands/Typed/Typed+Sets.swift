@@ -11,19 +11,19 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `SDIFF`, since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func sdiff(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sdiff(keys: keys)) }
+  @_disfavoredOverload public func sdiff(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sdiff(keys: keys)) }
 
   /// Returns the members that all sets have.
   ///
   /// `SINTER`, since Redis 1.0.0. Complexity: O(N*M): N members of the smallest set, M sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func sinter(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sinter(keys: keys)) }
+  @_disfavoredOverload public func sinter(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sinter(keys: keys)) }
 
   /// Counts the members that all sets have.
   ///
   /// `SINTERCARD`, since Redis 7.0.0. Complexity: O(N*M): N members of the smallest set, M sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) throws(TernError) -> Int {
+  @_disfavoredOverload public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) throws(TernError) -> Int {
     try run(.sintercard(keys: keys, limit: limit))
   }
 
@@ -68,7 +68,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `SUNION`, since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func sunion(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sunion(keys: keys)) }
+  @_disfavoredOverload public func sunion(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes] { try run(.sunion(keys: keys)) }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
@@ -84,25 +84,25 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SDIFFSTORE`, since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) throws(TernError) -> Int {
-    try run(.sdiffstore(destination: destination, keys: keys))
-  }
+  @_disfavoredOverload @discardableResult public func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+    throws(TernError) -> Int
+  { try run(.sdiffstore(destination: destination, keys: keys)) }
 
   /// Keeps the members that all sets have.
   ///
   /// `SINTERSTORE`, since Redis 1.0.0. Complexity: O(N*M): N members of the smallest set, M sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) throws(TernError) -> Int {
-    try run(.sinterstore(destination: destination, keys: keys))
-  }
+  @_disfavoredOverload @discardableResult public func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+    throws(TernError) -> Int
+  { try run(.sinterstore(destination: destination, keys: keys)) }
 
   /// Moves a member from a set to another.
   ///
   /// `SMOVE`, since Redis 1.0.0. Complexity: O(1).
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func smove(source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes)
-    throws(TernError) -> Int
-  { try run(.smove(source: source, destination: destination, member: member)) }
+  @_disfavoredOverload @discardableResult public func smove(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes
+  ) throws(TernError) -> Int { try run(.smove(source: source, destination: destination, member: member)) }
 
   /// Takes members of a set by chance.
   ///
@@ -124,9 +124,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `SUNIONSTORE`, since Redis 1.0.0. Complexity: O(N) in the members of all sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) throws(TernError) -> Int {
-    try run(.sunionstore(destination: destination, keys: keys))
-  }
+  @_disfavoredOverload @discardableResult public func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+    throws(TernError) -> Int
+  { try run(.sunionstore(destination: destination, keys: keys)) }
 }
 
 extension Leader {
@@ -137,21 +137,21 @@ extension Leader {
   /// Counts the members of a set. `SCARD`.
   public func scard(_ key: some KeyspaceBytes) async throws -> Int { try await run(.scard(key)) }
   /// Returns the members of the first set that no other has. `SDIFF`.
-  public func sdiff(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sdiff(keys: keys)) }
+  @_disfavoredOverload public func sdiff(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sdiff(keys: keys)) }
   /// Keeps the members of the first set that no other has. `SDIFFSTORE`.
-  @discardableResult public func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.sdiffstore(destination: destination, keys: keys))
-  }
+  @_disfavoredOverload @discardableResult public func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
+    -> Int
+  { try await run(.sdiffstore(destination: destination, keys: keys)) }
   /// Returns the members that all sets have. `SINTER`.
-  public func sinter(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sinter(keys: keys)) }
+  @_disfavoredOverload public func sinter(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sinter(keys: keys)) }
   /// Counts the members that all sets have. `SINTERCARD`.
-  public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) async throws -> Int {
+  @_disfavoredOverload public func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) async throws -> Int {
     try await run(.sintercard(keys: keys, limit: limit))
   }
   /// Keeps the members that all sets have. `SINTERSTORE`.
-  @discardableResult public func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.sinterstore(destination: destination, keys: keys))
-  }
+  @_disfavoredOverload @discardableResult public func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
+    -> Int
+  { try await run(.sinterstore(destination: destination, keys: keys)) }
   /// Tells whether a set has a member. `SISMEMBER`.
   public func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes) async throws -> Int {
     try await run(.sismember(key, member: member))
@@ -163,9 +163,9 @@ extension Leader {
     try await run(.smismember(key, members: members))
   }
   /// Moves a member from a set to another. `SMOVE`.
-  @discardableResult public func smove(source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes) async throws
-    -> Int
-  { try await run(.smove(source: source, destination: destination, member: member)) }
+  @_disfavoredOverload @discardableResult public func smove(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes
+  ) async throws -> Int { try await run(.smove(source: source, destination: destination, member: member)) }
   /// Takes members of a set by chance. `SPOP`.
   @discardableResult public func spop(_ key: some KeyspaceBytes, count: Int? = nil) async throws -> [Bytes] {
     try await run(.spop(key, count: count))
@@ -183,78 +183,77 @@ extension Leader {
     try await run(.sscan(key, cursor: cursor, pattern: pattern, count: count))
   }
   /// Returns the members that any of the sets has. `SUNION`.
-  public func sunion(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sunion(keys: keys)) }
+  @_disfavoredOverload public func sunion(keys: [some KeyspaceBytes]) async throws -> [Bytes] { try await run(.sunion(keys: keys)) }
   /// Keeps the members that any of the sets has. `SUNIONSTORE`.
-  @discardableResult public func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.sunionstore(destination: destination, keys: keys))
-  }
+  @_disfavoredOverload @discardableResult public func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
+    -> Int
+  { try await run(.sunionstore(destination: destination, keys: keys)) }
 }
 
 extension KeyspaceCommand {
   /// Adds members to a set. `SADD`.
-  public static func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("SADD").value(key).values(members)) { try $0.asInteger() }
   }
   /// Counts the members of a set. `SCARD`.
-  public static func scard(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("SCARD").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func scard(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("SCARD").value(key)) { try $0.asInteger() }
+  }
   /// Returns the members of the first set that no other has. `SDIFF`.
-  public static func sdiff(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func sdiff(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
     Self(.init("SDIFF").values(keys)) { try $0.asBytesArray() }
   }
   /// Keeps the members of the first set that no other has. `SDIFFSTORE`.
-  public static func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self where Value == Int {
-    Self(.init("SDIFFSTORE").value(destination).values(keys)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func sdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  where Value == Int { Self(.init("SDIFFSTORE").value(destination).values(keys)) { try $0.asInteger() } }
   /// Returns the members that all sets have. `SINTER`.
-  public static func sinter(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func sinter(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
     Self(.init("SINTER").values(keys)) { try $0.asBytesArray() }
   }
   /// Counts the members that all sets have. `SINTERCARD`.
-  public static func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self where Value == Int {
+  @_disfavoredOverload public static func sintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self where Value == Int {
     Self(.init("SINTERCARD").value(keys.count).values(keys).part(limit, after: "LIMIT")) { try $0.asInteger() }
   }
   /// Keeps the members that all sets have. `SINTERSTORE`.
-  public static func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self where Value == Int {
-    Self(.init("SINTERSTORE").value(destination).values(keys)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func sinterstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  where Value == Int { Self(.init("SINTERSTORE").value(destination).values(keys)) { try $0.asInteger() } }
   /// Tells whether a set has a member. `SISMEMBER`.
-  public static func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func sismember(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("SISMEMBER").value(key).value(member)) { try $0.asInteger() }
   }
   /// Returns all members of a set. `SMEMBERS`.
-  public static func smembers(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func smembers(_ key: some KeyspaceBytes) -> Self where Value == [Bytes] {
     Self(.init("SMEMBERS").value(key)) { try $0.asBytesArray() }
   }
   /// Tells which of the given members a set has. `SMISMEMBER`.
-  public static func smismember(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == [Int] {
-    Self(.init("SMISMEMBER").value(key).values(members)) { try $0.asIntegerArray() }
-  }
+  @_disfavoredOverload public static func smismember(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  where Value == [Int] { Self(.init("SMISMEMBER").value(key).values(members)) { try $0.asIntegerArray() } }
   /// Moves a member from a set to another. `SMOVE`.
-  public static func smove(source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("SMOVE").value(source).value(destination).value(member)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func smove(source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes)
+    -> Self where Value == Int
+  { Self(.init("SMOVE").value(source).value(destination).value(member)) { try $0.asInteger() } }
   /// Takes members of a set by chance. `SPOP`.
-  public static func spop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func spop(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
     Self(.init("SPOP").value(key).part(count)) { try $0.asElements() }
   }
   /// Returns members of a set by chance. `SRANDMEMBER`.
-  public static func srandmember(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func srandmember(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [Bytes] {
     Self(.init("SRANDMEMBER").value(key).part(count)) { try $0.asElements() }
   }
   /// Removes members of a set. `SREM`.
-  public static func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func srem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("SREM").value(key).values(members)) { try $0.asInteger() }
   }
   /// Walks over the members of a set in steps. `SSCAN`.
-  public static func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
+  @_disfavoredOverload public static func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
   where Value == ScanPage<[Bytes]> {
     Self(.init("SSCAN").value(key).value(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) { try $0.asScanPage() }
   }
   /// Returns the members that any of the sets has. `SUNION`.
-  public static func sunion(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
+  @_disfavoredOverload public static func sunion(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {
     Self(.init("SUNION").values(keys)) { try $0.asBytesArray() }
   }
   /// Keeps the members that any of the sets has. `SUNIONSTORE`.
-  public static func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self where Value == Int {
-    Self(.init("SUNIONSTORE").value(destination).values(keys)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func sunionstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  where Value == Int { Self(.init("SUNIONSTORE").value(destination).values(keys)) { try $0.asInteger() } }
 }

@@ -57,7 +57,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZDIFF`, since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N in the first set, K in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) throws(TernError) -> SortedSetMembers {
+  @_disfavoredOverload public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) throws(TernError) -> SortedSetMembers {
     try run(.zdiff(keys: keys, withscores: withscores))
   }
 
@@ -65,15 +65,15 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZINTER`, since Redis 6.2.0. Complexity: O(N*K + M log M): N members of the smallest set, K sets, M in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zinter(keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false)
-    throws(TernError) -> SortedSetMembers
-  { try run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
+  @_disfavoredOverload public func zinter(
+    keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
+  ) throws(TernError) -> SortedSetMembers { try run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
 
   /// Counts the members that all sorted sets have.
   ///
   /// `ZINTERCARD`, since Redis 7.0.0. Complexity: O(N*K): N members of the smallest set, K sets.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) throws(TernError) -> Int {
+  @_disfavoredOverload public func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) throws(TernError) -> Int {
     try run(.zintercard(keys: keys, limit: limit))
   }
 
@@ -81,9 +81,9 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `ZUNION`, since Redis 6.2.0. Complexity: O(N + M log M): N members in all sets, M in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func zunion(keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false)
-    throws(TernError) -> SortedSetMembers
-  { try run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
+  @_disfavoredOverload public func zunion(
+    keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
+  ) throws(TernError) -> SortedSetMembers { try run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
 }
 
 extension KeyspaceWriting where Self: ~Copyable {
@@ -91,15 +91,15 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZDIFFSTORE`, since Redis 6.2.0. Complexity: O(L + (N-K) log N): L members in all, N in the first set, K in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) throws(TernError) -> Int {
-    try run(.zdiffstore(destination: destination, keys: keys))
-  }
+  @_disfavoredOverload @discardableResult public func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes])
+    throws(TernError) -> Int
+  { try run(.zdiffstore(destination: destination, keys: keys)) }
 
   /// Keeps the members that all sorted sets have.
   ///
   /// `ZINTERSTORE`, since Redis 2.0.0. Complexity: O(N*K + M log M): N members of the smallest set, K sets, M in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zinterstore(
+  @_disfavoredOverload @discardableResult public func zinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil
   ) throws(TernError) -> Int { try run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate)) }
 
@@ -107,68 +107,68 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZUNIONSTORE`, since Redis 2.0.0. Complexity: O(N + M log M): N members in all sets, M in the result.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zunionstore(
+  @_disfavoredOverload @discardableResult public func zunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil
   ) throws(TernError) -> Int { try run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate)) }
 }
 
 extension Leader {
   /// Returns the members of the first sorted set that no other has. `ZDIFF`.
-  public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) async throws -> SortedSetMembers {
+  @_disfavoredOverload public func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) async throws -> SortedSetMembers {
     try await run(.zdiff(keys: keys, withscores: withscores))
   }
   /// Keeps the members of the first sorted set that no other has. `ZDIFFSTORE`.
-  @discardableResult public func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws -> Int {
-    try await run(.zdiffstore(destination: destination, keys: keys))
-  }
+  @_disfavoredOverload @discardableResult public func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) async throws
+    -> Int
+  { try await run(.zdiffstore(destination: destination, keys: keys)) }
   /// Returns the members that all sorted sets have. `ZINTER`.
-  public func zinter(keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false)
-    async throws -> SortedSetMembers
-  { try await run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
+  @_disfavoredOverload public func zinter(
+    keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
+  ) async throws -> SortedSetMembers { try await run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
   /// Counts the members that all sorted sets have. `ZINTERCARD`.
-  public func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) async throws -> Int {
+  @_disfavoredOverload public func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) async throws -> Int {
     try await run(.zintercard(keys: keys, limit: limit))
   }
   /// Keeps the members that all sorted sets have. `ZINTERSTORE`.
-  @discardableResult public func zinterstore(
+  @_disfavoredOverload @discardableResult public func zinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil
   ) async throws -> Int { try await run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate)) }
   /// Returns the members that any of the sorted sets has. `ZUNION`.
-  public func zunion(keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false)
-    async throws -> SortedSetMembers
-  { try await run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
+  @_disfavoredOverload public func zunion(
+    keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
+  ) async throws -> SortedSetMembers { try await run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores)) }
   /// Keeps the members that any of the sorted sets has. `ZUNIONSTORE`.
-  @discardableResult public func zunionstore(
+  @_disfavoredOverload @discardableResult public func zunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil
   ) async throws -> Int { try await run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate)) }
 }
 
 extension KeyspaceCommand {
   /// Returns the members of the first sorted set that no other has. `ZDIFF`.
-  public static func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) -> Self where Value == SortedSetMembers {
+  @_disfavoredOverload public static func zdiff(keys: [some KeyspaceBytes], withscores: Bool = false) -> Self
+  where Value == SortedSetMembers {
     Self(.init("ZDIFF").value(keys.count).values(keys).word("WITHSCORES", if: withscores)) {
       try $0.asSortedSetMembers(hasScores: withscores)
     }
   }
   /// Keeps the members of the first sorted set that no other has. `ZDIFFSTORE`.
-  public static func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self where Value == Int {
-    Self(.init("ZDIFFSTORE").value(destination).value(keys.count).values(keys)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func zdiffstore(destination: some KeyspaceBytes, keys: [some KeyspaceBytes]) -> Self
+  where Value == Int { Self(.init("ZDIFFSTORE").value(destination).value(keys.count).values(keys)) { try $0.asInteger() } }
   /// Returns the members that all sorted sets have. `ZINTER`.
-  public static func zinter(keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false)
-    -> Self where Value == SortedSetMembers
-  {
+  @_disfavoredOverload public static func zinter(
+    keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false
+  ) -> Self where Value == SortedSetMembers {
     Self(
       .init("ZINTER").value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(aggregate, after: "AGGREGATE").word(
         "WITHSCORES", if: withscores)
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
   /// Counts the members that all sorted sets have. `ZINTERCARD`.
-  public static func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self where Value == Int {
+  @_disfavoredOverload public static func zintercard(keys: [some KeyspaceBytes], limit: Int? = nil) -> Self where Value == Int {
     Self(.init("ZINTERCARD").value(keys.count).values(keys).part(limit, after: "LIMIT")) { try $0.asInteger() }
   }
   /// Keeps the members that all sorted sets have. `ZINTERSTORE`.
-  public static func zinterstore(
+  @_disfavoredOverload public static func zinterstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil
   ) -> Self where Value == Int {
     Self(
@@ -177,16 +177,16 @@ extension KeyspaceCommand {
     ) { try $0.asInteger() }
   }
   /// Returns the members that any of the sorted sets has. `ZUNION`.
-  public static func zunion(keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false)
-    -> Self where Value == SortedSetMembers
-  {
+  @_disfavoredOverload public static func zunion(
+    keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false
+  ) -> Self where Value == SortedSetMembers {
     Self(
       .init("ZUNION").value(keys.count).values(keys).parts(weights, after: "WEIGHTS").part(aggregate, after: "AGGREGATE").word(
         "WITHSCORES", if: withscores)
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
   /// Keeps the members that any of the sorted sets has. `ZUNIONSTORE`.
-  public static func zunionstore(
+  @_disfavoredOverload public static func zunionstore(
     destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil
   ) -> Self where Value == Int {
     Self(

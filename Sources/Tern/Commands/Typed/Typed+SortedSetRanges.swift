@@ -181,7 +181,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZRANGESTORE`, since Redis 6.2.0. Complexity: O(log N + M): N members in the set, M kept.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zrangestore(
+  @_disfavoredOverload @discardableResult public func zrangestore(
     dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, sortby: ZRANGESTORE.Sortby? = nil,
     rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) throws(TernError) -> Int { try run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit)) }
@@ -228,7 +228,7 @@ extension Leader {
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
   ) async throws -> SortedSetMembers { try await run(.zrangebyscore(key, min: min, max: max, withscores: withscores, limit: limit)) }
   /// Keeps the members in a range of ranks, scores or names. `ZRANGESTORE`.
-  @discardableResult public func zrangestore(
+  @_disfavoredOverload @discardableResult public func zrangestore(
     dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, sortby: ZRANGESTORE.Sortby? = nil,
     rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) async throws -> Int { try await run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit)) }
@@ -260,7 +260,7 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Returns the members in a range of ranks, scores or names. `ZRANGE`.
-  public static func zrange(
+  @_disfavoredOverload public static func zrange(
     _ key: some KeyspaceBytes, start: some KeyspaceBytes, stop: some KeyspaceBytes, sortby: ZRANGE.Sortby? = nil, rev: Bool = false,
     limit: ZRANGE.Limit? = nil, withscores: Bool = false
   ) -> Self where Value == SortedSetMembers {
@@ -270,13 +270,13 @@ extension KeyspaceCommand {
     ) { try $0.asSortedSetMembers(hasScores: withscores) }
   }
   /// Returns the members in a range of names. `ZRANGEBYLEX`.
-  public static func zrangebylex(
+  @_disfavoredOverload public static func zrangebylex(
     _ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, limit: ZRANGEBYLEX.Limit? = nil
   ) -> Self where Value == [Bytes] {
     Self(.init("ZRANGEBYLEX").value(key).value(min).value(max).part(limit, after: "LIMIT")) { try $0.asBytesArray() }
   }
   /// Returns the members with a score in a range. `ZRANGEBYSCORE`.
-  public static func zrangebyscore(
+  @_disfavoredOverload public static func zrangebyscore(
     _ key: some KeyspaceBytes, min: Double, max: Double, withscores: Bool = false, limit: ZRANGEBYSCORE.Limit? = nil
   ) -> Self where Value == SortedSetMembers {
     Self(.init("ZRANGEBYSCORE").value(key).value(min).value(max).word("WITHSCORES", if: withscores).part(limit, after: "LIMIT")) {
@@ -284,7 +284,7 @@ extension KeyspaceCommand {
     }
   }
   /// Keeps the members in a range of ranks, scores or names. `ZRANGESTORE`.
-  public static func zrangestore(
+  @_disfavoredOverload public static func zrangestore(
     dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, sortby: ZRANGESTORE.Sortby? = nil,
     rev: Bool = false, limit: ZRANGESTORE.Limit? = nil
   ) -> Self where Value == Int {
@@ -293,31 +293,32 @@ extension KeyspaceCommand {
     }
   }
   /// Removes the members in a range of names. `ZREMRANGEBYLEX`.
-  public static func zremrangebylex(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("ZREMRANGEBYLEX").value(key).value(min).value(max)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func zremrangebylex(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes)
+    -> Self where Value == Int
+  { Self(.init("ZREMRANGEBYLEX").value(key).value(min).value(max)) { try $0.asInteger() } }
   /// Removes the members in a range of ranks. `ZREMRANGEBYRANK`.
-  public static func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == Int {
+  @_disfavoredOverload public static func zremrangebyrank(_ key: some KeyspaceBytes, start: Int, stop: Int) -> Self where Value == Int {
     Self(.init("ZREMRANGEBYRANK").value(key).value(start).value(stop)) { try $0.asInteger() }
   }
   /// Removes the members with a score in a range. `ZREMRANGEBYSCORE`.
-  public static func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self where Value == Int {
+  @_disfavoredOverload public static func zremrangebyscore(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self where Value == Int {
     Self(.init("ZREMRANGEBYSCORE").value(key).value(min).value(max)) { try $0.asInteger() }
   }
   /// Returns the members in a range of ranks, from the highest score down. `ZREVRANGE`.
-  public static func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) -> Self
+  @_disfavoredOverload public static func zrevrange(_ key: some KeyspaceBytes, start: Int, stop: Int, withscores: Bool = false) -> Self
   where Value == SortedSetMembers {
     Self(.init("ZREVRANGE").value(key).value(start).value(stop).word("WITHSCORES", if: withscores)) {
       try $0.asSortedSetMembers(hasScores: withscores)
     }
   }
   /// Returns the members in a range of names, backwards. `ZREVRANGEBYLEX`.
-  public static func zrevrangebylex(
+  @_disfavoredOverload public static func zrevrangebylex(
     _ key: some KeyspaceBytes, max: some KeyspaceBytes, min: some KeyspaceBytes, limit: ZREVRANGEBYLEX.Limit? = nil
   ) -> Self where Value == [Bytes] {
     Self(.init("ZREVRANGEBYLEX").value(key).value(max).value(min).part(limit, after: "LIMIT")) { try $0.asBytesArray() }
   }
   /// Returns the members with a score in a range, from the highest down. `ZREVRANGEBYSCORE`.
-  public static func zrevrangebyscore(
+  @_disfavoredOverload public static func zrevrangebyscore(
     _ key: some KeyspaceBytes, max: Double, min: Double, withscores: Bool = false, limit: ZREVRANGEBYSCORE.Limit? = nil
   ) -> Self where Value == SortedSetMembers {
     Self(.init("ZREVRANGEBYSCORE").value(key).value(max).value(min).word("WITHSCORES", if: withscores).part(limit, after: "LIMIT")) {

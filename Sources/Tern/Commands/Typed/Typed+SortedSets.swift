@@ -168,9 +168,9 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `ZMPOP`, since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned, N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil) throws(TernError) -> Popped<
-    [KeyspaceContent.Scored]
-  >? { try run(.zmpop(keys: keys, where: `where`, count: count)) }
+  @_disfavoredOverload @discardableResult public func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil)
+    throws(TernError) -> Popped<[KeyspaceContent.Scored]>?
+  { try run(.zmpop(keys: keys, where: `where`, count: count)) }
 
   /// Takes the members of the highest scores.
   ///
@@ -202,9 +202,9 @@ extension Node {
   ///
   /// `BZMPOP`, since Redis 7.0.0. Complexity: O(K + M log N): K keys, M members returned, N in the set.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func bzmpop(timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil) async throws
-    -> Popped<[KeyspaceContent.Scored]>?
-  {
+  @_disfavoredOverload @discardableResult public func bzmpop(
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil
+  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
     try await executeWaiting(.init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
       .asPoppedMembers()
   }
@@ -213,17 +213,17 @@ extension Node {
   ///
   /// `BZPOPMAX`, since Redis 5.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<KeyspaceContent.Scored>? {
-    try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember()
-  }
+  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
+    KeyspaceContent.Scored
+  >? { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
 
   /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has.
   ///
   /// `BZPOPMIN`, since Redis 5.0.0. Complexity: O(log N) in the members.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<KeyspaceContent.Scored>? {
-    try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember()
-  }
+  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
+    KeyspaceContent.Scored
+  >? { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
 }
 
 extension Leader {
@@ -249,9 +249,9 @@ extension Leader {
     try await run(.zlexcount(key, min: min, max: max))
   }
   /// Takes members from the first sorted set that has any. `ZMPOP`.
-  @discardableResult public func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil) async throws -> Popped<
-    [KeyspaceContent.Scored]
-  >? { try await run(.zmpop(keys: keys, where: `where`, count: count)) }
+  @_disfavoredOverload @discardableResult public func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil)
+    async throws -> Popped<[KeyspaceContent.Scored]>?
+  { try await run(.zmpop(keys: keys, where: `where`, count: count)) }
   /// Returns the scores of several members. `ZMSCORE`.
   public func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) async throws -> [Double?] {
     try await run(.zmscore(key, members: members))
@@ -292,7 +292,7 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Adds members to a sorted set, or changes their scores. `ZADD`.
-  public static func zadd(
+  @_disfavoredOverload public static func zadd(
     _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil, change: Bool = false,
     increment: Bool = false, data: [ZADD.Data]
   ) -> Self where Value == ScoreChange {
@@ -301,57 +301,55 @@ extension KeyspaceCommand {
     }
   }
   /// Counts the members of a sorted set. `ZCARD`.
-  public static func zcard(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("ZCARD").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func zcard(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("ZCARD").value(key)) { try $0.asInteger() }
+  }
   /// Counts the members with a score in a range. `ZCOUNT`.
-  public static func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self where Value == Int {
+  @_disfavoredOverload public static func zcount(_ key: some KeyspaceBytes, min: Double, max: Double) -> Self where Value == Int {
     Self(.init("ZCOUNT").value(key).value(min).value(max)) { try $0.asInteger() }
   }
   /// Adds to the score of a member. `ZINCRBY`.
-  public static func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes) -> Self where Value == Double {
-    Self(.init("ZINCRBY").value(key).value(increment).value(member)) { try $0.asDouble() }
-  }
+  @_disfavoredOverload public static func zincrby(_ key: some KeyspaceBytes, increment: Double, member: some KeyspaceBytes) -> Self
+  where Value == Double { Self(.init("ZINCRBY").value(key).value(increment).value(member)) { try $0.asDouble() } }
   /// Counts the members in a range of names. `ZLEXCOUNT`.
-  public static func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) -> Self where Value == Int {
-    Self(.init("ZLEXCOUNT").value(key).value(min).value(max)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func zlexcount(_ key: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("ZLEXCOUNT").value(key).value(min).value(max)) { try $0.asInteger() } }
   /// Takes members from the first sorted set that has any. `ZMPOP`.
-  public static func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil) -> Self
+  @_disfavoredOverload public static func zmpop(keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil) -> Self
   where Value == Popped<[KeyspaceContent.Scored]>? {
     Self(.init("ZMPOP").value(keys.count).values(keys).part(`where`).part(count, after: "COUNT")) { try $0.asPoppedMembers() }
   }
   /// Returns the scores of several members. `ZMSCORE`.
-  public static func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == [Double?] {
-    Self(.init("ZMSCORE").value(key).values(members)) { try $0.asOptionalDoubleArray() }
-  }
+  @_disfavoredOverload public static func zmscore(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self
+  where Value == [Double?] { Self(.init("ZMSCORE").value(key).values(members)) { try $0.asOptionalDoubleArray() } }
   /// Takes the members of the highest scores. `ZPOPMAX`.
-  public static func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [KeyspaceContent.Scored] {
-    Self(.init("ZPOPMAX").value(key).part(count)) { try $0.asScored() }
-  }
+  @_disfavoredOverload public static func zpopmax(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  where Value == [KeyspaceContent.Scored] { Self(.init("ZPOPMAX").value(key).part(count)) { try $0.asScored() } }
   /// Takes the members of the lowest scores. `ZPOPMIN`.
-  public static func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) -> Self where Value == [KeyspaceContent.Scored] {
-    Self(.init("ZPOPMIN").value(key).part(count)) { try $0.asScored() }
-  }
+  @_disfavoredOverload public static func zpopmin(_ key: some KeyspaceBytes, count: Int? = nil) -> Self
+  where Value == [KeyspaceContent.Scored] { Self(.init("ZPOPMIN").value(key).part(count)) { try $0.asScored() } }
   /// Returns members of a sorted set by chance. `ZRANDMEMBER`.
-  public static func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) -> Self where Value == SortedSetMembers {
+  @_disfavoredOverload public static func zrandmember(_ key: some KeyspaceBytes, options: ZRANDMEMBER.Options? = nil) -> Self
+  where Value == SortedSetMembers {
     Self(.init("ZRANDMEMBER").value(key).part(options)) { try $0.asSortedSetMembers(hasScores: options?.withscores == true) }
   }
   /// Returns the rank of a member, counted from the lowest score. `ZRANK`.
-  public static func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) -> Self
+  @_disfavoredOverload public static func zrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) -> Self
   where Value == MemberRank? { Self(.init("ZRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() } }
   /// Removes members of a sorted set. `ZREM`.
-  public static func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func zrem(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("ZREM").value(key).values(members)) { try $0.asInteger() }
   }
   /// Returns the rank of a member, counted from the highest score. `ZREVRANK`.
-  public static func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) -> Self
+  @_disfavoredOverload public static func zrevrank(_ key: some KeyspaceBytes, member: some KeyspaceBytes, withscore: Bool = false) -> Self
   where Value == MemberRank? { Self(.init("ZREVRANK").value(key).value(member).word("WITHSCORE", if: withscore)) { try $0.asMemberRank() } }
   /// Walks over the members of a sorted set in steps. `ZSCAN`.
-  public static func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
+  @_disfavoredOverload public static func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
   where Value == ScanPage<[KeyspaceContent.Scored]> {
     Self(.init("ZSCAN").value(key).value(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) { try $0.asScoredScanPage() }
   }
   /// Returns the score of a member. `ZSCORE`.
-  public static func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self where Value == Double? {
+  @_disfavoredOverload public static func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self where Value == Double? {
     Self(.init("ZSCORE").value(key).value(member)) { try $0.asOptionalDouble() }
   }
 }

@@ -226,7 +226,7 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `XREADGROUP`, since Redis 5.0.0. Complexity: O(N) in the entries returned; with `CLAIM` also in what is pending in the group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  @discardableResult public func xreadgroup(
+  @_disfavoredOverload @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false, streams: XREADGROUP.Streams
   ) throws(TernError) -> [StreamEntries] {
     try run(.xreadgroup(groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams))
@@ -238,7 +238,7 @@ extension Node {
   ///
   /// `XREADGROUP`, since Redis 5.0.0. Complexity: O(N) in the entries returned; with `CLAIM` also in what is pending in the group.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  @discardableResult public func xreadgroup(
+  @_disfavoredOverload @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil, noack: Bool = false,
     streams: XREADGROUP.Streams
   ) async throws -> [StreamEntries] {
@@ -308,7 +308,7 @@ extension Leader {
   public func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil) async throws -> StreamPending
   { try await run(.xpending(key, group: group, filters: filters)) }
   /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`.
-  @discardableResult public func xreadgroup(
+  @_disfavoredOverload @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false, streams: XREADGROUP.Streams
   ) async throws -> [StreamEntries] {
     try await run(.xreadgroup(groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams))
@@ -317,17 +317,16 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Tells a group that messages have been dealt with. `XACK`.
-  public static func xack(_ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self where Value == Int {
-    Self(.init("XACK").value(key).value(group).values(ids)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func xack(_ key: some KeyspaceBytes, group: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self
+  where Value == Int { Self(.init("XACK").value(key).value(group).values(ids)) { try $0.asInteger() } }
   /// Tells a group that messages have been dealt with, and removes them from the stream. `XACKDEL`.
-  public static func xackdel(
+  @_disfavoredOverload public static func xackdel(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, condition: XACKDEL.Condition? = nil, ids: [some KeyspaceBytes]
   ) -> Self where Value == [Int] {
     Self(.init("XACKDEL").value(key).value(group).part(condition).value(ids.count, after: "IDS").values(ids)) { try $0.asIntegerArray() }
   }
   /// Gives a consumer the messages that others have left pending for long. `XAUTOCLAIM`.
-  public static func xautoclaim(
+  @_disfavoredOverload public static func xautoclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     start: some KeyspaceBytes, count: Int? = nil, justid: Bool = false
   ) -> Self where Value == AutoClaimed {
@@ -337,7 +336,7 @@ extension KeyspaceCommand {
     ) { try $0.asAutoClaimed(hasOnlyIDs: justid) }
   }
   /// Gives pending messages to a consumer. `XCLAIM`.
-  public static func xclaim(
+  @_disfavoredOverload public static func xclaim(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes, minIdleTime: some KeyspaceBytes,
     ids: [some KeyspaceBytes], ms: Int? = nil, unixTimeMilliseconds: Date? = nil, count: Int? = nil, force: Bool = false,
     justid: Bool = false, lastid: Bytes? = nil
@@ -349,7 +348,7 @@ extension KeyspaceCommand {
     ) { try $0.asClaimedEntries(hasOnlyIDs: justid) }
   }
   /// Makes a consumer group. `XGROUP CREATE`.
-  public static func xgroupCreate(
+  @_disfavoredOverload public static func xgroupCreate(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPCREATE.IdSelector, mkstream: Bool = false,
     entriesread: Int? = nil
   ) -> Self where Value == Void {
@@ -359,36 +358,38 @@ extension KeyspaceCommand {
     ) { _ in }
   }
   /// Adds a consumer to a group. `XGROUP CREATECONSUMER`.
-  public static func xgroupCreateconsumer(_ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("XGROUP").word("CREATECONSUMER").value(key).value(group).value(consumer)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func xgroupCreateconsumer(
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
+  ) -> Self where Value == Int {
+    Self(.init("XGROUP").word("CREATECONSUMER").value(key).value(group).value(consumer)) { try $0.asInteger() }
+  }
   /// Removes a consumer of a group. `XGROUP DELCONSUMER`.
-  public static func xgroupDelconsumer(_ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes) -> Self
-  where Value == Int { Self(.init("XGROUP").word("DELCONSUMER").value(key).value(group).value(consumer)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func xgroupDelconsumer(
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, consumer: some KeyspaceBytes
+  ) -> Self where Value == Int { Self(.init("XGROUP").word("DELCONSUMER").value(key).value(group).value(consumer)) { try $0.asInteger() } }
   /// Removes a consumer group. `XGROUP DESTROY`.
-  public static func xgroupDestroy(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func xgroupDestroy(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("XGROUP").word("DESTROY").value(key).value(group)) { try $0.asInteger() }
   }
   /// Sets which entry a group was given last. `XGROUP SETID`.
-  public static func xgroupSetid(
+  @_disfavoredOverload public static func xgroupSetid(
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPSETID.IdSelector, entriesread: Int? = nil
   ) -> Self where Value == Void {
     Self(.init("XGROUP").word("SETID").value(key).value(group).part(idSelector).part(entriesread, after: "ENTRIESREAD")) { _ in }
   }
   /// Describes the consumers of a group. `XINFO CONSUMERS`.
-  public static func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self where Value == [StreamConsumerInfo] {
-    Self(.init("XINFO").word("CONSUMERS").value(key).value(group)) { try $0.asStreamConsumers() }
-  }
+  @_disfavoredOverload public static func xinfoConsumers(_ key: some KeyspaceBytes, group: some KeyspaceBytes) -> Self
+  where Value == [StreamConsumerInfo] { Self(.init("XINFO").word("CONSUMERS").value(key).value(group)) { try $0.asStreamConsumers() } }
   /// Describes the consumer groups of a stream. `XINFO GROUPS`.
-  public static func xinfoGroups(_ key: some KeyspaceBytes) -> Self where Value == [StreamGroupInfo] {
+  @_disfavoredOverload public static func xinfoGroups(_ key: some KeyspaceBytes) -> Self where Value == [StreamGroupInfo] {
     Self(.init("XINFO").word("GROUPS").value(key)) { try $0.asStreamGroups() }
   }
   /// Lists the messages that a group has not acknowledged. `XPENDING`.
-  public static func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil) -> Self
-  where Value == StreamPending {
-    Self(.init("XPENDING").value(key).value(group).part(filters)) { try $0.asStreamPending(hasFilters: filters != nil) }
-  }
+  @_disfavoredOverload public static func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil)
+    -> Self where Value == StreamPending
+  { Self(.init("XPENDING").value(key).value(group).part(filters)) { try $0.asStreamPending(hasFilters: filters != nil) } }
   /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`.
-  public static func xreadgroup(
+  @_disfavoredOverload public static func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false, streams: XREADGROUP.Streams
   ) -> Self where Value == [StreamEntries] {
     Self(

@@ -212,7 +212,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `XREAD`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
-  public func xread(count: Int? = nil, streams: XREAD.Streams) throws(TernError) -> [StreamEntries] {
+  @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) throws(TernError) -> [StreamEntries] {
     try run(.xread(count: count, streams: streams))
   }
 
@@ -272,7 +272,7 @@ extension Node {
   ///
   /// `XREAD`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
-  public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws -> [StreamEntries] {
+  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws -> [StreamEntries] {
     try await executeWaiting(.init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS"))
       .asStreams()
   }
@@ -302,7 +302,7 @@ extension Leader {
     -> [KeyspaceContent.Entry]
   { try await run(.xrange(key, start: start, end: end, count: count)) }
   /// Returns the entries behind given ids of streams, and may wait for some. `XREAD`.
-  public func xread(count: Int? = nil, streams: XREAD.Streams) async throws -> [StreamEntries] {
+  @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) async throws -> [StreamEntries] {
     try await run(.xread(count: count, streams: streams))
   }
   /// Returns the entries with ids in a range, backwards. `XREVRANGE`.
@@ -321,50 +321,54 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Appends an entry to a stream. `XADD`.
-  public static func xadd(
+  @_disfavoredOverload public static func xadd(
     _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector, data: [XADD.Data]
   ) -> Self where Value == Bytes? {
     Self(.init("XADD").value(key).word("NOMKSTREAM", if: nomkstream).part(trim).part(idSelector).parts(data)) { try $0.asOptionalBytes() }
   }
   /// Removes entries of a stream. `XDEL`.
-  public static func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self where Value == Int {
+  @_disfavoredOverload public static func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self where Value == Int {
     Self(.init("XDEL").value(key).values(ids)) { try $0.asInteger() }
   }
   /// Removes entries of a stream, with or without what consumer groups remember of them. `XDELEX`.
-  public static func xdelex(_ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes]) -> Self
-  where Value == [Int] {
-    Self(.init("XDELEX").value(key).part(condition).value(ids.count, after: "IDS").values(ids)) { try $0.asIntegerArray() }
-  }
+  @_disfavoredOverload public static func xdelex(_ key: some KeyspaceBytes, condition: XDELEX.Condition? = nil, ids: [some KeyspaceBytes])
+    -> Self where Value == [Int]
+  { Self(.init("XDELEX").value(key).part(condition).value(ids.count, after: "IDS").values(ids)) { try $0.asIntegerArray() } }
   /// Describes a stream. `XINFO STREAM`.
-  public static func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) -> Self where Value == StreamInfo {
+  @_disfavoredOverload public static func xinfoStream(_ key: some KeyspaceBytes, fullBlock: XINFOSTREAM.FullBlock? = nil) -> Self
+  where Value == StreamInfo {
     Self(.init("XINFO").word("STREAM").value(key).part(fullBlock)) { try $0.asStreamInfo(isFull: fullBlock != nil) }
   }
   /// Counts the entries of a stream. `XLEN`.
-  public static func xlen(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("XLEN").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func xlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("XLEN").value(key)) { try $0.asInteger() }
+  }
   /// Returns the entries with ids in a range. `XRANGE`.
-  public static func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil) -> Self
-  where Value == [KeyspaceContent.Entry] {
+  @_disfavoredOverload public static func xrange(
+    _ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil
+  ) -> Self where Value == [KeyspaceContent.Entry] {
     Self(.init("XRANGE").value(key).value(start).value(end).part(count, after: "COUNT")) { try $0.asStreamEntryArray() }
   }
   /// Returns the entries behind given ids of streams, and may wait for some. `XREAD`.
-  public static func xread(count: Int? = nil, streams: XREAD.Streams) -> Self where Value == [StreamEntries] {
+  @_disfavoredOverload public static func xread(count: Int? = nil, streams: XREAD.Streams) -> Self where Value == [StreamEntries] {
     Self(.init("XREAD").part(count, after: "COUNT").part(streams, after: "STREAMS")) { try $0.asStreams() }
   }
   /// Returns the entries with ids in a range, backwards. `XREVRANGE`.
-  public static func xrevrange(_ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil) -> Self
-  where Value == [KeyspaceContent.Entry] {
+  @_disfavoredOverload public static func xrevrange(
+    _ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil
+  ) -> Self where Value == [KeyspaceContent.Entry] {
     Self(.init("XREVRANGE").value(key).value(end).value(start).part(count, after: "COUNT")) { try $0.asStreamEntryArray() }
   }
   /// Sets the last id of a stream, for replication. `XSETID`.
-  public static func xsetid(_ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil)
-    -> Self where Value == Void
-  {
+  @_disfavoredOverload public static func xsetid(
+    _ key: some KeyspaceBytes, lastId: some KeyspaceBytes, entriesAdded: Int? = nil, maxDeletedId: Bytes? = nil
+  ) -> Self where Value == Void {
     Self(.init("XSETID").value(key).value(lastId).part(entriesAdded, after: "ENTRIESADDED").part(maxDeletedId, after: "MAXDELETEDID")) {
       _ in
     }
   }
   /// Removes old entries of a stream. `XTRIM`.
-  public static func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) -> Self where Value == Int {
+  @_disfavoredOverload public static func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) -> Self where Value == Int {
     Self(.init("XTRIM").value(key).part(trim)) { try $0.asInteger() }
   }
 }

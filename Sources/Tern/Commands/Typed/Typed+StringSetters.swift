@@ -157,21 +157,21 @@ extension KeyspaceWriting where Self: ~Copyable {
   ///
   /// `MSET`, since Redis 1.0.1. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func mset(data: [MSET.Data]) throws(TernError) { try run(.mset(data: data)) }
+  @_disfavoredOverload public func mset(data: [MSET.Data]) throws(TernError) { try run(.mset(data: data)) }
 
   /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist.
   ///
   /// `MSETEX`, since Redis 8.4.0. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func msetex(data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil)
-    throws(TernError) -> Int
-  { try run(.msetex(data: data, condition: condition, expiration: expiration)) }
+  @_disfavoredOverload @discardableResult public func msetex(
+    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
+  ) throws(TernError) -> Int { try run(.msetex(data: data, condition: condition, expiration: expiration)) }
 
   /// Sets several keys at once, if none of them exists.
   ///
   /// `MSETNX`, since Redis 1.0.1. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  @discardableResult public func msetnx(data: [MSETNX.Data]) throws(TernError) -> Int { try run(.msetnx(data: data)) }
+  @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) throws(TernError) -> Int { try run(.msetnx(data: data)) }
 
   /// Sets a key to a string that expires after some milliseconds.
   ///
@@ -221,13 +221,13 @@ extension Leader {
     try await run(.getset(key, value: value))
   }
   /// Sets several keys at once. `MSET`.
-  public func mset(data: [MSET.Data]) async throws { try await run(.mset(data: data)) }
+  @_disfavoredOverload public func mset(data: [MSET.Data]) async throws { try await run(.mset(data: data)) }
   /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. `MSETEX`.
-  @discardableResult public func msetex(data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil)
-    async throws -> Int
-  { try await run(.msetex(data: data, condition: condition, expiration: expiration)) }
+  @_disfavoredOverload @discardableResult public func msetex(
+    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
+  ) async throws -> Int { try await run(.msetex(data: data, condition: condition, expiration: expiration)) }
   /// Sets several keys at once, if none of them exists. `MSETNX`.
-  @discardableResult public func msetnx(data: [MSETNX.Data]) async throws -> Int { try await run(.msetnx(data: data)) }
+  @_disfavoredOverload @discardableResult public func msetnx(data: [MSETNX.Data]) async throws -> Int { try await run(.msetnx(data: data)) }
   /// Sets a key to a string that expires after some milliseconds. `PSETEX`.
   public func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) async throws {
     try await run(.psetex(key, milliseconds: milliseconds, value: value))
@@ -253,37 +253,39 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Sets a key and returns what it held. `GETSET`.
-  public static func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func getset(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("GETSET").value(key).value(value)) { try $0.asOptionalBytes() }
   }
   /// Sets several keys at once. `MSET`.
-  public static func mset(data: [MSET.Data]) -> Self where Value == Void { Self(.init("MSET").parts(data)) { _ in } }
+  @_disfavoredOverload public static func mset(data: [MSET.Data]) -> Self where Value == Void { Self(.init("MSET").parts(data)) { _ in } }
   /// Sets several keys at once, with an expiry for all of them, and if all or none of them exist. `MSETEX`.
-  public static func msetex(data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil) -> Self
-  where Value == Int { Self(.init("MSETEX").value(data.count).parts(data).part(condition).part(expiration)) { try $0.asInteger() } }
-  /// Sets several keys at once, if none of them exists. `MSETNX`.
-  public static func msetnx(data: [MSETNX.Data]) -> Self where Value == Int { Self(.init("MSETNX").parts(data)) { try $0.asInteger() } }
-  /// Sets a key to a string that expires after some milliseconds. `PSETEX`.
-  public static func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) -> Self where Value == Void {
-    Self(.init("PSETEX").value(key).value(milliseconds).value(value)) { _ in }
+  @_disfavoredOverload public static func msetex(
+    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil
+  ) -> Self where Value == Int {
+    Self(.init("MSETEX").value(data.count).parts(data).part(condition).part(expiration)) { try $0.asInteger() }
   }
+  /// Sets several keys at once, if none of them exists. `MSETNX`.
+  @_disfavoredOverload public static func msetnx(data: [MSETNX.Data]) -> Self where Value == Int {
+    Self(.init("MSETNX").parts(data)) { try $0.asInteger() }
+  }
+  /// Sets a key to a string that expires after some milliseconds. `PSETEX`.
+  @_disfavoredOverload public static func psetex(_ key: some KeyspaceBytes, milliseconds: Int, value: some KeyspaceBytes) -> Self
+  where Value == Void { Self(.init("PSETEX").value(key).value(milliseconds).value(value)) { _ in } }
   /// Sets a key to a string, whatever it held. `SET`.
-  public static func set(
+  @_disfavoredOverload public static func set(
     _ key: some KeyspaceBytes, value: some KeyspaceBytes, condition: SET.Condition? = nil, get: Bool = false,
     expiration: SET.Expiration? = nil
   ) -> Self where Value == Bytes? {
     Self(.init("SET").value(key).value(value).part(condition).word("GET", if: get).part(expiration)) { try $0.asOptionalBytes() }
   }
   /// Sets a key to a string that expires after some seconds. `SETEX`.
-  public static func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes) -> Self where Value == Void {
-    Self(.init("SETEX").value(key).value(seconds).value(value)) { _ in }
-  }
+  @_disfavoredOverload public static func setex(_ key: some KeyspaceBytes, seconds: Int, value: some KeyspaceBytes) -> Self
+  where Value == Void { Self(.init("SETEX").value(key).value(seconds).value(value)) { _ in } }
   /// Sets a key to a string, if it does not exist. `SETNX`.
-  public static func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func setnx(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("SETNX").value(key).value(value)) { try $0.asInteger() }
   }
   /// Overwrites a part of the string at a key, padding it with zero bytes. `SETRANGE`.
-  public static func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes) -> Self where Value == Int {
-    Self(.init("SETRANGE").value(key).value(offset).value(value)) { try $0.asInteger() }
-  }
+  @_disfavoredOverload public static func setrange(_ key: some KeyspaceBytes, offset: Int, value: some KeyspaceBytes) -> Self
+  where Value == Int { Self(.init("SETRANGE").value(key).value(offset).value(value)) { try $0.asInteger() } }
 }

@@ -132,7 +132,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `LCS`, since Redis 7.0.0. Complexity: O(N*M) in the bytes of the two strings.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func lcs(
+  @_disfavoredOverload public func lcs(
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
   ) throws(TernError) -> LongestCommonSubsequence {
@@ -143,7 +143,7 @@ extension KeyspaceReading where Self: ~Copyable {
   ///
   /// `MGET`, since Redis 1.0.0. Complexity: O(N) in the number of keys.
   /// - Throws: ``TernError``; see <doc:TypedCommands#Errors>.
-  public func mget(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] { try run(.mget(keys: keys)) }
+  @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) throws(TernError) -> [Bytes?] { try run(.mget(keys: keys)) }
 
   /// Returns how many bytes the string at a key has.
   ///
@@ -305,14 +305,14 @@ extension Leader {
         expiration: expiration, enx: enx))
   }
   /// Finds the longest subsequence that two strings share. `LCS`.
-  public func lcs(
+  @_disfavoredOverload public func lcs(
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
   ) async throws -> LongestCommonSubsequence {
     try await run(.lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen))
   }
   /// Returns the strings at several keys. `MGET`.
-  public func mget(keys: [some KeyspaceBytes]) async throws -> [Bytes?] { try await run(.mget(keys: keys)) }
+  @_disfavoredOverload public func mget(keys: [some KeyspaceBytes]) async throws -> [Bytes?] { try await run(.mget(keys: keys)) }
   /// Returns how many bytes the string at a key has. `STRLEN`.
   public func strlen(_ key: some KeyspaceBytes) async throws -> Int { try await run(.strlen(key)) }
   /// Returns a part of the string at a key. `SUBSTR`.
@@ -323,55 +323,58 @@ extension Leader {
 
 extension KeyspaceCommand {
   /// Puts bytes behind the string at a key. `APPEND`.
-  public static func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func append(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("APPEND").value(key).value(value)) { try $0.asInteger() }
   }
   /// Takes one from the integer at a key. `DECR`.
-  public static func decr(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("DECR").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func decr(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("DECR").value(key)) { try $0.asInteger() }
+  }
   /// Takes from the integer at a key. `DECRBY`.
-  public static func decrby(_ key: some KeyspaceBytes, decrement: Int) -> Self where Value == Int {
+  @_disfavoredOverload public static func decrby(_ key: some KeyspaceBytes, decrement: Int) -> Self where Value == Int {
     Self(.init("DECRBY").value(key).value(decrement)) { try $0.asInteger() }
   }
   /// Removes a key, if its string or the digest of it is as required. `DELEX`.
-  public static func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) -> Self where Value == Int {
+  @_disfavoredOverload public static func delex(_ key: some KeyspaceBytes, condition: DELEX.Condition? = nil) -> Self where Value == Int {
     Self(.init("DELEX").value(key).part(condition)) { try $0.asInteger() }
   }
   /// Removes a key if it holds the string that is given. `DELIFEQ`.
-  public static func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func delifeq(_ key: some KeyspaceBytes, value: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("DELIFEQ").value(key).value(value)) { try $0.asInteger() }
   }
   /// Returns a hash of the string at a key, for `IFDEQ` and `IFDNE`. `DIGEST`.
-  public static func digest(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func digest(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("DIGEST").value(key)) { try $0.asOptionalBytes() }
   }
   /// Returns the string at a key. `GET`.
-  public static func get(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func get(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("GET").value(key)) { try $0.asOptionalBytes() }
   }
   /// Returns the string at a key and removes the key. `GETDEL`.
-  public static func getdel(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
+  @_disfavoredOverload public static func getdel(_ key: some KeyspaceBytes) -> Self where Value == Bytes? {
     Self(.init("GETDEL").value(key)) { try $0.asOptionalBytes() }
   }
   /// Returns the string at a key, and changes or removes its expiry. `GETEX`.
-  public static func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) -> Self where Value == Bytes? {
-    Self(.init("GETEX").value(key).part(expiration)) { try $0.asOptionalBytes() }
-  }
+  @_disfavoredOverload public static func getex(_ key: some KeyspaceBytes, expiration: GETEX.Expiration? = nil) -> Self
+  where Value == Bytes? { Self(.init("GETEX").value(key).part(expiration)) { try $0.asOptionalBytes() } }
   /// Returns a part of the string at a key. `GETRANGE`.
-  public static func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == Bytes {
+  @_disfavoredOverload public static func getrange(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == Bytes {
     Self(.init("GETRANGE").value(key).value(start).value(end)) { try $0.asBytes() }
   }
   /// Adds one to the integer at a key. `INCR`.
-  public static func incr(_ key: some KeyspaceBytes) -> Self where Value == Int { Self(.init("INCR").value(key)) { try $0.asInteger() } }
+  @_disfavoredOverload public static func incr(_ key: some KeyspaceBytes) -> Self where Value == Int {
+    Self(.init("INCR").value(key)) { try $0.asInteger() }
+  }
   /// Adds to the integer at a key. `INCRBY`.
-  public static func incrby(_ key: some KeyspaceBytes, increment: Int) -> Self where Value == Int {
+  @_disfavoredOverload public static func incrby(_ key: some KeyspaceBytes, increment: Int) -> Self where Value == Int {
     Self(.init("INCRBY").value(key).value(increment)) { try $0.asInteger() }
   }
   /// Adds to the floating-point number at a key. `INCRBYFLOAT`.
-  public static func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) -> Self where Value == Bytes {
+  @_disfavoredOverload public static func incrbyfloat(_ key: some KeyspaceBytes, increment: Double) -> Self where Value == Bytes {
     Self(.init("INCRBYFLOAT").value(key).value(increment)) { try $0.asBytes() }
   }
   /// Adds to the number at a key, within bounds, and changes or removes the key's expiry. `INCREX`.
-  public static func increx(
+  @_disfavoredOverload public static func increx(
     _ key: some KeyspaceBytes, condition: INCREX.Condition? = nil, increment: INCREX.Increment? = nil, lowerbound: Bytes? = nil,
     upperbound: Bytes? = nil, saturate: Bool = false, expiration: INCREX.Expiration? = nil, enx: Bool = false
   ) -> Self where Value == BoundedIncrement {
@@ -382,7 +385,7 @@ extension KeyspaceCommand {
     ) { try $0.asBoundedIncrement() }
   }
   /// Finds the longest subsequence that two strings share. `LCS`.
-  public static func lcs(
+  @_disfavoredOverload public static func lcs(
     key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
     withmatchlen: Bool = false
   ) -> Self where Value == LongestCommonSubsequence {
@@ -392,15 +395,15 @@ extension KeyspaceCommand {
     ) { try $0.asLongestCommonSubsequence() }
   }
   /// Returns the strings at several keys. `MGET`.
-  public static func mget(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
+  @_disfavoredOverload public static func mget(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes?] {
     Self(.init("MGET").values(keys)) { try $0.asOptionalBytesArray() }
   }
   /// Returns how many bytes the string at a key has. `STRLEN`.
-  public static func strlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
+  @_disfavoredOverload public static func strlen(_ key: some KeyspaceBytes) -> Self where Value == Int {
     Self(.init("STRLEN").value(key)) { try $0.asInteger() }
   }
   /// Returns a part of the string at a key. `SUBSTR`.
-  public static func substr(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == Bytes {
+  @_disfavoredOverload public static func substr(_ key: some KeyspaceBytes, start: Int, end: Int) -> Self where Value == Bytes {
     Self(.init("SUBSTR").value(key).value(start).value(end)) { try $0.asBytes() }
   }
 }

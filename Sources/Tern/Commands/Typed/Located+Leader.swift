@@ -1,0 +1,214 @@
+// Generated from the command table. To update it, run `TERN_WRITE_DOCUMENTS=1 swift test --filter TypedCommandTests`.
+
+extension Leader {
+  @_documentation(visibility: internal) @discardableResult public func copy(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, destinationDb: Int? = nil, replace: Bool = false,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int {
+    try await run(
+      .copy(source: source, destination: destination, destinationDb: destinationDb, replace: replace, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) @discardableResult public func del(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.del(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func exists(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
+  { try await run(.exists(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func rename(
+    _ key: some KeyspaceBytes, newkey: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws { try await run(.rename(key, newkey: newkey, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func renamenx(
+    _ key: some KeyspaceBytes, newkey: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.renamenx(key, newkey: newkey, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func sort(
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORT.Limit? = nil, getPatterns: [Bytes] = [], order: SORT.Order? = nil,
+    sorting: Bool = false, destination: Bytes? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> FoundOrStored<Bytes?> {
+    try await run(
+      .sort(
+        key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting, destination: destination,
+        fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) public func sortRo(
+    _ key: some KeyspaceBytes, byPattern: Bytes? = nil, limit: SORTRO.Limit? = nil, getPatterns: [Bytes] = [], order: SORTRO.Order? = nil,
+    sorting: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [Bytes?] {
+    try await run(
+      .sortRo(key, byPattern: byPattern, limit: limit, getPatterns: getPatterns, order: order, sorting: sorting, fileID: fileID, line: line)
+    )
+  }
+  @_documentation(visibility: internal) public func touch(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
+  { try await run(.touch(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func unlink(
+    keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.unlink(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func mset(data: [MSET.Data], fileID: StaticString = #fileID, line: UInt = #line) async throws
+  { try await run(.mset(data: data, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func msetex(
+    data: [MSETEX.Data], condition: MSETEX.Condition? = nil, expiration: MSETEX.Expiration? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int { try await run(.msetex(data: data, condition: condition, expiration: expiration, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func msetnx(
+    data: [MSETNX.Data], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.msetnx(data: data, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func lcs(
+    key1: some KeyspaceBytes, key2: some KeyspaceBytes, len: Bool = false, idx: Bool = false, minMatchLen: Int? = nil,
+    withmatchlen: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> LongestCommonSubsequence {
+    try await run(
+      .lcs(key1: key1, key2: key2, len: len, idx: idx, minMatchLen: minMatchLen, withmatchlen: withmatchlen, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) public func mget(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Bytes?]
+  { try await run(.mget(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func bitop(
+    operation: BITOP.Operation, destkey: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.bitop(operation: operation, destkey: destkey, keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func lmove(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: LMOVE.Wherefrom, whereto: LMOVE.Whereto,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Bytes? {
+    try await run(.lmove(source: source, destination: destination, wherefrom: wherefrom, whereto: whereto, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) @discardableResult public func lmpop(
+    keys: [some KeyspaceBytes], `where`: LMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Popped<[Bytes]>? { try await run(.lmpop(keys: keys, where: `where`, count: count, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func rpoplpush(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Bytes? { try await run(.rpoplpush(source: source, destination: destination, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func sdiff(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Bytes]
+  { try await run(.sdiff(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func sdiffstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.sdiffstore(destination: destination, keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func sinter(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Bytes]
+  { try await run(.sinter(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func sintercard(
+    keys: [some KeyspaceBytes], limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.sintercard(keys: keys, limit: limit, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func sinterstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.sinterstore(destination: destination, keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func smove(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, member: some KeyspaceBytes, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Int { try await run(.smove(source: source, destination: destination, member: member, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func sunion(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> [Bytes]
+  { try await run(.sunion(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func sunionstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.sunionstore(destination: destination, keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func zrangestore(
+    dst: some KeyspaceBytes, src: some KeyspaceBytes, min: some KeyspaceBytes, max: some KeyspaceBytes, sortby: ZRANGESTORE.Sortby? = nil,
+    rev: Bool = false, limit: ZRANGESTORE.Limit? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int {
+    try await run(.zrangestore(dst: dst, src: src, min: min, max: max, sortby: sortby, rev: rev, limit: limit, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) public func zdiff(
+    keys: [some KeyspaceBytes], withscores: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> SortedSetMembers { try await run(.zdiff(keys: keys, withscores: withscores, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func zdiffstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.zdiffstore(destination: destination, keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func zinter(
+    keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTER.Aggregate? = nil, withscores: Bool = false,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> SortedSetMembers {
+    try await run(.zinter(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) public func zintercard(
+    keys: [some KeyspaceBytes], limit: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int { try await run(.zintercard(keys: keys, limit: limit, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func zinterstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZINTERSTORE.Aggregate? = nil,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int {
+    try await run(.zinterstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) public func zunion(
+    keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNION.Aggregate? = nil, withscores: Bool = false,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> SortedSetMembers {
+    try await run(.zunion(keys: keys, weights: weights, aggregate: aggregate, withscores: withscores, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) @discardableResult public func zunionstore(
+    destination: some KeyspaceBytes, keys: [some KeyspaceBytes], weights: [Int] = [], aggregate: ZUNIONSTORE.Aggregate? = nil,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int {
+    try await run(.zunionstore(destination: destination, keys: keys, weights: weights, aggregate: aggregate, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) @discardableResult public func zmpop(
+    keys: [some KeyspaceBytes], `where`: ZMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
+    try await run(.zmpop(keys: keys, where: `where`, count: count, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) @discardableResult public func georadius(
+    _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
+    store: GEORADIUS.Store? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> FoundOrStored<GeoMatch> {
+    try await run(
+      .georadius(
+        key, longitude: longitude, latitude: latitude, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist,
+        withhash: withhash, countBlock: countBlock, order: order, store: store, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) @discardableResult public func georadiusbymember(
+    _ key: some KeyspaceBytes, member: some KeyspaceBytes, radius: Double, unit: GEORADIUSBYMEMBER.Unit, withcoord: Bool = false,
+    withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUSBYMEMBER.CountBlock? = nil, order: GEORADIUSBYMEMBER.Order? = nil,
+    store: GEORADIUSBYMEMBER.Store? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> FoundOrStored<GeoMatch> {
+    try await run(
+      .georadiusbymember(
+        key, member: member, radius: radius, unit: unit, withcoord: withcoord, withdist: withdist, withhash: withhash,
+        countBlock: countBlock, order: order, store: store, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) @discardableResult public func geosearchstore(
+    destination: some KeyspaceBytes, source: some KeyspaceBytes, from: GEOSEARCHSTORE.From, by: GEOSEARCHSTORE.By,
+    order: GEOSEARCHSTORE.Order? = nil, countBlock: GEOSEARCHSTORE.CountBlock? = nil, storedist: Bool = false,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Int {
+    try await run(
+      .geosearchstore(
+        destination: destination, source: source, from: from, by: by, order: order, countBlock: countBlock, storedist: storedist,
+        fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) @discardableResult public func xreadgroup(
+    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false, streams: XREADGROUP.Streams,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [StreamEntries] {
+    try await run(
+      .xreadgroup(
+        groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams, fileID: fileID, line: line))
+  }
+  @_documentation(visibility: internal) public func xread(
+    count: Int? = nil, streams: XREAD.Streams, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [StreamEntries] { try await run(.xread(count: count, streams: streams, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func pfcount(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
+    async throws -> Int
+  { try await run(.pfcount(keys: keys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func pfmerge(
+    destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws { try await run(.pfmerge(destkey: destkey, sourcekeys: sourcekeys, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func eval(
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Reply { try await run(.eval(script: script, keys: keys, args: args, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func evalRo(
+    script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Reply { try await run(.evalRo(script: script, keys: keys, args: args, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func evalsha(
+    sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Reply { try await run(.evalsha(sha1: sha1, keys: keys, args: args, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func evalshaRo(
+    sha1: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Reply { try await run(.evalshaRo(sha1: sha1, keys: keys, args: args, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func fcall(
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Reply { try await run(.fcall(function: function, keys: keys, args: args, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func fcallRo(
+    function: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Reply { try await run(.fcallRo(function: function, keys: keys, args: args, fileID: fileID, line: line)) }
+}
