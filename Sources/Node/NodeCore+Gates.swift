@@ -17,7 +17,7 @@ extension NodeCore {
     set(.localWrites, isReplica && !gates.contains(.readOnlyReplica))
     set(.notLeader, isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false)
     if gates.contains(.notLeader) { updateNotLeaderText() }
-    set(.noLease, offersQuorum && lacksLease(steadyTime))
+    set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.configuration.graceMilliseconds ?? 0)))
     set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart)
     if hasMadeRoom { set(.loading, isReceivingSync) }
     // Without data there is nothing stale to serve. While new data arrive, clients get LOADING.

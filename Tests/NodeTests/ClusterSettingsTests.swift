@@ -18,7 +18,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("", 500, ""), ("tern-sentinel-down-after 1000", 500, ""), ("tern-sentinel-down-after 999", 499, ""),
+    ("", 200, ""), ("tern-sentinel-down-after 400", 200, ""), ("tern-sentinel-down-after 399", 199, ""),
     ("tern-sentinel-down-after 300", 150, ""), ("tern-sentinel-down-after 300\ntern-lease 150", 150, ""),
     ("tern-sentinel-down-after 300\ntern-lease 151", 151, "tern-lease is 151 ms, more than half of tern-sentinel-down-after (300 ms)"),
     ("tern-sentinel-down-after 900\ntern-lease 500", 500, "tern-lease is 500 ms, more than half of tern-sentinel-down-after (900 ms)"),
@@ -34,6 +34,11 @@ import Testing
     #expect(warning.isEmpty ? configuration.leaseWarning == nil : configuration.leaseWarning?.hasPrefix(warning) == true)
   }
 
+  @Test(arguments: [("", 300), ("tern-sentinel-down-after 800", 200), ("tern-sentinel-down-after 300", 0), ("tern-lease 200", 0)])
+  func `only the default lease has a grace, which ends at half of down-after`(lines: String, grace: Int64) throws {
+    #expect(try announced(Self.cluster + "tern-durability quorum\n" + lines).quorumMachine?.graceMilliseconds == grace)
+  }
+
   @Test func `a replicaof that sentinels wrote earlier is ignored, with a log line`() throws {
     var configuration = try Configuration.parse(Array((Self.cluster + "replicaof b 7000").utf8), environment: ConfigurationEnvironment())
     #expect(configuration.unkeptPromise == nil)
@@ -44,7 +49,7 @@ import Testing
   @Test func `without leases, or without a sentinel in the process, the lease stays as configured`() throws {
     for lines in [Self.members + "tern-durability quorum\n", Self.cluster] {
       let configuration = try announced(lines + "tern-sentinel-down-after 300")
-      #expect(configuration.ternLease == 500 && configuration.leaseWarning == nil)
+      #expect(configuration.ternLease == 200 && configuration.leaseWarning == nil)
     }
   }
 

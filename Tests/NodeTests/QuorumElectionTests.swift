@@ -162,14 +162,27 @@ import Testing
 
   @Test func `a fence is answered after the lease that the member granted`() throws {
     let cluster = try QuorumCommitTests.led()
-    cluster.pass(400)
+    cluster.pass(600)
     let session = cluster.connect(1)
     #expect(cluster.ask(1, session, "TERN", "FENCE", "2") == "")
-    cluster.pass(300)
+    cluster.pass(100)
     #expect(cluster.output(1, session) == "")
-    cluster.pass(300)
+    cluster.pass(150)
     #expect(cluster.output(1, session).hasPrefix("*10\r\n"))
     #expect(cluster[1].role == .idle)
+  }
+
+  @Test func `reads wait as soon as the lease has ended, and the program's writes are refused after the grace`() throws {
+    let cluster = try QuorumCommitTests.led()
+    cluster.pass(600)
+    let client = cluster.connect(0)
+    #expect(cluster.ask(0, client, "GET", "a") == "$-1\r\n")
+    for follower in 1...2 { cluster[follower].sleeps = true }
+    cluster.pass(250)
+    #expect(cluster.ask(0, client, "GET", "a") == "")
+    #expect(cluster[0].core.hostRefusal(writes: true, now: cluster.wall) == nil)
+    cluster.pass(250)
+    #expect(cluster[0].core.hostRefusal(writes: true, now: cluster.wall)?.code == "NOQUORUM")
   }
 
   @Test func `a deposed leader learns it from a member's promise, and steps down`() throws {

@@ -56,6 +56,14 @@ extension Configuration {
     return Int(clamping: cluster.downAfter / 2)
   }
 
+  /// The default lease is short, so that a crashed leader is replaced soon. A follower that is slow for a moment must not make the program's
+  /// writes fail because of that, so they go on for this much longer.
+  var leaseGrace: Int {
+    guard !givenDirectives.contains("tern-lease") else { return 0 }
+    return max(0, min(Self.patienceMilliseconds, leaseLongest ?? .max) - ternLease)
+  }
+  private static let patienceMilliseconds: Int = 500
+
   /// Why the lease delays failovers; nil if it does not, as far as this node knows.
   var leaseWarning: String? {
     guard let leaseLongest, ternLease > leaseLongest else { return nil }

@@ -179,7 +179,7 @@ package struct Configuration: Sendable {
   package var ternCopies = 0
   /// Milliseconds. The same applies to `ternLease`.
   package var ternQuorumTimeout = 5000
-  package var ternLease = 500
+  package var ternLease = 200
   package var ternSafeStart = true
   /// Milliseconds after which a script is stopped; zero is no limit.
   package var ternScriptTimeLimit = 0

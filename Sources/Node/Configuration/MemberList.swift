@@ -86,6 +86,7 @@ extension Configuration {
     var machine = QuorumConfiguration(members: ternMembers.names, own: own, copies: ternCopies == 0 ? nil : ternCopies)
     machine.timeoutMilliseconds = Int64(ternQuorumTimeout)
     machine.leaseMilliseconds = Int64(ternLease)
+    machine.graceMilliseconds = Int64(leaseGrace)
     machine.acknowledgesDisk = acknowledgesDisk
     return machine
   }

@@ -262,7 +262,9 @@ extension NodeCore {
     if quorum.leadership.needsBarrier { next = min(next ?? .max, clock + 1) }
     // The gate for the program's writes shuts then.
     let leaseEnd = quorum.leadership.leaseEnd
-    if leads, leaseEnd != .max, !engine.gates.contains(.noLease) { next = min(next ?? .max, max(leaseEnd, clock)) }
+    if leads, leaseEnd != .max, !engine.gates.contains(.noLease) {
+      next = min(next ?? .max, max(leaseEnd + quorum.configuration.graceMilliseconds, clock))
+    }
     return next.map { wallTime(ofSteady: $0) }
   }
 

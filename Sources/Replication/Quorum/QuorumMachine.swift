@@ -135,9 +135,10 @@ package struct QuorumMachine {
   package var isLeading: Bool { if case .leading = role { true } else { false } }
 
   /// Call this first. It stores that the node is running, so that a crash is not mistaken for a clean end. A lease that was granted just
-  /// before a restart is still binding. It is not on disk, so it is assumed to begin now.
+  /// before a restart is still binding. It is not on disk, so it is assumed to begin now. It includes the grace, as that is the default
+  /// lease of a leader that has not been upgraded yet.
   package mutating func started(now: Int64? = nil) -> [QuorumAction] {
-    if let now, promise.epoch > 0 { grant.until = now + Self.withMargin(configuration.leaseMilliseconds) }
+    if let now, promise.epoch > 0 { grant.until = now + Self.withMargin(configuration.leaseMilliseconds + configuration.graceMilliseconds) }
     return persist(.nothing)
   }
 

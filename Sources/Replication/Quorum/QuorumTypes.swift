@@ -14,6 +14,8 @@ package struct QuorumConfiguration: Hashable, Sendable {
   /// `tern-lease`: after an acknowledgement, a member takes part in no election for this long.
   package var leaseMilliseconds: Int64 = 500
   package static let leaseMillisecondsMax: Int64 = 60_000
+  /// How long after the end of a lease a silent member still counts as present, where no guarantee depends on it.
+  package var graceMilliseconds: Int64 = 0
   /// `appendfsync always`: an acknowledgement means "on disk".
   package var acknowledgesDisk = false
 
