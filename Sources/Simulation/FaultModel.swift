@@ -60,6 +60,14 @@ package struct FaultModel: Sendable {
   package var halfResetPeriod: Int64 = 0
   /// The delay of data on such a connection.
   package var halfResetDelay: ClosedRange<Int64> = 20...800
+  /// Mean time between spells in which a firewall makes a live node look dead to its peers; 0: none. They last `healDelay`.
+  package var firewallPeriod: Int64 = 0
+  /// The share of ended processes whose peers get no reset.
+  package var silentEndShare: Double = 0
+  /// The share of connections to a process that is down which a proxy accepts.
+  package var proxyShare: Double = 0
+  /// How long it takes in these three cases until the other end finds that the connection is gone.
+  package var halfOpenLength: ClosedRange<Int64> = 1...3_000
   /// The share of workload operations that the client repeats after their connection broke before the reply. The history records the
   /// repetition as another, equal operation.
   package var resendShare = 0.0
@@ -104,4 +112,5 @@ package enum Fault: String, CaseIterable, Sendable {
   case failover = "failover on demand", diskFailure = "failed write", strayOrder = "stray order", memberOrder = "member order"
   case garbage = "garbage for unsynced bytes", rot = "damaged file", refusedStart = "refused start", failingDisk = "failing disk"
   case halfReset = "half reset", duplicate = "request sent twice", ambush
+  case firewall = "rejecting firewall", halfOpen = "half-open connection", proxy = "proxy for a dead server"
 }

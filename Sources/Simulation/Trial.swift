@@ -125,6 +125,10 @@ package struct Trial: Sendable {
       faults.halfResetDelay = [5...200, 20...1_200][Int(halves.delay)]
     }
     if repeats == 0 { faults.resendShare = 0.5 }
+    let firewall = (draw(0...3), period: draw(600...4_000))
+    if firewall.0 == 0 { faults.firewallPeriod = firewall.period }
+    if draw(0...3) == 0 { faults.silentEndShare = 0.5 }
+    if draw(0...3) == 0 { faults.proxyShare = 0.8 }
   }
 
   /// - Parameter keepsTranscript: whether to write a transcript. Another run of the same seed produces the same one.
@@ -202,6 +206,7 @@ extension World {
     faults.latency = latency
     faults.diskLatency = disk
     slowLinks = [:]
+    rejecting = []
     for node in nodes {
       node.slowUntil = .min
       node.endSpell()

@@ -53,11 +53,14 @@ extension World {
 
   private func closeConnections(of host: Int) {
     asleep[host] = nil
+    let isSilent: Bool = draws(faults.silentEndShare)
     for (id, connection) in connections.sorted(by: { $0.key < $1.key }) {
-      if connection.client == host, connection.clientIncarnation == processes[host].incarnation {
-        close(id, byClient: true, reason: "Connection reset by peer")
-      } else if connection.server == host, connection.isAccepted {
-        close(id, byClient: false, reason: "Connection reset by peer")
+      let isClient: Bool = connection.client == host && connection.clientIncarnation == processes[host].incarnation
+      guard isClient || connection.server == host && connection.isAccepted else { continue }
+      if isSilent, connection.isAccepted, !connection.isSilent {
+        leaveHalfOpen(id, byClient: isClient)
+      } else {
+        close(id, byClient: isClient, reason: "Connection reset by peer")
       }
     }
   }
@@ -159,6 +162,9 @@ extension World {
     }
     if faults.ambushShare > 0 { ambushesEnd = end }
     recur(faults.halfResetPeriod, until: end) { $0.resetHalf() }
+    recur(faults.firewallPeriod, until: end) { world in
+      if let host = nodes.randomElement(using: &world.random) { world.rejectPeers(of: host) }
+    }
     recur(faults.strayOrderPeriod, until: end) { $0.strayOrder() }
     recur(faults.memberOrderPeriod, until: end) { $0.memberOrder() }
     recur(faults.failoverPeriod, until: end) { world in

@@ -22,6 +22,8 @@ package final class World {
   private var nextConnection = 1
   /// Directions that carry nothing now: messages wait, as TCP makes them.
   var cuts: Set<Direction> = []
+  /// Nodes whose peers a firewall rejects.
+  var rejecting: Set<Int> = []
   package internal(set) var history = History()
   /// Events that wait for suspended processes, by host.
   var asleep: [Int: [Event]] = [:]
@@ -83,6 +85,8 @@ package final class World {
     var lastToClient: Int64 = 0
     var clientIsClosed = false
     var serverIsClosed = false
+    /// Half-open: whatever is sent is lost.
+    var isSilent: Bool = false
   }
 
   package init(seed: UInt64, faults: FaultModel = .calm) {
@@ -204,7 +208,8 @@ package final class World {
       return schedule(.connectResult(connection: id, failure: "Connection timed out"), after: faults.connectTimeout)
     }
     let server = processes[connection.server]
-    guard server.isUp, server.port == connection.port else {
+    if !server.isUp, draws(faults.proxyShare) { return acceptByProxy(id) }
+    guard server.isUp, server.port == connection.port, !isRejected(connection) else {
       return schedule(.connectResult(connection: id, failure: World.refusal), after: latency())
     }
     connection.isAccepted = true
@@ -224,7 +229,7 @@ package final class World {
   }
 
   func enqueue(_ piece: Piece, on id: Int, toServer: Bool) {
-    guard let connection = connections[id] else { return }
+    guard let connection = connections[id], !connection.isSilent else { return }
     let (from, to) = toServer ? (connection.client, connection.server) : (connection.server, connection.client)
     let arrival = max(now + latency(from, to), toServer ? connection.lastToServer : connection.lastToClient)
     if toServer {

@@ -120,6 +120,9 @@ extension Trial {
     faults.garbageShare = 0
     faults.rotShare = 0
     faults.halfResetPeriod = 0
+    faults.firewallPeriod = 0
+    faults.silentEndShare = 0
+    faults.proxyShare = 0
     faults.resendShare = 0
     faults.ambushShare = 0
     clients = 3
