@@ -149,7 +149,7 @@ final class ServerRun: @unchecked Sendable {
     if chdir(configuration.dir.path) != 0 {
       fail("Can't chdir to '\(configuration.dir.path)': \(SystemError(errno).description)")
     }
-    configuration.maxclients = DescriptorLimit.raise(for: configuration.maxclients)
+    configuration.maxclients = DescriptorLimit.raise(for: configuration.maxclients, loops: configuration.ioThreads)
     var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: configurationFile ?? ""))
     options.identity.supervisor = supervisor.kind.rawValue
     options.isServerProcess = true

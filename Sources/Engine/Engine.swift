@@ -458,6 +458,8 @@ package struct EngineStatistics: Sendable {
   /// System calls of the driver.
   package var reads: Int64 = 0
   package var writes: Int64 = 0
+  var threadedReads: Int64 = 0
+  var threadedWrites: Int64 = 0
   package var errorReplies: Int64 = 0
   /// Error replies by code, in order of first occurrence.
   package var errors: [(code: String, count: Int64)] = []

@@ -123,6 +123,9 @@ package final class NodeCore {
   /// The driver has nothing to do.
   package var isQuiet: Bool { effects.isEmpty && !engine.hasOutboxes }
 
+  /// The driver has more to do than sending the log to replicas.
+  package var hasEffectsBesidesStreams: Bool { effects.contains { if case .pump = $0 { false } else { true } } }
+
   func log(_ level: LogLevel, _ text: String) { effects.append(.log(level, text)) }
 
   /// Changes the role and everything that depends on the role alone. `Roles/NodeCore+Roles.swift` has the transitions.

@@ -25,8 +25,9 @@ import Testing
     return nil
   }
 
-  @Test(arguments: [false, true]) func `an endless script can be ended by a new client`(usesPoll: Bool) throws {
-    let server = try TestHost("busy-reply-threshold 20", usesPoll: usesPoll)
+  @Test(arguments: [false, true], [1, 3])
+  func `an endless script can be ended by a new client`(usesPoll: Bool, loops: Int) throws {
+    let server = try TestHost("busy-reply-threshold 20\nio-threads \(loops)", usesPoll: usesPoll)
     let (old, caller) = (try TestClient(port: server.port), try TestClient(port: server.port))
     #expect(try old.command("SET", "k", "before").text == "OK")
     try caller.send("EVAL", "redis.call('SET', 'k', 'half') while true do end", "0")
@@ -82,8 +83,20 @@ import Testing
     #expect(try caller.command("GET", "k").text == "v")
   }
 
-  @Test func `a host that stops ends a script that has been running for long`() throws {
-    let server = try TestHost("busy-reply-threshold 20")
+  @Test(arguments: 0..<3) func `the clients of all loops get BUSY, whichever loop runs the script`(caller: Int) throws {
+    let server = try TestHost("busy-reply-threshold 20\nio-threads 3")
+    let clients: [TestClient] = try (0..<6).map { _ in try TestClient(port: server.port) }
+    for client in clients { #expect(try client.command("PING").text == "PONG") }
+    try clients[caller].send("EVAL", "redis.call('SET', 'k', 'half') while true do end", "0")
+    _ = try #require(try busyClient(server))
+    for client in clients where client !== clients[caller] { #expect(try client.command("GET", "k").text?.hasPrefix("BUSY ") == true) }
+    #expect(try clients[(caller + 1) % 3].command("SCRIPT", "KILL").text == "OK")
+    #expect(try clients[caller].receive().text?.hasPrefix("ERR Script killed by user") == true)
+    for client in clients { #expect(try client.command("EXISTS", "k") == .integer(0)) }
+  }
+
+  @Test(arguments: [1, 3]) func `a host that stops ends a script that has been running for long`(loops: Int) throws {
+    let server = try TestHost("busy-reply-threshold 20\nio-threads \(loops)")
     let caller = try TestClient(port: server.port)
     #expect(try caller.command("PING").text == "PONG")
     try caller.send("EVAL", "while true do end", "0")

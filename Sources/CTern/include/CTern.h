@@ -15,6 +15,17 @@
 
 static inline void tern_prefetch(const void *p) { __builtin_prefetch(p, 0, 3); }
 
+// A short pause between two attempts to take a lock, which leaves the lock's cache line to its holder.
+static inline void tern_relax(void) {
+  for (int i = 0; i < 4; i++) {
+#if defined(__x86_64__) || defined(__i386__)
+    __builtin_ia32_pause();
+#elif defined(__aarch64__)
+    __asm__ volatile("isb");
+#endif
+  }
+}
+
 static inline int tern_memcmp(const void *a, const void *b, size_t n) { return n == 0 ? 0 : memcmp(a, b, n); }
 
 /// `bytes` of zeroed, page-aligned memory, or NULL. Pages become resident when they are touched.

@@ -13,18 +13,24 @@ extension ClientConnection {
   /// Sends the session's replies, unless they wait for durability.
   func flushReplies() {
     guard let session else { return }
-    collectReplies(session)
+    let answered: Int64 = collectReplies(session)
+    // Another loop may have added replies since the main loop wrote the log for them.
+    if host.loops.count > 1, taken.count > 0 { host.writeLog(upTo: answered) }
     flush()
   }
 
-  func collectReplies(_ session: Session) {
+  /// Returns the offset up to which the log must be written before they are sent.
+  @discardableResult
+  func collectReplies(_ session: Session) -> Int64 {
     host.lock.lock()
     if session.held != nil { takeReleased(session, host.core) }
     let bytes = session.held == nil ? session.reply.move(to: taken) : 0
-    host.core.engine.noteTurns(reads: 0, writes: bytes > 0 ? 1 : 0, bytes: bytes)
+    loop.noteTurns(host.core.engine, reads: 0, writes: bytes > 0 ? 1 : 0, bytes: bytes)
+    let answered: Int64 = host.core.answeredOffset
     host.lock.unlock()
     // The connection was woken without output because the client is quiet: see `Engine.shrinkBuffers`.
     if taken.count == 0 { taken.removeAll(keeping: Session.quietReplyBytesMax) }
+    return answered
   }
 
   func flush() {

@@ -16,6 +16,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   private static let inputBytesMax = 16 << 20
 
   let host: NodeHost
+  let loop: ClientLoop
   @exclusivity(unchecked) private(set) var session: Session?
   /// The core's replies are exchanged for this buffer under the lock.
   let taken = ReplyBuffer(capacity: 64)
@@ -47,9 +48,11 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   var stream = ReplicaStream()
 
   /// - Parameter cipher: the state of an encrypted connection after its handshake
-  init(host: NodeHost, descriptor: Int32, cipher: (any SecureStream)? = nil) {
+  init(host: NodeHost, loop: ClientLoop, descriptor: Int32, cipher: (any SecureStream)?) {
     self.host = host
-    super.init(host.mainLoop, descriptor, cipher)
+    self.loop = loop
+    super.init(loop.reactor, descriptor, cipher)
+    loop.countConnection(1)
   }
 
   deinit { taken.destroy() }
@@ -61,30 +64,21 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   // MARK: lifecycle
 
-  /// Creates a session, and begins to read.
-  func start(_ address: ConnectionAddress) {
-    if !address.isUnixSocket { SocketOptions.setNoDelay(descriptor, true) }
-    setKeepalive()
-    let busyService = host.busyService
-    let outcome: Result<Session, CommandError>
-    if busyService.isServing {
-      // The lock is held, and time does not pass for the script that holds it.
-      outcome = openSession(address, host.core, now: host.core.engine.now)
-    } else {
-      let now = HostClock.wallMilliseconds()
-      outcome = host.withCore { UncheckedTransfer(openSession(address, $0, now: now)) }.value
-    }
-    switch outcome {
-    case .success(let session):
-      self.session = session
-      begin(for: .reading)
-      if busyService.isServing { busyService.add(self) }
+  /// Creates a session, or the error that the client gets instead. Call this under the lock, and then `start`.
+  func open(_ address: ConnectionAddress, _ core: NodeCore, now: Int64) {
+    switch openSession(address, core, now: now) {
+    case .success(let session): self.session = session
     case .failure(let error):
-      begin(for: [])
       taken.raw(Array("-\(error.line)\r\n".utf8))
       isClosing = true
-      flush()
     }
+  }
+
+  /// Begins to read, or sends the error of `open`.
+  func start() {
+    guard isOpen else { return }
+    begin(for: isClosing ? interest : interest.union(.reading))
+    if isClosing { flush() }
   }
 
   private func openSession(_ address: ConnectionAddress, _ core: NodeCore, now: Int64) -> Result<Session, CommandError> {
@@ -110,7 +104,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   }
 
   override func ended(_ error: SystemError?) {
-    if isGathered { host.inputBatch.run(host) }
+    if isGathered { loop.batch.run(host, loop) }
+    loop.countConnection(-1)
     outputTask?.cancel()
     outputTask = nil
     agingTask?.cancel()
@@ -131,10 +126,10 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   override func receive() {
     guard let session else { return }
     if hasPending || isBlocked || isOutputFull { return readBehindPending(session) }
-    let count = host.inputBatch.read(self, session)
+    let count = loop.batch.read(self, session)
     guard count > 0 else { return inputEnded(count) }
     isGathered = true
-    if host.inputBatch.isFull { host.inputBatch.run(host) }
+    if loop.batch.isFull { loop.batch.run(host, loop) }
   }
 
   /// The client has closed its sending side. It may still read, so its requests are executed and answered. A replica that does this is
@@ -208,9 +203,9 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     host.lock.lock()
     let consumed = core.receive(session, bytes, now: now)
     let replyBytes = endTurn(session, core)
-    core.engine.noteTurns(reads: 1, writes: replyBytes > 0 ? 1 : 0, bytes: replyBytes)
+    loop.noteTurns(core.engine, reads: 1, writes: replyBytes > 0 ? 1 : 0, bytes: replyBytes)
     let answered = core.answeredOffset
-    host.leave()
+    host.leaveBeforeReplies(on: loop)
     isReceiving = false
     if isBlocked { host.checkDeadline() }
     host.writeLog(upTo: answered)

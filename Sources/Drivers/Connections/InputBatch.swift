@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernNode
 
-/// Collects what all connections receive in one pass of the reactor, and executes it together.
+/// Collects what the connections of a loop receive in one pass, and executes it together.
 ///
 /// Executing each read by itself would take the lock, read the clock and start with cold caches every time. So all ready sockets are read
 /// into one buffer. Then one turn of the lock executes everything, with its keys prefetched (`Engine.execute`), and the replies are sent.
@@ -33,7 +33,9 @@ final class InputBatch: @unchecked Sendable {
 
   /// Reads from the client's socket into the batch. Returns the result of the system call, with its errno.
   func read(_ client: ClientConnection, _ session: Session) -> Int {
-    if byteCount + ClientConnection.readBytes > InputBatch.bytesMax || clients.count == InputBatch.clientsMax { run(client.host) }
+    if byteCount + ClientConnection.readBytes > InputBatch.bytesMax || clients.count == InputBatch.clientsMax {
+      run(client.host, client.loop)
+    }
     let count = client.take(bytes + byteCount, ClientConnection.readBytes)
     guard count > 0 else { return count }
     if (bytes + byteCount).load(as: UInt8.self) == Handshake.recordType { return client.refuseTLS() }
@@ -45,7 +47,7 @@ final class InputBatch: @unchecked Sendable {
     return count
   }
 
-  /// A script is running for long, under the lock. Answers the clients whose requests were read together with it.
+  /// A script is running for long, under the lock. Answers the clients whose requests were read together with it, or wait for it.
   func answerBesideScript(_ host: NodeHost) {
     let core = host.core
     // Replies to what was executed before the script may have to wait for the log.
@@ -59,7 +61,7 @@ final class InputBatch: @unchecked Sendable {
   }
 
   /// Executes the batch. A connection calls this before anything that must follow its input.
-  func run(_ host: NodeHost) {
+  func run(_ host: NodeHost, _ loop: ClientLoop) {
     guard !clients.isEmpty, !isRunning else { return }
     isRunning = true
     let now = HostClock.wallMilliseconds()
@@ -74,9 +76,9 @@ final class InputBatch: @unchecked Sendable {
       replyBytes += bytes
       if bytes > 0 { writes += 1 }
     }
-    core.engine.noteTurns(reads: count, writes: writes, bytes: replyBytes)
+    loop.noteTurns(core.engine, reads: count, writes: writes, bytes: replyBytes)
     let answered = core.answeredOffset
-    host.leave()
+    host.leaveBeforeReplies(on: loop)
     host.writeLog(upTo: answered)
     // Send the replies first: the next request may be a long script.
     var isMorePending = false

@@ -1,4 +1,5 @@
 internal import CTern
+internal import Synchronization
 internal import TernEngine
 internal import TernNode
 
@@ -10,12 +11,14 @@ internal import TernNode
   import Darwin
 #endif
 
-/// Answers other clients while a script runs for long, and with it the event loop's thread and the node's lock are taken.
+/// Answers other clients while a script runs for long, and with it an event loop's thread and the node's lock are taken.
 ///
 /// The script's interpreter calls this regularly, on its own thread and under the lock. Nobody else could use the lock meanwhile, so it may
 /// query sockets here, which is forbidden elsewhere. It serves only connections that have no state in the process, looks at their input
 /// before it reads it, and reads only what it can answer at once. The rest stays in the socket until the script has ended, as if it had
 /// just arrived. New connections are accepted, since SCRIPT KILL usually comes on one.
+///
+/// Other event loops are made to wait for the lock. They stand still then until the script ends, so their clients are served from here, too.
 ///
 /// Nothing else happens on the node meanwhile, so nobody sees half a script.
 final class BusyService {
@@ -24,8 +27,10 @@ final class BusyService {
   /// Checks take at most a tenth of the script's time, and are at least a millisecond apart.
   private static let pauseNanosecondsMin: Int64 = 1_000_000
 
-  /// A script is running, and this object is answering clients.
-  private(set) var isServing = false
+  /// The thread that is answering clients; 0 for none. Only that thread looks for its own number, so no memory ordering is needed.
+  private let servingThread = Atomic<UInt>(0)
+  /// The script's loop, followed by those that wait for the lock.
+  private var loops: [ClientLoop] = []
   private var listeners: [ListeningSocket] = []
   private var clients: [ClientConnection] = []
   /// Encrypted connections that were accepted during the script and have no client yet.
@@ -34,17 +39,20 @@ final class BusyService {
   private var watched: [pollfd] = []
   private var nextLook: Int64 = 0
 
-  func handle(_ phase: LongScriptPhase, of host: NodeHost) {
+  /// The script's loop, if the caller is answering clients from here.
+  var servingLoop: ClientLoop? { servingThread.load(ordering: .relaxed) == HostThread.current ? loops.first : nil }
+
+  /// - Parameter loop: the one that runs the script
+  func handle(_ phase: LongScriptPhase, on loop: ClientLoop, of host: NodeHost) {
     switch phase {
     case .begins(let line):
       host.log(.warning, line)
-      host.inputBatch.answerBesideScript(host)
-      listeners = host.listenLock.withLock { host.listeners }
-      clients = host.core.engine.sessions.values.compactMap(\.connection).filter(\.isClean)
-      watched = listeners.map { pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0) } + clients.map(Self.watching)
+      takeOver(loop, host)
+      for other in host.loops where other !== loop { other.reactor.execute { host.lock.withLock {} } }
       look(host)
     case .goesOn: if HostClock.monotonicNanoseconds() >= nextLook { look(host) }
     case .ends:
+      loops = []
       listeners = []
       clients = []
       handshakes = []
@@ -52,10 +60,26 @@ final class BusyService {
     }
   }
 
+  /// Serves the clients of a loop that cannot run until the script has ended.
+  private func takeOver(_ loop: ClientLoop, _ host: NodeHost) {
+    loops.append(loop)
+    loop.batch.answerBesideScript(host)
+    if loop.isMain {
+      listeners = host.listenLock.withLock { host.listeners }
+      host.openArriving(host.core, now: host.core.engine.now)
+    }
+    let held: [ClientConnection] = host.core.engine.sessions.values.compactMap(\.connection).filter { isHeld($0.loop) }
+    clients = held.filter(\.isClean)
+    watched = listeners.map { pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0) } + clients.map(Self.watching)
+  }
+
+  private func isHeld(_ loop: ClientLoop) -> Bool { loops.contains { $0 === loop } }
+
   private static func watching(_ client: ClientConnection) -> pollfd { pollfd(fd: client.descriptor, events: Int16(POLLIN), revents: 0) }
 
   /// Adds a connection that `look` has accepted.
   func add(_ client: ClientConnection) {
+    guard client.session != nil else { return }
     clients.append(client)
     watched.append(Self.watching(client))
   }
@@ -73,7 +97,8 @@ final class BusyService {
 
   private func look(_ host: NodeHost) {
     let started = HostClock.monotonicNanoseconds()
-    isServing = true
+    for loop in host.loops where loop.isWaitingForLock && !isHeld(loop) { takeOver(loop, host) }
+    servingThread.store(HostThread.current, ordering: .relaxed)
     if !handshakes.isEmpty { continueHandshakes(host.mainLoop) }
     let isAnyReady = poll(&watched, nfds_t(watched.count), 0) > 0
     for i in watched.indices where isAnyReady && watched[i].revents != 0 || holdsInput(i) {
@@ -84,7 +109,7 @@ final class BusyService {
         watched[i].fd = -1
       }
     }
-    isServing = false
+    servingThread.store(0, ordering: .relaxed)
     let now = HostClock.monotonicNanoseconds()
     nextLook = now + max(Self.pauseNanosecondsMin, 9 * (now - started))
   }
@@ -148,7 +173,7 @@ extension NodeHost {
   func installBusyService() {
     core.engine.scripting.onLongScript = { [unowned self] phase in
       // A script of the embedding program runs on the program's thread, which must not use connections.
-      if mainLoop.isCurrent { busyService.handle(phase, of: self) }
+      if let loop = loops.first(where: \.reactor.isCurrent) { busyService.handle(phase, on: loop, of: self) }
     }
   }
 }

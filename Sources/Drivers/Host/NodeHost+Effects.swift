@@ -101,7 +101,10 @@ extension NodeHost {
     guard options.isServerProcess else { return }
     var left = timespec(tv_sec: Int(milliseconds / 1000), tv_nsec: Int(milliseconds % 1000) * 1_000_000)
     var rest = timespec()
+    // Other loops would go on answering.
+    if loops.count > 1 { lock.lock() }
     while nanosleep(&left, &rest) != 0, errno == EINTR { left = rest }
+    if loops.count > 1 { lock.unlock() }
   }
 
   private func crash(_ reason: String) {
@@ -130,6 +133,6 @@ extension NodeHost {
     // The next command may be the one that takes too long.
     if names.contains("watchdog-period") { options.restartWatchdog(configuration.watchdogPeriod) }
     if names.contains(where: { $0.hasPrefix("mirror-") }) { elsewhere { self.updateMirror() } }
-    if names.contains("maxclients") { DescriptorLimit.raise(for: configuration.maxclients) }
+    if names.contains("maxclients") { DescriptorLimit.raise(for: configuration.maxclients, loops: loops.count) }
   }
 }

@@ -42,9 +42,7 @@ extension NodeHost {
       #endif
     }
     let own = ends[0]
-    mainLoop.execute { [self] in
-      ClientConnection(host: self, descriptor: own).start(ConnectionAddress(inProcess: address, user))
-    }
+    mainLoop.execute { [self] in admitClient(own, ConnectionAddress(inProcess: address, user)) }
     return ends[1]
   }
 

@@ -54,6 +54,8 @@ extension NodeHost {
       primaryLink = nil
       leaderLinks.closeAll()
     }
+    // They may be waiting for the main loop, so they end first.
+    for loop in loops where !loop.isMain { loop.reactor.stop() }
     endFiles()
     threads.end()
     mainLoop.stop()

@@ -135,7 +135,7 @@ extension NodeHost {
     let socket = try ListeningSocket(mainLoop, address, backlog: configuration.tcpBacklog) { [unowned self] descriptor, remote in
       let address = describe(descriptor, remote)
       if isEncrypted { return shakeHands(descriptor, address) }
-      ClientConnection(host: self, descriptor: descriptor).start(address)
+      admitClient(descriptor, address)
     } refused: { [unowned self] error in
       log(.warning, "Accepting client connection: \(error)")
     }

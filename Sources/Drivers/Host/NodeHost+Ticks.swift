@@ -14,9 +14,8 @@ extension NodeHost {
   }
 
   private func measuredUsage(now: Int64) -> ProcessUsage {
-    mainLoop.noteUsage(now: now)
     var usage = ProcessUsage.current()
-    usage.cpu.eventLoop = mainLoop.usage
+    usage.cpu.eventLoop = measureLoops(now: now)
     return usage
   }
 

@@ -40,8 +40,10 @@ package final class NodeHost: @unchecked Sendable {
   let core: NodeCore
   /// The core's engine. Reference counting would take a fifth of the time of the shortest calls.
   let engine: Unmanaged<Engine>
-  let lock = HostLock()
-  /// The only event loop, for connections, links and timers. More would not help, since one lock guards execution.
+  let lock: CoreLock
+  /// The event loops for clients; at least one.
+  let loops: [ClientLoop]
+  /// That of the first loop. It also runs listeners, links, timers and effects.
   let mainLoop: Reactor
   let threads = ThreadPool(threadsMax: 4)
   package let fileSystem: any FileSystem
@@ -103,7 +105,9 @@ package final class NodeHost: @unchecked Sendable {
   private(set) var persistence: PersistenceDriver?
   /// Stores promises one after the other. Created when it is first needed.
   let quorumStore = QuorumStore()
-  let inputBatch = InputBatch()
+  /// A new client, while the main loop waits for the lock to open its session.
+  var arriving: (client: ClientConnection, address: ConnectionAddress)?
+  var loopUsage = EventLoopUsage()
   let busyService = BusyService()
   /// Answers commands that the command table leaves to the host. Set before the first connection, and called on the main loop.
   var onCommand: ((_ sessionID: Int64, _ arguments: [[UInt8]]) -> Void)?
@@ -117,7 +121,15 @@ package final class NodeHost: @unchecked Sendable {
     let warning = configuration.announceMember()
     self.options = options
     self.fileSystem = fileSystem
-    mainLoop = Reactor(poller: options.usesPoll ? PollPoller() : nil)
+    // The cores of a program that embeds a node are its own, and a sentinel has few clients.
+    if options.isServerProcess, options.hasFiles, !configuration.givenDirectives.contains("io-threads") {
+      configuration.ioThreads = ClientLoop.defaultCount(cores: ProcessorCount.current())
+    }
+    let wantedLoops: Int = configuration.ioThreads
+    loops = ClientLoop.start(wantedLoops, usesPoll: options.usesPoll)
+    configuration.ioThreads = loops.count
+    mainLoop = loops[0].reactor
+    lock = CoreLock(loops)
     core = NodeCore(
       configuration: configuration, identity: options.identity, commands: options.commands, random: SystemRandomNumberGenerator(),
       now: HostClock.wallMilliseconds(), monotonicNanoseconds: { HostClock.monotonicNanoseconds() })
@@ -130,12 +142,17 @@ package final class NodeHost: @unchecked Sendable {
     limits = ConnectionLimits(configuration)
     security = HostSecurity(options.tls, isAlwaysNeeded: options.choosesTLSPort)
     core.engine.setTurnReplyBytesMax(limits.turnReplyBytes)
-    mainLoop.execute { [self] in mainLoop.afterReading = { [unowned self] in inputBatch.run(self) } }
+    for loop in loops {
+      loop.reactor.execute { [self] in loop.reactor.afterReading = { [unowned self, unowned loop] in loop.batch.run(self, loop) } }
+    }
     installDebugHooks()
     installKeySearch()
     installBusyService()
     installLongReads()
     if let warning { log(.warning, warning) }
+    if loops.count < wantedLoops {
+      log(.warning, "Only \(loops.count) of \(wantedLoops) io-threads have started: the system has no more threads or open files")
+    }
     guard options.hasFiles else { return }
     persistence = PersistenceDriver(
       withCore: { [unowned self] body in withCore(body) }, fileSystem: fileSystem, log: { [unowned self] in log($0, $1) })
@@ -177,7 +194,7 @@ package final class NodeHost: @unchecked Sendable {
 
   /// Carries out all effects, and serves the sessions that have output, are to be closed or may continue. On the main loop only, which
   /// keeps the effects in order.
-  private func drain() {
+  func drain() {
     // An effect may cause others. The outermost call carries them out after the earlier ones.
     guard !isDraining else {
       isDrainOwed = true

@@ -8,11 +8,14 @@
 
 package enum DescriptorLimit {
   /// Descriptors for files, listeners and links, in addition to clients.
-  private static let reserved = 64
+  private static let spare: Int = 64
+  /// A poller and both ends of a pipe.
+  private static let perLoop: Int = 3
 
   /// Raises the soft limit on open files until `clients` fit. Returns how many do.
   @discardableResult
-  package static func raise(for clients: Int) -> Int {
+  package static func raise(for clients: Int, loops: Int) -> Int {
+    let reserved: Int = spare + perLoop * (loops - 1)
     var limit = rlimit()
     #if canImport(Glibc)
       let resource = RLIMIT_NOFILE

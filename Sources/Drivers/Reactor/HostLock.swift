@@ -25,6 +25,10 @@ struct HostLock: ~Copyable, @unchecked Sendable {
   @inline(__always)
   func lock() { pthread_mutex_lock(mutex) }
 
+  /// Returns false if another thread has the lock.
+  @inline(__always)
+  func tryLock() -> Bool { pthread_mutex_trylock(mutex) == 0 }
+
   @inline(__always)
   func unlock() { pthread_mutex_unlock(mutex) }
 

@@ -1,7 +1,6 @@
 internal import CTern
 internal import Synchronization
 internal import TernEngine
-internal import TernNode
 
 #if canImport(Glibc)
   import Glibc
@@ -11,7 +10,7 @@ internal import TernNode
   import Darwin
 #endif
 
-/// The node's event loop: one thread that waits for sockets, and runs immediate and delayed tasks.
+/// An event loop: one thread that waits for sockets, and runs immediate and delayed tasks.
 ///
 /// Each pass serves the ready sockets, calls `afterReading` once, and then runs tasks in their order, and timers that are due.
 ///
@@ -52,7 +51,6 @@ final class Reactor: @unchecked Sendable {
   /// Sources that hold input.
   private var heldBack: [EventSource] = []
   private var passes: Int64 = 0
-  private(set) var usage = EventLoopUsage()
   /// Called when the sockets of a pass have been served. Set before the first connection.
   var afterReading: () -> Void = {}
 
@@ -270,11 +268,18 @@ final class Reactor: @unchecked Sendable {
 
   // MARK: time
 
-  /// Updates `usage` from time to time. Called on the thread.
-  func noteUsage(now: Int64) {
+  /// Since the thread began.
+  struct Totals: Sendable {
+    var passes: Int64 = 0
+    /// Processor time.
+    var busyNanoseconds: Int64 = 0
+  }
+
+  /// Read this on the thread.
+  var totals: Totals {
     var time = timespec()
     clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-    usage.note(passes: passes, busyNanoseconds: Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec), now: now)
+    return Totals(passes: passes, busyNanoseconds: Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec))
   }
 
   private struct Due: Comparable {

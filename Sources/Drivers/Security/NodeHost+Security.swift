@@ -29,14 +29,14 @@ extension NodeHost {
     let handshake = Handshake(mainLoop, descriptor, cipher, .server) { [unowned self] outcome in
       handshakes -= 1
       switch outcome {
-      case .success(let descriptor): ClientConnection(host: self, descriptor: descriptor, cipher: cipher).start(address)
+      case .success(let descriptor): admitClient(descriptor, address, cipher: cipher)
       case .failure(let error):
         let level = refusedHandshakes.level(now: HostClock.monotonicNanoseconds() / 1_000_000)
         log(level, "Error accepting a client connection: \(error) (addr=\(address.remote))")
       }
     }
     handshake.start(withinMilliseconds: limits.handshakeMilliseconds)
-    if busyService.isServing { busyService.add(handshake) }
+    if busyService.servingLoop != nil { busyService.add(handshake) }
   }
 
   /// Loads renewed certificates for new connections. Call this on the main loop.

@@ -52,8 +52,8 @@ extension EngineInfo {
     info.field("dump_payload_sanitizations", 0)
     info.field("total_reads_processed", statistics.reads)
     info.field("total_writes_processed", statistics.writes)
-    info.field("io_threaded_reads_processed", 0)
-    info.field("io_threaded_writes_processed", 0)
+    info.field("io_threaded_reads_processed", statistics.threadedReads)
+    info.field("io_threaded_writes_processed", statistics.threadedWrites)
     info.field("reply_buffer_shrinks", 0)
     info.field("reply_buffer_expands", 0)
     // Fields of Redis 7.2 and 7.4.

@@ -25,4 +25,10 @@ extension Engine {
     statistics.writes &+= Int64(writes)
     statistics.outputBytes &+= Int64(bytes)
   }
+
+  /// Those of `noteTurns` that were not made by the main event loop.
+  package func noteThreadedTurns(reads: Int, writes: Int) {
+    statistics.threadedReads &+= Int64(reads)
+    statistics.threadedWrites &+= Int64(writes)
+  }
 }

@@ -120,7 +120,7 @@ extension NodeCore {
     info.field("lru_clock", now / 1000 & 0xff_ffff)
     info.field("executable", identity.executable)
     info.field("config_file", identity.configurationFile)
-    info.field("io_threads_active", 0)
+    info.field("io_threads_active", configuration.ioThreads > 1 ? 1 : 0)
     if case .waitingForReplicas(let until) = shutdown.phase {
       info.field("shutdown_in_milliseconds", max(0, until - now))
     }

@@ -27,6 +27,8 @@ package struct Configuration: Sendable {
   package var timeout = 0
   package var protectedMode = true
   package var maxclients = 10_000
+  /// The number of event loops.
+  package var ioThreads: Int = 1
   package var tlsPort = 0
   package var tls = TLSSettings()
 

@@ -39,8 +39,8 @@ package struct ConfigurationRewrite: Sendable {
       var lines = isSentinel && directive.name == "save" ? [] : directive.lines(configuration)
       // A member of a cluster learns from the others which node to follow when it starts.
       if directive.name == "replicaof", !configuration.ternCluster.isEmpty { lines = [] }
-      // By default the value depends on tern-sentinel-down-after.
-      if directive.name == "tern-lease", !configuration.givenDirectives.contains(directive.name) { lines = [] }
+      // Their defaults depend on tern-sentinel-down-after, and on the machine.
+      if ["tern-lease", "io-threads"].contains(directive.name), !configuration.givenDirectives.contains(directive.name) { lines = [] }
       if configuration.isWrittenWhole { for i in lines.indices { lines[i].isForced = true } }
       rewrite.replace(directive.name, with: lines)
     }

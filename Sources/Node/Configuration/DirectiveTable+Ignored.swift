@@ -14,7 +14,6 @@ extension Directive {
     // Part of the redis.conf that comes with Redis 7.2.
     .ignoredString("locale-collate", default: ""),
     .ignoredInteger("socket-mark-id", default: 0, 0...Int128(UInt32.max), .immutable),
-    .ignoredInteger("io-threads", default: 1, 1...128, .immutable),
     .ignoredBool("io-threads-do-reads", default: false, .immutable),
     .ignoredBool("dynamic-hz", default: true),
     .ignoredString("server_cpulist", .immutable),

@@ -25,6 +25,7 @@ extension Directive {
     .integer("tcp-keepalive", \.tcpKeepalive, natural32),
     .integer("timeout", \.timeout, natural32),
     .bool("protected-mode", \.protectedMode),
+    .integer("io-threads", \.ioThreads, 1...128, .immutable),
     .integer("maxclients", \.maxclients, 1...Int128(UInt32.max)),
   ]
 

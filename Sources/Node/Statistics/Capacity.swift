@@ -99,7 +99,8 @@ extension NodeCore {
   func reviewCapacity() {
     let limit = Int(clamping: configuration.maxmemory)
     housekeeping.capacity.memory = limit > 0 ? (engine.usedMemory, limit) : (process.memory.residentBytes, process.memory.systemBytes)
-    housekeeping.capacity.load.note(busyNanoseconds: process.cpu.eventLoop.busyNanoseconds, now: now)
+    // The average of the event loops, which have equal numbers of clients.
+    housekeeping.capacity.load.note(busyNanoseconds: process.cpu.eventLoop.busyNanoseconds / Int64(configuration.ioThreads), now: now)
     housekeeping.capacity.note(.init(engine.table), now: now)
     for warning in housekeeping.capacity.warnings(isCache: limit > 0 && configuration.maxmemoryPolicy != .noeviction) {
       log(.warning, warning)

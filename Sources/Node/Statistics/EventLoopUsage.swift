@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// How busy a node's event loop is, for INFO.
+/// How busy a node's event loops are together, for INFO.
 package struct EventLoopUsage: Sendable {
   /// The number of turns of the event loop. Each one handles all ready connections, then waits.
   package private(set) var passes: Int64 = 0

@@ -102,6 +102,9 @@ extension Node {
     public var users: [Node.User] = []
     /// Certificates for encrypted connections; nil: those in `file`, or no encryption.
     public var tls: TLS?
+    /// The number of event loops that serve clients, from 1 to 128 (`io-threads`); nil: that in `file`, or one. Calls from Swift do not use
+    /// them.
+    public var ioThreads: Int?
     /// A redis.conf to start from. Properties that are set here override it, except `persistence`.
     public var file: String?
     /// Encodes and decodes the program's own types (``Key``).
@@ -206,6 +209,7 @@ extension Node.Configuration {
     if let port { add(tls == nil ? "port" : "tls-port", "\(port)") }
     if let addresses { lines.append("bind " + addresses.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " ")) }
     if let unixSocket { add("unixsocket", unixSocket) }
+    if let ioThreads { add("io-threads", "\(ioThreads)") }
     if let directory { add("dir", directory) }
     if let replicaOf { add("replicaof", replicaOf.host, "\(replicaOf.port)") }
     if let password {

@@ -1,0 +1,44 @@
+internal import CTern
+
+/// The lock of a node's core.
+///
+/// With one event loop it is a plain mutex. Several loops often find it taken, but only for some microseconds, which is less than sleeping
+/// and being woken would take. So they try for a moment before they sleep.
+struct CoreLock: ~Copyable, @unchecked Sendable {
+  /// About 5 to 20 µs, depending on the processor.
+  private static let attemptsMax: Int = 100
+
+  private let mutex = HostLock()
+  private let isContested: Bool
+  private let loops: [ClientLoop]
+
+  init(_ loops: [ClientLoop]) {
+    isContested = loops.count > 1
+    self.loops = loops
+  }
+
+  @inline(__always)
+  func lock() { if isContested { lockContested() } else { mutex.lock() } }
+
+  @inline(__always)
+  func unlock() { mutex.unlock() }
+
+  @inline(__always)
+  func withLock<Value>(_ body: () throws -> Value) rethrows -> Value {
+    lock()
+    defer { unlock() }
+    return try body()
+  }
+
+  @inline(never)
+  private func lockContested() {
+    for _ in 0..<Self.attemptsMax {
+      if mutex.tryLock() { return }
+      tern_relax()
+    }
+    let loop: ClientLoop? = loops.first { $0.reactor.isCurrent }
+    loop?.isWaitingForLock = true
+    mutex.lock()
+    loop?.isWaitingForLock = false
+  }
+}
