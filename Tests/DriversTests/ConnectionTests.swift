@@ -80,6 +80,22 @@ final class TestHost {
     }
   }
 
+  @Test func `clients that send long values in turn, whole or in halves, keep their own bytes`() throws {
+    let server = try TestHost()
+    let clients: [TestClient] = try (0..<4).map { _ in try TestClient(port: server.port) }
+    for round in 0..<12 {
+      let values: [[UInt8]] = clients.indices.map { [UInt8](repeating: UInt8(round * 4 + $0), count: 40_000 + 9_000 * round + $0) }
+      let requests: [[UInt8]] = clients.indices.map { RESPCommand.encode([Array("SET".utf8), Array("v\($0)".utf8), values[$0]]) }
+      // The even ones hold a buffer while the odd ones use and return one.
+      for i in [0, 2] { try clients[i].send(Array(requests[i].prefix(30_000))) }
+      for i in [1, 3] { try clients[i].send(requests[i] + requests[i] + RESPCommand.encode("PING")) }
+      for i in [1, 3] { #expect(try (0..<3).map { _ in try clients[i].receive().text } == ["OK", "OK", "PONG"]) }
+      for i in [0, 2] { try clients[i].send(Array(requests[i].dropFirst(30_000))) }
+      for i in [0, 2] { #expect(try clients[i].receive().text == "OK") }
+      for i in clients.indices { #expect(try clients[i].command("GET", "v\(i)").bytes == values[i]) }
+    }
+  }
+
   @Test func `a pipeline for long values is held up until the client reads, and then answered whole`() throws {
     let server = try TestHost()
     server.host.limits.readingLooksMax = .max

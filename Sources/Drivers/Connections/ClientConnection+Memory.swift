@@ -38,7 +38,7 @@ extension ClientConnection {
   /// All of it is consumed.
   func clearPending() {
     pending.removeAll()
-    if pending.capacity > Self.keptBytesMax || isClosing { pending.shrink() }
+    if pending.capacity > Self.keptBytesMax || isClosing { pending.shrink() } else { shareInput() }
   }
 
   /// A larger buffer is freed at once.

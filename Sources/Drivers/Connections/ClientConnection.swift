@@ -156,8 +156,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     let count = take(room.baseAddress, Self.readBytes)
     guard count > 0 else { return inputEnded(count) }
     keep(UnsafeRawBufferPointer(rebasing: room[..<count]))
-    readRest()
-    consumePending(session)
+    readAndConsume(session)
     checkInput(session)
     flush()
     watchInput()
@@ -166,13 +165,16 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   /// Appends received bytes to the pending ones. Closes the connection if there is no memory for them.
   private func keep(_ bytes: UnsafeRawBufferPointer) {
-    if !hasPending { pending.removeAll() }
+    if !hasPending {
+      pending.removeAll()
+      borrowSharedInput()
+    }
     hasPending = pending.append(bytes)
     if !hasPending { isClosing = true }
   }
 
   /// Executes the complete requests in `pending`.
-  private func consumePending(_ session: Session) {
+  func consumePending(_ session: Session) {
     // The effects of a batch may call this again.
     guard !isConsuming else { return }
     isConsuming = true
@@ -240,8 +242,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     guard isOpen, let session else { return }
     let hadPending = hasPending
     if hadPending {
-      readRest()
-      consumePending(session)
+      readAndConsume(session)
       checkInput(session)
     }
     flush()

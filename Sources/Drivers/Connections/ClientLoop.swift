@@ -12,6 +12,8 @@ final class ClientLoop: @unchecked Sendable {
   let isMain: Bool
   /// Used on the loop's thread.
   let batch = InputBatch()
+  /// An empty buffer for long requests (ClientConnection+LongInput.swift). Used on the loop's thread.
+  var sharedInput = InputBuffer()
   private let connections = Atomic<Int>(0)
   private let waitsForLock = Atomic<Bool>(false)
   private let totals = Mutex(Reactor.Totals())
