@@ -1,4 +1,4 @@
-"""How long a server holds its locks, measured inside of it, for stress.py and scale.py: a library in front of the C library's mutexes
+"""How long a server holds its locks, measured inside of it, for stress.py, scale.py and loops.py: a library in front of the C library's mutexes
 (LD_PRELOAD) notes each time that one is held, and writes into a file that is shared with this process.
 
 A mutex's times are told by the clock, which also runs while its thread waits for a processor, and by the thread's CPU. The node's lock is
@@ -35,6 +35,7 @@ typedef struct {
 } slot;
 
 static int (*real_lock)(pthread_mutex_t *);
+static int (*real_trylock)(pthread_mutex_t *);
 static int (*real_unlock)(pthread_mutex_t *);
 static slot *_Atomic all;
 
@@ -46,6 +47,7 @@ static uint64_t now(clockid_t clock) {
 
 static void find_real(void) {
   *(void **)&real_unlock = dlsym(RTLD_NEXT, "pthread_mutex_unlock");
+  *(void **)&real_trylock = dlsym(RTLD_NEXT, "pthread_mutex_trylock");
   *(void **)&real_lock = dlsym(RTLD_NEXT, "pthread_mutex_lock");
 }
 
@@ -78,15 +80,23 @@ static unsigned step(uint64_t value) {
   return at < steps ? at : steps - 1;
 }
 
-int pthread_mutex_lock(pthread_mutex_t *mutex) {
-  if (!real_lock) find_real();
-  int result = real_lock(mutex);
+static int taken(pthread_mutex_t *mutex, int result) {
   slot *s = result ? NULL : find(mutex);
   if (s) {
     s->cpu_begin = now(CLOCK_THREAD_CPUTIME_ID);
     s->wall_begin = now(CLOCK_MONOTONIC);
   }
   return result;
+}
+
+int pthread_mutex_lock(pthread_mutex_t *mutex) {
+  if (!real_lock) find_real();
+  return taken(mutex, real_lock(mutex));
+}
+
+int pthread_mutex_trylock(pthread_mutex_t *mutex) {
+  if (!real_trylock) find_real();
+  return taken(mutex, real_trylock(mutex));
 }
 
 int pthread_mutex_unlock(pthread_mutex_t *mutex) {

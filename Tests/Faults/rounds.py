@@ -2,7 +2,7 @@
 """Rounds of faults for three data nodes and three sentinels, each on its own host, while clients record every reply.
 
   rounds.py [--modes quorum,swift,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH] [--down-after 1500]
-            [--keep]
+            [--line DIRECTIVE]… [--keep]
 
 Needs redis-py, and root for network namespaces; without them nothing is cut, and only processes are killed and stopped.
 
@@ -440,7 +440,7 @@ class Mode:
         member = options.member if self.mode == "swift" else None
         self.random = random.Random(options.seed)
         self.cluster = lab.Cluster(self.network, self.mode, NODES, SENTINELS, program, options.down_after, options.failover_timeout, options.base,
-                                   ["appendfsync " + options.appendfsync], member)
+                                   ["appendfsync " + options.appendfsync, *options.lines], member)
         cluster, keep = self.cluster, options.keep
         load = Load(self.network, cluster)
         cluster.on_member = load.member_started
@@ -550,6 +550,7 @@ def main():
     parser.add_argument("--down-after", type=int, default=1500, dest="down_after")
     parser.add_argument("--failover-timeout", type=int, default=3000, dest="failover_timeout")
     parser.add_argument("--appendfsync", choices=["always", "everysec", "no"], default="always")
+    parser.add_argument("--line", action="append", default=[], dest="lines", help="a directive for the data nodes, such as 'io-threads 2'")
     parser.add_argument("--base-port", type=int, default=23000, dest="base", help="where there are no namespaces")
     parser.add_argument("--keep", action="store_true", help="keep logs and files")
     parser.add_argument("--histories", action="store_true", help="save the answers of every round")
