@@ -44,6 +44,7 @@ final class ServerRun: @unchecked Sendable {
   func run() -> Never {
     refuse(configuration.unkeptPromise)
     let options = prepare()
+    Allocator.keepFreedBuffers()
     let host = NodeHost(configuration: configuration, options: options)
     self.host = host
     host.onMainLoop { CrashReport.watchThisThread() }
