@@ -46,12 +46,13 @@ import Testing
     let replicaRole = try await link.replica.ask("ROLE")
     link.proxy.shut()
     try await link.replica.waitForInfo("master_link_status", "down")
+    var detachedRole: RESPValue = replicaRole
     _ = try await link.replica.wait("connect", within: .seconds(20)) {
-      // Between two attempts; `connecting` is passed through quickly.
-      let role = try await link.replica.ask("ROLE").elements?.dropFirst(3).first?.text
+      // Between two attempts. The next one may begin at any time, so this reply is the one to compare.
+      detachedRole = try await link.replica.ask("ROLE")
+      let role = detachedRole.elements?.dropFirst(3).first?.text
       return role == "connect" ? nil : "\(role ?? "")"
     }
-    let detachedRole = try await link.replica.ask("ROLE")
     let detached = try await link.replica.info()
     try await link.end()
     return Shape(
