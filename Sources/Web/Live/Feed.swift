@@ -9,7 +9,8 @@ internal import TernNode
 final class Feed: Sendable {
   /// Somebody who follows the feed. One who is too slow to take this many events is dropped.
   private struct Subscriber {
-    static let waitingMax = 12
+    /// One look can report 16 slow commands at once, next to the log lines of a failover.
+    static let waitingMax = 64
     var events: AsyncStream<ByteBuffer>.Continuation
     /// Has not had the history yet.
     var isNew = true

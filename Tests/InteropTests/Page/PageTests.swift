@@ -92,7 +92,7 @@ struct PageTests {
     #expect(try await browser.run("document.querySelectorAll('main script, main b').length") == "0")
 
     try await browser.click("[data-view=slow]")
-    try await browser.shows("REPLCONF", in: ".commands th")
+    try await browser.shows("INFO", in: ".commands th")
     try await browser.shows("INFO", in: ".slow code")
 
     try await browser.click("[data-view=console]")
