@@ -70,6 +70,8 @@ import Testing
     let silent = try await ServerProcess.start(.redis, configuration: ["appendonly yes", "appendfsync always"])
     try await replica.follow(primary.port)
     try await silent.follow(primary.port)
+    // The file that follows the full sync is synced whatever `appendfsync` is, so it must not contain the write.
+    for field in ["aof_rewrite_scheduled", "aof_rewrite_in_progress"] { try await replica.waitForInfo(field, "0", section: "persistence") }
     let client = try await primary.connect(commandTimeout: .seconds(20))
     _ = try await client.command("INCR", "a")
     // Nothing is synced there, and Redis 7.0 does not report it.
