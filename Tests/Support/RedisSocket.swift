@@ -29,10 +29,8 @@ package final class RedisSocket {
     let result = withUnsafePointer(to: &address) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size)) }
     }
-    guard result == 0 else {
-      close(descriptor)
-      throw RedisServer.Failure(description: "cannot connect to \(path): \(String(cString: strerror(errno)))")
-    }
+    // The object is complete, so `deinit` closes the descriptor after a failure too.
+    guard result == 0 else { throw RedisServer.Failure(description: "cannot connect to \(path): \(String(cString: strerror(errno)))") }
   }
 
   deinit { close(descriptor) }
