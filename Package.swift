@@ -202,3 +202,8 @@ let package = Package(
     tests("ArchitectureTests", []),
   ]
 )
+
+// `TERN_TEST_TARGETS="LuaTests EngineTests"` leaves out the other tests, and so everything that only they need.
+if let wanted: [Substring] = Context.environment["TERN_TEST_TARGETS"]?.split(separator: " ") {
+  package.targets.removeAll { $0.isTest && !wanted.contains($0.name[...]) }
+}

@@ -2,6 +2,7 @@
 # Installs missing packages, builds everything, and runs all tests, the README's program, the sample service, the container image and the Debian
 # package. With arguments, runs only the tests that they select: they go to the test runner (--filter NAME, …).
 #
+# TERN_TEST_TARGETS="A B" builds only those test targets and what they need.
 # TERN_BESIDE names a script that runs next to the tests of whole processes, which mostly wait; .ci/run uses that.
 # The tests compare Tern with the installed redis-server. TERN_REDIS_SERVER=/absolute/path selects another Redis or Valkey; see Tests/README.md.
 set -euo pipefail
@@ -48,10 +49,15 @@ if [ $# -eq 0 ] && [[ $(swift build --help-hidden) == *--multiroot-data-file* ]]
   } >"$workspace/contents.xcworkspacedata"
   flags+=(--multiroot-data-file "$workspace" --scratch-path "$root/.build")
 fi
+goal=(--build-tests)
+if [ -n "${TERN_TEST_TARGETS:-}" ]; then
+  [ $# -gt 0 ] || fail "TERN_TEST_TARGETS leaves out tests, so select some with --filter."
+  goal=(--product ternPackageTests)
+fi
 note "building the tests (debug)"
 # Some tests plant bugs; see Package.swift. Without a seed for hashing, SwiftPM passes the traits in another order each time, and then everything
 # is compiled again.
-TERN_PLANTED_BUGS=1 SWIFT_DETERMINISTIC_HASHING=1 swift build --build-tests "${flags[@]}"
+TERN_PLANTED_BUGS=1 SWIFT_DETERMINISTIC_HASHING=1 swift build "${goal[@]}" "${flags[@]}"
 products=$(swift build --show-bin-path)
 
 skipped=()
