@@ -41,7 +41,7 @@ enum SizeRules {
 
   static func violations(_ source: SourceText) -> [Violation] {
     var found: [Violation] = []
-    if source.lines.count > linesMax + 1, !isGenerated(source) {
+    if source.lines.count > linesMax + 1 {
       found.append(Violation(path: source.path, line: linesMax, reason: "more than \(linesMax) lines: look for a second subject"))
     }
     for type in types(in: source) where type.properties > propertiesMax && reasons["\(source.path) \(type.name)"] == nil {
@@ -50,8 +50,6 @@ enum SizeRules {
     }
     return found
   }
-
-  static func isGenerated(_ source: SourceText) -> Bool { source.lines.first?.text.hasPrefix("// Made from the command table") == true }
 
   struct TypeSize {
     var name: String
