@@ -13,7 +13,7 @@ everything works: its figures say nothing.
 Tests are redis-benchmark's names (ping_inline ping_mbulk set get incr lpush rpush lpop rpop sadd hset spop zadd zpopmin mset lrange_N) and
 xadd. Both servers hold the same keys, and what a test takes from is filled before its clock starts. Figures are the medians of the rounds,
 ratios are A / B within a round, with the least and the greatest. Latencies are the client's own: of a whole pipeline, if there is one.
-The client shares the machine with the servers, and is often what limits both: with -P 16, PING is no faster than GET. --light takes
+The client shares the machine with the servers, and often limits both; the last column says whether it or the server did. --light takes
 pipeline.c instead, which sends the same requests for a fraction of the client's time. --options "--appendonly yes" and --replica show what
 persistence and replication cost. With --tls the connections that are measured are encrypted.
 
@@ -24,6 +24,7 @@ Prints a table (Markdown); --out writes compare.md, compare.csv, compare.svg, an
 import argparse
 import os
 import re
+import resource
 import statistics
 import subprocess
 import sys
@@ -51,6 +52,8 @@ BYTES_MAX = 1 << 29
 BYTES_UNDER_WAY_MAX = 1 << 28
 # A run that is not over by then will never be.
 RUN_SECONDS_MAX = 300
+# A process that computes for this part of the time limits the throughput.
+BUSY_SHARE_MIN = 0.85
 
 
 class Cell:
@@ -69,6 +72,19 @@ class Cell:
 
     def median(self, server, what):
         return statistics.median(figure[what] for figure in self.figures[server])
+
+    def limit(self, server):
+        """Which process was busy nearly all the time. If neither was, they waited for each other, or for a processor."""
+        shares = {who: statistics.median(figure[what] * figure["rate"] / 1e6 for figure in self.figures[server])
+                  for who, what in (("server", "cpu"), ("client", "client cpu"))}
+        busiest = max(shares, key=shares.get)
+        return busiest if shares[busiest] >= BUSY_SHARE_MIN else "waiting"
+
+
+def clients_cpu():
+    """Seconds of all child processes that have ended; the servers have not."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
 
 
 def size_text(size):
@@ -168,7 +184,7 @@ class Bench:
 
     def timed(self, server, n, *words):
         """The figures of one run."""
-        before = server.cpu()
+        before, clients_before = server.cpu(), clients_cpu()
         out = self.run(server, "-n", n, *words, is_timed=True)
         spent = server.cpu() - before
         rate = float(re.findall(r"throughput summary: ([0-9.]+)", out)[-1])
@@ -177,12 +193,13 @@ class Bench:
         tail = [float(value) for percent, value in re.findall(r"([0-9.]+)% <= ([0-9.]+) milliseconds", out.rsplit("Cumulative", 1)[0])
                 if float(percent) >= 99.9]
         return {"rate": rate, "cpu": spent * 1e6 / n, "p50": float(latency[2]), "p99": float(latency[4]),
-                "p99.9": min(tail) if tail else float(latency[5])}
+                "p99.9": min(tail) if tail else float(latency[5]), "client cpu": (clients_cpu() - clients_before) * 1e6 / n}
 
     def timed_light(self, server, n, words):
-        before = server.cpu()
+        before, clients_before = server.cpu(), clients_cpu()
         rate, *latencies = [float(word) for word in self.output(words).split()]
-        return {"rate": rate, "cpu": (server.cpu() - before) * 1e6 / n, **dict(zip(("p50", "p99", "p99.9"), latencies))}
+        return {"rate": rate, "cpu": (server.cpu() - before) * 1e6 / n, **dict(zip(("p50", "p99", "p99.9"), latencies)),
+                "client cpu": (clients_cpu() - clients_before) * 1e6 / n}
 
     def requests(self, cell):
         """As many as take about --seconds, by a short run against the second server."""
@@ -200,7 +217,7 @@ class Bench:
 def report(cells, arguments, header, names, out):
     a, b = names
     lines = [header, "Latencies: %s, %s; their ratio." % (a, b), "", "| test | -P | connections | value | throughput %s / %s | "
-             "CPU per operation %s / %s | requests/s %s, %s | p50 ms | p99 ms | p99.9 ms |" % (a, b, a, b, a, b), "|---|---|---|---|---|---|---|---|---|---|"]
+             "CPU per operation %s / %s | requests/s %s, %s | p50 ms | p99 ms | p99.9 ms | limit |" % (a, b, a, b, a, b), "|---" * 11 + "|"]
     for cell in cells:
         if not cell.figures[1]:
             continue
@@ -208,12 +225,13 @@ def report(cells, arguments, header, names, out):
         for what in ("p50", "p99", "p99.9"):
             ratios = cell.ratios(what)
             pair.append("%.3f, %.3f; %s" % (cell.median(0, what), cell.median(1, what), spread_text(ratios) if ratios else "-"))
+        pair.append("%s, %s" % (cell.limit(0), cell.limit(1)))
         cpu = cell.ratios("cpu")
         lines.append("| %s | %d | %d | %s | %s | %s | %s |" % (
             cell.test.upper(), cell.pipeline, cell.clients, size_text(cell.size), spread_text(cell.ratios("rate")),
             spread_text(cpu) if cpu else "-", " | ".join(pair)))
     columns = ["test", "pipeline", "connections", "bytes", "server", "round", "requests_per_second", "cpu_us_per_operation", "p50_ms", "p99_ms",
-               "p99.9_ms"]
+               "p99.9_ms", "client_cpu_us_per_operation"]
     rows = [[cell.test, cell.pipeline, cell.clients, cell.size, names[server], number + 1] + list(figure.values())
             for cell in cells for server, figures in enumerate(cell.figures) for number, figure in enumerate(figures)]
     name = "compare-light" if arguments.light else "compare"
@@ -277,6 +295,8 @@ def main():
     unknown = [cell.test for cell in cells if cell.test not in TESTS and not re.fullmatch(r"lrange_\d+", cell.test)]
     if arguments.light:
         unknown += [cell.test for cell in cells if cell.test not in LIGHT]
+    if arguments.light and any(cell.size > 100_000 for cell in cells):
+        parser.error("the light client gets its value as an argument, so it may have 100 000 bytes at most")
     if unknown:
         parser.error("there is no test %s" % ", ".join(sorted(set(unknown))))
     need("redis-benchmark")

@@ -3,8 +3,8 @@
 #
 #   Benchmarks/report.sh [--quick | --short | --full] [--documentation] [--out DIRECTORY] [--a TERN_SERVER] [--b REDIS_SERVER]
 #
-# Runs compare.py (with redis-benchmark, and with a light client), memory.py, persistence.py, replication.py, stress.py and scale.py, and writes
-# report.md, charts and CSV files to DIRECTORY (default: benchmark-report). If one script fails, the others still run.
+# Runs compare.py (with redis-benchmark, and with a light client), commands.py, memory.py, persistence.py, replication.py, stress.py and
+# scale.py, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report). If one script fails, the others still run.
 #
 #   (no option)      more than an hour
 #   --short          fewer rounds and smaller sizes: twenty minutes
@@ -38,7 +38,7 @@ fi
 b=${b:-$(command -v redis-server)}
 mkdir -p "$out"
 
-compare=() light=(--pipelines "1 16 64") memory=() persistence=() replication=(--only fullsync) stress=(--locks) scale=()
+compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks) scale=()
 if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
   compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.5)
@@ -49,7 +49,7 @@ if [ "$short" = yes ]; then
 fi
 if [ "$quick" = yes ]; then
   compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
-  replication+=(--size 32mb --rounds 1)
+  replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
 fi
 
 status=0
@@ -77,6 +77,7 @@ printf '# tern-server beside redis-server\n\n%s, commit %s.\n' "$(date -u +%F)" 
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Throughput with a client that costs little" compare-light.svg \
   python3 Benchmarks/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"
+part "Every command" "" python3 Benchmarks/commands.py --a "$a" --b "$b" --out "$out" "${commands[@]}"
 part "Memory" memory.svg python3 Benchmarks/memory.py --a "$a" --b "$b" --out "$out" "${memory[@]}"
 part "Saving and loading" "" python3 Benchmarks/persistence.py --tern "$a" --redis "$b" "${persistence[@]}"
 part "Full sync" "" python3 Benchmarks/replication.py --tern "$a" --redis "$b" "${replication[@]}"
