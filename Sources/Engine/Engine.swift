@@ -104,7 +104,7 @@ package final class Engine {
 
   /// A monotonic clock. That of the simulator is virtual.
   package let monotonicNanoseconds: @Sendable () -> Int64
-  package var random: any RandomNumberGenerator
+  package var random: RandomSource
   /// The source of secrets (ACL GENPASS). A server uses the system's generator.
   package var secret: any RandomNumberGenerator
   /// The node that owns the engine.
@@ -202,7 +202,7 @@ package final class Engine {
     access = AccessControl(table)
     heap = Heap()
     byteHash = hash
-    self.random = random
+    self.random = RandomSource(random)
     secret = random
     self.monotonicNanoseconds = monotonicNanoseconds
     effects = Effects(log: log)

@@ -23,7 +23,7 @@ package enum LolwutCommands {
     call.reply.verbatim(art + "Redis ver. \(call.engine.settings.serverVersion)\n")
   }
 
-  private static func picture(columns: Int, using random: inout any RandomNumberGenerator) -> String {
+  private static func picture(columns: Int, using random: inout RandomSource) -> String {
     var rows = [[Character]](repeating: Array(repeating: " ", count: columns), count: 8)
     for _ in 0..<max(2, columns / 12) {
       let row = Int.random(in: 0..<6, using: &random)
