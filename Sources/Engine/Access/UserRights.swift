@@ -102,7 +102,7 @@ struct UserRights {
 /// Passwords are stored as SHA-256 hashes.
 package enum PasswordHash {
   /// Returns hexadecimal digits.
-  package static func of(_ password: [UInt8]) -> [UInt8] { Array(Hex.text(SHA256.digest(password)).utf8) }
+  package static func of(_ password: [UInt8]) -> [UInt8] { Hex.digits(SHA256.digest(password)) }
 
   /// Compares in constant time, so that the time does not reveal where two hashes differ.
   static func areEqual(_ a: [UInt8], _ b: [UInt8]) -> Bool {

@@ -85,9 +85,13 @@ package struct SHA1 {
 
 /// Lower-case hexadecimal.
 package enum Hex {
-  package static func text(_ bytes: some Sequence<UInt8>) -> String {
-    let digits = Array("0123456789abcdef".utf8)
-    return String(decoding: bytes.flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
+  package static func text(_ bytes: some Sequence<UInt8>) -> String { String(decoding: digits(Array(bytes)), as: UTF8.self) }
+
+  static func digits(_ bytes: [UInt8]) -> [UInt8] {
+    (0..<2 * bytes.count).map { (i: Int) -> UInt8 in
+      let value: UInt8 = i & 1 == 0 ? bytes[i >> 1] >> 4 : bytes[i >> 1] & 15
+      return value &+ (value < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10)
+    }
   }
 }
 

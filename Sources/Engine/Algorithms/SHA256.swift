@@ -18,31 +18,35 @@ package enum SHA256 {
   package static func digest(_ bytes: some Sequence<UInt8>) -> [UInt8] {
     var padded = Array(bytes)
     let bits = UInt64(padded.count) * 8
+    let zeros: Int = (55 - padded.count) & 63
+    padded.reserveCapacity(padded.count + 1 + zeros + 8)
     padded.append(0x80)
-    while padded.count % 64 != 56 { padded.append(0) }
-    for shift in stride(from: 56, through: 0, by: -8) { padded.append(UInt8(truncatingIfNeeded: bits >> UInt64(shift))) }
+    padded += repeatElement(0, count: zeros)
+    withUnsafeBytes(of: bits.bigEndian) { padded += $0 }
     var state = initial
-    for start in stride(from: 0, to: padded.count, by: 64) { compress(padded, start, &state) }
-    return state.flatMap(bigEndian)
+    withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 64) { schedule in
+      for start in stride(from: 0, to: padded.count, by: 64) { compress(padded, start, schedule, &state) }
+    }
+    for i in state.indices { state[i] = state[i].bigEndian }
+    return state.withUnsafeBytes { Array($0) }
   }
 
-  private static func compress(_ bytes: [UInt8], _ start: Int, _ state: inout [UInt32]) {
-    var w = [UInt32](repeating: 0, count: 64)
+  private static func compress(_ bytes: [UInt8], _ start: Int, _ w: UnsafeMutableBufferPointer<UInt32>, _ state: inout [UInt32]) {
     for t in 0..<16 { w[t] = bigEndianWord(bytes, start + t * 4) }
     for t in 16..<64 {
       let s0 = rotateLeft(w[t - 15], 25) ^ rotateLeft(w[t - 15], 14) ^ (w[t - 15] >> 3)
       let s1 = rotateLeft(w[t - 2], 15) ^ rotateLeft(w[t - 2], 13) ^ (w[t - 2] >> 10)
       w[t] = w[t - 16] &+ s0 &+ w[t - 7] &+ s1
     }
-    var v = state
-    for t in 0..<64 {
-      let s1 = rotateLeft(v[4], 26) ^ rotateLeft(v[4], 21) ^ rotateLeft(v[4], 7)
-      let choice = (v[4] & v[5]) ^ (~v[4] & v[6])
-      let first = v[7] &+ s1 &+ choice &+ constants[t] &+ w[t]
-      let s0 = rotateLeft(v[0], 30) ^ rotateLeft(v[0], 19) ^ rotateLeft(v[0], 10)
-      let majority = (v[0] & v[1]) ^ (v[0] & v[2]) ^ (v[1] & v[2])
-      v = [first &+ s0 &+ majority, v[0], v[1], v[2], v[3] &+ first, v[4], v[5], v[6]]
+    var (a, b, c, d, e, f, g, h) = (state[0], state[1], state[2], state[3], state[4], state[5], state[6], state[7])
+    for (constant, word) in zip(constants, w) {
+      let s1 = rotateLeft(e, 26) ^ rotateLeft(e, 21) ^ rotateLeft(e, 7)
+      let choice = (e & f) ^ (~e & g)
+      let first = h &+ s1 &+ choice &+ constant &+ word
+      let s0 = rotateLeft(a, 30) ^ rotateLeft(a, 19) ^ rotateLeft(a, 10)
+      let majority = (a & b) ^ (a & c) ^ (b & c)
+      (a, b, c, d, e, f, g, h) = (first &+ s0 &+ majority, a, b, c, d &+ first, e, f, g)
     }
-    for i in 0..<8 { state[i] &+= v[i] }
+    for (i, word) in [a, b, c, d, e, f, g, h].enumerated() { state[i] &+= word }
   }
 }
