@@ -183,8 +183,8 @@ extension Database {
       result = table.editableString(destination, at: place, count: length, access: accessClock)
     }
     for (i, entry) in entries.enumerated() {
-      // Combining the first string with zeros leaves it unchanged. NOT has only one.
-      let step: BitString.Combination = i == 0 && combination != .not ? .or : combination.step
+      // NOT has only one string.
+      let step: BitString.Combination = i == 0 && combination != .not ? .copy : combination.step
       if let entry {
         entry.withStringBytes { BitString.combine(step, $0, into: result) }
       } else {

@@ -27,7 +27,7 @@ enum BitString {
       if position & 7 == 0, byte &+ 8 <= bytes.count {
         let word = UInt64(bigEndian: load8(base, byte)) ^ inverted
         if word == 0 {
-          position &+= 64
+          position = 8 &* skip(inverted, in: base, from: byte &+ 8, to: min(bytes.count, end &>> 3))
           continue
         }
         let found = position &+ word.leadingZeroBitCount
@@ -41,6 +41,18 @@ enum BitString {
       position = (byte &+ 1) &* 8
     }
     return nil
+  }
+
+  /// Passes over blocks of 64 bytes in which each word is `word`. Returns the offset after them.
+  private static func skip(_ word: UInt64, in bytes: UnsafeRawPointer, from start: Int, to end: Int) -> Int {
+    var offset: Int = start
+    while offset &+ 64 <= end {
+      var difference: UInt64 = 0
+      for i in 0..<8 { difference |= load8(bytes, offset &+ 8 &* i) ^ word }
+      guard difference == 0 else { break }
+      offset &+= 64
+    }
+    return offset
   }
 
   static func bit(_ bytes: UnsafeRawBufferPointer, _ offset: Int) -> Bool {
@@ -73,38 +85,33 @@ enum BitString {
     for i in 0..<bits { setBit(bytes, offset + i, value >> UInt64(bits - 1 - i) & 1 == 1) }
   }
 
-  enum Combination: Sendable { case and, or, xor, not }
+  enum Combination: Sendable { case copy, and, or, xor, not }
 
   /// Joins `part` into `result`, as long as the longest string; a part that is shorter counts as followed by zeros.
   static func combine(_ combination: Combination, _ part: UnsafeRawBufferPointer, into result: UnsafeMutableRawBufferPointer) {
     guard let target = result.baseAddress else { return }
     let count = min(part.count, result.count)
     if let source = part.baseAddress {
-      var i = 0
-      while i &+ 8 <= count {
-        let a = load8(target, i)
-        let b = load8(source, i)
-        target.storeBytes(of: joined(combination, a, b), toByteOffset: i, as: UInt64.self)
-        i &+= 8
-      }
-      while i < count {
-        let a = UInt64(target.load(fromByteOffset: i, as: UInt8.self))
-        let b = UInt64(source.load(fromByteOffset: i, as: UInt8.self))
-        target.storeBytes(of: UInt8(truncatingIfNeeded: joined(combination, a, b)), toByteOffset: i, as: UInt8.self)
-        i &+= 1
+      switch combination {
+      case .copy: target.copyMemory(from: source, byteCount: count)
+      case .and: join(source, into: target, count, &)
+      case .or: join(source, into: target, count, |)
+      case .xor: join(source, into: target, count, ^)
+      case .not: join(source, into: target, count) { _, part in ~part }
       }
     }
     guard count < result.count else { return }
     if combination == .and { (target + count).initializeMemory(as: UInt8.self, repeating: 0, count: result.count - count) }
   }
 
+  /// Inlined, so that the compiler turns each operation into a loop of vector instructions.
   @inline(__always)
-  private static func joined(_ combination: Combination, _ a: UInt64, _ b: UInt64) -> UInt64 {
-    switch combination {
-    case .and: a & b
-    case .or: a | b
-    case .xor: a ^ b
-    case .not: ~b
+  private static func join(
+    _ source: UnsafeRawPointer, into target: UnsafeMutableRawPointer, _ count: Int, _ joined: (UInt8, UInt8) -> UInt8
+  ) {
+    for i in 0..<count {
+      let byte: UInt8 = joined(target.load(fromByteOffset: i, as: UInt8.self), source.load(fromByteOffset: i, as: UInt8.self))
+      target.storeBytes(of: byte, toByteOffset: i, as: UInt8.self)
     }
   }
 }

@@ -162,9 +162,15 @@ enum HyperLogLog {
   }
 
   /// Calls `body` for each run of equal registers, in order.
+  @inline(__always)
   static func forEachRun(_ bytes: UnsafeRawBufferPointer, _ body: (_ first: Int, _ count: Int, _ value: UInt8) -> Void) throws(Corrupted) {
     if isDense(bytes) {
-      for i in 0..<registers { body(i, 1, denseRegister(bytes, i)) }
+      // Three bytes hold four registers.
+      for group in 0..<registers / 4 {
+        let offset: Int = headerBytes &+ 3 &* group
+        let bits: UInt32 = UInt32(bytes[offset]) | UInt32(bytes[offset &+ 1]) &<< 8 | UInt32(bytes[offset &+ 2]) &<< 16
+        for i in 0..<4 { body(4 &* group &+ i, 1, UInt8(truncatingIfNeeded: bits &>> UInt32(6 &* i)) & 63) }
+      }
       return
     }
     var offset = headerBytes
@@ -181,20 +187,21 @@ enum HyperLogLog {
   /// Raises each of `maxima` to this one's register.
   static func merge(_ bytes: UnsafeRawBufferPointer, into maxima: UnsafeMutableBufferPointer<UInt8>) throws(Corrupted) {
     try forEachRun(bytes) { first, count, value in
+      guard count > 1 else { return maxima[first] = max(maxima[first], value) }
       guard value > 0 else { return }
-      for i in first..<first + count where maxima[i] < value { maxima[i] = value }
+      for i in first..<first + count { maxima[i] = max(maxima[i], value) }
     }
   }
 
   static func cardinality(_ bytes: UnsafeRawBufferPointer) throws(Corrupted) -> UInt64 {
     var histogram = [Int](repeating: 0, count: 64)
-    try forEachRun(bytes) { _, count, value in histogram[Int(value & 63)] += count }
+    try forEachRun(bytes) { _, count, value in histogram[Int(value & 63)] &+= count }
     return estimate(histogram)
   }
 
   static func cardinality(ofRegisters values: UnsafeMutableBufferPointer<UInt8>) -> UInt64 {
     var histogram = [Int](repeating: 0, count: 64)
-    for value in values { histogram[Int(value & 63)] += 1 }
+    for value in values { histogram[Int(value & 63)] &+= 1 }
     return estimate(histogram)
   }
 
