@@ -52,9 +52,12 @@ extension ClientCommands {
     } else {
       throw .syntax
     }
-    var text = ""
-    for session in shown { text += engine.describe(session, within: call) + "\n" }
-    call.reply.verbatim(text)
+    var lines = TextBuilder()
+    for session in shown {
+      engine.describe(session, within: call, into: &lines)
+      lines.append("\n")
+    }
+    call.reply.verbatim(lines.text)
   }
 
   // MARK: switches

@@ -30,22 +30,34 @@ enum ClientType {
 extension Engine {
   /// A client as a line of CLIENT LIST. Source: https://redis.io/docs/latest/commands/client-list/
   func describe(_ session: Session, within call: Call) -> String {
-    var line = "id=\(session.id) addr=\(session.address) laddr=\(session.localAddress) fd=\(session.fileDescriptor)"
-    line += " name=\(String(decoding: session.name, as: UTF8.self))"
-    line += " age=\(max(0, now - session.createdAt) / 1000) idle=\(max(0, now - session.lastInteraction) / 1000)"
-    line += " flags=\(flags(of: session))"
-    if session.referral.isWanted { line += " capa=r" }
-    line += " db=\(session.databaseIndex)"
-    line += " sub=\(session.subscriptions.channels.count) psub=\(session.subscriptions.patterns.count)"
-    line += " ssub=\(session.subscriptions.shards.count)"
-    line += " multi=\(session.gates.contains(.inMulti) ? session.transaction.count : -1)"
-    line += " \(memoryFields(of: session, within: call))"
-    line += " events=\(session.unsentBytes > 0 ? "rw" : "r") cmd=\(session.lastCommand?.pointee.fullName ?? "NULL")"
-    line += " user=\(session.user?.displayName ?? "default") redir=\(session.tracking?.redirect ?? -1)"
-    line += " resp=\(session.reply.isRESP3 ? 3 : 2)"
-    line += " lib-name=\(String(decoding: session.libraryName, as: UTF8.self))"
-    line += " lib-ver=\(String(decoding: session.libraryVersion, as: UTF8.self))"
-    return line
+    var line = TextBuilder()
+    describe(session, within: call, into: &line)
+    return line.text
+  }
+
+  func describe(_ session: Session, within call: Call, into line: inout TextBuilder) {
+    line.append("id=", session.id)
+    line.append(" addr=", session.address)
+    line.append(" laddr=", session.localAddress)
+    line.append(" fd=", Int(session.fileDescriptor))
+    line.append(" name=", String(decoding: session.name, as: UTF8.self))
+    line.append(" age=", max(0, now - session.createdAt) / 1000)
+    line.append(" idle=", max(0, now - session.lastInteraction) / 1000)
+    line.append(" flags=", flags(of: session))
+    if session.referral.isWanted { line.append(" capa=r") }
+    line.append(" db=", session.databaseIndex)
+    line.append(" sub=", session.subscriptions.channels.count)
+    line.append(" psub=", session.subscriptions.patterns.count)
+    line.append(" ssub=", session.subscriptions.shards.count)
+    line.append(" multi=", session.gates.contains(.inMulti) ? session.transaction.count : -1)
+    describeMemory(of: session, within: call, into: &line)
+    line.append(" events=", session.unsentBytes > 0 ? "rw" : "r")
+    line.append(" cmd=", session.lastCommand?.pointee.fullName ?? "NULL")
+    line.append(" user=", session.user?.displayName ?? "default")
+    line.append(" redir=", session.tracking?.redirect ?? -1)
+    line.append(" resp=", session.reply.isRESP3 ? 3 : 2)
+    line.append(" lib-name=", String(decoding: session.libraryName, as: UTF8.self))
+    line.append(" lib-ver=", String(decoding: session.libraryVersion, as: UTF8.self))
   }
 
   private func flags(of session: Session) -> String {

@@ -1,20 +1,39 @@
 /// Builds the text of INFO: sections with a headline, lines of `field:value`, and an empty line between sections.
 package struct InfoBuilder {
-  package private(set) var text = ""
+  private var builder = TextBuilder()
   package init() {}
+
+  package var text: String { builder.text }
 
   /// `title` has Redis's spelling: `Clients`.
   package mutating func section(_ title: String) {
-    if !text.isEmpty { text += "\r\n" }
-    text += "# \(title)\r\n"
+    builder.append(builder.isEmpty ? "# " : "\r\n# ", title)
+    builder.append("\r\n")
   }
 
-  package mutating func field(_ name: String, _ value: some CustomStringConvertible) { text += "\(name):\(value)\r\n" }
-  package mutating func field(_ name: String, _ value: Bool) { text += "\(name):\(value ? 1 : 0)\r\n" }
+  /// Adds a complete `name:value` line.
+  package mutating func line(_ text: String) { builder.append(text, "\r\n") }
+
+  @inline(never)
+  package mutating func field(_ name: String, _ value: String) {
+    builder.append(name, ":")
+    line(value)
+  }
+
+  @inline(never)
+  package mutating func field(_ name: String, _ value: Int64) {
+    builder.append(name, ":")
+    builder.append(value)
+    builder.append("\r\n")
+  }
+
+  package mutating func field(_ name: String, _ value: Int) { field(name, Int64(value)) }
+  package mutating func field(_ name: String, _ value: Bool) { field(name, value ? 1 : 0) }
+  package mutating func field(_ name: String, _ value: some CustomStringConvertible) { field(name, value.description) }
 
   /// With two decimals, like C's `%.2f`.
   package mutating func field(_ name: String, decimals value: Double, suffix: String = "") {
-    text += "\(name):\(InfoBuilder.twoDecimals(value))\(suffix)\r\n"
+    field(name, InfoBuilder.twoDecimals(value) + suffix)
   }
 
   /// Writes a number of bytes twice: exactly, and in a readable form as `name_human`.
@@ -26,8 +45,10 @@ package struct InfoBuilder {
   package static func twoDecimals(_ value: Double) -> String {
     guard value.isFinite, value.magnitude < 1e15 else { return value.isNaN ? "nan" : value < 0 ? "-inf" : "inf" }
     let hundredths = Int64((value.magnitude * 100).rounded(.toNearestOrEven))
-    let rest = String(hundredths % 100)
-    return "\(value < 0 && hundredths > 0 ? "-" : "")\(hundredths / 100).\(rest.count == 1 ? "0" : "")\(rest)"
+    var text = TextBuilder()
+    text.append(value < 0 && hundredths > 0 ? "-" : "", hundredths / 100)
+    text.append(hundredths % 100 < 10 ? ".0" : ".", hundredths % 100)
+    return text.text
   }
 
   /// Nanoseconds as microseconds with three decimals.

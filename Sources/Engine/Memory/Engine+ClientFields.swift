@@ -1,7 +1,7 @@
 extension Engine {
   /// The fields of CLIENT LIST about a connection's memory, from `qbuf` to `tot-mem`. Source:
   /// https://redis.io/docs/latest/commands/client-list/
-  func memoryFields(of session: Session, within call: Call) -> String {
+  func describeMemory(of session: Session, within call: Call, into line: inout TextBuilder) {
     let isCaller = session === call.session
     // The present request is no longer in the connection's buffer.
     let request = isCaller ? call.requestBytes : 0
@@ -13,8 +13,16 @@ extension Engine {
     // Replicas read the log directly. Bytes on their way to a replica are a copy of a part of it.
     if session.gates.contains(.replica) { unsent = max(unsent, unsentLog(of: session)) }
     let total = session.memoryBytes + request + unsent - session.unsentBytes
-    return "qbuf=\(max(0, input)) qbuf-free=\(inputFree) argv-mem=\(arguments) multi-mem=\(session.transaction.memoryBytes)"
-      + " rbs=\(session.reply.capacity) rbp=\(session.reply.capacity) obl=\(buffered) oll=\(unsent > 0 ? 1 : 0) omem=\(unsent) tot-mem=\(total)"
+    line.append(" qbuf=", max(0, input))
+    line.append(" qbuf-free=", inputFree)
+    line.append(" argv-mem=", arguments)
+    line.append(" multi-mem=", session.transaction.memoryBytes)
+    line.append(" rbs=", session.reply.capacity)
+    line.append(" rbp=", session.reply.capacity)
+    line.append(" obl=", buffered)
+    line.append(" oll=", unsent > 0 ? 1 : 0)
+    line.append(" omem=", unsent)
+    line.append(" tot-mem=", total)
   }
 }
 

@@ -1,0 +1,52 @@
+/// Builds a long text from short pieces, several times as fast as `String` does.
+package struct TextBuilder {
+  /// All of it is initialized, so that an append needs only one check.
+  private var storage: [UInt8] = []
+  private var count: Int = 0
+
+  package init() {}
+
+  package var isEmpty: Bool { count == 0 }
+  /// Invalid UTF-8 is replaced.
+  package var text: String { String(decoding: storage[..<count], as: UTF8.self) }
+
+  /// - Parameter write: gets room for `bytesMax` bytes, and returns how many it has written
+  @inline(__always)
+  private mutating func append(atMost bytesMax: Int, _ write: (UnsafeMutableRawPointer) -> Int) {
+    if storage.count - count < bytesMax { grow(by: bytesMax) }
+    let start: Int = count
+    count += storage.withUnsafeMutableBytes { room in room.baseAddress.map { write($0 + start) } ?? 0 }
+  }
+
+  @inline(never)
+  private mutating func grow(by bytes: Int) { storage += repeatElement(0, count: max(bytes, storage.count, 480)) }
+
+  package mutating func append(_ bytes: UnsafeRawBufferPointer) {
+    append(atMost: bytes.count) { room in
+      UnsafeMutableRawBufferPointer(start: room, count: bytes.count).copyMemory(from: bytes)
+      return bytes.count
+    }
+  }
+
+  package mutating func append(_ text: String) {
+    var text: String = text
+    text.withUTF8 { append(UnsafeRawBufferPointer($0)) }
+  }
+
+  package mutating func append(_ number: Int64) { append(atMost: 20) { Decimal.write(number, to: $0) } }
+
+  /// A label, followed by its value.
+  @inline(never)
+  package mutating func append(_ label: String, _ value: String) {
+    append(label)
+    append(value)
+  }
+
+  @inline(never)
+  package mutating func append(_ label: String, _ value: Int64) {
+    append(label)
+    append(value)
+  }
+
+  package mutating func append(_ label: String, _ value: Int) { append(label, Int64(value)) }
+}
