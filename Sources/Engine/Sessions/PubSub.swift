@@ -5,26 +5,26 @@ package struct PubSub {
   ]
 
   /// Subscribers in order of arrival.
-  private var channels: [[UInt8]: [Session]] = [:]
-  private var shardChannels: [[UInt8]: [Session]] = [:]
+  private var channels: [ByteName: [Session]] = [:]
+  private var shardChannels: [ByteName: [Session]] = [:]
   /// In the order of their first subscribers, which is also the order of delivery.
   private var patterns = SubscribedPatterns()
 
   package var channelCount: Int { channels.count }
   package var shardChannelCount: Int { shardChannels.count }
   package var patternCount: Int { patterns.count }
-  package var channelNames: [[UInt8]] { channels.keys.sorted { $0.lexicographicallyPrecedes($1) } }
-  package var shardChannelNames: [[UInt8]] { shardChannels.keys.sorted { $0.lexicographicallyPrecedes($1) } }
-  package func subscriberCount(_ channel: [UInt8]) -> Int { channels[channel]?.count ?? 0 }
-  package func shardSubscriberCount(_ channel: [UInt8]) -> Int { shardChannels[channel]?.count ?? 0 }
+  package var channelNames: [[UInt8]] { channels.keys.map(\.bytes).sorted { $0.lexicographicallyPrecedes($1) } }
+  package var shardChannelNames: [[UInt8]] { shardChannels.keys.map(\.bytes).sorted { $0.lexicographicallyPrecedes($1) } }
+  package func subscriberCount(_ channel: [UInt8]) -> Int { channels[ByteName(channel)]?.count ?? 0 }
+  package func shardSubscriberCount(_ channel: [UInt8]) -> Int { shardChannels[ByteName(channel)]?.count ?? 0 }
 
   /// Returns false if the session was already subscribed.
   @discardableResult
   mutating func subscribe(_ session: Session, _ kind: SubscriptionKind, _ name: [UInt8]) -> Bool {
     guard session.subscriptions[kind].insert(name) else { return false }
     switch kind {
-    case .channel: channels[name, default: []].append(session)
-    case .shard: shardChannels[name, default: []].append(session)
+    case .channel: channels[ByteName(name), default: []].append(session)
+    case .shard: shardChannels[ByteName(name), default: []].append(session)
     case .pattern: patterns.add(session, name)
     }
     return true
@@ -41,12 +41,14 @@ package struct PubSub {
     return true
   }
 
-  private static func remove(_ session: Session, _ name: [UInt8], from channels: inout [[UInt8]: [Session]]) {
-    channels[name]?.removeAll { $0 === session }
-    if channels[name]?.isEmpty == true { channels[name] = nil }
+  private static func remove(_ session: Session, _ name: [UInt8], from channels: inout [ByteName: [Session]]) {
+    guard let index = channels.index(forKey: ByteName(name)) else { return }
+    channels.values[index].removeAll { $0 === session }
+    if channels.values[index].isEmpty { channels.remove(at: index) }
   }
 
   mutating func removeAll(of session: Session) {
+    guard !session.subscriptions.isEmpty else { return }
     for kind in SubscriptionKind.allCases {
       for name in session.subscriptions[kind].items { unsubscribe(session, kind, name) }
     }
@@ -57,7 +59,7 @@ package struct PubSub {
     _ message: UnsafeRawBufferPointer, to channel: UnsafeRawBufferPointer, sharded: Bool = false, _ receive: (Session) -> Void
   ) -> Int {
     var count = 0
-    if let sessions = (sharded ? shardChannels : channels)[Array(channel)] {
+    if let sessions = (sharded ? shardChannels : channels)[ByteName(Array(channel))] {
       var copies = EncodedPush { reply in
         reply.push(3)
         reply.bulk(sharded ? "smessage" : "message")
@@ -94,7 +96,7 @@ package struct PubSub {
 extension PubSub {
   /// The number of deliveries for a message to this channel.
   func receiverCount(_ channel: UnsafeRawBufferPointer, sharded: Bool) -> Int {
-    let direct = (sharded ? shardChannels : channels)[Array(channel)]?.count ?? 0
+    let direct = (sharded ? shardChannels : channels)[ByteName(Array(channel))]?.count ?? 0
     if sharded { return direct }
     return patterns.entries.reduce(direct) { count, entry in
       entry.sessions.isEmpty || !Glob.matches(entry.pattern, channel) ? count : count + entry.sessions.count
@@ -106,24 +108,24 @@ extension PubSub {
 private struct SubscribedPatterns {
   /// Entries without sessions are gaps. There are at most as many gaps as other entries.
   private(set) var entries: [(pattern: [UInt8], sessions: [Session])] = []
-  private var places: [[UInt8]: Int] = [:]
+  private var places: [ByteName: Int] = [:]
   var count: Int { places.count }
 
   mutating func add(_ session: Session, _ pattern: [UInt8]) {
-    if let place = places[pattern] { return entries[place].sessions.append(session) }
-    places[pattern] = entries.count
+    if let place = places[ByteName(pattern)] { return entries[place].sessions.append(session) }
+    places[ByteName(pattern)] = entries.count
     entries.append((pattern, [session]))
   }
 
   mutating func remove(_ session: Session, _ pattern: [UInt8]) {
-    guard let place = places[pattern] else { return }
+    guard let place = places[ByteName(pattern)] else { return }
     entries[place].sessions.removeAll { $0 === session }
     guard entries[place].sessions.isEmpty else { return }
     entries[place].pattern = []
-    places[pattern] = nil
+    places[ByteName(pattern)] = nil
     guard places.count * 2 < entries.count else { return }
     entries.removeAll { $0.sessions.isEmpty }
-    for (place, entry) in entries.enumerated() { places[entry.pattern] = place }
+    for (place, entry) in entries.enumerated() { places[ByteName(entry.pattern)] = place }
   }
 }
 
@@ -162,22 +164,22 @@ private struct EncodedPush {
 package struct Subscriptions {
   /// Each change takes constant time, as a client may have very many subscriptions.
   package struct List {
-    private var order: [[UInt8]: Int] = [:]
+    private var order: [ByteName: Int] = [:]
     private var next = 0
     /// The total size of the names.
     package private(set) var bytes = 0
-    package var items: [[UInt8]] { order.sorted { $0.value < $1.value }.map(\.key) }
+    package var items: [[UInt8]] { order.sorted { $0.value < $1.value }.map(\.key.bytes) }
     package var count: Int { order.count }
-    package func contains(_ item: [UInt8]) -> Bool { order[item] != nil }
+    package func contains(_ item: [UInt8]) -> Bool { order[ByteName(item)] != nil }
     mutating func insert(_ item: [UInt8]) -> Bool {
-      guard order[item] == nil else { return false }
-      order[item] = next
+      guard order[ByteName(item)] == nil else { return false }
+      order[ByteName(item)] = next
       next += 1
       bytes += item.count
       return true
     }
     mutating func remove(_ item: [UInt8]) -> Bool {
-      guard order.removeValue(forKey: item) != nil else { return false }
+      guard order.removeValue(forKey: ByteName(item)) != nil else { return false }
       bytes -= item.count
       return true
     }

@@ -54,6 +54,11 @@ package struct WatchedKeys {
   struct Key: Hashable {
     let database: Int
     let key: [UInt8]
+
+    func hash(into hasher: inout Hasher) {
+      hasher.combine(database)
+      hasher.combine(ByteName(key))
+    }
   }
   /// Unordered, since each session gets a separate flag.
   var sessions: [Key: [Session]] = [:]
