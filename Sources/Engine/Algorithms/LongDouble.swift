@@ -2,19 +2,19 @@ internal import CTern
 
 /// Adds decimal texts as C's long double, and prints the sum as Redis does. The precision is that of the platform's long double.
 enum LongDouble {
+  /// Room for any result.
+  private static let textBytesMax: Int = 5200
+
   static func sum(_ a: [UInt8], _ b: [UInt8]) throws(CommandError) -> [UInt8] {
-    // strtold stops at a zero byte. The number of parsed bytes reveals a text that contains one.
-    let texts = (a + [0] + b + [0]).map { CChar(bitPattern: $0) }
-    var sum = [CChar](repeating: 0, count: 5200)
-    let count = texts.withUnsafeBufferPointer { texts in
-      sum.withUnsafeMutableBufferPointer { sum -> Int32 in
-        guard let first = texts.baseAddress, let out = sum.baseAddress else { return -1 }
-        return tern_sum_long_double(first, a.count, first + a.count + 1, b.count, out)
+    let sum: Result<[UInt8], CommandError> = withUnsafeTemporaryAllocation(of: CChar.self, capacity: textBytesMax) { sum in
+      // strtold stops at a zero byte. The number of parsed bytes reveals a text that contains one.
+      let count: Int32 = a.withCString { first in
+        b.withCString { second in tern_sum_long_double(first, a.count, second, b.count, sum.baseAddress) }
       }
+      if count == -3 { return .failure(CommandError("ERR increment would produce NaN or Infinity")) }
+      return count > 0 ? .success(Array(UnsafeRawBufferPointer(sum).prefix(Int(count)))) : .failure(.notFloat)
     }
-    if count == -3 { throw CommandError("ERR increment would produce NaN or Infinity") }
-    guard count > 0 else { throw .notFloat }
-    return sum.prefix(Int(count)).map { UInt8(bitPattern: $0) }
+    return try sum.get()
   }
 
   /// For INCREX: the sum, and the part of the increment that was applied, both as text. `isApplied` is false if the sum is out of bounds
@@ -23,7 +23,7 @@ enum LongDouble {
     _ value: [UInt8], _ increment: [UInt8], lower: [UInt8]?, upper: [UInt8]?, saturates: Bool
   ) throws(CommandError) -> (value: [UInt8], applied: [UInt8], isApplied: Bool) {
     func text(_ bytes: [UInt8]) -> [CChar] { (bytes.contains(0) ? [120] : bytes).map { CChar(bitPattern: $0) } + [0] }
-    var sum = [CChar](repeating: 0, count: 5200)
+    var sum = [CChar](repeating: 0, count: textBytesMax)
     var applied = sum
     let (lower, upper) = (lower.map(text), upper.map(text))
     func withPointer<R>(_ text: [CChar]?, _ body: (UnsafePointer<CChar>?) -> R) -> R {

@@ -49,7 +49,21 @@ extension GeoCommands {
     }
   }
 
-  static func reply(_ call: Call, distance: Double) { withFixed(distance, 4) { call.reply.bulk($0) } }
+  /// With four decimals.
+  static func reply(_ call: Call, distance: Double) {
+    // printf takes longer than the search. Only it can round a product that is almost halfway between two results.
+    let scaled: Double = distance * 10_000
+    guard scaled > 0, scaled < 1e12, abs(scaled - scaled.rounded()) < 0.499 else { return withFixed(distance, 4) { call.reply.bulk($0) } }
+    let (whole, fraction): (Int64, Int64) = Int64(scaled.rounded()).quotientAndRemainder(dividingBy: 10_000)
+    withUnsafeTemporaryAllocation(byteCount: 32, alignment: 8) { text in
+      guard let start: UnsafeMutableRawPointer = text.baseAddress else { return }
+      let point: Int = Decimal.write(whole, to: start)
+      // The leading 1 keeps the zeros after it, and is replaced by the point.
+      let count: Int = point + Decimal.write(10_000 + fraction, to: start + point)
+      text[point] = UInt8(ascii: ".")
+      call.reply.bulk(start, count)
+    }
+  }
 
   static func add(_ call: Call) throws(CommandError) {
     var condition = Database.ScoreCondition()

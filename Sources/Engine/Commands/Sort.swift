@@ -199,5 +199,12 @@ struct SortPattern {
     }
   }
 
-  func key(for element: UnsafeRawBufferPointer) -> [UInt8] { prefix + element + suffix }
+  func key(for element: UnsafeRawBufferPointer) -> [UInt8] {
+    var name: [UInt8] = []
+    name.reserveCapacity(prefix.count + element.count + suffix.count)
+    name += prefix
+    name += element
+    if !suffix.isEmpty { name += suffix }
+    return name
+  }
 }

@@ -100,6 +100,7 @@ struct SortedElements {
 
   private mutating func loadKeys(_ database: Database) throws(CommandError) {
     var isGood = true
+    var element: [UInt8] = []
     for i in items.indices {
       guard let by = request.by else {
         if !request.isAlphabetic {
@@ -108,7 +109,8 @@ struct SortedElements {
         }
         continue
       }
-      let element = Array(bytes[items[i].start..<(items[i].start + items[i].count)])
+      element.removeAll(keepingCapacity: true)
+      element += bytes[items[i].start..<(items[i].start + items[i].count)]
       element.withUnsafeBytes { element in
         _ = database.withValue(of: by, for: element) { value in
           if request.isAlphabetic {
@@ -124,10 +126,8 @@ struct SortedElements {
     guard isGood else { throw CommandError("ERR One or more scores can't be converted into double") }
   }
 
-  private static func score(_ text: some Sequence<UInt8>, _ score: inout Double) -> Bool {
-    var terminated = text.map { CChar(bitPattern: $0) }
-    terminated.append(0)
-    return tern_parse_sort_score(terminated, &score) == 0
+  private static func score(_ text: some Collection<UInt8>, _ score: inout Double) -> Bool {
+    text.withCString { tern_parse_sort_score($0, &score) == 0 }
   }
 
   private static func compare(_ a: Item, _ b: Item, _ bytes: UnsafeRawBufferPointer, _ request: SortCommands.Request) -> Int {
