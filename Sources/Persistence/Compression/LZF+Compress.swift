@@ -33,13 +33,12 @@ package struct LZFCompressor: Sendable {
       var output = LZFOutput(bytes: output)
       var position = 0
       var literals = 0
-      while position + 2 < input.count {
+      while position < input.count &- 2 {
         guard let match = LZFCompressor.match(input, at: position, first, shift, table) else {
-          position += 1
+          position &+= 1
           continue
         }
-        guard output.literals(UnsafeRawBufferPointer(rebasing: input[literals..<position])),
-          output.match(length: match.length, distance: match.distance)
+        guard output.literals(of: input, from: literals, to: position), output.match(length: match.length, distance: match.distance)
         else { return nil }
         position = LZFCompressor.index(input, behind: position, match.length, first, shift, table)
         literals = position
@@ -51,8 +50,10 @@ package struct LZFCompressor: Sendable {
 
   /// The first position for a text of `count` bytes.
   mutating func claim(_ count: Int) -> UInt32 {
-    if table.isEmpty || Int(UInt32.max) - Int(base) <= count {
-      table = [UInt32](repeating: 0, count: 1 << LZFCompressor.hashBits)
+    let size: Int = max(table.count, 1 << (32 - Int(LZFCompressor.shift(count))))
+    if table.count < size { table += repeatElement(0, count: size - table.count) }
+    if Int(UInt32.max) - Int(base) <= count {
+      table = [UInt32](repeating: 0, count: size)
       base = 1
     }
     defer { base += UInt32(count) }
@@ -74,13 +75,14 @@ package struct LZFCompressor: Sendable {
     guard let bytes = input.baseAddress else { return nil }
     let here = three(bytes, position, input.count)
     let slot = slot(here, shift)
-    let entry = table[slot]
-    table[slot] = first &+ UInt32(truncatingIfNeeded: position)
-    let candidate = Int(entry) &- Int(first)
-    guard entry >= first, candidate < position, position &- candidate <= LZF.distanceMax, three(bytes, candidate, input.count) == here
-    else {
-      return nil
-    }
+    let own: UInt32 = first &+ UInt32(truncatingIfNeeded: position)
+    // Large for an entry of a later position, and 0 for this one.
+    let distance = Int(own &- table[slot])
+    table[slot] = own
+    // Whether an entry is stale cannot be predicted, so that is no branch: a stale one is compared with this position, and then differs.
+    let isStale: Int = ((min(position, LZF.distanceMax) &- distance) | (distance &- 1)) &>> 63
+    let candidate: Int = position &- (distance & ~isStale)
+    guard (three(bytes, candidate, input.count) ^ here) | UInt32(truncatingIfNeeded: isStale) == 0 else { return nil }
     let lengthMax = min(LZF.matchMax, input.count &- position)
     var length = 3
     // Compares eight bytes at a time as long as possible.
@@ -104,17 +106,17 @@ package struct LZFCompressor: Sendable {
     _ table: UnsafeMutableBufferPointer<UInt32>
   ) -> Int {
     guard let bytes = input.baseAddress else { return position + length }
-    var next = position + 1
-    let indexed = min(next + 2, input.count - 2)
+    var next = position &+ 1
+    let indexed = min(next &+ 2, input.count &- 2)
     while next < indexed {
       table[slot(three(bytes, next, input.count), shift)] = first &+ UInt32(truncatingIfNeeded: next)
       next &+= 1
     }
-    return position + length
+    return position &+ length
   }
 
   @inline(__always)
-  private static func slot(_ three: UInt32, _ shift: UInt32) -> Int { Int((three &* 0x9E37_79B1) >> shift) }
+  private static func slot(_ three: UInt32, _ shift: UInt32) -> Int { Int((three &* 0x9E37_79B1) &>> shift) }
 
   /// The bytes from `i` on; `i` + 2 must be within the text.
   @inline(__always)
@@ -129,7 +131,7 @@ package struct LZFCompressor: Sendable {
 struct LZFOutput {
   let bytes: UnsafeMutableRawBufferPointer
   private(set) var count = 0
-  var room: Int { bytes.count - count }
+  var room: Int { bytes.count &- count }
 
   init(bytes: UnsafeMutableRawBufferPointer) { self.bytes = bytes }
 
@@ -147,20 +149,30 @@ struct LZFOutput {
     return true
   }
 
+  /// Like `literals`, but quicker for the short runs between matches.
+  @inline(__always)
+  mutating func literals(of input: UnsafeRawBufferPointer, from start: Int, to end: Int) -> Bool {
+    let length: Int = end &- start
+    guard length <= 16, room > 16, input.count &- start >= 16 else { return literals(UnsafeRawBufferPointer(rebasing: input[start..<end])) }
+    // Always copies 16 bytes; later output overwrites the excess, or all of it if there are no literals.
+    bytes[count] = UInt8(truncatingIfNeeded: length &- 1)
+    bytes.storeBytes(
+      of: input.loadUnaligned(fromByteOffset: start, as: SIMD16<UInt8>.self), toByteOffset: count &+ 1, as: SIMD16<UInt8>.self)
+    count &+= length &+ min(length, 1)
+    return true
+  }
+
+  @inline(__always)
   mutating func match(length: Int, distance: Int) -> Bool {
-    let code = length - 2
-    let offset = distance - 1
-    guard count + 3 <= bytes.count else { return false }
-    if code < 7 {
-      bytes[count] = UInt8(code << 5 | offset >> 8)
-      count += 1
-    } else {
-      bytes[count] = UInt8(7 << 5 | offset >> 8)
-      bytes[count + 1] = UInt8(code - 7)
-      count += 2
-    }
-    bytes[count] = UInt8(offset & 0xff)
-    count += 1
+    let code = length &- 2
+    let offset = distance &- 1
+    guard room >= 3 else { return false }
+    // A long match has its length in the middle. A short one overwrites that byte.
+    let last: Int = count &+ (code < 7 ? 1 : 2)
+    bytes[count] = UInt8(truncatingIfNeeded: min(code, 7) &<< 5 | offset &>> 8)
+    bytes[count &+ 1] = UInt8(truncatingIfNeeded: code &- 7)
+    bytes[last] = UInt8(truncatingIfNeeded: offset)
+    count = last &+ 1
     return true
   }
 }

@@ -34,7 +34,7 @@ extension LZFCompressor {
           walk.position += 1
           continue
         }
-        _ = output.literals(UnsafeRawBufferPointer(rebasing: input[walk.literals..<position]))
+        _ = output.literals(of: input, from: walk.literals, to: position)
         _ = output.match(length: match.length, distance: match.distance)
         walk.position = LZFCompressor.index(input, behind: position, match.length, walk.first, shift, table)
         walk.literals = walk.position
