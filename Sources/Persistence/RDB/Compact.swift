@@ -30,14 +30,20 @@ struct CompactBytes {
     self.end = end
   }
 
+  @inline(__always)
   mutating func take(_ count: Int, _ what: StaticString) throws(CompactFailure) -> Int {
-    guard count >= 0, count <= end - position else { throw CompactFailure(position, "\(what) extends beyond the end") }
-    defer { position += count }
+    guard count >= 0, count <= end &- position else { throw overrun(what) }
+    defer { position &+= count }
     return position
   }
 
+  @inline(never)
+  private func overrun(_ what: StaticString) -> CompactFailure { CompactFailure(position, "\(what) extends beyond the end") }
+
+  @inline(__always)
   mutating func byte(_ what: StaticString) throws(CompactFailure) -> UInt8 { bytes[try take(1, what)] }
 
+  @inline(__always)
   mutating func slice(_ count: Int, _ what: StaticString) throws(CompactFailure) -> UnsafeRawBufferPointer {
     let start = try take(count, what)
     return UnsafeRawBufferPointer(rebasing: bytes[start..<(start + count)])
@@ -85,11 +91,17 @@ struct ListpackCursor {
     }
     let start = input.position
     let element = try element()
-    try checkBackLength(input.position - start)
+    let size: Int = input.position &- start
+    if size <= 127, input.position < input.end, input.bytes[input.position] == size {
+      input.position &+= 1
+    } else {
+      try checkBackLength(size)
+    }
     count += 1
     return element
   }
 
+  @inline(__always)
   private mutating func element() throws(CompactFailure) -> CompactElement {
     let what: StaticString = "an element"
     let first = try input.byte(what)

@@ -3,7 +3,9 @@ import TernEngine
 /// Elements of one value in a single buffer: a million elements must not be a million arrays. The value's type determines the parts of a
 /// record (`RDBValue`). Strings are preceded by their length (32 bits); numbers take 64 bits.
 package struct RDBElements: Hashable, Sendable {
+  /// The first `byteCount` bytes are used. The rest is room, as `Array.append` takes several times as long as copying a short string.
   private var storage: [UInt8] = []
+  package private(set) var byteCount = 0
   /// Records, as the decoder counts them.
   package private(set) var count = 0
 
@@ -13,7 +15,12 @@ package struct RDBElements: Hashable, Sendable {
   package init() {}
 
   package var isEmpty: Bool { count == 0 }
-  package var byteCount: Int { storage.count }
+
+  package static func == (a: Self, b: Self) -> Bool {
+    a.count == b.count && a.isPacked == b.isPacked && a.storage[..<a.byteCount] == b.storage[..<b.byteCount]
+  }
+
+  package func hash(into hasher: inout Hasher) { hasher.combine(storage[..<byteCount]) }
 
   struct Mark {
     fileprivate let byteCount: Int
@@ -21,19 +28,34 @@ package struct RDBElements: Hashable, Sendable {
   }
 
   /// Where a record begins that may have to be taken back.
-  var mark: Mark { Mark(byteCount: storage.count, count: count) }
+  var mark: Mark { Mark(byteCount: byteCount, count: count) }
 
   mutating func rollBack(to mark: Mark) {
-    storage.removeLast(storage.count - mark.byteCount)
+    byteCount = mark.byteCount
     count = mark.count
   }
 
   mutating func endRecord() { count += 1 }
 
+  /// - Parameter write: fills the new bytes
+  @inline(__always)
+  private mutating func extend(by count: Int, _ write: (UnsafeMutableRawBufferPointer) -> Void) {
+    if storage.count &- byteCount < count { grow(by: count) }
+    let start: Int = byteCount
+    storage.withUnsafeMutableBytes { write(UnsafeMutableRawBufferPointer(start: $0.baseAddress?.advanced(by: start), count: count)) }
+    byteCount &+= count
+  }
+
+  /// The array doubles its capacity by itself. Only a part of that is cleared at a time, so that unused pages are not touched.
+  @inline(never)
+  private mutating func grow(by count: Int) { storage += repeatElement(0, count: count + min(max(storage.count, 256), 4096)) }
+
   @inline(__always)
   mutating func append(_ bytes: UnsafeRawBufferPointer) {
-    append(number: UInt32(truncatingIfNeeded: bytes.count))
-    storage.append(contentsOf: bytes)
+    extend(by: 4 + bytes.count) { room in
+      room.storeBytes(of: UInt32(truncatingIfNeeded: bytes.count).littleEndian, as: UInt32.self)
+      UnsafeMutableRawBufferPointer(rebasing: room[4...]).copyMemory(from: bytes)
+    }
   }
 
   mutating func append(_ bytes: [UInt8]) { bytes.withUnsafeBytes { append($0) } }
@@ -54,14 +76,19 @@ package struct RDBElements: Hashable, Sendable {
   }
 
   @inline(__always)
-  mutating func append<T: FixedWidthInteger>(number value: T) {
-    withUnsafeBytes(of: value.littleEndian) { storage.append(contentsOf: $0) }
+  mutating func append<T: FixedWidthInteger & BitwiseCopyable>(number value: T) {
+    extend(by: MemoryLayout<T>.size) { $0.storeBytes(of: value.littleEndian, as: T.self) }
+  }
+
+  /// For a number that the file has after the strings of its record.
+  mutating func replace(numberAt mark: Mark, with value: UInt64) {
+    storage.withUnsafeMutableBytes { $0.storeBytes(of: value.littleEndian, toByteOffset: mark.byteCount, as: UInt64.self) }
   }
 
   /// Reads the run from its beginning. The bytes that it hands out are valid within `body`.
   package func read(_ body: (inout Cursor) -> Void) {
     storage.withUnsafeBytes { bytes in
-      var cursor = Cursor(bytes: bytes)
+      var cursor = Cursor(bytes: UnsafeRawBufferPointer(rebasing: bytes[..<byteCount]))
       body(&cursor)
     }
   }

@@ -142,19 +142,16 @@ struct RDBValueDecoder {
       try input.string(into: &elements)
     case .valkeyHashTTL:
       // In the file the expiry follows the value; here it precedes both.
-      var field = RDBElements()
-      try input.string(into: &field)
-      try input.string(into: &field)
+      let record: RDBElements.Mark = elements.mark
+      elements.append(number: Int64(0))
+      try input.string(into: &elements)
+      try input.string(into: &elements)
       let start = input.offset
       let expiry = try input.littleEndian(Int64.self)
       guard expiry >= -1, expiry <= Int64(RDBValueDecoder.fieldExpiryMax) else {
         throw input.failure(.malformed, at: start, "the expiry of a field is out of range")
       }
-      elements.append(number: max(0, expiry))
-      field.read {
-        elements.append($0.string())
-        elements.append($0.string())
-      }
+      elements.replace(numberAt: record, with: UInt64(max(0, expiry)))
     case .sortedSet, .sortedSet2:
       try scored(&input)
     case .listQuicklist:
@@ -185,14 +182,14 @@ struct RDBValueDecoder {
 
   /// In the file the score follows the member; here it precedes it.
   private mutating func scored(_ input: inout RDBInput) throws(RDBStop) {
-    var member = RDBElements()
-    try input.string(into: &member)
+    let record: RDBElements.Mark = elements.mark
+    elements.append(number: UInt64(0))
+    try input.string(into: &elements)
     let start = input.offset
     let score =
       type == .sortedSet2 ? Double(bitPattern: try input.littleEndian(UInt64.self)) : try RDBValueDecoder.textScore(&input)
     guard !score.isNaN else { throw input.failure(.malformed, at: start, "Zset with NAN score detected") }
-    elements.append(number: score.bitPattern)
-    member.read { elements.append($0.string()) }
+    elements.replace(numberAt: record, with: score.bitPattern)
   }
 
   /// A length of one byte and the text, or one of three lengths that are values.

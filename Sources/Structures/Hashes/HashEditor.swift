@@ -55,14 +55,15 @@ struct HashEditor {
     return setTimed(field, value, expiry)
   }
 
+  /// - Parameter mayExist: false saves the search for a field that is known to be new
   @inline(__always)
-  private mutating func setFlat(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Bool {
+  fileprivate mutating func setFlat(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, mayExist: Bool = true) -> Bool {
     guard isShort(field.count), isShort(value.count), pack.hasRoom(field.count &+ value.count &+ 32) else {
       makeTable()
       return setInTable(field, value, nil)
     }
     let listpack = pack.listpack
-    if let offset = listpack.find(field.baseAddress ?? emptyBytes, field.count, skip: 1) {
+    if mayExist, let offset = listpack.find(field.baseAddress ?? emptyBytes, field.count, skip: 1) {
       block = pack.replacing(heap, at: listpack.behind(offset), ListpackValue(value)).block
       return false
     }
@@ -309,6 +310,8 @@ struct HashEditor {
 package struct HashBuilder {
   private var editor: HashEditor
   private var isEmpty = true
+  /// A bit for the hash value of each field in the listpack. Searching for every new field would take quadratic time.
+  private var seen: SIMD16<UInt64> = .zero
 
   init(heap: Heap, hash: ByteHash, limits: EncodingLimits) {
     editor = HashEditor(heap, hash, limits)
@@ -321,7 +324,11 @@ package struct HashBuilder {
   @discardableResult
   package mutating func append(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Int64? = nil) -> Bool {
     isEmpty = false
-    return editor.set(field, value, expiry.map { .at($0) } ?? .clear)
+    guard editor.layout == .flat, expiry == nil else { return editor.set(field, value, expiry.map { .at($0) } ?? .clear) }
+    let hash: UInt64 = editor.hash(field.baseAddress ?? emptyBytes, field.count)
+    let (word, bit): (Int, UInt64) = (Int(hash >> 60), 1 &<< hash)
+    defer { seen[word] |= bit }
+    return editor.setFlat(field, value, mayExist: seen[word] & bit != 0)
   }
 
   /// Nil when nothing was appended.

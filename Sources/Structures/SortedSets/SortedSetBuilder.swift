@@ -111,11 +111,13 @@ package struct SortedSetBuilder {
     guard count <= limits.sortedSetEntries, longest <= limits.sortedSetValueBytes, bytes.count < ListpackBlock.bytesMax else {
       return finishLarge()
     }
-    let heap = self.heap
-    var flat = ListpackBlock.create(heap, capacity: bytes.count + count * 4)
-    forEach { member, score in
-      flat = ScoreText.withValue(score) { flat.appending(heap, ListpackValue(member), $0) }
-    }
+    // The size comes first, so that the block need not grow with each member.
+    var size: Int = 0
+    forEach { member, score in size += ListpackValue(member).elementBytes + ScoreText.withValue(score) { $0.elementBytes } }
+    let empty: ListpackBlock = .create(heap, capacity: size)
+    let (flat, start) = empty.splice(heap, at: Listpack.headerBytes, removing: 0, inserting: size, countChange: 2 * count)
+    var gap: UnsafeMutableRawPointer = start
+    forEach { member, score in gap = ScoreText.withValue(score) { $0.write(to: ListpackValue(member).write(to: gap)) } }
     discard()
     return CollectionValue(.sortedSet, .flat, flat.block)
   }
