@@ -34,6 +34,7 @@ extension NodeHost {
         cpu.eventLoop.keepReset(of: core.process.cpu.eventLoop)
         core.process.cpu = cpu
         core.process.memory = usage.memory
+        core.process.idleMigrationConnections = idleMigrations.count
         core.tick(now: now)
         if let memoryLeft { core.memoryLeft(memoryLeft.bytes, of: memoryLeft.total, now: now) }
         for handler in tickHandlers.values { handler(core) }

@@ -99,6 +99,7 @@ package final class NodeHost: @unchecked Sendable {
   var primaryLink: PrimaryLink?
   /// Connections to the leader, for forwarded commands.
   let leaderLinks = LeaderLinks()
+  let idleMigrations = IdleMigrationConnections()
   /// The present full syncs, by group.
   var snapshotPieces: [Int: WeakSnapshotPieces] = [:]
   /// Set once, before the first connection.

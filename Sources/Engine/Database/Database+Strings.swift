@@ -190,7 +190,7 @@ extension Database {
 
 extension Entry {
   /// The length of a string in bytes.
-  var stringCount: Int {
+  package var stringCount: Int {
     switch KeyTable.string(self) {
     case .bytes(let bytes): bytes.count
     case .integer(let value): Decimal.digitCount(value.magnitude) + (value < 0 ? 1 : 0)

@@ -36,7 +36,7 @@ extension EngineInfo {
     // Snapshots replace forks.
     info.field("latest_fork_usec", 0)
     info.field("total_forks", forks)
-    info.field("migrate_cached_sockets", 0)
+    info.field("migrate_cached_sockets", process.idleMigrationConnections)
     info.field("slave_expires_tracked_keys", 0)
     info.field("active_defrag_hits", 0)
     info.field("active_defrag_misses", 0)

@@ -17,6 +17,7 @@ package enum EngineInfo {
     package var fullSyncs: Int64 = 0
     package var partialSyncs: Int64 = 0
     package var refusedPartialSyncs: Int64 = 0
+    package var idleMigrationConnections = 0
     package init() {}
   }
 

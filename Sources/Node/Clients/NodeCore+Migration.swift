@@ -10,13 +10,23 @@ package struct Migration: @unchecked Sendable {
   let items: [(name: [UInt8], entry: Entry)]
   package let host: String
   package let port: Int
-  let target: Int64
+  package let target: Int64
   /// The longest time without any progress.
   package let timeoutMilliseconds: Int64
   let copies: Bool
   let replaces: Bool
-  let authentication: [[UInt8]]
+  package let authentication: [[UInt8]]
   let compression: Bool
+
+  /// Whether encoding the values takes less time than passing them to another thread.
+  package var isShort: Bool {
+    var bytesLeft: Int = 4096
+    return items.allSatisfy { item in
+      guard let bytes: Int = item.entry.type == .string ? item.entry.stringCount : item.entry.flatBytes?.count else { return false }
+      bytesLeft -= 64 + item.name.count + bytes
+      return bytesLeft >= 0
+    }
+  }
 
   /// The number of replies to the prologue.
   package var prologueCount: Int { (authentication.isEmpty ? 0 : 1) + 1 }

@@ -78,6 +78,7 @@ extension NodeCore {
     process.maxMemoryPolicy = configuration.maxmemoryPolicy.rawValue
     process.aofBufferBytes = aof.isOn ? Int(engine.log.endOffset - aof.cursor) : 0
     housekeeping.rates.write(to: &process)
+    process.idleMigrationConnections = self.process.idleMigrationConnections
     process.fullSyncs = Int64(downstream.fullSyncs)
     process.partialSyncs = Int64(downstream.partialSyncsAccepted)
     process.refusedPartialSyncs = Int64(downstream.partialSyncsRefused)
@@ -202,15 +203,6 @@ extension NodeCore {
       info.field("loading_eta_seconds", progress.secondsLeft ?? 1)
       info.field("loading_keys_loaded", loading.keys)
       info.field("loading_mb_per_sec", decimals: progress.megabytesPerSecond)
-    }
-  }
-}
-
-extension InfoBuilder {
-  /// Adds a complete `name:value` line.
-  mutating func line(_ text: String) {
-    if let colon = text.firstIndex(of: ":") {
-      field(String(text[..<colon]), String(text[text.index(after: colon)...]))
     }
   }
 }

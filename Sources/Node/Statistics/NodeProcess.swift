@@ -11,6 +11,8 @@ package struct NodeProcess {
   package var environment = ConfigurationEnvironment()
   package var cpu = CPUUsage()
   package var memory = ProcessMemory()
+  /// Those that MIGRATE keeps for its next call.
+  package var idleMigrationConnections = 0
 
   init(_ identity: NodeCore.Identity, ports: ListeningPorts, startedAt: Int64) {
     self.identity = identity
