@@ -52,7 +52,7 @@ package enum NodeEffect {
   /// The listening addresses, or settings of connections, have changed.
   case configurationChanged([String])
   /// `port` or `bind` has changed. Open the new addresses, then call `listened`.
-  case listen(Relisten)
+  indirect case listen(Relisten)
   /// Everything is saved. Stop, and exit with `status` if this is a process of its own.
   case shutdown(status: Int32)
   /// DEBUG SLEEP: make the server unresponsive for this time.
