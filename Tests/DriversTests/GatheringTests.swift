@@ -30,6 +30,25 @@ import Testing
     #expect(Gathering().wait(behind: 1) == 0)
   }
 
+  @Test func `after a wait that ended late there is none for a hundred times the delay`() {
+    var gathering = Gathering()
+    var now: Int64 = 0
+    func waits(afterMilliseconds milliseconds: Int) -> Bool {
+      for i in 0..<milliseconds * 100 {
+        gathering.note(Int32(i % 50)) { now }
+        now += 10_000
+      }
+      return gathering.wait(behind: 1) > 0
+    }
+    #expect(waits(afterMilliseconds: 10))
+    gathering.noteWait(due: now - 20_000, now: now)
+    #expect(waits(afterMilliseconds: 0))
+    gathering.noteWait(due: now - 2_000_000, now: now)
+    #expect(!waits(afterMilliseconds: 0))
+    #expect(!waits(afterMilliseconds: 190))
+    #expect(waits(afterMilliseconds: 20))
+  }
+
   @Test func `it ends with the traffic`() {
     var gathering = Gathering()
     var now: Int64 = 0

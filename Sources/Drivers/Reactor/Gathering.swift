@@ -6,10 +6,17 @@
 ///
 /// The wait is short: one microsecond for each busy socket, which is a tenth of the time needed to serve them, and at most 50 µs. There is
 /// no wait with few sockets, with so little traffic that nothing would arrive meanwhile, or when passes have enough to do anyway.
+///
+/// On a busy machine a thread that waits loses its processor, sometimes for milliseconds. After such a delay there is no wait for a hundred
+/// times as long, so that delays take at most a hundredth of the time.
 struct Gathering {
   private static let windowEvents = 128
   private static let crowdMin = 16
   private static let nanosecondsMax = 50_000
+  /// Waking up takes less on an idle machine.
+  private static let delayNanosecondsMin: Int64 = 100_000
+  /// A process that was suspended says nothing about the machine.
+  private static let restNanosecondsMax: Int64 = 10_000_000_000
 
   /// The sockets in the present interval, by the last bits of their descriptors.
   private var seen: UInt64 = 0
@@ -17,6 +24,8 @@ struct Gathering {
   private var began: Int64 = 0
   /// The number of active sockets in the last complete interval; 0 if waiting is useless.
   private var crowd = 0
+  /// There is no wait before this time.
+  private var restEnd: Int64 = 0
 
   /// A socket was served.
   @inline(__always)
@@ -29,8 +38,15 @@ struct Gathering {
   private mutating func endWindow(_ now: Int64) {
     let sockets = seen.nonzeroBitCount
     let isDense = now &- began <= Int64(Self.windowEvents * Self.wait(for: sockets))
-    crowd = sockets >= Self.crowdMin && isDense ? sockets : 0
+    crowd = sockets >= Self.crowdMin && isDense && now >= restEnd ? sockets : 0
     (seen, events, began) = (0, 0, now)
+  }
+
+  /// A wait that was to end at `due` has ended `now`.
+  mutating func noteWait(due: Int64, now: Int64) {
+    guard now - due >= Self.delayNanosecondsMin else { return }
+    restEnd = now + 100 * min(now - due, Self.restNanosecondsMax / 100)
+    crowd = 0
   }
 
   private static func wait(for sockets: Int) -> Int { min(sockets * 1000, nanosecondsMax) }

@@ -219,7 +219,11 @@ final class Reactor: @unchecked Sendable {
       let milliseconds = isAsleep ? patience : 0
       lock.unlock()
       let pause = milliseconds != 0 ? gathering.wait(behind: count) : 0
-      if pause > 0 { tern_linger(wakeReader, pause) }
+      if pause > 0 {
+        let due: Int64 = HostClock.monotonicNanoseconds() + Int64(pause)
+        tern_linger(wakeReader, pause)
+        gathering.noteWait(due: due, now: HostClock.monotonicNanoseconds())
+      }
       count = poller.wait(milliseconds: milliseconds, ready)
       passes &+= 1
       isServing = true
