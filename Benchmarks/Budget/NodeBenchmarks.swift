@@ -87,7 +87,7 @@ enum NodeBenchmarks {
 }
 
 /// A node that ends with the object.
-private final class RunningNode {
+final class RunningNode {
   let node: Node
 
   init(_ keys: [[UInt8]], _ texts: [String], _ value: [UInt8]) throws {

@@ -11,6 +11,8 @@ import TernMicro
 //
 // With --time as the first argument, it prints nanoseconds per operation instead: the minimum and the median of many runs, in CPU time of
 // this thread, so that other load matters little. Without names, it runs the operations on a node and on a Dictionary.
+//
+// With --threads, it compares the throughput of a node on several threads with that on one.
 
 /// The benchmarking tool looks for this symbol name.
 @inline(never)
@@ -20,6 +22,10 @@ let all = MicroBenchmark.all + NodeBenchmarks.all + DictionaryBenchmarks.all
 let named = Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0) })
 guard CommandLine.arguments.count > 1 else {
   for benchmark in all { print("\(benchmark.operations)\t\(benchmark.name)") }
+  exit(0)
+}
+if CommandLine.arguments[1] == "--threads" {
+  try ThreadBenchmarks.run()
   exit(0)
 }
 let isTimed = CommandLine.arguments[1] == "--time"

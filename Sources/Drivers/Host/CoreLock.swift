@@ -4,10 +4,13 @@ internal import CTern
 ///
 /// With one event loop it is a plain mutex. Several loops often find it taken, but only for some microseconds, which is less than sleeping
 /// and being woken would take. So they try for a moment before they sleep.
+///
+/// Taking the lock also waits for the threads that read without it.
 struct CoreLock: ~Copyable, @unchecked Sendable {
   /// About 5 to 20 µs, depending on the processor.
-  private static let attemptsMax: Int = 100
+  static let attemptsMax: Int = 100
 
+  let sharedReads = SharedReads()
   private let mutex = HostLock()
   private let isContested: Bool
   private let loops: [ClientLoop]
@@ -17,8 +20,13 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     self.loops = loops
   }
 
+  deinit { sharedReads.destroy() }
+
   @inline(__always)
-  func lock() { if isContested { lockContested() } else { mutex.lock() } }
+  func lock() {
+    if isContested { lockContested() } else { mutex.lock() }
+    sharedReads.close()
+  }
 
   @inline(__always)
   func unlock() { mutex.unlock() }

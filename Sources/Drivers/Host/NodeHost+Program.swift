@@ -29,6 +29,10 @@ package enum HostThread {
 /// `enterCore` and `exitCore` are two calls instead of one with a closure, as a closure would cross modules unspecialised: that costs more
 /// than the rest of a GET.
 extension NodeHost {
+  /// Whether the thread is within a call of the node, so that it would wait for itself if it took the lock. Only a thread itself may ask.
+  @inline(__always)
+  package func isInUse(by thread: UInt) -> Bool { holder.load(ordering: .relaxed) == thread || lock.sharedReads.includes(thread) }
+
   /// Takes the lock. The caller must not block, and must call `exitCore` on the same thread.
   package func enterCore() -> NodeCore {
     lock.lock()
@@ -66,7 +70,7 @@ extension NodeHost {
   /// - Parameter isTimed: whether the operation sets or returns an expiry
   package func beginOperation(writes: Bool, isTimed: Bool) -> Database? {
     let thread = HostThread.current
-    guard holder.load(ordering: .relaxed) != thread, isServing.load(ordering: .relaxed) else { return nil }
+    guard !isInUse(by: thread), isServing.load(ordering: .relaxed) else { return nil }
     lock.lock()
     let begun = engine._withUnsafeGuaranteedRef {
       $0.beginHostOperation(writes: writes, isTimed: isTimed, clock: HostClock.coarseWallMilliseconds)
@@ -89,6 +93,25 @@ extension NodeHost {
       return nil
     }
     return endConsequentialOperation()
+  }
+
+  /// Like `endOperation`, for one that has not written. Now and then it opens the keyspace to `beginSharedRead`.
+  package func endRead() {
+    guard lock.sharedReads.noteLockedRead(), engine._withUnsafeGuaranteedRef({ $0.isHostOperationOver }) else {
+      _ = endOperation()
+      return
+    }
+    holder.store(0, ordering: .relaxed)
+    lock.sharedReads.open(engine._withUnsafeGuaranteedRef { $0.sharedKeyspace })
+    lock.unlock()
+  }
+
+  /// Looks up a key of database 0 without the lock. Returns nil if that is not possible now; then use `beginOperation`.
+  ///
+  /// - Parameter type: see `SharedKeyspace.find`
+  package func beginSharedRead(_ key: UnsafeRawBufferPointer, _ type: ValueType?) -> SharedRead? {
+    guard lock.sharedReads.isOpen, isServing.load(ordering: .relaxed) else { return nil }
+    return lock.sharedReads.begin(key, type, thread: HostThread.current)
   }
 
   @inline(never)

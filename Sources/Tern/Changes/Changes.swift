@@ -257,7 +257,7 @@ final class ChangeReader: Sendable {
     guard let feed = try await begunFeed() else { return nil }
     while true {
       guard node.host.isServing.load(ordering: .relaxed) else { return nil }
-      guard node.host.holder.load(ordering: .relaxed) != HostThread.current else { throw Node.reentrant }
+      guard !node.host.isInUse(by: HostThread.current) else { throw Node.reentrant }
       // A command longer than a chunk is read in few steps.
       let limit = state.withLock { max(Self.chunkBytes, $0.decoder.bufferedByteCount) }
       let core = node.host.enterCore()
@@ -276,7 +276,7 @@ final class ChangeReader: Sendable {
 
   private func begunFeed() async throws -> Int? {
     if let feed = state.withLock({ $0.feed }) { return feed }
-    guard node.host.holder.load(ordering: .relaxed) != HostThread.current else { throw Node.reentrant }
+    guard !node.host.isInUse(by: HostThread.current) else { throw Node.reentrant }
     let feed = try await node.awaitFeed(from: start)
     state.withLock { $0.feed = feed }
     return feed

@@ -49,6 +49,19 @@ enum Search {
 
   init(_ isConverted: Bool) { self = isConverted ? .found : .notConvertible }
 
+  /// Passes a string, if there is one, to `take`, which returns whether it could convert it.
+  @inline(__always)
+  init(_ string: StringView?, _ take: (StoredValue) -> Bool) {
+    switch string {
+    case .bytes(let bytes): self.init(take(.bytes(bytes)))
+    case .integer(let integer): self.init(take(.integer(integer)))
+    case nil: self = .nothing
+    }
+  }
+
+  @inline(__always)
+  init(_ element: ListpackElement?, _ take: (StoredValue) -> Bool) { self = element.map { Search(take(StoredValue($0))) } ?? .nothing }
+
   /// The value that `search` finds at `key`; nil if there is none.
   ///
   /// - Parameter search: gets the key and a function that takes the value. The function returns whether it could convert the value.
@@ -136,25 +149,13 @@ struct DirectAccess {
   @usableFromInline
   func get(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
     note(key)
-    return try run { () throws(CommandError) in
-      switch try database.string(at: key) {
-      case .bytes(let bytes): Search(take(.bytes(bytes)))
-      case .integer(let integer): Search(take(.integer(integer)))
-      case nil: .nothing
-      }
-    }
+    return try run { () throws(CommandError) in Search(try database.string(at: key), take) }
   }
 
   @usableFromInline
   func hget(_ key: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
     note(key)
-    return try run { () throws(CommandError) in
-      switch try database.hashField(key, field) {
-      case .bytes(let bytes): Search(take(.bytes(bytes)))
-      case .integer(let integer): Search(take(.integer(integer)))
-      case nil: .nothing
-      }
-    }
+    return try run { () throws(CommandError) in Search(try database.hashField(key, field), take) }
   }
 
   @usableFromInline

@@ -8,7 +8,7 @@ extension Node {
   /// Throws if the caller would wait for itself, or if the node has no data yet.
   @inline(__always)
   func check(_ thread: UInt) throws(TernError) {
-    if host.holder.load(ordering: .relaxed) == thread { throw Self.reentrant }
+    if host.isInUse(by: thread) { throw Self.reentrant }
     if !host.isServing.load(ordering: .relaxed) { throw Self.notRunning }
   }
 
@@ -110,7 +110,7 @@ extension Node {
   }
 
   @usableFromInline
-  func endRead() { _ = host.endOperation() }
+  func endRead() { host.endRead() }
 
   /// - Parameter method: the public one, for the log
   @usableFromInline

@@ -4,23 +4,19 @@ extension Node {
   /// See ``Reader/get(_:as:)``.
   @inlinable
   public func get<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError) -> Value? {
-    try Search.value(at: key) { (name, take) throws(TernError) in
-      try once(writes: false) { (database) throws(TernError) in try database.get(name, take) }
-    }
+    try Search.value(at: key) { (name, take) throws(TernError) in try readString(name, take) }
   }
 
-  /// See ``Reader/withBytes(at:_:)``. This holds the node's lock: keep `body` short, and do not call the node in it.
+  /// See ``Reader/withBytes(at:_:)``. Writers wait meanwhile: keep `body` short, and do not call the node in it.
   @inlinable
   public func withBytes<Result>(
     at key: some KeyspaceBytes, _ body: (UnsafeRawBufferPointer) -> Result
   ) throws(TernError) -> Result? {
     var result: Result?
     _ = try key.withKeyspaceBytes { (name) throws(TernError) in
-      try once(writes: false) { (database) throws(TernError) in
-        try database.get(name) {
-          $0.withBytes { result = body($0) }
-          return true
-        }
+      try readString(name) {
+        $0.withBytes { result = body($0) }
+        return true
       }
     }
     return result
@@ -32,9 +28,7 @@ extension Node {
     _ key: some KeyspaceBytes, field: some KeyspaceBytes, as type: Value.Type = Value.self
   ) throws(TernError) -> Value? {
     try Search.value(at: key) { (name, take) throws(TernError) in
-      try field.withKeyspaceBytes { (field) throws(TernError) in
-        try once(writes: false) { (database) throws(TernError) in try database.hget(name, field, take) }
-      }
+      try field.withKeyspaceBytes { (field) throws(TernError) in try readField(name, field, take) }
     }
   }
 
@@ -42,9 +36,7 @@ extension Node {
   @inlinable
   public func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Double? {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try member.withKeyspaceBytes { (member) throws(TernError) in
-        try once(writes: false) { (database) throws(TernError) in try database.zscore(key, member) }
-      }
+      try member.withKeyspaceBytes { (member) throws(TernError) in try readScore(key, member) }
     }
   }
 
@@ -52,9 +44,7 @@ extension Node {
   @inlinable
   public func contains(_ key: some KeyspaceBytes, member: some KeyspaceBytes) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try member.withKeyspaceBytes { (member) throws(TernError) in
-        try once(writes: false) { (database) throws(TernError) in try database.contains(key, member) }
-      }
+      try member.withKeyspaceBytes { (member) throws(TernError) in try readMembership(key, member) }
     }
   }
 
@@ -170,9 +160,7 @@ extension Node {
   /// See ``Reader/exists(_:)``.
   @inlinable
   public func exists(_ key: some KeyspaceBytes) throws(TernError) -> Bool {
-    try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: false) { (database) throws(TernError) in database.exists(key) }
-    }
+    try key.withKeyspaceBytes { (key) throws(TernError) in try readExistence(key) }
   }
 
   /// See ``Writer/expire(_:in:)``.

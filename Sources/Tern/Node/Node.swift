@@ -162,7 +162,7 @@ public final class Node: Service, Sendable {
   /// and closes everything. Blocks until that is done. Inside a closure of the node it returns at once, and the node stops after the
   /// closure. A second call waits as well.
   public func stop() {
-    guard host.holder.load(ordering: .relaxed) != HostThread.current else {
+    guard !host.isInUse(by: HostThread.current) else {
       // Otherwise it would wait for itself.
       return host.elsewhere { [self] in stop() }
     }
@@ -207,7 +207,7 @@ public final class Node: Service, Sendable {
       ending.isRequested.store(true, ordering: .relaxed)
       let request: @Sendable () -> Void = { [host] in host.requestShutdown(save: nil, now: true, force: true) }
       // The task may have been cancelled inside a closure of this node, under the lock.
-      if host.holder.load(ordering: .relaxed) == HostThread.current { host.elsewhere(request) } else { request() }
+      if host.isInUse(by: HostThread.current) { host.elsewhere(request) } else { request() }
     }
     try await host.onThread { [self] in stop() }
   }

@@ -35,7 +35,7 @@ extension Node {
   public var topologies: AsyncStream<Topology> {
     AsyncStream(bufferingPolicy: .bufferingNewest(1)) { continuation in
       // A closure of this node already holds the lock.
-      guard host.holder.load(ordering: .relaxed) != HostThread.current else { return continuation.finish() }
+      guard !host.isInUse(by: HostThread.current) else { return continuation.finish() }
       let last = Mutex<Topology?>(nil)
       let id = host.onTick { core in
         let topology = Topology(core)

@@ -1,0 +1,65 @@
+import Dispatch
+import Foundation
+import Tern
+
+/// Gets and sets of 32 bytes from several threads. The numbers of threads take turns in short rounds, so that other load affects all alike.
+enum ThreadBenchmarks {
+  private static let rounds: Int = 15
+  private static let operations: Int = 600_000
+
+  static func run() throws {
+    let running = try RunningNode(NodeBenchmarks.keys, [], NodeBenchmarks.value)
+    print("| operations | one thread, ns | two threads / one | eight threads / one |\n|---|---|---|---|")
+    let mixes: [(name: String, period: Int)] = [("only gets", .max), ("1 set in 1000", 1000), ("1 in 100", 100), ("1 in 10", 10)]
+    for (name, period) in mixes {
+      let times: [[Double]] = (0..<rounds).map { _ in [1, 2, 8].map { nanoseconds(running.node, threads: $0, period) } }
+      let columns: [String] = [spread(times.map { $0[0] }, "%.0f")] + [1, 2].map { i in spread(times.map { $0[0] / $0[i] }, "%.2f") }
+      print("| \(name) | \(columns.joined(separator: " | ")) |")
+    }
+  }
+
+  /// The elapsed time for each operation of all threads together.
+  ///
+  /// - Parameter period: every so many operations, one is a set
+  private static func nanoseconds(_ node: Node, threads: Int, _ period: Int) -> Double {
+    let group = DispatchGroup()
+    let began: DispatchTime = .now()
+    for _ in 0..<threads {
+      group.enter()
+      Thread.detachNewThread {
+        work(node, count: operations / threads, period)
+        group.leave()
+      }
+    }
+    group.wait()
+    return Double(DispatchTime.now().uptimeNanoseconds - began.uptimeNanoseconds) / Double(operations)
+  }
+
+  private static func work(_ node: Node, count: Int, _ period: Int) {
+    // Its own copies, since threads that share an array also share its reference count.
+    let keys: [[UInt8]] = NodeBenchmarks.keys.map { $0.map(\.self) }
+    let value: [UInt8] = NodeBenchmarks.value.map(\.self)
+    var untilSet: Int = period
+    do throws(TernError) {
+      for _ in 0..<count / keys.count {
+        for key in keys {
+          untilSet -= 1
+          if untilSet == 0 {
+            try node.set(key, value)
+            untilSet = period
+          } else if try node.withBytes(at: key, \.count) != value.count {
+            fail("a get has not found its value")
+          }
+        }
+      }
+    } catch {
+      fail("\(error)")
+    }
+  }
+
+  /// The median, the least and the greatest.
+  private static func spread(_ values: [Double], _ format: String) -> String {
+    let sorted: [Double] = values.sorted()
+    return String(format: "\(format) (\(format)-\(format))", sorted[sorted.count / 2], sorted[0], sorted[sorted.count - 1])
+  }
+}

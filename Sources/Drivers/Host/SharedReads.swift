@@ -1,0 +1,187 @@
+internal import CTern
+internal import Synchronization
+package import TernEngine
+
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#elseif canImport(Darwin)
+  import Darwin
+#endif
+
+/// Lets threads of the embedding program read side by side while nobody needs the node's lock. The idea is that of BRAVO (Dice and Kogan,
+/// 2019): a reader announces itself in a cache line of its own, so readers do not slow each other down.
+///
+/// The holder of the lock opens the keyspace to readers when it releases the lock after some reads. Whoever takes the lock next closes it,
+/// and waits until all readers have left. So no reader is ever inside while the lock's holder works:
+///
+/// - A reader marks its slot as used, takes it, and then checks the phase. The holder changes the phase, and then checks the used slots.
+///   All of these are sequentially consistent, so either the reader sees the new phase and leaves, or the holder sees the reader and waits.
+/// - A reader sees all earlier writes, as it reads the phase that was stored after them. The holder sees a reader's counters, as it reads
+///   the slot that was released after them.
+///
+/// A handle; its owner calls `destroy`.
+struct SharedReads {
+  private static let slotCount: Int = 64
+  /// Processors fetch cache lines in pairs.
+  private static let lineBytes: Int = 128
+  /// Closing costs about as much as this many shared reads save.
+  private static let worthwhileReads: Int64 = 16
+  /// The number of reads under the lock before the keyspace is opened. It doubles whenever opening was not worthwhile.
+  private static let delays: ClosedRange<Int> = 2...4096
+
+  private enum Phase: UInt8, AtomicRepresentable { case closed, open, closing }
+
+  private struct Control: ~Copyable {
+    let phase = Atomic<Phase>(.closed)
+    /// A bit for each slot that has ever been taken.
+    let usedSlots = Atomic<UInt64>(0)
+    // Only the lock's holder changes these, while no reader is inside.
+    var keyspace: SharedKeyspace?
+    var delay: Int = SharedReads.delays.lowerBound
+    var lockedReads: Int = 0
+  }
+
+  fileprivate struct Slot: ~Copyable {
+    /// 0 while the slot is free.
+    let thread = Atomic<UInt>(0)
+    var hits: Int64 = 0
+    var misses: Int64 = 0
+  }
+
+  /// Followed by the slots, one in each line.
+  private let control: UnsafeMutablePointer<Control>
+
+  init() {
+    let memory = UnsafeMutableRawPointer.allocate(byteCount: (1 + Self.slotCount) * Self.lineBytes, alignment: Self.lineBytes)
+    control = memory.bindMemory(to: Control.self, capacity: 1)
+    control.initialize(to: Control())
+    for i in 1...Self.slotCount { (memory + i * Self.lineBytes).bindMemory(to: Slot.self, capacity: 1).initialize(to: Slot()) }
+  }
+
+  func destroy() { control.deallocate() }
+
+  @inline(__always)
+  private func slot(_ index: Int) -> UnsafeMutablePointer<Slot> {
+    (UnsafeMutableRawPointer(control) + (1 &+ index) &* Self.lineBytes).assumingMemoryBound(to: Slot.self)
+  }
+
+  @inline(__always)
+  private func forEachUsedSlot(_ body: (UnsafeMutablePointer<Slot>) -> Void) {
+    var used: UInt64 = control.pointee.usedSlots.load(ordering: .sequentiallyConsistent)
+    while used != 0 {
+      body(slot(used.trailingZeroBitCount))
+      used &= used &- 1
+    }
+  }
+
+  // MARK: readers
+
+  @inline(__always)
+  var isOpen: Bool { control.pointee.phase.load(ordering: .relaxed) == .open }
+
+  /// Looks up a key. Returns nil if the caller has to take the lock.
+  ///
+  /// - Parameter type: see `SharedKeyspace.find`
+  @inline(__always)
+  func begin(_ key: UnsafeRawBufferPointer, _ type: ValueType?, thread: UInt) -> SharedRead? {
+    guard let slot: UnsafeMutablePointer<Slot> = takeSlot(thread) else { return nil }
+    if control.pointee.phase.load(ordering: .sequentiallyConsistent) == .open {
+      switch control.pointee.keyspace?.find(key, type, clock: HostClock.coarseWallMilliseconds) {
+      case .found(let entry)?:
+        slot.pointee.hits &+= 1
+        return SharedRead(entry: entry, slot: slot)
+      case .missing?:
+        slot.pointee.misses &+= 1
+        return SharedRead(entry: nil, slot: slot)
+      case .needsEngine?, nil: break
+      }
+    }
+    slot.pointee.thread.store(0, ordering: .releasing)
+    return nil
+  }
+
+  /// Returns nil if the thread is reading already, or if several slots in a row are taken.
+  @inline(__always)
+  private func takeSlot(_ thread: UInt) -> UnsafeMutablePointer<Slot>? {
+    // Threads are numbered by the addresses of their stacks, which Fibonacci hashing spreads evenly.
+    let home = Int(truncatingIfNeeded: (UInt64(thread) &* 0x9e37_79b9_7f4a_7c15) &>> 58)
+    for attempt in 0..<4 {
+      let index: Int = (home &+ attempt) & (Self.slotCount - 1)
+      let bit: UInt64 = 1 &<< UInt64(truncatingIfNeeded: index)
+      if control.pointee.usedSlots.load(ordering: .sequentiallyConsistent) & bit == 0 {
+        control.pointee.usedSlots.bitwiseOr(bit, ordering: .sequentiallyConsistent)
+      }
+      let (isTaken, owner) = slot(index).pointee.thread.compareExchange(expected: 0, desired: thread, ordering: .sequentiallyConsistent)
+      if isTaken { return slot(index) }
+      if owner == thread { return nil }
+    }
+    return nil
+  }
+
+  /// Whether the calling thread is within a read. Then it would wait for itself if it took the lock.
+  @inline(__always)
+  func includes(_ thread: UInt) -> Bool { control.pointee.phase.load(ordering: .relaxed) != .closed && hasSlot(thread) }
+
+  @inline(never)
+  private func hasSlot(_ thread: UInt) -> Bool {
+    var isFound: Bool = false
+    forEachUsedSlot { if $0.pointee.thread.load(ordering: .relaxed) == thread { isFound = true } }
+    return isFound
+  }
+
+  // MARK: the lock's holder
+
+  /// Counts a read under the lock. Returns whether it is time to open.
+  @inline(__always)
+  func noteLockedRead() -> Bool {
+    control.pointee.lockedReads &+= 1
+    return control.pointee.lockedReads >= control.pointee.delay
+  }
+
+  /// This must be the last step before the lock is released. Without a keyspace, it stays closed.
+  func open(_ keyspace: SharedKeyspace?) {
+    control.pointee.lockedReads = 0
+    guard let keyspace else {
+      control.pointee.delay = Self.delays.upperBound
+      return
+    }
+    control.pointee.keyspace = keyspace
+    control.pointee.phase.store(.open, ordering: .sequentiallyConsistent)
+  }
+
+  /// This must be the first step after the lock is taken.
+  @inline(__always)
+  func close() { if isOpen { waitForReaders() } }
+
+  @inline(never)
+  private func waitForReaders() {
+    control.pointee.phase.store(.closing, ordering: .sequentiallyConsistent)
+    var (hits, misses): (Int64, Int64) = (0, 0)
+    forEachUsedSlot { slot in
+      var attempts: Int = 0
+      while slot.pointee.thread.load(ordering: .sequentiallyConsistent) != 0 {
+        attempts &+= 1
+        // A reader that takes longer has lost its processor, or runs a closure of the program.
+        if attempts < CoreLock.attemptsMax { tern_relax() } else { usleep(20) }
+      }
+      guard slot.pointee.hits | slot.pointee.misses != 0 else { return }
+      hits &+= exchange(&slot.pointee.hits, with: 0)
+      misses &+= exchange(&slot.pointee.misses, with: 0)
+    }
+    control.pointee.keyspace?.count(hits: hits, misses: misses)
+    let wasWorthwhile: Bool = hits &+ misses >= Self.worthwhileReads
+    control.pointee.delay = wasWorthwhile ? Self.delays.lowerBound : min(2 * control.pointee.delay, Self.delays.upperBound)
+    control.pointee.phase.store(.closed, ordering: .relaxed)
+  }
+}
+
+/// A read beside other readers. The caller must not block, and must call `end` on the same thread.
+package struct SharedRead {
+  /// Valid until `end`; nil if the key does not exist.
+  package let entry: Entry?
+  fileprivate let slot: UnsafeMutablePointer<SharedReads.Slot>
+
+  package func end() { slot.pointee.thread.store(0, ordering: .releasing) }
+}
