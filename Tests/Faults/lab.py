@@ -158,6 +158,8 @@ class Cluster:
         self.network, self.mode, self.program = network, mode, program
         # `on_member(host, process)` is called for each start of one.
         self.member, self.on_member = member, on_member
+        # Called for each start of a data node. Returns the words to put before its command, such as `env`.
+        self.prefix = list
         self.is_quorum = mode in ("quorum", "swift")
         self.nodes, self.sentinels = list(nodes), list(sentinels)
         self.down_after, self.failover_timeout = down_after, failover_timeout
@@ -221,6 +223,8 @@ class Cluster:
         is_member = kind == "node" and self.member is not None
         words = [self.member if is_member else self.program, os.path.join(self.directory, name, "conf")]
         words += [host] if is_member else ["--sentinel"] if kind == "sentinel" else []
+        if kind == "node":
+            words = self.prefix() + words
         pipes = dict(stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1) if is_member else dict(stdin=subprocess.DEVNULL)
         with open(os.path.join(self.directory, name + ".log"), "ab") as log:
             if not is_member:

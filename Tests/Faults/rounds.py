@@ -2,7 +2,7 @@
 """Rounds of faults for three data nodes and three sentinels, each on its own host, while clients record every reply.
 
   rounds.py [--modes quorum,swift,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH] [--down-after 1500]
-            [--line DIRECTIVE]… [--keep]
+            [--line DIRECTIVE]… [--locks] [--keep]
 
 Needs redis-py, and root for network namespaces; without them nothing is cut, and only processes are killed and stopped.
 
@@ -31,9 +31,13 @@ The results of each mode:
   stale       reads of an old value that began after a later write was acknowledged
   not linear  rounds in which no order of the operations explains all values of the register (they are unique, so this can be decided exactly)
   without     the longest time in a round without an accepted write, among clients that are never cut off together with the primary
+  latency     of the operations that were answered, as the clients see it; they are slow, and share one process
+  lock        with --locks: the longest time that a data node has held its lock (Benchmarks/locks.py)
 Exits with 1 if quorum or swift loses a write, returns a stale read, or does not recover."""
 import argparse, json, os, random, shutil, signal, statistics, subprocess, sys, threading, time
 import lab
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
+import locks
 
 FAULTS = ["kill", "sleep", "cut", "peers", "deaf", "mute", "minority", "all"]
 MORE_FAULTS = ["planned", "mixed", "wipe"]
@@ -433,6 +437,14 @@ class Mode:
         self.mode, self.network, self.options = mode, network, options
         self.results = []  # per round: fault, acknowledged, lost, stale, not linear, gap
         self.trouble = []
+        self.latencies = []
+        self.meters, self.holds = [], []  # one for each start of a data node
+
+    def metered(self):
+        meter = locks.Meter()
+        meter.begin()
+        self.meters.append(meter)
+        return ["env"] + ["%s=%s" % (name, meter.environment[name]) for name in ("LD_PRELOAD", "TERN_LOCKS")]
 
     def run(self):
         options = self.options
@@ -444,6 +456,8 @@ class Mode:
         cluster, keep = self.cluster, options.keep
         load = Load(self.network, cluster)
         cluster.on_member = load.member_started
+        if options.locks and self.mode != "redis":
+            cluster.prefix = self.metered
         try:
             cluster.start()
             primary = cluster.settle()
@@ -467,7 +481,10 @@ class Mode:
         finally:
             load.stop()
             self.network.heal()
+            self.holds = [holds for holds in (meter.end() for meter in self.meters) if holds]
             cluster.stop(keep or bool(self.trouble))
+            for meter in self.meters:
+                meter.close()
 
     def one_round(self, number, fault, now, load, primary):
         cluster = self.cluster
@@ -494,6 +511,7 @@ class Mode:
         lost = [member for member in acknowledged if member not in held]
         stale, odd = stale_reads(now.register), not_linear(now.register)
         gap = longest_gap(now, begin, end)
+        self.latencies += [entry[-3] - entry[-4] for entry in now.members + now.register if entry[-2] == OK]
         digests = cluster.digests()
         writes = len(acknowledged) + sum(entry[0] == "SET" and entry[4] == OK for entry in now.register)
         reads = sum(entry[0] == "GET" and entry[4] == OK for entry in now.register)
@@ -537,6 +555,18 @@ class Mode:
                 self.mode, fault, len(rows), *total, "%.0f" % statistics.median(gaps) if gaps else "", "%.0f" % max(gaps) if gaps else ""))
         return lines
 
+    def times(self):
+        lines, latencies = [], sorted(self.latencies)
+        if latencies:
+            quantiles = tuple(1000 * latencies[int(q * len(latencies))] for q in (0.5, 0.99, 0.999))
+            lines.append("%-7s latency: p50 %.2f ms, p99 %.2f ms, p99.9 %.2f ms" % (self.mode, *quantiles))
+        if self.holds:
+            long = sum(count for holds in self.holds for step, count in enumerate(holds.counts) if locks.least_of(step + 1) > 1e6)
+            lines.append("%-7s lock: at most %.3f ms of processor time; by the clock %.3f ms, and over 1 ms in %d of %d holds" % (
+                self.mode, max(holds.cpu_max for holds in self.holds) / 1e6, max(holds.wall_max for holds in self.holds) / 1e6, long,
+                sum(holds.count for holds in self.holds)))
+        return lines
+
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -552,6 +582,7 @@ def main():
     parser.add_argument("--appendfsync", choices=["always", "everysec", "no"], default="always")
     parser.add_argument("--line", action="append", default=[], dest="lines", help="a directive for the data nodes, such as 'io-threads 2'")
     parser.add_argument("--base-port", type=int, default=23000, dest="base", help="where there are no namespaces")
+    parser.add_argument("--locks", action="store_true", help="measure how long data nodes hold their locks, which slows them down")
     parser.add_argument("--keep", action="store_true", help="keep logs and files")
     parser.add_argument("--histories", action="store_true", help="save the answers of every round")
     options = parser.parse_args()
@@ -582,6 +613,8 @@ def main():
     print("\n%-7s %-9s %6s %8s %8s %7s %8s %6s %10s %17s" % ("", "fault", "rounds", "writes", "members", "lost", "reads", "stale", "not linear", "ms without: median, max"))
     for mode in done:
         print("\n".join(mode.table()))
+    for line in [line for mode in done for line in mode.times()]:
+        print(line)
     sys.exit(1 if any(mode.mode in ("quorum", "swift") and (mode.trouble or len(mode.results) < options.rounds) for mode in done) else 0)
 
 
