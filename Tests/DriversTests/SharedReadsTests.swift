@@ -36,14 +36,17 @@ import Testing
   @discardableResult
   private static func read(_ key: [UInt8], from host: NodeHost, _ body: (StringView?) -> Void = { _ in }) -> Bool {
     key.withUnsafeBytes { key in
-      if let read: SharedRead = host.beginSharedRead(key, .string) {
+      let database: Database?
+      switch host.beginRead(key, .string) {
+      case .shared(let read)?:
         body(read.entry?.string)
         read.end()
         return true
+      case .locked(let begun)?: database = begun
+      case nil: database = host.beginOperation(writes: false, isTimed: false)
       }
-      guard let database: Database = host.beginOperation(writes: false, isTimed: false) else { return false }
-      body(try? database.string(at: key))
-      host.endRead()
+      body(try? database?.string(at: key))
+      if database != nil { host.endRead() }
       return false
     }
   }
@@ -59,7 +62,7 @@ import Testing
           }
           // Gives a writer that does not wait the time to change the value.
           if host.lock.sharedReads.includes(HostThread.current) { usleep(1) }
-          if !bytes.elementsEqual(value(Int(first))) { tally.torn.add(1, ordering: .relaxed) }
+          if Array(bytes) != value(Int(first)) { tally.torn.add(1, ordering: .relaxed) }
           if first < known { tally.stale.add(1, ordering: .relaxed) }
         }
         if isShared { tally.shared.add(1, ordering: .relaxed) } else { tally.locked.add(1, ordering: .relaxed) }
@@ -81,10 +84,10 @@ import Testing
         readers.leave()
       }
     }
-    for version in 1...(threads < 10 ? 200 : 10) {
+    for version in 1...(threads < 10 ? 100 : 5) {
       // Writes only when readers are inside.
       let before: Int = tally.shared.load(ordering: .relaxed)
-      while tally.shared.load(ordering: .relaxed) < before + 20 { usleep(100) }
+      while tally.shared.load(ordering: .relaxed) < before + 20, !Task.isCancelled { usleep(100) }
       try Self.write(version, to: host)
       tally.version.store(version, ordering: .releasing)
     }

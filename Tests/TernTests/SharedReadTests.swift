@@ -15,24 +15,23 @@ import Testing
     client = try TestClient(port: try #require(node.port))
   }
 
-  private var isOpen: Bool {
-    let read: SharedRead? = [UInt8]().withUnsafeBytes { node.host.beginSharedRead($0, nil) }
-    read?.end()
-    return read != nil
-  }
-
   /// Reads until further reads need no lock. Returns false if that does not happen.
-  private func open() throws -> Bool {
+  private func open() -> Bool {
     for _ in 0..<20_000 {
-      if isOpen { return true }
-      _ = try node.exists("other")
+      switch [UInt8]().withUnsafeBytes({ node.host.beginRead($0, nil) }) {
+      case .shared(let read)?:
+        read.end()
+        return true
+      case .locked?: node.host.endRead()
+      case nil: break
+      }
     }
     return false
   }
 
   /// Runs `body` while the keyspace is open, unless a tick of the node comes between.
   private func shared<Value>(_ body: () throws -> Value) throws -> Value {
-    try #require(try open())
+    try #require(open())
     return try body()
   }
 
@@ -94,7 +93,6 @@ import Testing
   @Test func `a miss is announced`() throws {
     defer { node.stop() }
     try node.set("", 1)
-    try node.set("other", 1)
     #expect(try client.command("CONFIG", "SET", "notify-keyspace-events", "Em").text == "OK")
     _ = try client.command("SUBSCRIBE", "__keyevent@0__:keymiss")
     #expect(try shared { try node.get("absent", as: Int.self) } == nil)
@@ -104,7 +102,7 @@ import Testing
   @Test func `with an LFU policy every read takes the lock`() throws {
     defer { node.stop() }
     #expect(try client.command("CONFIG", "SET", "maxmemory-policy", "allkeys-lfu").text == "OK")
-    #expect(try !open())
+    #expect(!open())
   }
 
   @Test func `a call within a read is refused, and so is a read after the end`() throws {

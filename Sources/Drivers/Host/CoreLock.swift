@@ -24,9 +24,22 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
 
   @inline(__always)
   func lock() {
-    if isContested { lockContested() } else { mutex.lock() }
+    lockMutex()
     sharedReads.close()
   }
+
+  /// For a reader. Returns false, without the lock, if the keyspace was opened to readers while it waited. Otherwise those that are already
+  /// waiting would close it again each time.
+  @inline(__always)
+  func lockUnlessShared() -> Bool {
+    lockMutex()
+    guard sharedReads.isOpen else { return true }
+    mutex.unlock()
+    return false
+  }
+
+  @inline(__always)
+  private func lockMutex() { if isContested { lockContested() } else { mutex.lock() } }
 
   @inline(__always)
   func unlock() { mutex.unlock() }

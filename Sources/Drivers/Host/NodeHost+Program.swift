@@ -72,6 +72,12 @@ extension NodeHost {
     let thread = HostThread.current
     guard !isInUse(by: thread), isServing.load(ordering: .relaxed) else { return nil }
     lock.lock()
+    return beginLocked(writes: writes, isTimed: isTimed, thread: thread)
+  }
+
+  /// Releases the lock if it returns nil.
+  @inline(__always)
+  private func beginLocked(writes: Bool, isTimed: Bool, thread: UInt) -> Database? {
     let begun = engine._withUnsafeGuaranteedRef {
       $0.beginHostOperation(writes: writes, isTimed: isTimed, clock: HostClock.coarseWallMilliseconds)
     }
@@ -95,7 +101,7 @@ extension NodeHost {
     return endConsequentialOperation()
   }
 
-  /// Like `endOperation`, for one that has not written. Now and then it opens the keyspace to `beginSharedRead`.
+  /// Like `endOperation`, for one that has not written. Now and then it opens the keyspace to readers without the lock.
   package func endRead() {
     guard lock.sharedReads.noteLockedRead(), engine._withUnsafeGuaranteedRef({ $0.isHostOperationOver }) else {
       _ = endOperation()
@@ -106,12 +112,23 @@ extension NodeHost {
     lock.unlock()
   }
 
-  /// Looks up a key of database 0 without the lock. Returns nil if that is not possible now; then use `beginOperation`.
+  package enum Read {
+    case shared(SharedRead)
+    /// As from `beginOperation`; call `endRead` afterwards.
+    case locked(Database)
+  }
+
+  /// Begins to read one key of database 0, without the lock if that is possible now. Returns nil if the read needs `beginOperation`.
   ///
   /// - Parameter type: see `SharedKeyspace.find`
-  package func beginSharedRead(_ key: UnsafeRawBufferPointer, _ type: ValueType?) -> SharedRead? {
-    guard lock.sharedReads.isOpen, isServing.load(ordering: .relaxed) else { return nil }
-    return lock.sharedReads.begin(key, type, thread: HostThread.current)
+  package func beginRead(_ key: UnsafeRawBufferPointer, _ type: ValueType?) -> Read? {
+    guard isServing.load(ordering: .relaxed) else { return nil }
+    let thread: UInt = HostThread.current
+    if !lock.sharedReads.isOpen {
+      guard !isInUse(by: thread) else { return nil }
+      if lock.lockUnlessShared() { return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked) }
+    }
+    return lock.sharedReads.begin(key, type, thread: thread).map(Read.shared)
   }
 
   @inline(never)

@@ -1,52 +1,57 @@
 internal import TernDrivers
 internal import TernEngine
 
-/// The single reads that several threads can make at the same time. Each takes the lock instead if the keyspace is not open to readers.
+/// The single reads that several threads can make at the same time.
 extension Node {
   /// - Parameter take: returns whether it could convert the value.
   @usableFromInline
   func readString(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
-    guard let read: SharedRead = host.beginSharedRead(key, .string) else {
-      return try once(writes: false) { (database) throws(TernError) in try database.get(key, take) }
-    }
-    defer { read.end() }
-    return Search(read.entry?.string, take)
+    try read(key, .string, shared: { Search($0?.string, take) }, locked: { (database) throws(TernError) in try database.get(key, take) })
   }
 
   @usableFromInline
   func readField(_ key: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search
   {
-    guard let read: SharedRead = host.beginSharedRead(key, .hash) else {
-      return try once(writes: false) { (database) throws(TernError) in try database.hget(key, field, take) }
-    }
-    defer { read.end() }
-    return Search(read.entry?.value(ofField: field), take)
+    try read(
+      key, .hash, shared: { Search($0?.value(ofField: field), take) },
+      locked: { (database) throws(TernError) in try database.hget(key, field, take) })
   }
 
   @usableFromInline
   func readScore(_ key: UnsafeRawBufferPointer, _ member: UnsafeRawBufferPointer) throws(TernError) -> Double? {
-    guard let read: SharedRead = host.beginSharedRead(key, .sortedSet) else {
-      return try once(writes: false) { (database) throws(TernError) in try database.zscore(key, member) }
-    }
-    defer { read.end() }
-    return read.entry?.score(of: member)
+    try read(
+      key, .sortedSet, shared: { $0?.score(of: member) }, locked: { (database) throws(TernError) in try database.zscore(key, member) })
   }
 
   @usableFromInline
   func readMembership(_ key: UnsafeRawBufferPointer, _ member: UnsafeRawBufferPointer) throws(TernError) -> Bool {
-    guard let read: SharedRead = host.beginSharedRead(key, .set) else {
-      return try once(writes: false) { (database) throws(TernError) in try database.contains(key, member) }
-    }
-    defer { read.end() }
-    return read.entry?.contains(member) ?? false
+    try read(
+      key, .set, shared: { $0?.contains(member) ?? false }, locked: { (database) throws(TernError) in try database.contains(key, member) })
   }
 
   @usableFromInline
   func readExistence(_ key: UnsafeRawBufferPointer) throws(TernError) -> Bool {
-    guard let read: SharedRead = host.beginSharedRead(key, nil) else {
-      return try once(writes: false) { (database) throws(TernError) in database.exists(key) }
+    try read(key, nil, shared: { $0 != nil }, locked: { $0.exists(key) })
+  }
+
+  /// Runs one of two forms of a read.
+  ///
+  /// - Parameters:
+  ///   - shared: gets the key's entry, which has the type; nil if there is none
+  ///   - locked: runs under the lock, and also handles expired keys and errors
+  @inline(__always)
+  private func read<Value>(
+    _ key: UnsafeRawBufferPointer, _ type: ValueType?, shared: (Entry?) -> Value, locked: (DirectAccess) throws(TernError) -> Value
+  ) throws(TernError) -> Value {
+    let database: DirectAccess
+    switch host.beginRead(key, type) {
+    case .shared(let read)?:
+      defer { read.end() }
+      return shared(read.entry)
+    case .locked(let begun)?: database = DirectAccess(begun)
+    case nil: database = try beginOnce(writes: false, isTimed: false)
     }
-    read.end()
-    return read.entry != nil
+    defer { endRead() }
+    return try locked(database)
   }
 }
