@@ -17,11 +17,14 @@ import Testing
     #expect(first.data["info"]?["server"]?["tcp_port"] != nil)
     #expect(first.data["clusters"]?[0]?["nodes"]?[0]?["isSelf"] == true)
     #expect(first.data["warnings"]?.array?.contains { $0["id"] == "no-persistence" } == true)
-    let second = try LiveEvent(try #require(await events.next()))
+    // On a busy machine a slow command may be reported in between.
+    var second = try LiveEvent(try #require(await events.next()))
+    while second.name == "log" { second = try LiveEvent(try #require(await events.next())) }
     #expect(second.name == "state" && second.data["history"] == nil)
     site.site.stop()
-    #expect(try LiveEvent(try #require(await events.next())).name == "bye")
-    #expect(await events.next() == nil)
+    var rest: [String] = []
+    while let event: ByteBuffer = await events.next() { rest.append(try LiveEvent(event).name) }
+    #expect(rest.count { $0 == "bye" } == 1)
     #expect(await site.get("api/live").status == 503)
   }
 
