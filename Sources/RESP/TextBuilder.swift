@@ -1,6 +1,6 @@
 /// Builds a long text from short pieces, several times as fast as `String` does.
 package struct TextBuilder {
-  /// All of it is initialized, so that an append needs only one check.
+  /// The first `count` bytes are used, and the rest is room.
   private var storage: [UInt8] = []
   private var count: Int = 0
 
@@ -8,18 +8,15 @@ package struct TextBuilder {
 
   package var isEmpty: Bool { count == 0 }
   /// Invalid UTF-8 is replaced.
-  package var text: String { String(decoding: storage[..<count], as: UTF8.self) }
+  package var text: String { storage.withUnsafeBytes { String(decoding: UnsafeRawBufferPointer(rebasing: $0[..<count]), as: UTF8.self) } }
 
   /// - Parameter write: gets room for `bytesMax` bytes, and returns how many it has written
   @inline(__always)
   private mutating func append(atMost bytesMax: Int, _ write: (UnsafeMutableRawPointer) -> Int) {
-    if storage.count - count < bytesMax { grow(by: bytesMax) }
+    if storage.count - count < bytesMax { storage.grow(keeping: count, roomFor: bytesMax) }
     let start: Int = count
     count += storage.withUnsafeMutableBytes { room in room.baseAddress.map { write($0 + start) } ?? 0 }
   }
-
-  @inline(never)
-  private mutating func grow(by bytes: Int) { storage += repeatElement(0, count: max(bytes, storage.count, 480)) }
 
   package mutating func append(_ bytes: UnsafeRawBufferPointer) {
     append(atMost: bytes.count) { room in

@@ -51,7 +51,7 @@ package struct LZFCompressor: Sendable {
   /// The first position for a text of `count` bytes.
   mutating func claim(_ count: Int) -> UInt32 {
     let size: Int = max(table.count, 1 << (32 - Int(LZFCompressor.shift(count))))
-    if table.count < size { table += repeatElement(0, count: size - table.count) }
+    if table.count < size { table += [UInt32](repeating: 0, count: size - table.count) }
     if Int(UInt32.max) - Int(base) <= count {
       table = [UInt32](repeating: 0, count: size)
       base = 1

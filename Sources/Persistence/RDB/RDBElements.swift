@@ -3,7 +3,7 @@ import TernEngine
 /// Elements of one value in a single buffer: a million elements must not be a million arrays. The value's type determines the parts of a
 /// record (`RDBValue`). Strings are preceded by their length (32 bits); numbers take 64 bits.
 package struct RDBElements: Hashable, Sendable {
-  /// The first `byteCount` bytes are used. The rest is room, as `Array.append` takes several times as long as copying a short string.
+  /// The first `byteCount` bytes are used, and the rest is room.
   private var storage: [UInt8] = []
   package private(set) var byteCount = 0
   /// Records, as the decoder counts them.
@@ -40,15 +40,11 @@ package struct RDBElements: Hashable, Sendable {
   /// - Parameter write: fills the new bytes
   @inline(__always)
   private mutating func extend(by count: Int, _ write: (UnsafeMutableRawBufferPointer) -> Void) {
-    if storage.count &- byteCount < count { grow(by: count) }
+    if storage.count &- byteCount < count { storage.grow(keeping: byteCount, roomFor: count) }
     let start: Int = byteCount
     storage.withUnsafeMutableBytes { write(UnsafeMutableRawBufferPointer(start: $0.baseAddress?.advanced(by: start), count: count)) }
     byteCount &+= count
   }
-
-  /// The array doubles its capacity by itself. Only a part of that is cleared at a time, so that unused pages are not touched.
-  @inline(never)
-  private mutating func grow(by count: Int) { storage += repeatElement(0, count: count + min(max(storage.count, 256), 4096)) }
 
   @inline(__always)
   mutating func append(_ bytes: UnsafeRawBufferPointer) {
