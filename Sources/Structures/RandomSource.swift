@@ -1,5 +1,5 @@
-/// Any generator behind a concrete type. Code that draws from an `any RandomNumberGenerator` is not specialized, and takes about twenty
-/// times as long for a number in a range.
+/// Wraps a generator in a concrete type. The compiler cannot specialize code that uses an `any RandomNumberGenerator`, which makes it
+/// much slower.
 package struct RandomSource: RandomNumberGenerator {
   private var generator: any RandomNumberGenerator
 

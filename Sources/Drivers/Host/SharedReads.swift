@@ -13,7 +13,7 @@ package import TernEngine
 /// Lets threads of the embedding program read side by side while nobody needs the node's lock. The idea is that of BRAVO (Dice and Kogan,
 /// 2019): a reader announces itself in a cache line of its own, so readers do not slow each other down.
 ///
-/// The holder of the lock opens the keyspace to readers when it releases the lock after some reads. Whoever takes the lock next closes it,
+/// The holder of the lock opens the keyspace to readers when it releases the lock after some reads. The next holder closes it,
 /// and waits until all readers have left. So no reader is ever inside while the lock's holder works:
 ///
 /// - A reader marks its slot as used, takes it, and then checks the phase. The holder changes the phase, and then checks the used slots.

@@ -7,8 +7,8 @@
 /// The wait is short: one microsecond for each busy socket, which is a tenth of the time needed to serve them, and at most 50 µs. There is
 /// no wait with few sockets, with so little traffic that nothing would arrive meanwhile, or when passes have enough to do anyway.
 ///
-/// On a busy machine a thread that waits loses its processor, sometimes for milliseconds. After such a delay there is no wait for a hundred
-/// times as long, so that delays take at most a hundredth of the time.
+/// On a busy machine a sleeping thread may wake up milliseconds late. Gathering then pauses for a hundred times that delay, so
+/// that delays take at most a hundredth of the time.
 struct Gathering {
   private static let windowEvents = 128
   private static let crowdMin = 16
@@ -24,7 +24,7 @@ struct Gathering {
   private var began: Int64 = 0
   /// The number of active sockets in the last complete interval; 0 if waiting is useless.
   private var crowd = 0
-  /// There is no wait before this time.
+  /// Gathering is paused until this time.
   private var restEnd: Int64 = 0
 
   /// A socket was served.
