@@ -122,13 +122,21 @@ extension NodeCore {
       persistence.isScheduled = false
       return startSave()
     }
+    guard persistence.last.succeeded || now / 1000 - persistence.last.attemptedAt > 5 else { return }
     for point in configuration.savePoints.points
-    where engine.dirty >= Int64(point.changes) && now / 1000 - persistence.last.time > Int64(point.seconds)
-      && (persistence.last.succeeded || now / 1000 - persistence.last.attemptedAt > 5)
-    {
+    where engine.dirty >= Int64(point.changes) && now / 1000 - persistence.last.time > Int64(point.seconds) {
       log(.notice, "\(point.changes) changes in \(point.seconds) seconds. Saving...")
       return startSave()
     }
+    // Without writes, a save point may never be reached.
+    guard refusesWritesUntilSaved else { return }
+    log(.notice, "Writes are refused since the last save has failed. Saving...")
+    startSave()
+  }
+
+  /// `stop-writes-on-bgsave-error`.
+  var refusesWritesUntilSaved: Bool {
+    !persistence.last.succeeded && configuration.stopWritesOnBgsaveError && !configuration.savePoints.points.isEmpty
   }
 
   /// CONFIG RESETSTAT.
