@@ -46,6 +46,16 @@ import Testing
     return count.map { Array(output[..<$0]) }
   }
 
+  @Test(arguments: [8191, 8192, 8193]) func `a match reaches 8192 bytes back, and never into an earlier text`(distance: Int) throws {
+    var compressor = LZFCompressor()
+    let word = [UInt8](1...30)
+    let bytes: [UInt8] = word + [UInt8](repeating: 0, count: distance - word.count) + word
+    let compressed: [UInt8] = try #require(Self.compress(bytes, with: &compressor))
+    #expect(try LZF.decompress(compressed, count: bytes.count) == bytes)
+    #expect((compressed.last == word.last) == (distance > 8192))
+    #expect(Self.compress(bytes, with: &compressor) == compressed)
+  }
+
   @Test func `compressed texts of every length and kind are restored`() throws {
     var random = SplitMix64(seed: 7)
     var compressor = LZFCompressor()

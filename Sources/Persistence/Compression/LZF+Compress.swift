@@ -11,29 +11,35 @@ package enum LZF {
   static let matchMax = 264
 }
 
-/// Keeps its hash table between strings. Positions in the table continue to count from call to call, so that entries of earlier strings are
-/// recognized as stale. Clearing 64 KB for each string of 30 bytes would cost more than compressing it.
+/// An entry of the hash table has three bytes of text in its upper half, and their position in the lower one. So a single subtraction tells
+/// whether they are the same bytes, and near enough.
+///
+/// The table is kept between strings, as clearing it would cost more than compressing a short one. Positions continue to count from call to
+/// call, with a gap that puts earlier strings out of reach.
 package struct LZFCompressor: Sendable {
   private static let hashBits = 14
   /// Short strings use only the front of the table, which then stays in the first-level cache.
   private static let shortHashBits = 10
   private static let shortByteCount = 1024
-  private var table: [UInt32] = []
+  private static let gap = UInt32(LZF.distanceMax + 1)
+  /// Positions have 32 bits.
+  static let inputBytesMax = Int(UInt32.max - 2 * gap)
+  private var table: [UInt64] = []
   /// Where this call's positions begin; everything below is of an earlier call.
-  private var base: UInt32 = 1
+  private var base: UInt32 = LZFCompressor.gap
 
   package init() {}
 
   /// The number of bytes written to `output`, or nil when the compressed text does not fit it (the caller then stores the original).
   package mutating func compress(_ input: UnsafeRawBufferPointer, into output: UnsafeMutableRawBufferPointer) -> Int? {
-    guard input.count >= 4, input.count < Int(UInt32.max) - 1 else { return nil }
+    guard input.count >= 4, input.count <= LZFCompressor.inputBytesMax else { return nil }
     let first = claim(input.count)
     let shift = LZFCompressor.shift(input.count)
     return withTable { table in
       var output = LZFOutput(bytes: output)
       var position = 0
       var literals = 0
-      while position < input.count &- 2 {
+      while position &+ 4 <= input.count {
         guard let match = LZFCompressor.match(input, at: position, first, shift, table) else {
           position &+= 1
           continue
@@ -51,38 +57,34 @@ package struct LZFCompressor: Sendable {
   /// The first position for a text of `count` bytes.
   mutating func claim(_ count: Int) -> UInt32 {
     let size: Int = max(table.count, 1 << (32 - Int(LZFCompressor.shift(count))))
-    if table.count < size { table += [UInt32](repeating: 0, count: size - table.count) }
-    if Int(UInt32.max) - Int(base) <= count {
-      table = [UInt32](repeating: 0, count: size)
-      base = 1
+    if table.count < size { table += [UInt64](repeating: 0, count: size - table.count) }
+    if Int(UInt32.max - Self.gap) - Int(base) < count {
+      table = [UInt64](repeating: 0, count: size)
+      base = Self.gap
     }
-    defer { base += UInt32(count) }
+    defer { base += UInt32(count) + Self.gap }
     return base
   }
 
   @inline(__always)
-  mutating func withTable<R>(_ body: (UnsafeMutableBufferPointer<UInt32>) -> R) -> R { table.withUnsafeMutableBufferPointer { body($0) } }
+  mutating func withTable<R>(_ body: (UnsafeMutableBufferPointer<UInt64>) -> R) -> R { table.withUnsafeMutableBufferPointer { body($0) } }
 
   static func shift(_ count: Int) -> UInt32 {
     UInt32(32 - (count <= LZFCompressor.shortByteCount ? LZFCompressor.shortHashBits : LZFCompressor.hashBits))
   }
 
-  /// Returns the earlier occurrence of the bytes at `position`, if there is one, and records the new position.
+  /// Returns the earlier occurrence of the bytes at `position`, if there is one, and records the new position. Four bytes must
+  /// be left.
   @inline(__always)
   static func match(
-    _ input: UnsafeRawBufferPointer, at position: Int, _ first: UInt32, _ shift: UInt32, _ table: UnsafeMutableBufferPointer<UInt32>
+    _ input: UnsafeRawBufferPointer, at position: Int, _ first: UInt32, _ shift: UInt32, _ table: UnsafeMutableBufferPointer<UInt64>
   ) -> (length: Int, distance: Int)? {
     guard let bytes = input.baseAddress else { return nil }
-    let here = three(bytes, position, input.count)
-    let slot = slot(here, shift)
-    let own: UInt32 = first &+ UInt32(truncatingIfNeeded: position)
-    // Large for an entry of a later position, and 0 for this one.
-    let distance = Int(own &- table[slot])
+    let (slot, own): (Int, UInt64) = entry(bytes, position, first, shift)
+    let distance: UInt64 = own &- table[slot]
     table[slot] = own
-    // Whether an entry is stale cannot be predicted, so that is no branch: a stale one is compared with this position, and then differs.
-    let isStale: Int = ((min(position, LZF.distanceMax) &- distance) | (distance &- 1)) &>> 63
-    let candidate: Int = position &- (distance & ~isStale)
-    guard (three(bytes, candidate, input.count) ^ here) | UInt32(truncatingIfNeeded: isStale) == 0 else { return nil }
+    guard distance &- 1 < UInt64(LZF.distanceMax) else { return nil }
+    let candidate: Int = position &- Int(truncatingIfNeeded: distance)
     let lengthMax = min(LZF.matchMax, input.count &- position)
     var length = 3
     // Compares eight bytes at a time as long as possible.
@@ -103,27 +105,24 @@ package struct LZFCompressor: Sendable {
   @inline(__always)
   static func index(
     _ input: UnsafeRawBufferPointer, behind position: Int, _ length: Int, _ first: UInt32, _ shift: UInt32,
-    _ table: UnsafeMutableBufferPointer<UInt32>
+    _ table: UnsafeMutableBufferPointer<UInt64>
   ) -> Int {
     guard let bytes = input.baseAddress else { return position + length }
     var next = position &+ 1
-    let indexed = min(next &+ 2, input.count &- 2)
+    let indexed = min(next &+ 2, input.count &- 3)
     while next < indexed {
-      table[slot(three(bytes, next, input.count), shift)] = first &+ UInt32(truncatingIfNeeded: next)
+      let (slot, own): (Int, UInt64) = entry(bytes, next, first, shift)
+      table[slot] = own
       next &+= 1
     }
     return position &+ length
   }
 
+  /// The table's entry for a position, and its place.
   @inline(__always)
-  private static func slot(_ three: UInt32, _ shift: UInt32) -> Int { Int((three &* 0x9E37_79B1) &>> shift) }
-
-  /// The bytes from `i` on; `i` + 2 must be within the text.
-  @inline(__always)
-  private static func three(_ bytes: UnsafeRawPointer, _ i: Int, _ count: Int) -> UInt32 {
-    if i &+ 4 <= count { return UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: i, as: UInt32.self)) & 0xff_ffff }
-    let byte = { UInt32(bytes.load(fromByteOffset: i &+ $0, as: UInt8.self)) }
-    return byte(0) | byte(1) << 8 | byte(2) << 16
+  private static func entry(_ bytes: UnsafeRawPointer, _ position: Int, _ first: UInt32, _ shift: UInt32) -> (slot: Int, entry: UInt64) {
+    let three: UInt32 = UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: position, as: UInt32.self)) & 0xff_ffff
+    return (Int((three &* 0x9E37_79B1) &>> shift), UInt64(three) &<< 32 | UInt64(first &+ UInt32(truncatingIfNeeded: position)))
   }
 }
 

@@ -28,7 +28,7 @@ extension LZFCompressor {
           walk.literals += LZF.literalsMax
         }
         guard output.room >= LZFCompressor.pieceBytesMin else { return output.count }
-        guard walk.position + 2 < input.count else { break }
+        guard walk.position + 4 <= input.count else { break }
         let position = walk.position
         guard let match = LZFCompressor.match(input, at: position, walk.first, shift, table) else {
           walk.position += 1
@@ -39,7 +39,7 @@ extension LZFCompressor {
         walk.position = LZFCompressor.index(input, behind: position, match.length, walk.first, shift, table)
         walk.literals = walk.position
       }
-      // Fewer than 32, and the two bytes that no match can begin in.
+      // Fewer than 32, and the three bytes that no match can begin in.
       _ = output.literals(UnsafeRawBufferPointer(rebasing: input[walk.literals...].prefix(LZF.literalsMax)))
       walk.literals = min(input.count, walk.literals + LZF.literalsMax)
       walk.position = max(walk.position, walk.literals)

@@ -33,7 +33,7 @@ struct RDBStringWriter {
 
   /// The length precedes the text, so the text is compressed twice, the first time only to count. Returns nil if it does not shrink.
   private static func compressedCount(_ text: UnsafeRawBufferPointer, _ writer: inout RDBWriter) -> Int? {
-    guard text.count < Int(UInt32.max) - 1 else { return nil }
+    guard text.count <= LZFCompressor.inputBytesMax else { return nil }
     var walk = writer.compressor.begin(text)
     var count = 0
     return withUnsafeTemporaryAllocation(byteCount: pieceBytes, alignment: 16) { scratch in

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// Keys and their values. Each type has its own method; they share `record`, which writes the parts that precede a value.
 extension RDBWriter {
   /// A key that holds a string. `expireAt` is in milliseconds since 1970.
@@ -78,7 +80,7 @@ extension RDBWriter {
   private mutating func compressed(_ text: UnsafeRawBufferPointer) -> Bool {
     // As Redis: it must save four bytes at least.
     let compressedMax = text.count - 4
-    if scratch.count < compressedMax { scratch = [UInt8](repeating: 0, count: max(1024, compressedMax)) }
+    if scratch.count < compressedMax { scratch.grow(keeping: 0, roomFor: compressedMax) }
     let count = scratch.withUnsafeMutableBytes { scratch in
       compressor.compress(text, into: UnsafeMutableRawBufferPointer(rebasing: scratch[..<compressedMax]))
     }

@@ -67,19 +67,17 @@ package struct RDBWriter: Sendable {
 
   package var options: Options
   /// Its length is the capacity; the first `used` bytes wait to be drained.
-  var storage: [UInt8]
+  var storage: [UInt8] = []
   var used = 0
   private var drained = 0
   private var checksum = CRC64()
   var compressor = LZFCompressor()
   var scratch: [UInt8] = []
 
-  private static let storageBytes = 128 << 10
+  /// One value of 500 MB must not keep 500 MB for the rest of the file.
+  private static let keptBytesMax: Int = 1 << 20
 
-  package init(options: Options = Options()) {
-    self.options = options
-    storage = [UInt8](repeating: 0, count: RDBWriter.storageBytes)
-  }
+  package init(options: Options = Options()) { self.options = options }
 
   package var pendingByteCount: Int { used }
   /// All bytes produced so far, drained or not.
@@ -113,9 +111,8 @@ package struct RDBWriter: Sendable {
     updateChecksum()
     drained += used
     used = 0
-    // One value of 500 MB must not keep 500 MB for the rest of the file.
-    if storage.count > 8 * RDBWriter.storageBytes { storage = [UInt8](repeating: 0, count: RDBWriter.storageBytes) }
-    if scratch.count > 8 * RDBWriter.storageBytes { scratch = [] }
+    if storage.count > RDBWriter.keptBytesMax { storage = [] }
+    if scratch.count > RDBWriter.keptBytesMax { scratch = [] }
   }
 
   private mutating func updateChecksum() {
@@ -128,19 +125,13 @@ package struct RDBWriter: Sendable {
   /// then paid once a key.
   @inline(__always)
   mutating func write(atMost byteCount: Int, _ body: (inout RDBOutput) -> Void) {
-    if used + byteCount > storage.count { grow(byteCount) }
+    if used + byteCount > storage.count { storage.grow(keeping: used, roomFor: byteCount) }
     let start = used
     used = storage.withUnsafeMutableBytes { bytes in
       var output = RDBOutput(bytes: bytes, count: start)
       body(&output)
       return output.count
     }
-  }
-
-  private mutating func grow(_ byteCount: Int) {
-    var larger = [UInt8](repeating: 0, count: max(storage.count * 2, used + byteCount))
-    larger.replaceSubrange(0..<used, with: storage[..<used])
-    storage = larger
   }
 }
 
