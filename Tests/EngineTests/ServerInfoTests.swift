@@ -8,6 +8,13 @@ struct ServerInfoTests {
     text.split(separator: "\r\n").map { String($0.prefix { $0 != ":" }) }
   }
 
+  @Test func `messages of every length are padded correctly`() {
+    // By Python's hashlib.
+    let messages: [[UInt8]] = (0..<200).map { Array(0..<$0) }
+    #expect(Hex.text(SHA1.digest(messages.flatMap(SHA1.digest))) == "ab05664693b2d32b84dd4616c5284c285cc0684a")
+    #expect(Hex.text(SHA256.digest(messages.flatMap(SHA256.digest))) == "ba7b0fcea7d10c06b855b43d2b4dce1e3e842fff6be0acefb0faf4f2dd05bb47")
+  }
+
   @Test func `SHA-1 and SHA-256 give the standard's examples`() {
     // FIPS 180-4 and its example values.
     #expect(Hex.text(SHA1.digest(Array("abc".utf8))) == "a9993e364706816aba3e25717850c26c9cd0d89d")

@@ -15,34 +15,19 @@ package enum SHA256 {
     0x748f_82ee, 0x78a5_636f, 0x84c8_7814, 0x8cc7_0208, 0x90be_fffa, 0xa450_6ceb, 0xbef9_a3f7, 0xc671_78f2,
   ]
 
-  package static func digest(_ bytes: some Sequence<UInt8>) -> [UInt8] {
-    var padded = Array(bytes)
-    let bits = UInt64(padded.count) * 8
-    let zeros: Int = (55 - padded.count) & 63
-    padded.reserveCapacity(padded.count + 1 + zeros + 8)
-    padded.append(0x80)
-    padded += repeatElement(0, count: zeros)
-    withUnsafeBytes(of: bits.bigEndian) { padded += $0 }
-    var state = initial
-    withUnsafeTemporaryAllocation(of: UInt32.self, capacity: 64) { schedule in
-      for start in stride(from: 0, to: padded.count, by: 64) { compress(padded, start, schedule, &state) }
-    }
-    for i in state.indices { state[i] = state[i].bigEndian }
-    return state.withUnsafeBytes { Array($0) }
-  }
+  package static func digest(_ bytes: some Sequence<UInt8>) -> [UInt8] { SecureHash.digest(bytes, initial: initial, compress) }
 
-  private static func compress(_ bytes: [UInt8], _ start: Int, _ w: UnsafeMutableBufferPointer<UInt32>, _ state: inout [UInt32]) {
-    for t in 0..<16 { w[t] = bigEndianWord(bytes, start + t * 4) }
+  private static func compress(_ state: SecureHash.Words, _ w: SecureHash.Words) {
     for t in 16..<64 {
       let s0 = rotateLeft(w[t - 15], 25) ^ rotateLeft(w[t - 15], 14) ^ (w[t - 15] >> 3)
       let s1 = rotateLeft(w[t - 2], 15) ^ rotateLeft(w[t - 2], 13) ^ (w[t - 2] >> 10)
       w[t] = w[t - 16] &+ s0 &+ w[t - 7] &+ s1
     }
     var (a, b, c, d, e, f, g, h) = (state[0], state[1], state[2], state[3], state[4], state[5], state[6], state[7])
-    for (constant, word) in zip(constants, w) {
+    for (t, constant) in constants.enumerated() {
       let s1 = rotateLeft(e, 26) ^ rotateLeft(e, 21) ^ rotateLeft(e, 7)
       let choice = (e & f) ^ (~e & g)
-      let first = h &+ s1 &+ choice &+ constant &+ word
+      let first = h &+ s1 &+ choice &+ constant &+ w[t]
       let s0 = rotateLeft(a, 30) ^ rotateLeft(a, 19) ^ rotateLeft(a, 10)
       let majority = (a & b) ^ (a & c) ^ (b & c)
       (a, b, c, d, e, f, g, h) = (first &+ s0 &+ majority, a, b, c, d &+ first, e, f, g)
