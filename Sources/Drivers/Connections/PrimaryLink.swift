@@ -3,6 +3,9 @@ internal import TernNode
 
 /// The connection to this node's primary, with the number that the core has assigned. Used on the main loop.
 final class PrimaryLink: @unchecked Sendable {
+  /// Bounds a turn of the lock, as clients and the embedding program read meanwhile.
+  private static let pieceBytes: Int = 16 << 10
+
   let link: Int
   private let host: NodeHost
   private let name: String
@@ -65,15 +68,19 @@ final class PrimaryLink: @unchecked Sendable {
   }
 
   private func received(_ bytes: UnsafeRawBufferPointer) {
-    guard !isClosed else { return }
     let now = HostClock.wallMilliseconds()
-    host.withCore { core in
-      core.engine.statistics.replicationInputBytes &+= Int64(bytes.count)
-      core.engine.statistics.outputBytes &+= Int64(uncountedBytes)
-      uncountedBytes = 0
-      core.primaryReceived(link: link, bytes, now: now)
+    var isLogged: Bool = false
+    for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) where !isClosed {
+      let piece = UnsafeRawBufferPointer(rebasing: bytes[start...].prefix(Self.pieceBytes))
+      host.withCore { core in
+        core.engine.statistics.replicationInputBytes &+= Int64(piece.count)
+        core.engine.statistics.outputBytes &+= Int64(uncountedBytes)
+        uncountedBytes = 0
+        core.primaryReceived(link: link, piece, now: now)
+        isLogged = core.aof.isOn
+      }
     }
-    if host.lock.withLock({ host.core.aof.isOn }) { host.persistence?.logAdvanced() }
+    if isLogged { host.persistence?.logAdvanced() }
   }
 
   private func ended(_ error: SystemError?) {

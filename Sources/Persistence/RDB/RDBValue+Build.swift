@@ -27,7 +27,7 @@ extension CollectionBuilder {
       elements.forEachString { isGood = set?.append($0) == true && isGood }
     case .sortedSet(let elements):
       if elements.isPacked { sortedSet?.keepPacked() }
-      elements.forEachScored { isGood = sortedSet?.append($0, $1) == true && isGood }
+      elements.forEachScored { isGood = sortedSet?.load($0, $1) == true && isGood }
     case .hash(let elements):
       if elements.isPacked { hash?.keepPacked() }
       elements.forEachField { isGood = hash?.append($0, $1, $2) == true && isGood }

@@ -1,8 +1,7 @@
 /// Reads a key's value of any type and encoding.
 ///
 /// A value in one piece is read as a whole. A value with elements keeps those that it has read and calls `input.commit()` after each, so it
-/// never reads an element twice, however small the pieces of input are. A large value is returned in parts, so that no more than
-/// `partBytes` are held.
+/// never reads an element twice, however small the pieces of input are. A large value is returned in parts, so that little is held.
 struct RDBValueDecoder {
   enum Part {
     case last(RDBValue)
@@ -18,7 +17,10 @@ struct RDBValueDecoder {
     case longString(RDBLongString)
   }
 
+  /// Of a string or a stream, whose parts are only copied.
   static let partBytes = 256 << 10
+  /// Elements are inserted one by one, under the lock.
+  static let elementBytesMax: Int = 8 << 10
 
   let type: RDBType
   /// Whether a long string is returned in parts. Otherwise it is returned as a whole.
@@ -104,7 +106,7 @@ struct RDBValueDecoder {
   private mutating func continued(_ count: UInt64, _ input: inout RDBInput) throws(RDBStop) -> Part {
     var left = count
     while left > 0 {
-      if elements.byteCount >= RDBValueDecoder.partBytes {
+      if elements.byteCount >= RDBValueDecoder.elementBytesMax {
         stage = .elements(left)
         return .some(takeValue())
       }

@@ -58,6 +58,7 @@ package enum ValuePayload {
     else { throw .malformed("unknown type") }
     let body = UnsafeRawBufferPointer(rebasing: payload[1..<(payload.count - footerBytes)])
     var input = RDBInput(bytes: body, base: 1, stringBytesMax: Engine.valueBytesMax)
+    if let collection: CollectionValue = try? copied(type, input, engine) { return .collection(collection) }
     var decoder = RDBValueDecoder(type)
     var builder: CollectionBuilder?
     while true {
@@ -87,5 +88,36 @@ package enum ValuePayload {
       guard let finished = builder?.finish() else { throw .malformed("the value is empty") }
       return .collection(finished)
     }
+  }
+
+  /// The quick way for a value that consists of listpacks. If it fails, the general way finds out why.
+  private static func copied(_ type: RDBType, _ start: RDBInput, _ engine: Engine) throws(RDBStop) -> CollectionValue? {
+    var input: RDBInput = start
+    switch type {
+    case .hashListpack: return try input.withString { engine.collection(.hash, listpack: $0) }
+    case .setListpack: return try input.withString { engine.collection(.set, listpack: $0) }
+    case .sortedSetListpack: return try input.withString { engine.collection(.sortedSet, listpack: $0) }
+    case .listQuicklist2: return try copiedList(&input, engine)
+    default: return nil
+    }
+  }
+
+  private static func copiedList(_ input: inout RDBInput, _ engine: Engine) throws(RDBStop) -> CollectionValue? {
+    let nodes: UInt64 = try input.length()
+    var builder: CollectionBuilder?
+    defer { builder?.discard() }
+    for _ in 0..<nodes {
+      guard try input.length() == RDBWriter.packedNode else { return nil }
+      var small: CollectionValue?
+      let isValid: Bool = try input.withString { bytes in
+        if nodes == 1 { small = engine.collection(.list, listpack: bytes) }
+        guard small == nil else { return true }
+        if builder == nil { builder = CollectionBuilder(.list, engine) }
+        return builder?.list?.append(listpack: bytes) == true
+      }
+      guard isValid, small == nil else { return small }
+    }
+    var complete: CollectionBuilder? = builder.take()
+    return complete?.finish()
   }
 }

@@ -225,9 +225,16 @@ package struct Listpack {
     var offset = headerBytes
     var count = 0
     while offset < bytes.count - 1 {
-      guard let size = checkedElementBytes(bytes, offset) else { return false }
-      offset += size
-      count += 1
+      if pack.byte(offset) < 0xc0 {
+        // A short element has one byte for its length.
+        let payload: Int = pack.payloadBytes(at: offset)
+        guard offset &+ payload < bytes.count &- 1, pack.byte(offset &+ payload) == payload else { return false }
+        offset &+= payload &+ 1
+      } else {
+        guard let size = checkedElementBytes(bytes, offset) else { return false }
+        offset += size
+      }
+      count &+= 1
     }
     return offset == bytes.count - 1 && (pack.storedCount == 0xffff || pack.storedCount == count)
   }

@@ -52,12 +52,7 @@ package struct PackedValues: Sendable {
     guard pack.byteCount <= ListLimits.flatBytesMax,
       ListLimits(size: limits.listSize).isSmall(bytes: pack.byteCount, count: pack.storedCount)
     else { return false }
-    var offset = Listpack.headerBytes
-    while pack.byte(offset) != 0xff {
-      guard isShortest(pack, offset) else { return false }
-      offset = pack.behind(offset)
-    }
-    return true
+    return pack.isShortest
   }
 
   /// Every element is in its shortest form and short enough, and no first one of `step` comes twice.
@@ -67,7 +62,7 @@ package struct PackedValues: Sendable {
     var index = 0
     var areAllIntegers = true
     while pack.byte(offset) != 0xff {
-      guard isShortest(pack, offset) else { return false }
+      guard pack.isShortest(at: offset) else { return false }
       let isName = index == 0
       index = index + 1 == step ? 0 : index + 1
       switch pack.element(at: offset) {
@@ -83,17 +78,6 @@ package struct PackedValues: Sendable {
     }
     // A set of integers alone is an intset.
     return step == 2 || !areAllIntegers
-  }
-
-  @inline(__always)
-  private func isShortest(_ pack: Listpack, _ offset: Int) -> Bool {
-    switch pack.element(at: offset) {
-    case .integer(let value): return pack.payloadBytes(at: offset) == ListpackValue.integerBytes(value)
-    case .bytes(let bytes):
-      guard pack.payloadBytes(at: offset) == ListpackValue.stringBytes(bytes.count) else { return false }
-      guard bytes.count <= 20, let base = bytes.baseAddress else { return true }
-      return Decimal.parse(base, bytes.count) == nil
-    }
   }
 
   private func isInOrder(_ pack: Listpack) -> Bool {
@@ -215,6 +199,7 @@ package struct PackedValues: Sendable {
     }
   }
 
+  @inline(__always)
   private mutating func isNew(_ hash: UInt64) -> Bool {
     let hash = hash | 1
     let mask = seenMask
@@ -233,5 +218,28 @@ package struct PackedValues: Sendable {
 
   private mutating func isNew(_ integer: Int64) -> Bool {
     isNew(ByteHash.fold(UInt64(bitPattern: integer) ^ hash.secret0, hash.secret1 ^ hash.seed))
+  }
+}
+
+extension Listpack {
+  /// Whether all elements have the form in which `ListpackValue` writes them.
+  var isShortest: Bool {
+    var offset: Int = Listpack.headerBytes
+    while byte(offset) != 0xff {
+      guard isShortest(at: offset) else { return false }
+      offset = behind(offset)
+    }
+    return true
+  }
+
+  @inline(__always)
+  fileprivate func isShortest(at offset: Int) -> Bool {
+    switch element(at: offset) {
+    case .integer(let value): return payloadBytes(at: offset) == ListpackValue.integerBytes(value)
+    case .bytes(let bytes):
+      guard payloadBytes(at: offset) == ListpackValue.stringBytes(bytes.count) else { return false }
+      guard bytes.count <= 20, let base = bytes.baseAddress else { return true }
+      return Decimal.parse(base, bytes.count) == nil
+    }
   }
 }

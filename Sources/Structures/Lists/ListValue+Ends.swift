@@ -48,9 +48,7 @@ extension ListValue {
       return
     }
     if end == .right {
-      let full = root.tail
-      root.tail = chunk
-      if root.head == nil { root.head = full } else { root.withTree(heap) { $0.append(ListItem(full)) } }
+      root.append(chunk, heap)
     } else {
       if let full = root.head { root.withTree(heap) { $0.insert(ListItem(full), at: $0.first ?? .empty) } }
       root.head = chunk

@@ -12,6 +12,24 @@ package struct ListBuilder {
     value.push(ListpackValue(element), at: .right)
   }
 
+  /// Appends the elements of a listpack from outside. Returns false if it is not well formed.
+  package mutating func append(listpack bytes: UnsafeRawBufferPointer) -> Bool {
+    guard Listpack.isValid(bytes), let base: UnsafeRawPointer = bytes.baseAddress else { return false }
+    let pack = Listpack(base)
+    let limits: ListLimits = value.limits
+    // Its first chunk is filled element by element, which decides whether the list counts as small.
+    let isLarge: Bool = !value.isFlat && (!ListRoot(value.block).isSmall || ListRoot(value.block).tail.byteCount > limits.bytesMax * 3 / 4)
+    guard isLarge, pack.byteCount > limits.bytesMax / 2, limits.isSmall(bytes: pack.byteCount, count: pack.count), pack.isShortest else {
+      pack.forEach { element in element.withBytes { append($0) } }
+      return true
+    }
+    let root: ListRoot = value.root()
+    root.isSmall = false
+    root.count += pack.count
+    root.append(ListChunk.create(value.heap, copying: pack), value.heap)
+    return true
+  }
+
   /// Nil when nothing was appended. The builder is used up.
   package mutating func finish() -> CollectionValue? {
     guard value.count > 0 else {

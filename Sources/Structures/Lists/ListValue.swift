@@ -63,6 +63,13 @@ struct ListRoot {
     block.storeBytes(of: tree.count, toByteOffset: 48, as: Int.self)
     return result
   }
+
+  /// Makes the chunk the new tail. The caller counts its elements.
+  func append(_ chunk: ListChunk, _ heap: Heap) {
+    let full: ListChunk = tail
+    tail = chunk
+    if head == nil { head = full } else { withTree(heap) { $0.append(ListItem(full)) } }
+  }
 }
 
 /// A list that is being edited: the caller stores `layout` and `block` in the entry afterwards.

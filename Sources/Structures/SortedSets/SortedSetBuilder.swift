@@ -35,6 +35,18 @@ package struct SortedSetBuilder {
     join(member, score) { _, new in new }
   }
 
+  /// Adds a member of a stored set, and returns false for a duplicate. A large set is put in order on the way, so that `finish` takes no
+  /// time. Do not combine this with `append` or `join`.
+  package mutating func load(_ member: UnsafeRawBufferPointer, _ score: Double) -> Bool {
+    guard let large else { return append(member, score) }
+    let key: KeyView = large.key(member)
+    guard large.table.locate(key.hash, key.bytes, key.count) == nil else { return false }
+    longest = max(longest, member.count)
+    ensureTree(large)
+    large.insert(key, score, heap)
+    return true
+  }
+
   /// Adds a member. For an existing one, `join` combines the old and the new score. Returns whether it is new.
   mutating func join(_ member: UnsafeRawBufferPointer, _ score: Double, _ join: (Double, Double) -> Double) -> Bool {
     longest = max(longest, member.count)
@@ -126,10 +138,15 @@ package struct SortedSetBuilder {
     if large == nil { makeLarge() }
     guard let set = large else { return nil }
     large = nil
+    ensureTree(set)
+    return CollectionValue(.sortedSet, .tree, set.fields.root)
+  }
+
+  private func ensureTree(_ set: LargeSortedSet) {
+    guard set.treeRoot == nil else { return }
     var tree = CountedTree<ScoredItem>(heap: heap)
     for item in sorted(set) { tree.append(item) }
     set.treeRoot = tree.root
-    return CollectionValue(.sortedSet, .tree, set.fields.root)
   }
 
   /// Releases the unfinished set.

@@ -64,14 +64,7 @@ struct SortedSetEditor {
     return LargeSortedSet(block)
   }
 
-  private mutating func insertLarge(_ key: KeyView, _ score: Double) {
-    let set = writableSet()
-    var tree = set.editableTree(heap)
-    let entry = set.newEntry(key, score)
-    tree.insert(ScoredItem(score: score, entry: entry.block), at: tree.lowerBound { $0.isLess(than: score, key.buffer) })
-    set.treeRoot = tree.root
-    set.table.insert(entry, key.hash)
-  }
+  private mutating func insertLarge(_ key: KeyView, _ score: Double) { writableSet().insert(key, score, heap) }
 
   private mutating func moveLarge(_ key: KeyView, _ position: KeyTable.Position, from old: Double, to score: Double) {
     let set = writableSet()

@@ -88,6 +88,16 @@ struct LargeSortedSet {
 
   static func create(_ heap: Heap, _ hash: ByteHash) -> LargeSortedSet { LargeSortedSet(FieldTable.create(heap, hash).root) }
 
+  /// Adds a new member. The root must be writable.
+  @inline(__always)
+  func insert(_ key: KeyView, _ score: Double, _ heap: Heap) {
+    var tree = editableTree(heap)
+    let entry = newEntry(key, score)
+    tree.insert(ScoredItem(score: score, entry: entry.block), at: tree.lowerBound { $0.isLess(than: score, key.buffer) })
+    treeRoot = tree.root
+    table.insert(entry, key.hash)
+  }
+
   /// Adds a new member that follows all existing ones.
   func append(_ member: UnsafeRawBufferPointer, _ score: Double, _ tree: inout CountedTree<ScoredItem>) {
     let key = key(member)
