@@ -6,6 +6,8 @@ package struct TextBuilder {
 
   package init() {}
 
+  package init(capacity: Int) { storage.grow(keeping: 0, roomFor: capacity) }
+
   package var isEmpty: Bool { count == 0 }
   /// Invalid UTF-8 is replaced.
   package var text: String { storage.withUnsafeBytes { String(decoding: UnsafeRawBufferPointer(rebasing: $0[..<count]), as: UTF8.self) } }
@@ -25,10 +27,38 @@ package struct TextBuilder {
     }
   }
 
-  package mutating func append(_ text: String) {
+  @inline(__always)
+  private static func write(_ text: String, to room: UnsafeMutableRawPointer) -> Int {
     var text: String = text
-    text.withUTF8 { append(UnsafeRawBufferPointer($0)) }
+    return text.withUTF8 { bytes in
+      UnsafeMutableRawBufferPointer(start: room, count: bytes.count).copyMemory(from: UnsafeRawBufferPointer(bytes))
+      return bytes.count
+    }
   }
+
+  package mutating func append(_ text: String) { append(atMost: text.utf8.count) { Self.write(text, to: $0) } }
+
+  /// Adds `name:value` and CRLF.
+  ///
+  /// - Parameter value: gets room for `bytesMax` bytes, and returns how many it has written
+  @inline(__always)
+  private mutating func appendField(_ name: String, atMost bytesMax: Int, _ value: (UnsafeMutableRawPointer) -> Int) {
+    append(atMost: name.utf8.count + bytesMax + 3) { room in
+      var count: Int = Self.write(name, to: room)
+      room.storeBytes(of: UInt8(ascii: ":"), toByteOffset: count, as: UInt8.self)
+      count &+= 1 &+ value(room + (count &+ 1))
+      room.storeBytes(of: UInt16(0x0d0a).bigEndian, toByteOffset: count, as: UInt16.self)
+      return count &+ 2
+    }
+  }
+
+  @inline(never)
+  package mutating func appendField(_ name: String, _ value: String) {
+    appendField(name, atMost: value.utf8.count) { Self.write(value, to: $0) }
+  }
+
+  @inline(never)
+  package mutating func appendField(_ name: String, _ value: Int64) { appendField(name, atMost: 20) { Decimal.write(value, to: $0) } }
 
   package mutating func append(_ number: Int64) { append(atMost: 20) { Decimal.write(number, to: $0) } }
 

@@ -22,33 +22,31 @@ package struct ReplicationInfo {
     self.now = now
   }
 
-  /// The lines without the heading `# Replication` and without line ends.
-  package func lines(_ primary: DownstreamMachine, _ replica: UpstreamMachine) -> [String] {
-    var lines = ["role:\(replica.isReplica || isIdle ? "slave" : "master")"]
-    if let endpoint = replica.primary ?? (isIdle ? Self.nobody : nil) { lines += linkLines(replica, endpoint) }
-    lines.append("connected_slaves:\(primary.replicas.count)")
-    if let good = primary.goodReplicas(now: now) { lines.append("min_slaves_good_slaves:\(good)") }
+  /// Writes the fields that follow the heading `# Replication`.
+  package func write(_ primary: DownstreamMachine, _ replica: UpstreamMachine, into info: inout InfoBuilder) {
+    info.field("role", replica.isReplica || isIdle ? "slave" : "master")
+    if let endpoint = replica.primary ?? (isIdle ? Self.nobody : nil) { writeLink(replica, endpoint, into: &info) }
+    info.field("connected_slaves", primary.replicas.count)
+    if let good = primary.goodReplicas(now: now) { info.field("min_slaves_good_slaves", good) }
     for (number, other) in primary.replicas.enumerated() {
       guard let state = other.infoState else { continue }
       // No field more: clients that look for replicas pass over a line that they cannot parse.
-      lines.append(
-        "slave\(number):ip=\(other.shownAddress),port=\(other.listeningPort),state=\(state),offset=\(other.acknowledged),"
-          + "lag=\(other.lagSeconds(now: now))")
+      info.field(
+        "slave\(number)",
+        "ip=\(other.shownAddress),port=\(other.listeningPort),state=\(state),offset=\(other.acknowledged),lag=\(other.lagSeconds(now: now))"
+      )
     }
     let bounds = primary.backlogIsActive ? log : nil
-    lines += [
-      "master_failover_state:\(failoverState)",
-      "master_replid:\(history.replid)",
-      "master_replid2:\(history.replid2)",
-      "master_repl_offset:\(primary.logEnd)",
-      "second_repl_offset:\(history.secondReplidOffset)",
-      "repl_backlog_active:\(bounds == nil ? 0 : 1)",
-      "repl_backlog_size:\(primary.configuration.backlogBytes)",
-      "repl_backlog_first_byte_offset:\(bounds.map { $0.start + 1 } ?? 0)",
-      "repl_backlog_histlen:\(bounds.map { $0.end - $0.start } ?? 0)",
-    ]
-    if let refusal = primary.refusal { lines.append("tern_refusal:\(refusal)") }
-    return lines
+    info.field("master_failover_state", failoverState)
+    info.field("master_replid", history.replid.description)
+    info.field("master_replid2", history.replid2.description)
+    info.field("master_repl_offset", primary.logEnd)
+    info.field("second_repl_offset", history.secondReplidOffset)
+    info.field("repl_backlog_active", bounds != nil)
+    info.field("repl_backlog_size", primary.configuration.backlogBytes)
+    info.field("repl_backlog_first_byte_offset", bounds.map { $0.start + 1 } ?? 0)
+    info.field("repl_backlog_histlen", bounds.map { $0.end - $0.start } ?? 0)
+    if let refusal = primary.refusal { info.field("tern_refusal", refusal) }
   }
 
   /// Fields that redis-server does not have, for INFO's section about Tern.
@@ -98,35 +96,27 @@ package struct ReplicationInfo {
 
   private static let nobody = UpstreamMachine.Endpoint(host: "none", port: 0)
 
-  private func linkLines(_ replica: UpstreamMachine, _ endpoint: UpstreamMachine.Endpoint) -> [String] {
-    var lines = [
-      "master_host:\(endpoint.host)",
-      "master_port:\(endpoint.port)",
-      "master_link_status:\(replica.isConnected ? "up" : "down")",
-      "master_last_io_seconds_ago:\(replica.lastIO.map { seconds(since: $0) } ?? -1)",
-      "master_sync_in_progress:\(replica.isSyncing ? 1 : 0)",
-      // Redis prints 1 while there is nothing to count from.
-      "slave_read_repl_offset:\(replica.readOffset ?? 1)",
-      "slave_repl_offset:\(replica.appliedOffset ?? 1)",
-    ]
+  private func writeLink(_ replica: UpstreamMachine, _ endpoint: UpstreamMachine.Endpoint, into info: inout InfoBuilder) {
+    info.field("master_host", endpoint.host)
+    info.field("master_port", endpoint.port)
+    info.field("master_link_status", replica.isConnected ? "up" : "down")
+    info.field("master_last_io_seconds_ago", replica.lastIO.map { seconds(since: $0) } ?? -1)
+    info.field("master_sync_in_progress", replica.isSyncing)
+    // Redis prints 1 while there is nothing to count from.
+    info.field("slave_read_repl_offset", replica.readOffset ?? 1)
+    info.field("slave_repl_offset", replica.appliedOffset ?? 1)
     if let progress = replica.transferProgress {
       let total = progress.totalBytes ?? -1
-      lines += [
-        "master_sync_total_bytes:\(total)",
-        "master_sync_read_bytes:\(progress.readBytes)",
-        "master_sync_left_bytes:\(total - progress.readBytes)",
-        "master_sync_perc:\(Self.percentage(of: progress.readBytes, in: progress.totalBytes))",
-        "master_sync_last_io_seconds_ago:\(seconds(since: progress.movedAt))",
-      ]
+      info.field("master_sync_total_bytes", total)
+      info.field("master_sync_read_bytes", progress.readBytes)
+      info.field("master_sync_left_bytes", total - progress.readBytes)
+      info.field("master_sync_perc", Self.percentage(of: progress.readBytes, in: progress.totalBytes))
+      info.field("master_sync_last_io_seconds_ago", seconds(since: progress.movedAt))
     }
-    if !replica.isConnected {
-      lines.append("master_link_down_since_seconds:\(replica.downSince.map { seconds(since: $0) } ?? -1)")
-    }
-    return lines + [
-      "slave_priority:\(replicaPriority)",
-      "slave_read_only:\(isReadOnly ? 1 : 0)",
-      "replica_announced:\(isAnnounced ? 1 : 0)",
-    ]
+    if !replica.isConnected { info.field("master_link_down_since_seconds", replica.downSince.map { seconds(since: $0) } ?? -1) }
+    info.field("slave_priority", replicaPriority)
+    info.field("slave_read_only", isReadOnly)
+    info.field("replica_announced", isAnnounced)
   }
 
   /// `%.2f` of a percentage. Before the RDB's size is known Redis divides by -1, and prints a negative zero.

@@ -3,6 +3,14 @@ import Testing
 
 @testable import TernReplication
 
+extension ReplicationInfo {
+  func lines(_ primary: DownstreamMachine, _ replica: UpstreamMachine) -> [String] {
+    var info = InfoBuilder()
+    write(primary, replica, into: &info)
+    return info.text.split(separator: "\r\n").map(String.init)
+  }
+}
+
 @Suite struct ReplicationInfoTests {
   static let log = LogBounds(start: 0, end: 50)
 

@@ -1,6 +1,6 @@
 /// Builds the text of INFO: sections with a headline, lines of `field:value`, and an empty line between sections.
 package struct InfoBuilder {
-  private var builder = TextBuilder()
+  private var builder = TextBuilder(capacity: 900)
   package init() {}
 
   package var text: String { builder.text }
@@ -14,19 +14,8 @@ package struct InfoBuilder {
   /// Adds a complete `name:value` line.
   package mutating func line(_ text: String) { builder.append(text, "\r\n") }
 
-  @inline(never)
-  package mutating func field(_ name: String, _ value: String) {
-    builder.append(name, ":")
-    line(value)
-  }
-
-  @inline(never)
-  package mutating func field(_ name: String, _ value: Int64) {
-    builder.append(name, ":")
-    builder.append(value)
-    builder.append("\r\n")
-  }
-
+  package mutating func field(_ name: String, _ value: String) { builder.appendField(name, value) }
+  package mutating func field(_ name: String, _ value: Int64) { builder.appendField(name, value) }
   package mutating func field(_ name: String, _ value: Int) { field(name, Int64(value)) }
   package mutating func field(_ name: String, _ value: Bool) { field(name, value ? 1 : 0) }
   package mutating func field(_ name: String, _ value: some CustomStringConvertible) { field(name, value.description) }
@@ -39,16 +28,23 @@ package struct InfoBuilder {
   /// Writes a number of bytes twice: exactly, and in a readable form as `name_human`.
   package mutating func bytes(_ name: String, _ value: Int) {
     field(name, value)
-    field(name + "_human", InfoBuilder.human(value))
+    builder.append(name)
+    field("_human", InfoBuilder.human(value))
   }
 
   package static func twoDecimals(_ value: Double) -> String {
     guard value.isFinite, value.magnitude < 1e15 else { return value.isNaN ? "nan" : value < 0 ? "-inf" : "inf" }
     let hundredths = Int64((value.magnitude * 100).rounded(.toNearestOrEven))
-    var text = TextBuilder()
-    text.append(value < 0 && hundredths > 0 ? "-" : "", hundredths / 100)
-    text.append(hundredths % 100 < 10 ? ".0" : ".", hundredths % 100)
-    return text.text
+    return withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 24) { text in
+      guard let start: UnsafeMutablePointer<UInt8> = text.baseAddress else { return "" }
+      let sign: Int = value < 0 && hundredths > 0 ? 1 : 0
+      text[0] = UInt8(ascii: "-")
+      let point: Int = sign + Decimal.write(hundredths / 100, to: start + sign)
+      // The 1 before the two digits makes room for the point.
+      let end: Int = point + Decimal.write(100 + hundredths % 100, to: start + point)
+      text[point] = UInt8(ascii: ".")
+      return String(decoding: UnsafeBufferPointer(rebasing: text[..<end]), as: UTF8.self)
+    }
   }
 
   /// Nanoseconds as microseconds with three decimals.
@@ -67,41 +63,4 @@ package struct InfoBuilder {
     }
     return twoDecimals(value) + "P"
   }
-}
-
-/// The requested sections of INFO.
-package struct InfoSections: Equatable, Sendable {
-  /// The sections of `INFO` without arguments, in order.
-  package static let standard = [
-    "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "modules", "errorstats", "cluster", "keyspace",
-  ]
-  /// Further sections for `all` and `everything`.
-  package static let extra = ["commandstats", "latencystats"]
-  package static let order = [
-    "server", "clients", "memory", "persistence", "stats", "replication", "cpu", "modules", "commandstats", "errorstats", "latencystats",
-    "cluster", "keyspace", "tern",
-  ]
-
-  package private(set) var names: Set<String>
-
-  /// - Parameter words: the arguments of INFO. Unknown ones select nothing
-  package init(_ words: [String]) {
-    guard !words.isEmpty else {
-      names = Set(InfoSections.standard)
-      return
-    }
-    names = []
-    for word in words.map({ $0.lowercased() }) {
-      switch word {
-      case "default": names.formUnion(InfoSections.standard)
-      case "all", "everything": names.formUnion(InfoSections.order)
-      default: names.insert(word)
-      }
-    }
-  }
-
-  package func contains(_ name: String) -> Bool { names.contains(name) }
-
-  /// The requested sections among `known`, in that order.
-  package func selected(from known: [String] = InfoSections.order) -> [String] { known.filter(names.contains) }
 }

@@ -84,11 +84,13 @@ extension Engine {
   /// Updates the session's share of the account, and returns it.
   @discardableResult
   private func count(_ session: Session) -> SessionMemory {
-    var account = memory.accounts[session.id] ?? SessionAccount()
+    let known: SessionAccount? = memory.accounts[session.id]
+    var account: SessionAccount = known ?? SessionAccount()
     guard !account.isEvicted else { return account.share }
     if session.outputBytes == 0 { account.invalidationBytes = 0 }
     let share = SessionMemory(session, invalidationBytes: account.invalidationBytes)
-    if share != account.share { memory.sessions.replace(account.share, by: share) }
+    if share == known?.share, account.invalidationBytes == known?.invalidationBytes { return share }
+    memory.sessions.replace(account.share, by: share)
     account.share = share
     memory.accounts[session.id] = account
     return share

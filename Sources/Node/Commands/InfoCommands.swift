@@ -24,7 +24,7 @@ extension NodeCore {
     // Counts earlier commands of the same batch, since clients use the offset as the position after their own writes.
     if !engine.isExecutingTransaction { afterCommands() }
     var info = InfoBuilder()
-    let process = engineProcess
+    lazy var process: EngineInfo.Process = engineProcess
     for name in sections.selected() {
       switch name {
       case "server": serverSection(&info)
@@ -36,7 +36,7 @@ extension NodeCore {
         self.process.cpu.eventLoop.tell(&info, commandNanoseconds: engine.table.records.reduce(0) { $0 &+ $1.nanoseconds })
       case "replication":
         info.section("Replication")
-        for line in replicationInfo.lines(downstream, upstream) { info.line(line) }
+        replicationInfo.write(downstream, upstream, into: &info)
         if engine.gates.contains(.emptyStart), let reason = safeStart.reason { info.field("tern_refusal", reason) }
         for (name, value) in quorumFields { info.field("tern_" + name, value) }
         if let clusterWait { info.field("tern_cluster_wait", clusterWait) }

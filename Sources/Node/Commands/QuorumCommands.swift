@@ -208,5 +208,7 @@ extension NodeCore {
     return fields
   }
 
-  private static func oneLine(_ text: String) -> String { String(text.map { $0.isNewline ? " " : $0 }) }
+  private static func oneLine(_ text: String) -> String {
+    text.utf8.allSatisfy { (0x20..<0x7f).contains($0) } ? text : String(text.map { $0.isNewline ? " " : $0 })
+  }
 }

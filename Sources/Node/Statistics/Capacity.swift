@@ -43,7 +43,8 @@ struct Capacity {
     var others: Int64 = 0
 
     init(_ table: CommandTable) {
-      for record in table.records where record.calls > 0 {
+      for index in table.records.indices where table.records[index].calls > 0 {
+        let record: CommandRecord = table.records[index]
         if record.flags.contains(.write) {
           writes &+= record.calls
         } else if record.flags.contains(.readonly) {

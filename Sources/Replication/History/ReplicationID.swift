@@ -62,12 +62,13 @@ package struct ReplicationID: Hashable, Sendable, CustomStringConvertible {
   }
 
   package var utf8: [UInt8] {
-    var digits: [UInt8] = []
-    digits.reserveCapacity(Self.digitCount)
-    for shift in stride(from: UInt64(60), through: 0, by: -4) { digits.append(Self.digit(UInt8(high >> shift & 15))) }
-    for shift in stride(from: UInt64(60), through: 0, by: -4) { digits.append(Self.digit(UInt8(middle >> shift & 15))) }
-    for shift in stride(from: UInt32(28), through: 0, by: -4) { digits.append(Self.digit(UInt8(low >> shift & 15))) }
-    return digits
+    Array(unsafeUninitializedCapacity: Self.digitCount) { digits, count in
+      for i in 0..<Self.digitCount {
+        let word: UInt64 = i < 16 ? high : i < 32 ? middle : UInt64(low) << 32
+        digits[i] = Self.digit(UInt8(truncatingIfNeeded: word &>> (60 &- 4 &* (i & 15))) & 15)
+      }
+      count = Self.digitCount
+    }
   }
 
   package var description: String { String(decoding: utf8, as: UTF8.self) }
