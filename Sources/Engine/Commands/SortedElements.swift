@@ -105,7 +105,9 @@ struct SortedElements {
       guard let by = request.by else {
         if !request.isAlphabetic {
           let item = items[i]
-          isGood = Self.score(bytes[item.start..<(item.start + item.count)], &items[i].score) && isGood
+          var score: Double = 0
+          isGood = bytes.withUnsafeBytes { Self.score(Self.slice($0, item.start, item.count), &score) } && isGood
+          items[i].score = score
         }
         continue
       }
@@ -126,8 +128,10 @@ struct SortedElements {
     guard isGood else { throw CommandError("ERR One or more scores can't be converted into double") }
   }
 
-  private static func score(_ text: some Collection<UInt8>, _ score: inout Double) -> Bool {
-    text.withCString { tern_parse_sort_score($0, &score) == 0 }
+  private static func score(_ text: UnsafeRawBufferPointer, _ score: inout Double) -> Bool {
+    guard let integer: Int64 = Decimal.parse(text) else { return text.withCString { tern_parse_sort_score($0, &score) == 0 } }
+    score = Double(integer)
+    return true
   }
 
   private static func compare(_ a: Item, _ b: Item, _ bytes: UnsafeRawBufferPointer, _ request: SortCommands.Request) -> Int {

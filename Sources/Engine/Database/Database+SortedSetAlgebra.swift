@@ -112,16 +112,18 @@ extension Database {
 
   /// Members of all of the sets: each with its score, until `body` returns false.
   func intersectScored(_ sources: [ScoredSource], _ aggregate: ScoreAggregate, _ body: (UnsafeRawBufferPointer, Double) -> Bool) {
-    let sources = sorted(sources)
-    guard let first = sources.first, first.count > 0 else { return }
-    first.forEachWhile { member, ownScore in
-      var score = weighted(ownScore, first)
-      for source in sources.dropFirst() {
-        // A set that occurs twice need not be searched.
-        guard let other = source.block == first.block ? ownScore : source.score(member) else { return true }
-        score = aggregate.join(score, other * source.weight)
+    // An array would be retained for each member.
+    sorted(sources).withUnsafeBufferPointer { sources in
+      guard let first = sources.first, first.count > 0 else { return }
+      first.forEachWhile { member, ownScore in
+        var score = weighted(ownScore, first)
+        for source in sources.dropFirst() {
+          // A set that occurs twice need not be searched.
+          guard let other = source.block == first.block ? ownScore : source.score(member) else { return true }
+          score = aggregate.join(score, other * source.weight)
+        }
+        return body(member, score)
       }
-      return body(member, score)
     }
   }
 
