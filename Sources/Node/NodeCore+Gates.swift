@@ -22,9 +22,9 @@ extension NodeCore {
     if hasMadeRoom { set(.loading, isReceivingSync) }
     // Without data there is nothing stale to serve. While new data arrive, clients get LOADING.
     let servesStale = hasMadeRoom ? isReceivingSync : configuration.replicaServeStaleData
-    set(.stale, isReplica && !upstream.isConnected && !servesStale && !gates.contains(.notLeader))
-    set(.tooFewReplicas, !isReplica && !downstream.mayWrite(now: steadyTime))
-    let saveFailed = configuration.stopWritesOnBgsaveError && !persistence.last.succeeded && !configuration.savePoints.points.isEmpty
+    set(.stale, isReplica && !servesStale && !upstream.isConnected && !gates.contains(.notLeader))
+    set(.tooFewReplicas, !isReplica && !inPlace(&downstream) { $0.mayWrite(now: steadyTime) })
+    let saveFailed = refusesWritesUntilSaved
     set(.diskError, saveFailed || (aof.isOn && !aof.lastWriteSucceeded))
     if let failure = aof.writeFailure, aof.isOn {
       engine.settings.diskErrorText = "MISCONF Errors writing to the AOF file: \(failure)"

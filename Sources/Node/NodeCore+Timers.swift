@@ -20,7 +20,7 @@ extension NodeCore {
     timer(releasesStream ? now + 1 : nil, releaseStream())
     timer(waits.nextDeadline, advanceWaits())
     timer(failoverDeadline, advanceFailover())
-    timer(engine.blocking.nextDeadline, engine.endOverdueWaits())
+    timer(engine.nextWaitDeadline, engine.endOverdueWaits())
     timer(failover == nil || shutdown.isUnderWay ? shutdown.nextDeadline : nil, advanceShutdown())
     timer(quorumDeadline, advanceQuorum())
   }
@@ -55,8 +55,8 @@ extension NodeCore {
     var next: Int64?
     // `.max` marks a pause without an end, which the driver must not wait for.
     func consider(_ deadline: Int64?) { if let deadline, deadline < next ?? .max { next = deadline } }
-    consider(downstream.nextDeadline.map(wallTime))
-    consider(upstream.nextDeadline.map(wallTime))
+    consider(inPlace(&downstream) { $0.nextDeadline }.map(wallTime))
+    consider(inPlace(&upstream) { $0.nextDeadline }.map(wallTime))
     if engine.isEvicting || housekeeping.isUnfinished { consider(now + 1) }
     forEachTimer { deadline, _ in consider(deadline()) }
     return next

@@ -139,7 +139,7 @@ package final class NodeCore {
 
   /// Replies to replicas depend on whether this node's own link works.
   func updateSource() {
-    downstream.source = !isReplica ? .none : upstream.isConnected ? .connected : .disconnected
+    downstream.source = !isReplica ? .none : inPlace(&upstream) { $0.isConnected } ? .connected : .disconnected
   }
 
   // MARK: sessions

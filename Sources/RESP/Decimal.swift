@@ -33,8 +33,10 @@ package enum Decimal {
 
   package static func parse(_ bytes: some Collection<UInt8>) -> Int64? {
     guard bytes.count <= 20 else { return nil }
-    return Array(bytes).withUnsafeBytes { $0.baseAddress.flatMap { parse($0, bytes.count) } }
+    return parse(Array(bytes))
   }
+
+  package static func parse(_ bytes: [UInt8]) -> Int64? { bytes.withUnsafeBytes { parse($0) } }
 
   /// Writes `value` at `out` (20 bytes are enough) and returns how many bytes it took.
   @inline(__always)

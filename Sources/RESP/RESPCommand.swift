@@ -2,25 +2,39 @@
 package enum RESPCommand {
   package static func encode(_ arguments: [[UInt8]]) -> [UInt8] {
     var bytes: [UInt8] = []
+    bytes.reserveCapacity(arguments.reduce(16) { $0 + $1.count + 16 })
     encode(arguments, into: &bytes)
     return bytes
   }
 
   package static func encode(_ arguments: [[UInt8]], into bytes: inout [UInt8]) {
-    bytes.append(UInt8(ascii: "*"))
-    bytes.append(contentsOf: String(arguments.count).utf8)
-    bytes.append(13)
-    bytes.append(10)
-    for argument in arguments {
-      bytes.append(UInt8(ascii: "$"))
-      bytes.append(contentsOf: String(argument.count).utf8)
-      bytes.append(13)
-      bytes.append(10)
-      bytes.append(contentsOf: argument)
-      bytes.append(13)
-      bytes.append(10)
-    }
+    header("*", arguments.count, into: &bytes)
+    for argument in arguments { argument.withUnsafeBytes { bulk($0, into: &bytes) } }
   }
 
-  package static func encode(_ arguments: String...) -> [UInt8] { encode(arguments.map { Array($0.utf8) }) }
+  package static func encode(_ arguments: String...) -> [UInt8] { encode(words: arguments) }
+
+  package static func encode(words: [String]) -> [UInt8] {
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(words.reduce(16) { $0 + $1.utf8.count + 16 })
+    header("*", words.count, into: &bytes)
+    for var word in words { word.withUTF8 { bulk(UnsafeRawBufferPointer($0), into: &bytes) } }
+    return bytes
+  }
+
+  private static func bulk(_ argument: UnsafeRawBufferPointer, into bytes: inout [UInt8]) {
+    header("$", argument.count, into: &bytes)
+    bytes.append(contentsOf: argument)
+    bytes.append(13)
+    bytes.append(10)
+  }
+
+  private static func header(_ kind: Unicode.Scalar, _ count: Int, into bytes: inout [UInt8]) {
+    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 24) { line in
+      guard let start: UnsafeMutablePointer<UInt8> = line.baseAddress else { return }
+      let end: Int = 1 + Decimal.write(Int64(count), to: start + 1)
+      (line[0], line[end], line[end + 1]) = (UInt8(ascii: kind), 13, 10)
+      bytes.append(contentsOf: UnsafeBufferPointer(start: start, count: end + 2))
+    }
+  }
 }

@@ -187,6 +187,9 @@ extension Engine {
     wait.completion?(.closed)
   }
 
+  /// When `endOverdueWaits` has something to do.
+  package var nextWaitDeadline: Int64? { blocking.nextDeadline }
+
   /// Ends waits whose deadline has passed, and repeats attempts that depend on time.
   package func endOverdueWaits() {
     while let wait = blocking.due(at: now) {

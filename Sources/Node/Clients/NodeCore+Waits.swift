@@ -49,14 +49,14 @@ extension NodeCore {
 
   /// Writes the present result: the number of replicas that have the log up to `offset`, or (`isSynced`) the number of files.
   func answerWait(_ reply: ReplyBuffer, _ offset: Int64, isSynced: Bool) {
-    guard isSynced else { return reply.integer(downstream.replicasAcknowledged(offset)) }
+    guard isSynced else { return reply.integer(inPlace(&downstream) { $0.replicasAcknowledged(offset) }) }
     reply.array(2)
     reply.integer(self.isSynced(offset) ? 1 : 0)
     reply.integer(downstream.replicasSynced(offset))
   }
 
   func hasReached(_ offset: Int64, local: Int?, replicas: Int) -> Bool {
-    guard let local else { return downstream.replicasAcknowledged(offset) >= replicas }
+    guard let local else { return inPlace(&downstream) { $0.replicasAcknowledged(offset) } >= replicas }
     return (local == 0 || isSynced(offset)) && downstream.replicasSynced(offset) >= replicas
   }
 

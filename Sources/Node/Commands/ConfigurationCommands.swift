@@ -38,7 +38,8 @@ enum ConfigurationCommands {
   ]
 
   static func get(_ call: Call) throws(CommandError) {
-    let parameters = call.node.configuration.parameters(matching: (2..<call.count).map { call.bytes($0) })
+    let patterns: [[UInt8]] = (2..<call.count).map { call.bytes($0) }
+    let parameters = inPlace(&call.node.configuration) { $0.parameters(matching: patterns) }
     call.reply.map(parameters.count)
     for parameter in parameters {
       call.reply.bulk(parameter.name)
@@ -52,7 +53,7 @@ enum ConfigurationCommands {
       let change = try node.configuration.applying(
         (2..<call.count).map { call.bytes($0) }, isLocalClient: call.session.isLocal, isLoading: node.loading != nil,
         environment: node.process.environment)
-      if let promise = change.configuration.unkeptPromise, change.changes(promise.name) {
+      if let promise = change.configuration.replicationProblem, change.changes(promise.name) {
         throw ConfigurationSetError.failed(promise.name, promise.reason)
       }
       if node.quorum?.configuration.acknowledgesDisk == true, !change.configuration.acknowledgesDisk {

@@ -7,22 +7,23 @@ extension Configuration {
   /// The parameters that match any of the patterns, each once. A pattern without `*`, `?` and `[` is a name, and the result keeps its
   /// spelling. Hidden directives are found only by name. Names that Redis 7.2 lacks appear only if all patterns ask for them, as `primary*`
   /// does.
-  package func parameters(matching patterns: some Sequence<[UInt8]>) -> [Parameter] {
+  package func parameters(matching patterns: [[UInt8]]) -> [Parameter] {
     var parameters: [Parameter] = []
-    var found: Set<String> = []
+    // A single pattern finds no name twice.
+    var found: Set<[UInt8]>? = patterns.count > 1 ? [] : nil
+    func add(_ name: [UInt8], _ index: Int) {
+      guard found?.insert(Directive.lowercasedBytes(name)).inserted ?? true else { return }
+      parameters.append((name, Directive.table[index].value(self)))
+    }
     for pattern in patterns {
       guard pattern.contains(where: { $0 == UInt8(ascii: "*") || $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "[") }) else {
-        if let directive = Directive.named(pattern), found.insert(Directive.lowercased(pattern)).inserted {
-          parameters.append((pattern, directive.value(self)))
-        }
+        if let index: Int = Directive.index(named: pattern) { add(pattern, index) }
         continue
       }
-      func matches(_ name: String) -> Bool { Glob.matches(pattern, Array(name.utf8), ignoringCase: true) }
-      var names = Directive.listedNames.filter(matches)
+      func matches(_ listed: Directive.ListedName) -> Bool { Glob.matches(pattern, listed.name, ignoringCase: true) }
+      var names: [Directive.ListedName] = Directive.listedNames.filter(matches)
       if names.isEmpty { names = Directive.newerListedNames.filter(matches) }
-      for name in names where found.insert(name).inserted {
-        if let value = value(of: name) { parameters.append((Array(name.utf8), value)) }
-      }
+      for (name, index) in names { add(name, index) }
     }
     return parameters
   }
@@ -98,7 +99,7 @@ extension Configuration {
     if candidate.replBacklogSize != replBacklogSize {
       candidate.replBacklogSize = max(candidate.replBacklogSize, Self.replBacklogSizeMin)
     }
-    let changed = Set(indexes).sorted().map { Directive.table[$0] }.filter {
+    let changed = (indexes.count > 1 ? Set(indexes).sorted() : indexes).map { Directive.table[$0] }.filter {
       $0.traits.contains(.namesFile) || $0.value(self) != $0.value(candidate)
     }
     return ConfigurationChange(configuration: candidate, changed: changed)
@@ -127,7 +128,7 @@ extension Configuration {
       if traits.contains(.deniedWhileLoading), isLoading { throw .loading }
       if Directive.table[index].name == "dir", let reason = staysInDirectory { throw .failed(spelled, reason) }
       // An alias counts as a separate name: `slave-priority 1 replica-priority 2` assigns twice, and the later value wins.
-      guard seen.insert(Directive.lowercased(name)).inserted else { throw .failed(spelled, "duplicate parameter") }
+      guard pairs.count == 1 || seen.insert(Directive.lowercased(name)).inserted else { throw .failed(spelled, "duplicate parameter") }
       indexes.append(index)
     }
     return indexes

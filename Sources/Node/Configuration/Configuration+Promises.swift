@@ -4,7 +4,10 @@ internal import TernEngine
 /// These prevent the start, since users would rely on them.
 extension Configuration {
   /// Why a node must not start with this configuration; nil if it may.
-  package var unkeptPromise: (name: String, reason: String)? { quorumProblem ?? clusterProblem ?? unkeptGuard }
+  package var unkeptPromise: (name: String, reason: String)? { replicationProblem ?? unkeptGuard }
+
+  /// The part that CONFIG SET can cause.
+  var replicationProblem: (name: String, reason: String)? { quorumProblem ?? clusterProblem }
 
   /// The same for a sentinel, which only uses the settings of its port and its process.
   package var unkeptGuard: (name: String, reason: String)? {

@@ -59,7 +59,7 @@ package struct IntegerRule: Equatable, Sendable {
     switch notation {
     case .octal: String(value, radix: 8)
     case .memoryOrPercent where value < 0: "\(-value)%"
-    default: "\(value)"
+    default: Int64(exactly: value).map { String($0) } ?? String(value)
     }
   }
 
@@ -78,8 +78,7 @@ extension Directive {
     _ name: String, _ path: any SettingPath<Int>, _ range: ClosedRange<Int128>,
     in notation: IntegerRule.Notation = .decimal, aliases: [String] = [], _ traits: Traits = []
   ) -> Directive {
-    let place = Place<Int128>(
-      get: { Int128($0[keyPath: path]) }, set: { $0[keyPath: path] = Int(clamping: $1) })
+    let place: Place<Int128> = Place(path).converted({ Int128($0) }, { Int(clamping: $0) })
     return integer(name, place, IntegerRule(range: range, notation: notation), aliases, traits, isIgnored: false)
   }
 
@@ -87,8 +86,7 @@ extension Directive {
     _ name: String, _ path: any SettingPath<UInt64>, _ range: ClosedRange<Int128>,
     in notation: IntegerRule.Notation = .decimal, aliases: [String] = [], _ traits: Traits = []
   ) -> Directive {
-    let place = Place<Int128>(
-      get: { Int128($0[keyPath: path]) }, set: { $0[keyPath: path] = UInt64(clamping: $1) })
+    let place: Place<Int128> = Place(path).converted({ Int128($0) }, { UInt64(clamping: $0) })
     return integer(name, place, IntegerRule(range: range, notation: notation), aliases, traits, isIgnored: false)
   }
 

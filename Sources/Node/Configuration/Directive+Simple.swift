@@ -32,11 +32,7 @@ extension Directive {
   static func choice<Choice: RawRepresentable<String> & CaseIterable & Sendable>(
     _ name: String, _ path: any SettingPath<Choice>, aliases: [String] = [], synonyms: [String: String] = [:], _ traits: Traits = []
   ) -> Directive {
-    let place = Place<String?>(
-      get: { $0[keyPath: path].rawValue },
-      set: { configuration, word in
-        if let value = word.flatMap(Choice.init(rawValue:)) { configuration[keyPath: path] = value }
-      })
+    let place: Place<String?> = Place(path).converted({ $0.rawValue }, { $0.flatMap(Choice.init(rawValue:)) })
     return choice(name, Choice.allCases.map(\.rawValue), place, synonyms, aliases, traits, isIgnored: false)
   }
 
@@ -75,7 +71,7 @@ extension Directive {
     _ name: String, _ path: any SettingPath<String>, _ traits: Traits = [],
     validate: (@Sendable (String) -> String?)? = nil
   ) -> Directive {
-    let place = Place<String?>(get: { $0[keyPath: path] }, set: { $0[keyPath: path] = $1 ?? "" })
+    let place: Place<String?> = Place(path).converted({ $0 }, { $0 ?? "" })
     return string(name, place, emptyIsNone: false, [], traits, isIgnored: false, validate: validate)
   }
 

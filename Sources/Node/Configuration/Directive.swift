@@ -89,15 +89,25 @@ extension Directive {
     return indexes
   }()
 
+  typealias ListedName = (name: [UInt8], index: Int)
+
   /// The names that patterns of CONFIG GET match, in the table's order.
-  static let listedNames = names { !$0.traits.contains(.hidden) && !$0.traits.contains(.newer) }
+  static let listedNames: [ListedName] = listed(names { !$0.traits.contains(.hidden) && !$0.traits.contains(.newer) })
   /// Directives that Redis 7.2 lacks.
-  static let newerListedNames = names { $0.traits.contains(.newer) } + newerNames.keys.sorted()
+  static let newerListedNames: [ListedName] = listed(names { $0.traits.contains(.newer) } + newerNames.keys.sorted())
 
   private static func names(_ isListed: (Directive) -> Bool) -> [String] { table.filter(isListed).flatMap { [$0.name] + $0.aliases } }
 
+  private static func listed(_ names: [String]) -> [ListedName] {
+    names.compactMap { name in indexes[name].map { (Array(name.utf8), $0) } }
+  }
+
   static func lowercased(_ bytes: some Sequence<UInt8>) -> String {
-    String(decoding: bytes.map { $0 >= UInt8(ascii: "A") && $0 <= UInt8(ascii: "Z") ? $0 | 0x20 : $0 }, as: UTF8.self)
+    String(decoding: lowercasedBytes(bytes), as: UTF8.self)
+  }
+
+  static func lowercasedBytes(_ bytes: some Sequence<UInt8>) -> [UInt8] {
+    bytes.map { $0 >= UInt8(ascii: "A") && $0 <= UInt8(ascii: "Z") ? $0 | 0x20 : $0 }
   }
 }
 
@@ -112,8 +122,18 @@ struct Place<Value: Sendable>: Sendable {
   }
 
   init(_ path: any SettingPath<Value>) {
-    get = { $0[keyPath: path] }
     set = { $0[keyPath: path] = $1 }
+    // A key path would copy the whole configuration to read one property.
+    if let offset: Int = MemoryLayout<Configuration>.offset(of: path) {
+      get = { withUnsafePointer(to: $0) { (UnsafeRawPointer($0) + offset).assumingMemoryBound(to: Value.self).pointee } }
+    } else {
+      get = { $0[keyPath: path] }
+    }
+  }
+
+  /// The same place, with its value as another type.
+  func converted<Other>(_ read: @escaping @Sendable (Value) -> Other, _ write: @escaping @Sendable (Other) -> Value?) -> Place<Other> {
+    Place<Other>(get: { read(get($0)) }, set: { if let value: Value = write($1) { set(&$0, value) } })
   }
 }
 

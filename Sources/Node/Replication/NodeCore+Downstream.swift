@@ -187,9 +187,9 @@ extension NodeCore {
   /// Like `takeStream`, for drivers that can read the append-only file.
   package func nextStream(for session: Session, limit: Int) -> StreamPart? {
     let id = Int(session.id)
-    guard let position = downstream.nextPosition(for: id) else { return nil }
+    guard let position = inPlace(&downstream, { $0.nextPosition(for: id) }) else { return nil }
     if position < engine.log.startOffset, let onDisk = downstream.onDisk, onDisk.start <= position { return .disk(from: position) }
-    let isCompressed = downstream.replica(id)?.isCompressed ?? false
+    let isCompressed = inPlace(&downstream) { $0.isCompressed(id) }
     return takeStream(for: session, limit: limit).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: isCompressed) }
   }
 
@@ -197,7 +197,7 @@ extension NodeCore {
   /// compressed.
   package func tookFromDisk(_ session: Session, _ range: Range<Int64>) -> Bool? {
     guard downstream.tookFromDisk(Int(session.id), range) else { return nil }
-    return downstream.replica(Int(session.id))?.isCompressed ?? false
+    return downstream.isCompressed(Int(session.id))
   }
 
   /// The append-only file does not contain the expected bytes. The replica reconnects, and the node decides again how to serve it.

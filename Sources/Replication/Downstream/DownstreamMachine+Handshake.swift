@@ -64,19 +64,16 @@ extension DownstreamMachine {
 
   /// After PSYNC only `ACK offset [FACK offset]` is allowed, as any reply would end up in the middle of the stream.
   private mutating func replconfOfReplica(_ id: Int, _ arguments: [[UInt8]], now: Int64) -> [DownstreamAction] {
-    let option = arguments.first.map { String(decoding: $0, as: UTF8.self).lowercased() }
-    switch option {
-    case "ack":
-      guard arguments.count > 1, let offset = Self.integer(arguments[1]) else { return [] }
-      if arguments.count > 3, String(decoding: arguments[2], as: UTF8.self).lowercased() == "fack" {
-        noteSynced(id, Self.integer(arguments[3]))
-      }
-      return acknowledge(id, offset, now: now)
-    case "fack", "getack":
-      return []
-    default:
-      return replyGenerated(id, command: "replconf", now: now)
+    /// - Parameter word: lower-case letters
+    func has(_ word: StaticString, at index: Int) -> Bool {
+      index < arguments.count && word.withUTF8Buffer { arguments[index].elementsEqual($0) { $0 | 0x20 == $1 } }
     }
+    guard has("ack", at: 0) else {
+      return has("fack", at: 0) || has("getack", at: 0) ? [] : replyGenerated(id, command: "replconf", now: now)
+    }
+    guard arguments.count > 1, let offset = Self.integer(arguments[1]) else { return [] }
+    if arguments.count > 3, has("fack", at: 2) { noteSynced(id, Self.integer(arguments[3])) }
+    return acknowledge(id, offset, now: now)
   }
 
   /// A connection that is a replica gave a command that has a reply. The host does not write the reply.

@@ -171,6 +171,8 @@ package struct DownstreamMachine {
 
   package func replica(_ id: Int) -> Replica? { replicas.first { $0.id == id } }
 
+  package func isCompressed(_ id: Int) -> Bool { index(of: id).map { replicas[$0].isCompressed } ?? false }
+
   /// The name that a connection from `address` would have as a replica.
   package func candidateName(_ id: Int, address: String) -> String { (candidates[id] ?? Candidate()).name(at: address) }
   package func saysItIsEmpty(_ id: Int) -> Bool { candidates[id]?.holdsNothing ?? false }

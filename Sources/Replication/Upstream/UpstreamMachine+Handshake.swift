@@ -227,5 +227,5 @@ extension UpstreamMachine {
   /// Room above every offset that a stream can reach, so that counting on never overflows.
   static let offsetMax = Int64.max / 4
 
-  static func command(_ words: [String]) -> [UInt8] { RESPCommand.encode(words.map { Array($0.utf8) }) }
+  static func command(_ words: [String]) -> [UInt8] { RESPCommand.encode(words: words) }
 }
