@@ -55,6 +55,19 @@ import Testing
     #expect(try target.call("DBSIZE") == .integer(20))
   }
 
+  @Test func `a connection that breaks just as it is used again is replaced`() throws {
+    try set("a", "b")
+    #expect(try migrate("a", database: 2) == "OK")
+    try target.call("CLIENT", "PAUSE", "60000", "WRITE")
+    try client.send(RESPCommand.encode("MIGRATE", "127.0.0.1", "\(target.port)", "b", "2", "60000"))
+    while try target.call("INFO", "clients").text?.contains("blocked_clients:1") != true, !Task.isCancelled { usleep(1000) }
+    #expect(try target.call("CLIENT", "KILL", "TYPE", "normal") == .integer(1))
+    try target.call("CLIENT", "UNPAUSE")
+    #expect(try client.receive().text == "OK")
+    try target.call("SELECT", "2")
+    #expect(try target.call("GET", "b").text == "value of b")
+  }
+
   @Test func `a connection that has logged in serves only the same, still valid password`() throws {
     try set("a", "b")
     try target.call("CONFIG", "SET", "requirepass", "first")
