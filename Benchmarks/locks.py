@@ -30,13 +30,14 @@ enum { slots = 4096, steps = 320 };
 /* Written by the thread that holds the mutex; `mutex` by the first thread that uses it. */
 typedef struct {
   _Atomic(uintptr_t) mutex;
-  uint64_t count, wall_sum, cpu_sum, wall_max, cpu_max, wall_begin, cpu_begin;
+  uint64_t count, wall_sum, cpu_sum, wall_max, cpu_max, cpu_long, wall_begin, cpu_begin;
   uint32_t histogram[steps];
 } slot;
 
 static int (*real_lock)(pthread_mutex_t *);
 static int (*real_trylock)(pthread_mutex_t *);
 static int (*real_unlock)(pthread_mutex_t *);
+/* Followed by a byte that switches the meter off. */
 static slot *_Atomic all;
 
 static uint64_t now(clockid_t clock) {
@@ -55,7 +56,7 @@ __attribute__((constructor)) static void start(void) {
   const char *path = getenv("TERN_LOCKS");
   int file = path ? open(path, O_RDWR | O_CLOEXEC) : -1;
   if (file < 0) return;
-  void *memory = mmap(NULL, slots * sizeof(slot), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  void *memory = mmap(NULL, slots * sizeof(slot) + 1, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_POPULATE, file, 0);
   close(file);
   if (memory != MAP_FAILED) all = memory;
 }
@@ -84,7 +85,7 @@ static int taken(pthread_mutex_t *mutex, int result) {
   slot *s = result ? NULL : find(mutex);
   if (s) {
     s->cpu_begin = now(CLOCK_THREAD_CPUTIME_ID);
-    s->wall_begin = now(CLOCK_MONOTONIC);
+    s->wall_begin = *(volatile char *)(all + slots) ? 0 : now(CLOCK_MONOTONIC);
   }
   return result;
 }
@@ -102,7 +103,7 @@ int pthread_mutex_trylock(pthread_mutex_t *mutex) {
 int pthread_mutex_unlock(pthread_mutex_t *mutex) {
   if (!real_unlock) find_real();
   slot *s = find(mutex);
-  /* 0: it was released in between, to wait for a condition. */
+  /* 0: the meter is off, or the mutex was released in between, to wait for a condition. */
   if (s && s->wall_begin) {
     uint64_t wall = now(CLOCK_MONOTONIC) - s->wall_begin, cpu = now(CLOCK_THREAD_CPUTIME_ID);
     cpu = cpu > s->cpu_begin ? cpu - s->cpu_begin : 0;
@@ -113,16 +114,17 @@ int pthread_mutex_unlock(pthread_mutex_t *mutex) {
     s->cpu_sum += cpu;
     if (wall > s->wall_max) s->wall_max = wall;
     if (cpu > s->cpu_max) s->cpu_max = cpu;
+    s->cpu_long += cpu > 1000000;
     s->histogram[step(wall)]++;
   }
   return real_unlock(mutex);
 }
 """
 SLOTS, STEPS = 4096, 320
-HEAD = struct.Struct("8Q")
+HEAD = struct.Struct("9Q")
 COUNTS = struct.Struct("%dI" % STEPS)
 SLOT_BYTES = HEAD.size + COUNTS.size
-COUNT, WALL_SUM, CPU_SUM, WALL_MAX, CPU_MAX = range(1, 6)
+COUNT, WALL_SUM, CPU_SUM, WALL_MAX, CPU_MAX, CPU_LONG = range(1, 7)
 
 
 def least_of(step):
@@ -138,6 +140,7 @@ class Holds:
         self.count = later[COUNT] - head[COUNT]
         self.wall, self.cpu = later[WALL_SUM] - head[WALL_SUM], later[CPU_SUM] - head[CPU_SUM]
         self.wall_max, self.cpu_max = later[WALL_MAX], later[CPU_MAX]
+        self.cpu_long = later[CPU_LONG] - head[CPU_LONG]  # holds of more than a millisecond
         self.counts = [b - a for a, b in zip(counts, later_counts)]
 
     def quantile(self, q):
@@ -155,14 +158,15 @@ class Meter:
 
     def __init__(self):
         self.directory = tempfile.mkdtemp(prefix="tern-locks-")
-        library, source, path = (os.path.join(self.directory, name) for name in ("locks.so", "locks.c", "times"))
+        library, source = (os.path.join(self.directory, name) for name in ("locks.so", "locks.c"))
         with open(source, "w") as file:
             file.write(SOURCE)
         subprocess.run(["cc", "-O2", "-shared", "-fPIC", "-o", library, source, "-ldl"], check=True)
-        with open(path, "w+b") as file:
-            file.truncate(SLOTS * SLOT_BYTES)
-            self.memory = mmap.mmap(file.fileno(), 0)
-        self.environment = dict(os.environ, LD_PRELOAD=library, TERN_LOCKS=path)
+        # Not on a disk: a write to a mapped file can wait for the file system, and the lock is held meanwhile.
+        self.file = os.memfd_create("times")
+        os.ftruncate(self.file, SLOTS * SLOT_BYTES + 1)
+        self.memory = mmap.mmap(self.file, 0)
+        self.environment = dict(os.environ, LD_PRELOAD=library, TERN_LOCKS="/proc/%d/fd/%d" % (os.getpid(), self.file))
         self.before = None
 
     def head(self, slot):
@@ -179,17 +183,22 @@ class Meter:
             self.memory[at + 8 * WALL_MAX:at + 8 * CPU_MAX + 8] = bytes(16)
         self.before = self.used()
 
+    def switch(self, is_on):
+        self.memory[-1] = 0 if is_on else 1
+
     def end(self):
         """What was seen since `begin` of the lock under which most CPU was spent since the start; None if there was none."""
         after = self.used()
         if not after:
             return None
-        slot = max(after, key=lambda i: after[i][0][CPU_SUM])
-        holds = Holds(self.before.get(slot, ((0,) * 8, (0,) * STEPS)), after[slot])
+        # Another mutex is held once, for the whole start.
+        slot = max(after, key=lambda i: (after[i][0][COUNT] >= 10, after[i][0][CPU_SUM]))
+        holds = Holds(self.before.get(slot, ((0,) * 9, (0,) * STEPS)), after[slot])
         return holds if holds.count else None
 
     def close(self):
         self.memory.close()
+        os.close(self.file)
         shutil.rmtree(self.directory, ignore_errors=True)
 
 

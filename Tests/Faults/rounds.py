@@ -2,7 +2,7 @@
 """Rounds of faults for three data nodes and three sentinels, each on its own host, while clients record every reply.
 
   rounds.py [--modes quorum,swift,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH] [--down-after 1500]
-            [--line DIRECTIVE]… [--locks] [--keep]
+            [--minutes N] [--load RATE] [--loops N] [--line DIRECTIVE]… [--locks] [--keep]
 
 Needs redis-py, and root for network namespaces; without them nothing is cut, and only processes are killed and stopped.
 
@@ -31,13 +31,15 @@ The results of each mode:
   stale       reads of an old value that began after a later write was acknowledged
   not linear  rounds in which no order of the operations explains all values of the register (they are unique, so this can be decided exactly)
   without     the longest time in a round without an accepted write, among clients that are never cut off together with the primary
-  latency     of the operations that were answered, as the clients see it; they are slow, and share one process
-  lock        with --locks: the longest time that a data node has held its lock (Benchmarks/locks.py)
+  load        with --load: the latencies of a further client, which sends many kinds of commands at a steady rate (mixed.py)
+  lock        with --locks: the longest time that a data node has held its lock (Benchmarks/locks.py). The checks between the rounds are left
+              out, as DEBUG DIGEST reads all data at once.
 Exits with 1 if quorum or swift loses a write, returns a stale read, or does not recover."""
 import argparse, json, os, random, shutil, signal, statistics, subprocess, sys, threading, time
 import lab
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
 import locks
+from mixed import MixedLoad
 
 FAULTS = ["kill", "sleep", "cut", "peers", "deaf", "mute", "minority", "all"]
 MORE_FAULTS = ["planned", "mixed", "wipe"]
@@ -437,7 +439,8 @@ class Mode:
         self.mode, self.network, self.options = mode, network, options
         self.results = []  # per round: fault, acknowledged, lost, stale, not linear, gap
         self.trouble = []
-        self.latencies = []
+        self.is_complete = False
+        self.mixed, self.latencies = None, None
         self.meters, self.holds = [], []  # one for each start of a data node
 
     def metered(self):
@@ -450,9 +453,11 @@ class Mode:
         options = self.options
         program = shutil.which("redis-server") if self.mode == "redis" else options.tern
         member = options.member if self.mode == "swift" else None
+        # Redis's threads spin, which would harm it on a machine without spare cores.
+        loops = [] if self.mode == "redis" else ["io-threads %d" % options.loops]
         self.random = random.Random(options.seed)
         self.cluster = lab.Cluster(self.network, self.mode, NODES, SENTINELS, program, options.down_after, options.failover_timeout, options.base,
-                                   ["appendfsync " + options.appendfsync, *options.lines], member)
+                                   ["appendfsync " + options.appendfsync, *loops, *options.lines], member)
         cluster, keep = self.cluster, options.keep
         load = Load(self.network, cluster)
         cluster.on_member = load.member_started
@@ -468,7 +473,11 @@ class Mode:
             load.direct = cluster.node(primary)
             load.round = load.rounds[0] = Round(0)
             load.start()
-            for number in range(1, options.rounds + 1):
+            if options.load:
+                self.mixed = MixedLoad(self.network, cluster, "c2", options.load)
+            end = time.monotonic() + 60 * options.minutes
+            while time.monotonic() < end if options.minutes else len(rounds) < options.rounds:
+                number = len(rounds) + 1
                 if not deck:
                     deck = list(options.faults)
                     self.random.shuffle(deck)
@@ -478,18 +487,27 @@ class Mode:
                 if primary is None:
                     return
             self.last_look(rounds, primary)
+            self.is_complete = True
         finally:
             load.stop()
+            self.latencies = self.mixed and self.mixed.stop()
             self.network.heal()
             self.holds = [holds for holds in (meter.end() for meter in self.meters) if holds]
             cluster.stop(keep or bool(self.trouble))
             for meter in self.meters:
                 meter.close()
 
+    def measure(self, is_on):
+        for meter in self.meters:
+            meter.switch(is_on)
+        if self.mixed:
+            (self.mixed.resume if is_on else self.mixed.pause)()
+
     def one_round(self, number, fault, now, load, primary):
         cluster = self.cluster
         cluster.note("round %d: %s, primary %s" % (number, fault, primary))
         load.direct, load.rounds[number] = cluster.node(primary), now
+        self.measure(True)
         load.begin(now)
         begin = time.monotonic()
         time.sleep(1.0)
@@ -498,6 +516,7 @@ class Mode:
         if primary is not None:
             time.sleep(0.7)
         end = time.monotonic()
+        self.measure(False)
         if not load.pause():
             self.trouble.append("round %d: clients hang" % number)
         if load.complaints:
@@ -511,7 +530,6 @@ class Mode:
         lost = [member for member in acknowledged if member not in held]
         stale, odd = stale_reads(now.register), not_linear(now.register)
         gap = longest_gap(now, begin, end)
-        self.latencies += [entry[-3] - entry[-4] for entry in now.members + now.register if entry[-2] == OK]
         digests = cluster.digests()
         writes = len(acknowledged) + sum(entry[0] == "SET" and entry[4] == OK for entry in now.register)
         reads = sum(entry[0] == "GET" and entry[4] == OK for entry in now.register)
@@ -556,15 +574,12 @@ class Mode:
         return lines
 
     def times(self):
-        lines, latencies = [], sorted(self.latencies)
-        if latencies:
-            quantiles = tuple(1000 * latencies[int(q * len(latencies))] for q in (0.5, 0.99, 0.999))
-            lines.append("%-7s latency: p50 %.2f ms, p99 %.2f ms, p99.9 %.2f ms" % (self.mode, *quantiles))
+        lines = ["%-7s load: %s" % (self.mode, self.latencies)] if self.latencies else []
         if self.holds:
             long = sum(count for holds in self.holds for step, count in enumerate(holds.counts) if locks.least_of(step + 1) > 1e6)
-            lines.append("%-7s lock: at most %.3f ms of processor time; by the clock %.3f ms, and over 1 ms in %d of %d holds" % (
-                self.mode, max(holds.cpu_max for holds in self.holds) / 1e6, max(holds.wall_max for holds in self.holds) / 1e6, long,
-                sum(holds.count for holds in self.holds)))
+            lines.append("%-7s lock: %d holds; processor time at most %.3f ms, over 1 ms in %d; by the clock at most %.3f ms, over 1 ms in %d" % (
+                self.mode, sum(holds.count for holds in self.holds), max(holds.cpu_max for holds in self.holds) / 1e6,
+                sum(holds.cpu_long for holds in self.holds), max(holds.wall_max for holds in self.holds) / 1e6, long))
         return lines
 
 
@@ -575,12 +590,15 @@ def main():
     parser.add_argument("--member", default=os.path.join(root, ".build/release/tern-member"), help="for the mode swift")
     parser.add_argument("--modes", default="quorum,swift,async,redis")
     parser.add_argument("--rounds", type=int, default=50)
+    parser.add_argument("--minutes", type=float, default=0, help="of each mode, instead of a number of rounds")
+    parser.add_argument("--load", type=int, default=0, help="requests a second of a client that measures latencies")
+    parser.add_argument("--loops", type=int, default=1, help="io-threads of Tern's data nodes")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--faults", default=",".join(FAULTS))
     parser.add_argument("--down-after", type=int, default=1500, dest="down_after")
     parser.add_argument("--failover-timeout", type=int, default=3000, dest="failover_timeout")
     parser.add_argument("--appendfsync", choices=["always", "everysec", "no"], default="always")
-    parser.add_argument("--line", action="append", default=[], dest="lines", help="a directive for the data nodes, such as 'io-threads 2'")
+    parser.add_argument("--line", action="append", default=[], dest="lines", help="a directive for the data nodes, such as 'save 2 1'")
     parser.add_argument("--base-port", type=int, default=23000, dest="base", help="where there are no namespaces")
     parser.add_argument("--locks", action="store_true", help="measure how long data nodes hold their locks, which slows them down")
     parser.add_argument("--keep", action="store_true", help="keep logs and files")
@@ -615,7 +633,7 @@ def main():
         print("\n".join(mode.table()))
     for line in [line for mode in done for line in mode.times()]:
         print(line)
-    sys.exit(1 if any(mode.mode in ("quorum", "swift") and (mode.trouble or len(mode.results) < options.rounds) for mode in done) else 0)
+    sys.exit(1 if any(mode.mode in ("quorum", "swift") and (mode.trouble or not mode.is_complete) for mode in done) else 0)
 
 
 if __name__ == "__main__":
