@@ -31,7 +31,13 @@ struct SharedReads {
   /// The number of reads under the lock before the keyspace is opened. It doubles whenever opening was not worthwhile.
   private static let delays: ClosedRange<Int> = 2...4096
 
-  private enum Phase: UInt8, AtomicRepresentable { case closed, open, closing }
+  /// Not an enum, whose raw value would be checked at each load.
+  private struct Phase: RawRepresentable, AtomicRepresentable {
+    let rawValue: UInt8
+    static var closed: Phase { Phase(rawValue: 0) }
+    static var open: Phase { Phase(rawValue: 1) }
+    static var closing: Phase { Phase(rawValue: 2) }
+  }
 
   private struct Control: ~Copyable {
     let phase = Atomic<Phase>(.closed)
