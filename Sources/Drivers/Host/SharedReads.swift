@@ -43,34 +43,52 @@ struct SharedReads {
     let phase = Atomic<Phase>(.closed)
     /// A bit for each slot that has ever been taken.
     let usedSlots = Atomic<UInt64>(0)
-    // Only the lock's holder changes these, while no reader is inside.
+  }
+
+  /// Only the lock's holder changes this, while no reader is inside.
+  private struct Opening {
     var keyspace: SharedKeyspace?
     var delay: Int = SharedReads.delays.lowerBound
     var lockedReads: Int = 0
   }
 
-  fileprivate struct Slot: ~Copyable {
-    /// 0 while the slot is free.
-    let thread = Atomic<UInt>(0)
+  /// The thread that uses it; 0 while it is free.
+  fileprivate typealias Slot = Atomic<UInt>
+
+  private struct Counts {
     var hits: Int64 = 0
     var misses: Int64 = 0
   }
 
-  /// Followed by the slots, one in each line.
+  /// The first line has `Control` and `Opening`, and each further one a `Slot` and its `Counts`. Atomics share no structure with plain
+  /// values, since Swift counts a change of one property as a change of the whole.
   private let control: UnsafeMutablePointer<Control>
 
   init() {
     let memory = UnsafeMutableRawPointer.allocate(byteCount: (1 + Self.slotCount) * Self.lineBytes, alignment: Self.lineBytes)
     control = memory.bindMemory(to: Control.self, capacity: 1)
     control.initialize(to: Control())
-    for i in 1...Self.slotCount { (memory + i * Self.lineBytes).bindMemory(to: Slot.self, capacity: 1).initialize(to: Slot()) }
+    UnsafeMutableRawPointer(control + 1).initializeMemory(as: Opening.self, to: Opening())
+    for i in 1...Self.slotCount {
+      let slot: UnsafeMutablePointer<Slot> = (memory + i * Self.lineBytes).bindMemory(to: Slot.self, capacity: 1)
+      slot.initialize(to: Slot(0))
+      UnsafeMutableRawPointer(slot + 1).initializeMemory(as: Counts.self, to: Counts())
+    }
   }
 
   func destroy() { control.deallocate() }
 
   @inline(__always)
+  private var opening: UnsafeMutablePointer<Opening> { UnsafeMutableRawPointer(control + 1).assumingMemoryBound(to: Opening.self) }
+
+  @inline(__always)
   private func slot(_ index: Int) -> UnsafeMutablePointer<Slot> {
     (UnsafeMutableRawPointer(control) + (1 &+ index) &* Self.lineBytes).assumingMemoryBound(to: Slot.self)
+  }
+
+  @inline(__always)
+  private func counts(of slot: UnsafeMutablePointer<Slot>) -> UnsafeMutablePointer<Counts> {
+    UnsafeMutableRawPointer(slot + 1).assumingMemoryBound(to: Counts.self)
   }
 
   @inline(__always)
@@ -94,17 +112,17 @@ struct SharedReads {
   func begin(_ key: UnsafeRawBufferPointer, _ type: ValueType?, thread: UInt) -> SharedRead? {
     guard let slot: UnsafeMutablePointer<Slot> = takeSlot(thread) else { return nil }
     if control.pointee.phase.load(ordering: .sequentiallyConsistent) == .open {
-      switch control.pointee.keyspace?.find(key, type, clock: HostClock.coarseWallMilliseconds) {
+      switch opening.pointee.keyspace?.find(key, type, clock: HostClock.coarseWallMilliseconds) {
       case .found(let entry)?:
-        slot.pointee.hits &+= 1
+        counts(of: slot).pointee.hits &+= 1
         return SharedRead(entry: entry, slot: slot)
       case .missing?:
-        slot.pointee.misses &+= 1
+        counts(of: slot).pointee.misses &+= 1
         return SharedRead(entry: nil, slot: slot)
       case .needsEngine?, nil: break
       }
     }
-    slot.pointee.thread.store(0, ordering: .releasing)
+    slot.pointee.store(0, ordering: .releasing)
     return nil
   }
 
@@ -119,7 +137,7 @@ struct SharedReads {
       if control.pointee.usedSlots.load(ordering: .sequentiallyConsistent) & bit == 0 {
         control.pointee.usedSlots.bitwiseOr(bit, ordering: .sequentiallyConsistent)
       }
-      let (isTaken, owner) = slot(index).pointee.thread.compareExchange(expected: 0, desired: thread, ordering: .sequentiallyConsistent)
+      let (isTaken, owner) = slot(index).pointee.compareExchange(expected: 0, desired: thread, ordering: .sequentiallyConsistent)
       if isTaken { return slot(index) }
       if owner == thread { return nil }
     }
@@ -133,7 +151,7 @@ struct SharedReads {
   @inline(never)
   private func hasSlot(_ thread: UInt) -> Bool {
     var isFound: Bool = false
-    forEachUsedSlot { if $0.pointee.thread.load(ordering: .relaxed) == thread { isFound = true } }
+    forEachUsedSlot { if $0.pointee.load(ordering: .relaxed) == thread { isFound = true } }
     return isFound
   }
 
@@ -142,18 +160,18 @@ struct SharedReads {
   /// Counts a read under the lock. Returns whether it is time to open.
   @inline(__always)
   func noteLockedRead() -> Bool {
-    control.pointee.lockedReads &+= 1
-    return control.pointee.lockedReads >= control.pointee.delay
+    opening.pointee.lockedReads &+= 1
+    return opening.pointee.lockedReads >= opening.pointee.delay
   }
 
   /// This must be the last step before the lock is released. Without a keyspace, it stays closed.
   func open(_ keyspace: SharedKeyspace?) {
-    control.pointee.lockedReads = 0
+    opening.pointee.lockedReads = 0
     guard let keyspace else {
-      control.pointee.delay = Self.delays.upperBound
+      opening.pointee.delay = Self.delays.upperBound
       return
     }
-    control.pointee.keyspace = keyspace
+    opening.pointee.keyspace = keyspace
     control.pointee.phase.store(.open, ordering: .sequentiallyConsistent)
   }
 
@@ -167,18 +185,20 @@ struct SharedReads {
     var (hits, misses): (Int64, Int64) = (0, 0)
     forEachUsedSlot { slot in
       var attempts: Int = 0
-      while slot.pointee.thread.load(ordering: .sequentiallyConsistent) != 0 {
+      while slot.pointee.load(ordering: .sequentiallyConsistent) != 0 {
         attempts &+= 1
         // A reader that takes longer has lost its processor, or runs a closure of the program.
         if attempts < CoreLock.attemptsMax { tern_relax() } else { usleep(20) }
       }
-      guard slot.pointee.hits | slot.pointee.misses != 0 else { return }
-      hits &+= exchange(&slot.pointee.hits, with: 0)
-      misses &+= exchange(&slot.pointee.misses, with: 0)
+      let own: Counts = counts(of: slot).pointee
+      guard own.hits | own.misses != 0 else { return }
+      counts(of: slot).pointee = Counts()
+      hits &+= own.hits
+      misses &+= own.misses
     }
-    control.pointee.keyspace?.count(hits: hits, misses: misses)
+    opening.pointee.keyspace?.count(hits: hits, misses: misses)
     let wasWorthwhile: Bool = hits &+ misses >= Self.worthwhileReads
-    control.pointee.delay = wasWorthwhile ? Self.delays.lowerBound : min(2 * control.pointee.delay, Self.delays.upperBound)
+    opening.pointee.delay = wasWorthwhile ? Self.delays.lowerBound : min(2 * opening.pointee.delay, Self.delays.upperBound)
     control.pointee.phase.store(.closed, ordering: .relaxed)
   }
 }
@@ -189,5 +209,5 @@ package struct SharedRead {
   package let entry: Entry?
   fileprivate let slot: UnsafeMutablePointer<SharedReads.Slot>
 
-  package func end() { slot.pointee.thread.store(0, ordering: .releasing) }
+  package func end() { slot.pointee.store(0, ordering: .releasing) }
 }
