@@ -6,7 +6,7 @@
 
 Unplanned (default): kill -9 of the primary, until a replica accepts a write. Both replicas are tried every 2 ms, so the figure is that of
 the servers and sentinels, not of a client library. The same settings for Tern and for redis-server with redis-sentinel, one after the
-other, in one run: the median of all rounds, also as what is added to down-after-milliseconds.
+other, in one run.
 
 Planned (--planned, Tern only): SENTINEL FAILOVER … COORDINATED and SIGTERM of the primary in turn, under a writer that asks the sentinels
 for the primary when it is refused: the longest time without an accepted write, and acknowledged writes that are gone afterwards. Fails (exit
@@ -183,7 +183,7 @@ def unplanned(cluster, options):
             raise SystemExit("%s: no new primary within 60 s (logs in %s)" % (cluster.name, cluster.directory))
         taken, successor = min(found)
         times.append((taken - start) * 1000)
-        print("%s round %d: %.0f ms" % (cluster.name, number + 1, times[-1]), flush=True)
+        print("%s round %d: %.0f ms" % (cluster.name, number + 1, times[-1]), file=sys.stderr)
         cluster.start_node(primary, successor)
     return times
 
@@ -305,10 +305,11 @@ def main():
         failures = results.get("tern")
         sys.stdout.flush()
         sys.exit("failed: " + "; ".join(failures) if failures else 0)
-    print("\nkill -9 of the primary until a write is accepted, %d rounds, down-after-milliseconds %d:" % (options.rounds, options.down_after))
+    print("From kill -9 of the primary until a write is accepted: %d rounds, `down-after-milliseconds` %d, `tern-durability %s`." % (
+        options.rounds, options.down_after, options.durability))
+    print("\n| server | median, ms | least | greatest |\n|---|---|---|---|")
     for name, times in results.items():
-        median = statistics.median(times)
-        print("%-6s median %5.0f ms (D + %.0f), least %.0f, greatest %.0f" % (name, median, median - options.down_after, min(times), max(times)))
+        print("| %s | %.0f | %.0f | %.0f |" % (name, statistics.median(times), min(times), max(times)))
 
 
 main()

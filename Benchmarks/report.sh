@@ -3,14 +3,15 @@
 #
 #   Benchmarks/report.sh [--quick | --short | --full] [--documentation] [--out DIRECTORY] [--a TERN_SERVER] [--b REDIS_SERVER]
 #
-# Runs compare.py (with redis-benchmark, and with a light client), commands.py, memory.py, persistence.py, replication.py, stress.py and
-# scale.py, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report). If one script fails, the others still run.
+# Runs compare.py (with redis-benchmark, with a light client, and with large values), commands.py, loops.py, memory.py, persistence.py,
+# replication.py, failover.py, stress.py and scale.py, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report).
+# If one script fails, the others still run.
 #
 #   (no option)      more than an hour
-#   --short          fewer rounds and smaller sizes: twenty minutes
+#   --short          fewer rounds and smaller sizes: half an hour
 #   --full           also 10 million keys and elements in stress.py: half an hour more
 #   --quick          only checks that everything works
-#   --documentation  also updates Benchmarks/Measurements.md
+#   --documentation  also updates Benchmarks/Measurements.md and the table in README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
@@ -39,10 +40,12 @@ b=${b:-$(command -v redis-server)}
 mkdir -p "$out"
 
 compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks) scale=()
+large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() failover=(--durability quorum)
 if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
-  compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.5)
-  light=(--tests "ping_mbulk set get incr lpush rpop sadd hset spop zadd zpopmin xadd" --pipelines "16 64" --rounds 3 --seconds 0.5)
+  compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16" --rounds 5 --seconds 0.5)
+  light=(--tests "ping_mbulk set get incr lpush rpop sadd hset spop zadd zpopmin xadd" --pipelines "1 16" --rounds 3 --seconds 0.5)
+  large+=(--seconds 0.3) failover+=(--rounds 7)
   memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 1) replication+=(--size 256mb --rounds 1)
   stress+=(--rounds 1 --keys 300000 --elements 300000 --expiring 100000 --idle 2)
   scale=(--only connections sizes keys replicas locks --minutes 1 --rounds 1 --seconds 0.2)
@@ -50,6 +53,7 @@ fi
 if [ "$quick" = yes ]; then
   compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
+  large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1)
 fi
 
 status=0
@@ -77,10 +81,13 @@ printf '# tern-server beside redis-server\n\n%s, commit %s.\n' "$(date -u +%F)" 
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Throughput with a client that costs little" compare-light.svg \
   python3 Benchmarks/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"
+part "Large values" "" python3 Benchmarks/compare.py --a "$a" --b "$b" "${large[@]}"
+part "Several event loops" "" python3 Benchmarks/loops.py --a "$a" --b "$b" "${loops[@]}"
 part "Every command" "" python3 Benchmarks/commands.py --a "$a" --b "$b" --out "$out" "${commands[@]}"
 part "Memory" memory.svg python3 Benchmarks/memory.py --a "$a" --b "$b" --out "$out" "${memory[@]}"
 part "Saving and loading" "" python3 Benchmarks/persistence.py --tern "$a" --redis "$b" "${persistence[@]}"
 part "Full sync" "" python3 Benchmarks/replication.py --tern "$a" --redis "$b" "${replication[@]}"
+part "Failover" "" python3 Benchmarks/failover.py --tern "$a" "${failover[@]}"
 part "What other clients wait" stress.svg python3 Benchmarks/stress.py --a "$a" --b "$b" --out "$out" "${stress[@]}"
 # This script adds its charts itself.
 part "Scale" "" python3 Benchmarks/scale.py --a "$a" --b "$b" --out "$out" "${scale[@]}"

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Puts the main figures of a report by report.sh, and its charts, into Measurements.md.
+"""Puts the main figures of a report by report.sh, and its charts, into Measurements.md, and a few of them into README.md.
 
     Benchmarks/summary.py benchmark-report
 
-Replaces what stands between the two marks there. The rest of that page has figures of longer runs, and stays.
+Replaces what stands between the two marks there. The rest of Measurements.md has figures of longer runs, and stays.
 """
 import os
 import re
@@ -12,6 +12,7 @@ import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PAGE = os.path.join(HERE, "Measurements.md")
+README = os.path.join(os.path.dirname(HERE), "README.md")
 CHARTS = os.path.join(HERE, "charts")
 BEGIN, END = "<!-- report: begin -->\n", "<!-- report: end -->\n"
 
@@ -42,38 +43,75 @@ def table(columns, rows):
     return "\n".join(lines + ["| " + " | ".join(row) + " |" for row in rows]) + "\n"
 
 
-def throughput(parts):
-    """Tests down, pipelines across: the ratio of the throughputs and that of the processor time."""
-    ratio, cpu = "throughput tern / redis", "CPU per operation tern / redis"
-    settings = [("Throughput, CPU and latency", "1"), ("Throughput, CPU and latency", "16"), ("Throughput with a client that costs little", "16")]
-    cells, tests = {}, []
-    for number, (part, pipeline) in enumerate(settings):
-        for row in tables(parts[part])[0]:
-            if (row["-P"], row["connections"], row["value"]) != (pipeline, "50", "32 B"):
-                continue
-            if row["test"] not in tests:
-                tests.append(row["test"])
-            cells[row["test"], number] = [row[ratio], row[cpu].split(" ")[0]]
-    columns = ["test"]
-    for name in ("`-P 1`", "`-P 16`", "`-P 16`, light client"):
-        columns += [name, "CPU"]
-    return table(columns, [[test] + sum((cells.get((test, n), ["", ""]) for n in range(3)), []) for test in tests])
+RATE, CPU = "throughput tern / redis", "CPU per operation tern / redis"
+USUAL, LIGHT = "Throughput, CPU and latency", "Throughput with a client that costs little"
+
+
+def ratios(row):
+    return [row[RATE], row[CPU], row["limit"]]
+
+
+def by_pipeline(rows, name):
+    """Tests down, pipelines across."""
+    cells = {(name(row), row["-P"]): ratios(row) for row in rows}
+    tests = list(dict.fromkeys(test for test, _ in cells))
+    return table(["test", "`-P 1`", "CPU", "limit", "`-P 16`", "CPU", "limit"],
+                 [[test] + cells.get((test, "1"), [""] * 3) + cells.get((test, "16"), [""] * 3) for test in tests])
+
+
+def short_values(parts, part):
+    return [row for row in tables(parts[part])[0] if (row["connections"], row["value"]) == ("50", "32 B")]
+
+
+def throughput(parts, part):
+    return by_pipeline(short_values(parts, part), lambda row: row["test"])
+
+
+def longest_waits(row):
+    return [next(row[name] for name in row if name.startswith(server + ":")).split(", ")[-1] for server in ("tern", "redis")]
 
 
 def waits(parts):
     """The longest wait of another client, and the longest time under the lock."""
     latencies, locks = (tables(parts["What other clients wait"]) + [[]])[:2]
     held = {row["case"]: row["the longest, ms"] for row in locks}
-    rows = []
-    for row in latencies:
-        ours, theirs = (next(row[name] for name in row if name.startswith(server + ":")).split(", ")[-1] for server in ("tern", "redis"))
-        rows.append([row["case"], ours, theirs, held.get(row["case"], "")])
+    rows = [[row["case"], *longest_waits(row), held.get(row["case"], "")] for row in latencies]
     return table(["meanwhile", "Tern, ms", "Redis, ms", "Tern's lock held, ms"], rows)
 
 
 def method(lines):
     """A sentence about the measurement and the machine."""
     return next(line for line in lines if "Linux" in line)
+
+
+def whole(lines):
+    return "\n".join(lines).strip()
+
+
+def headlines(parts):
+    """The table of README.md."""
+    def find(rows, **cells):
+        return next(row for row in rows if all(row[column] == cell for column, cell in cells.items()))
+
+    def sets(part, pipeline):
+        return find(short_values(parts, part), **{"test": "SET", "-P": pipeline})[RATE].split(" ")[0]
+
+    failovers = [row["median, ms"] + " ms" for row in tables(parts["Failover"])[0]]
+    strings = find(tables(parts["Memory"])[0], dataset="string, 16 + 32 B")
+    deletion = find(tables(parts["What other clients wait"])[0], case="del")
+    return table(["", "Tern", "Redis"], [
+        ["time without writes after kill -9 of the primary", *failovers],
+        ["SETs a second, one at a time", sets(USUAL, "1") + " ×", "1"],
+        ["SETs a second, pipelined", sets(LIGHT, "16") + " ×", "1"],
+        ["memory for a key of 16 bytes with a value of 32", strings["tern"] + " bytes", strings["redis"] + " bytes"],
+        ["longest wait of other clients while a large hash is deleted", *(wait + " ms" for wait in longest_waits(deletion))]])
+
+
+def replace(path, text):
+    with open(path) as file:
+        before, rest = file.read().split(BEGIN)
+    with open(path, "w") as file:
+        file.write(before + BEGIN + text + END + rest.split(END)[1])
 
 
 def main():
@@ -87,15 +125,33 @@ def main():
 
 ### Throughput
 
-{method(parts["Throughput, CPU and latency"])}
+{method(parts[USUAL])}
 
-Requests a second, and processor time for each, as a ratio of Tern to Redis. redis-benchmark shares the processors and limits both servers; the light
-client (`compare.sh --light`) leaves more to them.
+Requests a second, and processor time for each, as a ratio of Tern to Redis. *limit* names the process that was busy
+nearly all the time, first with Tern and then with Redis. With *waiting*, neither was. The client is redis-benchmark:
 
-{throughput(parts)}
+{throughput(parts, USUAL)}
 ![Throughput, CPU and latency](charts/compare.svg)
 
+The light client (`compare.sh --light`) leaves more of the processors to the servers:
+
+{throughput(parts, LIGHT)}
 ![Throughput with a light client](charts/compare-light.svg)
+
+### Large values
+
+{by_pipeline(tables(parts["Large values"])[0], lambda row: row["test"] + ", " + row["value"])}
+### Every command
+
+{whole(parts["Every command"])}
+
+### Several event loops
+
+{whole(parts["Several event loops"])}
+
+### A killed primary
+
+{whole(parts["Failover"])}
 
 ### Memory
 
@@ -121,11 +177,8 @@ client (`compare.sh --light`) leaves more to them.
 """
     # The sentence and the table under it need an empty line between them.
     summary = re.sub(r"([^\n|])\n\|", r"\1\n\n|", summary)
-    with open(PAGE) as file:
-        page = file.read()
-    before, rest = page.split(BEGIN)
-    with open(PAGE, "w") as file:
-        file.write(before + BEGIN + summary + END + rest.split(END)[1])
+    replace(PAGE, summary)
+    replace(README, "\n" + headlines(parts) + "\n")
     os.makedirs(CHARTS, exist_ok=True)
     for chart in re.findall(r"\(charts/(.+?)\)", summary):
         if os.path.exists(os.path.join(folder, chart)):
