@@ -141,17 +141,32 @@ The light client (`compare.sh --light`) leaves more of the processors to the ser
 ### Large values
 
 {by_pipeline(tables(parts["Large values"])[0], lambda row: row["test"] + ", " + row["value"])}
+Tern copies a value from its input buffer into the keyspace, while Redis keeps the buffer. That costs little as long as
+the value fits into the processor's cache.
+
 ### Every command
 
 {whole(parts["Every command"])}
 
+RESTORE always validates every element; Redis does so only with `sanitize-dump-payload yes`. MIGRATE lets other clients
+run while it waits, and so answers each request of a pipeline separately. CONFIG SET applies all settings again.
+
 ### Several event loops
 
+GETs of the light client on 50 connections. The client needs a core too, so on two cores this shows what a second loop
+costs when it has no core of its own.
+
 {whole(parts["Several event loops"])}
+
+The second table is an **estimate** of the upper limit on larger machines, from the share of a request that runs under the
+lock. It leaves out the time for moving the lock and the data between cores.
 
 ### A killed primary
 
 {whole(parts["Failover"])}
+
+With a quorum, a leader whose process has ended is replaced at once, whatever `down-after-milliseconds` is. Most of the time
+is the rest of its lease.
 
 ### Memory
 
