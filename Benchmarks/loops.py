@@ -69,7 +69,7 @@ def main():
     arguments = parser.parse_args()
     end_in_order()
     paths, labels = servers_of(arguments)
-    print("%s %s beside %s %s; %s" % (labels[0], version_of(paths[0]), labels[1], version_of(paths[1]), machine()))
+    print("%s beside %s %s; %s" % (labels[0], labels[1], version_of(paths[1]), machine()))
     servers = []
 
     def start(path, loops, meter=None):
