@@ -96,6 +96,7 @@ struct ServerInfoTests {
     #expect(InfoSections([]).selected() == InfoSections.standard)
     #expect(InfoSections(["default"]) == InfoSections([]))
     #expect(InfoSections(["everything"]).selected() == InfoSections.order)
+    #expect(InfoSections(["all", "all", "nosuch", "cpu"]) == InfoSections(["all"]))
     #expect(InfoSections(["ALL"]).selected() == InfoSections.order)
     #expect(InfoSections(["keyspace", "CPU", "nosuch"]).selected() == ["cpu", "keyspace"])
     #expect(InfoSections(["default", "commandstats"]).selected().count == InfoSections.standard.count + 1)

@@ -14,7 +14,11 @@ package struct InfoSections: Equatable, Sendable {
 
   /// - Parameter words: the arguments of INFO. Unknown ones select nothing
   package init(_ words: [String]) {
-    names = words.isEmpty ? Self.standard : words.flatMap(Self.names)
+    var chosen: [String] = words.isEmpty ? Self.standard : []
+    for word in words {
+      for name in Self.names(word) where Self.order.contains(name) && !chosen.contains(name) { chosen.append(name) }
+    }
+    names = chosen
   }
 
   private static func names(_ word: String) -> [String] {
@@ -23,5 +27,5 @@ package struct InfoSections: Equatable, Sendable {
   }
 
   /// The requested sections, in their order.
-  package func selected() -> [String] { names.count == 1 ? names.filter(Self.order.contains) : Self.order.filter(names.contains) }
+  package func selected() -> [String] { names.count == 1 ? names : Self.order.filter(names.contains) }
 }
