@@ -1,29 +1,42 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-let language: [SwiftSetting] = [
+let settings: [SwiftSetting] = [
   .swiftLanguageMode(.v6),
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("MemberImportVisibility"),
   .enableUpcomingFeature("InternalImportsByDefault"),
 ]
-let settings: [SwiftSetting] = language + [.treatAllWarnings(as: .error)]
+
+// Optimizing a module takes three to five times as long as compiling it, so only hot modules are optimized: see Sources/README.md.
+// A manifest cannot say that of other packages. The project's scripts therefore pass -Onone for everything, and set TERN_OPTIMIZE_HOT_ONLY.
+// SwiftPM puts that option after a target's own, so hot targets pass -O, and what the driver would derive from it, to the frontend.
+let optimized: [String] = ["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"]
+let hot: [SwiftSetting] = settings + (Context.environment["TERN_OPTIMIZE_HOT_ONLY"] == nil ? [] : [.unsafeFlags(optimized)])
+// Of helpers that several modules contain, the linker keeps the first in the alphabet. So the names of cold modules come after TernPersistence.
+let cold: [SwiftSetting] = settings + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
+
+/// `TERN_PLANTED_BUGS=1 swift build …` compiles in the bugs that the simulator must find. No other build contains them.
+let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [] : [.define("TERN_PLANTED_BUGS")]
 
 /// The folders under Sources. RESP, Structures and Engine share one target, so that the optimizer sees the
 /// parser, the table and the commands as one module (no call on the hot path is left uninlined).
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
-  "CTern", "CLZ4", "Lua", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding", "Node", "Simulation", "Drivers", "Tern",
-  "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole",
+  "CTern", "CLua", "CLZ4", "Wire", "Lua", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding", "Settings",
+  "Storage",
+  "Node",
+  "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole",
 ]
 
-/// `TERN_PLANTED_BUGS=1 swift build …` compiles in the bugs that the simulator must find. No other build contains them.
-let plantable: [SwiftSetting] = settings + (Context.environment["TERN_PLANTED_BUGS"] == nil ? [] : [.define("TERN_PLANTED_BUGS")])
-
-func tern(_ folder: String, _ dependencies: [Target.Dependency], _ swiftSettings: [SwiftSetting] = settings) -> Target {
+func tern(_ folder: String, _ dependencies: [Target.Dependency], _ swiftSettings: [SwiftSetting], exclude: [String] = []) -> Target {
   .target(
-    name: folder.hasPrefix("Tern") ? folder : "Tern" + folder, dependencies: dependencies, path: "Sources/" + folder,
+    name: folder.hasPrefix("Tern") ? folder : "Tern" + folder, dependencies: dependencies, path: "Sources/" + folder, exclude: exclude,
     swiftSettings: swiftSettings)
+}
+
+func program(_ name: String, _ path: String, _ dependencies: [Target.Dependency], _ swiftSettings: [SwiftSetting] = cold) -> Target {
+  .executableTarget(name: name, dependencies: dependencies, path: path, swiftSettings: swiftSettings)
 }
 
 func tests(_ folder: String, _ dependencies: [Target.Dependency], _ swiftSettings: [SwiftSetting] = settings) -> Target {
@@ -45,6 +58,7 @@ let traitTools: [Target.Dependency] = [
 ]
 let lifecycle: Target.Dependency = .product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let signals: Target.Dependency = .product(name: "UnixSignals", package: "swift-service-lifecycle")
+let hummingbird: Target.Dependency = .product(name: "Hummingbird", package: "hummingbird")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 
 let package = Package(
@@ -66,13 +80,12 @@ let package = Package(
     .default(enabledTraits: ["Metrics"]),
     .trait(name: "Metrics", description: "Figures go to swift-metrics."),
     .trait(name: "Tracing", description: "Spans of what is forwarded, and of full syncs, go to swift-distributed-tracing."),
-    .trait(name: "TLS", description: "Encrypted connections. `tern-server` has them without this trait."),
+    .trait(name: "TLS", description: "Has no effect: TLS is always available."),
     .trait(name: "Configuration", description: "A node is set up from swift-configuration's ConfigReader."),
   ],
   dependencies: [
-    // Takes long to build, so the library needs it only for TLS and Hummingbird.
+    // Takes long to build, so the library needs it only for the console and Hummingbird.
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
-    .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.0"),
     .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.6.0"),
     .package(url: "https://github.com/apple/swift-metrics", from: "2.5.0"),
@@ -83,125 +96,137 @@ let package = Package(
   ],
   targets: [
     .target(name: "CTern", path: "Sources/CTern"),
+    .systemLibrary(name: "CLua", path: "Sources/CLua"),
     .systemLibrary(name: "CLZ4", path: "Sources/CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
-    .target(
-      name: "TernEngine", dependencies: ["CTern", "TernLua"], path: "Sources", exclude: otherFolders + ["README.md"],
-      sources: engineFolders,
-      swiftSettings: settings),
-    tern("Lua", ["CTern"]),
-    tern("Persistence", ["TernEngine", "CLZ4"]),
-    tern("Quorum", ["TernEngine"]),
-    tern("Replication", ["TernEngine", "TernQuorum"], plantable),
-    tern("Sentinel", ["TernEngine", "TernQuorum"], plantable),
-    tern("Sharding", ["TernEngine", "TernPersistence"]),
-    tern("Node", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication"], plantable),
-    tern("Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernNode", "TernSentinel"]),
-    tern("Drivers", ["TernNode", "TernSentinel", "TernSharding", "CTern"]),
-    tern(
-      "Tern",
-      ["TernDrivers", .target(name: "TernTLS", condition: .when(traits: ["TLS"])), logging, metrics, tracing, configuration, lifecycle]),
-    tern("TernTesting", ["Tern", "TernNode", "TernSimulation"]),
-    tern("TLS", ["TernDrivers", .product(name: "NIOSSL", package: "swift-nio-ssl")]),
-    // The web console. Not by Hummingbird: tern-server would take two minutes of processor time more to build.
-    .target(
-      name: "TernWeb",
-      dependencies: [
-        "TernDrivers", "TernPersistence", "TernNode", "TernSentinel", "TernEngine", "CTernPage", nio("NIOCore"), nio("NIOPosix"),
-        nio("NIOHTTP1"),
-      ],
-      path: "Sources/Web", exclude: ["Page"], swiftSettings: settings),
+    .target(name: "CTernOpenSSL", path: "Sources/TLS/Loader"),
     // What a browser loads.
     .target(name: "CTernPage", path: "Sources/Web/Page", exclude: ["assets"]),
-    tern("TernServices", ["Tern", logging, metrics, lifecycle]),
-    // The same for Swift programs, also in a Hummingbird application.
+    tern("Wire", [], hot),
+    tern("Lua", ["CLua"], hot),
+    .target(
+      name: "TernEngine", dependencies: ["CTern", "TernWire", "TernLua"], path: "Sources", exclude: otherFolders + ["README.md"],
+      sources: engineFolders, swiftSettings: hot),
+    tern("ServerCommands", ["TernEngine"], cold),
+    tern("Storage", ["TernWire", "CLZ4"], hot),
+    tern("Persistence", ["TernEngine", "TernStorage"], hot),
+    tern("Quorum", ["TernWire"], hot),
+    tern("Replication", ["TernWire", "TernQuorum"], hot + plants),
+    tern("Sentinel", ["TernWire", "TernQuorum"], cold + plants),
+    tern("Settings", ["TernWire", "TernQuorum", "TernReplication"], cold),
+    tern("Sharding", ["TernEngine", "TernPersistence"], hot),
     tern(
-      "TernConsole",
-      ["TernServices", "TernWeb", "TernDrivers", "TernNode", .product(name: "Hummingbird", package: "hummingbird"), lifecycle]),
-    tern("TernHummingbird", ["TernServices", .product(name: "Hummingbird", package: "hummingbird")]),
+      "Node", ["TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication"], hot + plants),
+    tern("Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernNode", "TernSentinel"], hot),
+    tern("Drivers", ["TernNode", "TernSentinel", "TernSharding", "CTern"], hot),
+    tern("TLS", ["TernDrivers", "CTernOpenSSL"], hot, exclude: ["Loader"]),
+    tern("Tern", ["TernDrivers", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot),
+    tern("TernTesting", ["Tern", "TernNode", "TernSimulation"], cold),
+    // The web console. Not by Hummingbird: tern-server would take two minutes of processor time more to build.
+    tern(
+      "Web",
+      [
+        "TernDrivers", "TernPersistence", "TernNode", "TernSentinel", "TernEngine", "CTernPage", nio("NIOCore"), nio("NIOPosix"),
+        nio("NIOHTTP1"),
+      ], cold, exclude: ["Page"]),
+    tern("TernServices", ["Tern", logging, metrics, lifecycle], hot),
+    // The same for Swift programs, also in a Hummingbird application.
+    tern("TernConsole", ["TernServices", "TernWeb", "TernDrivers", "TernNode", hummingbird, lifecycle], settings),
+    tern("TernHummingbird", ["TernServices", hummingbird], settings),
 
     // In this package, as they measure what has `package` access; the rest of Benchmarks/ is a package of its own.
-    .target(name: "TernMicro", dependencies: ["TernEngine", "TernPersistence"], path: "Benchmarks/Operations", swiftSettings: settings),
-    .executableTarget(name: "tern-jobs", dependencies: ["Tern", "TernServices"], path: "Benchmarks/Jobs", swiftSettings: settings),
-    .executableTarget(name: "tern-budget", dependencies: ["TernMicro", "Tern"], path: "Benchmarks/Budget", swiftSettings: settings),
+    .target(name: "TernMicro", dependencies: ["TernEngine", "TernPersistence"], path: "Benchmarks/Operations", swiftSettings: hot),
+    program("tern-jobs", "Benchmarks/Jobs", ["Tern", "TernServices"], settings),
+    program("tern-budget", "Benchmarks/Budget", ["TernMicro", "Tern"], hot),
 
     .target(
-      name: "SampleSupport", dependencies: [nio("NIOCore"), nio("NIOPosix"), "TernEngine"], path: "Samples/Support",
-      swiftSettings: settings),
+      name: "SampleSupport", dependencies: [nio("NIOCore"), nio("NIOPosix"), "TernWire"], path: "Samples/Support", swiftSettings: cold),
     .executableTarget(
       name: "tern-server",
       dependencies: ["CTern", "TernDrivers", "TernEngine", "TernNode", "TernPersistence", "TernSentinel", "TernTLS", "TernWeb"],
-      path: "Samples/tern-server", swiftSettings: settings),
-    .executableTarget(
-      name: "ThreeNodeCluster", dependencies: ["SampleSupport", "TernEngine", arguments, signals], path: "Samples/ThreeNodeCluster",
-      swiftSettings: settings),
-    .executableTarget(
-      name: "Counter", dependencies: ["SampleSupport", "TernEngine", arguments, signals], path: "Samples/Counter", swiftSettings: settings),
-    .executableTarget(
-      name: "Embedding", dependencies: ["Tern", logging, lifecycle, signals], path: "Samples/Embedding", swiftSettings: settings),
-    .executableTarget(
-      name: "Shop",
-      dependencies: ["Tern", "TernServices", "TernHummingbird", .product(name: "Hummingbird", package: "hummingbird"), logging, lifecycle],
-      path: "Samples/Shop", swiftSettings: settings),
-    .executableTarget(
-      name: "Trio", dependencies: ["Tern", "TernServices", logging, lifecycle, signals], path: "Samples/Trio", swiftSettings: settings),
+      path: "Samples/tern-server", swiftSettings: cold,
+      // It runs where Swift is not installed. --static-swift-stdlib would compile all modules again, with options that tests cannot use.
+      linkerSettings: [.unsafeFlags(["-static-stdlib"], .when(platforms: [.linux], configuration: .release))]),
+    program("ThreeNodeCluster", "Samples/ThreeNodeCluster", ["SampleSupport", "TernWire", arguments, signals]),
+    program("Counter", "Samples/Counter", ["SampleSupport", arguments, signals]),
+    program("Embedding", "Samples/Embedding", ["Tern", logging, lifecycle, signals]),
+    program("Shop", "Samples/Shop", ["Tern", "TernServices", "TernHummingbird", hummingbird, logging, lifecycle], settings),
+    program("Trio", "Samples/Trio", ["Tern", "TernServices", logging, lifecycle, signals]),
+    // Also a package of its own, for users to copy. Here it shares the tests' build.
+    program("CounterService", "Samples/CounterService/Sources/CounterService", ["Tern", hummingbird], [.swiftLanguageMode(.v6)]),
 
-    // Real redis-servers, which tests compare with, and temporary directories.
+    // Real redis-servers, which tests compare with, temporary directories, and virtual time.
     .target(name: "TestSupport", dependencies: ["TernEngine"], path: "Tests/Support", swiftSettings: settings),
+    .target(
+      name: "VirtualClock", dependencies: ["Tern", "TernDrivers", "TestSupport"], path: "Tests/VirtualClock", swiftSettings: settings),
     .testTarget(
       name: "LuaTests", dependencies: ["TernLua"], path: "Tests/LuaTests", exclude: ["Programs"], swiftSettings: settings),
     tests("RESPTests", ["TernEngine"]),
     tests("StructuresTests", ["TernEngine"]),
-    tests("EngineTests", ["TernEngine", "TestSupport"]),
+    tests("EngineTests", ["TernEngine", "TernServerCommands", "TestSupport"]),
     .target(name: "FuzzTargets", dependencies: ["TernPersistence"], path: "Tests/Fuzz/Targets", swiftSettings: settings),
-    .executableTarget(name: "tern-fuzz", dependencies: ["FuzzTargets"], path: "Tests/Fuzz/Run", swiftSettings: settings),
+    program("tern-fuzz", "Tests/Fuzz/Run", ["FuzzTargets"], settings),
     tests("PersistenceTests", ["TernPersistence", "FuzzTargets", "TestSupport"]),
     .target(
       name: "SimulationTrials", dependencies: ["TernReplication", "TernSentinel", "TernSimulation", "TernNode"],
       path: "Tests/Simulate/Trials",
       swiftSettings: settings),
-    tests("ReplicationTests", ["TernQuorum", "TernReplication", "SimulationTrials", "TestSupport"], plantable),
+    tests("ReplicationTests", ["TernQuorum", "TernReplication", "SimulationTrials", "TestSupport"], settings + plants),
     tests("QuorumTests", ["TernQuorum"]),
     tests("SentinelTests", ["TernQuorum", "TernSentinel"]),
     tests("NodeTests", ["TernNode", "TestSupport"]),
     tests("DifferentialTests", ["TernNode", "TestSupport"]),
-    .executableTarget(
-      name: "tern-simulate", dependencies: ["TernSimulation", "TernReplication", "SimulationTrials"], path: "Tests/Simulate/Run",
-      swiftSettings: settings),
+    program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials"]),
     tests("SimulationTests", ["TernSimulation", "TernNode", "SimulationTrials"]),
     tests("DriversTests", ["TernDrivers", "CTern", "TestSupport", nio("NIOConcurrencyHelpers")]),
-    tests("TernTests", ["Tern", "TernTesting"] + traitTools),
-    .executableTarget(
-      name: "tern-member", dependencies: ["Tern", logging, lifecycle, signals], path: "Tests/Member", swiftSettings: settings),
+    tests("TernTests", ["Tern", "TernTesting", "VirtualClock"] + traitTools),
+    program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),
     // The slots, and clusters of real redis-servers.
     tests("ClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),
     // Compiled as a program of somebody else: it sees what is public, and may use what is deprecated.
     .testTarget(
-      name: "APITests", dependencies: ["Tern", "TernTesting"], path: "Tests/APITests", packageAccess: false,
-      swiftSettings: language),
-    tests(
-      "InteropTests",
-      [
-        "TernEngine", "Tern", "SampleSupport", "TestSupport", "tern-server", "tern-member", "ThreeNodeCluster", "Counter", "Embedding",
-        "Shop", "Trio", nio("NIOCore"), nio("NIOPosix"),
-      ]),
+      name: "APITests", dependencies: ["Tern", "TernTesting"], path: "Tests/APITests", packageAccess: false, swiftSettings: settings),
+    // It starts tern-server and the samples, which every build of the tests includes.
+    tests("InteropTests", ["TernEngine", "Tern", "TernServices", "SampleSupport", "TestSupport", nio("NIOCore"), nio("NIOPosix")]),
     tests("TLSTests", ["TernTLS", "TernDrivers", "TernNode", "TernEngine", "TestSupport"]),
     .target(
       name: "ServiceTrials", dependencies: ["TernEngine", "Tern", "TernServices", "TernTesting"], path: "Tests/Simulate/Services",
       swiftSettings: settings),
-    .executableTarget(
-      name: "tern-service-trials", dependencies: ["ServiceTrials"], path: "Tests/Simulate/ServiceRun", swiftSettings: settings),
-    tests("TernServicesTests", ["TernServices", "TernTesting", "ServiceTrials", logging, lifecycle]),
-    tests("TernHummingbirdTests", ["TernHummingbird", "TernTesting", .product(name: "HummingbirdTesting", package: "hummingbird")]),
+    program("tern-service-trials", "Tests/Simulate/ServiceRun", ["ServiceTrials"]),
+    tests("TernServicesTests", ["TernServices", "TernTesting", "ServiceTrials", "TestSupport", "VirtualClock", logging, lifecycle]),
+    // Instead of HummingbirdTesting, which would add an HTTP client and BoringSSL to the build.
+    .target(name: "RouterClient", dependencies: [hummingbird, nio("NIOEmbedded")], path: "Tests/RouterClient", swiftSettings: settings),
+    tests("TernHummingbirdTests", ["TernHummingbird", "TernTesting", "RouterClient"]),
     tests(
       "TernConsoleTests",
       [
-        "TernConsole", "TernWeb", "Tern", "TernServices", "TernDrivers", "TernNode", "TernEngine", nio("NIOCore"), nio("NIOPosix"),
-        .product(name: "HummingbirdTesting", package: "hummingbird"), logging, lifecycle,
+        "TernConsole", "TernWeb", "Tern", "TernServices", "TernDrivers", "TernNode", "TernEngine", "RouterClient", nio("NIOCore"),
+        nio("NIOPosix"), logging, lifecycle,
       ]),
     tests("ArchitectureTests", []),
   ]
 )
+
+// `TERN_TARGETS="tern-server Counter"` leaves out everything that these targets do not need, including other packages. One `swift build` then
+// builds them all, whereas --product takes a single name.
+if let wanted: [Substring] = Context.environment["TERN_TARGETS"]?.split(separator: " ") {
+  var targets: [String] = wanted.map(String.init)
+  var packages: Set<String> = []
+  var visited: Set<String> = []
+  while let name: String = targets.popLast() {
+    guard visited.insert(name).inserted else { continue }
+    for dependency in package.targets.first(where: { $0.name == name })?.dependencies ?? [] {
+      if case .byNameItem(let name, _) = dependency { targets.append(name) }
+      if case .productItem(_, let name?, _, _) = dependency { packages.insert(name) }
+    }
+  }
+  package.targets.removeAll { !visited.contains($0.name) }
+  package.products.removeAll { !($0 is Product.Executable && visited.contains($0.name)) }
+  package.dependencies.removeAll { dependency in
+    guard case .sourceControl(_, let location, _) = dependency.kind else { return false }
+    return !packages.contains { location.hasSuffix("/" + $0) }
+  }
+}
 
 // `TERN_TEST_TARGETS="LuaTests EngineTests"` leaves out the other tests, and so everything that only they need.
 if let wanted: [Substring] = Context.environment["TERN_TEST_TARGETS"]?.split(separator: " ") {

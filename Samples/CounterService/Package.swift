@@ -13,6 +13,6 @@ let package = Package(
     .executableTarget(
       name: "CounterService",
       dependencies: [.product(name: "Tern", package: "tern"), .product(name: "Hummingbird", package: "hummingbird")],
-      swiftSettings: [.swiftLanguageMode(.v6), .treatAllWarnings(as: .error)])
+      swiftSettings: [.swiftLanguageMode(.v6)])
   ]
 )

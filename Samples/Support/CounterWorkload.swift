@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// A client that increments a counter at a steady rate, across failovers.
 ///

@@ -1,5 +1,5 @@
 import NIOCore
-import TernEngine
+import TernWire
 
 /// What `RedisConnection` hands to its pipeline.
 enum RESPClientRequest: Sendable {

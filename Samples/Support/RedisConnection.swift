@@ -1,6 +1,6 @@
 import NIOCore
 import NIOPosix
-package import TernEngine
+package import TernWire
 
 /// A small RESP2 client: one connection, commands pipelined in the order of the calls, every wait bounded.
 ///

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// The messages of a connection's channels and patterns. The sequence throws a `RedisClientError` when the connection ends; the connection
 /// is closed when iteration stops.

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Finds the master of a group through its sentinels, like other Redis clients: it asks any sentinel for the address, connects, and asks
 /// the server for its role, because the sentinel's information may be outdated.

@@ -1,6 +1,6 @@
 import Foundation
 import SampleSupport
-import TernEngine
+import TernWire
 
 /// The six configuration files. Existing files are kept, because the servers rewrite them: sentinels store all their state, and data
 /// servers store whom they follow since the last failover.

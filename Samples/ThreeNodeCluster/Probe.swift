@@ -1,5 +1,5 @@
 import SampleSupport
-import TernEngine
+import TernWire
 
 /// The status that a data server reports.
 struct RedisStatus: Sendable {

@@ -16,7 +16,7 @@ enum FileChecks {
       ProcessLog.write("Usage: redis-check-rdb <rdb-file-name>\n", to: STDERR_FILENO)
       return 1
     }
-    var check = RDBCheck(now: HostClock.wallMilliseconds()) { say($0) }
+    var check = RDBCheck(now: HostClock.system.wallMilliseconds()) { say($0) }
     return check.check(PosixFileSystem(), path: path) ? 0 : 1
   }
 
@@ -43,7 +43,7 @@ enum FileChecks {
       say("Usage: redis-check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>")
       return 1
     }
-    let check = AOFCheck(PosixFileSystem(), repair: repair, now: HostClock.wallMilliseconds(), confirm: confirm) { say($0) }
+    let check = AOFCheck(PosixFileSystem(), repair: repair, now: HostClock.system.wallMilliseconds(), confirm: confirm) { say($0) }
     return check.check(path) ? 0 : 1
   }
 

@@ -34,7 +34,7 @@ final class ProcessLog: LogSink {
   }
 
   func log(_ level: LogLevel, _ role: LogLine.Role, _ text: String) {
-    let now = HostClock.wallMilliseconds()
+    let now = HostClock.system.wallMilliseconds()
     let line = LogLine.format(
       pid: processID, role: role, milliseconds: now, utcOffsetSeconds: HostClock.utcOffsetSeconds(at: now), level: level, text)
     write(line + "\n")

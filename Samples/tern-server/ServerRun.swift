@@ -27,7 +27,7 @@ final class ServerRun: @unchecked Sendable {
   /// Shown if the server was started by hand.
   private let progress: TerminalProgress?
   private var host: NodeHost?
-  private var startedAt = HostClock.monotonicNanoseconds()
+  private var startedAt = HostClock.system.monotonicNanoseconds()
 
   init(_ launch: LaunchArguments, _ environment: ConfigurationEnvironment, _ supervisor: Supervisor, _ arguments: [String]) {
     self.launch = launch
@@ -156,7 +156,7 @@ final class ServerRun: @unchecked Sendable {
     options.isServerProcess = true
     options.environment = environment
     options.log = log
-    options.tls = BoringLibrary()
+    options.tls = OpenSSLLibrary()
     options.restartWatchdog = { CrashReport.restartWatchdog(milliseconds: $0) }
     options.onShutdown = { [self] status in end(status) }
     options.onRestart = { [self] milliseconds, isClean in restart(after: milliseconds, isClean: isClean) }

@@ -152,7 +152,7 @@ package final class Engine {
   package var debugExtension: ((Call) throws(CommandError) -> Bool)?
   @exclusivity(unchecked) var tombs: [Tomb] = []
   /// The number of keys that were freed after the command that removed them, and of large values.
-  var lazilyFreed = 0
+  @exclusivity(unchecked) var lazilyFreed = 0
   var retired: [KeyTable] = []
   /// The number of nested EXECs; 1 during one.
   @exclusivity(unchecked) var transactionDepth = 0
@@ -474,7 +474,7 @@ package struct EngineStatistics: Sendable {
   package var queryLimitDisconnections: Int64 = 0
   package init() {}
 
-  mutating func noteError(_ code: some StringProtocol) {
+  package mutating func noteError(_ code: some StringProtocol) {
     errorReplies += 1
     if let i = errors.firstIndex(where: { $0.code == code }) {
       errors[i].count += 1

@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 /// A Lua 5.1 interpreter as Redis's scripts see it. This comment is its whole interface; everything else in the module is internal.
 ///

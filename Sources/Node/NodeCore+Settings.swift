@@ -106,7 +106,7 @@ extension NodeCore {
       return .failed(name, "Unable to listen on this port. Check server logs.")
     }
     if changed.contains("bind") { return .failed("bind", "Failed to bind to specified addresses.") }
-    let name = changed.first { $0.hasPrefix("tls-") } ?? "tls-cert-file"
+    let name = changed.first(where: Directive.concernsTLS) ?? "tls-cert-file"
     return .failed(name, "Unable to update TLS configuration. Check server logs.")
   }
 

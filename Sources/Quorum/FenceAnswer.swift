@@ -1,4 +1,4 @@
-package import TernEngine
+package import TernWire
 
 /// How far a member's data go: first whose leadership they are from, then how many bytes. The greatest position in a set that meets every
 /// quorum includes every acknowledged write.
@@ -42,18 +42,13 @@ package struct FenceAnswer: Hashable, Sendable {
   // MARK: the reply
 
   /// `[history epoch, offset, trusted, boots, number of members, copies, keys, version of the members, their names, last led epoch or 0]`
-  package func write(to reply: ReplyBuffer) {
-    reply.array(10)
-    reply.integer(Int64(clamping: position.historyEpoch))
-    reply.integer(position.offset)
-    reply.integer(isTrusted ? 1 : 0)
-    reply.integer(Int64(clamping: boots))
-    reply.integer(membership.names.count)
-    reply.integer(membership.copies)
-    reply.integer(keys)
-    reply.bulk("\(membership.version)")
-    reply.bulk(membership.names.joined(separator: ","))
-    reply.integer(Int64(clamping: lastLed ?? 0))
+  package var reply: RESPValue {
+    .array([
+      .integer(Int64(clamping: position.historyEpoch)), .integer(position.offset), .integer(isTrusted ? 1 : 0),
+      .integer(Int64(clamping: boots)), .integer(Int64(membership.names.count)), .integer(Int64(membership.copies)), .integer(Int64(keys)),
+      .bulkString(Array("\(membership.version)".utf8)), .bulkString(Array(membership.names.joined(separator: ",").utf8)),
+      .integer(Int64(clamping: lastLed ?? 0)),
+    ])
   }
 
   /// nil for anything that `write` does not produce. Later versions may append fields.

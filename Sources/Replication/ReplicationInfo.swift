@@ -1,4 +1,4 @@
-package import TernEngine
+package import TernWire
 
 /// What INFO replication and ROLE print, with the names and in the order of Redis 7.0.
 package struct ReplicationInfo {

@@ -1,3 +1,5 @@
+package import TernEngine
+
 /// An error reply after which nothing was applied, and another attempt can succeed.
 package enum Redirection: Hashable, Sendable {
   /// The slot belongs to another server from now on.

@@ -16,7 +16,7 @@ package import TernWeb
 /// let services = ServiceGroup(services: [node, Console(node)], logger: logger)
 /// ```
 ///
-/// In a Hummingbird application it can share the application's port: see ``Hummingbird/RouterMethods/addConsole(_:at:)``.
+/// In a Hummingbird application it can share the application's port: see `RouterMethods.addConsole(_:at:)`.
 ///
 /// Nothing of it is on the node's port, and a program without this product does not contain it.
 public final class Console: Service, Sendable {
@@ -72,7 +72,7 @@ public final class Console: Service, Sendable {
 
   /// Serves the console until the service shuts down.
   ///
-  /// - Throws: ``TernError/Code/addressUnavailable`` if the port cannot be opened, or if strangers could use it without a password.
+  /// - Throws: `addressUnavailable` if the port cannot be opened, or if strangers could use it without a password.
   public func run() async throws {
     var server: WebServer?
     if let port = configuration.port {

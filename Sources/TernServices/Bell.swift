@@ -1,4 +1,5 @@
 internal import Synchronization
+internal import Tern
 
 /// Wakes one waiter before its time.
 final class Bell: Sendable {
@@ -18,9 +19,9 @@ final class Bell: Sendable {
   }
 
   /// Returns when the bell rings, if it has rung since the last call, or after `limit`.
-  func wait(for limit: Duration) async {
+  func wait(for limit: Duration, on clock: TaskClock) async {
     let timer = Task { [self] in
-      guard (try? await Task.sleep(for: limit)) != nil else { return }
+      guard (try? await clock.sleep(for: limit)) != nil else { return }
       ring()
     }
     await withCheckedContinuation { continuation in

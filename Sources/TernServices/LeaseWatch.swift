@@ -46,9 +46,8 @@ package struct LeaseWatch: Sendable {
 final class LeaseWatches: Sendable {
   private let watch = Mutex(LeaseWatch())
 
-  func isAbandoned(_ name: Bytes, _ mark: LeaseMark, lease: Duration) -> Bool {
-    let now = Uptime.now
-    return watch.withLock { $0.isAbandoned(name, mark, lease: lease, at: now) }
+  func isAbandoned(_ name: Bytes, _ mark: LeaseMark, lease: Duration, at now: Duration) -> Bool {
+    watch.withLock { $0.isAbandoned(name, mark, lease: lease, at: now) }
   }
 
   func forget(_ name: Bytes) { watch.withLock { $0.forget(name) } }

@@ -18,6 +18,8 @@ public struct Services: Sendable {
   let cluster: ClusterKeyspace?
   let coder: any ValueCoder
   let logger: Logger?
+  /// For leases and pauses.
+  let clock: TaskClock
   let leases = LeaseWatches()
   let figures = ServiceFigures()
   /// The queues that were created from these services, with those of recurring tasks.
@@ -52,6 +54,7 @@ public struct Services: Sendable {
     self.cluster = cluster
     self.coder = coder
     self.logger = logger
+    clock = (node as? Node)?.clock ?? .system
   }
 
   /// - Parameter kind: the type of `name`: `queue`, `lock` …
@@ -75,12 +78,6 @@ public struct Services: Sendable {
   private static func leader(
     of store: some KeyspaceTransacting, _ limit: Duration?, _ durability: Node.Durability?
   ) -> any KeyspaceLeading { store.leader(database: 0, within: limit, durability: durability) }
-}
-
-/// A steady clock, which never jumps. Its times cannot be compared with those of other processes.
-enum Uptime {
-  private static let start = ContinuousClock.now
-  static var now: Duration { start.duration(to: .now) }
 }
 
 /// Random names that are unique in the cluster.

@@ -5,7 +5,7 @@ import Testing
   private func sources() throws -> [SourceText] {
     let files = Repository.swiftFiles(in: "Sources")
     // Were the path wrong, no file would be found, and every rule would hold.
-    try #require(files.contains("Sources/RESP/RESPValue.swift"))
+    try #require(files.contains("Sources/Wire/RESPValue.swift"))
     return try files.map { SourceText(path: $0, text: try Repository.text($0)) }
   }
 
@@ -84,7 +84,7 @@ import Testing
   @Test(
     arguments: [
       ("RESP", "// import Foundation"), ("RESP", "let text = \"import Foundation\""), ("Structures", "import CTern"),
-      ("Engine", "internal import Synchronization"), ("Persistence", "import CLZ4"), ("Node", "package import TernReplication"),
+      ("Engine", "internal import Synchronization"), ("Storage", "import CLZ4"), ("Node", "package import TernReplication"),
       ("Drivers", "import NIOCore"), ("Drivers", "package import TernNode"), ("Tern", "public import Logging"),
       ("TernTesting", "import TernSimulation"), ("Engine", "func important(import value: Int) {}"),
     ])
@@ -97,6 +97,7 @@ import Testing
       ("Tern", "  default: fatalError(\"no\")"), ("Drivers", "let a = try! f()"), ("Tern", "let a = 1 // TODO later"),
       ("RESP", "/// FIXME"), ("Engine", "let clock = ContinuousClock()"), ("Sentinel", "let n = Int.random(in: 0..<3)"),
       ("Replication", "try await Task.sleep(for: .seconds(1))"), ("Simulation", "let one = list.randomElement()"),
+      ("TernServices", "try await Task.sleep(for: pause)"),
     ])
   func `a broken house rule is found`(folder: String, text: String) {
     #expect(HouseRules.violations(in: SourceText(path: "Sources/\(folder)/File.swift", text: text)).count == 1)

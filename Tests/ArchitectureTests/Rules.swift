@@ -10,18 +10,24 @@ struct Violation: Hashable, CustomStringConvertible {
 enum ImportRules {
   /// Below Drivers: these modules and nothing else. No NIO, no Foundation, no Dispatch, no C library, no clock.
   static let onlyThese: [String: Set<String>] = [
+    "Wire": [],
     // One target, TernEngine; between its folders there is nothing to import.
     "RESP": ["CTern", "Synchronization"],
     "Structures": ["CTern", "Synchronization"],
-    "Engine": ["CTern", "TernLua", "Synchronization"],
+    "Engine": ["CTern", "TernWire", "TernLua", "Synchronization"],
     // Scripts: nothing of the engine, so that a fault there has little to reach.
-    "Lua": ["CTern", "Synchronization"],
-    "Persistence": ["TernEngine", "CLZ4", "Synchronization"],
-    "Quorum": ["TernEngine", "Synchronization"],
-    "Replication": ["TernEngine", "TernQuorum", "Synchronization"],
-    "Sentinel": ["TernEngine", "TernQuorum", "Synchronization"],
+    "Lua": ["CLua", "Synchronization"],
+    "ServerCommands": ["TernEngine"],
+    "Storage": ["TernWire", "CLZ4", "Synchronization"],
+    "Persistence": ["TernEngine", "TernStorage", "Synchronization"],
+    "Quorum": ["TernWire", "Synchronization"],
+    "Replication": ["TernWire", "TernQuorum", "Synchronization"],
+    "Sentinel": ["TernWire", "TernQuorum", "Synchronization"],
     "Sharding": ["TernEngine", "TernPersistence", "Synchronization"],
-    "Node": ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "Synchronization"],
+    "Settings": ["TernWire", "TernQuorum", "TernReplication"],
+    "Node": [
+      "TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication", "Synchronization",
+    ],
     "Simulation": [
       "TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernSentinel", "TernNode", "Synchronization",
     ],
@@ -40,7 +46,7 @@ enum ImportRules {
   ]
 
   /// C targets, which have no Swift.
-  static let foldersWithoutSwift: Set<String> = ["CTern", "CLZ4"]
+  static let foldersWithoutSwift: Set<String> = ["CTern", "CLua", "CLZ4"]
 
   static func violations(in source: SourceText) -> [Violation] {
     let folder = source.folder
@@ -70,6 +76,8 @@ enum HouseRules {
   static let hiddenInputs = [
     "ContinuousClock", "SuspendingClock", "Task.sleep", "SystemRandomNumberGenerator", ".randomElement()", ".shuffled()", ".shuffle()",
   ]
+  /// Services must follow virtual time in tests.
+  static let systemTime: [String] = ["ContinuousClock", "SuspendingClock", "Task.sleep"]
 
   static func violations(in source: SourceText) -> [Violation] {
     var found: [Violation] = []
@@ -77,6 +85,9 @@ enum HouseRules {
       func report(_ reason: String) { found.append(Violation(path: source.path, line: line.number, reason: reason)) }
       for word in traps where line.code.contains(word) { report("\(word) is not allowed in Sources") }
       for word in leftovers where line.text.contains(word) { report("\(word) is not allowed in Sources") }
+      if source.folder == "TernServices" {
+        for word in systemTime where line.code.contains(word) { report("\(word) ignores the node's clock; use Services.clock") }
+      }
       guard ImportRules.onlyThese[source.folder] != nil else { continue }
       for word in hiddenInputs where line.code.contains(word) { report("\(word) is a hidden input below Drivers; pass it in") }
       if line.code.contains(".random(in:"), !line.code.contains("using:") { report("randomness below Drivers must be passed in (using:)") }

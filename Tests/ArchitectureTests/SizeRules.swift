@@ -6,9 +6,9 @@ enum SizeRules {
 
   /// Types with more stored properties, each with its reason.
   static let reasons: [String: String] = [
-    "Sources/Node/Configuration/Configuration.swift Configuration": "one for each directive of redis.conf",
+    "Sources/Settings/Configuration.swift Configuration": "one for each directive of redis.conf",
     "Sources/Tern/Node/NodeConfiguration.swift Configuration": "one for each subject that a program may want to set",
-    "Sources/Node/Configuration/TLSSettings.swift TLSSettings": "one for each tls- directive",
+    "Sources/Settings/TLSSettings.swift TLSSettings": "one for each tls- directive",
     "Sources/Engine/Engine.swift EngineSettings": "one for each directive that the engine reads",
     "Sources/Engine/Engine.swift EngineStatistics": "one for each counter of INFO",
     "Sources/Engine/Engine.swift Engine": "the parts of the engine; they share one object, so that a command needs no second lookup",

@@ -195,7 +195,7 @@ import Testing
     let address = await problem { _ = try await ClusterKeyspace(["nonsense"]) }
     #expect(address?.code == .configuration && address?.message.contains("nonsense") == true)
 
-    let server = try RedisServer(["--requirepass", "secret"], port: try FreePorts.find(1)[0])
+    let server = try RedisServer(["--requirepass", "secret"], port: try FreePorts.one())
     let login = await problem { _ = try await ClusterKeyspace(["127.0.0.1:\(server.port)"], password: "wrong") }
     #expect(login?.code == .refused && login?.message.contains("WRONGPASS") == true)
 
@@ -206,10 +206,28 @@ import Testing
     #expect(slot?.code == .unavailable && slot?.message.contains("12182") == true)
   }
 
+  @Test func `a client needs no certificate, and refuses a server with another name`() async throws {
+    let certificates: TestCertificates = try TestCertificates()
+    try certificates.make("server", hosts: "DNS:localhost")
+    let port: Int = try FreePorts.one()
+    let server: RedisServer = try RedisServer([
+      "--tls-port", "\(port)", "--tls-cert-file", certificates.certificate("server"), "--tls-key-file", certificates.key("server"),
+      "--tls-auth-clients", "no", "--bind", "127.0.0.1",
+    ])
+    var tls: Node.Configuration.TLS = .client(authority: certificates.authority)
+    try await ClusterKeyspace(["localhost:\(port)"], tls: tls).set("a", 1)
+    for (host, tls, reason) in [("127.0.0.1", tls, "is not for 127.0.0.1"), ("localhost", .client(), "certificate verify failed")] {
+      await #expect { try await ClusterKeyspace(["\(host):\(port)"], tls: tls, limit: .zero) } throws: { "\($0)".contains(reason) }
+    }
+    tls.nameCheck = .never
+    try await ClusterKeyspace(["127.0.0.1:\(port)"], tls: tls).increment("a")
+    #expect(try server.call("GET", "a").text == "2")
+  }
+
   @Test func `one encrypted server works as well, until its memory is full or the password changes`() async throws {
     let certificates = try TestCertificates()
     for name in ["server", "client"] { try certificates.make(name) }
-    let port = try FreePorts.find(1)[0]
+    let port = try FreePorts.one()
     let server = try RedisServer([
       "--tls-port", "\(port)", "--tls-cert-file", certificates.certificate("server"), "--tls-key-file", certificates.key("server"),
       "--tls-ca-cert-file", certificates.authority,

@@ -140,7 +140,7 @@ import Testing
   }
 
   @Test func `a target that cannot hold the data is refused by name`() async throws {
-    let target = try RedisServer(port: try FreePorts.find(1)[0])
+    let target = try RedisServer(port: try FreePorts.one())
     try target.call("SET", "theirs", "1")
     let directory = try TemporaryDirectory()
     let node = try started(in: directory)
@@ -153,7 +153,7 @@ import Testing
   }
 
   @Test func `a target that comes back empty takes nothing away, and can be given up`() async throws {
-    let port = try FreePorts.find(1)[0]
+    let port = try FreePorts.one()
     let target = try RedisServer(port: port)
     let directory = try TemporaryDirectory()
     let node = try started(in: directory)
@@ -174,7 +174,7 @@ import Testing
   }
 
   @Test func `a target that is full, or has another password, delays changes and loses none`() async throws {
-    let target = try RedisServer(port: try FreePorts.find(1)[0])
+    let target = try RedisServer(port: try FreePorts.one())
     let directory = try TemporaryDirectory()
     let node = try started(in: directory)
     defer { node.stop() }

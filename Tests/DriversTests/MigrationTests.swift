@@ -12,7 +12,7 @@ import Testing
   init() throws {
     server = try TestHost()
     client = try TestClient(port: server.port)
-    target = try RedisServer(port: try FreePorts.find(1)[0])
+    target = try RedisServer(port: try FreePorts.one())
   }
 
   private func migrate(_ key: String, database: Int = 0, _ options: String...) throws -> String? {

@@ -89,7 +89,7 @@ import Testing
     #expect(test.ask("RANDOMKEY") == "k")
   }
 
-  @Test func `a whole SCAN gives every key that stays once or more, and takes out the expired ones it passes`() {
+  @Test func `a whole SCAN gives every key that stays once or more, and takes out the expired ones it passes`() throws {
     let test = TestEngine()
     for i in 0..<2000 { test.ask("SET key:\(i) v") }
     for i in 0..<500 { test.ask("SET old:\(i) v PX 5") }
@@ -98,7 +98,7 @@ import Testing
     var cursor = "0"
     var calls = 0
     repeat {
-      guard case .array(let reply) = test.send("SCAN", cursor, "COUNT", "17", "MATCH", "*[02468]") else { return }
+      let reply: [RESPValue] = try #require(test.send("SCAN", cursor, "COUNT", "17", "MATCH", "*[02468]").elements)
       cursor = reply[0].text ?? "0"
       seen.formUnion(reply[1].elements?.compactMap(\.text) ?? [])
       calls += 1
@@ -125,7 +125,7 @@ import Testing
 
   @Test func `a cycle whose time is up leaves the rest to the next, and forgets nothing`() {
     let clock = Atomic<Int64>(0)
-    let engine = Engine(commands: EngineCommands.all, random: SplitMix64(seed: 1), now: 1000) {
+    let engine = Engine(commands: TestEngine.commands, random: SplitMix64(seed: 1), now: 1000) {
       clock.wrappingAdd(100, ordering: .relaxed).newValue
     }
     let session = engine.openSession(address: "", localAddress: "")

@@ -22,7 +22,7 @@ struct LongReadTests {
   }
 
   private func run(_ read: LongRead) -> LongRead.Outcome {
-    read.run(CommandTable(Scripting.snapshotCommands(EngineCommands.all)), monotonicNanoseconds: server.engine.monotonicNanoseconds)
+    read.run(CommandTable(Scripting.snapshotCommands(TestEngine.commands)), monotonicNanoseconds: server.engine.monotonicNanoseconds)
   }
 
   @Test func `a restricted user's script stays where its keys are checked`() {

@@ -2,12 +2,14 @@ import TestSupport
 import Testing
 
 @testable import TernEngine
+@testable import TernServerCommands
 
 /// COMMAND for these families, compared with redis-server.
 @Suite(.serialized)
 struct ServerCommandTableTests {
   private static let families: [[CommandSpec]] = [
-    ConnectionCommands.all, ClientCommands.all, PubSubCommands.all, TransactionCommands.all, IntrospectionCommands.all, ServerCommands.all,
+    ConnectionCommands.all, ClientCommands.all, PubSubCommands.all, TransactionCommands.all, IntrospectionCommands.all,
+    ServerCommands.all + AccessCommands.all,
     SlowlogCommands.all, DebugCommands.all,
   ]
   @Test func `new names may be alike at both ends, and the declared ones stay known to the log`() throws {

@@ -12,7 +12,7 @@ final class ServerTestEngine {
   init(databases: Int = 16, extra: [CommandSpec] = []) {
     let ticks = Mutex<Int64>(0)
     engine = Engine(
-      databases: databases, commands: EngineCommands.all + extra, random: SplitMix64(seed: 7), now: now,
+      databases: databases, commands: TestEngine.commands + extra, random: SplitMix64(seed: 7), now: now,
       monotonicNanoseconds: {
         ticks.withLock {
           $0 += 1000

@@ -1,9 +1,12 @@
+import TernServerCommands
 import Testing
 
 @testable import TernEngine
 
 /// An engine with a fixed random source and a virtual clock, spoken to in bytes as a connection does.
 final class TestEngine {
+  static let commands: [CommandSpec] = EngineCommands.all + AdministrationCommands.all
+
   let engine: Engine
   /// Milliseconds since 1970.
   var now: Int64 = 1_700_000_000_000
@@ -13,7 +16,7 @@ final class TestEngine {
 
   init(seed: UInt64 = 1, logging: Bool = true) {
     engine = Engine(
-      commands: EngineCommands.all, random: SplitMix64(seed: seed), now: now,
+      commands: TestEngine.commands, random: SplitMix64(seed: seed), now: now,
       monotonicNanoseconds: { 0 })
     engine.log.isActive = logging
     session = engine.openSession(address: "127.0.0.1:1", localAddress: "127.0.0.1:2")

@@ -175,8 +175,7 @@ extension ServerDifferentialTests {
       let link = try real.connect()
       let client = ours.connect()
       clients.append((client, link))
-      guard case .integer(let id) = try link.value(["CLIENT", "ID"]) else { return }
-      realIDs.append(id)
+      realIDs.append(try #require(link.value(["CLIENT", "ID"]).integerValue))
     }
     func run(_ script: (ours: String, real: String)) throws {
       for (line, realLine) in zip(script.ours.split(separator: "\n"), script.real.split(separator: "\n")) {

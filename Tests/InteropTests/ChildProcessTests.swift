@@ -14,7 +14,7 @@ import Testing
     let directory = try TemporaryDirectory()
     let log = directory.file("log")
     // An open socket of ours, such as NIO makes: a child that had it too would keep the port taken.
-    let port = try await TestPorts.free()
+    let port = try FreePorts.one()
     let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).bind(host: "127.0.0.1", port: port).get()
     let child = try shell("echo started; exec sleep 30", log: log)
     _ = try await waitUntil("the child to start", within: .seconds(10)) { () -> Attempt<Bool> in

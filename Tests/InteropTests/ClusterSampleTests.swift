@@ -26,8 +26,8 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   }
 }
 
-/// `ThreeNodeCluster` as a user runs it. Six or seven processes each: one test at a time.
-@Suite(.serialized, .timeLimit(.minutes(15))) struct ClusterSampleTests {
+/// `ThreeNodeCluster` as a user runs it. Six or seven processes each.
+@Suite(.timeLimit(.minutes(15))) struct ClusterSampleTests {
   /// The sample, in its own folder and on its own ports.
   private struct Run {
     let child: ChildProcess
@@ -73,7 +73,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
     pairing: ClusterPairing
   ) async throws {
     let directory = try TemporaryDirectory()
-    let port = try await TestPorts.free(6)
+    let port = try FreePorts.consecutive(6)
     let first = try Run(try pairing.arguments() + ["--kill-master", "--failover-timeout", "5000"], in: directory, port: port)
     #expect(try await first.exit(within: .seconds(200)) == .exited(0), "\(first.log)")
     #expect(first.log.contains("6 written, 0 kept"))
@@ -90,7 +90,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
 
   @Test func `SIGINT ends the sample and its six processes`() async throws {
     let directory = try TemporaryDirectory()
-    let port = try await TestPorts.free(6)
+    let port = try FreePorts.consecutive(6)
     let run = try Run(["--server", "redis-server"], in: directory, port: port)
     try await run.wrote("the cluster is complete", within: .seconds(120))
     run.child.signal(SIGINT)
@@ -102,7 +102,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
 
   @Test func `kill -9 of the sample leaves no process either`() async throws {
     let directory = try TemporaryDirectory()
-    let port = try await TestPorts.free(6)
+    let port = try FreePorts.consecutive(6)
     let run = try Run(["--server", "redis-server"], in: directory, port: port)
     _ = try await waitUntil("six listeners", within: .seconds(30)) { () -> Attempt<Bool> in
       for port in port..<port + 6 {
@@ -120,7 +120,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
 
   @Test func `a port that is taken, a program that does not exist and files of other ports are clear errors`() async throws {
     let directory = try TemporaryDirectory()
-    let port = try await TestPorts.free(6)
+    let port = try FreePorts.consecutive(6)
     let squatter = try await ServerProcess.start(.redis, port: port + 1)
     let taken = try Run(["--server", "redis-server"], in: directory, port: port)
     #expect(try await taken.exit(within: .seconds(30)) == .exited(1))
@@ -141,7 +141,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
 
   @Test func `a server that dies by itself ends the sample with its log`() async throws {
     let directory = try TemporaryDirectory()
-    let port = try await TestPorts.free(6)
+    let port = try FreePorts.consecutive(6)
     try FileManager.default.createDirectory(atPath: directory.file("cluster"), withIntermediateDirectories: true)
     try "port \(port + 2)\nno-such-directive 1\n".write(toFile: directory.file("cluster/redis-2.conf"), atomically: true, encoding: .utf8)
     let run = try Run(["--server", "redis-server"], in: directory, port: port)

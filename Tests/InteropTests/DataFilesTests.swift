@@ -99,10 +99,11 @@ import Testing
           }
         })
     }
-    try await Task.sleep(for: .milliseconds(400))
+    let counters: [String] = (0..<6).map { "counter:\($0)" }
+    try await server.waitForGrowth(of: counters, by: 50)
     // A rewrite is under way, or just done.
     _ = try await server.ask("BGREWRITEAOF")
-    try await Task.sleep(for: .milliseconds(100))
+    try await server.waitForGrowth(of: counters, by: 10)
     try await server.kill()
     let again = try await server.restarted(as: reader)
     for (client, task) in clients.enumerated() {

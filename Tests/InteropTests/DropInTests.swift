@@ -92,7 +92,7 @@ import Testing
   @Test(arguments: ServerProgram.allCases)
   func `SIGTERM ends a server that is loading, and leaves its file alone`(program: ServerProgram) async throws {
     let directory = try TemporaryDirectory()
-    let port = try await TestPorts.free()
+    let port = try FreePorts.one()
     let first = try await ServerProcess.start(program, configuration: ["save 3600 1"], port: port, in: directory)
     _ = try await first.ask("DEBUG", "POPULATE", "2000")
     _ = try await first.ask("SET", "a", "1")
@@ -172,7 +172,7 @@ import Testing
     @Test(arguments: ServerProgram.allCases)
     func `systemd is told that the server is ready, and tracks the right process`(program: ServerProgram) async throws {
       let directory = try TemporaryDirectory()
-      let port = try await TestPorts.free()
+      let port = try FreePorts.one()
       let listener = try NotifySocket(directory.file("notify"))
       // Like Debian's unit, whose configuration file contains `daemonize yes`.
       let child = try ChildProcess(
@@ -198,7 +198,7 @@ import Testing
 
     @Test func `a server in the background has the configuration that came on standard input`() async throws {
       let directory = try TemporaryDirectory()
-      let port = try await TestPorts.free()
+      let port = try FreePorts.one()
       let text = """
         # \(String(repeating: "More than a pipe holds. ", count: 5000))
         daemonize yes
@@ -226,7 +226,7 @@ import Testing
 
     @Test func `a server in the background is found by the name that it was started by`() async throws {
       let directory = try TemporaryDirectory()
-      let port = try await TestPorts.free()
+      let port = try FreePorts.one()
       let link = directory.file("redis-server")
       try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: try ServerProgram.tern.path())
       let child = try ChildProcess(

@@ -26,9 +26,10 @@ import Testing
   @Test(arguments: ["everysec", "no"])
   func `acknowledged writes survive kill -9, synced or not`(policy: String) async throws {
     var server = try await ServerProcess.start(.tern, configuration: ["appendonly yes", "appendfsync \(policy)"])
+    let keys: [String] = ["a", "b", "c", "d", "e", "f"]
     for round in 1...8 {
       let counts = try await withThrowingTaskGroup(of: (key: String, answered: Int64).self) { group in
-        for key in ["a", "b", "c", "d", "e", "f"] {
+        for key in keys {
           let connection = try await server.connect(commandTimeout: .seconds(20))
           group.addTask {
             var answered: Int64 = 0
@@ -36,7 +37,7 @@ import Testing
             return (key, answered)
           }
         }
-        try await Task.sleep(for: .milliseconds(100))
+        try await server.waitForGrowth(of: keys, by: 100)
         try await server.kill()
         return try await group.reduce(into: [:]) { $0[$1.key] = $1.answered }
       }

@@ -1,5 +1,6 @@
 import SampleSupport
 import TernEngine
+import TestSupport
 
 /// Processes that each run a node with its sentinel, and nothing else.
 final class EmbeddedCluster {
@@ -19,7 +20,7 @@ final class EmbeddedCluster {
   ///   - password: for all nodes and their sentinels
   init(_ durability: String, members: Int = 3, room: Int? = nil, password: String? = nil) async throws {
     let count = room ?? members
-    let first = try await TestPorts.free(count * 2)
+    let first = try FreePorts.consecutive(count * 2)
     ports = Array(first..<first + count)
     self.durability = durability
     self.password = password

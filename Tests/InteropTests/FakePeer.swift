@@ -42,7 +42,7 @@ final class FakePrimary: Sendable {
             })
         }
       }
-    let (port, listener) = try await TestPorts.listen(bootstrap)
+    let (port, listener) = try await bootstrap.listenOnFreePort()
     return FakePrimary(port: port, listener: listener, counter: counter)
   }
 

@@ -96,7 +96,13 @@ import Testing
     async let acknowledged = write(cluster, until: stop)
     // When something throws, the writer is waited for.
     defer { stop.set() }
-    try await Task.sleep(for: .milliseconds(300))
+    func waitForWrites(on primary: ServerProcess) async throws {
+      let before: Int64 = try await primary.ask("LLEN", "written").integerValue ?? 0
+      try await primary.wait("writes", within: .seconds(30)) {
+        try await primary.ask("LLEN", "written").integerValue ?? 0 > before + 50 ? nil : "too few"
+      }
+    }
+    try await waitForWrites(on: oldPrimary)
     if way == "SIGTERM" {
       #expect(await oldPrimary.stop() == .exited(0))
       #expect(oldPrimary.log.contains("The primary's role is handed over."), "\(oldPrimary.log)")
@@ -106,11 +112,11 @@ import Testing
     try await cluster.sentinels[0].wait("another primary", within: .seconds(20)) {
       try await cluster.primaryPort() != old ? nil : "still the old one"
     }
-    try await Task.sleep(for: .milliseconds(300))
-    stop.set()
-    let written = await acknowledged
     let port = try await cluster.primaryPort()
     let primary = try #require(cluster.nodes.first { $0.port == port })
+    try await waitForWrites(on: primary)
+    stop.set()
+    let written = await acknowledged
     let kept = Set((try await primary.ask("LRANGE", "written", "0", "-1").elements ?? []).compactMap { $0.text.flatMap(Int.init) })
     #expect(written.count > 10)
     #expect(written.filter { !kept.contains($0) } == [])

@@ -1,13 +1,14 @@
 import Foundation
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Programs that are members of a quorum, each with its sentinel. Their own tasks write through the Swift API: with closures
 /// (`write(durability: .quorum)`), which succeed on the leader, and through `leader`, which works on every node.
 @Suite(.serialized, .timeLimit(.minutes(15))) struct KilledLeaderTests {
   private func makeMembers() async throws -> [MemberProcess] {
-    let first = try await TestPorts.free(6)
+    let first = try FreePorts.consecutive(6)
     let ports = Array(first..<first + 3)
     return try ports.enumerated().map { number, port in
       try MemberProcess(

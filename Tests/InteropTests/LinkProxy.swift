@@ -41,7 +41,7 @@ final class LinkProxy: Sendable {
           .connect(host: "127.0.0.1", port: target)
           .flatMapThrowing { upstream in try accepted.pipeline.syncOperations.addHandler(Relay(to: upstream, transcript)) }
       }
-    let (port, listener) = try await TestPorts.listen(bootstrap)
+    let (port, listener) = try await bootstrap.listenOnFreePort()
     return LinkProxy(port: port, listener: listener, links: links)
   }
 

@@ -1,6 +1,7 @@
 import Foundation
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// A group that grows from three members to five, loses two, and continues with three, with separate sentinels and a writer that counts.
@@ -15,7 +16,7 @@ import Testing
     }
 
     init() async throws {
-      let first = try await TestPorts.free(3)
+      let first = try FreePorts.consecutive(3)
       let ports = (0..<3).map { first + $0 }
       for port in ports { nodes.append(try await ServerProcess.start(.tern, configuration: Self.lines(ports), port: port)) }
       for _ in 0..<3 {
@@ -46,7 +47,7 @@ import Testing
     /// A new node is started, follows the leader, and is added.
     mutating func add() async throws {
       let leader = try await leader()
-      let port = try await TestPorts.free(1)
+      let port = try FreePorts.consecutive(1)
       let name = "127.0.0.1:\(port)"
       let node = try await ServerProcess.start(.tern, configuration: Self.lines(nodes.map(\.port) + [port]), port: port)
       let refusal = try await leader.ask("TERN", "MEMBERS", "ADD", name).text ?? ""

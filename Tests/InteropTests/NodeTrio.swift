@@ -21,7 +21,7 @@ final class NodeTrio: Sendable {
   /// - Parameter certificates: for connections with TLS; there is one named `server`. Not with `isFirstKillable`.
   init(isFirstKillable: Bool, _ certificates: TestCertificates? = nil) async throws {
     self.certificates = certificates
-    let first = try await TestPorts.free(6)
+    let first = try FreePorts.consecutive(6)
     ports = Array(first..<first + 3)
     folders = try (0..<3).map { _ in try TemporaryDirectory() }
     self.isFirstKillable = isFirstKillable

@@ -38,7 +38,7 @@ import Testing
     _ name: String, _ arguments: [String], on program: ServerProgram, _ certificates: TestCertificates? = nil
   ) async throws -> String {
     try #require(FileManager.default.isExecutableFile(atPath: Self.python), "the Python clients are not installed; Tests/run.sh does that")
-    let plainPort = try await TestPorts.free(2)
+    let plainPort = try FreePorts.consecutive(2)
     let port = certificates == nil ? plainPort : plainPort + 1
     var configuration = ["save \"\""]
     if let certificates {

@@ -1,6 +1,7 @@
 import Foundation
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// Three real processes with `tern-durability quorum`, elected by hand: the commands of a sentinel, one by one.
@@ -11,7 +12,7 @@ import Testing
     let ports: [Int]
 
     init(_ lines: [String] = []) async throws {
-      let first = try await TestPorts.free(3)
+      let first = try FreePorts.consecutive(3)
       ports = (0..<3).map { first + $0 }
       let members = ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
       for port in ports {

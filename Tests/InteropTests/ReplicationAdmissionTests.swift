@@ -120,9 +120,11 @@ import Testing
     for start in 0..<60 { _ = try await connection.pipeline((0..<10).map { ["SET", "key:\($0)", "\(start)" + value] }) }
     let behind = 60
     // INFO shows values that were measured a moment ago.
-    try await Task.sleep(for: .seconds(1))
+    try await primary.wait("a new measurement", within: .seconds(20)) {
+      try await primary.residentMegabytes() - before >= behind / 2 ? nil : "too little memory"
+    }
     let grown = try await primary.residentMegabytes() - before
-    #expect(grown >= behind / 2 && grown < behind * 2, "\(grown) MB for \(behind) MB of log that six replicas have yet to read")
+    #expect(grown < behind * 2, "\(grown) MB for \(behind) MB of log that six replicas have yet to read")
     #expect(try await primary.info()["connected_slaves"] == "6")
     for channel in deaf { try await channel.close() }
     // Unneeded data is freed.

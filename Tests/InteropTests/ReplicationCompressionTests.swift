@@ -15,7 +15,7 @@ import Testing
     let replica = try await ServerProcess.start(.tern, configuration: Self.on + ["replicaof 127.0.0.1 \(proxy.port)"])
     try await replica.waitForLink()
     let load = try await WriteLoad(on: primary)
-    try await Task.sleep(for: .milliseconds(400))
+    try await load.proceed()
     proxy.cut()
     try await primary.waitForInfo("sync_partial_ok", "1", section: "stats")
     try await ReplicationDiskTests.write(primary, 2000)

@@ -10,7 +10,7 @@ import Testing
     let link = try await ReplicationLink.start(pair, primary: ["repl-backlog-size 64mb"])
     let load = try await WriteLoad(on: link.primary)
     for round in 1...3 {
-      try await Task.sleep(for: .milliseconds(300))
+      try await load.proceed()
       if round == 2 {
         let killed = try await link.primary.ask("CLIENT", "KILL", "TYPE", "replica")
         #expect(killed == .integer(1))
@@ -81,7 +81,7 @@ import Testing
       pair.replica, configuration: ["replicaof 127.0.0.1 \(primary.port)", "save 3600 1"])
     try await replica.waitForLink()
     let load = try await WriteLoad(on: primary, expiring: false)
-    try await Task.sleep(for: .milliseconds(300))
+    try await load.proceed()
     #expect(await replica.stop() == .exited(0))
     let again = try await replica.restarted()
     try await again.waitForLink()

@@ -6,9 +6,9 @@ import Testing
 /// Changing roles: the primary leaves and returns, replicas take over, and chains stay connected. No full sync is needed.
 @Suite(.serialized, .timeLimit(.minutes(15))) struct ReplicationRolesTests {
   /// Without expiry: a killed primary may send its last deletions to one replica only.
-  private static func load(_ server: ServerProcess, milliseconds: Int = 250) async throws {
+  private static func load(_ server: ServerProcess) async throws {
     let load = try await WriteLoad(on: server, expiring: false)
-    try await Task.sleep(for: .milliseconds(milliseconds))
+    try await load.proceed()
     try await load.stop()
   }
 
@@ -54,7 +54,7 @@ import Testing
     try await other.follow(new.port)
     let back = try await old.restarted(configuration: ["replicaof 127.0.0.1 \(new.port)"])
     try await back.waitForLink()
-    try await Task.sleep(for: .milliseconds(200))
+    try await load.proceed()
     try await load.stop()
     try await ServerProcess.expectEqual([new, other, back])
     let stats = try await new.info("stats")
@@ -78,7 +78,7 @@ import Testing
     let load = try await WriteLoad(on: sibling, expiring: false)
     try await middle.follow(sibling.port)
     try await end.waitForLink()
-    try await Task.sleep(for: .milliseconds(200))
+    try await load.proceed()
     try await load.stop()
     try await ServerProcess.expectEqual([sibling, middle, end])
     #expect(try await sibling.info("stats")["sync_full"] == "0", "\(sibling.log)")
@@ -101,7 +101,7 @@ import Testing
     #expect(try await middle.ask("REPLICAOF", "NO", "ONE").isError == false)
     let next = try await WriteLoad(on: middle, expiring: false)
     try await end.waitForLink()
-    try await Task.sleep(for: .milliseconds(200))
+    try await next.proceed()
     try await next.stop()
     try await ServerProcess.expectEqual([middle, end])
     let stats = try await middle.info("stats")
@@ -130,7 +130,7 @@ import Testing
     #expect(try await primary.info()["role"] == "master")
     replica.signal(18)
     let load = try await WriteLoad(on: primary, expiring: false)
-    try await Task.sleep(for: .milliseconds(200))
+    try await load.proceed()
     try await load.stop()
     #expect(try await primary.ask("FAILOVER", "TO", "127.0.0.1", "\(replica.port)", "TIMEOUT", "10000").isError == false)
     try await primary.waitForInfo("role", "slave")
@@ -172,14 +172,14 @@ import Testing
     replica.signal(SIGCONT)
     try await replica.waitForInfo("role", "master")
     try await primary.waitForLink()
-    try await Self.load(replica, milliseconds: 100)
+    try await Self.load(replica)
     try await ServerProcess.expectEqual([replica, primary])
     // And back, whichever server that is.
     #expect(try await replica.ask("FAILOVER").isError == false)
     try await replica.waitForInfo("role", "slave")
     try await primary.waitForInfo("role", "master")
     try await replica.waitForLink()
-    try await Self.load(primary, milliseconds: 100)
+    try await Self.load(primary)
     try await ServerProcess.expectEqual([primary, replica])
     try await ServerProcess.kill([replica, primary])
   }

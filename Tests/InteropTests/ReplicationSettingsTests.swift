@@ -137,7 +137,7 @@ import Testing
       #expect(value == "yes")
     }
     let load = try await WriteLoad(on: link.primary)
-    try await Task.sleep(for: .milliseconds(300))
+    try await load.proceed()
     try await load.stop()
     #expect(try await link.primary.ask("WAIT", "1", "10000") == .integer(1))
     try await ServerProcess.expectEqual(link.servers)
@@ -209,7 +209,7 @@ import Testing
     #expect(try await primary.ask("XGROUP", "CREATE", "stream", "group", "$", "MKSTREAM").isError == false)
     async let read = primary.connect(commandTimeout: .seconds(20))
       .command("XREADGROUP", "GROUP", "group", "me", "BLOCK", "10000", "STREAMS", "stream", ">")
-    try await Task.sleep(for: .milliseconds(200))
+    try await primary.waitForInfo("blocked_clients", "4", section: "clients")
     let connection = try await primary.connect(commandTimeout: .seconds(20))
     _ = try await connection.command("MULTI")
     for command in [

@@ -38,7 +38,7 @@ final class SecureCompany: Sendable {
     ]
     var (proxies, nodes, sentinels): ([LinkProxy], [ServerProcess], [ServerProcess]) = ([], [], [])
     for program in programs {
-      let ports = try await TestPorts.free(2)
+      let ports = try FreePorts.consecutive(2)
       let proxy = try await LinkProxy.start(to: isEncrypted ? ports + 1 : ports, transcript: transcript)
       var own = lines(ports + 1) + users + ["replica-announce-ip 127.0.0.1", "replica-announce-port \(proxy.port)"]
       if let first = proxies.first { own.append("replicaof 127.0.0.1 \(first.port)") }
@@ -46,7 +46,7 @@ final class SecureCompany: Sendable {
       proxies.append(proxy)
     }
     for program in sentinelPrograms {
-      let ports = try await TestPorts.free(2)
+      let ports = try FreePorts.consecutive(2)
       let proxy = try await LinkProxy.start(to: isEncrypted ? ports + 1 : ports, transcript: transcript)
       let own = [
         "sentinel monitor mymaster 127.0.0.1 \(proxies[0].port) 2", "sentinel down-after-milliseconds mymaster 2500",

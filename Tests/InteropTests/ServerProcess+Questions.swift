@@ -39,6 +39,16 @@ extension ServerProcess {
     }
   }
 
+  /// Waits until clients have incremented each of these keys so often.
+  func waitForGrowth(of keys: [String], by count: Int) async throws {
+    func values() async throws -> [Int] { (try await ask(["MGET"] + keys).elements ?? []).map { $0.text.flatMap(Int.init) ?? 0 } }
+    let before: [Int] = try await values()
+    try await wait("\(count) more increments", within: .seconds(60)) {
+      let now: [Int] = try await values()
+      return now.count == keys.count && zip(before, now).allSatisfy { $1 - $0 >= count } ? nil : "from \(before) to \(now)"
+    }
+  }
+
   func waitForLog(_ text: String, within limit: Duration = .seconds(20)) async throws {
     try await wait("the log line '\(text)'", within: limit) { self.log.contains(text) ? nil : "not yet" }
   }

@@ -24,29 +24,32 @@ final class ServerProcess: Sendable {
   /// Everything that the server wrote to its standard output and error.
   var log: String { (try? String(contentsOfFile: directory.file("log"), encoding: .utf8)) ?? "" }
 
-  private init(program: ServerProgram, role: Role, port: Int, password: String?, directory: TemporaryDirectory) throws {
+  private init(program: ServerProgram, role: Role, port: Int, password: String?, directory: TemporaryDirectory, environment: [String])
+    throws
+  {
     self.program = program
     self.role = role
     self.port = port
     self.password = password
     self.directory = directory
     let arguments = [directory.file("server.conf")] + (role == .sentinel ? ["--sentinel"] : [])
-    child = try ChildProcess(executable: try program.path(as: role), arguments: arguments, log: directory.file("log"))
+    child = try ChildProcess(
+      executable: "/usr/bin/env", arguments: environment + [try program.path(as: role)] + arguments, log: directory.file("log"))
   }
 
   /// Starts a server and waits until it answers PING.
   /// - Parameters:
   ///   - configuration: lines for its configuration file, besides `port`, `bind`, `dir` and, with a `password`, `requirepass` and
   ///     `masterauth`. If an earlier server left a file in `directory`, they are appended to it.
-  ///     `masterauth`. A file that an earlier server left in `directory` is kept, and `configuration` appended to it.
+  ///   - environment: further variables, as `NAME=value`
   ///   - limit: includes loading the data; PING is refused until that is done
   static func start(
     _ program: ServerProgram, as role: Role = .data, configuration: [String] = [], password: String? = nil, port: Int? = nil,
-    in directory: TemporaryDirectory? = nil, within limit: Duration = .seconds(30)
+    in directory: TemporaryDirectory? = nil, environment: [String] = [], within limit: Duration = .seconds(30)
   ) async throws -> ServerProcess {
     let directory = try directory ?? TemporaryDirectory()
     var chosen = port
-    if chosen == nil { chosen = try await TestPorts.free() }
+    if chosen == nil { chosen = try FreePorts.one() }
     guard let chosen else { throw TestFailure("no port") }
     let file = directory.file("server.conf")
     var lines: [String]
@@ -61,7 +64,8 @@ final class ServerProcess: Sendable {
 
     // Of an earlier start in this directory.
     let logged = (try? String(contentsOfFile: directory.file("log"), encoding: .utf8))?.count ?? 0
-    let server = try ServerProcess(program: program, role: role, port: chosen, password: password, directory: directory)
+    let server = try ServerProcess(
+      program: program, role: role, port: chosen, password: password, directory: directory, environment: environment)
     do {
       _ = try await waitUntil("\(program.rawValue) on port \(chosen) to serve", within: limit, every: .milliseconds(30)) {
         () -> Attempt<Bool> in
@@ -92,7 +96,7 @@ final class ServerProcess: Sendable {
 
   /// A server that refuses the command, or asks for a password, is running.
   private static func serves(_ reply: RESPValue) -> Bool {
-    !reply.isError || ["NOLEADER", "NOAUTH", "EMPTYSTART"].contains { reply.text?.hasPrefix($0) == true }
+    !reply.isError || ["NOLEADER", "NOAUTH", "EMPTYSTART", "MOVED"].contains { reply.text?.hasPrefix($0) == true }
   }
 
   func connect(commandTimeout: Duration = .seconds(5)) async throws(RedisClientError) -> RedisConnection {

@@ -10,7 +10,7 @@ enum ServerProgram: String, Sendable, CaseIterable, CustomTestStringConvertible 
   func path(as role: ServerProcess.Role = .data) throws -> String {
     switch self {
     case .redis: return try (role == .data ? RedisProgram.server : .sentinel).path()
-    case .tern: return try BuildProducts.path("tern-server")
+    case .tern: return try ProcessInfo.processInfo.environment["TERN_SERVER"] ?? BuildProducts.path("tern-server")
     }
   }
 

@@ -70,7 +70,7 @@ import Testing
   @Test(arguments: ServerProgram.allCases)
   func `options come after the file, and standard input after both`(program: ServerProgram) async throws {
     let directory = try TemporaryDirectory()
-    let port = try await TestPorts.free()
+    let port = try FreePorts.one()
     let log = directory.file("log")
     try "port 1\nmaxclients 100\ntimeout 100\nsave 900 1\n".write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
     try "timeout 300\nappendfilename \"with a space.aof\"\n".write(toFile: directory.file("input"), atomically: true, encoding: .utf8)
@@ -134,7 +134,7 @@ import Testing
     let replica = try await ServerProcess.start(.redis, configuration: ["replicaof 127.0.0.1 \(primary.port)"])
     try await replica.waitForLink()
     let load = try await WriteLoad(on: primary, expiring: false)
-    try await Task.sleep(for: .milliseconds(300))
+    try await load.proceed()
     try await load.stop()
     let digest = try await primary.ask("DEBUG", "DIGEST")
     #expect(await primary.stop() == .exited(0))
@@ -161,7 +161,7 @@ import Testing
       let first = try await ServerProcess.start(.tern, configuration: lines)
       _ = try await first.ask("SET", "a", "1")
       let second = try await Invocation.run(
-        .tern, [first.configurationFile, "--port", "\(try await TestPorts.free())"], in: try TemporaryDirectory())
+        .tern, [first.configurationFile, "--port", "\(try FreePorts.one())"], in: try TemporaryDirectory())
       #expect(second.status == .exited(1))
       #expect(second.output.contains(first.directory.path) && second.output.contains("Give each server its own"), "\(second.output)")
       #expect(try await first.ask("GET", "a") == .bulkString(Array("1".utf8)))
@@ -235,7 +235,7 @@ import Testing
     _ = try await primary.ask("SET", "a", "1")
     func start(_ lines: [String], _ arguments: [String] = []) async throws -> (child: ChildProcess, connection: RedisConnection) {
       let directory = try TemporaryDirectory()
-      let port = try await TestPorts.free()
+      let port = try FreePorts.one()
       let text = (["port \(port)", "bind 127.0.0.1", "dir \(directory.path)"] + lines).joined(separator: "\n") + "\n"
       try text.write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
       let program = try ServerProgram.tern.path()

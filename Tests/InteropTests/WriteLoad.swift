@@ -4,30 +4,29 @@ import TernEngine
 
 /// Clients that write to a server until they are stopped.
 final class WriteLoad: Sendable {
-  private let tasks: [Task<Int, any Error>]
-  private let goesOn: Flag
+  private let tasks: [Task<Void, any Error>]
+  private let progress: Progress
 
-  private final class Flag: Sendable {
-    let value = Mutex(true)
-    var isSet: Bool { value.withLock { $0 } }
+  private final class Progress: Sendable {
+    let isOver: Atomic<Bool> = Atomic(false)
+    let answered: Atomic<Int> = Atomic(0)
   }
 
   /// - Parameter expiring: whether keys expire during the load
   init(on server: ServerProcess, clients: Int = 4, expiring: Bool = true) async throws {
-    let flag = Flag()
-    goesOn = flag
-    var tasks: [Task<Int, any Error>] = []
+    let progress: Progress = Progress()
+    self.progress = progress
+    var tasks: [Task<Void, any Error>] = []
     for client in 0..<clients {
       let connection = try await server.connect(commandTimeout: .seconds(20))
       tasks.append(
         Task {
           var generator = WriteGenerator(seed: UInt64(client), expiring: expiring)
-          var count = 0
-          while flag.isSet {
-            count += try await generator.send(to: connection)
+          defer { progress.isOver.store(true, ordering: .relaxed) }
+          while !progress.isOver.load(ordering: .relaxed) {
+            progress.answered.add(try await generator.send(to: connection), ordering: .relaxed)
             try await Task.sleep(for: .milliseconds(2))
           }
-          return count
         })
     }
     self.tasks = tasks
@@ -35,13 +34,23 @@ final class WriteLoad: Sendable {
 
   deinit { for task in tasks { task.cancel() } }
 
+  /// Waits until this many more commands have been answered.
+  func proceed(by commands: Int = 1500) async throws {
+    let wanted: Int = progress.answered.load(ordering: .relaxed) + commands
+    _ = try await waitUntil("\(commands) more writes", within: .seconds(60), every: .milliseconds(10)) { () -> Attempt<Bool> in
+      // A client has failed: this throws its error.
+      if progress.isOver.load(ordering: .relaxed) { try await stop() }
+      let missing: Int = wanted - progress.answered.load(ordering: .relaxed)
+      return missing <= 0 ? .done(true) : .missing("\(missing) are missing")
+    }
+  }
+
   /// How many commands were answered.
   @discardableResult
   func stop() async throws -> Int {
-    goesOn.value.withLock { $0 = false }
-    var count = 0
-    for task in tasks { count += try await task.value }
-    return count
+    progress.isOver.store(true, ordering: .relaxed)
+    for task in tasks { try await task.value }
+    return progress.answered.load(ordering: .relaxed)
   }
 }
 

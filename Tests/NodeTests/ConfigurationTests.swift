@@ -56,9 +56,9 @@ import Testing
 
   @Test func `directives without effect are listed by their main names`() throws {
     let text =
-      "dynamic-hz no\nlua-time-limit 3\nlua-enable-deprecated-api yes\ntimeout 3\ncluster-enabled no\ntls-ciphersuites x\ndynamic-hz no"
+      "dynamic-hz no\nlua-time-limit 3\nlua-enable-deprecated-api yes\ntimeout 3\ncluster-enabled no\nsocket-mark-id 1\ndynamic-hz no"
     let configuration = try Configuration.parse(text.utf8, environment: ConfigurationEnvironment())
-    let ignored = ["cluster-enabled", "dynamic-hz", "lua-enable-deprecated-api", "tls-ciphersuites"]
+    let ignored = ["cluster-enabled", "dynamic-hz", "lua-enable-deprecated-api", "socket-mark-id"]
     #expect(configuration.ignoredDirectivesSet.sorted() == ignored)
     #expect(configuration.givenDirectives.contains("timeout"))
   }

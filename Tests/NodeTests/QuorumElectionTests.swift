@@ -423,7 +423,7 @@ import Testing
     let core = NodeCore(
       configuration: Configuration(), identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: 1), now: 1,
       monotonicNanoseconds: { 0 })
-    guard case .success(let session) = core.openSession(address: "127.0.0.1:1", localAddress: "", now: 1) else { return }
+    let session: Session = try core.openSession(address: "127.0.0.1:1", localAddress: "", now: 1).get()
     func ask(_ words: String...) -> String {
       RESPCommand.encode(words.map { Array($0.utf8) }).withUnsafeBytes { _ = core.receive(session, $0, now: 1) }
       return String(decoding: core.takeOutput(of: session), as: UTF8.self)

@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// Runs one history of a log (start, appends, a rewrite, more appends) and makes each disk operation fail in turn; then the power fails or
 /// the process is killed. The next start must find a prefix of the log with everything that was synced.

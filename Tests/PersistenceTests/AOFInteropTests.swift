@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// Append only directories that cross between this implementation and a real redis-server, on a real disk.
 @Suite struct AOFInteropTests {

@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// The log in the append only file's increments, read by its offsets.
 @Suite struct AOFLogIndexTests {

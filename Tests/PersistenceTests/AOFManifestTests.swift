@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 @Suite struct AOFManifestTests {
   static func parse(_ text: String) throws(AOFManifest.Malformed) -> AOFManifest { try AOFManifest(parsing: Array(text.utf8)) }

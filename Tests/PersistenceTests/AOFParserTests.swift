@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 @Suite struct AOFParserTests {
   struct Read {

@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// A log of SETs, and the way to read it from an append-only directory.
 struct LogModel {

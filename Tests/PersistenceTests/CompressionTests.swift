@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 @Suite struct CRC64Tests {
   @Test func `the checksum of nine digits is the one that is published for Jones's polynomial`() {

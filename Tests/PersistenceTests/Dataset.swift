@@ -1,6 +1,7 @@
 import TernEngine
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// Keys with string values of every kind that the RDB format distinguishes.
 struct Dataset {

@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// redis-check-rdb and redis-check-aof; and files that are compressed as a whole.
 @Suite struct FileCheckTests {

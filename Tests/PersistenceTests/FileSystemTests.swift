@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// Requirements for every file system, tested in memory and on disk.
 @Suite struct FileSystemTests {

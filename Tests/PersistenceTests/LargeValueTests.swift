@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// Values too large to be held a second time.
 @Suite struct LargeValueTests {

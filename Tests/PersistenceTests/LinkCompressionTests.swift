@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// The live stream in Valkey's envelope, there and back.
 @Suite struct LinkCompressionTests {

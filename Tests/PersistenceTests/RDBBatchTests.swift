@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 extension LoadedEngine {
   /// Like `load`, but through batches. `isTaken` shows which records the batch itself accepted, by form.

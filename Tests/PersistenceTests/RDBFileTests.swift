@@ -1,6 +1,7 @@
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 @Suite struct RDBFileTests {
   private func save(_ dataset: Dataset, to disk: any FileSystem) throws(FileSystemError) {

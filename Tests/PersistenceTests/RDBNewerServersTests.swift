@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// Files of Redis after 7.4 and Valkey 9, given as bytes. The formats come from files of redis-server 8.2.3 and valkey-server 9.1.2, and
 /// for later versions from descriptions.

@@ -2,6 +2,7 @@ import TernEngine
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 @Suite struct RDBReaderTests {
   /// A file of version 11 with the given records after an aux field, and a valid checksum.

@@ -1,6 +1,7 @@
 import TernEngine
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// Values of every type and size class, as the commands that make them in any server.
 struct TypedDataset {

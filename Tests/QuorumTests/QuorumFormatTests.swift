@@ -1,5 +1,5 @@
-import TernEngine
 import TernQuorum
+import TernWire
 import Testing
 
 /// Values that members and sentinels write for each other are read unchanged, and anything else is rejected.
@@ -60,14 +60,7 @@ import Testing
 
   // MARK: answers to a fence
 
-  private static func sent(_ answer: FenceAnswer) -> RESPValue {
-    let reply = ReplyBuffer()
-    defer { reply.destroy() }
-    answer.write(to: reply)
-    var parser = RESPReplyParser()
-    parser.append(Array(reply.bytes))
-    return (try? parser.next()) ?? .null
-  }
+  private static func sent(_ answer: FenceAnswer) -> RESPValue { answer.reply }
 
   private static func answer(_ lastLed: UInt64? = nil, trusted: Bool = true) -> FenceAnswer {
     FenceAnswer(
@@ -76,7 +69,7 @@ import Testing
   }
 
   @Test(arguments: [answer(), answer(4), answer(trusted: false)]) func `an answer reads as it is written`(answer: FenceAnswer) {
-    #expect(FenceAnswer(Self.sent(answer)) == answer)
+    #expect(FenceAnswer(answer.reply) == answer)
   }
 
   @Test func `an answer may have more fields one day`() {

@@ -1,5 +1,5 @@
-import TernEngine
 import TernQuorum
+import TernWire
 import Testing
 
 @testable import TernSentinel

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 import Testing
 
 @testable import TernSentinel

@@ -1,5 +1,5 @@
-import TernEngine
 import TernQuorum
+import TernWire
 import Testing
 
 @testable import TernSentinel
@@ -302,12 +302,7 @@ struct SentinelWorld: CustomTestStringConvertible {
         position: .init(historyEpoch: UInt64(member.history), offset: Int64(member.offset)), isTrusted: member.isTrusted,
         boots: UInt64(member.boots), membership: .init(names: nodes.keys.sorted().map { "\($0):6379" }, copies: nodes.count / 2 + 1),
         keys: Int64(member.keys))
-      let reply = ReplyBuffer()
-      defer { reply.destroy() }
-      answer.write(to: reply)
-      var parser = RESPReplyParser()
-      parser.append(Array(reply.bytes))
-      return [(try? parser.next()) ?? .null]
+      return [answer.reply]
     case "PROMOTE":
       guard epoch == member.promise else { return refusal("STALEEPOCH promote \(epoch): promise is \(member.promise)") }
       guard !member.refusesPromotion, words.count == 6, words[3...] == ["\(member.history)", "\(member.offset)", "\(member.boots)"] else {

@@ -9,7 +9,7 @@ import Testing
 
 /// Whole nodes that acknowledge by quorum, whole sentinels, clients of every kind, and every fault that the protocol survives.
 @Suite struct QuorumTrialTests {
-  /// A few, with assertions on. `Tests/optimized.sh` runs these and many more, much faster.
+  /// A few. `Tests/long.sh` runs many more.
   static let seeds = ProcessInfo.processInfo.environment["TERN_SEEDS"].flatMap(UInt64.init) ?? 6
 
   private func describe(_ report: Trial.Report) -> Comment {

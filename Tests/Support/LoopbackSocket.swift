@@ -54,8 +54,6 @@ package final class LoopbackSocket {
     return (LoopbackSocket(descriptor: descriptor), Int(in_port_t(bigEndian: address.sin_port)))
   }
 
-  package static func freePort() throws -> Int { try listen().port }
-
   private func isReadable(waitMilliseconds: Int32) -> Bool {
     var entry = pollfd(fd: descriptor, events: Int16(POLLIN), revents: 0)
     return poll(&entry, 1, waitMilliseconds) > 0

@@ -11,6 +11,15 @@ package final class TemporaryDirectory: Sendable {
     path = URL(fileURLWithPath: made).resolvingSymlinksInPath().path
   }
 
+  /// A copy of a folder in Tests/DataFiles, since a server changes its files.
+  package convenience init(dataFiles name: String) throws {
+    try self.init()
+    let source: String = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../DataFiles/\(name)").standardized.path
+    for entry in try FileManager.default.contentsOfDirectory(atPath: source) {
+      try FileManager.default.copyItem(atPath: source + "/" + entry, toPath: file(entry))
+    }
+  }
+
   deinit { try? FileManager.default.removeItem(atPath: path) }
 
   package func file(_ name: String) -> String { path + "/" + name }

@@ -31,12 +31,15 @@ package final class TestCertificates: Sendable {
   /// - Parameters:
   ///   - commonName: nil: `name`
   ///   - uri: an alternative name
+  ///   - hosts: the other alternative names, in OpenSSL's syntax
   ///   - isExpired: it was valid until yesterday
-  package func make(_ name: String, commonName: String? = nil, uri: String? = nil, isExpired: Bool = false) throws {
+  package func make(
+    _ name: String, commonName: String? = nil, uri: String? = nil, hosts: String = "DNS:localhost,IP:127.0.0.1", isExpired: Bool = false
+  ) throws {
     // Written elsewhere and moved, as a program that renews certificates does.
     let new = "new-\(name)"
     try run(["req", "-new", "-subj", "/O=Tern/CN=\(commonName ?? name)", "-keyout", new + ".key", "-out", new + ".csr"] + Self.newKey)
-    try (uri.map { "subjectAltName=URI:\($0)\n" } ?? "basicConstraints=CA:FALSE\n")
+    try "basicConstraints=CA:FALSE\nsubjectAltName=\(hosts)\(uri.map { ",URI:" + $0 } ?? "")\n"
       .write(toFile: folder + "/extensions", atomically: true, encoding: .utf8)
     var arguments = ["x509", "-req", "-in", new + ".csr", "-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial", "-out", new + ".crt"]
     arguments += ["-extfile", "extensions", "-days", isExpired ? "-1" : "2"]

@@ -54,7 +54,7 @@ final class SecureHost {
     options.choosesTLSPort = hasTLSPort
     options.hasFiles = false
     options.environment = environment
-    options.tls = BoringLibrary()
+    options.tls = OpenSSLLibrary()
     options.log = log
     host = NodeHost(configuration: configuration, options: options)
     try host.start()
@@ -77,7 +77,7 @@ final class LinkClient: @unchecked Sendable {
 
   /// - Parameter settings: nil: without TLS
   init(port: Int, _ settings: TLSSettings?) throws {
-    let identity = try settings.map { try BoringLibrary().identity($0, in: "/") }
+    let identity = try settings.map { TLSClient(try OpenSSLLibrary().identity($0, serves: false, in: "/"), checksNames: true) }
     let outcome = Outcome<String?>()
     reactor.execute { [self] in
       Connector.connect(reactor, to: "127.0.0.1", port: port, as: identity, withinMilliseconds: 10_000) { [self] in

@@ -151,11 +151,11 @@ import Testing
     defer { client.end() }
     func expectClosed(_ port: Int) throws { #expect(try redisCLI(port, "PING").contains("Connection refused")) }
 
-    let first = try LoopbackSocket.freePort()
+    let first = try FreePorts.one()
     #expect(try client.ask("CONFIG", "SET", "tls-port", "\(first)").text == "OK")
     #expect(try redisCLI(first, "PING") == "PONG")
 
-    let second = try LoopbackSocket.freePort()
+    let second = try FreePorts.one()
     #expect(try client.ask("CONFIG", "SET", "tls-port", "\(second)").text == "OK")
     #expect(try redisCLI(second, "PING") == "PONG")
     #expect(try client.ask("INFO", "server").text?.contains("name=tls,bind=127.0.0.1,port=\(second)") == true)

@@ -80,7 +80,7 @@ import Testing
     var records = StreamPair.seal([1, 2, 3], pair.client)
     records[records.count - 1] ^= 1
     let opened = pair.open(records, pair.server)
-    #expect(opened.bytes == [] && opened.end == .failed("bad decrypt"))
+    #expect(opened.bytes == [] && opened.end == .failed("decryption failed or bad record mac"))
   }
 
   // MARK: certificates
@@ -114,14 +114,13 @@ import Testing
 
   @Test func `a client without a certificate is refused only if one is required`() throws {
     for (proof, isAccepted) in [(TLSClientProof.yes, false), (.optional, true), (.no, true)] {
-      var settings = StreamPair.settings(certificates)
-      settings.authClients = proof
-      let identity = try BoringLibrary().identity(settings, in: "/")
-      let server = try #require(identity.stream(.server))
-      let context = try BoringContext(settings, nil, in: "/")
-      let step = StreamPair(client: try #require(BoringStream(context, isServer: false)), server: server).shakeHands().server
+      let pair: StreamPair = try pair { client, server in
+        (client.certFile, client.keyFile) = (nil, nil)
+        server.authClients = proof
+      }
+      let step = pair.shakeHands().server
       #expect(step == (isAccepted ? .finished : .failed("peer did not return a certificate")), "\(proof)")
-      #expect(server.peerNames == nil)
+      #expect(pair.server.peerNames == nil)
     }
   }
 
@@ -144,7 +143,7 @@ import Testing
       var settings = StreamPair.settings(certificates)
       change(&settings)
       do throws(TLSError) {
-        _ = try BoringLibrary().identity(settings, in: "/")
+        _ = try OpenSSLLibrary().identity(settings, serves: true, in: "/")
         return "none"
       } catch {
         return error.description
@@ -160,6 +159,9 @@ import Testing
     #expect(complaint { $0.caCertFile = "/no/file" }.hasPrefix("Failed to configure ca certificate(s) file/directory: /no/file: "))
     #expect(complaint { $0.protocols = "TLSv9" }.hasPrefix("Invalid tls-protocols specified."))
     #expect(complaint { $0.ciphers = "NOSUCH" }.hasPrefix("Failed to configure ciphers: NOSUCH: "))
+    #expect(complaint { $0.ciphersuites = "NOSUCH" }.hasPrefix("Failed to configure ciphersuites: NOSUCH: "))
+    #expect(complaint { $0.dhParamsFile = "/no/file" } == "Failed to load DH params file: /no/file: No such file or directory")
+    #expect(complaint { $0.keyFile = certificates.key("rsa") }.hasSuffix("it is not the key of \(certificates.certificate("server"))"))
     #expect(complaint { $0.ciphers = "DEFAULT:!MEDIUM" } == "none")
     for password in [nil, "wrong"] {
       #expect(

@@ -1,8 +1,9 @@
-import TernDrivers
 import TernEngine
 import TernNode
 import TernTLS
 import TestSupport
+
+@testable import TernDrivers
 
 /// Both ends of an encrypted connection, in memory.
 final class StreamPair {
@@ -25,10 +26,17 @@ final class StreamPair {
     return settings
   }
 
-  convenience init(client: TLSSettings, server: TLSSettings) throws {
-    let library = BoringLibrary()
-    let streams = (try library.identity(client, in: "/").stream(.client), try library.identity(server, in: "/").stream(.server))
-    guard let client = streams.0, let server = streams.1 else { throw TLSError("no memory") }
+  /// - Parameters:
+  ///   - host: by which the client reaches the server, which is not a member
+  ///   - clusterNames: see `TLSClient`
+  convenience init(client: TLSSettings, server: TLSSettings, host: String = "localhost", clusterNames: [String] = []) throws {
+    let library = OpenSSLLibrary()
+    var dialler: TLSClient = TLSClient(
+      try library.identity(client, serves: false, in: "/"), checksNames: client.checksName(ofMember: false))
+    dialler.clusterNames = clusterNames
+    guard let client = dialler.stream(to: host), let server = try library.identity(server, serves: true, in: "/").accept() else {
+      throw TLSError("no memory")
+    }
     self.init(client: client, server: server)
   }
 
@@ -42,6 +50,8 @@ final class StreamPair {
         toClient += Self.records { records in piece.withUnsafeBytes { steps.server = server.shakeHands($0, records: records) } }
       }
       toServer = []
+      // A session ticket follows the handshake.
+      if steps.client == .finished, steps.server == .finished { _ = open(toClient, client) }
       for piece in cut(toClient) where steps.client == .unfinished {
         toServer += Self.records { records in piece.withUnsafeBytes { steps.client = client.shakeHands($0, records: records) } }
       }

@@ -1,8 +1,8 @@
 import HTTPTypes
 import Hummingbird
-import HummingbirdTesting
 import NIOCore
 import NIOPosix
+import RouterClient
 import Tern
 import TernConsole
 import TernNode
@@ -76,17 +76,16 @@ private struct OpenPort {
     let router = Router()
     router.group("admin").addConsole(site.console, at: "tern")
     router.get("hello") { _, _ in "hello" }
-    try await Application(router: router).test(.router) { client in
-      let place = try await client.execute(uri: "/admin/tern", method: .get)
-      #expect(place.status == .permanentRedirect && place.headers[.location] == "tern/")
-      let page = try await client.execute(uri: "/admin/tern/", method: .get)
-      #expect(page.status == .ok && page.headers[.contentType] == "text/html; charset=utf-8")
-      // The context does not know where requests come from.
-      let session = try await client.execute(uri: "/admin/tern/api/session", method: .get)
-      #expect(String(buffer: session.body).contains("\"needsLogin\":true"))
-      #expect(try await client.execute(uri: "/admin/tern/nothing", method: .get).status == .notFound)
-      #expect(try await client.execute(uri: "/hello", method: .get).status == .ok)
-    }
+    let client: RouterClient = RouterClient(router)
+    let place = try await client.execute(uri: "/admin/tern", method: .get)
+    #expect(place.status == .permanentRedirect && place.headers[.location] == "tern/")
+    let page = try await client.execute(uri: "/admin/tern/", method: .get)
+    #expect(page.status == .ok && page.headers[.contentType] == "text/html; charset=utf-8")
+    // The context does not know where requests come from.
+    let session = try await client.execute(uri: "/admin/tern/api/session", method: .get)
+    #expect(session.text.contains("\"needsLogin\":true"))
+    #expect(try await client.execute(uri: "/admin/tern/nothing", method: .get).status == .notFound)
+    #expect(try await client.execute(uri: "/hello", method: .get).status == .ok)
   }
 
   @Test func `a program that checks its users itself needs no second login`() async throws {

@@ -1,6 +1,6 @@
 import HTTPTypes
 import Hummingbird
-import HummingbirdTesting
+import RouterClient
 import Tern
 import TernHummingbird
 import TernServices
@@ -50,17 +50,16 @@ private func started() throws -> Node {
     router.add(middleware: RateLimitMiddleware(limiter) { request, _ in request.headers[.authorization] })
     router.get("/") { _, _ in "hello" }
     let remaining = try #require(HTTPField.Name("RateLimit-Remaining"))
-    try await Application(router: router).test(.router) { client in
-      for left in ["1", "0"] {
-        let response = try await client.execute(uri: "/", method: .get, headers: [.authorization: "ada"])
-        #expect(response.status == .ok && response.headers[remaining] == left)
-      }
-      let refused = try await client.execute(uri: "/", method: .get, headers: [.authorization: "ada"])
-      #expect(refused.status == .tooManyRequests && refused.headers[.retryAfter] != nil)
-      #expect(try await client.execute(uri: "/", method: .get, headers: [.authorization: "bob"]).status == .ok)
-      let uncounted = try await client.execute(uri: "/", method: .get)
-      #expect(uncounted.status == .ok && uncounted.headers[remaining] == nil)
+    let client: RouterClient = RouterClient(router)
+    for left in ["1", "0"] {
+      let response = try await client.execute(uri: "/", method: .get, headers: [.authorization: "ada"])
+      #expect(response.status == .ok && response.headers[remaining] == left)
     }
+    let refused = try await client.execute(uri: "/", method: .get, headers: [.authorization: "ada"])
+    #expect(refused.status == .tooManyRequests && refused.headers[.retryAfter] != nil)
+    #expect(try await client.execute(uri: "/", method: .get, headers: [.authorization: "bob"]).status == .ok)
+    let uncounted = try await client.execute(uri: "/", method: .get)
+    #expect(uncounted.status == .ok && uncounted.headers[remaining] == nil)
   }
 
   @Test func `a session lasts from request to request, and takes over no id that it did not make`() async throws {
@@ -78,23 +77,22 @@ private func started() throws -> Node {
       context.session.value = nil
       return "bye"
     }
-    try await Application(router: router).test(.router) { client in
-      func ask(_ method: HTTPRequest.Method, _ uri: String, _ cookie: String?) async throws -> (text: String, cookie: String?) {
-        let headers: HTTPFields = cookie.map { [.cookie: "a=b; session=\($0)"] } ?? [:]
-        let response = try await client.execute(uri: uri, method: method, headers: headers)
-        let new = response.headers[.setCookie].map { String($0.dropFirst("session=".count).prefix { $0 != ";" }) }
-        return (String(buffer: response.body), new)
-      }
-      #expect(try await ask(.get, "/", nil) == ("nobody", nil))
-      let first = try #require(try await ask(.post, "/login/ada", "chosen-by-somebody-else").cookie)
-      #expect(first.count == 39 && first != "chosen-by-somebody-else")
-      #expect(try await ask(.get, "/", first) == ("ada", nil))
-      let second = try #require(try await ask(.post, "/login/eve", first).cookie)
-      #expect(try await ask(.get, "/", first).text == "nobody")
-      #expect(try await ask(.get, "/", second).text == "eve")
-      #expect(try await ask(.post, "/logout", second).cookie == "")
-      #expect(try await ask(.get, "/", second).text == "nobody")
+    let client: RouterClient = RouterClient(router)
+    func ask(_ method: HTTPRequest.Method, _ uri: String, _ cookie: String?) async throws -> (text: String, cookie: String?) {
+      let headers: HTTPFields = cookie.map { [.cookie: "a=b; session=\($0)"] } ?? [:]
+      let response = try await client.execute(uri: uri, method: method, headers: headers)
+      let new = response.headers[.setCookie].map { String($0.dropFirst("session=".count).prefix { $0 != ";" }) }
+      return (response.text, new)
     }
+    #expect(try await ask(.get, "/", nil) == ("nobody", nil))
+    let first = try #require(try await ask(.post, "/login/ada", "chosen-by-somebody-else").cookie)
+    #expect(first.count == 39 && first != "chosen-by-somebody-else")
+    #expect(try await ask(.get, "/", first) == ("ada", nil))
+    let second = try #require(try await ask(.post, "/login/eve", first).cookie)
+    #expect(try await ask(.get, "/", first).text == "nobody")
+    #expect(try await ask(.get, "/", second).text == "eve")
+    #expect(try await ask(.post, "/logout", second).cookie == "")
+    #expect(try await ask(.get, "/", second).text == "nobody")
   }
 
   @Test func `the example of the page works`() async throws {
@@ -115,10 +113,9 @@ private func started() throws -> Node {
     }
 
     try await persist.set(key: "greeting", value: "hello", expires: .seconds(60))
-    try await Application(router: router).test(.router) { client in
-      let response = try await client.execute(uri: "/login", method: .post, headers: [.authorization: "ada"])
-      #expect(response.status == .ok && response.headers[.setCookie] != nil)
-    }
+    let client: RouterClient = RouterClient(router)
+    let response = try await client.execute(uri: "/login", method: .post, headers: [.authorization: "ada"])
+    #expect(response.status == .ok && response.headers[.setCookie] != nil)
   }
 
   @Test func `a request that fails because of the cluster says whether it may be repeated`() async throws {
@@ -128,10 +125,9 @@ private func started() throws -> Node {
     router.add(middleware: TernErrorMiddleware())
     router.get("/refused") { _, _ in "\(try node.get("a", as: Int.self) ?? 0)" }
     router.get("/unknown") { _, _ -> String in throw TernError(.outcomeUnknown, "no quorum answered") }
-    try await Application(router: router).test(.router) { client in
-      let refused = try await client.execute(uri: "/refused", method: .get)
-      let unknown = try await client.execute(uri: "/unknown", method: .get)
-      #expect(refused.status == .serviceUnavailable && unknown.status == .internalServerError)
-    }
+    let client: RouterClient = RouterClient(router)
+    let refused = try await client.execute(uri: "/refused", method: .get)
+    let unknown = try await client.execute(uri: "/unknown", method: .get)
+    #expect(refused.status == .serviceUnavailable && unknown.status == .internalServerError)
   }
 }

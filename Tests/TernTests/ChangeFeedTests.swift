@@ -127,7 +127,8 @@ import Testing
     try await Task.sleep(for: .milliseconds(20))
     task.cancel()
     await #expect(throws: CancellationError.self) { try await task.value }
-    let last = Task { try await take(1, node.changes()) }
+    let open = try node.changes()
+    let last = Task { try await take(1, open) }
     try await Task.sleep(for: .milliseconds(20))
     node.stop()
     #expect(try await last.value.isEmpty)

@@ -11,7 +11,7 @@ import Testing
 #endif
 
 /// A folder that is removed after the test.
-final class TemporaryFolder {
+final class TemporaryFolder: Sendable {
   let path: String
   init() {
     path = "/tmp/tern-test-\(UInt64.random(in: 0...UInt64.max))"

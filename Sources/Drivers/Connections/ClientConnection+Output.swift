@@ -76,7 +76,7 @@ extension ClientConnection {
     if let limit = host.lock.withLock({ host.core.outputLimit(of: session) }) {
       if limit.hardBytes > 0, unsentBytes > limit.hardBytes { return closeOverLimit(session, unsentBytes) }
       if limit.softBytes > 0, unsentBytes > limit.softBytes {
-        let now = HostClock.monotonicNanoseconds() / 1_000_000
+        let now = host.clock.monotonicNanoseconds() / 1_000_000
         let since = overSoftLimitSince ?? now
         overSoftLimitSince = since
         if now - since > Int64(limit.softSeconds) * 1000 { return closeOverLimit(session, unsentBytes) }

@@ -54,7 +54,7 @@ extension ClientConnection {
       guard let self else { return }
       stream.bytesInFlight -= count
       guard error == nil, self.session === session else { return }
-      let now = HostClock.wallMilliseconds()
+      let now = host.clock.wallMilliseconds()
       host.withCore { core in
         core.engine.statistics.replicationOutputBytes &+= Int64(wireCount)
         if let bypassed { core.streamCompressed(session, raw: count, wire: wireCount, bypassed: bypassed) }
@@ -98,7 +98,7 @@ extension ClientConnection {
     stream.isReading = false
     guard let session, isOpen else { return }
     guard let bytes else {
-      let now = HostClock.wallMilliseconds()
+      let now = host.clock.wallMilliseconds()
       // The bytes are in memory again only if the replica's cursor has moved, and nothing else moves it.
       return host.withCore { $0.diskReadFailed(session, from: position, reason, now: now) }
     }

@@ -114,7 +114,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     guard let session else { return }
     self.session = nil
     if let error { host.log(.verbose, "Reading from client: \(error) (\(session.address))") }
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     host.withCore { core in
       session.driver = nil
       core.closeSession(session, now: now)
@@ -199,7 +199,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   /// One turn of the lock.
   private func receive(_ session: Session, _ bytes: UnsafeRawBufferPointer) -> Int {
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     let host = self.host
     let core = host.core
     host.lock.lock()

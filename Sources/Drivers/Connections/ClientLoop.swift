@@ -51,9 +51,9 @@ final class ClientLoop: @unchecked Sendable {
   }
 
   /// Starts up to `count` loops. There is always a main loop, even if it has failed; other loops that fail are left out.
-  static func start(_ count: Int, usesPoll: Bool) -> [ClientLoop] {
+  static func start(_ count: Int, usesPoll: Bool, clock: HostClock) -> [ClientLoop] {
     (0..<max(1, count)).compactMap { index in
-      let reactor = Reactor(poller: usesPoll ? PollPoller() : nil)
+      let reactor = Reactor(poller: usesPoll ? PollPoller() : nil, clock: clock)
       return index == 0 || reactor.failure == nil ? ClientLoop(reactor, isMain: index == 0) : nil
     }
   }

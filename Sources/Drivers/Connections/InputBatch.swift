@@ -64,7 +64,7 @@ final class InputBatch: @unchecked Sendable {
   func run(_ host: NodeHost, _ loop: ClientLoop) {
     guard !clients.isEmpty, !isRunning else { return }
     isRunning = true
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     let core = host.core
     let count = clients.count
     host.lock.lock()

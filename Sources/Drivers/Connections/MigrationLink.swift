@@ -6,7 +6,7 @@ extension NodeHost {
   /// replies. No other client waits.
   func migrate(_ migration: Migration) {
     let encode: @Sendable () -> Void = { [self] in
-      let (bytes, sent) = migration.request(now: HostClock.wallMilliseconds())
+      let (bytes, sent) = migration.request(now: clock.wallMilliseconds())
       mainLoop.execute { MigrationLink(self, migration, bytes, sent).start() }
     }
     if migration.isShort { encode() } else { inBackground(encode) }
@@ -144,7 +144,7 @@ private final class MigrationLink: @unchecked Sendable {
     isOver = true
     timeout?.cancel()
     exchange(&connection, with: nil)?.close()
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     host.withCore { core in
       core.process.idleMigrationConnections = host.idleMigrations.count
       core.migrationFinished(migration, outcome, now: now)

@@ -31,7 +31,7 @@ final class PrimaryLink: @unchecked Sendable {
       host.mainLoop, to: name, port: port, from: configuration.bindSourceAddress, as: host.security.linkIdentity, withinMilliseconds: limit
     ) { [self] in
       guard !isClosed else { return }
-      let now = HostClock.wallMilliseconds()
+      let now = host.clock.wallMilliseconds()
       switch $0 {
       case .success(let socket):
         SocketOptions.setNoDelay(socket.descriptor, !configuration.replDisableTcpNodelay)
@@ -68,7 +68,7 @@ final class PrimaryLink: @unchecked Sendable {
   }
 
   private func received(_ bytes: UnsafeRawBufferPointer) {
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     var isLogged: Bool = false
     for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) where !isClosed {
       let piece = UnsafeRawBufferPointer(rebasing: bytes[start...].prefix(Self.pieceBytes))
@@ -87,7 +87,7 @@ final class PrimaryLink: @unchecked Sendable {
     guard !isClosed else { return }
     isClosed = true
     socket = nil
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     host.withCore { $0.primaryDisconnected(link: link, reason: error?.description, now: now) }
   }
 }

@@ -88,7 +88,7 @@ final class ReplicaTransfer: @unchecked Sendable {
   private func sent(_ count: Int, _ error: SystemError?) {
     piecesInFlight -= 1
     guard !isOver else { return }
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     if let error { failure = failure ?? error.description } else { uncountedBytes += count }
     if failure != nil { return isWaiting ? () : finish() }
     if isEncoded, piecesInFlight == 0 { return finish() }
@@ -108,7 +108,7 @@ final class ReplicaTransfer: @unchecked Sendable {
     guard !isOver else { return }
     isOver = true
     pieces.leave(transfer.session.id)
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     let omitted = before?.omittedFieldExpiries ?? 0
     host.withCore {
       noteSent($0)

@@ -20,7 +20,7 @@ final class SnapshotPieces: @unchecked Sendable {
   private let delayMicroseconds: Int
   private let lock = HostLock()
   private var kept: [Piece] = []
-  private var readers = PieceReaders(now: HostClock.monotonicNanoseconds())
+  private var readers = PieceReaders(now: HostClock.system.monotonicNanoseconds())
   /// A timer checks whether the next piece has waited long enough.
   private var isTimed = false
   private var encoder: RDBEncoder
@@ -74,7 +74,7 @@ final class SnapshotPieces: @unchecked Sendable {
   /// Starts the next piece if a reader needs it and no other reader delays it. Called under the lock.
   private func goOn() {
     guard !isEncoding, !waiting.isEmpty else { return }
-    guard let wait = readers.wait(now: HostClock.monotonicNanoseconds()) else {
+    guard let wait = readers.wait(now: HostClock.system.monotonicNanoseconds()) else {
       isEncoding = true
       return host.inBackground { self.encodeNext() }
     }
@@ -99,7 +99,7 @@ final class SnapshotPieces: @unchecked Sendable {
     let least = limit == 0 ? SnapshotPieces.pieceBytes : limiter.pieceBytes
     BackgroundPace.next(&encoder, atLeast: least, delayMicroseconds: delayMicroseconds) { bytes.append(contentsOf: $0) }
     // Waits before sending to keep the output below the limit. The pieces are small then, and no thread sleeps for long.
-    BackgroundPace.sleep(nanoseconds: limiter.wait(bytes: encoder.byteCount, now: HostClock.monotonicNanoseconds()))
+    BackgroundPace.sleep(nanoseconds: limiter.wait(bytes: encoder.byteCount, now: HostClock.system.monotonicNanoseconds()))
     let piece = Piece(bytes: bytes, after: encoder.checkpoint)
     lock.lock()
     kept.append(piece)

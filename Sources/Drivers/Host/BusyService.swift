@@ -50,7 +50,7 @@ final class BusyService {
       takeOver(loop, host)
       for other in host.loops where other !== loop { other.reactor.execute { host.lock.withLock {} } }
       look(host)
-    case .goesOn: if HostClock.monotonicNanoseconds() >= nextLook { look(host) }
+    case .goesOn: if HostClock.system.monotonicNanoseconds() >= nextLook { look(host) }
     case .ends:
       loops = []
       listeners = []
@@ -96,7 +96,7 @@ final class BusyService {
   }
 
   private func look(_ host: NodeHost) {
-    let started = HostClock.monotonicNanoseconds()
+    let started = HostClock.system.monotonicNanoseconds()
     for loop in host.loops where loop.isWaitingForLock && !isHeld(loop) { takeOver(loop, host) }
     servingThread.store(HostThread.current, ordering: .relaxed)
     if !handshakes.isEmpty { continueHandshakes(host.mainLoop) }
@@ -110,7 +110,7 @@ final class BusyService {
       }
     }
     servingThread.store(0, ordering: .relaxed)
-    let now = HostClock.monotonicNanoseconds()
+    let now = HostClock.system.monotonicNanoseconds()
     nextLook = now + max(Self.pauseNanosecondsMin, 9 * (now - started))
   }
 

@@ -7,51 +7,81 @@
 #endif
 
 /// The clocks behind the machines. Wall time is for expiry and logs, and may jump. Monotonic time is for durations.
-package enum HostClock {
+///
+/// A node gets its clock when it is created, and its loops, sentinel and services use the same one. Only code that measures or paces the
+/// processor's work reads `system` directly.
+package struct HostClock: Sendable {
+  /// Nil: the system's clocks.
+  package let virtual: VirtualTime?
+
+  package init(_ virtual: VirtualTime?) { self.virtual = virtual }
+
+  @inline(__always)
+  package static var system: HostClock { HostClock(nil) }
+
   /// Milliseconds since 1970.
   @inline(__always)
-  package static func wallMilliseconds() -> Int64 {
-    var time = timespec()
-    clock_gettime(CLOCK_REALTIME, &time)
-    return Int64(time.tv_sec) &* 1000 &+ Int64(time.tv_nsec) / 1_000_000
+  package func wallMilliseconds() -> Int64 {
+    virtual == nil ? Self.milliseconds(CLOCK_REALTIME) : virtualMilliseconds()
   }
 
   /// Like `wallMilliseconds`, but up to a few milliseconds late (the kernel's last tick), and several times cheaper where the system has
   /// such a clock.
   @inline(__always)
-  package static func coarseWallMilliseconds() -> Int64 {
+  package func coarseWallMilliseconds() -> Int64 {
     #if os(Linux)
-      var time = timespec()
-      clock_gettime(CLOCK_REALTIME_COARSE, &time)
-      return Int64(time.tv_sec) &* 1000 &+ Int64(time.tv_nsec) / 1_000_000
+      virtual == nil ? Self.milliseconds(CLOCK_REALTIME_COARSE) : virtualMilliseconds()
     #else
-      return wallMilliseconds()
+      wallMilliseconds()
     #endif
   }
 
   /// Also counts while the machine is suspended. Otherwise a leader that was suspended would still believe in its lease.
   @inline(__always)
-  package static func monotonicNanoseconds() -> Int64 {
-    var time = timespec()
+  package func monotonicNanoseconds() -> Int64 {
+    guard virtual == nil else { return virtualNanoseconds() }
     #if os(Linux)
-      clock_gettime(CLOCK_BOOTTIME, &time)
+      return Self.nanoseconds(CLOCK_BOOTTIME)
     #else
-      clock_gettime(CLOCK_MONOTONIC, &time)
+      return Self.nanoseconds(CLOCK_MONOTONIC)
     #endif
-    return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)
   }
 
-  /// For durations of many milliseconds, to within a few: several times cheaper than `monotonicNanoseconds` where the system has such a
-  /// clock. Do not compare the two.
+  /// `monotonicNanoseconds` for the engine, which calls it for most commands.
+  package var monotonicReader: @Sendable () -> Int64 {
+    guard let virtual else { return { HostClock.system.monotonicNanoseconds() } }
+    return { virtual.nanoseconds }
+  }
+
+  /// The system's time for durations of many milliseconds, to within a few: several times cheaper than `monotonicNanoseconds` where the
+  /// system has such a clock. Do not compare the two.
   @inline(__always)
   package static func coarseMonotonicNanoseconds() -> Int64 {
     #if os(Linux)
-      var time = timespec()
-      clock_gettime(CLOCK_MONOTONIC_COARSE, &time)
-      return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)
+      nanoseconds(CLOCK_MONOTONIC_COARSE)
     #else
-      return monotonicNanoseconds()
+      system.monotonicNanoseconds()
     #endif
+  }
+
+  // Not inlined, so that callers with the system's clock count no references.
+  @inline(never)
+  private func virtualMilliseconds() -> Int64 { virtual?.wallMilliseconds ?? 0 }
+  @inline(never)
+  private func virtualNanoseconds() -> Int64 { virtual?.nanoseconds ?? 0 }
+
+  @inline(__always)
+  private static func milliseconds(_ clock: clockid_t) -> Int64 {
+    var time: timespec = timespec()
+    clock_gettime(clock, &time)
+    return Int64(time.tv_sec) &* 1000 &+ Int64(time.tv_nsec) / 1_000_000
+  }
+
+  @inline(__always)
+  private static func nanoseconds(_ clock: clockid_t) -> Int64 {
+    var time: timespec = timespec()
+    clock_gettime(clock, &time)
+    return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)
   }
 
   /// Seconds east of Greenwich at that time, for log lines.

@@ -26,7 +26,7 @@ extension NodeHost {
         guard withCore({ $0.isSnapshotWanted(group: group) }) else { break }
         encoder.next(atLeast: 256 << 10) { bytes += Int64($0.count) }
       }
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       let total = bytes
       withCore { $0.snapshotSized(group: group, bytes: total, now: now) }
     }

@@ -46,12 +46,12 @@ extension NodeHost {
     case .restart(let milliseconds, let isClean): options.onRestart(milliseconds, isClean)
 
     case .save(let job):
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore { $0.saveFinished(job, keys: 0, failure: "this node has no files", now: now) }
     case .startAOF, .stopAOF, .rewriteAOF, .aofSettingsChanged:
       log(.warning, "This node has no append-only file.")
     case .reload(let session, _):
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore { $0.completeHostWait(session, failure: "ERR This node has no files to load from", now: now) }
     }
   }
@@ -62,7 +62,7 @@ extension NodeHost {
 
   private func start(_ transfer: NodeEffect.Transfer) {
     guard let client = client(of: transfer.session) else {
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore {
         $0.transferCompleted(transfer.session, group: transfer.group, failure: SystemError.closed.description, now: now)
       }
@@ -90,8 +90,8 @@ extension NodeHost {
       session.gates.insert(.blocked)
       session.blocked = .host("sleep")
       let id = session.id
-      mainLoop.schedule(inMilliseconds: (microseconds + 999) / 1000) { [weak self] in
-        let now = HostClock.wallMilliseconds()
+      mainLoop.schedule(inMilliseconds: (microseconds + 999) / 1000) { [weak self, clock] in
+        let now = clock.wallMilliseconds()
         self?.withCore { core in core.completeHostWait(sessionID: id, now: now) { $0.ok() } }
       }
     }

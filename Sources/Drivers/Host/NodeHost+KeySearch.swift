@@ -41,7 +41,7 @@ extension NodeHost {
     guard let snapshot = taken else { return }
     let found = ReplyBuffer()
     snapshot.writeKeys(matching: search.pattern, in: search.database, to: found)
-    let now = HostClock.wallMilliseconds()
+    let now = clock.wallMilliseconds()
     withCore { core in
       core.engine.release(snapshot)
       core.completeHostWait(sessionID: search.sessionID, now: now) { reply in

@@ -9,12 +9,12 @@ extension NodeHost {
     if let failure = mainLoop.failure { throw ListenError(.port(configuration.port, address: "*"), failure) }
     // This must precede the first client. Otherwise a client that connects before `load` would see an empty dataset, and its writes would
     // be lost.
-    if persistence != nil { withCore { $0.beginLoading(totalBytes: 0, now: HostClock.wallMilliseconds()) } }
+    if persistence != nil { withCore { $0.beginLoading(totalBytes: 0, now: clock.wallMilliseconds()) } }
     listenLock.withLock { hasBegun = true }
     if let problem = security.load(configuration) { throw ListenError(.certificates, SystemError(problem)) }
     try listen(configuration)
     if let warning = withCore(\.openPortWarning) { log(.warning, warning) }
-    mainLoop.execute { self.scheduleTick(atLatest: HostClock.wallMilliseconds() + NodeHost.tickMilliseconds) }
+    mainLoop.execute { self.scheduleTick(atLatest: self.clock.wallMilliseconds() + NodeHost.tickMilliseconds) }
   }
 
   /// Loads the data from disk. Then the node follows its primary, if it has one. Blocks.
@@ -27,7 +27,7 @@ extension NodeHost {
 
   /// Handles SIGTERM and similar signals. If `save` is nil, the save points decide. A second signal changes nothing, unless it `insists`.
   package func requestShutdown(save: Bool?, now skipsWait: Bool, force: Bool, insists: Bool = false) {
-    let now = HostClock.wallMilliseconds()
+    let now = clock.wallMilliseconds()
     withoutLongScripts { $0.beginShutdown(save: save, now: skipsWait, force: force, insists: insists, session: nil, at: now) }
   }
 

@@ -150,13 +150,13 @@ extension NodeHost {
     let change = UncheckedTransfer(change)
     inBackground { [self] in
       let succeeded = relistenLock.withLock { adopt(configuration, instead: change.value.old, changed: change.value.changed) }
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore { $0.listened(change.value, succeeded: succeeded, now: now) }
     }
   }
 
   private func adopt(_ configuration: Configuration, instead old: Configuration, changed: [String]) -> Bool {
-    if changed.contains(where: { $0.hasPrefix("tls-") }), let problem = security.load(configuration) {
+    if changed.contains(where: Directive.concernsTLS), let problem = security.load(configuration) {
       log(.warning, "\(ListenError(.certificates, SystemError(problem)))")
       return false
     }

@@ -20,11 +20,11 @@ extension NodeHost {
   }
 
   private func runReads() {
-    let (renames, clock) = (withCore { $0.configuration.renamedCommands }, { @Sendable in HostClock.monotonicNanoseconds() })
+    let (renames, clock) = (withCore { $0.configuration.renamedCommands }, HostClock.system.monotonicReader)
     let table = CommandTable(Scripting.snapshotCommands(options.commands), renames: renames)
     while let (read, epoch) = nextRead() {
       let outcome = read.run(table, monotonicNanoseconds: clock)
-      let now = HostClock.wallMilliseconds()
+      let now = self.clock.wallMilliseconds()
       withCore { $0.complete(read, outcome, epoch: epoch, now: now) }
     }
   }

@@ -17,7 +17,7 @@ extension NodeHost {
       busyService.add(client)
     } else {
       // Sessions are opened here and not on their loops, so that their ids and `maxclients` follow the order of arrival.
-      let now: Int64 = HostClock.wallMilliseconds()
+      let now: Int64 = clock.wallMilliseconds()
       arriving = (client, address)
       withCore { openArriving($0, now: now) }
     }

@@ -79,7 +79,7 @@ extension NodeHost {
   @inline(__always)
   private func beginLocked(writes: Bool, isTimed: Bool, thread: UInt) -> Database? {
     let begun = engine._withUnsafeGuaranteedRef {
-      $0.beginHostOperation(writes: writes, isTimed: isTimed, clock: HostClock.coarseWallMilliseconds)
+      $0.beginHostOperation(writes: writes, isTimed: isTimed) { clock.coarseWallMilliseconds() }
     }
     guard let database = begun else {
       lock.unlock()
@@ -128,7 +128,7 @@ extension NodeHost {
       guard !isInUse(by: thread) else { return nil }
       if lock.lockUnlessShared() { return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked) }
     }
-    return lock.sharedReads.begin(key, type, thread: thread).map(Read.shared)
+    return lock.sharedReads.begin(key, type, thread: thread) { clock.coarseWallMilliseconds() }.map(Read.shared)
   }
 
   @inline(never)
@@ -143,7 +143,7 @@ extension NodeHost {
   /// Like `beginOperation`, for callers outside a closure of the node.
   package func beginRefusableOperation(writes: Bool) throws(CommandError) -> Database {
     let core = writes ? enterCoreToWrite() : enterCore()
-    if let refusal = core.hostRefusal(writes: writes, now: HostClock.coarseWallMilliseconds()) {
+    if let refusal = core.hostRefusal(writes: writes, now: clock.coarseWallMilliseconds()) {
       leave()
       throw refusal
     }

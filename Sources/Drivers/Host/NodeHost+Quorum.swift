@@ -49,7 +49,7 @@ extension NodeHost {
     }
     do throws(QuorumState.Malformed) {
       let promise = try stored.map { (bytes) throws(QuorumState.Malformed) in try QuorumState.decode(bytes, member: member) }
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore { $0.startQuorum(promise, now: now) }
     } catch {
       throw StartError(
@@ -63,11 +63,11 @@ extension NodeHost {
     let path = quorumStatePath
     let isBegun = quorumStore.run { [self] in
       let failure = writeQuorumState(bytes, path)
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore { $0.quorumStateStored(failure: failure, now: now) }
     }
     guard !isBegun else { return }
-    let now = HostClock.wallMilliseconds()
+    let now = clock.wallMilliseconds()
     withCore { $0.quorumStateStored(failure: "the node is stopping", now: now) }
   }
 
@@ -84,7 +84,7 @@ extension NodeHost {
   /// trusted.
   func endQuorum() {
     quorumStore.end()
-    let now = HostClock.wallMilliseconds()
+    let now = clock.wallMilliseconds()
     guard let bytes = withCore({ $0.quorumEnd(now: now) }) else { return }
     if let failure = writeQuorumState(bytes, quorumStatePath) { log(.warning, "Cannot record the clean shutdown: \(failure)") }
   }

@@ -8,7 +8,7 @@ extension NodeHost {
     guard !isStopping, deadline < tickDeadline else { return }
     tickTask?.cancel()
     tickDeadline = deadline
-    let delay = max(0, deadline - HostClock.wallMilliseconds())
+    let delay = max(0, deadline - clock.wallMilliseconds())
     // A wall clock that was set back must not delay the tick.
     tickTask = mainLoop.schedule(inMilliseconds: min(delay, NodeHost.tickMilliseconds)) { self.tick() }
   }
@@ -21,7 +21,7 @@ extension NodeHost {
 
   private func tick() {
     tickDeadline = .max
-    let now = HostClock.wallMilliseconds()
+    let now = clock.wallMilliseconds()
     // The same applies to the periodic work.
     let isPeriodic = now >= nextPeriodicTick || now < nextPeriodicTick - NodeHost.tickMilliseconds
     if isPeriodic { nextPeriodicTick = now + NodeHost.tickMilliseconds }

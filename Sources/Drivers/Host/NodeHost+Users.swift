@@ -21,7 +21,7 @@ extension NodeHost {
     inBackground { [self] in
       let failure = command == .save ? writeUsers() : readUsers(for: reference.value)
       if let failure { log(.warning, "ACL \(command == .save ? "SAVE" : "LOAD") failed: \(failure)") }
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore { $0.completeHostWait(reference.value, failure: failure.map { "ERR \($0)" }, now: now) }
     }
   }
@@ -42,7 +42,7 @@ extension NodeHost {
     } catch {
       return "Error loading ACLs, opening file '\(name)': \(error.reason)"
     }
-    let now = HostClock.wallMilliseconds()
+    let now = clock.wallMilliseconds()
     return withCore { core in
       do throws(AccessFileError) {
         try core.adoptUsers(file: contents, caller: caller, now: now)

@@ -14,6 +14,7 @@ package final class NodeHost: @unchecked Sendable {
     package var identity: NodeCore.Identity
     package var environment = ConfigurationEnvironment()
     package var log: any LogSink = SilentLog()
+    package var clock: HostClock = .system
     /// Uses poll(2) even if the system has a better interface, to test what other systems use.
     package var usesPoll = false
     /// With port 0 the system chooses a port. For redis-server, 0 means none.
@@ -37,6 +38,7 @@ package final class NodeHost: @unchecked Sendable {
   }
 
   let options: Options
+  package var clock: HostClock { options.clock }
   let core: NodeCore
   /// The core's engine. Reference counting would take a fifth of the time of the shortest calls.
   let engine: Unmanaged<Engine>
@@ -127,13 +129,13 @@ package final class NodeHost: @unchecked Sendable {
       configuration.ioThreads = ClientLoop.defaultCount(cores: ProcessorCount.current())
     }
     let wantedLoops: Int = configuration.ioThreads
-    loops = ClientLoop.start(wantedLoops, usesPoll: options.usesPoll)
+    loops = ClientLoop.start(wantedLoops, usesPoll: options.usesPoll, clock: options.clock)
     configuration.ioThreads = loops.count
     mainLoop = loops[0].reactor
     lock = CoreLock(loops)
     core = NodeCore(
       configuration: configuration, identity: options.identity, commands: options.commands, random: SystemRandomNumberGenerator(),
-      now: HostClock.wallMilliseconds(), monotonicNanoseconds: { HostClock.monotonicNanoseconds() })
+      now: options.clock.wallMilliseconds(), monotonicNanoseconds: options.clock.monotonicReader)
     engine = .passUnretained(core.engine)
     core.process.environment = options.environment
     core.process.isDedicated = options.isServerProcess
@@ -156,7 +158,7 @@ package final class NodeHost: @unchecked Sendable {
     }
     guard options.hasFiles else { return }
     persistence = PersistenceDriver(
-      withCore: { [unowned self] body in withCore(body) }, fileSystem: fileSystem, log: { [unowned self] in log($0, $1) })
+      withCore: { [unowned self] body in withCore(body) }, fileSystem: fileSystem, log: { [unowned self] in log($0, $1) }, clock: clock)
   }
 
   // MARK: entering the lock

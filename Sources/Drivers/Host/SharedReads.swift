@@ -109,10 +109,10 @@ struct SharedReads {
   ///
   /// - Parameter type: see `SharedKeyspace.find`
   @inline(__always)
-  func begin(_ key: UnsafeRawBufferPointer, _ type: ValueType?, thread: UInt) -> SharedRead? {
+  func begin(_ key: UnsafeRawBufferPointer, _ type: ValueType?, thread: UInt, clock: () -> Int64) -> SharedRead? {
     guard let slot: UnsafeMutablePointer<Slot> = takeSlot(thread) else { return nil }
     if control.pointee.phase.load(ordering: .sequentiallyConsistent) == .open {
-      switch opening.pointee.keyspace?.find(key, type, clock: HostClock.coarseWallMilliseconds) {
+      switch opening.pointee.keyspace?.find(key, type, clock: clock) {
       case .found(let entry)?:
         counts(of: slot).pointee.hits &+= 1
         return SharedRead(entry: entry, slot: slot)

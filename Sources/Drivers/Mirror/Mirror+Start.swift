@@ -97,7 +97,7 @@ extension Mirror {
     pool.link(to: server).send(Self.noPlace, replies: 1, withinMilliseconds: 5000) { [self] in
       guard case .success(let replies) = $0, let reply = replies.first else { return tryLater("\(server) has closed the connection") }
       if reply.isError { return tryLater("\(server): \(reply.text ?? "")") }
-      host.withCore { if $0.hasAbandonedTarget { $0.relocate(to: nil, now: HostClock.wallMilliseconds()) } }
+      host.withCore { if $0.hasAbandonedTarget { $0.relocate(to: nil, now: host.clock.wallMilliseconds()) } }
       beginPass(sweeps: hadPlace)
     }
   }
@@ -109,7 +109,7 @@ extension Mirror {
       return refuse("clients were sent to this target, which may have newer data: empty it with FLUSHALL, or choose another")
     }
     host.log(.warning, "Clients had been sent to \(status.target) before this node restarted, and are sent there again.")
-    host.withCore { $0.relocate(to: target.map.relocation, now: HostClock.wallMilliseconds()) }
+    host.withCore { $0.relocate(to: target.map.relocation, now: host.clock.wallMilliseconds()) }
     nextAttempt = 0
   }
 
@@ -150,7 +150,7 @@ extension Mirror {
     guard parts.count == 4, parts[0] == "1", let offset = Int64(parts[2]), let database = Int(parts[3]), database >= 0 else { return false }
     let position = LogPosition(replid: String(parts[1]), offset: offset, database: database)
     let opened = host.withCore { core in
-      core.openFeed(from: position, now: HostClock.wallMilliseconds()).map {
+      core.openFeed(from: position, now: host.clock.wallMilliseconds()).map {
         (feed: $0.id, start: $0.start, end: core.engine.log.endOffset)
       }
     }
@@ -181,7 +181,7 @@ extension Mirror {
     endReading()
     if sweeps, sweepDebt == nil { sweepDebt = ledger.incur() }
     let opened = host.withCore { core -> (feed: Int, start: LogPosition, snapshot: Snapshot)? in
-      core.openFeed(from: nil, now: HostClock.wallMilliseconds()).map { ($0.id, $0.start, core.engine.takeSnapshot()) }
+      core.openFeed(from: nil, now: host.clock.wallMilliseconds()).map { ($0.id, $0.start, core.engine.takeSnapshot()) }
     }
     guard let opened else { return tryLater("the log cannot be read") }
     read(opened.feed, opened.start)

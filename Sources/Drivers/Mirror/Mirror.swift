@@ -77,7 +77,7 @@ final class Mirror: @unchecked Sendable {
 
   init(_ host: NodeHost, _ targets: [ServerAddress], _ access: ServerAccess) {
     self.host = host
-    reactor = Reactor()
+    reactor = Reactor(clock: host.clock)
     pool = ServerPool(reactor, targets, access)
     status.target = targets.map(\.description).joined(separator: " ")
   }
@@ -99,11 +99,11 @@ final class Mirror: @unchecked Sendable {
     reactor.stop()
     host.withCore {
       $0.mirror = nil
-      $0.resumeWrites(now: HostClock.wallMilliseconds())
+      $0.resumeWrites(now: host.clock.wallMilliseconds())
     }
   }
 
-  var now: Int64 { HostClock.monotonicNanoseconds() }
+  var now: Int64 { host.clock.monotonicNanoseconds() }
   var isRunning: Bool { feed != nil && !isOver }
 
   // MARK: time
@@ -263,7 +263,7 @@ final class Mirror: @unchecked Sendable {
     if let handover {
       self.handover = nil
       handover.finish(.failure(ServerFailure(description: status.problem ?? "the mirror has begun anew")))
-      host.withCore { $0.resumeWrites(now: HostClock.wallMilliseconds()) }
+      host.withCore { $0.resumeWrites(now: host.clock.wallMilliseconds()) }
     }
   }
 

@@ -35,7 +35,7 @@ final class MirrorComparison: @unchecked Sendable {
     configuration.databases = 1
     scratch = NodeCore(
       configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), random: SystemRandomNumberGenerator(),
-      now: HostClock.wallMilliseconds(), monotonicNanoseconds: { HostClock.monotonicNanoseconds() })
+      now: HostClock.system.wallMilliseconds(), monotonicNanoseconds: HostClock.system.monotonicReader)
     // A key whose time runs out meanwhile is compared, too.
     scratch.engine.expiresKeys = false
   }
@@ -105,7 +105,7 @@ final class MirrorComparison: @unchecked Sendable {
   }
 
   private func isEqual(_ key: MirrorKey, _ payload: [UInt8]?) -> Bool {
-    let now = HostClock.wallMilliseconds()
+    let now = HostClock.system.wallMilliseconds()
     let entry = entries[key]
     // Its time was over in between.
     if payload == nil { return entry?.isExpired(at: now + 1000) ?? true }

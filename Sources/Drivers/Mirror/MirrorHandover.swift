@@ -78,7 +78,7 @@ extension Mirror {
       }
       handover.pausedAt = now
       let end = host.withCore { core in
-        core.pauseWrites(now: HostClock.wallMilliseconds())
+        core.pauseWrites(now: host.clock.wallMilliseconds())
         return core.engine.log.endOffset
       }
       status.phase = .switching
@@ -123,7 +123,7 @@ extension Mirror {
     }
     self.handover = nil
     returnPath = path
-    let wall = HostClock.wallMilliseconds()
+    let wall = host.clock.wallMilliseconds()
     host.withCore { $0.relocate(to: map.relocation, now: wall) }
     let pause = (now - handover.pausedAt) / 1_000_000
     status.pauseMilliseconds = pause
@@ -141,7 +141,7 @@ extension Mirror {
     guard let handover else { return }
     self.handover = nil
     if status.phase == .switching { status.phase = .following }
-    host.withCore { $0.resumeWrites(now: HostClock.wallMilliseconds()) }
+    host.withCore { $0.resumeWrites(now: host.clock.wallMilliseconds()) }
     host.log(.warning, "The switch to \(status.target) was abandoned, and writes continue here: \(reason).")
     handover.finish(.failure(ServerFailure(description: "the switch was abandoned, and writes continue here: \(reason)")))
   }

@@ -126,7 +126,7 @@ final class MirrorLine: @unchecked Sendable {
   /// - Parameter isUrgent: asks again at once after a replica was late
   func confirm(isUrgent: Bool = false) {
     guard confirming == 0, !unconfirmed.isEmpty, !isOver else { return }
-    guard isUrgent || HostClock.monotonicNanoseconds() >= nextConfirmation else { return }
+    guard isUrgent || HostClock.system.monotonicNanoseconds() >= nextConfirmation else { return }
     confirming = unconfirmed.count
     let asked = unconfirmed
     let needed = replicas
@@ -142,7 +142,7 @@ final class MirrorLine: @unchecked Sendable {
       let isConfirmed = replies.first?.isError ?? true || (replies.first?.integerValue ?? 0) >= Int64(min(needed, replicas))
       guard isConfirmed else {
         unconfirmed = asked + unconfirmed
-        nextConfirmation = HostClock.monotonicNanoseconds() + Self.patientNanoseconds
+        nextConfirmation = HostClock.system.monotonicNanoseconds() + Self.patientNanoseconds
         return tell(self, .unconfirmed)
       }
       for debt in asked { tell(self, .settled(debt)) }

@@ -53,7 +53,7 @@ extension NodeHost {
     let action = words.first.map { String(decoding: $0, as: UTF8.self).uppercased() }
     let number = words.count > 2 ? Decimal.parse(words[2]) : nil
     let answer: @Sendable (String?) -> Void = { [self] error in
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore { core in
         core.completeHostWait(sessionID: sessionID, now: now) { if let error { $0.error("ERR \(error)") } else { $0.ok() } }
       }
@@ -96,7 +96,7 @@ extension NodeHost {
       guard hasSwitched else { return completion(.failure(ServerFailure(description: "clients are served here; nothing has to return"))) }
       // First, as a mirror would send them there again.
       updateMirror()
-      withCore { $0.relocate(to: nil, abandons: true, now: HostClock.wallMilliseconds()) }
+      withCore { $0.relocate(to: nil, abandons: true, now: clock.wallMilliseconds()) }
       log(.warning, "Clients are served here again, without the servers that they were sent to. These may have newer data.")
       completion(.success(()))
     }

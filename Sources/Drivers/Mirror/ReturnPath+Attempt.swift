@@ -85,7 +85,7 @@ extension ReturnPath {
   /// are awaited afterwards.
   private func storePlace(_ attempt: ReturnAttempt) {
     let place = mirror.host.withCore { core -> LogPosition? in
-      guard let (feed, start) = core.openFeed(from: nil, now: HostClock.wallMilliseconds()) else { return nil }
+      guard let (feed, start) = core.openFeed(from: nil, now: mirror.host.clock.wallMilliseconds()) else { return nil }
       core.closeFeed(feed)
       return start
     }
@@ -148,7 +148,7 @@ extension ReturnPath {
       if case .success(let replies) = $0, let functions = replies.first?.bytes {
         do {
           let words = [Array("FUNCTION".utf8), Array("RESTORE".utf8), functions, Array("FLUSH".utf8)]
-          try mirror.host.withCore { try $0.execute(forMirror: words, now: HostClock.wallMilliseconds()) }
+          try mirror.host.withCore { try $0.execute(forMirror: words, now: mirror.host.clock.wallMilliseconds()) }
         } catch {
           return abandon("the functions cannot be read: \(error)")
         }
@@ -159,7 +159,7 @@ extension ReturnPath {
 
   private func complete(_ attempt: ReturnAttempt) {
     self.attempt = nil
-    mirror.host.withCore { $0.relocate(to: nil, now: HostClock.wallMilliseconds()) }
+    mirror.host.withCore { $0.relocate(to: nil, now: mirror.host.clock.wallMilliseconds()) }
     let pause = (mirror.now - (attempt.pausedAt ?? mirror.now)) / 1_000_000
     let hold = attempt.holdMilliseconds
     tellServers([["CLIENT", "UNPAUSE"]] + (hold > 0 ? [["CLIENT", "PAUSE", "\(hold)", "WRITE"]] : []))

@@ -101,7 +101,7 @@ extension ReturnPath {
       changed.insert(key)
       return hear(error, of: key, from: server)
     }
-    let now = HostClock.wallMilliseconds()
+    let now = mirror.host.clock.wallMilliseconds()
     var time = max(0, min(expiry.integerValue ?? 0, 1 << 60))
     if reading.usesRemainingTime, time > 0 { time += now }
     reading.bytes += payload.bytes?.count ?? 0

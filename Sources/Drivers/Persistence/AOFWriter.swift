@@ -174,13 +174,20 @@ final class AOFWriter: @unchecked Sendable {
   private func run() {
     var patience: Int64?
     while !isEnding {
-      let messages = mailbox.wait(milliseconds: patience)
+      let messages = nextMessages(withinMilliseconds: patience)
       patience = turnLock.withLock { _ in
         turn(messages)
         return store == nil && restartAt == nil ? nil : self.patience()
       }
       eagerness.threadIsFree()
     }
+  }
+
+  private func nextMessages(withinMilliseconds limit: Int64?) -> [Message] {
+    guard let time: VirtualTime = core.clock.virtual, let limit, limit > 0 else { return mailbox.wait(milliseconds: limit) }
+    let alarm: VirtualTime.Alarm = time.setAlarm(atNanoseconds: time.nanoseconds + limit * 1_000_000) { self.post(.wake) }
+    defer { time.cancel(alarm) }
+    return mailbox.wait(milliseconds: nil)
   }
 
   /// Without a thread of its own, the writer does one round of its work here.

@@ -19,13 +19,15 @@ struct CoreAccess: Sendable {
   let now: @Sendable () -> Int64
   /// Milliseconds of a monotonic clock, for intervals.
   let steady: @Sendable () -> Int64
+  let clock: HostClock
 
-  /// - Parameter now: a clock that replaces both; nil for the system's
-  init(_ enter: @escaping WithCore, log: @escaping @Sendable (LogLevel, String) -> Void, now: (@Sendable () -> Int64)?) {
+  /// - Parameter now: replaces both times of `clock`
+  init(_ enter: @escaping WithCore, log: @escaping @Sendable (LogLevel, String) -> Void, clock: HostClock, now: (@Sendable () -> Int64)?) {
+    self.clock = clock
     self.enter = enter
     self.log = log
-    self.now = now ?? FileClock.wallMilliseconds
-    steady = now ?? { FileClock.monotonicNanoseconds() / 1_000_000 }
+    self.now = now ?? { clock.wallMilliseconds() }
+    steady = now ?? { clock.monotonicNanoseconds() / 1_000_000 }
   }
 
   /// Runs `body` under the node's lock.
@@ -61,13 +63,8 @@ struct CoreAccess: Sendable {
   private let breaks = Breaks()
 }
 
+/// The system's time, for pacing and timing work on files.
 enum FileClock {
-  @Sendable static func wallMilliseconds() -> Int64 {
-    var time = timespec()
-    clock_gettime(CLOCK_REALTIME, &time)
-    return Int64(time.tv_sec) &* 1000 &+ Int64(time.tv_nsec) / 1_000_000
-  }
-
   static func monotonicNanoseconds() -> Int64 {
     var time = timespec()
     clock_gettime(CLOCK_MONOTONIC, &time)

@@ -36,9 +36,10 @@ package final class PersistenceDriver: @unchecked Sendable {
   ///   - isStepped: uses no threads: `step` does everything in the order of the calls, so that a run can be repeated exactly
   package init(
     withCore: @escaping @Sendable ((NodeCore) -> Void) -> Void, fileSystem: any FileSystem,
-    log: @escaping @Sendable (LogLevel, String) -> Void, now: (@Sendable () -> Int64)? = nil, isStepped: Bool = false
+    log: @escaping @Sendable (LogLevel, String) -> Void, clock: HostClock = .system, now: (@Sendable () -> Int64)? = nil,
+    isStepped: Bool = false
   ) {
-    core = CoreAccess(withCore, log: log, now: now)
+    core = CoreAccess(withCore, log: log, clock: clock, now: now)
     self.fileSystem = fileSystem
     self.isStepped = isStepped
     locks = DataFileLocks(core, fileSystem)

@@ -110,7 +110,7 @@ package enum ConfigurationFiles {
   ) -> String? {
     // If the path is a link, the file that it names is replaced.
     let target = resolved(path)
-    let temporary = "\(target).\(getpid())-\(HostClock.monotonicNanoseconds()).tmp"
+    let temporary = "\(target).\(getpid())-\(HostClock.system.monotonicNanoseconds()).tmp"
     do throws(FileSystemError) {
       var old = try files.contents(of: target, byteCountMax: bytesMax) ?? []
       if given == nil {
@@ -192,7 +192,7 @@ extension NodeHost {
       } else {
         log(.notice, "CONFIG REWRITE executed with success.")
       }
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       withCore {
         $0.completeHostWait(reference.value, failure: failure.map { "ERR Rewriting config file: \($0)" }, now: now)
       }

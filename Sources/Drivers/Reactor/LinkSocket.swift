@@ -53,9 +53,10 @@ final class LinkSocket: StreamSocket, @unchecked Sendable {
 /// Opens a connection. Tries one address of the name after the other, until one succeeds. Used on the reactor's thread.
 final class Connector: @unchecked Sendable {
   private let reactor: Reactor
+  private let name: String
   private let source: SocketAddress?
   /// nil if the connection is not encrypted.
-  private let identity: (any TLSIdentity)?
+  private let identity: TLSClient?
   private let completion: (Result<LinkSocket, SystemError>) -> Void
   private let deadline: Int64
   private var addresses: [SocketAddress] = []
@@ -72,24 +73,25 @@ final class Connector: @unchecked Sendable {
   ///   - identity: for an encrypted connection, which is complete after the handshake; nil: no encryption
   ///   - completion: called once, later, on the reactor's thread. A connection that is never started is closed.
   static func connect(
-    _ reactor: Reactor, to name: String, port: Int, from source: String? = nil, as identity: (any TLSIdentity)?,
+    _ reactor: Reactor, to name: String, port: Int, from source: String? = nil, as identity: TLSClient?,
     withinMilliseconds limit: Int64, _ completion: @escaping (Result<LinkSocket, SystemError>) -> Void
   ) {
-    Connector(reactor, source.flatMap { .numeric($0, port: 0) }, identity, limit, completion).start(name, port)
+    Connector(reactor, name, source.flatMap { .numeric($0, port: 0) }, identity, limit, completion).start(port)
   }
 
   private init(
-    _ reactor: Reactor, _ source: SocketAddress?, _ identity: (any TLSIdentity)?, _ limit: Int64,
+    _ reactor: Reactor, _ name: String, _ source: SocketAddress?, _ identity: TLSClient?, _ limit: Int64,
     _ completion: @escaping (Result<LinkSocket, SystemError>) -> Void
   ) {
     self.reactor = reactor
+    self.name = name
     self.source = source
     self.identity = identity
     self.completion = completion
-    deadline = HostClock.monotonicNanoseconds() / 1_000_000 + limit
+    deadline = reactor.clock.monotonicNanoseconds() / 1_000_000 + limit
   }
 
-  private func start(_ name: String, _ port: Int) {
+  private func start(_ port: Int) {
     timer = reactor.schedule(inMilliseconds: timeLeft) { self.finish(.failure(SystemError(ETIMEDOUT))) }
     if let address = SocketAddress.numeric(name, port: port) { return reactor.execute { self.tryAll([address]) } }
     let isBegun = BackgroundThread.run { [self] in
@@ -104,7 +106,7 @@ final class Connector: @unchecked Sendable {
     if !isBegun { reactor.execute { self.finish(.failure(SystemError(EAGAIN))) } }
   }
 
-  private var timeLeft: Int64 { max(0, deadline - HostClock.monotonicNanoseconds() / 1_000_000) }
+  private var timeLeft: Int64 { max(0, deadline - reactor.clock.monotonicNanoseconds() / 1_000_000) }
 
   private func tryAll(_ addresses: [SocketAddress]) {
     self.addresses = addresses.reversed()
@@ -142,7 +144,7 @@ final class Connector: @unchecked Sendable {
     guard let descriptor = attempt?.handOver() else { return }
     attempt = nil
     guard let identity else { return finish(.success(LinkSocket(reactor, descriptor))) }
-    guard let stream = identity.stream(.client) else {
+    guard let stream = identity.stream(to: name) else {
       _ = posixClose(descriptor)
       return failed(SystemError(ENOMEM))
     }

@@ -20,6 +20,7 @@ final class Reactor: @unchecked Sendable {
   /// The maximum number of sockets in a pass. Others wait for the next one.
   private static let readyMax = 256
 
+  let clock: HostClock
   private let poller: any Poller
   private let lock = HostLock()
   private let number = Atomic<UInt>(0)
@@ -58,7 +59,8 @@ final class Reactor: @unchecked Sendable {
   private(set) var failure: SystemError?
 
   /// Starts the thread if the system has the resources.
-  init(poller: (any Poller)? = nil) {
+  init(poller: (any Poller)? = nil, clock: HostClock = .system) {
+    self.clock = clock
     #if os(Linux)
       self.poller = poller ?? EpollPoller() ?? PollPoller()
     #else
@@ -127,7 +129,7 @@ final class Reactor: @unchecked Sendable {
   @discardableResult
   func schedule(inMilliseconds milliseconds: Int64, _ body: @escaping @Sendable () -> Void) -> ReactorTimer {
     let timer = ReactorTimer(body)
-    let deadline = HostClock.monotonicNanoseconds() &+ max(0, min(milliseconds, 1 << 40)) * 1_000_000
+    let deadline = clock.monotonicNanoseconds() &+ max(0, min(milliseconds, 1 << 40)) * 1_000_000
     if isCurrent { insert(timer, deadline) } else { execute { self.insert(timer, deadline) } }
     return timer
   }
@@ -218,17 +220,17 @@ final class Reactor: @unchecked Sendable {
       isAsleep = tasks.isEmpty && patience != 0
       let milliseconds = isAsleep ? patience : 0
       lock.unlock()
-      let pause = milliseconds != 0 ? gathering.wait(behind: count) : 0
+      let pause = milliseconds != 0 && clock.virtual == nil ? gathering.wait(behind: count) : 0
       if pause > 0 {
-        let due: Int64 = HostClock.monotonicNanoseconds() + Int64(pause)
+        let due: Int64 = clock.monotonicNanoseconds() + Int64(pause)
         tern_linger(wakeReader, pause)
-        gathering.noteWait(due: due, now: HostClock.monotonicNanoseconds())
+        gathering.noteWait(due: due, now: clock.monotonicNanoseconds())
       }
-      count = poller.wait(milliseconds: milliseconds, ready)
+      count = milliseconds > 0 && clock.virtual != nil ? waitInVirtualTime(ready) : poller.wait(milliseconds: milliseconds, ready)
       passes &+= 1
       isServing = true
       for i in 0..<count {
-        gathering.note(ready[i].descriptor, clock: HostClock.monotonicNanoseconds)
+        gathering.note(ready[i].descriptor, clock: clock.monotonicNanoseconds)
         serve(ready[i])
       }
       if !heldBack.isEmpty { serveHeldBack() }
@@ -247,6 +249,15 @@ final class Reactor: @unchecked Sendable {
     heldBack = []
     // The system may give the number to another thread.
     number.store(0, ordering: .relaxed)
+  }
+
+  /// Waits for sockets and tasks, and for the next timer's time on the virtual clock.
+  @inline(never)
+  private func waitInVirtualTime(_ ready: UnsafeMutableBufferPointer<tern_ready>) -> Int {
+    guard let time: VirtualTime = clock.virtual, let next: Due = timers.min else { return 0 }
+    let alarm: VirtualTime.Alarm = time.setAlarm(atNanoseconds: next.deadline) { self.wake() }
+    defer { time.cancel(alarm) }
+    return poller.wait(milliseconds: -1, ready)
   }
 
   private func serve(_ event: tern_ready) {
@@ -308,13 +319,13 @@ final class Reactor: @unchecked Sendable {
   private func untilDue() -> Int32 {
     while let next = timers.min, !next.timer.isPending { timers.popMin() }
     guard let next = timers.min else { return -1 }
-    let left = next.deadline - HostClock.monotonicNanoseconds()
+    let left = next.deadline - clock.monotonicNanoseconds()
     return left <= 0 ? 0 : Int32(clamping: (left + 999_999) / 1_000_000)
   }
 
   private func runTimers() {
     guard let first = timers.min else { return }
-    let now = HostClock.monotonicNanoseconds()
+    let now = clock.monotonicNanoseconds()
     guard first.deadline <= now else { return }
     // New timers that are already due wait for the next pass.
     let last = timerCount

@@ -19,6 +19,8 @@ final class HostSecurity: Sendable {
     /// The files as they were when they were last read, successfully or not.
     var stamps: [FileStamp?] = []
     var nextCheck: Int64 = 0
+
+    func client(toMember: Bool) -> TLSClient? { identity.map { TLSClient($0, checksNames: settings.checksName(ofMember: toMember)) } }
   }
 
   private let library: (any TLSLibrary)?
@@ -34,9 +36,9 @@ final class HostSecurity: Sendable {
   /// For clients.
   var serverIdentity: (any TLSIdentity)? { state.withLock { $0.identity } }
   /// For connections to the primary, to other members and to sentinels; nil: they are not encrypted.
-  var linkIdentity: (any TLSIdentity)? { state.withLock { $0.settings.replication ? $0.identity : nil } }
-  /// For MIGRATE, which belongs to Redis's cluster.
-  var migrationIdentity: (any TLSIdentity)? { state.withLock { $0.settings.cluster ? $0.identity : nil } }
+  var linkIdentity: TLSClient? { state.withLock { $0.settings.replication ? $0.client(toMember: true) : nil } }
+  /// For MIGRATE and the mirror, which connect to servers outside the group.
+  var migrationIdentity: TLSClient? { state.withLock { $0.settings.cluster ? $0.client(toMember: false) : nil } }
 
   /// Reads the certificates if the configuration needs any. Returns the reason if that fails, and then changes nothing. Blocks.
   func load(_ configuration: Configuration) -> String? {
@@ -44,12 +46,12 @@ final class HostSecurity: Sendable {
       state.withLock { $0 = State() }
       return nil
     }
-    guard let library else { return "this program was built without TLS (package trait 'TLS')" }
+    guard let library else { return "this node has no TLS library" }
     let directory = configuration.dir.path
     // Before they are read: a change in between is seen as a renewal.
     let stamps = Self.stamps(configuration.tls, in: directory)
     do throws(TLSError) {
-      let identity = try library.identity(configuration.tls, in: directory)
+      let identity = try library.identity(configuration.tls, serves: configuration.tlsPort != 0 || isAlwaysNeeded, in: directory)
       state.withLock { $0 = State(identity: identity, settings: configuration.tls, stamps: stamps, nextCheck: $0.nextCheck) }
       return nil
     } catch {

@@ -18,7 +18,7 @@ extension NodeHost {
   /// Starts the TLS handshake with a client, which gets a session if that succeeds. Call this on the main loop.
   func shakeHands(_ descriptor: Int32, _ address: ConnectionAddress) {
     // Handshakes have the same limit as clients, but are counted separately. A client beyond `maxclients` gets its error after it.
-    guard handshakes < limits.clients, let cipher = security.serverIdentity?.stream(.server) else {
+    guard handshakes < limits.clients, let cipher = security.serverIdentity?.accept() else {
       _ = posixClose(descriptor)
       return soon { core in
         core.engine.statistics.connectionsReceived += 1
@@ -31,7 +31,7 @@ extension NodeHost {
       switch outcome {
       case .success(let descriptor): admitClient(descriptor, address, cipher: cipher)
       case .failure(let error):
-        let level = refusedHandshakes.level(now: HostClock.monotonicNanoseconds() / 1_000_000)
+        let level = refusedHandshakes.level(now: clock.monotonicNanoseconds() / 1_000_000)
         log(level, "Error accepting a client connection: \(error) (addr=\(address.remote))")
       }
     }

@@ -1,12 +1,14 @@
 package import TernEngine
 package import TernNode
 
-/// A library that encrypts connections. `TernTLS` implements this, so that programs without TLS do not have to build the library.
+/// A library that encrypts connections. `TernTLS` implements this.
 package protocol TLSLibrary: Sendable {
   /// Reads the certificates and keys that the settings name. Blocks.
   ///
-  /// - Parameter directory: relative names start here
-  func identity(_ settings: TLSSettings, in directory: String) throws(TLSError) -> any TLSIdentity
+  /// - Parameters:
+  ///   - serves: whether there is a port for TLS. Only that needs a certificate.
+  ///   - directory: relative names start here
+  func identity(_ settings: TLSSettings, serves: Bool, in directory: String) throws(TLSError) -> any TLSIdentity
 }
 
 /// Why certificates cannot be used. The text names the file.
@@ -17,8 +19,10 @@ package struct TLSError: Error, Sendable, CustomStringConvertible {
 
 /// Certificates and rules. A connection keeps the identity with which it started.
 package protocol TLSIdentity: Sendable {
-  /// Makes the state of a new connection. Returns nil if memory is exhausted.
-  func stream(_ side: TLSSide) -> (any SecureStream)?
+  /// Makes the state of a connection from a client. Returns nil if memory is exhausted, or if the identity does not serve.
+  func accept() -> (any SecureStream)?
+  /// Makes the state of a connection to a server. Returns nil if memory is exhausted.
+  func connect(to server: TLSServer) -> (any SecureStream)?
 }
 
 package enum TLSSide: Sendable { case client, server }

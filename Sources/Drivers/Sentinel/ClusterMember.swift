@@ -76,6 +76,7 @@ final class ClusterMember: @unchecked Sendable {
     var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: ""))
     options.log = node.options.log
     options.environment = node.options.environment
+    options.clock = node.clock
     options.tls = node.options.tls
     sentinel = SentinelHost(configuration: port, sentinel: watched, state: file, options: options, onExit: { _ in })
     // Members of a quorum wait for their sentinels, and report why these do not elect a leader.
@@ -90,7 +91,7 @@ final class ClusterMember: @unchecked Sendable {
   func start() throws(ListenError) {
     let others = settings.members.filter { $0 != settings.own }
     if decidesItself, let first = others.first {
-      let now = HostClock.wallMilliseconds()
+      let now = node.clock.wallMilliseconds()
       hasData = node.withCore { $0.hasData }
       // As a replica the node accepts no writes. Until the answers are there it follows any other member, which sends data only if it leads.
       node.withCore { $0.replicate(first.host, first.port, requestedBy: nil, now: now) }
@@ -167,7 +168,7 @@ final class ClusterMember: @unchecked Sendable {
 
   private func take(_ decision: ClusterBootstrap.Decision) {
     guard !isOver else { return }
-    let now = HostClock.wallMilliseconds()
+    let now = node.clock.wallMilliseconds()
     switch decision {
     case .lead(let reason):
       node.log(.notice, "Cluster \(settings.name): this node leads: \(reason)")

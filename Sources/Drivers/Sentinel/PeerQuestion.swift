@@ -12,7 +12,7 @@ final class PeerQuestion: @unchecked Sendable {
 
   /// Call this on `loop`. `completion` is called there once, after this method has returned.
   static func ask(
-    _ commands: [[String]], password: [UInt8]?, host: String, port: Int, source: String?, identity: (any TLSIdentity)?,
+    _ commands: [[String]], password: [UInt8]?, host: String, port: Int, source: String?, identity: TLSClient?,
     withinMilliseconds limit: Int64, on loop: Reactor, _ completion: @escaping ([RESPValue]?) -> Void
   ) {
     var requests = commands.map { $0.map { Array($0.utf8) } }

@@ -78,12 +78,12 @@ package final class SentinelHost: @unchecked Sendable {
   // MARK: events
 
   /// Monotonic, so that a step of the wall clock is not mistaken for a process that stood still.
-  private var now: Int64 { HostClock.monotonicNanoseconds() / 1_000_000 }
+  private var now: Int64 { node.clock.monotonicNanoseconds() / 1_000_000 }
 
   /// Passes an event to the core, and performs the resulting actions. Runs on the main loop.
   func event(_ body: (inout SentinelCore, Int64) -> Void) {
     guard !isStopped else { return }
-    let wall = HostClock.wallMilliseconds()
+    let wall = node.clock.wallMilliseconds()
     core.localTimeOffset = wall - now + Int64(HostClock.utcOffsetSeconds(at: wall)) * 1000
     body(&core, now)
     performActions()
@@ -190,7 +190,7 @@ package final class SentinelHost: @unchecked Sendable {
   }
 
   private func reply(_ value: RESPValue, to sessionID: Int64) {
-    let now = HostClock.wallMilliseconds()
+    let now = node.clock.wallMilliseconds()
     node.withCore { core in
       core.completeHostWait(sessionID: sessionID, now: now) { reply in
         // redis-sentinel sends every null as a null array.
@@ -206,7 +206,7 @@ package final class SentinelHost: @unchecked Sendable {
     let isAll = words.isEmpty || !Set(words).isDisjoint(with: ["all", "default", "everything"])
     let wanted = SentinelHost.sections.filter { isAll || words.contains($0) }
     let own = core.informationSection()
-    let now = HostClock.wallMilliseconds()
+    let now = node.clock.wallMilliseconds()
     node.withCore { core in
       let texts = wanted.map { $0 == "sentinel" ? own : core.info(InfoSections([$0])) }
       core.completeHostWait(sessionID: sessionID, now: now) { $0.bulk(texts.joined(separator: "\r\n")) }

@@ -7,7 +7,7 @@ package struct ServerAccess: Sendable {
   package var user: [UInt8]?
   package var password: [UInt8]?
   /// For encrypted connections; nil: they are not encrypted.
-  package var identity: (any TLSIdentity)?
+  package var identity: TLSClient?
   /// The address of this end.
   package var source: String?
   /// As `CLIENT LIST` shows it.
@@ -16,7 +16,7 @@ package struct ServerAccess: Sendable {
   /// A server that has not answered for this long counts as down.
   package var silenceMilliseconds: Int64 = 15_000
 
-  package init(name: String, user: [UInt8]? = nil, password: [UInt8]? = nil, identity: (any TLSIdentity)? = nil) {
+  package init(name: String, user: [UInt8]? = nil, password: [UInt8]? = nil, identity: TLSClient? = nil) {
     self.name = name
     self.user = user
     self.password = password
@@ -81,7 +81,7 @@ final class ServerLink: @unchecked Sendable {
   /// - Parameter completion: called once, later or within this call.
   func send(_ bytes: [UInt8], replies count: Int, withinMilliseconds limit: Int64, _ completion: @escaping Completion) {
     guard !isOver else { return completion(.failure(.notSent("the connection to \(address) is closed"))) }
-    let deadline = HostClock.monotonicNanoseconds() + min(max(1, limit), 1 << 40) * 1_000_000
+    let deadline = reactor.clock.monotonicNanoseconds() + min(max(1, limit), 1 << 40) * 1_000_000
     waiting.append(Request(bytes: bytes, count: count, deadline: deadline, completion: completion))
     openBytes += bytes.count
     if !isStarted { start(limit) } else if isReady { scheduleSend() }
@@ -126,7 +126,7 @@ final class ServerLink: @unchecked Sendable {
         SocketOptions.setNoDelay(socket.descriptor, true)
         SocketOptions.setKeepalive(socket.descriptor)
         self.socket = socket
-        heardAt = HostClock.monotonicNanoseconds()
+        heardAt = reactor.clock.monotonicNanoseconds()
         socket.start(received: { [self] in received($0) }, ended: { [self] _ in close("\(address) has closed the connection") })
         greet(socket, with: .hello)
       }
@@ -176,7 +176,7 @@ final class ServerLink: @unchecked Sendable {
   private func sendAll() {
     isSendScheduled = false
     guard isReady, let socket else { return }
-    if firstSent == sent.count { heardAt = HostClock.monotonicNanoseconds() }
+    if firstSent == sent.count { heardAt = reactor.clock.monotonicNanoseconds() }
     var joined: [UInt8] = []
     for request in waiting {
       sent.append(request)
@@ -194,7 +194,7 @@ final class ServerLink: @unchecked Sendable {
 
   private func received(_ bytes: UnsafeRawBufferPointer) {
     guard !isOver else { return }
-    heardAt = HostClock.monotonicNanoseconds()
+    heardAt = reactor.clock.monotonicNanoseconds()
     parser.append(bytes)
     do throws(RESPReplyParser.Malformed) {
       while !isOver, let reply = try parser.next() { take(reply) }

@@ -30,6 +30,8 @@ final class ServerPool: @unchecked Sendable {
   init(_ reactor: Reactor, _ seeds: [ServerAddress], _ access: ServerAccess) {
     self.reactor = reactor
     self.seeds = seeds
+    var access: ServerAccess = access
+    access.identity?.clusterNames = seeds.map(\.host)
     self.access = access
     checkTime()
   }
@@ -45,7 +47,7 @@ final class ServerPool: @unchecked Sendable {
   private func checkTime() {
     reactor.schedule(inMilliseconds: Self.checkMilliseconds) { [weak self] in
       guard let self, !isClosed else { return }
-      let now = HostClock.monotonicNanoseconds()
+      let now = reactor.clock.monotonicNanoseconds()
       for link in Array(links.values) { link.checkTime(now) }
       links = links.filter { !$0.value.isOver }
       checkTime()

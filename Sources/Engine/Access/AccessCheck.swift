@@ -1,5 +1,5 @@
 /// Why a user may not execute a command. If there are several reasons, Redis reports the greatest one in this order.
-enum AccessDenial: Equatable {
+package enum AccessDenial: Equatable {
   case command
   /// The position of the argument.
   case key(Int)
@@ -29,7 +29,7 @@ enum AccessDenial: Equatable {
   }
 
   /// The reply of ACL DRYRUN, which contains the key or the channel.
-  func report(_ user: User, _ call: Call) -> String {
+  package func report(_ user: User, _ call: Call) -> String {
     switch self {
     case .command: commandText(user, call.command)
     case .key(let index): "User \(user.displayName) has no permissions to access the '\(call.text(index))' key"
@@ -53,7 +53,7 @@ enum AccessDenial: Equatable {
 
 extension User {
   /// nil if one set of rules allows the command with all of its keys and channels.
-  func denial(of call: Call) -> AccessDenial? {
+  package func denial(of call: Call) -> AccessDenial? {
     guard isRestricted else { return nil }
     guard var denial = rights.own.denial(of: call) else { return nil }
     for selector in rights.selectors {

@@ -47,7 +47,7 @@ package final class AccessControl {
   }
 
   /// Returns a user's rights after the rules. After an error, none of them counts.
-  func rights(of name: [UInt8], after rules: [[UInt8]]) throws(AccessRuleProblem) -> UserRights {
+  package func rights(of name: [UInt8], after rules: [[UInt8]]) throws(AccessRuleProblem) -> UserRights {
     var rights = users[name]?.rights ?? newRights
     for rule in rules {
       do throws(AccessRuleError) { try rights.apply(rule, table) } catch { throw AccessRuleProblem(rule: rule, error: error) }
@@ -66,11 +66,11 @@ package final class AccessControl {
   var newRights: UserRights { UserRights(table, allChannels: allowsNewUsersAllChannels) }
 
   /// Creates or changes a user.
-  func set(_ name: [UInt8], to rights: UserRights) {
+  package func set(_ name: [UInt8], to rights: UserRights) {
     if let user = users[name] { user.rights = rights } else { users[name] = User(name: name, rights: rights, table) }
   }
 
-  func remove(_ name: [UInt8]) -> User? {
+  package func remove(_ name: [UInt8]) -> User? {
     guard name != Self.defaultName, let user = users.removeValue(forKey: name) else { return nil }
     user.isDeleted = true
     return user
@@ -105,7 +105,7 @@ extension AccessControl {
   /// Joins the words of selectors such as `(+get` `~a)`.
   ///
   /// - Returns: the rules, and the first word of a selector that has no end
-  static func joinSelectors(_ words: [[UInt8]]) -> (rules: [[UInt8]], unmatched: [UInt8]?) {
+  package static func joinSelectors(_ words: [[UInt8]]) -> (rules: [[UInt8]], unmatched: [UInt8]?) {
     var rules: [[UInt8]] = []
     var opened: (first: [UInt8], rule: [UInt8])?
     for word in words {

@@ -4,26 +4,26 @@ package struct AccessLog {
     case command, key, channel, auth
   }
 
-  enum Context: String {
+  package enum Context: String {
     case toplevel, multi, lua
   }
 
-  struct Entry {
-    let id: Int64
-    var count = 1
-    let reason: Reason
-    let context: Context
+  package struct Entry {
+    package let id: Int64
+    package var count = 1
+    package let reason: Reason
+    package let context: Context
     /// The command, the key or the channel. For a failed login, the command that requested it.
-    let object: [UInt8]
-    let user: [UInt8]
-    var client: String
+    package let object: [UInt8]
+    package let user: [UInt8]
+    package var client: String
     /// Milliseconds since 1970.
-    let createdAt: Int64
-    var updatedAt: Int64
+    package let createdAt: Int64
+    package var updatedAt: Int64
   }
 
   /// The latest one comes first.
-  private(set) var entries: [Entry] = []
+  package private(set) var entries: [Entry] = []
   private var nextID: Int64 = 0
   /// `acllog-max-len`.
   package var lengthMax = 128 { didSet { trim() } }
@@ -54,5 +54,5 @@ package struct AccessLog {
 
   private mutating func trim() { entries.removeLast(max(0, entries.count - max(0, lengthMax))) }
 
-  mutating func reset() { entries = [] }
+  package mutating func reset() { entries = [] }
 }

@@ -28,5 +28,5 @@ extension [UInt8] {
   }
 
   /// White space as in C's isspace, or a zero byte. A file of users cannot represent names and patterns with these.
-  var hasSpace: Bool { contains { $0 == 0 || $0 == 32 || (9...13).contains($0) } }
+  package var hasSpace: Bool { contains { $0 == 0 || $0 == 32 || (9...13).contains($0) } }
 }

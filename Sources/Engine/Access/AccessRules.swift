@@ -1,9 +1,9 @@
 /// A set of rules that allows or denies commands with all their keys and channels. A user has one, and another one for each selector in
 /// parentheses.
-struct AccessRules {
-  var commands: CommandRights
-  var keys = KeyRights()
-  var channels = ChannelRights()
+package struct AccessRules {
+  package var commands: CommandRights
+  package var keys = KeyRights()
+  package var channels = ChannelRights()
 
   init(_ table: CommandTable, allChannels: Bool) {
     commands = CommandRights(table)

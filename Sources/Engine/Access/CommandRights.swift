@@ -1,7 +1,7 @@
 /// The commands that a set of rules allows.
 ///
 /// Checks use one bit for each command and subcommand. The text of the rules is kept as well, for ACL LIST and for files.
-struct CommandRights {
+package struct CommandRights {
   private var bits: [UInt64]
   /// Whether commands of later versions are allowed, as the rules start with all commands.
   private var startsFromAll = false
@@ -23,7 +23,7 @@ struct CommandRights {
   }
 
   /// `-@all +get`, as in ACL GETUSER.
-  var text: [UInt8] {
+  package var text: [UInt8] {
     var text = Array((startsFromAll ? "+@all" : "-@all").utf8)
     for rule in rules { text += [UInt8(ascii: " ")] + rule }
     return text

@@ -15,7 +15,7 @@ struct KeyPermissions: OptionSet, Hashable {
 }
 
 /// The keys that a set of rules allows.
-struct KeyRights {
+package struct KeyRights {
   private(set) var allowsAll = false
   /// In their original order.
   private var patterns: [[UInt8]] = []
@@ -74,7 +74,7 @@ struct KeyRights {
   }
 
   /// `~a* %R~b`, as in ACL GETUSER.
-  var text: [UInt8] {
+  package var text: [UInt8] {
     if allowsAll { return Array("~*".utf8) }
     let rules = patterns.map { pattern in
       let sign = [KeyPermissions.read: "%R~", .write: "%W~"][permissions[pattern, default: .all]] ?? "~"
@@ -85,7 +85,7 @@ struct KeyRights {
 }
 
 /// The channels that a set of rules allows.
-struct ChannelRights {
+package struct ChannelRights {
   private(set) var allowsAll = false
   private var patterns: [[UInt8]] = []
   private var known: Set<[UInt8]> = []
@@ -112,7 +112,7 @@ struct ChannelRights {
   }
 
   /// `&news &chat:*`, as in ACL GETUSER.
-  var text: [UInt8] {
+  package var text: [UInt8] {
     if allowsAll { return Array("&*".utf8) }
     return Array(patterns.map { [UInt8(ascii: "&")] + $0 }.joined(separator: [UInt8(ascii: " ")]))
   }

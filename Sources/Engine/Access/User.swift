@@ -2,7 +2,7 @@
 package final class User {
   package let name: [UInt8]
   package internal(set) var isDeleted = false
-  var rights: UserRights {
+  package var rights: UserRights {
     didSet {
       isRestricted = !rights.own.allowsEverything
       compiled?.update(rights.own, table)

@@ -1,13 +1,13 @@
 /// Everything about a user except the name: login, passwords and permissions.
-struct UserRights {
+package struct UserRights {
   var isOn = false
   var needsNoPassword = false
   /// The SHA-256 hashes, in hexadecimal digits.
-  var passwords: [[UInt8]] = []
+  package var passwords: [[UInt8]] = []
   /// Controls Redis's validation of RESTORE payloads. Tern always validates them.
   var sanitizesPayload = true
-  var own: AccessRules
-  var selectors: [AccessRules] = []
+  package var own: AccessRules
+  package var selectors: [AccessRules] = []
   /// The value of `acl-pubsub-default` when the user was created.
   let startsWithAllChannels: Bool
 
@@ -85,7 +85,7 @@ struct UserRights {
   }
 
   /// `on`, `nopass` …, as in ACL GETUSER.
-  var flags: [StaticString] {
+  package var flags: [StaticString] {
     [isOn ? "on" : "off"] + (needsNoPassword ? ["nopass"] : []) + [sanitizesPayload ? "sanitize-payload" : "skip-sanitize-payload"]
   }
 

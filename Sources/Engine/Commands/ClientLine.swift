@@ -1,8 +1,8 @@
 /// The types that CLIENT LIST TYPE and CLIENT KILL TYPE distinguish.
-enum ClientType {
+package enum ClientType {
   case normal, primary, replica, pubsub
 
-  init(_ call: Call, _ index: Int) throws(CommandError) {
+  package init(_ call: Call, _ index: Int) throws(CommandError) {
     if call.is(index, "NORMAL") {
       self = .normal
     } else if call.is(index, "MASTER") {
@@ -16,7 +16,7 @@ enum ClientType {
     }
   }
 
-  init(_ session: Session) {
+  package init(_ session: Session) {
     if session.gates.contains(.primaryLink) {
       self = .primary
     } else if session.gates.contains(.replica) {
@@ -29,13 +29,13 @@ enum ClientType {
 
 extension Engine {
   /// A client as a line of CLIENT LIST. Source: https://redis.io/docs/latest/commands/client-list/
-  func describe(_ session: Session, within call: Call) -> String {
+  package func describe(_ session: Session, within call: Call) -> String {
     var line = TextBuilder()
     describe(session, within: call, into: &line)
     return line.text
   }
 
-  func describe(_ session: Session, within call: Call, into line: inout TextBuilder) {
+  package func describe(_ session: Session, within call: Call, into line: inout TextBuilder) {
     line.append("id=", session.id)
     line.append(" addr=", session.address)
     line.append(" laddr=", session.localAddress)
@@ -80,5 +80,15 @@ extension Engine {
     if gates.contains(.noEvict) { flags += "e" }
     if gates.contains(.noTouch) { flags += "T" }
     return flags.isEmpty ? "N" : flags
+  }
+}
+
+extension Session {
+  /// Names appear in lines of `key=value` pairs, so they must consist of printable characters without spaces.
+  package static func checkedName(_ bytes: UnsafeRawBufferPointer) throws(CommandError) -> [UInt8] {
+    guard bytes.allSatisfy({ $0 > 0x20 && $0 < 0x7f }) else {
+      throw CommandError("ERR Client names cannot contain spaces, newlines or special characters.")
+    }
+    return Array(bytes)
   }
 }

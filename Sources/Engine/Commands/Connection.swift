@@ -54,7 +54,7 @@ extension ConnectionCommands {
         credentials = (i + 1, i + 2)
         i += 3
       } else if left >= 1, call.is(i, "SETNAME") {
-        name = try ClientCommands.checkedName(call[i + 1].buffer)
+        name = try Session.checkedName(call[i + 1].buffer)
         i += 2
       } else {
         throw CommandError("ERR Syntax error in HELLO option '\(call.text(i))'")

@@ -1,10 +1,10 @@
 /// Writes the declaration of a command in the format of COMMAND INFO and COMMAND DOCS.
 ///
 /// Sources: https://redis.io/docs/latest/commands/command/ and …/command-docs/
-enum CommandDescription {
+package enum CommandDescription {
   // MARK: INFO
 
-  static func info(_ table: CommandTable, _ id: Int, _ reply: ReplyBuffer) {
+  package static func info(_ table: CommandTable, _ id: Int, _ reply: ReplyBuffer) {
     let record = table.records[id]
     let spec = record.spec
     let range = spec.legacyKeyRange
@@ -30,7 +30,7 @@ enum CommandDescription {
     for word in words { reply.simple(word) }
   }
 
-  static func flags(_ flags: KeySpec.Flags, _ reply: ReplyBuffer) {
+  package static func flags(_ flags: KeySpec.Flags, _ reply: ReplyBuffer) {
     words(KeySpec.Flags.names.filter { flags.contains($0.0) }.map(\.1), reply)
   }
 
@@ -75,7 +75,7 @@ enum CommandDescription {
   // MARK: DOCS
 
   /// One pair of the map: the name and its documentation.
-  static func docs(_ table: CommandTable, _ id: Int, _ reply: ReplyBuffer) {
+  package static func docs(_ table: CommandTable, _ id: Int, _ reply: ReplyBuffer) {
     let record = table.records[id]
     if let own = record.own { return docs(own, reply) }
     let spec = record.spec
@@ -193,44 +193,5 @@ enum CommandDescription {
         arguments(inner, reply)
       }
     }
-  }
-}
-
-extension CommandSpec {
-  /// The declared categories, and those that follow from the flags.
-  package var allCategories: ACLCategories {
-    var all = categories
-    if flags.contains(.write) { all.insert(.write) }
-    if flags.contains(.readonly), !categories.contains(.scripting) { all.insert(.read) }
-    if flags.contains(.admin) { all.formUnion([.admin, .dangerous]) }
-    if flags.contains(.pubsub) { all.insert(.pubsub) }
-    if flags.contains(.blocking) { all.insert(.blocking) }
-    all.insert(flags.contains(.fast) ? .fast : .slow)
-    return all
-  }
-
-  /// The keys in the format before key specs: first, last (counted from the end if negative) and step. All are zero without keys.
-  package var legacyKeyRange: (first: Int, last: Int, step: Int) {
-    if keys.count == 1, case .index(let index) = keys[0].begin, case .range(let last, let step, _) = keys[0].find {
-      return (index, last >= 0 ? index + last : last, step)
-    }
-    // Key specs that follow each other without a gap count as one range.
-    var first: Int?
-    var lastOfAll = 0
-    for key in keys {
-      guard case .index(let index) = key.begin, case .range(let last, let step, _) = key.find else { continue }
-      guard step == 1, first == nil || lastOfAll == index - 1 else { return (0, 0, 0) }
-      first = min(first ?? index, index)
-      lastOfAll = last >= 0 ? index + last : last
-    }
-    guard let first else { return (0, 0, 0) }
-    return (first, lastOfAll, 1)
-  }
-}
-
-extension ACLCategories {
-  /// Finds a category by its name without `@`, in any case.
-  static func named(_ name: String) -> ACLCategories? {
-    names.first { "\($0.1)".dropFirst() == name.lowercased() }?.0
   }
 }

@@ -102,7 +102,7 @@ extension PubSubCommands {
 
 extension ReplyBuffer {
   /// Writes the reply of a HELP subcommand: a headline, each form with its explanation, and HELP itself last.
-  func help(_ command: String, _ forms: [(form: String, lines: [String])]) {
+  package func help(_ command: String, _ forms: [(form: String, lines: [String])]) {
     var lines = ["\(command) <subcommand> [<arg> [value] [opt] ...]. Subcommands are:"]
     for (form, explanation) in forms + [("HELP", ["Prints this help."])] {
       lines.append(form)

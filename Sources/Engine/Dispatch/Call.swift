@@ -60,6 +60,13 @@ package struct Call {
     return value
   }
 
+  /// The same client's call of another command, whose arguments are the last ones of this call.
+  package func inner(_ command: UnsafeMutablePointer<CommandRecord>, from index: Int) -> Call {
+    Call(
+      engine: engine, session: session, command: command, arguments: arguments + index, count: count - index,
+      firstHash: index + 1 < count ? key(index + 1).hash : 0, reply: reply)
+  }
+
   /// Copies of all arguments.
   package var copiedArguments: [[UInt8]] { (0..<count).map { bytes($0) } }
 }

@@ -42,6 +42,8 @@ package struct CommandSpec: Sendable {
     }
   }
 
+  // Inlined into hundreds of declarations, it would only slow the build down. The same goes for the parts of a declaration.
+  @inline(never)
   package init(
     _ name: StaticString, arity: Int, flags: CommandFlags, keys: [KeySpec] = [], categories: ACLCategories = [], group: CommandGroup,
     since: StaticString, summary: StaticString, complexity: StaticString, deprecated: Deprecation? = nil, history: [History] = [],
@@ -207,10 +209,12 @@ package struct KeySpec: Sendable {
   }
 
   /// One key at `index`.
+  @inline(never)
   package static func one(_ flags: Flags, at index: Int = 1, notes: StaticString? = nil) -> KeySpec {
     KeySpec(flags, begin: .index(index), find: .range(last: 0, step: 1, limit: 0), notes: notes)
   }
   /// Keys from `index` to the last argument, at intervals of `step`. `last` counts from the end.
+  @inline(never)
   package static func rest(_ flags: Flags, from index: Int = 1, last: Int = -1, step: Int = 1) -> KeySpec {
     KeySpec(flags, begin: .index(index), find: .range(last: last, step: step, limit: 0))
   }
@@ -249,6 +253,7 @@ package struct CommandArgument: Sendable {
   package var isMultiple: Bool
   package var isTokenRepeated: Bool
 
+  @inline(never)
   package init(
     _ name: StaticString, _ type: CommandArgumentType, token: StaticString? = nil, keySpec: Int? = nil, since: StaticString? = nil,
     deprecatedSince: StaticString? = nil, display: StaticString? = nil, optional: Bool = false, multiple: Bool = false,

@@ -24,7 +24,7 @@ package struct CommandRecord {
   /// The time of the latest measured call by a script.
   var sampledNanoseconds: Int64 = 0
   /// The times of calls. Created at the first one while `latency-tracking` is on.
-  var histogram: LatencyHistogram?
+  package var histogram: LatencyHistogram?
 
   /// Adds the time of a call, or a round's average time for several `calls`.
   @inline(__always)
@@ -282,3 +282,13 @@ package final class CommandTable: @unchecked Sendable {
 }
 
 private let slotlessName: StaticString = ""
+
+extension CommandTable {
+  /// The id of `name` or of `parent|sub`.
+  package func find(path: UnsafeRawBufferPointer) -> Int? {
+    guard let base = path.baseAddress else { return nil }
+    guard let bar = path.firstIndex(of: UInt8(ascii: "|")) else { return find(base, path.count)?.pointee.id }
+    guard let parent = find(base, bar), bar + 1 < path.count else { return nil }
+    return find(subcommand: base + (bar + 1), path.count - bar - 1, of: parent.pointee.id)?.pointee.id
+  }
+}

@@ -40,7 +40,7 @@ package final class OwnCommand: Sendable {
   }
 
   /// The part of the name before its last dot, which COMMAND reports as the module.
-  var module: String { name.lastIndex(of: ".").map { name[..<$0].lowercased() } ?? "" }
+  package var module: String { name.lastIndex(of: ".").map { name[..<$0].lowercased() } ?? "" }
 
   fileprivate var spec: CommandSpec {
     CommandSpec(

@@ -3,12 +3,12 @@
 /// http://hdrhistogram.org
 ///
 /// A handle, which `init` allocates and `destroy` frees.
-struct LatencyHistogram {
+package struct LatencyHistogram {
   private static let countsMax = 256 + 22 * 128
   static let nanosecondsMax: Int64 = 1_000_000_000
 
   private let counts: UnsafeMutablePointer<UInt32>
-  private(set) var total: Int64 = 0
+  package private(set) var total: Int64 = 0
 
   init() {
     counts = .allocate(capacity: LatencyHistogram.countsMax)
@@ -57,7 +57,7 @@ struct LatencyHistogram {
   }
 
   /// The number of calls that took at most this many microseconds, for each power of two of 1024 ns at which the number changes.
-  var cumulative: [(microseconds: Int64, count: Int64)] {
+  package var cumulative: [(microseconds: Int64, count: Int64)] {
     var steps: [(Int64, Int64)] = []
     var sum: Int64 = 0
     var told: Int64 = 0

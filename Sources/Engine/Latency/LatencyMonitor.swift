@@ -41,7 +41,7 @@ package struct LatencyMonitor {
   }
 
   /// Deletes the samples of an event, or of all (nil). Returns the number of deleted events.
-  mutating func reset(_ name: String? = nil) -> Int {
+  package mutating func reset(_ name: String? = nil) -> Int {
     let before = events.count
     events.removeAll { name == nil || $0.name == name }
     return before - events.count

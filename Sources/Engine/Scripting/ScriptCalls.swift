@@ -146,7 +146,7 @@ extension Scripts {
 extension Engine {
   /// Finds the command or subcommand with these names.
   @inline(never)
-  func find(_ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> UnsafeMutablePointer<CommandRecord>? {
+  package func find(_ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> UnsafeMutablePointer<CommandRecord>? {
     guard let record = table.find(arguments[0].bytes, arguments[0].count) else { return nil }
     guard record.pointee.hasSubcommands, count > 1 else { return record }
     return table.find(subcommand: arguments[1].bytes, arguments[1].count, of: record.pointee.id)

@@ -18,7 +18,7 @@ package struct ReplicaReferral: Sendable {
   package var readsHere = false
   /// `CLIENT CAPA tern-script-writes`, which other nodes send. Errors of scripts then say whether data were changed
   /// (`CommandError.writtenMark`).
-  var tellsScriptWrites = false
+  package var tellsScriptWrites = false
 }
 
 extension Engine {
@@ -46,21 +46,5 @@ extension Engine {
   func waitsHere(_ session: Session) -> Bool {
     guard session.referral.isWanted, session.referral.readsHere, case .keys(let wait)? = session.blocked else { return false }
     return wait.command?.pointee.flags.contains(.write) == false
-  }
-}
-
-extension ClientCommands {
-  static let capaSpec = CommandSpec(
-    "CAPA", arity: -3, flags: [.noScript, .loading, .stale], categories: [.connection], group: .connection, since: "8.0.0",
-    summary: "Says what this connection's client can do.", complexity: "O(1)",
-    arguments: [CommandArgument("capability", .string, multiple: true)], handler: capa)
-
-  /// Unknown words are meant for other servers.
-  static func capa(_ call: Call) throws(CommandError) {
-    for i in 2..<call.count {
-      if call.is(i, "REDIRECT") { call.session.referral.isWanted = true }
-      if call.is(i, "TERN-SCRIPT-WRITES") { call.session.referral.tellsScriptWrites = true }
-    }
-    call.reply.ok()
   }
 }

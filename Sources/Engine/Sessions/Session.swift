@@ -128,9 +128,9 @@ package final class Session {
 
   /// For the primary's link: the selected database if it does not exist here. Its writes must not go to another one.
   @exclusivity(unchecked) package var missingDatabase: Int?
-  package var transaction = Transaction()
+  @exclusivity(unchecked) package var transaction = Transaction()
   package var subscriptions = Subscriptions()
-  var tracking: SessionTracking?
+  package var tracking: SessionTracking?
   package var blocked: BlockedState?
   /// For a session without a connection: called under the lock when its wait is over and its reply is complete.
   package var onWake: (() -> Void)?

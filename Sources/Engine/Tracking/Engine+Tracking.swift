@@ -4,7 +4,7 @@ extension Engine {
 
   package var trackingSessionCount: Int { hot.pointee.trackers }
 
-  func startTracking(_ session: Session, _ new: SessionTracking) {
+  package func startTracking(_ session: Session, _ new: SessionTracking) {
     if session.tracking == nil { hot.pointee.trackers += 1 }
     for prefix in new.prefixes { tracking.add(session.id, prefix: prefix) }
     session.tracking = new
@@ -12,7 +12,7 @@ extension Engine {
     sessions[new.redirect]?.gates.insert(.hearsInvalidations)
   }
 
-  func stopTracking(_ session: Session) {
+  package func stopTracking(_ session: Session) {
     guard let old = session.tracking else { return }
     for prefix in old.prefixes { tracking.remove(session.id, prefix: prefix) }
     session.tracking = nil

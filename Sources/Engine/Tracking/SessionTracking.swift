@@ -1,20 +1,22 @@
 /// The settings of CLIENT TRACKING for a connection. Source: https://redis.io/docs/latest/develop/reference/client-side-caching/
-struct SessionTracking {
-  var isBroadcasting = false
-  var isOptIn = false
-  var isOptOut = false
+package struct SessionTracking {
+  package var isBroadcasting = false
+  package var isOptIn = false
+  package var isOptOut = false
   /// Excludes the connection's own changes.
-  var isNoLoop = false
+  package var isNoLoop = false
   /// The connection that receives the messages; 0 for this one.
-  var redirect: Int64 = 0
+  package var redirect: Int64 = 0
   /// The connection at `redirect` has closed.
-  var isRedirectBroken = false
+  package var isRedirectBroken = false
   /// CLIENT CACHING was sent, which reverses OPTIN or OPTOUT for the next command.
-  var isCachingGiven = false
+  package var isCachingGiven = false
   /// The prefixes of BCAST, sorted.
-  var prefixes: [[UInt8]] = []
+  package var prefixes: [[UInt8]] = []
   /// Changes by the present command to keys that the connection has cached. The message follows the reply.
   var ownChanges: [TrackingTable.Message] = []
+
+  package init() {}
 
   /// Whether to remember the keys that the next command reads.
   var remembers: Bool { !isBroadcasting && !(isOptIn && !isCachingGiven) && !(isOptOut && isCachingGiven) }

@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 extension CodeBuilder {
   // MARK: storing expressions in registers

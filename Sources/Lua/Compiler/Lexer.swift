@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 /// A syntax error and its line.
 struct SyntaxError: Error {

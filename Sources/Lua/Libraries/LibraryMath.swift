@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 extension LuaInterpreter {
   mutating func callMath(_ function: Native, _ a: LuaArguments) throws(LuaError) -> Int {
@@ -41,10 +41,10 @@ extension LuaInterpreter {
 
   private static func transcendental(_ function: Native, _ x: Double) -> Double {
     switch function {
-    case .mathSin: tern_sin(x)
-    case .mathCos: tern_cos(x)
+    case .mathSin: tern_sine(x)
+    case .mathCos: tern_cosine(x)
     case .mathTan: tern_tan(x)
-    case .mathAsin: tern_asin(x)
+    case .mathAsin: tern_arcsine(x)
     case .mathAcos: tern_acos(x)
     case .mathAtan: tern_atan(x)
     case .mathSinh: tern_sinh(x)

@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 // Numbers as text, and back.
 

@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 // string.format. C's printf does the numbers, with a conversion that is put together here from checked parts.
 

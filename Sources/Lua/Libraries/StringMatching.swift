@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 // The string functions that take patterns.
 

@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 enum Event: Int, CaseIterable {
   case index, newindex, call, eq, lt, le, add, subtract, multiply, divide, modulo, power, negate, concat, length, tostring, metatable, mode

@@ -1,4 +1,4 @@
-internal import CTern
+internal import CLua
 
 /// All memory that a script can reach: one range of reserved address space, in which everything is named by a 32-bit offset.
 ///

@@ -1,11 +1,12 @@
 package import TernEngine
+internal import TernServerCommands
 
 /// The command table of a node: the engine's families and the node's own.
 package enum NodeCommands {
-  package static let all: [CommandSpec] =
-    EngineCommands.all.map(\.withFile) + DumpCommands.all + ReplicationCommands.all + PersistenceCommands.all + ConfigurationCommands.all
-    + InfoCommands.all
-    + MemoryCommands.all + QuorumCommands.all
+  package static let all: [CommandSpec] = [
+    EngineCommands.all.map(\.withFile), AdministrationCommands.all, DumpCommands.all, ReplicationCommands.all, PersistenceCommands.all,
+    ConfigurationCommands.all, InfoCommands.all, MemoryCommands.all, QuorumCommands.all,
+  ].flatMap { $0 }
 
   /// The commands that a sentinel has, too.
   package static var ofSentinels: [CommandSpec] {

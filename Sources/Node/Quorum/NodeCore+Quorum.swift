@@ -130,7 +130,7 @@ extension NodeCore {
     case .appendPing: appendBeat()
     case .answer(let request, var answer):
       answer.keys = Int64((0..<engine.databaseCount).reduce(0) { $0 + engine.database($1).count })
-      self.answer(request) { answer.write(to: $0) }
+      self.answer(request) { $0.value(answer.reply) }
     case .accept(let request):
       guard let link = quorum.requests.closeHandshake(request) else { return answer(request) { $0.ok() } }
       if isMixed || quorum.historyEpoch == 0 { upstream.forgetResumePoint() }

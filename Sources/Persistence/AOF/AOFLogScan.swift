@@ -10,16 +10,7 @@ internal import TernEngine
 /// All following bytes belong to the log from that offset on, except other lines with `#`, which Redis ignores. A file without such a line
 /// was written by another server; then nothing is known until the next one. An increment without any command continues the RDB before it.
 package struct AOFLogScan: Sendable {
-  package struct Increment: Sendable {
-    let name: String
-    let path: String
-    var runs: [AOFLogIndex.Run] = []
-    var logStart: Int64
-    var logEnd: Int64
-    var byteCount: Int
-  }
-
-  package private(set) var increments: [Increment] = []
+  package private(set) var increments: [AOFLogIndex.Increment] = []
   /// The id of the loaded data; nil if unknown.
   package private(set) var replicationID: String?
   package private(set) var offset: Int64 = 0
@@ -79,7 +70,7 @@ package struct AOFLogScan: Sendable {
         historyEpoch = base.epoch
         self.offset = offset
       }
-      if isAnnounced, !increments.isEmpty { increments[increments.count - 1].byteCount = position }
+      if isAnnounced, !increments.isEmpty { increments[increments.count - 1].fileEnd = position }
       current = nil
     }
   }
@@ -99,7 +90,7 @@ package struct AOFLogScan: Sendable {
     historyEpoch = epoch
     self.offset = offset
     if increments.last?.name != current.name {
-      increments.append(Increment(name: current.name, path: current.path, logStart: offset, logEnd: offset, byteCount: position))
+      increments.append(AOFLogIndex.Increment(name: current.name, path: current.path, logOffset: offset, fileEnd: position))
     }
     isAnnounced = true
     runStart = position
@@ -113,6 +104,6 @@ package struct AOFLogScan: Sendable {
     increments[last].runs.append(.init(logStart: offset, fileStart: runStart, count: count))
     offset += Int64(count)
     increments[last].logEnd = offset
-    increments[last].byteCount = next
+    increments[last].fileEnd = next
   }
 }

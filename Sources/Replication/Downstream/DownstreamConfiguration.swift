@@ -1,4 +1,4 @@
-package import TernEngine
+package import TernWire
 
 /// The settings of redis.conf for a primary. All can change at run time (`DownstreamMachine.configuration`).
 package struct DownstreamConfiguration: Hashable, Sendable {

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 // Finds out which replicas can read hashes with expiring fields from an RDB.
 //

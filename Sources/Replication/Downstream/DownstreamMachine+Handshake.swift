@@ -1,4 +1,4 @@
-internal import TernEngine
+internal import TernWire
 
 // REPLCONF, PSYNC and SYNC: the requests of a connection that becomes a replica, and the replies.
 extension DownstreamMachine {

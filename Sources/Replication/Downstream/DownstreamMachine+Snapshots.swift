@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 // Full syncs: groups of replicas that share a snapshot, and the progress of their transfers.
 extension DownstreamMachine {

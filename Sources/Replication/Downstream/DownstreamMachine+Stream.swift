@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 // The live stream: cursors in the log, acknowledgements, and what counts them.
 extension DownstreamMachine {

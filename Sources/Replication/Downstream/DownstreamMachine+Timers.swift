@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 // What time brings: keepalives, replicas that are too slow or silent, waiting full syncs, and the end of an unused backlog.
 extension DownstreamMachine {

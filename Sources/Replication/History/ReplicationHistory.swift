@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// The histories that the local log belongs to.
 ///

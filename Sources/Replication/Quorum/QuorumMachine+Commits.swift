@@ -1,5 +1,5 @@
-import TernEngine
 package import TernQuorum
+import TernWire
 
 /// Acknowledgements (rule 1) and the leases that come with them (rule 7).
 extension QuorumMachine {

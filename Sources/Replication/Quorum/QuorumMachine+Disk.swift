@@ -1,5 +1,5 @@
-import TernEngine
 import TernQuorum
+import TernWire
 
 /// Stores a member's promises. Nothing that depends on a promise leaves the node before it is on disk.
 extension QuorumMachine {

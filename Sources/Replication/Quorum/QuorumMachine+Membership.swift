@@ -1,5 +1,5 @@
-import TernEngine
 package import TernQuorum
+import TernWire
 
 /// Changes of the members while the group is running (rule 9).
 extension QuorumMachine {

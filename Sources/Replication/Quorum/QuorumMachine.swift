@@ -1,5 +1,5 @@
-import TernEngine
 package import TernQuorum
+import TernWire
 
 /// One member of a group that acknowledges by quorum: rules 1 to 7 and 9 of Sources/README.md, without I/O.
 ///

@@ -1,5 +1,5 @@
-package import TernEngine
 package import TernQuorum
+package import TernWire
 
 /// The settings of redis.conf for quorum durability.
 package struct QuorumConfiguration: Hashable, Sendable {

@@ -1,4 +1,4 @@
-internal import TernEngine
+internal import TernWire
 
 /// Finds the borders of commands in the live stream, which is nothing but arrays of bulk strings, and refuses everything else: garbage,
 /// inline commands, numbers out of bounds. It stores no more than one header line; the bodies of strings are skipped.

@@ -1,4 +1,4 @@
-package import TernEngine
+package import TernWire
 
 /// The settings of redis.conf for a replica. All can change at run time (`UpstreamMachine.configuration`).
 package struct UpstreamConfiguration: Hashable, Sendable {

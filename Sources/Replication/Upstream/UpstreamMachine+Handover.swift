@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// FAILOVER, on the side of the primary that goes.
 ///

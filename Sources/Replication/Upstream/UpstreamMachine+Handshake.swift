@@ -1,4 +1,4 @@
-internal import TernEngine
+internal import TernWire
 
 // From PING to the answer of PSYNC.
 extension UpstreamMachine {

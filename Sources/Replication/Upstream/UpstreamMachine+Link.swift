@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 // Changes of the link by commands, connection events and timers.
 extension UpstreamMachine {

@@ -1,4 +1,4 @@
-internal import TernEngine
+internal import TernWire
 
 // The part of the handshake that members of a quorum have with their leader, between REPLCONF capa and PSYNC: nothing of a leader's data
 // may come, nor be acknowledged, before its epoch was compared with the promise, and the promise is on disk.

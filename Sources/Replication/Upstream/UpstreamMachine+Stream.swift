@@ -1,4 +1,4 @@
-internal import TernEngine
+internal import TernWire
 
 // The live stream: progress reports of the owner, and acknowledgements.
 extension UpstreamMachine {

@@ -1,4 +1,4 @@
-internal import TernEngine
+internal import TernWire
 
 // The RDB of a full sync, and the way from it to the live stream.
 extension UpstreamMachine {

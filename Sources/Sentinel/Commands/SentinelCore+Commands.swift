@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 extension SentinelCore {
   /// Executes a command from a client of this sentinel's port: SENTINEL, PUBLISH, ROLE, or INFO (only its Sentinel section). The reply

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// SENTINEL CONFIG GET <pattern> … | SET <option> <value> …: settings that apply to all masters.
 extension SentinelCore {

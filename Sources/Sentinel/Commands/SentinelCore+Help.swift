@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 extension SentinelCore {
   /// SENTINEL HELP, in Redis's layout: a line for each form, with indented explanations.

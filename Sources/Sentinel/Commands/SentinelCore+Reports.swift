@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 extension SentinelCore {
   /// An instance as SENTINEL MASTERS, REPLICAS and SENTINELS show it, with redis-sentinel's fields in its order.

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 extension SentinelCore {
   // MARK: SENTINEL SET <master-name> <option> <value> …

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 extension SentinelConfiguration {
   /// The lines of a configuration file, in redis-sentinel's order. As there, settings with their default value are omitted.

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 extension SentinelConfiguration {
   /// Updates a configuration file with `state`, as redis-sentinel does. A line replaces one with the same option, surplus lines are

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// One `sentinel …` line of a configuration file, already split into words.
 package struct SentinelConfigurationLine: Hashable, Sendable {

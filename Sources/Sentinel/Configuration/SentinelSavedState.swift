@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// The contents of a sentinel's own state file: the state, in redis-sentinel's words, and after `configured` the lines of the configuration at
 /// that time. Comparing the two separates what a client changed at run time from what the user has changed in the configuration since.

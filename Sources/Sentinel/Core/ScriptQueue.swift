@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Waiting and running notification and reconfiguration scripts, oldest first.
 struct ScriptQueue: Sendable {

@@ -1,4 +1,4 @@
-package import TernEngine
+package import TernWire
 
 /// A TCP connection that the machine has requested. Ids are never reused, so late events of old connections can be recognised.
 package struct SentinelConnectionID: Hashable, Sendable {

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// The driver's clock in milliseconds, except that it never goes backwards.
 struct SentinelClock: Sendable {

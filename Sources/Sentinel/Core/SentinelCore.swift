@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// A sentinel without I/O: events in, actions out, time and randomness given.
 ///

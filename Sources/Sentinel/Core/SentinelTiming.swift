@@ -1,4 +1,4 @@
-internal import TernEngine
+internal import TernWire
 
 /// The periods and timeouts that SENTINEL DEBUG shows and changes, all in milliseconds, with redis-sentinel's defaults.
 package struct SentinelTiming: Hashable, Sendable {

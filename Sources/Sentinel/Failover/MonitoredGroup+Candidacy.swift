@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Decides whether this sentinel becomes a candidate: whether a failover is needed, and whether it could succeed now.
 extension MonitoredGroup {

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Votes of this sentinel for others, and of others for this one.
 extension MonitoredGroup {

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// The course of a failover: how it begins, the steps of each phase and their conditions, and how it is aborted.
 extension MonitoredGroup {

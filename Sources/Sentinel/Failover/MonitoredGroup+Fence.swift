@@ -1,5 +1,5 @@
-import TernEngine
 import TernQuorum
+import TernWire
 
 /// Failover of a group with a quorum: fence, choose, promote, follow. A majority of the sentinels has elected this one for the epoch, so no
 /// other sentinel uses it.

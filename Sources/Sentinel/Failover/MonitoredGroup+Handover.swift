@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Planned failovers, in which the primary takes part: SENTINEL FAILOVER … COORDINATED, and a primary that is shutting down.
 ///

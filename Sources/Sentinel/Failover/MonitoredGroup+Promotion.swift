@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Promotion as in Redis: the best replica gets SLAVEOF NO ONE, and its INFO shows when it has become a primary.
 extension MonitoredGroup {

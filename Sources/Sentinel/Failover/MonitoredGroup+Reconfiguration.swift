@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// The end of a failover: the other replicas follow the promoted instance, which becomes the monitored primary.
 extension MonitoredGroup {

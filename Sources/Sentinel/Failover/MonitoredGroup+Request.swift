@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 extension MonitoredGroup {
   /// SENTINEL FAILOVER <master-name> [COORDINATED [TIMEOUT <milliseconds>] | FORCE]

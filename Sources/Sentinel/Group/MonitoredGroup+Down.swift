@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Decides whether a master is down. First this sentinel gets no replies (SDOWN). Then it asks the others, and `quorum` of them must agree
 /// (ODOWN).

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Handles the INFO of a primary or replica.
 extension MonitoredGroup {

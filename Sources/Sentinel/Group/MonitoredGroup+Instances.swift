@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Adds, removes and replaces the instances of a group.
 extension MonitoredGroup {

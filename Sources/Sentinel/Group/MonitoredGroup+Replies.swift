@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Handles the replies of instances.
 extension MonitoredGroup {

@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Routine communication with an instance: connections, INFO, PING and hello messages.
 extension MonitoredGroup {

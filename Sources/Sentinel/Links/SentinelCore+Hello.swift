@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Handles hello messages of other sentinels.
 extension SentinelCore {

@@ -1,4 +1,4 @@
-package import TernEngine
+package import TernWire
 
 /// Events of connections. Each is passed on to its group and instance.
 extension SentinelCore {

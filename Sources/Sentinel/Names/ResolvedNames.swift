@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Host names with their last known addresses, and everything that waits for a lookup.
 struct ResolvedNames: Sendable {

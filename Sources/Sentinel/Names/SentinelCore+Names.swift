@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Handles completed lookups of names: updates instances, and continues with everything that has waited.
 extension SentinelCore {

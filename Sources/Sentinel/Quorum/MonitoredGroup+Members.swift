@@ -1,4 +1,4 @@
-import TernEngine
+import TernWire
 
 /// Handles members of a quorum whose role differs from this sentinel's view.
 extension MonitoredGroup {

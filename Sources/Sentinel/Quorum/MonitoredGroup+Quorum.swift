@@ -1,5 +1,5 @@
-import TernEngine
 import TernQuorum
+import TernWire
 
 /// Groups with a quorum: their members, and whether fencing is possible.
 extension MonitoredGroup {

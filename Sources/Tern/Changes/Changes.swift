@@ -139,7 +139,7 @@ extension Node {
 
   /// Starts a feed at a position that this follower has not reached yet. Nil if the node stops.
   fileprivate func awaitFeed(from start: LogPosition) async throws -> Int? {
-    let end = ContinuousClock.Instant.after(leaderTimeout)
+    let end = clock.after(leaderTimeout)
     var start = start
     var unknownSince: ContinuousClock.Instant?
     while host.isServing.load(ordering: .relaxed) {
@@ -153,7 +153,7 @@ extension Node {
       host.exitCore()
       if let feed { return feed }
       guard mayCome else { throw Self.tooOld(start) }
-      guard ContinuousClock.now < end else {
+      guard clock.now < end else {
         throw TernError(.stale, "this node has not reached \(start.replid):\(start.offset) within \(leaderTimeout)")
       }
       if isNamed {
@@ -164,11 +164,11 @@ extension Node {
           unknownSince = nil
         } else {
           // The leader may not know this history because it belongs to a newer leader that neither node has heard of.
-          let since = unknownSince ?? .now
-          guard ContinuousClock.now - since < Self.unheardFailoverMax else { throw Self.tooOld(start) }
+          let since = unknownSince ?? clock.now
+          guard clock.now - since < Self.unheardFailoverMax else { throw Self.tooOld(start) }
           unknownSince = since
         }
-        try await Task.sleep(for: .milliseconds(10))
+        try await clock.sleep(for: .milliseconds(10))
       }
     }
     return nil
@@ -298,7 +298,7 @@ final class ChangeReader: Sendable {
     guard node.host.isServing.load(ordering: .relaxed) else { return }
     guard let bytes else { throw fail(Self.tooSlow) }
     // The file lags behind the log for a moment.
-    guard !bytes.isEmpty else { return try await Task.sleep(for: .milliseconds(5)) }
+    guard !bytes.isEmpty else { return try await node.clock.sleep(for: .milliseconds(5)) }
     let core = node.host.enterCore()
     let replid = core.feedTookFromDisk(feed, from: offset, count: bytes.count)
     node.host.exitCore()

@@ -80,7 +80,7 @@ final class ClosureRunner: Sendable {
     let core = NodeCore(
       configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), random: SystemRandomNumberGenerator(),
       now: now,
-      monotonicNanoseconds: { HostClock.monotonicNanoseconds() })
+      monotonicNanoseconds: HostClock.system.monotonicReader)
     guard let feed = core.openFeed(from: nil, now: now) else { throw TernError(.other, "there is no log") }
     return Scratch(core: core, feed: feed.id)
   }

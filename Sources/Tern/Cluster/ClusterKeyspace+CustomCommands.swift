@@ -16,7 +16,7 @@ extension ClusterKeyspace {
 
   /// - Parameter limit: by default ``limit``.
   package func run<Command: CustomCommand>(_ command: Command, within limit: Duration?) async throws -> Command.Output {
-    let answer = try await transact(command.keys, until: .after(limit ?? self.limit)) { db in
+    let answer = try await transact(command.keys, until: TaskClock.system.after(limit ?? self.limit)) { db in
       try Self.converting { try CommandValue.encode(try command.run(db)) }
     }
     return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
@@ -31,7 +31,7 @@ extension ClusterKeyspace {
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
   ) async throws -> Command.Output {
     let once = try OnceRecord(id, lifetime: lifetime, words: try command.words())
-    let end = ContinuousClock.Instant.after(limit)
+    let end = TaskClock.system.after(limit)
     while true {
       do {
         let answer = try await transact([once.key] + command.keys, until: end) { db in
@@ -66,7 +66,7 @@ extension ClusterKeyspace {
         try Task.checkCancellation()
       }
       var copies: [Bytes: ClosureRunner.Copy] = [:]
-      var now = HostClock.wallMilliseconds()
+      var now = HostClock.system.wallMilliseconds()
       if !keys.isEmpty { (copies, now) = try await copy(keys, until: end) }
       switch try runner.run(copies, now: now, body) {
       case .needs(let used): keys = used

@@ -13,7 +13,7 @@ extension ClusterKeyspace {
   /// - Parameter end: by default ``limit`` from now.
   func perform(_ batch: ForwardedBatch, until end: ContinuousClock.Instant? = nil) async throws -> [Result<Reply, TernError>] {
     if let invalid = batch.invalid { throw invalid }
-    let end = end ?? .after(limit)
+    let end = end ?? TaskClock.system.after(limit)
     switch try route(batch.commands) {
     case .slot(let slot):
       let readsReplica = reads == .replicas && !batch.writes && !batch.isTransaction

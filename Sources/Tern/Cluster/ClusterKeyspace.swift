@@ -2,10 +2,7 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 internal import TernSharding
-
-#if TLS
-  internal import TernTLS
-#endif
+internal import TernTLS
 
 /// The keyspace of a Valkey or Redis Cluster, or of a single server, with the commands of ``Node/leader``: code that is written for
 /// ``KeyspaceLeading`` runs on both.
@@ -50,7 +47,7 @@ public final class ClusterKeyspace: KeyspaceLeading {
   ///   - addresses: `host:port` of some of the servers. The others are found.
   ///   - user: the name to log in with; nil: the default user.
   ///   - password: the user's password.
-  ///   - tls: the certificates for encrypted connections; nil: they are not encrypted. Needs the package trait `TLS`.
+  ///   - tls: the certificates for encrypted connections; nil: they are not encrypted. See ``Node/Configuration/TLS/client(authority:)``.
   ///   - reads: where commands that only read are sent.
   ///   - limit: how long a call may take, including further attempts.
   ///   - coder: encodes and decodes the program's own types (``Key``).
@@ -73,7 +70,7 @@ public final class ClusterKeyspace: KeyspaceLeading {
       name: "tern-client", user: user.map { Array($0.utf8) }, password: password.map { Array($0.utf8) }, identity: identity)
     client = ServerClient(seeds, access)
     runner = ClosureRunner(coder: coder)
-    let end = ContinuousClock.Instant.after(limit)
+    let end = TaskClock.system.after(limit)
     while true {
       switch await Self.refresh(client) {
       case .success(let map):
@@ -142,16 +139,15 @@ public final class ClusterKeyspace: KeyspaceLeading {
 
 enum ClientCertificates {
   /// Reads the files.
-  static func identity(_ tls: Node.Configuration.TLS) throws(TernError) -> any TLSIdentity {
+  static func identity(_ tls: Node.Configuration.TLS) throws(TernError) -> TLSClient {
     var configuration = Node.Configuration(directory: ".", persistence: .none)
     configuration.tls = tls
     let settings = try configuration.validated()
-    #if TLS
-      do throws(TLSError) { return try BoringLibrary().identity(settings.tls, in: settings.dir.path) } catch {
-        throw TernError(.configuration, error.description)
-      }
-    #else
-      throw TernError(.configuration, "TLS needs the package trait 'TLS': .package(url: …, traits: [.defaults, \"TLS\"])")
-    #endif
+    do throws(TLSError) {
+      let identity: any TLSIdentity = try OpenSSLLibrary().identity(settings.tls, serves: false, in: settings.dir.path)
+      return TLSClient(identity, checksNames: settings.tls.checksName(ofMember: false))
+    } catch {
+      throw TernError(.configuration, error.description)
+    }
   }
 }

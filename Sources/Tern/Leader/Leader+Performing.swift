@@ -27,7 +27,7 @@ extension Leader {
   ) async throws -> Value {
     // SELECT refuses these with another error.
     guard database >= 0, database <= Int(Int32.max) else { throw TernError(.noSuchDatabase, "there is no database \(database)") }
-    let end = ContinuousClock.Instant.after(limit)
+    let end = node.clock.after(limit)
     var count = 0
     // The last attempt that may have been applied.
     var unclear: String?
@@ -50,11 +50,11 @@ extension Leader {
       }
       let pause = Duration.milliseconds(Self.pauses[min(count, Self.pauses.count - 1)])
       count += 1
-      guard ContinuousClock.now + pause < end else {
+      guard node.clock.now + pause < end else {
         if let unclear { throw Self.uncertain(unclear) }
         throw TernError(.unavailable, "no leader took it within \(limit), and nothing was applied: \(reason)")
       }
-      try? await Task.sleep(for: pause)
+      try? await node.clock.sleep(for: pause)
     }
   }
 
@@ -116,7 +116,7 @@ extension Leader {
   func there(
     _ batch: ForwardedBatch, _ host: String, _ port: Int, until end: ContinuousClock.Instant
   ) async throws -> LeaderAttempt<ForwardedBatch.Outcome> {
-    let left = max(1, (end - .now).wholeMilliseconds)
+    let left = max(1, (end - node.clock.now).wholeMilliseconds)
     let (bytes, count) = batch.encoded(diskMilliseconds: left)
     let kind = self.kind == .disk && !batch.isDisk ? .plain : self.kind
     switch await node.forward(bytes, replies: count, to: host, port, kind, database: database, withinMilliseconds: left) {

@@ -49,7 +49,7 @@ extension Node {
       }
     }
     if case .local = consistency { return try attempt(site, if: { _ in true }, transaction).value() }
-    let end = ContinuousClock.Instant.after(limit ?? leaderTimeout)
+    let end = clock.after(limit ?? leaderTimeout)
     var reason = "the data of this node are not recent enough"
     while true {
       try Task.checkCancellation()
@@ -57,9 +57,9 @@ extension Node {
         if let value = try await fresh(consistency, site, until: end, transaction) { return value }
       } catch let error as TernError where error.code == .unavailable || error.code == .loading || NotLeading.isSaid(by: error.message) {
         reason = error.message
-        try await Task.sleep(for: .milliseconds(10))
+        try await clock.sleep(for: .milliseconds(10))
       }
-      guard ContinuousClock.now < end else {
+      guard clock.now < end else {
         throw TernError(.stale, "the data of this node did not become recent enough within \(limit ?? leaderTimeout): \(reason)")
       }
     }
@@ -88,8 +88,8 @@ extension Node {
     case .atMost(let age):
       if place == .here { return try await confirmed(site, isQuorum, until: end, body) }
       let sight: LeaderSight
-      let oldest = HostClock.monotonicNanoseconds() - age.wholeNanoseconds
-      if let known = leaderSight.withLock({ $0 }), known.askedAt >= oldest {
+      let oldest = host.clock.monotonicNanoseconds() - age.wholeNanoseconds
+      if let known = leaderSight.withLock({ $0 }), known.askedAt > oldest {
         sight = known
       } else {
         sight = try await look(until: end)
@@ -123,8 +123,8 @@ extension Node {
 
   /// The leader's position: at least everything that it had acknowledged when it was asked.
   func look(until end: ContinuousClock.Instant) async throws -> LeaderSight {
-    let askedAt = HostClock.monotonicNanoseconds()
-    let left = end - .now
+    let askedAt = host.clock.monotonicNanoseconds()
+    let left = end - clock.now
     guard left > .zero else { throw TernError(.unavailable, "the time limit has passed") }
     let replies = try await leader(within: left).perform(ForwardedBatch(Self.questions, self)).replies
     // The second command is a read of data. Its reply comes when the first reply's position is committed, from a leader that holds its
@@ -151,7 +151,7 @@ extension Node {
         await movement(signal)
         // The target position stays the same, or the node would never catch up with a busy leader. If it belongs to another history, the
         // leader is asked again.
-        if own.replid != position.replid || ContinuousClock.now >= end { return nil }
+        if own.replid != position.replid || clock.now >= end { return nil }
       }
     }
   }
@@ -175,7 +175,7 @@ extension Node {
   ) throws -> Attempt<Value> {
     let thread = HostThread.current
     try check(thread)
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     var held: Int64 = 0
     defer { closures.note(held, site) }
     do {
@@ -234,9 +234,4 @@ extension Duration {
     let (seconds, attoseconds) = max(.zero, min(self, .longest)).components
     return seconds * 1_000_000_000 + attoseconds / 1_000_000_000
   }
-}
-
-extension ContinuousClock.Instant {
-  /// The end of a duration that begins now.
-  static func after(_ limit: Duration) -> ContinuousClock.Instant { ContinuousClock.now + max(.zero, min(limit, .longest)) }
 }

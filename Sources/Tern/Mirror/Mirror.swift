@@ -1,7 +1,7 @@
 internal import Synchronization
 internal import TernDrivers
 internal import TernNode
-internal import TernSharding
+internal import TernWire
 
 extension Node {
   /// A copy of this node's data on a Valkey or Redis server or cluster, which follows every change: ``Node/mirror(to:user:password:)``. See

@@ -24,7 +24,7 @@ extension Node {
   ) throws -> Value {
     let thread = HostThread.current
     try check(thread)
-    let now = HostClock.coarseWallMilliseconds()
+    let now = host.clock.coarseWallMilliseconds()
     let core = writes ? host.enterCoreToWrite() : host.enterCore()
     host.holder.store(thread, ordering: .relaxed)
     let started = site == nil ? 0 : closures.time
@@ -171,7 +171,7 @@ extension Node {
   ) throws(TernError) -> Value {
     let thread = HostThread.current
     try check(thread)
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     let core = host.enterCore()
     defer { host.exitCore() }
     if let refusal = core.hostRefusal(writes: false, now: now), refuses { throw TernError(refusal) }

@@ -99,7 +99,7 @@ extension Node {
     if writes {
       // As `enterCoreToWrite`, without holding a thread.
       for pause in NodeHost.lagPauses where host.withCore({ $0.delaysWriters(awaitingQuorum: durability != .async) }) {
-        try await Task.sleep(for: .milliseconds(pause))
+        try await clock.sleep(for: .milliseconds(pause))
       }
     }
     return try await withCheckedThrowingContinuation { continuation in
@@ -107,7 +107,7 @@ extension Node {
       defer { if let site { closures.note(held, site) } }
       do {
         try check(HostThread.current)
-        let now = HostClock.wallMilliseconds()
+        let now = host.clock.wallMilliseconds()
         try host.withCore { core in
           let waitsForQuorum = durability == .quorum || durability != .async && core.offersQuorum
           if waitsForQuorum, let refusal = core.quorumRefusal {
@@ -128,7 +128,7 @@ extension Node {
             case .uncertain(let line): continuation.resume(throwing: TernError(.outcomeUnknown, line))
             }
           }
-          let limit = end.map { now + max(0, ($0 - .now).wholeMilliseconds) }
+          let limit = end.map { now + max(0, ($0 - clock.now).wholeMilliseconds) }
           let diskLimit = limit ?? now + DiskWait.millisecondsMax
           guard waitsForQuorum else {
             // With `appendfsync always`, writes are acknowledged only when they are on the disk.

@@ -121,7 +121,7 @@ extension Node {
   }
 
   private func begin(_ request: KeyspaceRequest, _ call: WaitingCall, writes: Bool) {
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     let core = host.enterCore()
     guard !call.isGivenUp else { return host.exitCore() }
     core.performWaiting(request, now: now) { session in
@@ -161,7 +161,7 @@ extension Node {
     guard let session = call.session else { return }
     call.session = nil
     session.onWake = nil
-    core.closeSession(session, now: HostClock.wallMilliseconds())
+    core.closeSession(session, now: host.clock.wallMilliseconds())
   }
 
   private static func outcome(of session: Session, writes: Bool) -> Result<Reply, any Error> {

@@ -1,13 +1,10 @@
 public import Logging
 public import ServiceLifecycle
 internal import Synchronization
-internal import TernDrivers
+package import TernDrivers
 internal import TernEngine
 internal import TernNode
-
-#if TLS
-  internal import TernTLS
-#endif
+internal import TernTLS
 
 /// A node in this process: a Redis-compatible keyspace that Swift code reads and writes directly. redis-cli, Redis clients and Redis
 /// replicas reach it through its port.
@@ -30,6 +27,7 @@ public final class Node: Service, Sendable {
   private enum Phase { case idle, running, stopped }
 
   let host: NodeHost
+  package var clock: TaskClock { TaskClock(host.clock) }
   private let phase = Mutex(Phase.idle)
   private let ending: NodeEnding
   let closures: ClosureWatch
@@ -50,16 +48,19 @@ public final class Node: Service, Sendable {
   /// Checks the configuration. Opens nothing yet.
   ///
   /// - Throws: ``TernError/Code/configuration`` for a setting that is not valid, ``TernError/Code/storage`` if the directory cannot be made.
-  public init(configuration: Configuration = Configuration(), logger: Logger? = nil) throws(TernError) {
+  public convenience init(configuration: Configuration = Configuration(), logger: Logger? = nil) throws(TernError) {
+    try self.init(configuration: configuration, logger: logger, clock: .system)
+  }
+
+  package init(configuration: Configuration, logger: Logger? = nil, clock: HostClock) throws(TernError) {
     let settings = try configuration.validated()
     let ended = Ended()
     var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: ""))
     options.environment = ConfigurationFiles.environment(product: "Tern")
-    options.choosesPort = configuration.port == 0 && configuration.tls == nil
-    options.choosesTLSPort = configuration.port == 0 && configuration.tls != nil
-    #if TLS
-      options.tls = BoringLibrary()
-    #endif
+    options.choosesPort = configuration.port == 0 && !configuration.servesTLS
+    options.choosesTLSPort = configuration.port == 0 && configuration.servesTLS
+    options.clock = clock
+    options.tls = OpenSSLLibrary()
     options.log = logger.map { LoggerSink($0) } ?? SilentLog()
     options.onShutdown = { _ in ended.finish() }
     unwaited = settings.ternDurability == .quorum ? logger.map { UnwaitedWrites($0) } : nil
@@ -122,7 +123,7 @@ public final class Node: Service, Sendable {
       abandon()
       throw TernError(.storage, error.description)
     }
-    host.withCore { $0.startLateLog(now: HostClock.wallMilliseconds()) }
+    host.withCore { $0.startLateLog(now: host.clock.wallMilliseconds()) }
     try useLibraries { $0.use(hostLibraries: functionLibraries) }
     // If it was stopped while it was loading, later writes would not be kept.
     let isStarted = phase.withLock { phase in

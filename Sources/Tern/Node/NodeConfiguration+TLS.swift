@@ -4,8 +4,8 @@ extension Node.Configuration {
   /// Certificates for encrypted connections.
   ///
   /// With them ``Node/Configuration/port`` accepts only TLS, and so does the port of the node's sentinel. With an ``authority``, the
-  /// connections to other nodes are encrypted as well. All files are in PEM format, and renewed ones are used without a restart. Needs the
-  /// package trait `TLS`. See <doc:Access>.
+  /// connections to other nodes are encrypted as well. All files are in PEM format, and renewed ones are used without a restart. Needs
+  /// OpenSSL 3 at run time. See <doc:Access>.
   public struct TLS: Hashable, Sendable, CustomStringConvertible {
     /// Whether clients must show a certificate that the ``TLS/authority`` has signed.
     public enum ClientCertificates: String, Hashable, Sendable {
@@ -17,7 +17,18 @@ extension Node.Configuration {
       case ignored = "no"
     }
 
-    /// A file with the node's certificate, followed by any intermediate certificates.
+    /// Which servers must show a certificate for the host name or address by which they were reached.
+    public enum NameCheck: String, Hashable, Sendable {
+      /// Servers outside the node's own group: those of a ``ClusterKeyspace``, a mirror or `MIGRATE`. With
+      /// ``TLS/trustsSystemAuthorities``, all servers.
+      case automatic = "auto"
+      /// Also the primary, other members and sentinels.
+      case always = "yes"
+      /// None: the authority's signature is enough, as in Redis.
+      case never = "no"
+    }
+
+    /// A file with the node's certificate, followed by any intermediate certificates. Empty: see ``client(authority:)``.
     public var certificate: String
     /// A file with the certificate's private key.
     public var key: String
@@ -29,6 +40,10 @@ extension Node.Configuration {
     public var clientCertificates: ClientCertificates
     /// Logs a client in without a password if the common name of its certificate is the name of a user.
     public var logsInByCertificate = false
+    /// Also accepts servers whose certificates the system's authorities have signed. Never applies to the certificates of clients.
+    public var trustsSystemAuthorities: Bool = false
+    /// Which servers' certificates are checked for their host names.
+    public var nameCheck: NameCheck = .automatic
 
     /// With an authority, clients must show a certificate unless `clientCertificates` says otherwise.
     public init(certificate: String, key: String, authority: String? = nil, clientCertificates: ClientCertificates? = nil) {
@@ -38,34 +53,48 @@ extension Node.Configuration {
       self.clientCertificates = clientCertificates ?? (authority == nil ? .ignored : .required)
     }
 
+    /// Encrypts connections to servers that ask for no certificate, such as most managed services. A node's own port stays unencrypted.
+    ///
+    /// - Parameter authority: a file with the authorities that sign the servers' certificates; nil: the system's authorities.
+    public static func client(authority: String? = nil) -> TLS {
+      var tls: TLS = TLS(certificate: "", key: "", authority: authority, clientCertificates: .ignored)
+      tls.trustsSystemAuthorities = authority == nil
+      return tls
+    }
+
     /// Without the password.
     public var description: String {
       "certificate \(certificate), key \(key), authority \(authority ?? "none"), client certificates \(clientCertificates)"
     }
   }
 
+  /// Whether the node's port is encrypted.
+  var servesTLS: Bool { tls?.certificate.isEmpty == false }
+
   /// Directives of a redis.conf.
   func tlsLines() throws(TernError) -> [String] {
     guard let tls else { return [] }
-    #if !TLS
-      throw TernError(.configuration, "TLS needs the package trait 'TLS': .package(url: …, traits: [.defaults, \"TLS\"])")
-    #else
-      guard tls.authority != nil || cluster == nil && replicaOf == nil && tls.clientCertificates == .ignored else {
-        throw TernError(.configuration, "'tls.authority' is missing: without it the certificates of other nodes cannot be verified")
-      }
-      var lines: [String] = []
-      func add(_ name: String, _ value: String?) {
-        if let value { lines.append(name + " " + QuotedArguments.quote(Array(value.utf8))) }
-      }
-      add("tls-cert-file", tls.certificate)
-      add("tls-key-file", tls.key)
-      add("tls-key-file-pass", tls.keyPassword)
-      add("tls-ca-cert-file", tls.authority)
-      add("tls-auth-clients", tls.clientCertificates.rawValue)
-      add("tls-auth-clients-user", tls.logsInByCertificate ? "cn" : "off")
-      add("tls-replication", tls.authority == nil ? "no" : "yes")
-      add("tls-cluster", tls.authority == nil ? "no" : "yes")
-      return lines
-    #endif
+    let verifiesServers: Bool = tls.authority != nil || tls.trustsSystemAuthorities
+    guard verifiesServers || cluster == nil && replicaOf == nil, tls.authority != nil || tls.clientCertificates == .ignored else {
+      throw TernError(.configuration, "'tls.authority' is missing: without it the certificates of other nodes cannot be verified")
+    }
+    guard servesTLS || cluster == nil && verifiesServers else {
+      throw TernError(.configuration, "'tls.certificate' is missing: without it the node cannot accept encrypted connections")
+    }
+    var lines: [String] = []
+    func add(_ name: String, _ value: String?) {
+      if let value, !value.isEmpty { lines.append(name + " " + QuotedArguments.quote(Array(value.utf8))) }
+    }
+    add("tls-cert-file", tls.certificate)
+    add("tls-key-file", tls.key)
+    add("tls-key-file-pass", tls.keyPassword)
+    add("tls-ca-cert-file", tls.authority)
+    add("tls-auth-clients", tls.clientCertificates.rawValue)
+    add("tls-auth-clients-user", tls.logsInByCertificate ? "cn" : "off")
+    add("tls-replication", verifiesServers ? "yes" : "no")
+    add("tls-cluster", verifiesServers ? "yes" : "no")
+    add("tern-tls-system-ca", tls.trustsSystemAuthorities ? "yes" : nil)
+    add("tern-tls-check-names", tls.nameCheck == .automatic ? nil : tls.nameCheck.rawValue)
+    return lines
   }
 }

@@ -206,7 +206,7 @@ extension Node.Configuration {
         add("appendfsync", sync.rawValue)
       }
     }
-    if let port { add(tls == nil ? "port" : "tls-port", "\(port)") }
+    if let port { add(servesTLS ? "tls-port" : "port", "\(port)") }
     if let addresses { lines.append("bind " + addresses.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " ")) }
     if let unixSocket { add("unixsocket", unixSocket) }
     if let ioThreads { add("io-threads", "\(ioThreads)") }

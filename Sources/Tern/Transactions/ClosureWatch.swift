@@ -46,7 +46,7 @@ final class ClosureWatch: Sendable {
   @inline(__always)
   var time: Int64 {
     if limitNanoseconds == .max { return 0 }
-    return limitNanoseconds >= Self.coarseLimit ? HostClock.coarseMonotonicNanoseconds() : HostClock.monotonicNanoseconds()
+    return limitNanoseconds >= Self.coarseLimit ? HostClock.coarseMonotonicNanoseconds() : HostClock.system.monotonicNanoseconds()
   }
   /// Beyond this, a few milliseconds do not matter.
   private static let coarseLimit: Int64 = 40_000_000

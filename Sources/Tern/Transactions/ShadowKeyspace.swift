@@ -23,7 +23,7 @@ final class ShadowKeyspace {
     configuration.savePoints = SavePoints([])
     core = NodeCore(
       configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), random: SystemRandomNumberGenerator(),
-      now: base.unixMilliseconds, monotonicNanoseconds: { HostClock.monotonicNanoseconds() })
+      now: base.unixMilliseconds, monotonicNanoseconds: HostClock.system.monotonicReader)
     // Expired keys are removed by the log's DEL, in its order.
     core.engine.expiresKeys = false
   }

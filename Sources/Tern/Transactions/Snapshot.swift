@@ -65,7 +65,7 @@ public final class Snapshot: Sendable {
 
   private func viewUnderLock() -> Engine {
     if let view { return view }
-    let made = Engine(viewing: source, context, table: node.views.take(), monotonicNanoseconds: { HostClock.monotonicNanoseconds() })
+    let made = Engine(viewing: source, context, table: node.views.take(), monotonicNanoseconds: HostClock.system.monotonicReader)
     view = made
     return made
   }

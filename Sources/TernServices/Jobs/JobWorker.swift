@@ -79,7 +79,7 @@ private final class WorkerRun<Work: Job>: Sendable {
   func end(within grace: Duration) {
     state.withLock { state in
       state.machine.isEnding = true
-      state.end = min(state.end ?? .seconds(1 << 40), Uptime.now + grace)
+      state.end = min(state.end ?? .seconds(1 << 40), services.clock.uptime + grace)
     }
     bell.ring()
   }
@@ -87,7 +87,7 @@ private final class WorkerRun<Work: Job>: Sendable {
   func loop() async {
     var pause: Duration = .milliseconds(1)
     while true {
-      let now = Uptime.now
+      let now = services.clock.uptime
       if state.withLock({ $0.machine.isLost(at: now) }) { await giveUp() }
       let isOver = state.withLock { state -> Bool in
         if let end = state.end, now >= end { for task in state.tasks.values { task.cancel() } }
@@ -103,7 +103,7 @@ private final class WorkerRun<Work: Job>: Sendable {
         // Jobs that end together are reported together.
         await Task.yield()
       } else {
-        await bell.wait(for: pause)
+        await bell.wait(for: pause, on: services.clock)
         // On a cluster, each look at the queue is a request.
         pause = min(pause * 2, .milliseconds(services.cluster == nil ? 20 : 50))
       }
@@ -114,7 +114,7 @@ private final class WorkerRun<Work: Job>: Sendable {
   private func exchange(_ request: SyncJobs, _ limit: Duration, _ now: Duration) async -> Bool {
     do {
       let answer = try await services.run(request, within: limit)
-      let jobs = state.withLock { $0.machine.answered(answer, to: request, sentAt: now, at: Uptime.now) }
+      let jobs = state.withLock { $0.machine.answered(answer, to: request, sentAt: now, at: services.clock.uptime) }
       guard let jobs else {
         await giveUp()
         return true
@@ -140,7 +140,7 @@ private final class WorkerRun<Work: Job>: Sendable {
     let code = (error as? TernError)?.code
     guard code != .unavailable, code != .outcomeUnknown, code != .notRunning, code != .loading else { return }
     let isNew = state.withLock { state -> Bool in
-      let now = Uptime.now
+      let now = services.clock.uptime
       defer { if now >= state.quietUntil { state.quietUntil = now + .seconds(60) } }
       return now >= state.quietUntil
     }
@@ -188,11 +188,11 @@ private final class WorkerRun<Work: Job>: Sendable {
       figures.dead.add()
       return ended(.dead, "this is not a valid \(Work.self): \(error)")
     }
-    let began = Uptime.now
+    let began = services.clock.uptime
     do {
       try await worker.handler(work, JobContext(ticket: ticket, services: services))
       figures.done.add()
-      figures.time.note(Uptime.now - began)
+      figures.time.note(services.clock.uptime - began)
       return ended(.done)
     } catch {
       if Task.isCancelled { return ended(.returned) }

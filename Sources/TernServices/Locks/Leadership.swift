@@ -18,7 +18,7 @@ public struct Leadership: Service {
   private func term() async {
     let isAtHome = services.isLeadingNode
     // The cluster's leader goes first, as it has the data: it waits for the lock, and the others only check from time to time.
-    if !isAtHome, (try? await Task.sleep(for: min(lease, .seconds(2)))) == nil { return }
+    if !isAtHome, (try? await services.clock.sleep(for: min(lease, .seconds(2)))) == nil { return }
     do {
       try await services.withLock(name, lease: lease, waiting: isAtHome ? .seconds(1) : .zero) { fence in
         guard isAtHome else { return try await body(fence) }
@@ -26,7 +26,7 @@ public struct Leadership: Service {
         try await withThrowingTaskGroup(of: Void.self) { group in
           group.addTask { try await body(fence) }
           group.addTask {
-            while services.isLeadingNode { try await Task.sleep(for: .milliseconds(100)) }
+            while services.isLeadingNode { try await services.clock.sleep(for: .milliseconds(100)) }
           }
           defer { group.cancelAll() }
           try await group.next()
@@ -39,7 +39,7 @@ public struct Leadership: Service {
       services.warn("the task '\(name)' ended: \(error)", "leadership", name)
     }
     // A task that ends immediately must not restart in a tight loop.
-    try? await Task.sleep(for: .seconds(1))
+    try? await services.clock.sleep(for: .seconds(1))
   }
 }
 

@@ -30,11 +30,11 @@ extension Services {
   /// - Throws: `locked`.
   private func take(_ lock: Bytes, _ lease: Duration, _ limit: Duration?) async throws -> HeldLock {
     var request = TakeLock(lock: lock, owner: Names.unique(), lease: Int(lease.wholeMilliseconds))
-    let end = limit.map { Uptime.now + $0 }
+    let end = limit.map { clock.uptime + $0 }
     var isUnknown = false
     do {
       while true {
-        let began = Uptime.now
+        let began = clock.uptime
         let state: LockState
         do {
           state = try await run(request)
@@ -47,12 +47,12 @@ extension Services {
           if request.abandoned != nil { figures.locksAbandoned.add() }
           leases.forget(lock)
           let fence = Fence(lock: lock, token: state.mark.token)
-          return HeldLock(fence: fence, owner: request.owner, lease: lease, began: began)
+          return HeldLock(fence: fence, owner: request.owner, lease: lease, began: began, clock: clock)
         }
-        let isAbandoned = leases.isAbandoned(lock, state.mark, lease: .milliseconds(state.lease))
+        let isAbandoned = leases.isAbandoned(lock, state.mark, lease: .milliseconds(state.lease), at: clock.uptime)
         request.abandoned = isAbandoned ? state.mark : nil
         if isAbandoned { continue }
-        if let end, Uptime.now >= end { throw TernError(.locked, "another task holds the lock '\(lock)'") }
+        if let end, clock.uptime >= end { throw TernError(.locked, "another task holds the lock '\(lock)'") }
         try await wait(lock, state.mark, until: end)
       }
     } catch {
@@ -68,8 +68,8 @@ extension Services {
   private func wait(_ lock: Bytes, _ mark: LeaseMark, until end: Duration?) async throws {
     let key = LockKeys.held(lock)
     for pause in [2, 5, 10, 20, 40, 60, 80, 100, 120, 140, 160, 180] {
-      let left = end.map { max(.zero, $0 - Uptime.now) } ?? .seconds(1)
-      try await Task.sleep(for: min(.milliseconds(pause), left))
+      let left = end.map { max(.zero, $0 - clock.uptime) } ?? .seconds(1)
+      try await clock.sleep(for: min(.milliseconds(pause), left))
       if left <= .milliseconds(pause) { return }
       // Without data of its own, this instance has to ask again.
       guard let node else { if pause < 40 { continue } else { return } }
@@ -111,8 +111,8 @@ extension Services {
   private func renew(_ held: HeldLock) async -> Bool {
     var pause = held.lease / 5
     while true {
-      guard (try? await Task.sleep(for: pause)) != nil else { return false }
-      let began = Uptime.now
+      guard (try? await clock.sleep(for: pause)) != nil else { return false }
+      let began = clock.uptime
       let isKept = try? await run(KeepLock(lock: held.fence.lock, owner: held.owner), within: held.left)
       if Task.isCancelled { return false }
       // Without an answer, time is short.
@@ -136,25 +136,27 @@ private final class HeldLock: Sendable {
   let fence: Fence
   let owner: Bytes
   let lease: Duration
+  private let clock: TaskClock
   private let deadline: Mutex<Duration>
 
   /// - Parameter began: when the request was sent that took the lock.
-  init(fence: Fence, owner: Bytes, lease: Duration, began: Duration) {
+  init(fence: Fence, owner: Bytes, lease: Duration, began: Duration, clock: TaskClock) {
+    self.clock = clock
     self.fence = fence
     self.owner = owner
     self.lease = lease
     deadline = Mutex(began + lease)
   }
 
-  var left: Duration { max(.milliseconds(1), deadline.withLock { $0 } - Uptime.now) }
+  var left: Duration { max(.milliseconds(1), deadline.withLock { $0 } - clock.uptime) }
   func renewed(at began: Duration) { deadline.withLock { $0 = max($0, began + lease) } }
 
   /// Returns true when the lease has run out.
   func runsOut() async -> Bool {
     while true {
       let end = deadline.withLock { $0 }
-      if Uptime.now >= end { return true }
-      guard (try? await Task.sleep(for: end - Uptime.now)) != nil else { return false }
+      if clock.uptime >= end { return true }
+      guard (try? await clock.sleep(for: end - clock.uptime)) != nil else { return false }
     }
   }
 }

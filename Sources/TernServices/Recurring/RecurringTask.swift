@@ -28,10 +28,10 @@ public struct RecurringTask: Service {
   private func watchClock() async {
     var clock = ScheduleClock(name, schedule, missed)
     while !Task.isCancelled {
-      let began = Uptime.now
+      let began = services.clock.uptime
       let answer = try? await services.run(clock.request)
-      let pause = answer.map { clock.answered($0, after: Int((Uptime.now - began).wholeMilliseconds)) } ?? 100
-      if pause > 0 { try? await Task.sleep(for: .milliseconds(pause)) }
+      let pause = answer.map { clock.answered($0, after: Int((services.clock.uptime - began).wholeMilliseconds)) } ?? 100
+      if pause > 0 { try? await services.clock.sleep(for: .milliseconds(pause)) }
     }
   }
 }

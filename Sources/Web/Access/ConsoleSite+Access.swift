@@ -22,7 +22,7 @@ struct Viewer: Sendable {
 extension ConsoleSite {
   func viewer(of request: WebRequest) throws(WebError) -> Viewer {
     if case .open = settings.entry { return Viewer(user: .server, name: "", proof: proof, address: request.peer) }
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     if let token = request.cookie(Self.cookieName(request)), let login = logins.find(token, now: now) {
       guard host.mayLogIn(login.name, passwordHash: login.passwordHash, needsPassword: !isFromHere(request)) else {
         logins.end(token)
@@ -110,7 +110,7 @@ extension ConsoleSite {
     guard let password = body["password"]?.string else { throw .badRequest("The password is missing.") }
     let name = Array((body["user"]?.string ?? "").utf8)
     let user = name.isEmpty ? AccessControl.defaultName : name
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     guard !logins.isBarred(now: now) else {
       throw WebError(status: 429, text: "There were too many wrong passwords. Try again in a minute.", headers: [("Retry-After", "60")])
     }
@@ -148,7 +148,7 @@ extension ConsoleSite {
         throw WebError(status: 401, text: error.text, headers: [("WWW-Authenticate", "Basic realm=\"Tern\", charset=\"UTF-8\"")])
       }
     }
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     let parts = Base64.decode(words[1].utf8)?.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false) ?? []
     guard parts.count == 2, !logins.isBarred(now: now) else { throw .mustLogIn }
     let name = parts[0].isEmpty ? AccessControl.defaultName : Array(parts[0])

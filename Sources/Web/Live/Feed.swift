@@ -53,9 +53,9 @@ final class Feed: Sendable {
     }
     guard isFirst else { return }
     if !host.isSentinel { watchRole() }
-    host.logFollower.follow { [weak self] level, text in
+    host.logFollower.follow { [weak self, clock = host.clock] level, text in
       guard level >= .notice else { return }
-      self?.note(.init(time: HostClock.wallMilliseconds(), kind: .log, isWarning: level >= .warning, text: text))
+      self?.note(.init(time: clock.wallMilliseconds(), kind: .log, isWarning: level >= .warning, text: text))
     }
     let task = Task { [self] in
       await withTaskGroup(of: Void.self) { tasks in
@@ -85,12 +85,12 @@ final class Feed: Sendable {
 
   private func watchRole() {
     let watch = Mutex(RoleWatch(own: ownAddress))
-    let id = host.onTick { [weak self] core in
+    let id = host.onTick { [weak self, clock = host.clock] core in
       // Under the node's lock. Nearly always nothing has changed.
       guard core.loading == nil else { return }
       let primary = core.primaryEndpoint.map { "\($0.host):\($0.port)" }
       let state = RoleWatch.State(isReplica: core.isReplica, isConnected: core.isConnectedToPrimary, primary: primary)
-      let now = HostClock.wallMilliseconds()
+      let now = clock.wallMilliseconds()
       let changes = watch.withLock { $0.look(state, now: now) }
       if !changes.isEmpty { self?.note(changes, now: now) }
     }

@@ -83,13 +83,13 @@ final class FeedSources: Sendable {
     guard isWatched else {
       let sections = ["stats", "clients", "memory", "cpu", "replication", "keyspace", "commandstats"]
       guard let info = await ask([["INFO"] + sections])?.first?.bytes else { return nil }
-      return Look(time: HostClock.wallMilliseconds(), info: InfoText(info))
+      return Look(time: host.clock.wallMilliseconds(), info: InfoText(info))
     }
     let isSentinel = host.isSentinel
     var commands = [["INFO", "everything"]]
     if !isSentinel { commands.append(["SLOWLOG", "GET", "16"]) }
     guard let replies = await ask(commands), let text = replies.first?.bytes else { return nil }
-    let now = HostClock.wallMilliseconds()
+    let now = host.clock.wallMilliseconds()
     var look = Look(time: now, info: InfoText(text))
     if replies.count > 1 { look.slow = (replies[1].elements ?? []).compactMap(SlowCommand.init) }
     if let sentinel = isSentinel ? host : host.sentinelInProcess {
@@ -158,7 +158,7 @@ final class FeedSources: Sendable {
       let patience = await patience(of: sentinel)
       if let connection = try? await NodeConnection.open(to: sentinel ?? host, from: "console:0", as: .server, on: group) {
         let messages = PublishedMessages { [self] channel, message in
-          let now = HostClock.wallMilliseconds()
+          let now = host.clock.wallMilliseconds()
           if channel == HelloMessage.channel { return greet(message, now: now) }
           receive(Self.report(channel, String(decoding: message, as: UTF8.self), now: now, patience, downSince))
         }

@@ -21,7 +21,7 @@ extension ConsoleSite {
       throw .forbidden("The user '\(viewer.name)' gets no figures: \(replies[0].text ?? "no answer")")
     }
     var page = MetricsPage()
-    page.add(InfoText(text), now: HostClock.wallMilliseconds())
+    page.add(InfoText(text), now: host.clock.wallMilliseconds())
     if isSentinel {
       for master in replies[1].elements ?? [] { page.add(sentinelMaster: master) }
     } else {

@@ -16,7 +16,7 @@ struct PageTests {
     let pages: [String]
 
     init() async throws {
-      let first = try await TestPorts.free(9)
+      let first = try FreePorts.consecutive(9)
       let ports = Array(first..<first + 3)
       pages = (6..<9).map { "http://127.0.0.1:\(first + $0)/" }
       let members = ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
@@ -127,7 +127,7 @@ struct PageTests {
   }
 
   @Test func `the page changes data, splits words as the server does, and stays small with a million keys`() async throws {
-    let port = try await TestPorts.free(2)
+    let port = try FreePorts.consecutive(2)
     let server = try await ServerProcess.start(.tern, configuration: ["tern-console \(port + 1)", "tern-console-writes yes"], port: port)
     let browser = try await Browser((390, 800))
     try await browser.open("http://127.0.0.1:\(port + 1)/#/keys/0/scounter")

@@ -1,0 +1,2 @@
+// A node's interface uses these types throughout.
+@_exported public import TernSettings

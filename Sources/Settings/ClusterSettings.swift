@@ -1,0 +1,102 @@
+internal import TernWire
+
+/// `tern-cluster`: a sentinel runs in the process of each member, and these sentinels monitor the members.
+package struct ClusterSettings: Equatable, Sendable {
+  package struct Member: Equatable, Sendable {
+    package var host: String
+    package var port: Int
+  }
+
+  /// The name of the group for sentinels and clients.
+  package var name: String
+  package var own: Member
+  /// In order: the first one is the primary until the first failover.
+  package var members: [Member]
+  /// The number of sentinels that must agree that the primary is down.
+  package var quorum: Int
+  /// The difference between the ports of a member's sentinel and of its node.
+  package var portDistance: Int
+  package var downAfter: Int64
+  package var failoverTimeout: Int64
+}
+
+extension Configuration {
+  /// Why the sentinel cannot run in this process; nil if it can, or is not requested.
+  package var clusterProblem: (name: String, reason: String)? {
+    guard !ternCluster.isEmpty else { return nil }
+    guard ternCluster.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7f && $0 != UInt8(ascii: ",") }) else {
+      return ("tern-cluster", "the name must be printable and without spaces or commas")
+    }
+    guard !ternMembers.names.isEmpty else { return ("tern-members", "'tern-cluster' needs the list of the members (host:port each)") }
+    guard let own = ownMember, ternMembers.names.contains(own) else {
+      return ("tern-member", "'tern-members' (\(ternMembers.text)) must name this node; say which of them it is by 'tern-member host:port'")
+    }
+    guard ternSentinelQuorum <= ternMembers.names.count else {
+      return ("tern-sentinel-quorum", "there are only \(ternMembers.names.count) members")
+    }
+    guard let cluster else { return ("tern-sentinel-port", "the sentinels' ports must be from 1 to 65535, each as far above its node's") }
+    return cluster.portDistance == 0 ? ("tern-sentinel-port", "must be another than the node's") : nil
+  }
+
+  /// nil without `tern-cluster`, or if its settings are invalid.
+  package var cluster: ClusterSettings? {
+    guard !ternCluster.isEmpty, let name = ownMember, let own = Self.member(name) else { return nil }
+    let members = ternMembers.names.compactMap(Self.member)
+    let distance = ternSentinelPort == 0 ? 20_000 : ternSentinelPort - own.port
+    guard members.count == ternMembers.names.count, members.allSatisfy({ (1...65535).contains($0.port + distance) }) else { return nil }
+    return ClusterSettings(
+      name: ternCluster, own: own, members: members, quorum: ternSentinelQuorum > 0 ? ternSentinelQuorum : members.count / 2 + 1,
+      portDistance: distance, downAfter: Int64(ternSentinelDownAfter), failoverTimeout: Int64(ternSentinelFailoverTimeout))
+  }
+
+  /// Half of the time after which the sentinel in this process considers a node down. With a longer lease, a failover may have to wait for
+  /// the old leader's lease to expire. nil without leases, or if the sentinels run elsewhere.
+  private var leaseLongest: Int? {
+    guard ternDurability == .quorum, let cluster else { return nil }
+    return Int(clamping: cluster.downAfter / 2)
+  }
+
+  /// The default lease is short, so that a crashed leader is replaced soon. A follower that is slow for a moment must not make the program's
+  /// writes fail because of that, so they go on for this much longer.
+  var leaseGrace: Int {
+    guard !givenDirectives.contains("tern-lease") else { return 0 }
+    return max(0, min(Self.patienceMilliseconds, leaseLongest ?? .max) - ternLease)
+  }
+  private static let patienceMilliseconds: Int = 500
+
+  /// Why the lease delays failovers; nil if it does not, as far as this node knows.
+  package var leaseWarning: String? {
+    guard let leaseLongest, ternLease > leaseLongest else { return nil }
+    return
+      "tern-lease is \(ternLease) ms, more than half of tern-sentinel-down-after (\(ternSentinelDownAfter) ms): a failover may have to wait "
+      + "until the lease of the old leader has run out. Lower tern-lease, or raise tern-sentinel-down-after, on all members."
+  }
+
+  /// Announces this node by its name in the list, whatever address its connections come from, and chooses defaults that suit a member.
+  /// Returns a warning about settings that are ignored.
+  package mutating func announceMember() -> String? {
+    guard let own = cluster?.own else { return nil }
+    var warning: String?
+    // CONFIG REWRITE may have saved this before the node became a member.
+    if let address = replicaof.address {
+      replicaof = ReplicationSource()
+      warning = "replicaof \(address.host) \(address.port) is ignored: the sentinels decide whom this node follows"
+    }
+    if replicaAnnounceIP == nil { replicaAnnounceIP = own.host }
+    if replicaAnnouncePort == 0 { replicaAnnouncePort = own.port }
+    // All replicas connect to a new leader at the same time, so waiting for more of them would only delay the first.
+    if !givenDirectives.contains("repl-diskless-sync-delay") { replDisklessSyncDelay = 0 }
+    // A member answers a fence only after the lease that it granted has expired. Failovers must not wait for that.
+    if !givenDirectives.contains("tern-lease"), let leaseLongest {
+      ternLease = max(Int(clamping: Directive.leaseRange.lowerBound), min(ternLease, leaseLongest))
+    }
+    return warning
+  }
+
+  private static func member(_ name: String) -> ClusterSettings.Member? {
+    guard let colon = name.lastIndex(of: ":"), let port = Int(name[name.index(after: colon)...]) else { return nil }
+    var host = String(name[..<colon])
+    if host.hasPrefix("["), host.hasSuffix("]") { host = String(host.dropFirst().dropLast()) }
+    return .init(host: host, port: port)
+  }
+}

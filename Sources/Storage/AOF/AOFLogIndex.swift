@@ -1,0 +1,209 @@
+import Synchronization
+
+/// Maps each byte of the log to its place in the increments of the append-only file, so that replicas whose offset has left memory can be
+/// served from there.
+///
+/// An increment contains the log's bytes in order, and between commands bytes that are not part of the log: the initial SELECT, and `#TS:`
+/// and `#TERN:` lines. So the index is a list of runs (log offset, place in the file, length). Increments that a rewrite supersedes
+/// disappear from the directory, but stay open and readable while a replica reads them, and beyond that up to `retainedBytesMax`.
+///
+/// The thread that writes the log updates it, and any thread may read. The files are never accessed under the node's lock.
+package final class AOFLogIndex: Sendable {
+  /// One run costs 24 bytes; a `#TS:` line each second makes one. When there are more, the oldest increments are forgotten.
+  static let runsMax = 100_000
+
+  package struct Run: Sendable {
+    var logStart: Int64
+    var fileStart: Int
+    var count: Int
+
+    package init(logStart: Int64, fileStart: Int, count: Int) {
+      self.logStart = logStart
+      self.fileStart = fileStart
+      self.count = count
+    }
+  }
+
+  package struct Increment: Sendable {
+    package let name: String
+    let path: String
+    /// nil until the file is read, or is about to be removed.
+    var file: (any OpenFile)?
+    package var runs: [Run] = []
+    var logStart: Int64
+    package var logEnd: Int64
+    package var fileEnd: Int
+    /// No manifest names it.
+    var isSuperseded = false
+
+    /// One that has nothing of the log yet.
+    package init(name: String, path: String, logOffset: Int64, fileEnd: Int) {
+      self.name = name
+      self.path = path
+      (logStart, logEnd) = (logOffset, logOffset)
+      self.fileEnd = fileEnd
+    }
+  }
+
+  private struct State {
+    var increments: [Increment] = []
+    var retainedBytesMax: Int64 = 0
+    /// A replica still needs the log from here on.
+    var cursor: Int64?
+  }
+
+  private let fileSystem: any FileSystem
+  private let state = Mutex(State())
+
+  package init(_ fileSystem: any FileSystem) { self.fileSystem = fileSystem }
+
+  /// The readable part of the log; nil if there is none. From `listedStart` on, it is in files that the manifest lists.
+  package var bounds: (start: Int64, listedStart: Int64, end: Int64)? {
+    state.withLock { state in
+      guard let first = state.increments.first, let last = state.increments.last else { return nil }
+      return (first.logStart, state.increments.first { !$0.isSuperseded }?.logStart ?? last.logEnd, last.logEnd)
+    }
+  }
+
+  /// Adopts the result of the start: the first increment of the manifest, and the beginning of its known part.
+  package func adopt(_ found: [Increment]) { state.withLock { $0.increments = found } }
+
+  /// Everything that was written before belongs to another log.
+  package func reset() { state.withLock { $0.increments = [] } }
+
+  /// Sets how much of the superseded files to keep for future replicas (`tern-repl-disk-backlog-size`), and the position of a replica that
+  /// is still reading.
+  package func retain(bytesMax: Int64, from cursor: Int64?) {
+    state.withLock { state in
+      state.retainedBytesMax = bytesMax
+      state.cursor = cursor
+      Self.prune(&state)
+    }
+  }
+
+  // MARK: the writer
+
+  /// An increment continues, or begins, with the log's byte at `logOffset`.
+  func open(name: String, path: String, byteCount: Int, logOffset: Int64) {
+    state.withLock { state in
+      if let last = state.increments.last {
+        if last.logEnd != logOffset { state.increments = [] }
+        if last.name == name, last.logEnd == logOffset, last.fileEnd == byteCount, !last.isSuperseded { return }
+        // If the beginning of this very file is unknown, there is a gap.
+        if last.name == name { state.increments = [] }
+      }
+      state.increments.append(Increment(name: name, path: path, logOffset: logOffset, fileEnd: byteCount))
+      Self.prune(&state)
+    }
+  }
+
+  /// `count` bytes of the log were appended.
+  func appended(_ count: Int) {
+    state.withLock { state in
+      let last = state.increments.count - 1
+      guard last >= 0, count > 0 else { return }
+      let place = state.increments[last].fileEnd
+      let run = state.increments[last].runs.count - 1
+      if run >= 0, state.increments[last].runs[run].fileStart + state.increments[last].runs[run].count == place {
+        state.increments[last].runs[run].count += count
+      } else {
+        state.increments[last].runs.append(Run(logStart: state.increments[last].logEnd, fileStart: place, count: count))
+        if run.isMultiple(of: 1024) { Self.prune(&state) }
+      }
+      state.increments[state.increments.count - 1].fileEnd += count
+      state.increments[state.increments.count - 1].logEnd += Int64(count)
+    }
+  }
+
+  /// Bytes were appended that are in no log.
+  func skipped(_ count: Int) {
+    state.withLock { state in
+      guard !state.increments.isEmpty else { return }
+      state.increments[state.increments.count - 1].fileEnd += count
+    }
+  }
+
+  /// A rewrite has made all increments before `name` superfluous; they are about to be removed.
+  func superseded(before name: String) {
+    state.withLock { state in
+      for i in state.increments.indices {
+        if state.increments[i].name == name { break }
+        state.increments[i].isSuperseded = true
+      }
+      Self.prune(&state)
+      // A file must be open before its name disappears. If it cannot be opened, it is lost together with all earlier ones.
+      for i in state.increments.indices.reversed() where state.increments[i].isSuperseded && state.increments[i].file == nil {
+        state.increments[i].file = try? fileSystem.open(state.increments[i].path, for: .read)
+        if state.increments[i].file == nil {
+          state.increments.removeFirst(i + 1)
+          break
+        }
+      }
+    }
+  }
+
+  private static func prune(_ state: inout State) {
+    while let first = state.increments.first, state.increments.count > 1 {
+      let isNeeded = state.cursor.map { $0 < first.logEnd } ?? false
+      var retained: Int64 = 0
+      var runs = 0
+      for increment in state.increments {
+        runs += increment.runs.count
+        if increment.isSuperseded { retained += increment.logEnd - increment.logStart }
+      }
+      guard runs > runsMax || first.isSuperseded && !isNeeded && retained > state.retainedBytesMax else { return }
+      state.increments.removeFirst()
+    }
+  }
+
+  // MARK: readers
+
+  /// Up to `limit` bytes of the log from `offset` on. Empty at its end, and nil if the files do not contain the offset.
+  package func read(from offset: Int64, limit: Int) throws(FileSystemError) -> [UInt8]? {
+    var place: (file: any OpenFile, start: Int, count: Int)?
+    var failure: FileSystemError?
+    var isKnown = false
+    state.withLock { state in
+      guard let first = state.increments.first, let last = state.increments.last, offset >= first.logStart, offset <= last.logEnd else {
+        return
+      }
+      isKnown = true
+      guard let i = state.increments.firstIndex(where: { offset < $0.logEnd }) else { return }
+      let runs = state.increments[i].runs
+      // The last run that begins at or before the offset.
+      var low = 0
+      var high = runs.count
+      while low < high {
+        let middle = (low + high) / 2
+        if runs[middle].logStart <= offset { low = middle + 1 } else { high = middle }
+      }
+      guard low > 0 else { return isKnown = false }
+      let run = runs[low - 1]
+      let skip = Int(offset - run.logStart)
+      guard skip < run.count else { return isKnown = false }
+      if state.increments[i].file == nil {
+        do throws(FileSystemError) {
+          state.increments[i].file = try fileSystem.open(state.increments[i].path, for: .read)
+        } catch {
+          failure = error
+        }
+      }
+      if let file = state.increments[i].file { place = (file, run.fileStart + skip, min(limit, run.count - skip)) }
+    }
+    if let failure { throw failure }
+    guard isKnown else { return nil }
+    guard let place else { return [] }
+    var bytes = [UInt8](repeating: 0, count: place.count)
+    var count = 0
+    while count < bytes.count {
+      let got = try bytes.withUnsafeMutableBufferPointer { bytes throws(FileSystemError) in
+        try place.file.read(
+          into: UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(bytes)[count...]), at: place.start + count)
+      }
+      // Another process has shortened the file, so the following bytes are not the log.
+      if got == 0 { return nil }
+      count += got
+    }
+    return bytes
+  }
+}
