@@ -4,6 +4,7 @@ import ServiceLifecycle
 import Tern
 import TernServices
 import Testing
+import VirtualClock
 
 private struct Mail: Job {
   static let retries = JobRetries(attempts: 3, first: .milliseconds(1))
@@ -18,23 +19,20 @@ private struct Import: Job {
 
 private struct Refusal: Error {}
 
-/// Runs a worker until `isDone`, then shuts it down.
-private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping @Sendable () async throws -> Bool) async throws {
-  let task = Task { try await worker.run() }
-  var isOver = try await isDone()
-  for _ in 0..<2_000 {
-    if isOver { break }
-    try await Task.sleep(for: .milliseconds(5))
-    isOver = try await isDone()
-  }
-  #expect(isOver)
-  task.cancel()
-  try await task.value
-}
-
 @Suite struct JobTests {
+  private let clock: VirtualClock = VirtualClock()
+
+  /// Runs a worker until `isDone`, then shuts it down.
+  private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: () async throws -> Bool) async throws {
+    let task: Task<Void, any Error> = Task { try await worker.run() }
+    defer { task.cancel() }
+    try await clock.wait(for: "the jobs", until: isDone)
+    task.cancel()
+    try await task.value
+  }
+
   @Test func `jobs run by priority, then in their order, and after their delay`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let mails = Services(node).jobs(Mail.self)
     let delayed = try await mails.enqueue(Mail(to: "delayed"), delay: .milliseconds(100))
@@ -52,7 +50,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
   }
 
   @Test func `a job is enqueued with the rest of its transaction, or not at all`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let mails = Services(node).jobs(Mail.self)
     #expect(throws: Refusal.self) {
@@ -70,7 +68,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
   }
 
   @Test func `a job that fails is tried again, and is a dead letter in the end, which can be revived`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let mails = Services(node).jobs(Mail.self)
     let id = try await mails.enqueue(Mail(to: "ada"), priority: 3, unique: "ada")
@@ -95,7 +93,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
   }
 
   @Test func `after a permanent failure, and if it cannot be read, a job is not tried again`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let mails = Services(node).jobs(Mail.self)
     try await mails.enqueue(Mail(to: "nobody"))
@@ -114,7 +112,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
   }
 
   @Test func `no more jobs run than the limit of the whole cluster, and all keep their names`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let imports = Services(node).jobs(Import.self)
     for number in 0..<20 { try await imports.enqueue(Import(number: number)) }
@@ -125,7 +123,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
         return count
       }
       most.change { $0 = max($0, count) }
-      try await Task.sleep(for: .milliseconds(2))
+      try await clock.sleep(for: .milliseconds(2))
       running.change { $0 -= 1 }
       done.change { _ = $0.insert(job.number) }
     }
@@ -133,11 +131,11 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
     try await work(imports.worker(concurrency: 4, run)) { done.value.count == 20 }
     other.cancel()
     try await other.value
-    #expect(most.value <= 2)
+    #expect(most.value == 2)
   }
 
   @Test func `the writes of a job are undone if another worker has taken it`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let mails = Services(node).jobs(Mail.self)
     try await mails.enqueue(Mail(to: "ada"))
@@ -164,7 +162,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
   }
 
   @Test func `a shutdown lets jobs end in time, and gives the others back`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let mails = Services(node).jobs(Mail.self)
     try await mails.enqueue(Mail(to: "quick"))
@@ -172,12 +170,12 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
     let (begun, ended) = (Shared(0), Shared<[String]>([]))
     let worker = mails.worker(concurrency: 2, grace: .milliseconds(300)) { mail, _ in
       begun.change { $0 += 1 }
-      try await Task.sleep(for: mail.to == "slow" ? .seconds(60) : .milliseconds(100))
+      try await clock.sleep(for: mail.to == "slow" ? .seconds(60) : .milliseconds(100))
       ended.change { $0.append(mail.to) }
     }
     let group = ServiceGroup(services: [worker], logger: .init(label: "test"))
     let task = Task { try await group.run() }
-    while begun.value < 2 { try await Task.sleep(for: .milliseconds(2)) }
+    try await clock.wait(for: "the task") { begun.value >= 2 }
     await group.triggerGracefulShutdown()
     try await task.value
     #expect(ended.value == ["quick"])
@@ -189,7 +187,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
   }
 
   @Test func `a worker that was given up and joins again does not look silent`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     var (ada, bob) = (SyncJobs(queue: "q", worker: "ada", lease: 1000), SyncJobs(queue: "q", worker: "bob", lease: 1000))
     (ada.joins, bob.joins, bob.asksForWorkers) = (true, true, true)
@@ -199,7 +197,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
     bob.abandoned = seen
     #expect(seen.map(\.name) == ["ada"])
     #expect(try ask(bob).isEmpty)
-    try await Task.sleep(for: .milliseconds(2))
+    try await clock.sleep(for: .milliseconds(2))
     _ = try ask(ada)
     // The old mark does not apply.
     let found = try ask(bob)
@@ -207,7 +205,7 @@ private func work<Work: Job>(_ worker: JobWorker<Work>, until isDone: @escaping 
   }
 
   @Test func `a hundred thousand waiting jobs slow nothing down`() throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     try node.write { db in
       for number in 0..<100_000 { _ = try AddJob(queue: "q", job: Bytes(number), delay: number % 2 == 0 ? 1 << 40 : nil).run(db) }

@@ -1,6 +1,7 @@
 import Tern
 import TernServices
 import Testing
+import VirtualClock
 
 func started(_ configuration: Node.Configuration = .init()) throws -> Node {
   let node = try Node(configuration: configuration)
@@ -18,8 +19,10 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
 }
 
 @Suite struct LockTests {
+  private let clock: VirtualClock = VirtualClock()
+
   @Test func `tasks that need a lock run one after the other, under growing tokens`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let services = Services(node)
     let log = Shared<[Int]>([])
@@ -44,7 +47,7 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
   }
 
   @Test func `a lock that is taken is refused in time, and free after an error`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let services = Services(node)
     try await services.withLock("a") { _ in
@@ -58,7 +61,7 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
   }
 
   @Test func `the task is cancelled when the lock is lost, and its later writes under the fence are refused`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let services = Services(node)
     let wasCancelled = Shared(false)
@@ -67,23 +70,38 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
         try node.write { db in try db.require(fence) }
         try node.write { db in db.delete("{tern:locks}:held:a") }
         #expect(await code { try node.write { db in try db.require(fence) } } == .lockLost)
-        do { try await Task.sleep(for: .seconds(60)) } catch { wasCancelled.change { $0 = true } }
+        do { try await clock.sleep(for: .seconds(60)) } catch { wasCancelled.change { $0 = true } }
       }
     }
     #expect(outcome == .lockLost && wasCancelled.value)
   }
 
-  @Test func `a lock whose holder died is taken over after its lease`() async throws {
-    let node = try started()
+  @Test func `a lock whose holder died is taken over after a lease and a quarter`() async throws {
+    let node = try clock.startNode()
     defer { node.stop() }
-    let state = try node.write { db in try TakeLock(lock: "a", owner: "dead", lease: 100).run(db) }
+    let state = try node.write { db in try TakeLock(lock: "a", owner: "dead", lease: 15_000).run(db) }
     #expect(state.isYours)
-    let token = try await Services(node).withLock("a", lease: .milliseconds(100)) { $0.token }
+    let began: Duration = clock.now
+    let token = try await Services(node).withLock("a") { $0.token }
     #expect(token > state.mark.token)
+    #expect((Duration.milliseconds(18_750)...Duration.seconds(20)).contains(clock.now - began))
+  }
+
+  @Test(arguments: [Duration.zero, .seconds(86_400), .seconds(-86_400)])
+  func `a living holder keeps its lock for many leases, even if the time of day jumps`(jump: Duration) async throws {
+    let node: Node = try clock.startNode()
+    defer { node.stop() }
+    try await Services(node).withLock("a", lease: .seconds(5)) { fence in
+      async let refusal: TernError.Code? = code { try await Services(node).withLock("a", waiting: .seconds(40)) { _ in } }
+      try await clock.sleep(for: .seconds(3))
+      clock.moveWallClock(by: jump)
+      #expect(await refusal == .locked)
+      try node.write { db in try db.require(fence) }
+    }
   }
 
   @Test func `asking again after a lost answer renews the lease`() throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     try node.write { db in
       let first = try db.run(TakeLock(lock: "a", owner: "ada", lease: 1000))
@@ -96,12 +114,12 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
   }
 
   @Test func `a cancelled task stops waiting, and leaves no lock`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let services = Services(node)
     try await services.withLock("a") { _ in
       let waiting = Task { try await services.withLock("a") { _ in } }
-      try await Task.sleep(for: .milliseconds(10))
+      try await clock.sleep(for: .milliseconds(10))
       waiting.cancel()
       await #expect(throws: CancellationError.self) { try await waiting.value }
     }

@@ -3,8 +3,11 @@ import Tern
 import TernServices
 import TernTesting
 import Testing
+import VirtualClock
 
 @Suite struct ScheduleTests {
+  private let clock: VirtualClock = VirtualClock()
+
   /// Times without a zone are the zone's own.
   private func date(_ text: String) throws -> Date { try Date(text + "Z", strategy: .iso8601) }
 
@@ -103,14 +106,14 @@ import Testing
   }
 
   @Test func `a recurring task runs each of its slots once, on one of its instances`() async throws {
-    let node = try started()
+    let node = try clock.startNode()
     defer { node.stop() }
     let slots = Shared<[Date]>([])
     let tasks = (0..<3).map { _ in
       Services(node).recurring("tick", .every(.milliseconds(100)), missed: .runAll) { slot, _ in slots.change { $0.append(slot) } }
     }
     let running = tasks.map { task in Task { try await task.run() } }
-    while slots.value.count < 5 { try await Task.sleep(for: .milliseconds(10)) }
+    try await clock.wait(for: "the task") { slots.value.count >= 5 }
     for task in running { task.cancel() }
     for task in running { _ = await task.result }
     let found = slots.value.map { ($0.timeIntervalSince1970 * 10).rounded() }

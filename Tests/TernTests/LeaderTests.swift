@@ -1,6 +1,7 @@
 import Tern
 import TernEngine
 import Testing
+import VirtualClock
 
 func waitUntil(_ what: Comment, within limit: Duration = .seconds(20), _ condition: () async throws -> Bool) async throws {
   let end = ContinuousClock.now + limit
@@ -22,20 +23,19 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
   }
 }
 
-@Suite(.serialized, .timeLimit(.minutes(5))) struct LeaderTests {
+@Suite struct LeaderTests {
+  private let clock: VirtualClock = VirtualClock()
   private static let text = "repl-diskless-sync-delay 0"
 
   /// A primary and a replica that is up to date.
   private func withPair(_ body: (_ primary: Node, _ replica: Node) async throws -> Void) async throws {
-    let primary = try Node(configuration: .init(port: 0, password: "secret", text: Self.text))
-    try primary.start()
+    let primary = try clock.startNode(.init(port: 0, password: "secret", text: Self.text))
     defer { primary.stop() }
     try primary.set("before", 1)
     let port = try #require(primary.port)
-    let replica = try Node(configuration: .init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port), password: "secret"))
-    try replica.start()
+    let replica = try clock.startNode(.init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port), password: "secret"))
     defer { replica.stop() }
-    try await waitUntil("no full sync") { try replica.exists("before") }
+    try await clock.wait(for: "the full sync") { try replica.exists("before") }
     try await body(primary, replica)
   }
 
@@ -245,13 +245,12 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
       let recent = ReadConsistency.atMost(behind: .seconds(600))
       #expect(try await replica.read(recent) { $0.exists("before") })
       // It is new, and would replace data that is not.
-      let other = try Node(configuration: .init(port: 0, password: "secret", text: Self.text + "\ntern-safe-start no"))
-      try other.start()
+      let other = try clock.startNode(.init(port: 0, password: "secret", text: Self.text + "\ntern-safe-start no"))
       defer { other.stop() }
       try other.set("other", 1)
       let port = try #require(other.port)
       #expect(try client(replica).command("REPLICAOF", "127.0.0.1", "\(port)").text == "OK")
-      try await waitUntil("no full sync") { try replica.exists("other") }
+      try await clock.wait(for: "the full sync") { try replica.exists("other") }
       #expect(try await replica.read(recent, within: .seconds(30)) { $0.exists("other") })
     }
   }
@@ -273,7 +272,7 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
       primary.stop()
       #expect(await code { try await replica.leader(within: .milliseconds(300)).incr("n") } == .unavailable)
       async let sum = replica.leader.incr("n")
-      try await Task.sleep(for: .milliseconds(200))
+      try await clock.sleep(for: .milliseconds(200))
       #expect(try client(replica).command("REPLICAOF", "NO", "ONE").text == "OK")
       #expect(try await sum == 1)
       #expect(try replica.get("n") == 1)
@@ -287,13 +286,13 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
       #expect(try client.command("CLIENT", "PAUSE", "2000", "ALL").text == "OK")
       #expect(await code { try await replica.leader(within: .milliseconds(200)).incr("n") } == .outcomeUnknown)
       let task = Task { try await replica.leader.incr("n") }
-      try await Task.sleep(for: .milliseconds(100))
+      try await clock.sleep(for: .milliseconds(100))
       task.cancel()
       #expect(await code { _ = try await task.value } == .outcomeUnknown)
       // A cancelled read never has an unknown outcome.
       #expect(await code { _ = try await replica.leader(within: .milliseconds(200)).get("n", as: Int.self) } == .unavailable)
       #expect(try client.command("CLIENT", "UNPAUSE").text == "OK")
-      try await waitUntil("the paused commands did not run") { try primary.get("n") == 3 }
+      try await clock.wait(for: "the paused commands") { try primary.get("n") == 3 }
       #expect(try await replica.leader.incr("n") == 4)
     }
   }
@@ -313,8 +312,7 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
   }
 
   @Test func `a node alone writes as durably as it is configured, and says what to ask for instead of a quorum`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try clock.startNode()
     defer { node.stop() }
     let sum = try await node.write(durability: .configured) { db in try db.increment("n") }
     let seen = try await node.read(durability: .configured) { db in try db.get("n", as: Int.self) }
@@ -348,15 +346,13 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
 
   @Test func `a write can wait for the disk, here and from a follower`() async throws {
     let folder = TemporaryFolder()
-    let primary = try Node(
-      configuration: .init(port: 0, directory: folder.path, persistence: .appendOnly(.everySecond), text: Self.text))
-    try primary.start()
+    let primary = try clock.startNode(
+      .init(port: 0, directory: folder.path, persistence: .appendOnly(.everySecond), text: Self.text))
     defer { primary.stop() }
     let port = try #require(primary.port)
-    let replica = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: port)))
-    try replica.start()
+    let replica = try clock.startNode(.init(replicaOf: .init(host: "127.0.0.1", port: port)))
     defer { replica.stop() }
-    try await waitUntil("no file") { try primary.figures["tern.persistence.log.bytes"] != nil }
+    try await clock.wait(for: "the file") { try primary.figures["tern.persistence.log.bytes"] != nil }
     #expect(try await primary.write(durability: .disk) { try $0.increment("n") } == 1)
     #expect(try await primary.leader(durability: .disk).incr("n") == 2)
     #expect(try await replica.leader(durability: .disk).incr("n") == 3)
@@ -371,15 +367,13 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
 
   @Test func `waiting for the disk with appendfsync no is refused, and nothing is applied`() async throws {
     let folder = TemporaryFolder()
-    let primary = try Node(
-      configuration: .init(port: 0, directory: folder.path, persistence: .appendOnly(.never), text: Self.text))
-    try primary.start()
+    let primary = try clock.startNode(
+      .init(port: 0, directory: folder.path, persistence: .appendOnly(.never), text: Self.text))
     defer { primary.stop() }
     let port = try #require(primary.port)
-    let replica = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: port)))
-    try replica.start()
+    let replica = try clock.startNode(.init(replicaOf: .init(host: "127.0.0.1", port: port)))
     defer { replica.stop() }
-    try await waitUntil("no file") { try primary.figures["tern.persistence.log.bytes"] != nil }
+    try await clock.wait(for: "the file") { try primary.figures["tern.persistence.log.bytes"] != nil }
     for node in [primary, replica] {
       #expect(await code { try await node.leader(durability: .disk).incr("n") } == .refused)
       #expect(try await node.leader(durability: .disk).get("n", as: Int.self) == nil)
