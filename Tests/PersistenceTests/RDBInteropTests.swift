@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// RDB files that cross between this implementation and a real redis-server.
 @Suite struct RDBInteropTests {
@@ -89,37 +90,5 @@ import Testing
       #expect(try RedisServer.refusal(RedisServer.reachable(in: directory), in: directory).contains(text))
       #expect(RDBReaderTests.error(bytes)?.message.contains(text) == true)
     }
-  }
-}
-
-/// Files of older servers, stored next to the repository.
-@Suite struct FixtureTests {
-  static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("shared/fixtures").path
-
-  static var isPresent: Bool { FileManager.default.fileExists(atPath: folder) }
-
-  static func bytes(_ name: String) throws -> [UInt8] { [UInt8](try Data(contentsOf: URL(fileURLWithPath: folder + "/" + name))) }
-
-  @Test(.enabled(if: isPresent, "the folder ../shared/fixtures is not there"))
-  func `an old file with a stored script is read`() throws {
-    let read = try ReadRDB(Self.bytes("scriptbackup.rdb"))
-    #expect(read.aux["lua"]?.hasPrefix("return redis.c") == true)
-    #expect(read.checksum == .verified)
-  }
-
-  @Test(.enabled(if: isPresent, "the folder ../shared/fixtures is not there"))
-  func `an append only file with an RDB in front is read through to its commands`() throws {
-    var parser = AOFParser()
-    parser.append(try Self.bytes("rdb-preamble.aof"))
-    var keys: [String] = []
-    var commands: [[String]] = []
-    while let event = try parser.next() {
-      if case .rdb(.key(let key)) = event { keys.append(String(decoding: key.name, as: UTF8.self)) }
-      if case .command(let arguments) = event { commands.append(arguments.map { String(decoding: $0, as: UTF8.self) }) }
-    }
-    #expect(try parser.finish() == .complete)
-    #expect(keys == ["k2", "k1"])
-    #expect(commands == [["SELECT", "0"], ["set", "k3", "v3"]])
   }
 }

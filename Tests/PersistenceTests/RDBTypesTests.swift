@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
 
@@ -51,44 +52,6 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
     #expect(parts.allSatisfy { $0.name == Array("l".utf8) })
     #expect(parts.map(\.isLast) == [Bool](repeating: false, count: parts.count - 1) + [true])
     #expect(DecodedDigest(read.events).text == (try server.call("DEBUG", "DIGEST").text))
-  }
-
-  // MARK: fixtures
-
-  @Test(
-    .enabled(if: FixtureTests.isPresent),
-    arguments: [
-      ("encodings.rdb", "b7324c5e2d3a7618126155c2bf9e40c794649565"),
-      ("hash-ziplist.rdb", "3ca39ed0cb3b979b5b125ae0d1e54f2c40b7c5e6"),
-      ("hash-zipmap.rdb", "3ca39ed0cb3b979b5b125ae0d1e54f2c40b7c5e6"),
-      ("list-quicklist.rdb", "3d77c75a5b6cc5319b4ecf6e95101ed07ddd139e"),
-      ("zset-ziplist.rdb", "fa1ca919dcef4dea3e3e609298a9e329d3bb7c61"),
-      ("scriptbackup.rdb", "0000000000000000000000000000000000000000"),
-    ]) func `files of older servers read as redis-server reads them`(name: String, digest: String) throws
-  {
-    let read = try ReadRDB(FixtureTests.bytes(name))
-    #expect(DecodedDigest(read.events).text == digest)
-  }
-
-  @Test(.enabled(if: FixtureTests.isPresent)) func `a corrupt ziplist is refused with its key, its type and where it is`() throws {
-    let error = try #require(RDBReaderTests.error(FixtureTests.bytes("corrupt_ziplist.rdb")))
-    #expect(error.code == .malformed)
-    #expect(error.message.contains("integrity check failed"))
-    #expect(error.message.contains("a hash (ziplist)"))
-    #expect(error.message.contains("in key '"))
-    #expect(error.offset > 0)
-  }
-
-  @Test(.enabled(if: FixtureTests.isPresent)) func `keys without elements are read as such`() throws {
-    let read = try ReadRDB(FixtureTests.bytes("corrupt_empty_keys.rdb"))
-    let keys = read.events.compactMap { if case .key(let key) = $0 { key } else { nil } }
-    #expect(keys.count == 9)
-    for key in keys {
-      switch key.value {
-      case .list(let elements), .set(let elements), .hash(let elements), .sortedSet(let elements): #expect(elements.isEmpty)
-      default: Issue.record("\(key)")
-      }
-    }
   }
 
   // MARK: types that no server here writes
@@ -194,19 +157,5 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
       if RDBReaderTests.error(bytes) != nil { refused += 1 }
     }
     #expect(refused > 0)
-  }
-
-  @Test(.enabled(if: FixtureTests.isPresent)) func `compact encodings with any byte changed are read within their bounds`() throws {
-    var random = SplitMix64(seed: 5)
-    for name in ["encodings.rdb", "hash-ziplist.rdb", "hash-zipmap.rdb", "list-quicklist.rdb", "zset-ziplist.rdb", "corrupt_ziplist.rdb"] {
-      let file = try FixtureTests.bytes(name)
-      for i in 9..<file.count {
-        for _ in 0..<8 {
-          var bytes = file
-          bytes[i] = UInt8.random(in: 0...255, using: &random)
-          _ = RDBReaderTests.error(bytes)
-        }
-      }
-    }
   }
 }

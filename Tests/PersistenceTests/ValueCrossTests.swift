@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import TernPersistence
+@testable import TernStorage
 
 /// An engine whose keyspace the tests load from files and inspect.
 final class LoadedEngine {
@@ -188,9 +189,9 @@ final class LoadedEngine {
     }
   }
 
-  @Test(.enabled(if: FixtureTests.isPresent)) func `keys without elements are left out, as Redis does`() throws {
+  @Test func `keys without elements are left out, as Redis does`() throws {
     let loaded = LoadedEngine()
-    #expect(loaded.load(try FixtureTests.bytes("corrupt_empty_keys.rdb")) == nil)
+    #expect(loaded.load(OldFiles.emptyKeys) == nil)
     #expect(loaded.skipped.count == 9)
     #expect(loaded.digest == String(repeating: "0", count: 40))
   }
