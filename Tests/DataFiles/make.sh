@@ -1,13 +1,16 @@
 #!/usr/bin/env bash
 # Writes the files of small servers into a folder, from where OlderFilesTests start servers again.
 #
-#   Tests/DataFiles/make.sh TERN_SERVER FOLDER
+#   Tests/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES]
 #
-# b95f921 was written by the server of that commit:
+# Each folder was written by the programs of its commit. SERVICES is services.swift, built there as the main file of Samples/Trio. Without it,
+# only the files that b95f921 had are written.
 #
-#   git worktree add ../tern-b95f921 b95f921 && swift build --package-path ../tern-b95f921 --product tern-server
-#   Tests/DataFiles/make.sh ../tern-b95f921/.build/debug/tern-server Tests/DataFiles/b95f921
+#   git worktree add ../old 0161af38 && cp Tests/DataFiles/services.swift ../old/Samples/Trio/main.swift
+#   swift build --package-path ../old --product tern-server && swift build --package-path ../old --product Trio
+#   Tests/DataFiles/make.sh ../old/.build/debug/tern-server Tests/DataFiles/0161af38 ../old/.build/debug/Trio
 set -euo pipefail
+services=${3:+$(realpath "$3")}
 server=$(realpath "$1")
 mkdir -p "$2"
 folder=$(cd "$2" && pwd)
@@ -91,6 +94,40 @@ until ask sentinel replicas mymaster | grep -q "127.0.0.1:$((primary + 1))"; do 
 sleep 1
 kill -TERM "${pids[-1]}"
 wait "${pids[-1]}" || true
+
+if [ -n "$services" ]; then
+  users=$(mktemp)
+  start users $'save ""\nenable-debug-command local' --aclfile "$users"
+  must acl setuser shop on '>secret' '~shop:*' '&shop:*' +@all -@dangerous '(%R~report:* +@read)'
+  must acl setuser gone off '>secret' +@all
+  must acl save
+  mv "$users" users.acl
+  echo 'aclfile users.acl' >>server.conf
+  mkdir -p "$folder/names"
+  ask command list | sort >"$folder/names/commands"
+  ask config get '*' | sed -n 'p;n' | sort >"$folder/names/directives"
+  stop
+  rm digest
+
+  for name in mirror switched; do
+    start $name-target 'save ""'
+    target=$port
+    start $name $'save ""\nappendonly yes\nappendfsync always' --mirror-to "127.0.0.1:$target"
+    until ask info replication | grep -q 'tern_mirror_state:following'; do sleep 0.1; done
+    must set mirrored 1
+    [ $name = mirror ] || must tern mirror switch
+    # The mirror stores its place now and then.
+    sleep 2
+    redis-cli -p "$target" shutdown save
+    [ $name = switched ] || must set later 2
+    stop
+    rm digest
+  done
+
+  rm -rf "$folder"/{services,switched-target}
+  mkdir "$folder/services"
+  (cd "$folder/services" && "$services")
+fi
 cd "$folder"
 rm -rf primary replica ./*.log ./*/.*.lock
 du -sb "$folder"

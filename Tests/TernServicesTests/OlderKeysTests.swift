@@ -1,0 +1,58 @@
+import Foundation
+import Tern
+import TernServices
+import TestSupport
+import Testing
+import VirtualClock
+
+/// The services continue with the keys that commit 0161af38 left: Tests/DataFiles/services.swift wrote them.
+@Suite struct OlderKeysTests {
+  private struct Mail: Job {
+    var to: String
+  }
+
+  private let clock: VirtualClock = VirtualClock()
+  private let folder: TemporaryDirectory
+  private let node: Node
+  private let services: Services
+
+  init() throws {
+    folder = try TemporaryDirectory(dataFiles: "0161af38/services")
+    node = try clock.startNode(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
+    services = Services(node)
+    let writtenAt: Int = try #require(try node.get("written-at", as: Int.self))
+    let now: Int64 = try node.read { $0.unixMilliseconds }
+    clock.moveWallClock(by: .seconds(writtenAt) - .milliseconds(now))
+  }
+
+  @Test func `waiting, running, delayed and dead jobs are all there`() async throws {
+    defer { node.stop() }
+    let mails: JobQueue<Mail> = services.jobs(Mail.self)
+    #expect(try await mails.counts() == JobCounts(waiting: 2, delayed: 1, running: 1, dead: 1))
+    #expect(try await mails.deadLetters().map { $0.job?.to } == ["dead"])
+    try await mails.enqueue(Mail(to: "twice"), unique: "only")
+    let done: Shared<[String]> = Shared([])
+    let worker: JobWorker<Mail> = mails.worker(concurrency: 1) { mail, _ in done.change { $0.append(mail.to) } }
+    let task: Task<Void, any Error> = Task { try await worker.run() }
+    defer { task.cancel() }
+    try await clock.wait(for: "the jobs") { try await mails.counts() == JobCounts(dead: 1) }
+    #expect(done.value == ["urgent", "waiting", "running", "delayed"])
+  }
+
+  @Test func `a lock is respected for its lease, and the next token is greater`() async throws {
+    defer { node.stop() }
+    #expect(await code { try await services.withLock("report", waiting: .seconds(15)) { _ in } } == .locked)
+    let old: Int = try #require(try node.get("token", as: Int.self))
+    #expect(try await services.withLock("report") { $0.token } > old)
+  }
+
+  @Test func `a session goes on, and a cached value lasts until its tag is invalidated`() async throws {
+    defer { node.stop() }
+    let id: String = try #require(try node.get("session", as: String.self))
+    #expect(try await services.sessions("web", of: String.self).use(id) == "ada")
+    let prices: Cache<Int> = services.cache("prices", of: Int.self, lifetime: .seconds(60))
+    #expect(try await prices.value(for: "pen", tags: ["shop"]) { 8 } == 7)
+    try await prices.invalidate(tag: "shop")
+    #expect(try await prices.value(for: "pen", tags: ["shop"]) { 8 } == 8)
+  }
+}
