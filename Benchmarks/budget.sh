@@ -36,10 +36,9 @@ command -v valgrind >/dev/null 2>&1 || need_packages valgrind
 command -v valgrind >/dev/null 2>&1 || fail "valgrind is missing: instructions cannot be counted"
 
 if [ -z "$program" ]; then
-  note "instruction budget: building (release)"
   need_build_packages
-  swift build -c release --product tern-budget -j 2
-  program="$(swift build -c release --show-bin-path)/tern-budget"
+  build_programs tern-budget
+  program=$binaries/tern-budget
 fi
 
 work=$(mktemp -d)

@@ -33,8 +33,8 @@ need_packages redis-server redis-tools python3
 if [ -z "$a" ]; then
   need_swift
   need_build_packages
-  swift build -c release --product tern-server -j 2
-  a="$(swift build -c release --show-bin-path)/tern-server"
+  build_programs tern-server
+  a=$binaries/tern-server
 fi
 b=${b:-$(command -v redis-server)}
 mkdir -p "$out"

@@ -25,6 +25,6 @@ done
 need_swift
 need_build_packages
 
-build_release "$root" tern-server Counter ThreeNodeCluster
+build_programs tern-server Counter ThreeNodeCluster
 # With exec, Ctrl-C and SIGTERM reach the program itself. A relative --directory refers to the caller's directory.
 exec "$binaries/ThreeNodeCluster" "$@"

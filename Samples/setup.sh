@@ -1,25 +1,18 @@
-# Sourced by Samples/run-cluster.sh, Tests/run.sh and .ci/run: installs missing packages on Debian and Ubuntu.
+# Sourced by the scripts that build Tern: installs missing packages on Debian and Ubuntu, and has the options of the build.
 
 swift_minimum=6.2
 swift_page=https://www.swift.org/install/linux/
 
-# With the time since the first script began.
+tern_root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+
+# Minutes and seconds since the first script began.
 export TERN_BEGAN=${TERN_BEGAN:-$(date +%s)}
-note() {
-  local minutes=$((($(date +%s) - TERN_BEGAN) / 60))
-  if [ "$minutes" -gt 0 ]; then printf '== %s, after %s min\n' "$*" "$minutes"; else printf '== %s\n' "$*"; fi
-}
+minutes() { printf '%2d:%02d' $(($1 / 60)) $(($1 % 60)); }
+elapsed() { minutes $(($(date +%s) - TERN_BEGAN)); }
+note() { printf '%s  == %s\n' "$(elapsed)" "$*"; }
 fail() {
   printf '%s\n' "$@" >&2
   exit 1
-}
-
-# check SCRIPT ARGUMENT…: runs it. A failure is named and kept in `status`, and does not end the caller.
-check() {
-  bash "$@" || {
-    status=$?
-    echo "error: $1 ended with status $status"
-  }
 }
 
 # A Swift toolchain of version $swift_minimum or later, in PATH or where swiftly puts it.
@@ -99,15 +92,62 @@ ROOT
 # Every build needs liblz4, pkg-config to find it, and git to fetch the dependencies.
 need_build_packages() { need_packages liblz4-dev pkg-config git ca-certificates; }
 
-# build_release PACKAGE PRODUCT…: sets `binaries` to the folder with the products. Other options, such as those for linking, would compile
-# everything again, so all scripts build tern-server in this way.
-build_release() {
-  local product options=(--package-path "$1" -c release)
-  shift
-  [ "$(uname -s)" != Linux ] || options+=(--static-swift-stdlib)
-  note "building (release)"
-  for product in "$@"; do swift build "${options[@]}" -j 2 --product "$product"; done
-  binaries=$(swift build "${options[@]}" --show-bin-path)
+# swift_build ARGUMENT…: `swift build` with the options of all our scripts, so that the server, the samples, the tests and the benchmarks share
+# one build, and the tests run the server that users get. Other options would compile everything again.
+#
+# Package.swift names the modules that are optimized despite -Onone. Tests need -enable-testing. Without a seed for hashing, SwiftPM passes the
+# traits in another order each time. The compiler spends much of its time in malloc and in page faults, which glibc's settings reduce.
+# SwiftPM plans the build again whenever the environment changes, so the scripts' own variables are left out.
+swift_build() {
+  local linker=()
+  [ "$(uname -s)" != Linux ] || linker=(-Xswiftc "-ld-path=$tern_root/Samples/link.sh")
+  env -u TERN_BEGAN -u TERN_PHASES GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000} \
+    TERN_OPTIMIZE_HOT_ONLY=1 SWIFT_DETERMINISTIC_HASHING=1 swift build --package-path "$tern_root" -c release --enable-all-traits \
+    -debug-info-format none -Xswiftc -Onone -Xswiftc -assert-config -Xswiftc Release -Xswiftc -enable-testing \
+    -Xswiftc -no-emit-module-separately-wmo ${linker[@]+"${linker[@]}"} "$@"
+}
+
+# build_programs PROGRAM…: builds these and nothing else, and sets `binaries` to their folder. Shows the progress, and the compiler's output
+# only if the build fails.
+build_programs() {
+  local log status=0
+  note "building $*"
+  log=$(mktemp)
+  TERN_TARGETS="$*" swift_build 2>&1 | tee "$log" | show_progress || status=$?
+  [ "$status" = 0 ] || cat "$log" >&2
+  rm -f "$log"
+  [ "$status" = 0 ] || fail "The build failed."
+  binaries=$tern_root/.build/release
+}
+
+# build_simulator PROGRAM: for many seeds. Even the sentinel is optimized, and the bugs that it must find are compiled in, so it has its own
+# build folder. Prints the program's path.
+build_simulator() {
+  TERN_PLANTED_BUGS=1 swift build --package-path "$tern_root" --scratch-path "$tern_root/.build/simulator" -c release -Xswiftc -O \
+    --product "$1" >&2 && echo "$tern_root/.build/simulator/release/$1"
+}
+
+# Reads SwiftPM's output, whose own count of steps says little: most are over when the longest begins. The stages here are the chain of
+# modules that wait for each other. SwiftPM names a module when it has finished.
+show_progress() {
+  local line status stage="1 of 7: fetching packages"
+  printf '%s  %s\n' "$(elapsed)" "$stage"
+  while :; do
+    status=0
+    IFS= read -r -t 30 line || status=$?
+    [ "$status" = 0 ] || [ "$status" -gt 128 ] || return 0
+    case $line in
+      "Building for"*) stage="2 of 7: the script interpreter" ;;
+      *"] Compiling TernLua "*) stage="3 of 7: the engine, which takes half of the time" ;;
+      *"] Compiling TernEngine "*) stage="4 of 7: file formats" ;;
+      *"] Compiling TernPersistence "*) stage="5 of 7: the node" ;;
+      *"] Compiling TernNode "*) stage="6 of 7: sockets and threads" ;;
+      *"] Compiling TernDrivers "*) stage="7 of 7: the programs" ;;
+      # After 30 seconds of silence, the stage is repeated.
+      *) [ "$status" != 0 ] || continue ;;
+    esac
+    printf '%s  %s\n' "$(elapsed)" "$stage"
+  done
 }
 
 # Creates a Python environment in $1, with redis-py and the other libraries that the tests use.

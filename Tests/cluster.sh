@@ -13,7 +13,7 @@ esac
 if [ -z "${TERN_SERVER:-}" ]; then
   need_swift
   need_build_packages
-  build_release "$root" tern-server
+  build_programs tern-server
   TERN_SERVER=$binaries/tern-server
 fi
 exec python3 "$root/Tests/Faults/mirror.py" "$TERN_SERVER" --keys "$keys"

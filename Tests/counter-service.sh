@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds Samples/CounterService, a separate package with a web framework, and restarts its three instances one by one while clients count.
+# Builds Samples/CounterService and restarts its three instances one by one while clients count.
 # No acknowledged increment may be lost.
 #
 #   Tests/counter-service.sh [rounds]
@@ -15,10 +15,8 @@ command -v curl >/dev/null 2>&1 || fail "error: CounterService: curl is missing;
 
 program=${PROGRAM:-}
 if [ -z "$program" ]; then
-  note "CounterService: building (debug)"
-  build() { swift build --package-path "$root/Samples/CounterService" --scratch-path "$root/.build/counter-service" -j 2 "$@"; }
-  build --product CounterService
-  program=$(build --show-bin-path)/CounterService
+  build_programs CounterService
+  program=$binaries/CounterService
 fi
 
 note "CounterService: rolling restart"

@@ -13,9 +13,9 @@ esac
 if [ -z "${TERN_SERVER:-}" ]; then
   need_swift
   need_build_packages
-  build_release "$root" tern-server
+  build_programs tern-server
   TERN_SERVER=$binaries/tern-server
 fi
-note "every disk operation fails once, in part, or permanently (in memory, debug)"
+note "every disk operation fails once, in part, or permanently (in memory)"
 TERN_CRASH_STRIDE=1 "$root/Tests/run.sh" --no-parallel --filter CrashTests
 exec python3 "$root/Tests/Clients/crash.py" "$TERN_SERVER" "$rounds" ${TERN_CRASH_SEED:+"$TERN_CRASH_SEED"}

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Installs the Debian package in a new Debian, next to Redis's own packages, and checks installation, upgrade, removal and purge; then runs three
-# machines with a server and a sentinel each, and kills one. Takes minutes, and downloads Debian; nothing calls it automatically.
+# machines with a server and a sentinel each, and kills one. Takes minutes, and downloads Debian.
 #
 #   Tests/debian.sh PACKAGE.deb [DIRECTORY]        DIRECTORY: a Debian by debootstrap, which is created if it is missing
 #

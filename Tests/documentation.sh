@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
 # Has DocC check the documentation of the targets that .spi.yml publishes: every link must lead to a public symbol or to an article.
 #
-#   Tests/documentation.sh [PRODUCTS]     the folder of a debug build, .build/debug by default
+# Also compares their public API with the record: see public-names.py.
+#
+#   Tests/documentation.sh [PRODUCTS [--record]]     PRODUCTS: the folder of a build, .build/release by default
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
 need_swift
-products=$(cd "${1:-.build/debug}" && pwd -P)
+products=$(cd "${1:-.build/release}" && pwd -P)
 tools=$(dirname "$(readlink -f "$(command -v swift)")")
 [ -x "$tools/docc" ] || fail "error: documentation: the toolchain in $tools has no docc"
 
@@ -16,14 +18,14 @@ trap 'rm -rf "$work"' EXIT
 clang=()
 while IFS= read -r map; do
   clang+=(-Xcc "-fmodule-map-file=$map" -Xcc "-I$(dirname "$map")")
-done < <(grep -ho '"-fmodule-map-file=[^"]*"' "$products.yaml" "$(dirname "$products")"/../debug.yaml 2>/dev/null |
+done < <(grep -ho '"-fmodule-map-file=[^"]*"' "$products/../../$(basename "$products").yaml" 2>/dev/null |
   sed 's/^"-fmodule-map-file=//; s/"$//' | sort -u | grep -v -e '-tool\.build' -e '\.build/include')
 status=0
 for module in $(sed -n 's/.*documentation_targets: *\[\(.*\)\].*/\1/p' .spi.yml | tr -d ','); do
   mkdir "$work/$module"
   "$tools/swift-symbolgraph-extract" -module-name "$module" -I "$products/Modules" -target "$(basename "$(dirname "$products")")" \
     -minimum-access-level public -output-dir "$work/$module" -module-cache-path "$products/ModuleCache" "${clang[@]}"
-  python3 Tests/public-names.py "$module" "$work/$module" || status=1
+  python3 Tests/public-names.py "$module" "$work/$module" "${@:2}" || status=1
   catalog=()
   [ ! -d "Sources/$module/$module.docc" ] || catalog=("Sources/$module/$module.docc")
   "$tools/docc" convert ${catalog[@]+"${catalog[@]}"} --additional-symbol-graph-dir "$work/$module" --output-path "$work/$module.doccarchive" \
@@ -37,5 +39,5 @@ for module in $(sed -n 's/.*documentation_targets: *\[\(.*\)\].*/\1/p' .spi.yml 
     status=1
   fi
 done
-[ "$status" = 0 ] || fail "error: the documentation has broken links, or public names are missing"
+[ "$status" = 0 ] || fail "error: the documentation has broken links, or the public API has changed"
 note "the documentation's links are whole"

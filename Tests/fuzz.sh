@@ -4,5 +4,6 @@
 #   Tests/fuzz.sh [INPUTS [SEED [RDB FILE …]]]
 set -eu
 cd "$(dirname "$0")/.."
-swift build -c release --product tern-fuzz
-"$(swift build -c release --show-bin-path)/tern-fuzz" "${1:-100000}" "${2:-1}" "${@:3}"
+. Samples/setup.sh
+build_programs tern-fuzz
+"$binaries/tern-fuzz" "${1:-100000}" "${2:-1}" "${@:3}"

@@ -3,7 +3,7 @@
 # client that counts, through the loss of the master, a partition, and names that change address. No container engine is needed; containers.sh
 # explains what takes its place.
 #
-#   Tests/install.sh [BIN]           BIN: the directory with tern-server and Counter; built (debug) unless given
+#   Tests/install.sh [BIN]           BIN: the directory with tern-server and Counter; built unless given
 #
 # Needs root on Linux. KEEP=1 keeps the directory with all logs.
 set -euo pipefail
@@ -20,8 +20,7 @@ if [ -z "${TERN_CONTAINED:-}" ]; then
   if [ -z "$binaries" ]; then
     need_swift
     need_build_packages
-    for product in tern-server Counter; do swift build --package-path "$root" --enable-all-traits -j 2 --product "$product"; done
-    binaries=$(swift build --package-path "$root" --enable-all-traits --show-bin-path)
+    build_programs tern-server Counter
   fi
   contained "$binaries"
 fi

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/usr/bin/env bash
 # Breaks one rule of the quorum protocol at a time, and counts the seeds that the simulator needs to find it. Fails if a broken rule is not
 # found, or if its seed also fails with the rule intact. See Tests/Simulation.md.
 #

@@ -1,15 +1,12 @@
 #!/usr/bin/env bash
-# Creates the package of the README's section "In your own process", with this checkout as the dependency, runs its program twice, and compares
-# the output with the README.
-#
-#   Tests/readme.sh                       all of it, and depends on a git URL and a version as users of a release do
-#   Tests/readme.sh resolve               only checks that a version can be depended on
-#   Tests/readme.sh write FOLDER          only writes the package, for a build together with others
-#   Tests/readme.sh run FOLDER PROGRAM    only runs what was built from it
+# Creates the package of the README's section "In your own process", runs its program twice, and compares the output with the README.
+# It depends on Tern as users do, by a git URL and a version: that of a repository with the files of this checkout.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$root/Samples/setup.sh"
 broken() { fail "error: the README's program: $1" "${@:2}"; }
+origin=$root/.build/readme-origin/tern
+version=$(sed -n 's/.*static let current = "\(.*\)"/\1/p' "$root/Sources/Node/TernVersion.swift")
 
 # block KIND NUMBER: that code block of the section.
 block() {
@@ -29,10 +26,10 @@ write() {
   [ "$(head -n 1 <<<"$manifest")" = '// swift-tools-version: 6.2' ] || broken "the section's first block is not a Package.swift"
   grep -q '^import Tern$' "$folder/Sources/Example/main.swift" || broken "the section's second block is not a program"
   [ -s "$folder/expected" ] || broken "the section does not say what it prints"
-  grep -qxF '    .package(name: "tern", path: "../tern"),' <<<"$manifest" || broken "its Package.swift does not depend on Tern in ../tern"
+  grep -qE "^    \.package\(url: \"https://[^\"]*/tern(\.git)?\", from: \"$version\"\),$" <<<"$manifest" ||
+    broken "its Package.swift does not depend on version $version of Tern by URL"
   # The path of this checkout may contain anything but a quote or a line break.
-  ROOT=$root awk '/^    \.package\(name: "tern", path: / { print "    .package(name: \"tern\", path: \"" ENVIRON["ROOT"] "\"),"; next } 1' \
-    <<<"$manifest" >"$folder/Package.swift"
+  ORIGIN=$origin awk -F '"' -v OFS='"' '$2 ~ /\/tern(\.git)?$/ { $2 = "file://" ENVIRON["ORIGIN"] } 1' <<<"$manifest" >"$folder/Package.swift"
 
   # Its port, unless it is taken.
   port=$(sed -n 's/.*port: \([0-9][0-9]*\),.*/\1/p' "$folder/Sources/Example/main.swift" | head -n 1)
@@ -46,10 +43,9 @@ write() {
   echo "$free" >"$folder/port"
 }
 
-# release FOLDER: a repository whose tag is the version, with the files of this checkout. FOLDER depends on that instead of the checkout.
+# release FOLDER: creates the repository, whose tag is the version, and makes FOLDER forget the last one.
 release() {
-  local folder=$1 origin=$root/.build/readme-origin/tern
-  version=$(sed -n 's/.*static let current = "\(.*\)"/\1/p' "$root/Sources/Node/TernVersion.swift")
+  local folder=$1
   rm -rf "$origin" "$folder/Package.resolved" "$root/.build/readme"/{workspace-state.json,{checkouts,repositories}/tern*}
   mkdir -p "$origin"
   (cd "$root" && git ls-files -z --cached --others --exclude-standard | tar c --null --ignore-failed-read -T - 2>/dev/null) | tar x -C "$origin"
@@ -57,9 +53,6 @@ release() {
   git -C "$origin" add -A
   git -C "$origin" -c user.name=Tern -c user.email=tern@localhost -c commit.gpgsign=false commit -q -m "Version $version"
   git -C "$origin" tag "$version"
-  LINE="    .package(url: \"file://$origin\", from: \"$version\")," awk '/^    \.package\(name: "tern", path: / { print ENVIRON["LINE"]; next } 1' \
-    "$folder/Package.swift" >"$folder/Package.new"
-  mv "$folder/Package.new" "$folder/Package.swift"
 }
 # The tag is another commit each time.
 options=(--scratch-path "$root/.build/readme" --disable-dependency-cache --resolver-fingerprint-checking warn)
@@ -106,26 +99,12 @@ run() {
   cat "$folder/printed"
 }
 
-case "$#,${1:-}" in
-  2,write) write "$2" ;;
-  3,run) run "$2" "$3" ;;
-  1,resolve)
-    folder=$root/.build/readme-release
-    write "$folder"
-    release "$folder"
-    note "a package that depends on version $version"
-    # Fails, for instance, if a target has unsafe flags: those are allowed in a checkout, but not in a version.
-    swift package --package-path "$folder" "${options[@]}" show-dependencies | sed -n 1,2p ;;
-  0,)
-    need_swift
-    need_build_packages
-    need_packages redis-tools
-    folder=$root/.build/readme-release
-    write "$folder"
-    release "$folder"
-    note "the README's program: building (debug)"
-    build() { swift build --package-path "$folder" "${options[@]}" -j 2 "$@"; }
-    build
-    run "$folder" "$(build --show-bin-path)/Example" ;;
-  *) fail "usage: Tests/readme.sh [resolve | write FOLDER | run FOLDER PROGRAM]" ;;
-esac
+need_swift
+need_build_packages
+need_packages redis-tools
+folder=$root/.build/readme-release
+write "$folder"
+release "$folder"
+note "the README's program: building (debug)"
+swift build --package-path "$folder" "${options[@]}"
+run "$folder" "$root/.build/readme/debug/Example"

@@ -4,7 +4,7 @@
 #
 #   Tests/sanitizers.sh [address | thread]
 #
-# Each has its own build, which takes several minutes. Not part of CI.
+# Each has its own build, which takes several minutes.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh

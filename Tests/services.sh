@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/usr/bin/env bash
 # Runs the modules of TernServices on simulated clusters with random faults, with many more seeds than the tests, and checks that the
 # planted mistakes are found.
 #
@@ -10,11 +10,8 @@ cd "$(dirname "$0")/.."
 seeds=${1:-1000}
 first=${2:-1}
 processes=${3:-2}
-trials=${TERN_SERVICE_TRIALS:-}
-if [ -z "$trials" ]; then
-  swift build -c release --product tern-service-trials >&2
-  trials=$(swift build -c release --show-bin-path)/tern-service-trials
-fi
+. Samples/setup.sh
+trials=${TERN_SERVICE_TRIALS:-$(build_simulator tern-service-trials)}
 share=$(((seeds + processes - 1) / processes))
 pids=
 i=0

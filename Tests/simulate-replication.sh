@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/usr/bin/env bash
 # Tests replication without a quorum in virtual time: first only the machines of a primary and a replica (cuts, stalls, refusals, rewritten
 # files, role changes), then whole nodes with clients and sentinels (crashes, partitions, failovers). Nodes with the same id and offset must
 # have the same data, all must converge, and every full sync must have its true reason.

@@ -1,4 +1,4 @@
-#!/bin/sh
+#!/usr/bin/env bash
 # Runs clusters with random faults in virtual time, one for each seed, until one breaks a promise or the time is over.
 #
 #   Tests/simulate.sh [seeds] [minutes] [first seed] [processes]

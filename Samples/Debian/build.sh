@@ -16,7 +16,7 @@ need_packages binutils dpkg-dev redis-tools
 if [ -z "$program" ]; then
   need_swift
   need_build_packages
-  build_release "$root" tern-server
+  build_programs tern-server
   program=$binaries/tern-server
 fi
 program=$(realpath "$program")
@@ -75,7 +75,7 @@ Version: $version
 Architecture: $architecture
 Maintainer: $maintainer
 Installed-Size: $(du -sk --exclude=DEBIAN "$package" | cut -f 1)
-Depends: ${libraries:+$libraries, }passwd
+Depends: ${libraries:+$libraries, }libssl3 | libssl3t64, passwd
 Recommends: redis-tools
 Section: database
 Priority: optional

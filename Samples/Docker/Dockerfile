@@ -7,21 +7,21 @@
 # The compose files in this folder start clusters.
 FROM swift:6.2-bookworm AS build
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends busybox-static ca-certificates liblz4-dev pkg-config redis-tools \
+  && apt-get install -y --no-install-recommends busybox-static ca-certificates liblz4-dev libssl3 pkg-config redis-tools \
   && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY . .
-RUN swift build -c release --product tern-server --static-swift-stdlib
-RUN Samples/Docker/image-root.sh /image "$(swift build -c release --show-bin-path)/tern-server"
+RUN bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs tern-server'
+RUN Samples/Docker/image-root.sh /image .build/release/tern-server
 
 # The client that counts: --target counter
 FROM build AS build-counter
-RUN swift build -c release --product Counter --static-swift-stdlib
-RUN Samples/Docker/image-root.sh /counter "$(swift build -c release --show-bin-path)/Counter"
+RUN bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs tern-server Counter'
+RUN Samples/Docker/image-root.sh /counter .build/release/Counter
 
 # The Debian package: --target package --output .
 FROM build AS build-package
-RUN mkdir /package && Samples/Debian/build.sh /package "$(swift build -c release --show-bin-path)/tern-server"
+RUN mkdir /package && Samples/Debian/build.sh /package .build/release/tern-server
 
 FROM scratch AS package
 COPY --from=build-package /package /

@@ -1,11 +1,7 @@
 # Sourced by simulate.sh, simulate-replication.sh and planted-bugs.sh: sets `simulate` to the program, which is built with its planted bugs.
 # TERN_SIMULATE names an existing build.
-simulate=${TERN_SIMULATE:-}
-if [ -z "$simulate" ]; then
-  export TERN_PLANTED_BUGS=1
-  swift build -c release -j 2 --product tern-simulate >&2
-  simulate=$(swift build -c release --show-bin-path)/tern-simulate
-fi
+. Samples/setup.sh
+simulate=${TERN_SIMULATE:-$(build_simulator tern-simulate)}
 
 # in_processes COUNT SEEDS FIRST ARGUMENT…: divides the seeds among so many processes.
 in_processes() {

@@ -1,0 +1,18 @@
+#!/usr/bin/env bash
+# The linker of `swift_build` (setup.sh): passes the objects of Tern's modules before all others.
+#
+# Many modules contain the same helpers and specializations, such as the one that allocates an [UInt8], and the linker keeps the first copy.
+# SwiftPM sorts objects by name, so hot code would call the unoptimized copy of Atomics or Logging.
+arguments=("$@") leading=() ours=() others=()
+# A long list comes in a file, with quotes.
+if [[ $# = 1 && $1 == @* ]]; then mapfile -d '' arguments < <(xargs -a "${1#@}" printf '%s\0'); fi
+for argument in "${arguments[@]}"; do
+  if [[ $argument =~ /Tern[A-Za-z]*\.build/[^/]*\.o$ ]]; then
+    ours+=("$argument")
+  elif [[ ${#ours[@]}${#others[@]} != 00 || $argument =~ \.build/[^/]*\.o$ ]]; then
+    others+=("$argument")
+  else
+    leading+=("$argument")
+  fi
+done
+exec "$(command -v ld.gold || command -v ld)" "${leading[@]}" "${ours[@]}" "${others[@]}"

@@ -1,0 +1,45 @@
+#!/usr/bin/env bash
+# The checks that take too long for every change: several hours in all. A scheduled workflow runs them, and so should you before a release.
+#
+#   Tests/long.sh             all of them
+#   Tests/long.sh NAME…       only these
+#   Tests/long.sh --list      their names
+#
+# `soak` and `debian` need root.
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
+cd "$tern_root"
+
+names=(debug plants seeds services release fuzz lua differential crash cluster sanitizers soak debian)
+
+# The tests of the modules without optimization: unsafe buffers are checked, and planted bugs are compiled in.
+check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=3600 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
+check_plants() { Tests/planted-bugs.sh; }
+check_seeds() { Tests/simulate.sh 2000 0 1 2 && Tests/simulate-replication.sh 2000 0 2; }
+check_services() { Tests/services.sh; }
+# The budget in a plain `swift build -c release`, which is how other packages compile Tern.
+check_release() {
+  swift build -c release --scratch-path .build/plain --product tern-budget && Benchmarks/budget.sh --program .build/plain/release/tern-budget
+}
+check_fuzz() { Tests/fuzz.sh; }
+check_lua() { Tests/lua.sh; }
+check_differential() { Tests/differential.sh 10; }
+check_crash() { Tests/crash.sh; }
+check_cluster() { Tests/cluster.sh; }
+check_sanitizers() { Tests/sanitizers.sh; }
+check_soak() { Tests/soak.sh; }
+check_debian() { Samples/Debian/build.sh "$scratch" && Tests/debian.sh "$scratch"/tern-server_*.deb; }
+
+if [ "${1:-}" = --list ]; then
+  printf '%s\n' "${names[@]}"
+  exit 0
+fi
+[ $# -gt 0 ] || set -- "${names[@]}"
+for name in "$@"; do
+  [[ " ${names[*]} " == *" $name "* ]] || fail "There is no check '$name'. These exist: ${names[*]}"
+done
+need_swift
+need_build_packages
+for name in "$@"; do phase "$name" "check_$name"; done
+print_phases
+exit "$status"
