@@ -1,4 +1,5 @@
 # A tag with the version becomes a release: the Debian package, and the images of the server and of the client that counts.
+# Nothing is published unless the tests pass.
 name: Release
 on:
   push:
@@ -23,6 +24,19 @@ jobs:
           docker build -t server -f "$DOCKERFILE" .
           docker build -t counter --target counter -f "$DOCKERFILE" .
           docker build --target package --output package -f "$DOCKERFILE" .
+      - name: Test the server that was built
+        run: |
+          docker build -t build --target build -f "$DOCKERFILE" .
+          docker run --rm --privileged -v "$PWD:/checkout:ro" build bash -euc '
+            cp .build/release/tern-server /tmp/released
+            cp -rn /checkout/. .
+            TERN_SERVER=/tmp/released Tests/run.sh'
+      - name: Try the image and the package
+        run: |
+          docker run -d --name server server
+          timeout 60 sh -c 'until docker exec server redis-cli ping | grep -qx PONG; do sleep 1; done'
+          sudo apt-get update && sudo apt-get install -y ./package/*.deb
+          tern-demo
       - name: Push the images
         env:
           TOKEN: ${{ github.token }}
