@@ -150,7 +150,7 @@ package final class SimulatedSentinel: SimulatedProcess {
 
   private func obey(_ action: SentinelAction) {
     switch action {
-    case .connect(let id, let host, let port, _):
+    case .connect(let id, let host, let port, _, _):
       let connection = world.connect(from: self.host, token: 0, to: host, port: port)
       links[id] = (connection, RESPReplyParser())
       ids[connection] = id

@@ -18,7 +18,7 @@ final class NodeTrio: Sendable {
   private let certificates: TestCertificates?
   private let state = Mutex(State())
 
-  /// - Parameter certificates: for connections with TLS; there is one named `server`. Not with `isFirstKillable`.
+  /// - Parameter certificates: for connections with TLS; there is one named `server`, for `localhost`. Not with `isFirstKillable`.
   init(isFirstKillable: Bool, _ certificates: TestCertificates? = nil) async throws {
     self.certificates = certificates
     let first = try FreePorts.consecutive(6)
@@ -58,13 +58,14 @@ final class NodeTrio: Sendable {
     if let certificates {
       configuration.tls = .init(
         certificate: certificates.certificate("server"), key: certificates.key("server"), authority: certificates.authority)
+      configuration.tls?.nameCheck = .always
     }
     let node = try Tern.Node(configuration: configuration)
     try await Self.elsewhere { try node.start() }
     state.withLock { $0.nodes[n] = node }
   }
 
-  private var members: [String] { ports.map { "127.0.0.1:\($0)" } }
+  private var members: [String] { ports.map { "\(certificates == nil ? "127.0.0.1" : "localhost"):\($0)" } }
   private var processLines: [String] {
     [
       "tern-cluster trio", "tern-members " + members.joined(separator: " "), "tern-durability quorum", "tern-sentinel-port \(ports[0] + 3)",

@@ -7,7 +7,7 @@ import Testing
 @Suite(.serialized, .timeLimit(.minutes(10))) struct SecureClusterTests {
   @Test func `members of an embedded cluster elect, forward and replicate with TLS alone`() async throws {
     let certificates = try TestCertificates()
-    try certificates.make("server")
+    try certificates.make("server", hosts: "DNS:localhost")
     let trio = try await NodeTrio(isFirstKillable: false, certificates)
     let first = try await trio.leader()
     let follower = try #require(trio[(first + 1) % 3])

@@ -171,10 +171,10 @@ struct MonitoringTests {
     #expect(!actions.contains { if case .connect = $0 { true } else { false } })
     core.resolved(hostname: "redis-0", address: "10.0.0.5", now: 5)
     actions = core.takeActions()
-    let hosts = actions.compactMap { if case .connect(_, let host, 6379, _) = $0 { host } else { nil } }
+    let hosts = actions.compactMap { if case .connect(_, let host, 6379, _, _) = $0 { host } else { nil } }
     #expect(hosts == ["10.0.0.5", "10.0.0.5"])
     #expect(core.directives().map(\.line).contains("sentinel monitor m redis-0 6379 1"))
-    for case .connect(let id, _, _, _) in actions { core.connectFailed(id, reason: "Connection refused", now: 6) }
+    for case .connect(let id, _, _, _, _) in actions { core.connectFailed(id, reason: "Connection refused", now: 6) }
     core.tick(now: 1005)
     #expect(core.takeActions().contains(.resolve(hostname: "redis-0")))
   }

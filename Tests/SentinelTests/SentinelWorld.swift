@@ -400,7 +400,7 @@ struct SentinelWorld: CustomTestStringConvertible {
 
   private mutating func perform(_ action: SentinelAction, _ n: Int) {
     switch action {
-    case .connect(let connection, let host, _, _):
+    case .connect(let connection, let host, _, _, _):
       guard isReachable(Self.sentinelHost(n), host) else { return peers.append(Peer(sentinel: n, connection: connection, host: host)) }
       let isUp = nodes[host]?.isUp ?? cores.indices.contains { Self.sentinelHost($0) == host && isAlive[$0] }
       guard isUp else { return later(.refused(n, connection)) }

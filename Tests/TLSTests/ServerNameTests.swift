@@ -19,7 +19,7 @@ import Testing
   private func step(to host: String, cluster: [String] = [], check: TLSNameCheck = .auto) throws -> HandshakeStep {
     var client: TLSSettings = settings
     client.nameCheck = check
-    return try StreamPair(client: client, server: settings, host: host, clusterNames: cluster).shakeHands().client
+    return try StreamPair(client: client, server: settings, host: host, aliases: cluster).shakeHands().client
   }
 
   @Test func `a certificate is accepted for its names and addresses only`() throws {

@@ -28,12 +28,12 @@ final class StreamPair {
 
   /// - Parameters:
   ///   - host: by which the client reaches the server, which is not a member
-  ///   - clusterNames: see `TLSClient`
-  convenience init(client: TLSSettings, server: TLSSettings, host: String = "localhost", clusterNames: [String] = []) throws {
+  ///   - aliases: see `TLSClient`
+  convenience init(client: TLSSettings, server: TLSSettings, host: String = "localhost", aliases: [String] = []) throws {
     let library = OpenSSLLibrary()
     var dialler: TLSClient = TLSClient(
       try library.identity(client, serves: false, in: "/"), checksNames: client.checksName(ofMember: false))
-    dialler.clusterNames = clusterNames
+    dialler.aliases = aliases
     guard let client = dialler.stream(to: host), let server = try library.identity(server, serves: true, in: "/").accept() else {
       throw TLSError("no memory")
     }

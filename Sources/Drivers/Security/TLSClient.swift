@@ -2,8 +2,9 @@
 package struct TLSClient: Sendable {
   private let identity: any TLSIdentity
   private let checksNames: Bool
-  /// The hosts by which a cluster was configured. Its servers often announce IP addresses, and show a certificate for the cluster's name.
-  var clusterNames: [String] = []
+  /// Names that are also accepted when an IP address is dialled: the name that a sentinel has resolved, or the hosts by which a cluster was
+  /// configured. Its servers often announce addresses, and show a certificate for the cluster's name.
+  var aliases: [String] = []
 
   package init(_ identity: any TLSIdentity, checksNames: Bool) {
     self.identity = identity
@@ -12,7 +13,7 @@ package struct TLSClient: Sendable {
 
   /// Makes the state of a connection to a host name or an IP address. Returns nil if memory is exhausted.
   func stream(to host: String) -> (any SecureStream)? {
-    let hosts: [String] = Self.isAddress(host) ? [host] + clusterNames.filter { !Self.isAddress($0) } : [host]
+    let hosts: [String] = Self.isAddress(host) ? [host] + aliases.filter { !Self.isAddress($0) } : [host]
     // Neither SNI nor a certificate has the final dot of an absolute name.
     let names: [String] = hosts.map { $0.hasSuffix(".") ? String($0.dropLast()) : $0 }
     return identity.connect(to: TLSServer(name: names.first { !Self.isAddress($0) }, acceptedNames: checksNames ? names : []))

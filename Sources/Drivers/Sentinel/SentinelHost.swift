@@ -126,10 +126,10 @@ package final class SentinelHost: @unchecked Sendable {
 
   private func perform(_ action: SentinelAction) {
     switch action {
-    case .connect(let id, let host, let port, _):
+    case .connect(let id, let host, let port, _, let name):
       let link = SentinelLink(self, id)
       links[id] = link
-      link.connect(to: host, port: port)
+      link.connect(to: host, port: port, name: name)
     case .close(let id): links.removeValue(forKey: id)?.close()
     case .send(let id, let arguments): links[id]?.send(arguments)
     case .reply(let client, let value): reply(value, to: Int64(bitPattern: client.rawValue))

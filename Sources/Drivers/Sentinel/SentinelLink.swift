@@ -19,15 +19,18 @@ final class SentinelLink: @unchecked Sendable {
     parser = RESPReplyParser(limits: limits)
   }
 
-  func connect(to address: String, port: Int) {
+  /// - Parameter name: the host that resolved to `address`, for the check of its certificate
+  func connect(to address: String, port: Int, name: String) {
     guard (1...65535).contains(port), SocketAddress.numeric(address, port: port) != nil else {
       // Later, as the core's actions are being performed now.
       host.loop.execute { self.fail("'\(address)' port \(port) is not an address") }
       return
     }
+    var client: TLSClient? = host.node.security.linkIdentity
+    client?.aliases = [name]
     // The core has a shorter timeout; this one only limits how long the system keeps a forgotten attempt open.
     Connector.connect(
-      host.loop, to: address, port: port, from: host.sourceAddress, as: host.node.security.linkIdentity, withinMilliseconds: 60_000
+      host.loop, to: address, port: port, from: host.sourceAddress, as: client, withinMilliseconds: 60_000
     ) { [self] in
       switch $0 {
       case .failure(let error): fail(error.description, isRefused: error.code == SystemError.refused.code)

@@ -31,7 +31,7 @@ final class ServerPool: @unchecked Sendable {
     self.reactor = reactor
     self.seeds = seeds
     var access: ServerAccess = access
-    access.identity?.clusterNames = seeds.map(\.host)
+    access.identity?.aliases = seeds.map(\.host)
     self.access = access
     checkTime()
   }

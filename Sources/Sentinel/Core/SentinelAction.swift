@@ -27,8 +27,8 @@ package enum SentinelConnectionPurpose: Hashable, Sendable {
 
 /// An order to the driver. Orders must be carried out in sequence.
 package enum SentinelAction: Hashable, Sendable {
-  /// Open a connection, then call `connected` or `connectFailed`.
-  case connect(SentinelConnectionID, host: String, port: Int, purpose: SentinelConnectionPurpose)
+  /// Open a connection, then call `connected` or `connectFailed`. `host` is an IP address, and `name` the host that resolved to it.
+  case connect(SentinelConnectionID, host: String, port: Int, purpose: SentinelConnectionPurpose, name: String)
   /// Close a connection. Later events about it are ignored.
   case close(SentinelConnectionID)
   case send(SentinelConnectionID, [[UInt8]])

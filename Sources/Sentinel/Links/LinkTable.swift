@@ -56,7 +56,7 @@ extension SentinelContext {
   mutating func connect(_ id: LinkID, to address: SentinelAddress, _ purpose: SentinelConnectionPurpose) {
     let connection = SentinelConnectionID(rawValue: makeID())
     links.open(connection, of: id, purpose, now: now)
-    emit(.connect(connection, host: address.ip, port: address.port, purpose: purpose))
+    emit(.connect(connection, host: address.ip, port: address.port, purpose: purpose, name: address.host))
   }
 
   /// Returns the replies that will not arrive. Only those of primaries and replicas can matter: see `MonitoredGroup.abandon`.
