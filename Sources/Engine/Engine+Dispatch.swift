@@ -301,12 +301,9 @@ extension Engine {
     if gates.contains(.stale), !commonFlags.contains(.stale) {
       return .primaryIsDown
     }
-    if gates.contains(.notLeader), !session.isAsynchronous, writes || flags.contains(.readonly) {
-      return CommandError(settings.notLeaderText)
-    }
-    if gates.contains(.emptyStart) {
-      let isRefusedPing = call.command.pointee.fullName == "ping" && !settings.emptyStartPings.include(session)
-      if writes || flags.contains(.readonly) || isRefusedPing { return CommandError(settings.emptyStartText) }
+    if let refusal: CommandError = dataRefusal(flags, session) { return refusal }
+    if gates.contains(.emptyStart), call.command.pointee.fullName == "ping", !settings.emptyStartPings.include(session) {
+      return CommandError(settings.emptyStartText)
     }
     if gates.contains(.passedOver), call.command.pointee.fullName == "ping", session.name.starts(with: Array("sentinel-".utf8)) {
       return CommandError(settings.emptyStartText)
@@ -320,6 +317,14 @@ extension Engine {
       return CommandError("ERR Replica can't interact with the keyspace")
     }
     return nil
+  }
+
+  /// The error for a command that touches data while this node cannot vouch for them. It applies to the commands of scripts, too.
+  @inline(__always)
+  func dataRefusal(_ flags: CommandFlags, _ session: Session) -> CommandError? {
+    guard !gates.isDisjoint(with: [.notLeader, .emptyStart]), !flags.isDisjoint(with: [.write, .readonly]) else { return nil }
+    if gates.contains(.notLeader), !session.isAsynchronous { return CommandError(settings.notLeaderText) }
+    return gates.contains(.emptyStart) ? CommandError(settings.emptyStartText) : nil
   }
 
   /// The error of the first gate that is closed for the embedding program, which has no session; nil if none is.

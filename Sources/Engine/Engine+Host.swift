@@ -43,6 +43,8 @@ extension Engine {
     if let session = hostSessionStorage { return session }
     let session = Session(id: 0, address: "in-process", localAddress: "", now: now)
     session.reply.isRESP3 = true
+    // The program may read a follower's data; `node.leader` checks the leadership itself.
+    session.isAsynchronous = true
     hostSessionStorage = session
     return session
   }

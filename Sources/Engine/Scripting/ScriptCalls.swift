@@ -134,8 +134,12 @@ extension Scripts {
     if run.isReadOnly, !flags.isDisjoint(with: [.write, .mayReplicate]) {
       return CommandError("ERR Write commands are not allowed from read-only scripts.")
     }
-    if gates.isEmpty || !flags.contains(.write) || run.hasWritten { return nil }
-    if gates.contains(.readOnlyReplica) { return CommandError("READONLY You can't write against a read only replica.") }
+    if gates.isEmpty || run.hasWritten { return nil }
+    if gates.contains(.readOnlyReplica), flags.contains(.write) {
+      return CommandError("READONLY You can't write against a read only replica.")
+    }
+    if let refusal: CommandError = engine.dataRefusal(flags, session) { return refusal }
+    guard flags.contains(.write) else { return nil }
     if gates.contains(.diskError) { return CommandError(engine.diskErrorText) }
     if gates.contains(.tooFewReplicas) { return CommandError("NOREPLICAS Not enough good replicas to write.") }
     if gates.contains(.outOfMemory), flags.contains(.denyOOM), !run.flags.contains(.allowOOM) { return .outOfMemory }
