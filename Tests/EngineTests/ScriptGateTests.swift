@@ -38,4 +38,15 @@ import Testing
     #expect(test.ask("CLIENT DURABILITY ASYNC") == "OK")
     #expect(test.send("EVAL", Self.read, "1", "lock").plain == "alice")
   }
+
+  @Test func `a script that was meant for the debugger does not run`() {
+    let script: String = "return redis.call('DEL', 'lock')"
+    #expect(test.ask("SCRIPT DEBUG YES").hasPrefix("ERR"))
+    #expect(test.send("EVAL", script, "0").plain.hasPrefix("ERR The script was not run"))
+    #expect(test.ask("GET lock") == "alice")
+    #expect(test.send("EVAL", script, "0").plain == "1")
+    test.ask("SCRIPT DEBUG SYNC")
+    test.ask("SCRIPT DEBUG NO")
+    #expect(test.send("EVAL", script, "0").plain == "0")
+  }
 }

@@ -113,7 +113,7 @@ extension Engine {
     session.isAsynchronous = false
     // The capabilities of the client stay.
     session.referral.readsHere = false
-    session.gates.subtract([.subscribed, .hearsMessages, .replyOff, .replySkipped, .replySkipArmed, .noTouch, .noEvict])
+    session.gates.subtract([.subscribed, .hearsMessages, .replyOff, .replySkipped, .replySkipArmed, .noTouch, .noEvict, .expectsDebugger])
     session.reply.isMuted = false
   }
 

@@ -84,10 +84,15 @@ extension ScriptingCommands {
     call.reply.ok()
   }
 
-  /// There is no debugger, so it can only be switched off.
+  /// There is no debugger, so it can only be switched off. `redis-cli --ldb` hides the refusal, and then sends a script whose writes it
+  /// expects to be discarded.
   static func scriptDebug(_ call: Call) throws(CommandError) {
-    if call.is(2, "NO") { return call.reply.ok() }
+    if call.is(2, "NO") {
+      call.session.gates.remove(.expectsDebugger)
+      return call.reply.ok()
+    }
     guard call.is(2, "YES") || call.is(2, "SYNC") else { throw CommandError("ERR Use SCRIPT DEBUG YES/SYNC/NO") }
+    call.session.gates.insert(.expectsDebugger)
     throw CommandError("ERR SCRIPT DEBUG is unavailable: this server has no debugger for scripts")
   }
 

@@ -186,6 +186,10 @@ final class Scripts {
   private func begin(_ call: Call, _ engine: Engine, _ flags: ScriptFlags) throws(CommandError) {
     let scripting: Scripting = engine.scripting
     let caller = call.session.hot
+    if caller.pointee.gates.contains(.expectsDebugger) {
+      caller.pointee.gates.remove(.expectsDebugger)
+      throw CommandError("ERR The script was not run: SCRIPT DEBUG came before it, and this server has no debugger")
+    }
     let mustNotWrite = call.command.pointee.flags.contains(.readonly)
     if mustNotWrite, flags.isDisjoint(with: [.noWrites, .unmarked]) {
       throw CommandError("ERR Can not execute a script with write flag using *_ro command.")

@@ -39,6 +39,8 @@ package final class Session {
     package static let hearsInvalidations = Self(rawValue: 1 << 18)
     /// The user has limited permissions: see `Engine.accessRefusal`.
     package static let restricted = Self(rawValue: 1 << 19)
+    /// SCRIPT DEBUG was refused, and so is the next script.
+    static let expectsDebugger: Self = Self(rawValue: 1 << 20)
   }
 
   /// Data that every request uses. They are behind a pointer, which avoids exclusivity checks.
