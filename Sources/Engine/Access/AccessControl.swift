@@ -50,7 +50,9 @@ package final class AccessControl {
   package func rights(of name: [UInt8], after rules: [[UInt8]]) throws(AccessRuleProblem) -> UserRights {
     var rights = users[name]?.rights ?? newRights
     for rule in rules {
-      do throws(AccessRuleError) { try rights.apply(rule, table) } catch { throw AccessRuleProblem(rule: rule, error: error) }
+      do throws(AccessRuleError) { try rights.apply(rule, table, allChannels: allowsNewUsersAllChannels) } catch {
+        throw AccessRuleProblem(rule: rule, error: error)
+      }
     }
     return rights
   }
@@ -89,7 +91,9 @@ package final class AccessControl {
   func newRights(_ rules: [[UInt8]], _ report: (AccessRuleProblem) -> Void) -> UserRights {
     var rights = newRights
     for rule in rules {
-      do throws(AccessRuleError) { try rights.apply(rule, table) } catch { report(AccessRuleProblem(rule: rule, error: error)) }
+      do throws(AccessRuleError) { try rights.apply(rule, table, allChannels: allowsNewUsersAllChannels) } catch {
+        report(AccessRuleProblem(rule: rule, error: error))
+      }
     }
     return rights
   }

@@ -8,11 +8,8 @@ package struct UserRights {
   var sanitizesPayload = true
   package var own: AccessRules
   package var selectors: [AccessRules] = []
-  /// The value of `acl-pubsub-default` when the user was created.
-  let startsWithAllChannels: Bool
 
   init(_ table: CommandTable, allChannels: Bool) {
-    startsWithAllChannels = allChannels
     own = AccessRules(table, allChannels: allChannels)
   }
 
@@ -29,7 +26,8 @@ package struct UserRights {
   /// All sets of rules. One of them must allow a command.
   var all: [AccessRules] { [own] + selectors }
 
-  mutating func apply(_ rule: [UInt8], _ table: CommandTable) throws(AccessRuleError) {
+  /// - Parameter allChannels: the present `acl-pubsub-default`, for `reset` and new selectors
+  mutating func apply(_ rule: [UInt8], _ table: CommandTable, allChannels: Bool) throws(AccessRuleError) {
     if rule.isEmpty { return }
     if rule.isWord("on") {
       isOn = true
@@ -44,14 +42,14 @@ package struct UserRights {
     } else if rule.isWord("sanitize-payload") || rule.isWord("skip-sanitize-payload") {
       sanitizesPayload = rule.isWord("sanitize-payload")
     } else if rule.isWord("reset") {
-      self = UserRights(table, allChannels: startsWithAllChannels)
+      self = UserRights(table, allChannels: allChannels)
     } else if rule.isWord("clearselectors") {
       selectors = []
     } else {
       switch rule.first {
       case UInt8(ascii: ">"), UInt8(ascii: "#"): add(password: try hash(of: rule))
       case UInt8(ascii: "<"), UInt8(ascii: "!"): try remove(password: try hash(of: rule))
-      case UInt8(ascii: "("): selectors.append(try selector(rule, table))
+      case UInt8(ascii: "("): selectors.append(try selector(rule, table, allChannels))
       default: try own.apply(rule, table)
       }
     }
@@ -77,9 +75,9 @@ package struct UserRights {
   }
 
   /// `(+get ~a)`
-  private func selector(_ rule: [UInt8], _ table: CommandTable) throws(AccessRuleError) -> AccessRules {
+  private func selector(_ rule: [UInt8], _ table: CommandTable, _ allChannels: Bool) throws(AccessRuleError) -> AccessRules {
     guard rule.count > 1, rule.last == UInt8(ascii: ")") else { throw .syntax }
-    var rules = AccessRules(table, allChannels: startsWithAllChannels)
+    var rules = AccessRules(table, allChannels: allChannels)
     for word in rule.dropFirst().dropLast().split(separator: UInt8(ascii: " ")) { try rules.apply(Array(word), table) }
     return rules
   }

@@ -24,7 +24,7 @@ struct CompiledRightsTests {
     let table = engine.table
     var rights = UserRights(table, allChannels: true)
     let words = AccessControl.joinSelectors(rules.split(separator: " ").map { Array($0.utf8) }).rules
-    for rule in words { try rights.apply(rule, table) }
+    for rule in words { try rights.apply(rule, table, allChannels: true) }
     let user = User(name: Array("u".utf8), rights: rights, table)
     let session = engine.openSession(address: "", localAddress: "")
     let hasSimplePatterns = rules.hasPrefix("~app:* ") && !rules.contains("(")
