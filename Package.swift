@@ -131,7 +131,7 @@ let package = Package(
     tern("TernServices", ["Tern", logging, metrics, lifecycle], hot),
     // The same for Swift programs, also in a Hummingbird application.
     tern("TernConsole", ["TernServices", "TernWeb", "TernDrivers", "TernNode", hummingbird, lifecycle], settings),
-    tern("TernHummingbird", ["TernServices", hummingbird], settings),
+    tern("TernHummingbird", ["TernServices", hummingbird, logging], settings),
 
     // In this package, as they measure what has `package` access; the rest of Benchmarks/ is a package of its own.
     .target(name: "TernMicro", dependencies: ["TernEngine", "TernPersistence"], path: "Benchmarks/Operations", swiftSettings: hot),

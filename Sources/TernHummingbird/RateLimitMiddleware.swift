@@ -35,7 +35,7 @@ public struct RateLimitMiddleware<Context: RequestContext>: RouterMiddleware {
     do {
       decision = try await limiter.take(client)
     } catch let error as TernError {
-      guard admitsWithoutLeader else { throw error.asHTTPError }
+      guard admitsWithoutLeader else { throw error.asHTTPError(context) }
       return try await next(request, context)
     }
     guard decision.isAllowed else {

@@ -81,7 +81,7 @@ public struct SessionMiddleware<Context: SessionRequestContext>: RouterMiddlewar
     // An unknown id is never adopted, as an attacker may have chosen it.
     let id = request.cookies[cookie]?.value
     var known: String?
-    try await asResponse {
+    try await asResponse(context) {
       let value = if let id { try await sessions.use(id) } else { nil as Context.SessionValue? }
       known = value == nil ? nil : id
       context.session.begin(value)
@@ -89,10 +89,13 @@ public struct SessionMiddleware<Context: SessionRequestContext>: RouterMiddlewar
     var response = try await next(request, context)
     let (value, isChanged, needsID) = context.session.outcome
     guard isChanged || needsID && known != nil else { return response }
-    try await asResponse {
+    try await asResponse(context) {
       if let value {
-        if let known, !needsID, try await sessions.set(known, value) { return }
-        if let known { try await sessions.end(known) }
+        if let known {
+          // If another request has ended the session meanwhile, it stays ended: a new one would undo a logout.
+          let isAlive: Bool = needsID ? try await sessions.end(known) : try await sessions.set(known, value)
+          guard isAlive, needsID else { return }
+        }
         let new = try await sessions.begin(value)
         response.setCookie(Cookie(name: cookie, value: new, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
       } else if let known {
@@ -103,11 +106,11 @@ public struct SessionMiddleware<Context: SessionRequestContext>: RouterMiddlewar
     return response
   }
 
-  private func asResponse(_ body: () async throws -> Void) async throws {
+  private func asResponse(_ context: Context, _ body: () async throws -> Void) async throws {
     do {
       try await body()
     } catch let error as TernError {
-      throw error.asHTTPError
+      throw error.asHTTPError(context)
     }
   }
 }

@@ -1,8 +1,10 @@
 public import Hummingbird
+internal import Logging
 internal import Tern
+internal import TernServices
 
-/// Turns a handler's `TernError` into a response that says whether the client may simply try again: 503 if nothing was written, and 500 if
-/// something may have been.
+/// Turns a handler's `TernError` into a response that says whether the client may simply try again: 503 if the cause is temporary and
+/// nothing was written, and 500 otherwise. The error's text goes to the request's logger, not to the client.
 ///
 /// ```swift
 /// router.add(middleware: TernErrorMiddleware())
@@ -18,11 +20,19 @@ public struct TernErrorMiddleware<Context: RequestContext>: RouterMiddleware {
     do {
       return try await next(request, context)
     } catch let error as TernError {
-      throw error.asHTTPError
+      throw error.asHTTPError(context)
     }
   }
 }
 
 extension TernError {
-  var asHTTPError: HTTPError { HTTPError(isOutcomeUnknown ? .internalServerError : .serviceUnavailable, message: message) }
+  private static let temporaryCodes: [Code] = [.unavailable, .loading, .notRunning, .readOnly, .stale, .conflict, .locked]
+  private static let temporaryRefusals: [String?] = ["MASTERDOWN", "NOLEADER", "EMPTYSTART", "OOM", "MISCONF", "NOREPLICAS", "PAUSED"]
+
+  /// Logs the message, which may name keys and addresses, and leaves it out of the response.
+  func asHTTPError(_ context: some RequestContext) -> HTTPError {
+    let isTemporary: Bool = !isOutcomeUnknown && (Self.temporaryCodes.contains(code) || Self.temporaryRefusals.contains(serverCode))
+    context.logger.log(level: isTemporary ? .notice : .error, "\(message)")
+    return HTTPError(isTemporary ? .serviceUnavailable : .internalServerError)
+  }
 }

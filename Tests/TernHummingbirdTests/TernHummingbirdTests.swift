@@ -95,6 +95,25 @@ private func started() throws -> Node {
     #expect(try await ask(.get, "/", second).text == "nobody")
   }
 
+  @Test(arguments: [false, true])
+  func `a request that overlaps a logout does not sign the user in again`(renewsID: Bool) async throws {
+    let node: Node = try started()
+    defer { node.stop() }
+    let sessions: Sessions<User> = Services(node).sessions("web", of: User.self)
+    let id: String = try await sessions.begin(User(name: "ada"))
+    let router: Router<ShopContext> = Router(context: ShopContext.self)
+    router.add(middleware: SessionMiddleware(sessions))
+    router.post("/slow") { _, context in
+      try await sessions.end(id)
+      context.session.value?.name = "Ada"
+      if renewsID { context.session.renewID() }
+      return "done"
+    }
+    let response = try await RouterClient(router).execute(uri: "/slow", method: .post, headers: [.cookie: "session=\(id)"])
+    #expect(response.status == .ok && response.headers[.setCookie] == nil)
+    #expect(try node.keys(pattern: "*") == [])
+  }
+
   @Test func `the example of the page works`() async throws {
     let node = try started()
     defer { node.stop() }
@@ -104,7 +123,7 @@ private func started() throws -> Node {
     let router = Router(context: ShopContext.self)
 
     let persist = TernPersistDriver(node)
-    router.add(middleware: TernErrorMiddleware())  // 503: try again; 500: it may have been done
+    router.add(middleware: TernErrorMiddleware())  // 503: try again; 500: a retry is useless or unsafe
     router.add(middleware: RateLimitMiddleware(logins) { request, _ in request.headers[.authorization] })
     router.add(middleware: SessionMiddleware(sessions))
     router.post("login") { request, context in
@@ -124,10 +143,13 @@ private func started() throws -> Node {
     let router = Router()
     router.add(middleware: TernErrorMiddleware())
     router.get("/refused") { _, _ in "\(try node.get("a", as: Int.self) ?? 0)" }
+    router.get("/wrong") { _, _ -> String in throw TernError(.wrongType, "the key secret is a list") }
     router.get("/unknown") { _, _ -> String in throw TernError(.outcomeUnknown, "no quorum answered") }
     let client: RouterClient = RouterClient(router)
     let refused = try await client.execute(uri: "/refused", method: .get)
     let unknown = try await client.execute(uri: "/unknown", method: .get)
-    #expect(refused.status == .serviceUnavailable && unknown.status == .internalServerError)
+    let wrong = try await client.execute(uri: "/wrong", method: .get)
+    #expect(refused.status == .serviceUnavailable && unknown.status == .internalServerError && wrong.status == .internalServerError)
+    #expect(!unknown.text.contains("quorum") && !wrong.text.contains("secret"))
   }
 }
