@@ -96,13 +96,13 @@ need_build_packages() { need_packages liblz4-dev pkg-config git ca-certificates;
 # one build, and the tests run the server that users get. Other options would compile everything again.
 #
 # Package.swift names the modules that are optimized despite -Onone. Tests need -enable-testing. Without a seed for hashing, SwiftPM passes the
-# traits in another order each time. The compiler spends much of its time in malloc and in page faults, which glibc's settings reduce.
+# traits in another order each time.
 # SwiftPM plans the build again whenever the environment changes, so the scripts' own variables are left out.
 swift_build() {
   local linker=()
   [ "$(uname -s)" != Linux ] || linker=(-Xswiftc "-ld-path=$tern_root/Samples/link.sh")
-  env -u TERN_BEGAN -u TERN_PHASES GLIBC_TUNABLES=${GLIBC_TUNABLES:-glibc.malloc.hugetlb=1:glibc.malloc.tcache_count=2000} \
-    TERN_OPTIMIZE_HOT_ONLY=1 SWIFT_DETERMINISTIC_HASHING=1 swift build --package-path "$tern_root" -c release --enable-all-traits \
+  env -u TERN_BEGAN -u TERN_PHASES TERN_OPTIMIZE_HOT_ONLY=1 SWIFT_DETERMINISTIC_HASHING=1 \
+    swift build --package-path "$tern_root" -c release --enable-all-traits \
     -debug-info-format none -Xswiftc -Onone -Xswiftc -assert-config -Xswiftc Release -Xswiftc -enable-testing \
     -Xswiftc -no-emit-module-separately-wmo ${linker[@]+"${linker[@]}"} "$@"
 }
@@ -130,11 +130,11 @@ build_simulator() {
 # Reads SwiftPM's output, whose own count of steps says little: most are over when the longest begins. The stages here are the chain of
 # modules that wait for each other. SwiftPM names a module when it has finished.
 show_progress() {
-  local line status stage="1 of 7: fetching packages"
+  local line status printed=$SECONDS stage="1 of 7: fetching packages"
   printf '%s  %s\n' "$(elapsed)" "$stage"
   while :; do
     status=0
-    IFS= read -r -t 30 line || status=$?
+    IFS= read -r -t 10 line || status=$?
     [ "$status" = 0 ] || [ "$status" -gt 128 ] || return 0
     case $line in
       "Building for"*) stage="2 of 7: the script interpreter" ;;
@@ -143,9 +143,10 @@ show_progress() {
       *"] Compiling TernPersistence "*) stage="5 of 7: the node" ;;
       *"] Compiling TernNode "*) stage="6 of 7: sockets and threads" ;;
       *"] Compiling TernDrivers "*) stage="7 of 7: the programs" ;;
-      # After 30 seconds of silence, the stage is repeated.
-      *) [ "$status" != 0 ] || continue ;;
+      # A long stage is repeated, as a sign of life.
+      *) [ $((SECONDS - printed)) -ge 30 ] || continue ;;
     esac
+    printed=$SECONDS
     printf '%s  %s\n' "$(elapsed)" "$stage"
   done
 }
