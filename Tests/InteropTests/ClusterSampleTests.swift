@@ -38,7 +38,8 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
       logFile = directory.file(name)
       child = try ChildProcess(
         executable: try BuildProducts.path("ThreeNodeCluster"),
-        arguments: ["--directory", directory.file("cluster"), "--base-port", "\(port)", "--sentinel-base-port", "\(port + 3)"] + arguments,
+        arguments: ["--directory", directory.file("cluster"), "--base-port", "\(port)", "--sentinel-base-port", "\(port + 3)"]
+          + ["--console-base-port", "\(try FreePorts.consecutive(6))"] + arguments,
         log: logFile)
     }
 
