@@ -96,7 +96,7 @@ join
 # Whole processes mostly wait, so several run at a time. Nothing compiles meanwhile.
 beside "container image and Debian package" bash Tests/install.sh "$products"
 beside "rolling restart of CounterService" env PROGRAM="$products/CounterService" bash Tests/counter-service.sh
-phase "whole processes" tests --experimental-maximum-parallelization-width 12 --filter '^InteropTests\.'
+phase "whole processes" tests --experimental-maximum-parallelization-width 7 --filter '^InteropTests\.'
 join
 print_phases
 exit "$status"
