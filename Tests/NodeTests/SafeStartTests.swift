@@ -102,6 +102,16 @@ import Testing
     #expect(host.ask("PSYNC", Self.lost, "501").hasPrefix("-NOMASTERLINK") != row.endsByItself)
   }
 
+  @Test(arguments: 501...514)
+  func `with a sentinel, a replica keeps its data whatever the length of its history`(offset: Int) throws {
+    let host: Host = Host()
+    _ = host.ask(try host.connect(), "SUBSCRIBE", "__sentinel__:hello")
+    var answer: String = ""
+    host.pass(seconds: 10) { answer = host.ask("PSYNC", Self.lost, "\(offset)") }
+    #expect(answer.hasPrefix("-NOMASTERLINK"))
+    #expect(host.ask("PING").hasPrefix("-EMPTYSTART"))
+  }
+
   @Test func `a replica of another primary is synced at once, and no client is refused`() {
     let another = Host(start: "a", machine: "2").historyID
     for isPersistent in [true, false] {

@@ -91,7 +91,9 @@ extension NodeCore {
       let id = ReplicationID(request[0]), let offset = Decimal.parse(request[1]), offset > 1, history.isOfEarlierStart(id)
     else { return nil }
     let name = downstream.candidateName(Int(session.id), address: session.peerHost)
-    let hasData = !downstream.saysItIsEmpty(Int(session.id)) && !(offset - 1).isMultiple(of: DownstreamMachine.keepaliveBytes)
+    // One history with data in 14 has such a length, too. With a sentinel it is always chance, as its messages are in the stream.
+    let hasOnlyKeepalives: Bool = (offset - 1).isMultiple(of: DownstreamMachine.keepaliveBytes) && !isWatchedBySentinel
+    let hasData = !downstream.saysItIsEmpty(Int(session.id)) && !hasOnlyKeepalives
     guard keepsWaiting(hasData: hasData, isKnown: safeStart.waiting[name] != nil, since: since) else { return nil }
     safeStart.waiting[name] = .init(askedAt: now, hasData: hasData, host: session.addressWithoutPort)
     let reason =
