@@ -8,7 +8,14 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/resource.h>
+#include <stdint.h>
 
+/// The address space that `ulimit -v` allows.
+static inline uint64_t tern_space_limit(void) {
+  struct rlimit limit;
+  return getrlimit(RLIMIT_AS, &limit) == 0 ? (uint64_t)limit.rlim_cur : UINT64_MAX;
+}
 /// `bytes` of address space that nothing can touch yet, or NULL. Costs no memory.
 static inline void *tern_space_reserve(size_t bytes) {
   int flags = MAP_PRIVATE | MAP_ANONYMOUS;

@@ -81,6 +81,7 @@ package struct LuaInterpreter: ~Copyable {
   var holes = Holes()
   /// Those below the watermark: for what outlives runs.
   var tenuredHoles = Holes()
+  var reuse: HoleReuse = HoleReuse()
   /// How much was added below the watermark since it was last collected.
   var tenuredSinceCollection = 0
   var tenuredInUse = 0

@@ -29,6 +29,10 @@ struct LimitTests {
     ("local f = ('x'):rep(1e6) while true do struct.size(f) end", "stopped"),
     ("local t = {} for i = 1, 2e5 do t[i] = {} end while true do collectgarbage() end", "stopped"),
     ("local t = {} for i = 1, 1e5 do t['k' .. i] = i end for k in pairs(t) do t[k] = nil end while true do cjson.encode(t) end", "stopped"),
+    ("local t = {1} for i = 1, 40 do t = {t, t} end cjson.encode(t)", "stopped"),
+    ("local t = {} for i = 1, 14 do t = {t, t, t, t, t, t, t, t} end cmsgpack.pack(t)", "stopped"),
+    ("local s = ('['):rep(900) .. ('1,'):rep(1e5) while true do pcall(cjson.decode, s) end", "stopped"),
+    ("local t = {} for i = 1, 1e5 do t[i] = 'x' end t[1e5] = {} while true do pcall(table.concat, t) end", "stopped"),
     ("local co co = coroutine.wrap(function() return co() end) co()", "stdin:1: stdin:1: cannot resume running coroutine"),
   ]
 
@@ -41,6 +45,11 @@ struct LimitTests {
     #expect(machine.run(program) == output)
     machine.lua.stepsLeft = .max
     #expect(machine.run("print(1 + 1)") == "2\n")
+  }
+
+  @Test func `without a limit on the address space, a script may use its whole memory limit`() throws {
+    var machine: Machine = try Machine()
+    #expect(machine.run("local t = {} for i = 1, 100 do t[i] = ('x'):rep(1e6 + i) end print(#t)") == "100\n")
   }
 
   @Test func `garbage alone does not end a script`() throws {

@@ -92,18 +92,20 @@ extension LuaInterpreter {
       var writer = JSONWriter(&lua)
       defer { writer.finish(&lua) }
       try writer.write(a[0], &lua)
-      try lua.payForWork(writer.out.count / 16, a)
+      try lua.payForWork(0, a)
       return lua.give(a, try lua.makeString(writer.out))
     }
     try add("decode", to: library) { lua, a throws(LuaError) in
       guard a.count == 1 else { throw lua.badArgument(0, "expected 1 argument") }
       let text = try lua.string(a, 0)
+      // First, as a script may catch an error and try again.
+      lua.charge(text.count)
       var reader = JSONReader(text, &lua)
       defer { reader.finish(&lua) }
       let value = try reader.document(&lua)
       // In the argument's place, so that it is not collected.
       a.replace(0, value)
-      try lua.payForWork(text.count / 16, a)
+      try lua.payForWork(0, a)
       return lua.give(a, value)
     }
     try addJSONSettings(to: library)
@@ -173,6 +175,7 @@ extension LuaInterpreter {
   private mutating func choice(_ a: LuaArguments, _ i: Int, _ words: [String]) throws(LuaError) -> Int? {
     if a[i].isNil { return nil }
     if let value = a[i].asBoolean { return value ? 1 : 0 }
+    chargeForText(a[i])
     let word = String(decoding: try string(a, i), as: UTF8.self)
     guard let choice = words.firstIndex(of: word) else { throw badArgument(i, "invalid option '\(word)'") }
     return choice

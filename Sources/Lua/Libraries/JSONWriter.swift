@@ -31,9 +31,16 @@ struct JSONWriter {
   private mutating func writeWord(_ word: StaticString) { word.withUTF8Buffer { out.append(contentsOf: $0) } }
 
   mutating func write(_ value: LuaValue, _ lua: inout LuaInterpreter) throws(LuaError) {
-    defer { lua.charge(out.count) }
+    var paid: Int = 0
+    defer { lua.charge(out.count - paid) }
     try begin(value, &lua)
     while var table = open.popLast() {
+      // A table can contain another one many times, so its size says nothing about the work.
+      if out.count &- paid >= 1024 {
+        guard out.count <= lengthMax else { throw lua.tooLong() }
+        try lua.spend(steps: (out.count &- paid) / 4)
+        paid = out.count
+      }
       if table.count > 0 {
         guard table.index < table.count else {
           out.append(UInt8(ascii: "]"))
@@ -83,6 +90,7 @@ struct JSONWriter {
     var count = 0.0
     var position: UInt32 = 0
     lua.chargeForWalk(table)
+    try lua.spend(steps: 1)
     while let pair = lua.next(table, after: position) {
       position = pair.position
       guard let key = pair.key.asNumber, key >= 1, key.rounded(.down) == key else { return 0 }

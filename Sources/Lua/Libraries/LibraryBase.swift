@@ -38,6 +38,7 @@ extension LuaInterpreter {
       if a[0].isFalsy {
         guard !a[1].isNil else { throw fail("assertion failed!") }
         let message = try string(a, 1)
+        charge(message.count)
         errorValue = message.contains(0) ? try makeString(UnsafeRawBufferPointer(rebasing: message.prefix { $0 != 0 })) : a[1]
         pendingError = .position(level: 1)
         throw .raised
@@ -189,6 +190,7 @@ extension LuaInterpreter {
   // MARK: garbage and texts
 
   private mutating func collectGarbage(_ a: LuaArguments) throws(LuaError) -> Value {
+    chargeForText(a[0])
     let option = a[0].isNil ? "collect" : String(decoding: try string(a, 0), as: UTF8.self)
     switch option {
     case "count": return Value(Double(memoryInUse) / 1024)
@@ -213,6 +215,7 @@ extension LuaInterpreter {
       _ = try string(a, 0)
       name = Array(try string(a, a[1].isNil ? 0 : 1))
     }
+    charge(name.count)
     // As any C string, the name ends at a NUL.
     name = Array(name.prefix { $0 != 0 })
     do throws(LuaError) {
@@ -228,6 +231,7 @@ extension LuaInterpreter {
   private mutating func readPieces(_ a: LuaArguments) throws(LuaError) -> [UInt8] {
     var source: [UInt8] = []
     while true {
+      try pay(16, a.above)
       a.above.pointee = a[0]
       let piece = try call(a.above, 0, a.site) > 0 ? a.above.pointee : .none
       if piece.isNil { return source }

@@ -60,6 +60,7 @@ extension LuaInterpreter {
     guard a[1].isFunction else { throw badArgument(a, 1, expected: "function") }
     var position: UInt32 = 0
     while true {
+      try spend(steps: 1)
       // The table is looked up again each time, as the function may change it.
       let table = cage.table(a[0])
       var pair: (key: Value, value: Value, position: UInt32)?
@@ -68,7 +69,10 @@ extension LuaInterpreter {
       } else if position < cage.length(table) {
         pair = (Value(Double(position + 1)), cage.get(table, index: position + 1), position + 1)
       }
-      guard let pair else { return 0 }
+      guard let pair else {
+        chargeForWalk(a[0])
+        return 0
+      }
       position = pair.position
       let slot = a.above
       slot[0] = a[1]
@@ -85,6 +89,8 @@ extension LuaInterpreter {
     let last = a[3].isNil ? count : try int(a, 3)
     guard first <= last else { return try makeLiteral("") }
     var total = 0
+    // First, as a script may catch an error and try again.
+    try pay(min(last - first, count), a.above)
     for i in first...last {
       let value = cage.get(table, Value(Double(i)))
       if value.isString {
@@ -97,7 +103,6 @@ extension LuaInterpreter {
       if i < last { total += separator.count }
       guard total <= settings.textLengthMax else { throw tooLong() }
     }
-    try pay(last - first, a.above)
     let string = try beginString(total)
     var out = UnsafeMutableRawPointer(stringBytes(string))
     for i in first...last {

@@ -7,7 +7,7 @@ extension LuaInterpreter {
       guard a.count > 0 else { throw lua.badArgument(-1, "MessagePack pack needs input.") }
       var packer = MessagePacker(lengthMax: lua.settings.textLengthMax)
       for i in 0..<a.count { try packer.append(a[i], &lua) }
-      try lua.payForWork(packer.out.count / 16, a)
+      try lua.payForWork(0, a)
       return lua.give(a, try lua.makeString(packer.out))
     }
     try add("unpack", to: library) { lua, a throws(LuaError) in try lua.unpackMessages(a, limit: nil, offset: 0) }
@@ -55,7 +55,9 @@ private struct MessagePacker {
 
   mutating func append(_ value: LuaValue, _ lua: inout LuaInterpreter, depth: Int = 0) throws(LuaError) {
     switch value.type {
-    case .string: appendText(lua.bytes(value))
+    case .string:
+      lua.chargeForText(value)
+      appendText(lua.bytes(value))
     case .boolean: out.append(value.isTrue ? 0xC3 : 0xC2)
     case .number:
       let number = value.asNumber ?? 0
@@ -120,6 +122,8 @@ private struct MessagePacker {
       count += 1
       if let key = pair.key.asNumber, key > 0, key.rounded(.towardZero) == key { largest = max(largest, key) } else { isList = false }
     }
+    // A table can contain another one many times, so its size says nothing about the work.
+    try lua.spend(steps: count + 1)
     if isList, largest == Double(count) {
       appendCount(count, small: 0x90, large: 0xDC)
       for i in 0..<count { try append(lua.getItem(table, i + 1), &lua, depth: depth + 1) }
@@ -150,6 +154,7 @@ private struct MessageUnpacker {
   mutating func value(_ lua: inout LuaInterpreter) throws(LuaError) -> LuaValue {
     var open: [Container] = []
     while true {
+      try lua.spend(steps: 1)
       var value = LuaValue.none
       if let container = try item(&value, &lua) {
         if container.left > 0 {

@@ -55,6 +55,8 @@ extension LuaInterpreter {
     let slot = sorting.slot + 1
     if sorting.order.isNil {
       if x.isNumber, y.isNumber { return x.number < y.number }
+      // Comparisons of long texts take steps.
+      try spend(steps: 0)
       return try isLess(x, y, Site(pc: 0, r: slot))
     }
     slot[0] = sorting.order

@@ -43,6 +43,7 @@ extension LuaInterpreter {
     let pattern = try string(a, 1)
     let first = a[2].isNil ? 1 : try integer(a, 2)
     let start = min(max(first < 0 ? text.count + first : first - 1, 0), text.count)
+    charge(pattern.count)
     if givesPlace, !a[3].isFalsy || !LuaInterpreter.hasSpecials(pattern) {
       try pay(text.count - start, a.above)
       let found = tern_find_bytes(text.baseAddress, text.count, start, pattern.baseAddress, pattern.count)
@@ -100,6 +101,7 @@ extension LuaInterpreter {
       count += 1
       out.append(contentsOf: text[start..<match.lowerBound])
       if let template {
+        charge(template.count)
         try expand(template, matcher, match, &out)
       } else {
         try replace(replacement, matcher, match, &out, a)

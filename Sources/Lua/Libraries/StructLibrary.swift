@@ -95,6 +95,7 @@ extension LuaInterpreter {
         argument += 1
         let count = option.size == 0 ? text.count : option.size
         guard text.count >= count else { throw badArgument(argument, "string too short") }
+        try spend(steps: count / 16)
         out.append(contentsOf: text.prefix(count))
         if option.kind == UInt8(ascii: "s") { out.append(0) }
       default:

@@ -122,6 +122,10 @@ extension LuaInterpreter {
       wantsCollection = false
       collect(live)
     }
+    try renewSteps(canSuspend: canSuspend)
+  }
+
+  private mutating func renewSteps(canSuspend: Bool) throws(LuaError) {
     steps += stepsHeld
     stepsHeld = 0
     if steps >= 0 { return }
@@ -146,16 +150,32 @@ extension LuaInterpreter {
     if steps < 0 { try checkpoint(live) }
   }
 
+  /// For work that has no bound, such as writing out a table that contains another one many times. The host can stop it, but no garbage is
+  /// collected, so the caller may hold values and bytes.
+  @inline(__always)
+  package mutating func spend(steps count: Int) throws(LuaError) {
+    steps &-= count
+    if steps < 0 { try askHost() }
+  }
+
+  @inline(never)
+  private mutating func askHost() throws(LuaError) {
+    try renewSteps(canSuspend: false)
+    if wantsCollection { requestCollection() }
+  }
+
   /// Takes steps without a checkpoint, for a single instruction that handles a long text. The next call or jump checks.
   @inline(__always)
   mutating func charge(_ amount: Int) { steps &-= amount &>> 4 }
 
   /// Takes steps for a comparison of texts, which reads all bytes if they are equal.
   @inline(__always)
-  mutating func chargeForText(_ value: Value) { if value.isString { charge(Int(cage.load(value.handle &+ 4, as: UInt32.self))) } }
+  package mutating func chargeForText(_ value: LuaValue) {
+    if value.isString { charge(Int(cage.load(value.handle &+ 4, as: UInt32.self))) }
+  }
 
   /// Takes steps for walking a table, which may have far more slots than elements.
-  mutating func chargeForWalk(_ table: Value) {
+  package mutating func chargeForWalk(_ table: LuaValue) {
     if table.isTable { charge(Int(cage.table(table).pointee.arraySize) + Int(cage.table(table).pointee.nodeMask)) }
   }
 

@@ -25,12 +25,13 @@ struct Cage {
   /// The space after the last offset. It covers what a register's number (8 bits) or a constant's (16 bits) can add to an offset.
   static let guardBytes = 4 << 20
 
-  /// Reserves as much as the system allows, and at most `sizeMax`; nil if that is less than a script needs.
+  /// Reserves at most `sizeMax`, and an eighth of what `ulimit -v` allows, since the data need the rest; nil if the system grants less than a
+  /// script needs.
   static func reserve(sizeMax: Int = fullSize) -> (cage: Cage, size: Int)? {
-    var size = min(sizeMax, fullSize)
+    var size = min(sizeMax, fullSize, max(leastSize, Int(clamping: tern_space_limit() / 8) & ~0xFFFF))
     while size >= leastSize {
       if let base = tern_space_reserve(size + guardBytes) { return (Cage(base: base), size) }
-      size /= 2
+      size = size / 2 & ~0xFFFF
     }
     return nil
   }
@@ -74,6 +75,6 @@ struct Cage {
 
   /// Makes `count` bytes from `offset` on usable.
   func commit(_ offset: UInt32, _ count: Int) -> Bool { tern_space_commit(base + Int(offset), count) == 0 }
-  /// Gives their memory back to the system. They read as zero afterwards.
+  /// Gives their memory back to the system.
   func forget(_ offset: UInt32, _ count: Int) { tern_space_forget(base + Int(offset), count) }
 }

@@ -33,6 +33,7 @@ extension LuaInterpreter {
     tenuredInUse = Int(sweep(from: libraryEnd))
     tenuredHoles = holes
     tenuredSinceCollection = 0
+    reuse.isWanted = false
     watermark = heapTop
     forgetRun()
   }

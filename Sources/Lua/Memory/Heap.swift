@@ -12,6 +12,16 @@ struct Holes {
   var large: UInt32 = 0
 }
 
+/// See `LuaInterpreter.expectSurvivors`.
+struct HoleReuse {
+  /// A run has left objects behind since the last collection between runs.
+  var isWanted: Bool = false
+  var isOn: Bool = false
+  var collectionsBefore: Int = 0
+  /// The gaps that the present run has begun to fill.
+  var stretches: [Range<UInt32>] = []
+}
+
 extension LuaInterpreter {
   /// A block of the heap, at least `bytes` long, with its header written and the rest undefined.
   @inline(__always)
@@ -33,6 +43,7 @@ extension LuaInterpreter {
       var at = takeLargeHole(size)
       if at != 0 {
         allowance -= Int(size)
+        if at < watermark, reuse.isOn { tenuredSinceCollection += Int(size) }
       } else {
         let wasInHole = isInHole
         if !wasInHole { leaveStretch() }
@@ -126,6 +137,7 @@ extension LuaInterpreter {
     bump = start
     bumpEnd = start + bytes
     allowance -= Int(bytes)
+    if start < watermark, reuse.isOn { reuse.stretches.append(start..<bumpEnd) }
     return true
   }
 
@@ -170,15 +182,54 @@ extension LuaInterpreter {
 
   // MARK: objects that outlive runs
 
-  /// Keeps all current objects beyond the run.
-  mutating func tenure() {
-    if isInHole { fill(bump, bumpEnd) } else { heapTop = bump }
-    var at = watermark
-    while at < heapTop {
+  /// Call this before a run that may leave objects behind, and before its arguments are made. If earlier runs did that, this one takes its
+  /// memory from the gaps below the watermark. Otherwise the newest survivor would always be at the top, and the heap would only grow.
+  @inline(__always)
+  package mutating func expectSurvivors() { if reuse.isWanted, tenuredHoles.large != 0 { beginReuse() } }
+
+  @inline(never)
+  private mutating func beginReuse() {
+    leaveStretch()
+    holes = tenuredHoles
+    tenuredHoles = Holes()
+    reuse.isOn = true
+    reuse.collectionsBefore = collections
+    // Its objects can refer to each other across the watermark.
+    hasEscaped = true
+    if !takeHole(16) { startAtTop(0) }
+  }
+
+  private mutating func endReuse() {
+    if isInHole, bump < watermark {
+      closeHole(bump, bumpEnd)
+      tenuredSinceCollection -= Int(bumpEnd - bump)
+      bump = bumpEnd
+    }
+    // A collection has replaced the lists by gaps above the watermark.
+    if collections == reuse.collectionsBefore { tenuredHoles = holes }
+    for stretch in reuse.stretches {
+      markTenured(stretch)
+      tenuredSinceCollection += stretch.count
+    }
+    reuse.stretches.removeAll(keepingCapacity: true)
+    reuse.isOn = false
+  }
+
+  private mutating func markTenured(_ stretch: Range<UInt32>) {
+    var at: UInt32 = stretch.lowerBound
+    while at < stretch.upperBound {
       let header = cage.at(at, as: Header.self).pointee
       if header.kind == Kind.table.rawValue { cage.at(at, as: Table.self).pointee.flags |= Table.isTenured }
       at += header.size
     }
+  }
+
+  /// Keeps all current objects beyond the run.
+  mutating func tenure() {
+    if isInHole { fill(bump, bumpEnd) } else { heapTop = bump }
+    if reuse.isOn { endReuse() }
+    reuse.isWanted = true
+    markTenured(watermark..<max(watermark, heapTop))
     tenuredSinceCollection += Int(heapTop - watermark)
     watermark = heapTop
     hasEscaped = false
@@ -219,7 +270,8 @@ extension LuaInterpreter {
 
   @inline(never)
   private mutating func returnPages() {
-    let from: UInt32 = (watermark + (1 << 20)) & ~4095
+    // A multiple of every page size: 4, 16 or 64 KB.
+    let from: UInt32 = (watermark + (1 << 20)) & ~0xFFFF
     if from < committed { cage.forget(from, Int(committed - from)) }
   }
 
