@@ -65,6 +65,20 @@ struct LongReadTests {
     #expect(client.send("GET", "k") == bulk("after"))
   }
 
+  @Test func `a function keeps the variables of its library, however long it runs`() {
+    let count: String = "callback=function(_, a) n = n + 1 if a[1] then \(wait) end return n end, flags={'no-writes'}"
+    client.send("FUNCTION", "LOAD", "#!lua name=l\nlocal n = 0 redis.register_function{function_name='f', \(count)}")
+    #expect(client.send("FCALL_RO", "f", "0") == .integer(1))
+    #expect(client.send("FCALL_RO", "f", "0", "long") == .integer(2))
+    #expect(client.send("FCALL_RO", "f", "0") == .integer(3))
+  }
+
+  @Test func `behind a closed gate it stays, since a snapshot has no gates`() {
+    server.engine.gates.insert(.notLeader)
+    let script: String = "for i = 1, 40000 do redis.call('PING') end return redis.call('GET', 'k')"
+    #expect(client.text("EVAL_RO", script, "0").hasPrefix("NOLEADER"))
+  }
+
   @Test func `one that asks for more than data runs in place after all`() throws {
     #expect(client.sendAll(["EVAL_RO", wait + "return redis.call('COMMAND', 'COUNT')", "0"].map { Array($0.utf8) }) == [])
     let read = try #require(reads.all.first)

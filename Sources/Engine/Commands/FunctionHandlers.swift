@@ -12,6 +12,7 @@ extension ScriptingCommands {
     guard scripting.hasLibraries, case let scripts = try scripting.open(call.engine), let function = scripts.function(call[1].buffer) else {
       throw CommandError("ERR Function not found")
     }
+    _ = try call.integer(2, or: CommandError("ERR Bad number of keys provided"))
     let keyCount = try keyCount(call)
     try scripts.execute(function, call, keyCount: keyCount)
   }
@@ -100,7 +101,7 @@ extension ScriptingCommands {
       i += 1
     }
     let scripting = call.engine.scripting
-    let all = scripting.hasLibraries ? try scripting.open(call.engine).libraries : []
+    let all = scripting.hasLibraries ? try scripting.open(call.engine).libraries.inOrder : []
     let shown = all.filter { library in pattern.map { pattern in library.name.withUnsafeBytes { Glob.matches(pattern, $0) } } ?? true }
     call.reply.array(shown.count)
     for library in shown { describe(library, hasCode: hasCode, to: call.reply) }
@@ -134,7 +135,7 @@ extension ScriptingCommands {
     let scripting = call.engine.scripting
     let run = scripting.scripts?.run
     if let run, !run.isFunction { throw scripting.busyError }
-    let libraries = scripting.hasLibraries ? try scripting.open(call.engine).libraries : []
+    let libraries: LoadedLibraries = scripting.hasLibraries ? try scripting.open(call.engine).libraries : LoadedLibraries()
     let reply = call.reply
     reply.map(2)
     reply.bulk("running_script")
@@ -159,7 +160,7 @@ extension ScriptingCommands {
     reply.bulk("libraries_count")
     reply.integer(libraries.count)
     reply.bulk("functions_count")
-    reply.integer(libraries.reduce(0) { $0 + $1.functions.count })
+    reply.integer(libraries.functionCount)
   }
 
   static func functionHelp(_ call: Call) throws(CommandError) {

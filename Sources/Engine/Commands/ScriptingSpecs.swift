@@ -100,7 +100,7 @@ package enum ScriptingCommands {
         summary: "Removes a library.", complexity: "O(1)", tips: everywhere,
         arguments: [CommandArgument("library-name", .string)], handler: functionDelete),
       CommandSpec(
-        "DUMP", arity: 2, flags: [.noScript], categories: [.scripting], group: .scripting, since: "7.0.0",
+        "DUMP", arity: 2, flags: [.noScript, .showsData], categories: [.scripting], group: .scripting, since: "7.0.0",
         summary: "All libraries as bytes for `FUNCTION RESTORE`.", complexity: "O(N) in the functions", handler: functionDump),
       CommandSpec(
         "FLUSH", arity: -2, flags: [.write, .noScript], categories: [.scripting], group: .scripting, since: "7.0.0",
@@ -114,7 +114,7 @@ package enum ScriptingCommands {
         summary: "Ends the function that runs.", complexity: "O(1)",
         tips: ["request_policy:all_shards", "response_policy:one_succeeded"], handler: kill),
       CommandSpec(
-        "LIST", arity: -2, flags: [.noScript], categories: [.scripting], group: .scripting, since: "7.0.0",
+        "LIST", arity: -2, flags: [.noScript, .showsData], categories: [.scripting], group: .scripting, since: "7.0.0",
         summary: "Lists the libraries.", complexity: "O(N) in the functions", tips: ["nondeterministic_output_order"],
         arguments: [
           CommandArgument("library-name-pattern", .string, token: "LIBRARYNAME", optional: true),
@@ -139,7 +139,7 @@ package enum ScriptingCommands {
             ]), optional: true),
         ], handler: functionRestore),
       CommandSpec(
-        "STATS", arity: 2, flags: [.noScript, .allowBusy], categories: [.scripting], group: .scripting, since: "7.0.0",
+        "STATS", arity: 2, flags: [.noScript, .allowBusy, .showsData], categories: [.scripting], group: .scripting, since: "7.0.0",
         summary: "What runs, and how many functions there are.", complexity: "O(1)",
         tips: ["nondeterministic_output", "request_policy:all_shards", "response_policy:special"], handler: functionStats),
     ])

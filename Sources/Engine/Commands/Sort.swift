@@ -63,8 +63,8 @@ extension SortCommands {
     let database = call.database
     let entry = database.find(call.key(1))
     if let entry, entry.type != .list, entry.type != .set, entry.type != .sortedSet { throw .wrongType }
-    // The order of a set can differ between nodes.
-    if request.isUnsorted, entry?.type == .set, request.destination != nil {
+    // The order of a set can differ between nodes, and what is stored or what a script does must not.
+    if request.isUnsorted, entry?.type == .set, request.destination != nil || call.isOfScript {
       request.isUnsorted = false
       request.isAlphabetic = true
       request.by = nil

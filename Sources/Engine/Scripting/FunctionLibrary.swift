@@ -5,6 +5,8 @@ struct FunctionLibrary {
   let name: [UInt8]
   let source: [UInt8]
   var functions: [Function] = []
+  /// Whether its variables are still as loading has left them.
+  var state: LuaStateWatch?
 
   struct Function {
     let name: [UInt8]

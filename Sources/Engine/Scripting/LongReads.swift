@@ -6,7 +6,7 @@ package struct LongRead: Sendable {
   package enum Outcome: Sendable {
     /// In the client's protocol version.
     case reply([UInt8])
-    /// The script has called a command that needs more than data, so it must run in the node.
+    /// The script has called a command that needs more than data, or has changed a variable of its library. It must run in the node.
     case needsNode
   }
 
@@ -26,6 +26,27 @@ package struct LongRead: Sendable {
   package let snapshot: Snapshot
   let context: SnapshotContext
   package let stopRequest = ScriptStopRequest()
+  let tally: Tally
+
+  /// What the read has done, for the node's statistics and for eviction. Only `run` writes it.
+  final class Tally: @unchecked Sendable {
+    /// More keys are not marked as used, since that happens under the node's lock.
+    static let keysMax: Int = 1000
+    let replyBytesMax: Int
+    var hits: Int64 = 0
+    var misses: Int64 = 0
+    var keys: [(database: Int, name: [UInt8])] = []
+    /// The size at which the reply was given up.
+    var excessBytes: Int?
+
+    init(replyBytesMax: Int) { self.replyBytesMax = replyBytesMax }
+
+    func note(_ call: Call) {
+      guard keys.count < Self.keysMax else { return }
+      let references = KeyReference.find(call.command.pointee.spec, call.arguments, call.count).prefix(Self.keysMax - keys.count)
+      for reference in references { keys.append((call.session.databaseIndex, call.bytes(reference.index))) }
+    }
+  }
 
   /// Call this once, in any thread.
   package func run(_ table: CommandTable, monotonicNanoseconds: @escaping @Sendable () -> Int64) -> Outcome {
@@ -44,8 +65,15 @@ package struct LongRead: Sendable {
     session.gates = []
     session.databaseIndex = database
     session.reply.isRESP3 = isRESP3
+    session.reply.cutsOff = { [tally] bytes in
+      if bytes > tally.replyBytesMax { tally.excessBytes = bytes }
+      return tally.excessBytes != nil
+    }
+    scripting.onCommand = tally.note
     engine.execute(session, arguments)
-    return scripting.needsNode ? .needsNode : .reply(Array(session.reply.bytes))
+    (tally.hits, tally.misses) = (engine.keyspaceHits, engine.keyspaceMisses)
+    let hasChangedState: Bool = isFunction && scripting.scripts?.libraries.library(ofFunction: arguments[1])?.state?.isUnchanged == false
+    return scripting.needsNode || hasChangedState ? .needsNode : .reply(Array(session.reply.bytes))
   }
 
   /// The entry for FUNCTION STATS.
@@ -65,11 +93,17 @@ extension Scripts {
   /// Shorter scripts may block other clients.
   static let readMillisecondsMax = 5
 
-  /// The keys of a restricted user's script can only be checked here, so it cannot move.
+  /// Whether the script gives the same answer on a snapshot. A user's keys and the node's gates can only be checked here, and a function
+  /// would find the variables of a library that was just loaded.
   func mayLeave(_ run: ScriptRun) -> Bool {
     let session = run.call.session
-    return run.isReadOnly && !run.isHeard && !mustStay && engine.scripting.onLongRead != nil && engine.transactionDepth == 1
-      && session.driver != nil && session.gates.isDisjoint(with: [.tracking, .inMulti, .restricted]) && !engine.gates.contains(.monitors)
+    guard run.isReadOnly, !run.staysHere, !mustStay, engine.scripting.onLongRead != nil, engine.transactionDepth == 1,
+      session.driver != nil, session.gates.isDisjoint(with: [.tracking, .inMulti, .restricted]),
+      engine.gates.isDisjoint(with: [.monitors, .moved]), engine.dataRefusal(.readonly, session) == nil
+    else { return false }
+    guard run.isFunction, libraries.library(ofFunction: run.call[1].buffer)?.state?.isUnchanged != true else { return true }
+    self.run?.staysHere = true
+    return false
   }
 
   /// Ends a run that did not complete: restarts the script on a snapshot if it was abandoned for that, and throws its error otherwise. If
@@ -78,11 +112,9 @@ extension Scripts {
   func settle(_ error: CommandError, _ call: Call, changesBefore: Int64) throws(CommandError) {
     guard isLeaving else { throw call.session.referral.tellsScriptWrites && engine.dirty != changesBefore ? error.withWrittenMark : error }
     isLeaving = false
-    engine.readBeside(call, source(of: call), carriedState)
-  }
-
-  func library(of function: FunctionLibrary.Function) -> [UInt8] {
-    libraries.first { library in library.functions.contains { $0.reference == function.reference } }?.source ?? []
+    // Its reads will be counted again.
+    if let beforeRead { (hot.pointee.hits, hot.pointee.misses) = (beforeRead.hits, beforeRead.misses) }
+    engine.readBeside(call, source(of: call), beforeRead?.state)
   }
 }
 
@@ -122,10 +154,21 @@ extension Engine {
       sessionID: call.session.id, arguments: call.copiedArguments, source: source,
       isFunction: call.command.pointee.fullName.hasPrefix("fcall"), database: call.session.databaseIndex, isRESP3: call.reply.isRESP3,
       isStale: gates.contains(.stale), startedAt: monotonicNanoseconds(), settings: scripting.settings, carriedState: carriedState,
-      snapshot: takeSnapshot(), context: snapshotContext)
+      snapshot: takeSnapshot(), context: snapshotContext,
+      tally: LongRead.Tally(replyBytesMax: (owner as? any EngineOwner)?.replyBytesMax(of: call.session) ?? .max - 1))
     block(call.session, .host("script"))
     scripting.longReads.append(read)
     scripting.onLongRead?(read)
+  }
+
+  private func adopt(_ tally: LongRead.Tally, of session: Session) {
+    let (hits, misses): (Int64, Int64) = (hot.pointee.hits, hot.pointee.misses)
+    for (index, name) in tally.keys where !session.gates.contains(.noTouch) {
+      name.withUnsafeBytes { _ = database(index).find(database(index).key($0)) }
+    }
+    (hot.pointee.hits, hot.pointee.misses) = (hits &+ tally.hits, misses &+ tally.misses)
+    // A key may have expired meanwhile.
+    endUnit()
   }
 
   /// Replies to the client of a completed read, if it is still connected.
@@ -135,7 +178,10 @@ extension Engine {
     guard let session = sessions[read.sessionID], case .host("script")? = session.blocked else { return }
     switch outcome {
     case .reply(let bytes):
-      if bytes.first == UInt8(ascii: "-") {
+      adopt(read.tally, of: session)
+      if let excess: Int = read.tally.excessBytes {
+        if (owner as? any EngineOwner)?.cutsOff(session, replyOf: excess) != true { kill(session) }
+      } else if bytes.first == UInt8(ascii: "-") {
         let error = CommandError(bytes: Array(bytes.dropFirst().dropLast(2)), isCounted: true)
         statistics.noteError(error.code)
         unblock(session) { $0.error(error) }

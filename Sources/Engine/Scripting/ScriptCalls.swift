@@ -8,6 +8,7 @@ extension Scripts {
       return try giveError(&lua, a, refusal.bytes ?? Array(refusal.line.utf8), raises: raises)
     }
     try pauseBehindCommand()
+    if session.reply.isCutOff { throw .outOfMemory }
     let reply = session.reply.bytes
     if reply.first == UInt8(ascii: "-") {
       return try giveError(&lua, a, Array(reply.dropFirst().dropLast(2)), raises: raises)
@@ -139,6 +140,7 @@ extension Scripts {
       return CommandError("READONLY You can't write against a read only replica.")
     }
     if let refusal: CommandError = engine.dataRefusal(flags, session) { return refusal }
+    if let relocation = engine.relocation, !flags.isDisjoint(with: .touchesData) { return relocation.error(slot: 0) }
     guard flags.contains(.write) else { return nil }
     if gates.contains(.diskError) { return CommandError(engine.diskErrorText) }
     if gates.contains(.tooFewReplicas) { return CommandError("NOREPLICAS Not enough good replicas to write.") }

@@ -8,6 +8,8 @@ extension Scripts {
     ("REPL_REPLICA", 2), ("REPL_ALL", 3), ("REDIS_VERSION_NUM", Double(CompatibleVersion.number)),
   ]
 
+  private static let logBytesMax: Int = 64 << 10
+
   func addLibrary() throws(LuaError) {
     let redis = try makeTableOfConstants()
     // Without the extra closure of `add`, since scripts call these two all the time.
@@ -28,6 +30,7 @@ extension Scripts {
     try add("sha1hex", to: redis) { scripts, lua, a throws(LuaError) in
       guard a.count == 1 else { throw try scripts.raise(&lua, "wrong number of arguments") }
       let isText = a[0].type == .string || a[0].type == .number
+      lua.chargeForText(a[0])
       return lua.give(a, try lua.makeString(Hex.text(SHA1.digest(isText ? Array(try lua.string(a, 0)) : []))))
     }
     try add("setresp", to: redis) { scripts, lua, a throws(LuaError) in
@@ -116,9 +119,10 @@ extension Scripts {
     var text: [UInt8] = []
     for i in 1..<a.count where a[i].type == .string || a[i].type == .number {
       if !text.isEmpty { text.append(UInt8(ascii: " ")) }
-      text += try lua.string(a, i)
+      // The log takes one line, however much a script passes.
+      text += try lua.string(a, i).prefix(max(0, Self.logBytesMax - text.count))
     }
-    run?.isHeard = true
+    run?.staysHere = true
     engine.scripting.onLog?(level, String(decoding: text, as: UTF8.self))
     return lua.give(a)
   }

@@ -23,12 +23,11 @@ package struct ScriptMemory: Sendable, Equatable {
       interpreterBytes = scripts.lua.memoryInUse
       scriptCount = scripts.cache.count
       scriptBytes = scripts.cache.sourceBytes + scriptCount * Self.entryBytes
-      functionCount = scripts.functionPlaces.count
+      functionCount = scripts.libraries.functionCount
     }
     guard scripting.hasLibraries else { return }
-    let sources = scripting.librarySources
-    libraryCount = sources.count
-    libraryBytes = sources.reduce(0) { $0 + $1.count } + functionCount * Self.entryBytes
+    (libraryCount, libraryBytes) = scripting.librarySizes
+    libraryBytes += functionCount * Self.entryBytes
   }
 }
 

@@ -39,10 +39,17 @@ struct ScriptReplyWriter {
     }
   }
 
-  func write(_ value: LuaValue, _ lua: inout LuaInterpreter, to reply: ReplyBuffer) {
+  func write(_ value: LuaValue, _ lua: inout LuaInterpreter, to reply: ReplyBuffer) throws(LuaError) {
     var outer: [Container] = []
+    var paid: Int = reply.count
     var current = begin(value, &lua, to: reply, depth: 0)
-    while var container = current {
+    // A muted buffer takes nothing more.
+    while var container = current, !reply.isMuted {
+      // A table can contain another one many times, so the script's limits apply here, too.
+      if reply.count &- paid >= 1024 {
+        try lua.spend(steps: (reply.count &- paid) / 8)
+        paid = reply.count
+      }
       guard let element = container.next(&lua) else {
         current = outer.popLast()
         continue
@@ -128,6 +135,7 @@ struct ScriptReplyWriter {
   }
 
   private func count(_ table: LuaValue, _ lua: inout LuaInterpreter) -> Int {
+    lua.chargeForWalk(table)
     var count = 0
     var position: UInt32 = 0
     while let pair = lua.next(table, after: position) {

@@ -115,10 +115,16 @@ package final class Scripting {
   /// The text of all function libraries, for files and replicas.
   package var librarySources: [[UInt8]] {
     guard let scripts else { return unread }
-    return scripts.libraries.map(\.source) + scripts.unusable + unread
+    return scripts.libraries.inOrder.map(\.source) + scripts.unusable + unread
   }
 
-  package var hasLibraries: Bool { !unread.isEmpty || scripts.map { !$0.libraries.isEmpty || !$0.unusable.isEmpty } ?? false }
+  /// The number of libraries, and the size of their texts.
+  var librarySizes: (count: Int, bytes: Int) {
+    let others: [[UInt8]] = (scripts?.unusable ?? []) + unread
+    return (others.count + (scripts?.libraries.count ?? 0), others.reduce(scripts?.libraries.sourceBytes ?? 0) { $0 + $1.count })
+  }
+
+  package var hasLibraries: Bool { !unread.isEmpty || scripts.map { $0.libraries.count > 0 || !$0.unusable.isEmpty } ?? false }
 
   /// Replaces all libraries by those of the loaded data.
   package func replaceLibraries(_ sources: [[UInt8]]) {

@@ -2,34 +2,23 @@ internal import TernLua
 
 /// Function libraries, for FUNCTION and FCALL.
 extension Scripts {
-  /// The names of functions ignore case.
-  func function(_ name: UnsafeRawBufferPointer) -> FunctionLibrary.Function? {
-    guard let place = functionPlaces[name.map(uppercased)] else { return nil }
-    return libraries[place.library].functions[place.function]
-  }
+  func function(_ name: UnsafeRawBufferPointer) -> FunctionLibrary.Function? { libraries.function(name) }
 
   /// Loads a library, and returns its name. After an error, nothing has changed.
   @discardableResult
   func load(_ source: [UInt8], replaces: Bool) throws(CommandError) -> [UInt8] {
     let header = try LibraryHeader(source)
-    let old = libraries.firstIndex { $0.name == header.name }
-    guard old == nil || replaces else {
+    guard replaces || !libraries.contains(header.name) else {
       throw CommandError("ERR Library '\(String(decoding: header.name, as: UTF8.self))' already exists")
     }
     let library = try compile(source, header)
     do throws(CommandError) {
-      try checkNames(of: [library], beside: libraries.indices.filter { $0 != old })
+      try checkNames(of: [library]) { $0 != header.name }
     } catch {
       release(library)
       throw error
     }
-    if let old {
-      release(libraries[old])
-      libraries[old] = library
-    } else {
-      libraries.append(library)
-    }
-    indexFunctions()
+    release(libraries.insert(library))
     return library.name
   }
 
@@ -41,21 +30,19 @@ extension Scripts {
     do throws(CommandError) {
       for source in sources {
         let header = try LibraryHeader(source)
-        if policy == .append, libraries.contains(where: { $0.name == header.name }) {
+        if policy == .append, libraries.contains(header.name) {
           throw CommandError("ERR Library \(String(decoding: header.name, as: UTF8.self)) already exists")
         }
         new.append(try compile(source, header))
       }
-      let names = Set(new.map(\.name))
-      let stay = policy == .flush ? [] : libraries.indices.filter { !names.contains(libraries[$0].name) }
-      try checkNames(of: new, beside: stay)
-      for i in libraries.indices where !stay.contains(i) { release(libraries[i]) }
-      libraries = stay.map { libraries[$0] } + new
+      let names: Set<[UInt8]> = Set(new.map(\.name))
+      try checkNames(of: new) { policy != .flush && !names.contains($0) }
     } catch {
       for library in new { release(library) }
       throw error
     }
-    indexFunctions()
+    for name in policy == .flush ? libraries.names : new.map(\.name) { release(libraries.remove(name)) }
+    for library in new { release(libraries.insert(library)) }
   }
 
   /// Throws if one of these cannot be loaded together with the others. Changes nothing.
@@ -69,7 +56,7 @@ extension Scripts {
         name = "'\(String(decoding: header.name, as: UTF8.self))'"
         if checked.contains(where: { $0.name == header.name }) { throw CommandError("ERR There are two of this name") }
         checked.append(try compile(source, header))
-        try checkNames(of: checked, beside: [])
+        try checkNames(of: checked) { _ in false }
       } catch {
         throw HostLibraries.unusable(name, error)
       }
@@ -81,32 +68,25 @@ extension Scripts {
       unusable.remove(at: index)
       return true
     }
-    guard let index = libraries.firstIndex(where: { $0.name == name }) else { return false }
-    release(libraries.remove(at: index))
-    indexFunctions()
+    guard let library: FunctionLibrary = libraries.remove(name) else { return false }
+    release(library)
     return true
   }
 
   func removeAllLibraries() {
-    for library in libraries { release(library) }
-    libraries = []
+    for library in libraries.inOrder { release(library) }
+    libraries = LoadedLibraries()
     unusable = []
-    indexFunctions()
   }
 
-  private func release(_ library: FunctionLibrary) { for function in library.functions { lua.release(function.reference) } }
+  private func release(_ library: FunctionLibrary?) { for function in library?.functions ?? [] { lua.release(function.reference) } }
 
-  private func indexFunctions() {
-    functionPlaces = [:]
-    for (i, library) in libraries.enumerated() {
-      for (j, function) in library.functions.enumerated() { functionPlaces[function.name.map(uppercased)] = (i, j) }
-    }
-  }
-
-  /// The name of a function must be unique among all libraries.
-  private func checkNames(of new: [FunctionLibrary], beside old: [Int]) throws(CommandError) {
-    var taken = Set(old.flatMap { libraries[$0].functions.map { $0.name.map(uppercased) } })
-    for function in new.flatMap(\.functions) where !taken.insert(function.name.map(uppercased)).inserted {
+  /// The name of a function must be unique among the new libraries and those that stay.
+  private func checkNames(of new: [FunctionLibrary], stays: (_ library: [UInt8]) -> Bool) throws(CommandError) {
+    var taken: Set<[UInt8]> = []
+    for function in new.flatMap(\.functions) {
+      let isTaken: Bool = libraries.library(ofFunction: function.name).map { stays($0.name) } ?? false
+      guard isTaken || !taken.insert(function.name.map(uppercased)).inserted else { continue }
       throw CommandError("ERR Function \(String(decoding: function.name, as: UTF8.self)) already exists")
     }
   }
@@ -129,6 +109,7 @@ extension Scripts {
       lua.finishRun()
     }
     do throws(LuaError) {
+      lua.expectSurvivors()
       try hideGlobals()
       lua.stepsLeft = Self.loadingStepsMax
       _ = try lua.run(code)
@@ -139,8 +120,10 @@ extension Scripts {
       do throws(LuaError) { try showGlobals() } catch { throw CommandError("ERR Error registering functions: not enough memory") }
       throw ScriptHeader.error("ERR Error registering functions: ", reason)
     }
-    guard let loading, !loading.functions.isEmpty else { throw CommandError("ERR No functions registered") }
-    return loading
+    guard var library: FunctionLibrary = loading, !library.functions.isEmpty else { throw CommandError("ERR No functions registered") }
+    lua.finishRun()
+    library.state = lua.watchState(of: library.functions.map(\.reference))
+    return library
   }
 
   /// Limits loading, during which all clients wait. Redis allows half a second.

@@ -20,15 +20,13 @@ final class Scripts {
   @exclusivity(unchecked) var stopReason: String?
   /// Libraries from files or replication that cannot be used here. They are still saved and replicated.
   @exclusivity(unchecked) var unusable: [[UInt8]] = []
-  @exclusivity(unchecked) var libraries: [FunctionLibrary] = []
-  /// By name in upper case.
-  @exclusivity(unchecked) var functionPlaces: [[UInt8]: (library: Int, function: Int)] = [:]
+  @exclusivity(unchecked) var libraries: LoadedLibraries = LoadedLibraries()
   /// The running script is being abandoned, and will start again on a snapshot.
   @exclusivity(unchecked) var isLeaving = false
   /// The next script must run here, however long it takes.
   @exclusivity(unchecked) var mustStay = false
   /// The state at the start of the last read-only script.
-  @exclusivity(unchecked) var carriedState: LuaCarriedState?
+  @exclusivity(unchecked) var beforeRead: (state: LuaCarriedState, hits: Int64, misses: Int64)?
   /// The library that is being loaded.
   @exclusivity(unchecked) var loading: FunctionLibrary?
   /// All globals, which are hidden while a library is loaded.
@@ -59,6 +57,8 @@ final class Scripts {
     } catch {
       throw CommandError("ERR scripts cannot run here: no memory for the script libraries")
     }
+    // A command's reply becomes a value of the script, so it has the same limit.
+    session.reply.cutsOff = { [unowned engine] bytes in bytes > engine.scripting.settings.bytesMax }
     lua.onPause = { [unowned self] in pause() }
     let all = lua.global("_G")
     var position: UInt32 = 0
@@ -144,6 +144,7 @@ final class Scripts {
       defer { end(call, engine) }
       let value: LuaValue
       do throws(LuaError) {
+        lua.expectSurvivors()
         let arguments = [try list(call, 3, keyCount), try list(call, 3 + keyCount, call.count - 3 - keyCount)]
         value = try lua.run(function.reference, arguments).first
       } catch {
@@ -173,7 +174,13 @@ final class Scripts {
       }
     }
     let engine = self.engine
-    ScriptReplyWriter(isRESP3: session.reply.isRESP3) { engine.statistics.noteError($0.code) }.write(value, &lua, to: call.reply)
+    let start: Int = call.reply.count
+    do throws(LuaError) {
+      try ScriptReplyWriter(isRESP3: session.reply.isRESP3) { engine.statistics.noteError($0.code) }.write(value, &lua, to: call.reply)
+    } catch {
+      call.reply.truncate(to: start)
+      throw failure(error)
+    }
   }
 
   private func list(_ call: Call, _ start: Int, _ count: Int) throws(LuaError) -> LuaValue {
@@ -201,7 +208,7 @@ final class Scripts {
     // FUNCTION LOAD may have set a lower limit.
     lua.limitRun(memory: scripting.settings.bytesMax)
     let isReadOnly = mustNotWrite || flags.contains(.noWrites)
-    if isReadOnly { carriedState = lua.carriedState }
+    if isReadOnly { beforeRead = (lua.carriedState, hot.pointee.hits, hot.pointee.misses) }
     // Holding the session would count references.
     Unmanaged.passUnretained(call.session)._withUnsafeGuaranteedRef { session.becomeAnother(of: $0) }
     let own = session.hot
@@ -224,7 +231,7 @@ final class Scripts {
     guard let run else { return }
     engine.endScript(ownsTransaction: run.ownsTransaction, isUndone: run.isUndone)
     call.session.hot.pointee.commandFlags |= session.hot.pointee.commandFlags
-    session.reply.removeAll()
+    session.reply.restore()
     engine.scripting.tookLong =
       run.pauses > 0 || engine.round.scriptedNanoseconds > Self.briefNanosecondsMax || lua.stepsSincePause() > Self.briefStepsMax
     if run.isBusy { engine.scripting.onLongScript?(.ends) }
@@ -288,8 +295,8 @@ struct ScriptRun {
   var isLogged = true
   /// Other clients get BUSY.
   var isBusy = false
-  /// The script has done more than read data, so it must not start again.
-  var isHeard = false
+  /// The script must not start again on a snapshot: it has done more than read data, or needs the variables of its library.
+  var staysHere = false
   /// See `Scripting.momentOfScript`.
   var moment: Int64?
 
@@ -304,7 +311,7 @@ extension Scripts {
   func source(of call: Call) -> [UInt8] {
     let word = call[1].buffer
     let name = call.command.pointee.fullName
-    if name.hasPrefix("fcall") { return function(word).map(library) ?? [] }
+    if name.hasPrefix("fcall") { return libraries.library(ofFunction: word)?.source ?? [] }
     return name.hasPrefix("evalsha") ? cache.find(sha1: word)?.source ?? [] : Array(word)
   }
 

@@ -32,7 +32,9 @@ extension Engine {
 
   /// - Parameter session: the reader, which differs from the call's session in a script
   func rememberKeys(of call: Call, for session: Session) {
-    guard let state = session.tracking, state.remembers, call.command.pointee.flags.contains(.readonly) else { return }
+    // A script may name keys that it does not read. Its commands come here one by one.
+    let flags: CommandFlags = call.command.pointee.flags
+    guard let state = session.tracking, state.remembers, flags.contains(.readonly), !flags.contains(.runsScript) else { return }
     let countBefore = tracking.keyCount
     for reference in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) {
       tracking.remember(call.bytes(reference.index), session.id)
