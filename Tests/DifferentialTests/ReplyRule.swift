@@ -44,6 +44,8 @@ enum ReplyRule: Equatable {
     "xpending": .times,
     // How many nodes a radix tree has is a matter of its making. Newer fields: 7.2.
     "xinfo|stream": .timesBut(["radix-tree-keys", "radix-tree-nodes"]), "xinfo|consumers": .skip("`inactive` came with 7.2"),
+    // Redis 7.0 gets these wrong after a trim.
+    "xinfo|groups": .timesBut(["lag", "entries-read"]),
     "scan": .scan, "sscan": .scan, "hscan": .scan, "zscan": .scan,
     "srandmember": .chosen(all: ["SMEMBERS"]), "hrandfield": .chosen(all: ["HGETALL"]),
     "zrandmember": .chosen(all: ["ZRANGE", "0", "-1", "WITHSCORES"]),

@@ -89,7 +89,7 @@ extension Pool {
     ["u8", "i8", "u1", "i5", "u16", "i32", "u4", "i64", "u63"], border: ["u64", "i65", "i0", "u0", "x8", "u", "", "i-1", "U8", "u8a"])
   static let fieldValue = Pool(["0", "1", "-1", "100", "255", "300", "-200"], border: integers)
   static let bit = Pool(["0", "1"], border: ["2", "-1", "a", "", "01"])
-  static let bitOperation = Pool(["AND", "OR", "XOR", "NOT"], border: ["", "NAND", "ANDOR", "not "])
+  static let bitOperation = Pool(["AND", "OR", "XOR", "NOT"], border: ["", "NAND", "ANDXOR", "not "])
   /// Timeouts in seconds: none, for ever, or an instant.
   static let timeout = Pool(["0", "0.01", "0"], border: ["-1", "abc", "", "nan", "inf", "1e400", "9223372036854775807", "-0.1", "1e16"])
   static let blockMilliseconds = Pool(["0", "10", "0"], border: ["-1", "abc", "", "9223372036854775807", "9223372036854775808", "1.5"])

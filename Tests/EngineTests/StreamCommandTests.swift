@@ -73,13 +73,14 @@ import Testing
 
   @Test func `a count of entries read that is at its end stays there`() {
     let engine = TestEngine()
-    engine.ask("XGROUP CREATE s g 0 MKSTREAM ENTRIESREAD 9223372036854775807")
+    engine.ask("XADD s 1-0 a 1")
+    engine.ask("XGROUP CREATE s g 1-0 ENTRIESREAD 9223372036854775807")
     engine.ask("XADD s 1-1 a 1")
     engine.ask("XREADGROUP GROUP g c STREAMS s >")
     #expect(engine.effects().last == "EXEC")
     #expect(
       engine.ask("XINFO GROUPS s")
-        == "[[name, g, consumers, 1, pending, 1, last-delivered-id, 1-1, entries-read, 9223372036854775807, lag, -9223372036854775806]]")
+        == "[[name, g, consumers, 1, pending, 1, last-delivered-id, 1-1, entries-read, 9223372036854775807, lag, 0]]")
   }
 
   // MARK: readers that wait

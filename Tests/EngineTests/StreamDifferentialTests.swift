@@ -173,6 +173,9 @@ import Testing
     }
   }
 
+  /// Redis 7.0 gets these wrong after a trim. `NewerCommandTests` checks them against the entries.
+  private static let corrected: Set<String> = ["lag", "entries-read"]
+
   /// Equal but for times, which two clocks read.
   private func agree(_ a: RESPValue, _ b: RESPValue, isTime: Bool = false) -> Bool {
     switch (a, b) {
@@ -180,7 +183,9 @@ import Testing
     case (.map(let x), .map(let y)):
       return x.count == y.count
         && zip(x, y).allSatisfy {
-          $0.key == $1.key && agree($0.value, $1.value, isTime: ["idle", "seen-time"].contains($0.key.text ?? ""))
+          let name: String = $0.key.text ?? ""
+          return $0.key == $1.key
+            && (Self.corrected.contains(name) || agree($0.value, $1.value, isTime: ["idle", "seen-time"].contains(name)))
         }
     case (.array(let x), .array(let y)):
       guard x.count == y.count else { return false }
@@ -188,7 +193,7 @@ import Testing
         let before = i > 0 ? x[i - 1].text ?? "" : ""
         // A pending entry: id, consumer, time, count; or id, time, count.
         let isPending = x.count == 4 && i == 2 || x.count == 3 && i == 1
-        return agree(x[i], y[i], isTime: isPending || ["idle", "seen-time"].contains(before))
+        return Self.corrected.contains(before) || agree(x[i], y[i], isTime: isPending || ["idle", "seen-time"].contains(before))
       }
     default: return a == b
     }

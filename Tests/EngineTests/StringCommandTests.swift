@@ -21,7 +21,8 @@ import Testing
       ("GETEX n PERSIST", []),
       ("GETEX n EXAT 1", ["DEL n"]), ("MSET x 1 y 2", ["MSET x 1 y 2"]), ("MSETNX z 1 y 2", []), ("MSETNX z 1 w 2", ["MSET z 1 w 2"]),
       ("GETDEL z", ["DEL z"]),
-      ("INCR x", ["INCRBY x 1"]), ("DECR x", ["INCRBY x -1"]), ("DECRBY x 5", ["INCRBY x -5"]), ("INCRBYFLOAT x 0.5", ["SET x -3.5"]),
+      ("INCR x", ["INCRBY x 1"]), ("DECR x", ["INCRBY x -1"]), ("DECRBY x 5", ["INCRBY x -5"]),
+      ("INCRBYFLOAT x 0.5", ["SET x -3.5 KEEPTTL"]),
       ("PEXPIRE x 1000", ["PEXPIREAT x \(t + 1000)"]), ("INCRBYFLOAT x 0.5", ["SET x -3 KEEPTTL"]), ("APPEND x ab", ["APPEND x ab"]),
       ("SETRANGE x 1 zz", ["SETRANGE x 1 zz"]), ("GET x", []), ("INCR x", []), ("GETDEL none", []),
     ]

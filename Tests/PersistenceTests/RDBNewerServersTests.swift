@@ -59,22 +59,25 @@ import Testing
     return record + tail + end
   }
 
-  @Test func `streams of Redis after 8 4 are the streams that they were`() throws {
+  @Test func `streams of Redis after 8 4 keep their producers and their released entries`() throws {
     let plain = try Self.keys(Self.stream(type: 21, group: [], end: []), version: "REDIS0012")
     // 100 s and 100 messages are remembered; one producer with one message; two counters.
     let producers: [UInt8] = [0x40, 100, 0x40, 100, 1, 2, 112, 49, 1, 2, 105, 49, 9, 1, 1, 0]
     let messages = try Self.keys(Self.stream(type: 26, group: [], end: producers), version: "REDIS0013")
-    let released = try Self.keys(Self.stream(type: 27, group: [0], end: [0, 0, 0, 0, 0]), version: "REDIS0014")
+    let defaults: [UInt8] = [0x40, 100, 0x40, 100, 0, 0, 0]
+    let same = try Self.keys(Self.stream(type: 27, group: [0], end: defaults), version: "REDIS0014")
     guard case .stream(let items) = plain.first?.value else { throw RedisServer.Failure(description: "\(plain)") }
     #expect(items.count == 6)
-    for keys in [messages, released] {
-      #expect(keys.count == 1)
-      #expect(keys.first?.value == .stream(items))
-    }
-    let refusal = RDBReaderTests.error(
-      RDBReaderTests.file(Self.stream(type: 27, group: [1] + Self.id, end: [0, 0, 0, 0, 0]), version: "REDIS0014"))
-    #expect(refusal?.code == .unsupportedType)
-    #expect(refusal?.message.contains("XNACK") == true)
+    #expect(same.map(\.value) == [.stream(items)])
+    let record: [UInt8] = StreamRecords.record(producer: "p1".utf8, message: "i1".utf8, id: StreamID(9, 1))
+    let group: RDBStreamItem = .group(name: StreamRecords.producersGroup, lastID: RDBStreamID(.max, .max), entriesRead: -1)
+    #expect(messages.map(\.value) == [.stream(items + [group, .consumer(name: record, seenAt: 0, activeAt: nil)])])
+    // The pending entry has no consumer, and is in the list of released ones.
+    var released: [UInt8] = Self.stream(type: 27, group: [], end: [])
+    released.removeLast(Self.id.count + 1)
+    released += [0, 1] + Self.id + defaults
+    let holder: RDBStreamItem = .consumer(name: StreamRecords.releasedConsumer, seenAt: 0, activeAt: nil)
+    #expect(try Self.keys(released, version: "REDIS0014").map(\.value) == [.stream(items.dropLast() + [holder] + items.suffix(1))])
   }
 
   @Test(

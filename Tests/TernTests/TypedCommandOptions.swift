@@ -103,6 +103,7 @@ struct TypedCommandOptions {
     let after = word.map { ", after: \($0)" } ?? ""
     switch argument.type {
     case .pureToken: return word.map { ".word(\($0), if: \(name))" } ?? ""
+    case .integer where name == "cursor": return ".cursor(cursor)"
     case .unixTime: return ".time(\(name)\(after), inMilliseconds: \("\(argument.name)".contains("milliseconds")))"
     case _ where argument.isMultiple && argument.isTokenRepeated: return ".parts(\(name)\(word.map { ", eachAfter: \($0)" } ?? ""))"
     case _ where argument.isMultiple && argument.isOptional: return ".parts(\(name)\(after))"

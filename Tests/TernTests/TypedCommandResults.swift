@@ -17,7 +17,7 @@ struct TypedCommandResult: Equatable {
       nil, "",
       """
       flushall flushdb hmset ltrim mset pfmerge psetex rename restore setex swapdb xsetid xgroup|setid lset xgroup|create function|delete
-      function|flush function|restore script|flush
+      function|flush function|restore script|flush xcfgset
       """
     ),
     ("Reply", "", "eval eval_ro evalsha evalsha_ro fcall fcall_ro"),
@@ -29,7 +29,7 @@ struct TypedCommandResult: Equatable {
       pfcount pttl publish renamenx rpush rpushx sadd scard sdiffstore setbit setnx setrange sinterstore sintercard sismember smove
       spublish srem strlen sunionstore touch ttl unlink xack xdel xlen xtrim zcard zcount zdiffstore zintercard zinterstore
       zlexcount zrangestore zrem zremrangebylex zremrangebyrank zremrangebyscore zunionstore hsetex pubsub|numpat xgroup|createconsumer
-      xgroup|delconsumer xgroup|destroy delifeq delex msetex
+      xgroup|delconsumer xgroup|destroy delifeq delex msetex xnack
       """
     ),
     ("Int?", ".asOptionalInteger()", "memory|usage object|refcount object|idletime object|freq"),

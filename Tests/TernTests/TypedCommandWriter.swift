@@ -26,7 +26,9 @@ enum TypedCommandWriter {
   static func isExposed(_ spec: CommandSpec, fullName: String) -> Bool {
     let top = fullName.split(separator: "|").first.map(String.init) ?? fullName
     guard subjects.contains(where: { $0.group == spec.group }), !Engine.notForHosts.contains(top) else { return false }
-    if !spec.flags.isDisjoint(with: [.admin, .protected]) || !spec.subcommands.isEmpty || fullName.hasSuffix("|help") { return false }
+    if !spec.flags.isDisjoint(with: [.admin, .protected, .systemCommand]) || !spec.subcommands.isEmpty || fullName.hasSuffix("|help") {
+      return false
+    }
     return (spec.group != .server || ofServer.contains(fullName)) && !aboutRunningScripts.contains(fullName)
   }
 
@@ -54,10 +56,21 @@ enum TypedCommandWriter {
 
   // MARK: arguments
 
+  /// Options that came after their method: another case of a public enum, or another label, would break programs.
+  private static let untyped: Set<String> = [
+    "bitop diff", "bitop diff1", "bitop andor", "bitop one", "zunion count", "zunionstore count", "zinter count", "zinterstore count",
+    "geosearch polygon", "geosearchstore polygon", "hsetex key-condition", "xadd idmp",
+  ]
+
+  private static func isUntyped(_ argument: CommandArgument, _ fullName: String) -> Bool {
+    untyped.contains("\(fullName) \(argument.name)")
+  }
+
   /// The arguments as valkey-swift groups them. Our table follows Redis's, which groups some differently.
   static func shaped(_ arguments: [CommandArgument], _ fullName: String) -> [CommandArgument] {
     var shaped: [CommandArgument] = []
-    for var argument in arguments {
+    for var argument in arguments where !isUntyped(argument, fullName) {
+      if case .oneOf(let options) = argument.type { argument.type = .oneOf(options.filter { !isUntyped($0, fullName) }) }
       // Without arguments there is nothing to query.
       if ["geohash", "geopos", "pfmerge"].contains(fullName) { argument.isOptional = false }
       if case .block(let parts) = argument.type {

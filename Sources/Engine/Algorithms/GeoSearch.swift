@@ -1,10 +1,11 @@
 internal import CTern
 
-/// A search area: a circle or a box around a point. The sides of a box run north-south and east-west.
+/// A search area: a circle, a box or a polygon around a point. The sides of a box run north-south and east-west.
 struct GeoArea {
   enum Shape {
     case circle(radius: Double)
     case box(width: Double, height: Double)
+    case polygon(GeoPolygon)
   }
   var centre: GeoPoint
   /// In `unit`s.
@@ -23,6 +24,7 @@ struct GeoArea {
       if GeoPoint.distance(fromLatitude: point.latitude, to: centre.latitude) > height * unit / 2 { return nil }
       if point.distance(to: GeoPoint(longitude: centre.longitude, latitude: point.latitude)) > width * unit / 2 { return nil }
       return centre.distance(to: point)
+    case .polygon(let polygon): return polygon.contains(point) ? centre.distance(to: point) : nil
     }
   }
 
@@ -36,11 +38,14 @@ struct GeoArea {
   }
 
   private var bounds: Bounds {
-    let (width, height): (Double, Double) =
-      switch shape {
-      case .circle(let radius): (unit * radius, unit * radius)
-      case .box(let width, let height): (unit * (width / 2), unit * (height / 2))
-      }
+    let (width, height): (Double, Double)
+    switch shape {
+    case .circle(let radius): (width, height) = (unit * radius, unit * radius)
+    case .box(let fullWidth, let fullHeight): (width, height) = (unit * (fullWidth / 2), unit * (fullHeight / 2))
+    case .polygon(let polygon):
+      let (low, high): (GeoPoint, GeoPoint) = polygon.corners
+      return Bounds(west: low.longitude, south: low.latitude, east: high.longitude, north: high.latitude)
+    }
     let north = GeoPoint.degrees(height / GeoPoint.earthRadius)
     // Meridians converge towards the poles, so the side that is nearer to a pole spans more degrees.
     let side = centre.latitude < 0 ? centre.latitude - north : centre.latitude + north
@@ -75,13 +80,16 @@ struct GeoArea {
       switch shape {
       case .circle(let radius): radius * unit
       case .box(let width, let height): (width / 2 * (width / 2) + height / 2 * (height / 2)).squareRoot() * unit
+      case .polygon(let polygon): polygon.vertices.reduce(0) { max($0, centre.distance(to: $1)) }
       }
     let bounds = self.bounds
     var steps = Self.steps(radius: radius, latitude: centre.latitude)
     var middle = GeoCell(centre, steps: steps)
-    if steps > 1, !Self.reaches(bounds, around: middle) {
+    while steps > 1, !Self.reaches(bounds, around: middle) {
       steps -= 1
       middle = GeoCell(centre, steps: steps)
+      // Only a polygon's radius can be too small by more than one step.
+      guard case .polygon = shape else { break }
     }
     var cells: [GeoCell] = []
     for (east, north) in [(0, 0), (0, 1), (0, -1), (1, 0), (-1, 0), (1, 1), (-1, 1), (1, -1), (-1, -1)] {

@@ -85,18 +85,10 @@ extension BitmapCommands {
   }
 
   static func combine(_ call: Call) throws(CommandError) {
-    let combination: BitCombination
-    if call.is(1, "AND") {
-      combination = .and
-    } else if call.is(1, "OR") {
-      combination = .or
-    } else if call.is(1, "XOR") {
-      combination = .xor
-    } else if call.is(1, "NOT") {
-      combination = .not
-      if call.count != 4 { throw CommandError("ERR BITOP NOT must be called with a single source key.") }
-    } else {
-      throw .syntax
+    guard let combination = BitCombination.allCases.first(where: { call.is(1, $0.name) }) else { throw .syntax }
+    if combination == .not, call.count != 4 { throw CommandError("ERR BITOP NOT must be called with a single source key.") }
+    if combination.comparesFirst, call.count < 5 {
+      throw CommandError("ERR BITOP \(combination.name) must be called with at least two source keys.")
     }
     let sources = call.keys(from: 3)
     call.reply.integer(try call.database.combineBits(combination, to: call.key(2), sources.count, sources.at))

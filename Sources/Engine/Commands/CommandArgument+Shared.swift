@@ -55,6 +55,7 @@ extension CommandArgument {
       CommandArgument("sum", .pureToken, token: "SUM"),
       CommandArgument("min", .pureToken, token: "MIN"),
       CommandArgument("max", .pureToken, token: "MAX"),
+      CommandArgument("count", .pureToken, token: "COUNT", since: "8.8.0"),
     ]), token: "AGGREGATE", optional: true)
 
   package static let withScores = CommandArgument("withscores", .pureToken, token: "WITHSCORES", optional: true)

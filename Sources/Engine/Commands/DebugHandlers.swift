@@ -1,6 +1,10 @@
 extension DebugCommands {
+  private static let showsKeys: [StaticString] = ["OBJECT", "DIGEST-VALUE", "LISTPACK", "QUICKLIST", "SDSLEN", "HTSTATS", "HTSTATS-KEY"]
+
   static func debug(_ call: Call) throws(CommandError) {
     if call.is(1, "HELP"), call.count == 2 { return help(call) }
+    // DIGEST is left out: it compares the copies of members, whatever their role is.
+    if Self.showsKeys.contains(where: { call.is(1, $0) }) { try call.showData() }
     if try inspect(call) { return }
     if try inspectTables(call) { return }
     if try change(call) { return }

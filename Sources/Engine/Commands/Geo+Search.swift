@@ -62,6 +62,20 @@ extension GeoCommands {
     request.shape = .box(width: width, height: height)
   }
 
+  /// Reads the number of vertices and their positions from `index` on. Returns the position of the next option.
+  private static func readPolygon(_ call: Call, _ index: Int, _ request: inout Request) throws(CommandError) -> Int {
+    let count: Int64 = try call.integer(index, or: CommandError("ERR invalid number of vertices"))
+    guard count >= 3, count <= (call.count - index - 1) / 2 else {
+      throw CommandError("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices")
+    }
+    var vertices: [GeoPoint] = []
+    for vertex in 0..<Int(count) { vertices.append(try point(call, index + 1 + 2 * vertex)) }
+    let polygon: GeoPolygon = GeoPolygon(vertices: vertices)
+    request.centre = polygon.centre
+    request.shape = .polygon(polygon)
+    return index + 1 + 2 * vertices.count
+  }
+
   /// The position of a member. A missing key is allowed, but a missing member is an error.
   private static func readMember(_ call: Call, _ index: Int, _ set: SortedSetView?, _ request: inout Request) throws(CommandError) {
     guard let set else {
@@ -131,6 +145,9 @@ extension GeoCommands {
 
   private static func readArea(_ call: Call, _ i: Int, _ set: SortedSetView?, _ request: inout Request) throws(CommandError) -> Int {
     let left = call.count - i - 1
+    // A polygon has its own centre.
+    if case .polygon? = request.shape { throw .syntax }
+    if call.is(i, "BYPOLYGON"), left >= 2, !request.hasCentre, request.shape == nil { return try readPolygon(call, i + 1, &request) }
     let isFromPoint = request.hasCentre && !request.isFromMember
     let isBox: Bool =
       switch request.shape {

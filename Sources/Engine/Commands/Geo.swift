@@ -107,6 +107,7 @@ package enum GeoCommands {
               CommandArgument("height", .double),
               .unit,
             ])),
+          .polygon,
         ])),
       .order,
       CommandArgument(
@@ -157,6 +158,7 @@ package enum GeoCommands {
               CommandArgument("height", .double),
               .unit,
             ])),
+          .polygon,
         ])),
       .order,
       CommandArgument(
@@ -168,4 +170,14 @@ package enum GeoCommands {
       CommandArgument("storedist", .pureToken, token: "STOREDIST", optional: true),
     ],
     handler: searchStore)
+}
+
+extension CommandArgument {
+  /// Without FROMMEMBER and FROMLONLAT.
+  fileprivate static let polygon: CommandArgument = CommandArgument(
+    "polygon",
+    .block([
+      CommandArgument("num-vertices", .integer, token: "BYPOLYGON"),
+      CommandArgument("vertex", .block([CommandArgument("longitude", .double), CommandArgument("latitude", .double)]), multiple: true),
+    ]), since: "9.0.0")
 }

@@ -22,35 +22,47 @@ extension HashCommands {
   }
 
   /// The position of the first field, after FIELDS and the number of fields, which must be correct.
-  static func firstField(_ call: Call, at index: Int, _ notPositive: StaticString) throws(CommandError) -> Int {
+  static func firstField(_ call: Call, at index: Int, end: Int? = nil, _ notPositive: StaticString) throws(CommandError) -> Int {
     guard index + 1 < call.count, call.is(index, "FIELDS") else {
       throw CommandError("ERR Mandatory argument FIELDS is missing or not at the right position")
     }
     let count = call[index + 1]
     guard let number = Decimal.parse(count.bytes, count.count), number >= 1 else { throw CommandError("\(notPositive)") }
-    guard number == Int64(call.count - index - 2) else {
+    guard number == Int64((end ?? call.count) - index - 2) else {
       throw CommandError("ERR The `numfields` parameter must match the number of arguments")
     }
     return index + 2
+  }
+
+  /// The position after the list that FIELDS begins at `index`; nil if there is no such list, or it is incomplete.
+  static func listEnd(_ call: Call, at index: Int, wordsEach: Int) -> Int? {
+    guard index + 1 < call.count, call.is(index, "FIELDS"), let number = Decimal.parse(call[index + 1].bytes, call[index + 1].count),
+      number >= 1, number <= (call.count - index - 2) / wordsEach
+    else { return nil }
+    return index + 2 + Int(number) * wordsEach
+  }
+
+  private static func expiryCondition(_ call: Call, _ index: Int) -> ExpiryCondition {
+    if call.is(index, "NX") { return .hasNone }
+    if call.is(index, "XX") { return .hasOne }
+    return call.is(index, "GT") ? .later : call.is(index, "LT") ? .earlier : []
   }
 
   private static func setExpiry(_ call: Call, _ form: Call.ExpiryForm) throws(CommandError) {
     let key = call.key(1)
     _ = try call.database.collectionForWrite(key, .hash)
     let time = try time(call, 2, form)
-    var condition: ExpiryCondition = []
-    if call.is(3, "NX") {
-      condition = .hasNone
-    } else if call.is(3, "XX") {
-      condition = .hasOne
-    } else if call.is(3, "GT") {
-      condition = .later
-    } else if call.is(3, "LT") {
-      condition = .earlier
+    var condition: ExpiryCondition = expiryCondition(call, 3)
+    let position: Int = condition.isEmpty ? 3 : 4
+    // Since Redis 8.4, the condition may follow the fields.
+    var end: Int = call.count
+    if condition.isEmpty, listEnd(call, at: position, wordsEach: 1) == call.count - 1 {
+      condition = expiryCondition(call, call.count - 1)
+      if !condition.isEmpty { end -= 1 }
     }
-    let first = try firstField(call, at: condition.isEmpty ? 3 : 4, "ERR Parameter `numFields` should be greater than 0")
-    call.reply.array(call.count - first)
-    try call.database.setFieldExpiry(key, at: time, if: condition, call.count - first, { call[first + $0].buffer }) {
+    let first = try firstField(call, at: position, end: end, "ERR Parameter `numFields` should be greater than 0")
+    call.reply.array(end - first)
+    try call.database.setFieldExpiry(key, at: time, if: condition, end - first, { call[first + $0].buffer }) {
       call.reply.integer($0.rawValue)
     }
   }

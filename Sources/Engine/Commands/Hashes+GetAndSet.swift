@@ -36,6 +36,9 @@ extension HashCommands {
     arguments: [
       .key,
       CommandArgument(
+        "key-condition", .oneOf([CommandArgument("nx", .pureToken, token: "NX"), CommandArgument("xx", .pureToken, token: "XX")]),
+        optional: true),
+      CommandArgument(
         "condition",
         .oneOf([
           CommandArgument("fnx", .pureToken, token: "FNX"),
@@ -57,11 +60,11 @@ extension HashCommands {
     ],
     handler: setAndExpire)
 
-  /// Writes the values of the fields from argument `first` on. None of them has expired.
-  private static func reply(_ call: Call, _ position: KeyTable.Position?, from first: Int) {
-    call.reply.array(call.count - first)
+  /// Writes the values of the fields at these positions. None of them has expired.
+  private static func reply(_ call: Call, _ position: KeyTable.Position?, _ fields: Range<Int>) {
+    call.reply.array(fields.count)
     let view = position.map { HashView($0.entry) }
-    for i in first..<call.count {
+    for i in fields {
       if let value = view?.field(call[i].buffer)?.value { call.reply.bulk(value) } else { call.reply.null() }
     }
   }
@@ -71,7 +74,7 @@ extension HashCommands {
     _ = try call.database.collectionForWrite(key, .hash)
     let first = try firstField(call, at: 2, "ERR Number of fields must be a positive integer")
     let count = call.count - first
-    reply(call, try call.database.hashForWrite(key, count) { call[first + $0].buffer }, from: first)
+    reply(call, try call.database.hashForWrite(key, count) { call[first + $0].buffer }, first..<first + count)
     _ = try call.database.removeFields(key, count) { call[first + $0].buffer }
   }
 
@@ -86,14 +89,17 @@ extension HashCommands {
   static func getAndExpire(_ call: Call) throws(CommandError) {
     let key = call.key(1)
     _ = try call.database.collectionForWrite(key, .hash)
-    let form = form(call, 2)
-    let persists = call.is(2, "PERSIST")
+    // The option comes before the fields, or after them.
+    let option: Int = listEnd(call, at: 2, wordsEach: 1) ?? 2
+    let form: Call.ExpiryForm? = option + 1 < call.count ? form(call, option) : nil
+    let persists: Bool = option < call.count && call.is(option, "PERSIST")
+    let optionWords: Int = form != nil ? 2 : persists ? 1 : 0
     var time: Int64?
-    if let form { time = try Self.time(call, 3, form) }
-    let first = try firstField(
-      call, at: form != nil ? 4 : persists ? 3 : 2, "ERR Number of fields must be a positive integer")
-    let count = call.count - first
-    reply(call, try call.database.hashForWrite(key, count) { call[first + $0].buffer }, from: first)
+    if let form { time = try Self.time(call, option + 1, form) }
+    let end: Int = option == 2 ? call.count : call.count - optionWords
+    let first = try firstField(call, at: option == 2 ? 2 + optionWords : 2, end: end, "ERR Number of fields must be a positive integer")
+    let count = end - first
+    reply(call, try call.database.hashForWrite(key, count) { call[first + $0].buffer }, first..<first + count)
     if let time {
       try call.database.setFieldExpiry(key, at: time, if: [], count, { call[first + $0].buffer }) { _ in }
     } else if persists {
@@ -105,9 +111,22 @@ extension HashCommands {
     var requiresFields: Bool?
     var keepsExpiry = false
     var time: Int64?
+    var requiresKey: Bool?
+    var pairs: Range<Int>?
     var i = 2
-    while i < call.count, !call.is(i, "FIELDS") {
-      if call.is(i, "FNX") || call.is(i, "FXX") {
+    while i < call.count {
+      if call.is(i, "FIELDS"), pairs == nil {
+        guard i + 3 < call.count else { throw .wrongArity("hsetex") }
+        guard let number = Decimal.parse(call[i + 1].bytes, call[i + 1].count), number >= 1, number <= Int64(Int32.max) else {
+          throw CommandError("ERR invalid number of fields")
+        }
+        guard let end = listEnd(call, at: i, wordsEach: 2) else { throw .wrongArity("hsetex") }
+        pairs = i + 2..<end
+        i = end - 1
+      } else if call.is(i, "NX") || call.is(i, "XX") {
+        guard requiresKey == nil else { throw .syntax }
+        requiresKey = call.is(i, "XX")
+      } else if call.is(i, "FNX") || call.is(i, "FXX") {
         if requiresFields != nil { throw CommandError("ERR Only one of FXX or FNX arguments can be specified") }
         requiresFields = call.is(i, "FXX")
       } else if call.is(i, "KEEPTTL") || form(call, i) != nil {
@@ -124,17 +143,13 @@ extension HashCommands {
       }
       i += 1
     }
-    guard i + 3 < call.count else { throw .wrongArity("hsetex") }
-    guard let number = Decimal.parse(call[i + 1].bytes, call[i + 1].count), number >= 1, number <= Int64(Int32.max) else {
-      throw CommandError("ERR invalid number of fields")
-    }
-    let first = i + 2
-    let count = Int(number)
-    guard count * 2 == call.count - first else { throw .wrongArity("hsetex") }
+    guard let pairs else { throw .wrongArity("hsetex") }
+    let (first, count): (Int, Int) = (pairs.lowerBound, pairs.count / 2)
 
     let key = call.key(1)
     let database = call.database
     let position = try database.hashForWrite(key, count) { call[first + $0 * 2].buffer }
+    if let requiresKey, requiresKey != (position != nil) { return call.reply.integer(0) }
     if let requiresFields {
       let view = position.map { HashView($0.entry) }
       for j in 0..<count where (view?.field(call[first + j * 2].buffer) != nil) != requiresFields { return call.reply.integer(0) }

@@ -32,8 +32,10 @@ extension SortedSetCommands {
         }
         i += 1 + count
       } else if joins, left >= 2, call.is(i, "AGGREGATE") {
-        guard call.is(i + 1, "SUM") || call.is(i + 1, "MIN") || call.is(i + 1, "MAX") else { throw .syntax }
-        request.aggregate = call.is(i + 1, "SUM") ? .sum : call.is(i + 1, "MIN") ? .min : .max
+        let counts: Bool = call.is(i + 1, "COUNT")
+        guard counts || call.is(i + 1, "SUM") || call.is(i + 1, "MIN") || call.is(i + 1, "MAX") else { throw .syntax }
+        request.aggregate = call.is(i + 1, "MIN") ? .min : call.is(i + 1, "MAX") ? .max : .sum
+        for k in 0..<count { request.sources[k].ignoresScores = counts }
         i += 2
       } else if purpose == .reply, call.is(i, "WITHSCORES") {
         request.withScores = true

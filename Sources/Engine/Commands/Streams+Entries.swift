@@ -8,6 +8,7 @@ extension StreamCommands {
     var limit: Int64?
     var references: StreamReferences?
     var makesStream = true
+    var producer: Producer?
     /// The position after the options.
     var end = 0
   }
@@ -47,7 +48,10 @@ extension StreamCommands {
       } else if options.references == nil, let references = references(call, i) {
         options.references = references
       } else if isAddition {
-        break loop
+        guard let producer = try Producer(call, i) else { break loop }
+        guard options.producer == nil else { throw CommandError("ERR syntax error, IDMP/IDMPAUTO specified multiple times") }
+        options.producer = producer
+        i = producer.message ?? producer.name
       } else {
         throw .syntax
       }
@@ -102,6 +106,23 @@ extension StreamCommands {
       if !isOpen, id == .zero { throw CommandError("ERR The ID specified in XADD must be greater than 0-0") }
       choice = isOpen ? .time(id.milliseconds) : .exact(id)
     }
+    let id: StreamID?
+    if let producer = options.producer {
+      id = try add(call, from: producer, first: first, choice: choice) { () throws(CommandError) in try addApart(call, options, choice) }
+    } else {
+      id = try addEntry(call, options, choice)
+    }
+    if let id { call.reply.streamID(id) } else { call.reply.null() }
+  }
+
+  @inline(never)
+  private static func addApart(_ call: Call, _ options: TrimOptions, _ choice: StreamIDChoice) throws(CommandError) -> StreamID? {
+    try addEntry(call, options, choice)
+  }
+
+  @inline(__always)
+  private static func addEntry(_ call: Call, _ options: TrimOptions, _ choice: StreamIDChoice) throws(CommandError) -> StreamID? {
+    let first = options.end + 1
     let trimsLater = options.references.map { $0 != .keep } ?? false
     let id = try call.database.addToStream(
       call.key(1), choice, makesStream: options.makesStream, trim: trimsLater ? nil : options.trim, pairs: (call.count - first) / 2
@@ -109,7 +130,7 @@ extension StreamCommands {
     if trimsLater, id != nil, let trim = options.trim, let references = options.references {
       _ = try call.database.trimStream(call.key(1), trim, references: references)
     }
-    if let id { call.reply.streamID(id) } else { call.reply.null() }
+    return id
   }
 
   static func trim(_ call: Call) throws(CommandError) {

@@ -132,8 +132,9 @@ extension StreamCommands {
     walk.forEach { item in
       call.reply.array(4)
       call.reply.streamID(item.id)
-      call.reply.bulk(group.consumer(at: item.owner)?.name ?? UnsafeRawBufferPointer(start: nil, count: 0))
-      call.reply.integer(max(0, call.engine.now &- item.deliveryTime))
+      let owner: UnsafeRawBufferPointer? = group.ownerName(of: item)
+      call.reply.bulk(owner ?? UnsafeRawBufferPointer(start: nil, count: 0))
+      call.reply.integer(owner == nil ? -1 : max(0, call.engine.now &- item.deliveryTime))
       call.reply.integer(Int64(bitPattern: item.deliveryCount))
     }
   }
@@ -152,9 +153,9 @@ extension StreamCommands {
     reply.streamID(first.id)
     reply.streamID(last.id)
     var busy = 0
-    group.forEachConsumer { if $0.pendingCount > 0 { busy += 1 } }
+    group.forEachShownConsumer { if $0.pendingCount > 0 { busy += 1 } }
     reply.array(busy)
-    group.forEachConsumer { consumer in
+    group.forEachShownConsumer { consumer in
       guard consumer.pendingCount > 0 else { return }
       reply.array(2)
       reply.bulk(consumer.name)

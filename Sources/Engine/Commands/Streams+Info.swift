@@ -18,7 +18,7 @@ extension StreamCommands {
         most = count < 0 ? 10 : Int(clamping: count)
       }
     }
-    reply.map(most == nil ? 10 : 9)
+    reply.map((most == nil ? 10 : 9) + (stream.producers == nil ? 0 : 4))
     field(reply, "length", Int64(clamping: stream.count))
     field(reply, "radix-tree-keys", Int64(stream.nodeCount))
     field(reply, "radix-tree-nodes", Int64(stream.radixTreeNodeCount))
@@ -26,14 +26,22 @@ extension StreamCommands {
     field(reply, "max-deleted-entry-id", stream.maxDeletedID)
     field(reply, "entries-added", Int64(bitPattern: stream.entriesAdded))
     field(reply, "recorded-first-entry-id", stream.firstID)
+    // Fields of Redis 8.6, only for a stream that has used the feature.
+    if stream.producers != nil {
+      let (settings, counts) = (call.database.idempotence(of: stream), call.database.rememberedCounts(of: stream))
+      field(reply, "idmp-duration", Int64(settings.seconds))
+      field(reply, "idmp-maxsize", Int64(settings.messagesMax))
+      field(reply, "pids-tracked", Int64(counts.producers))
+      field(reply, "iids-tracked", Int64(counts.messages))
+    }
     if let most {
       reply.bulk("entries")
       reply.streamEntries(stream, from: .zero, most: most)
       reply.bulk("groups")
-      reply.array(stream.groupCount)
-      stream.forEachGroup { fullGroup(reply, stream, $0, most: most > 0 ? most : .max) }
+      reply.array(stream.shownGroupCount)
+      stream.forEachShownGroup { fullGroup(reply, stream, $0, most: most > 0 ? most : .max) }
     } else {
-      field(reply, "groups", Int64(stream.groupCount))
+      field(reply, "groups", Int64(stream.shownGroupCount))
       reply.bulk("first-entry")
       if let entry = stream.firstEntry { reply.streamEntry(entry) } else { reply.null() }
       reply.bulk("last-entry")
@@ -58,13 +66,13 @@ extension StreamCommands {
       place = pending.next(at)
       reply.array(4)
       reply.streamID(item.id)
-      reply.bulk(group.consumer(at: item.owner)?.name ?? UnsafeRawBufferPointer(start: nil, count: 0))
+      reply.bulk(group.ownerName(of: item) ?? UnsafeRawBufferPointer(start: nil, count: 0))
       reply.integer(item.deliveryTime)
       reply.integer(Int64(bitPattern: item.deliveryCount))
     }
     reply.bulk("consumers")
-    reply.array(group.consumerCount)
-    group.forEachConsumer { fullConsumer(reply, group, $0, most: most) }
+    reply.array(group.shownConsumerCount)
+    group.forEachShownConsumer { fullConsumer(reply, group, $0, most: most) }
   }
 
   private static func fullConsumer(_ reply: ReplyBuffer, _ group: StreamGroupView, _ consumer: StreamConsumerView, most: Int) {
@@ -93,12 +101,12 @@ extension StreamCommands {
   static func infoGroups(_ call: Call) throws(CommandError) {
     let stream = try infoSubject(call)
     let reply = call.reply
-    reply.array(stream.groupCount)
-    stream.forEachGroup { group in
+    reply.array(stream.shownGroupCount)
+    stream.forEachShownGroup { group in
       reply.map(6)
       reply.bulk("name")
       reply.bulk(group.name)
-      field(reply, "consumers", Int64(group.consumerCount))
+      field(reply, "consumers", Int64(group.shownConsumerCount))
       field(reply, "pending", Int64(group.pendingCount))
       field(reply, "last-delivered-id", group.lastID)
       progress(reply, stream, group)
@@ -110,8 +118,8 @@ extension StreamCommands {
     guard let group = stream.group(call[3].buffer) else { throw .noGroup(call[3].buffer, of: call.key(2)) }
     let reply = call.reply
     let now = call.engine.now
-    reply.array(group.consumerCount)
-    group.forEachConsumer { consumer in
+    reply.array(group.shownConsumerCount)
+    group.forEachShownConsumer { consumer in
       reply.map(4)
       reply.bulk("name")
       reply.bulk(consumer.name)

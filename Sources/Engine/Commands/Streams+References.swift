@@ -9,7 +9,7 @@ extension StreamCommands {
       CommandArgument("acked", .pureToken, token: "ACKED"),
     ]), since: "8.2.0", optional: true)
 
-  private static let countedIDs = CommandArgument(
+  static let countedIDs = CommandArgument(
     "ids",
     .block([
       CommandArgument("numids", .integer),

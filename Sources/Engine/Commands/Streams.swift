@@ -2,7 +2,7 @@
 package enum StreamCommands {
   package static let all: [CommandSpec] = [
     xaddSpec, xlenSpec, xrangeSpec, xrevrangeSpec, xdelSpec, xtrimSpec, xsetidSpec, xreadSpec, xinfoSpec, xgroupSpec, xreadgroupSpec,
-    xackSpec, xpendingSpec, xclaimSpec, xautoclaimSpec, xdelexSpec, xackdelSpec,
+    xackSpec, xpendingSpec, xclaimSpec, xautoclaimSpec, xdelexSpec, xackdelSpec, xnackSpec, xcfgsetSpec, xidmprecordSpec,
   ]
 
   static let xaddSpec = CommandSpec(
@@ -18,6 +18,7 @@ package enum StreamCommands {
     arguments: [
       .key,
       CommandArgument("nomkstream", .pureToken, token: "NOMKSTREAM", since: "6.2.0", optional: true),
+      idempotenceArgument,
       CommandArgument(
         "trim",
         .block([

@@ -182,15 +182,7 @@ extension Database {
       guard let place = table.locate(destination.hash, destination.bytes, destination.count) else { return 0 }
       result = table.editableString(destination, at: place, count: length, access: accessClock)
     }
-    for (i, entry) in entries.enumerated() {
-      // NOT has only one string.
-      let step: BitString.Combination = i == 0 && combination != .not ? .copy : combination.step
-      if let entry {
-        entry.withStringBytes { BitString.combine(step, $0, into: result) }
-      } else {
-        BitString.combine(step, UnsafeRawBufferPointer(start: nil, count: 0), into: result)
-      }
-    }
+    combination.apply(to: entries, into: result)
     if isSource || length <= Self.bitsJoinedApartMax {
       table.setByteString(destination, at: position, UnsafeRawBufferPointer(result), isRaw: true, expiry: nil, access: accessClock)
       result.deallocate()
@@ -204,26 +196,5 @@ extension Database {
     if position == nil { added(destination) }
     changed(destination, .string, "set")
     return length
-  }
-}
-
-package enum BitCombination: Sendable {
-  case and, or, xor, not
-
-  var step: BitString.Combination {
-    switch self {
-    case .and: .and
-    case .or: .or
-    case .xor: .xor
-    case .not: .not
-    }
-  }
-  var name: StaticString {
-    switch self {
-    case .and: "AND"
-    case .or: "OR"
-    case .xor: "XOR"
-    case .not: "NOT"
-    }
   }
 }

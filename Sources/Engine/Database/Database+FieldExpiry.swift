@@ -40,7 +40,7 @@ extension Database {
       over.append(field(i))
     }
     guard !over.isEmpty else { return rest }
-    store(editor, key, at: rest)
+    store(&editor, key, at: rest)
     noteExpired(key, over.count, isEmpty: editor.count == 0) { over[$0] }
     return table.locate(key.hash, key.bytes, key.count)
   }
@@ -60,6 +60,7 @@ extension Database {
     var due: [[UInt8]] = []
     _ = editor.removeDue(horizon: horizon, limit: limit, segments: segments) { due.append(Array($0)) }
     // Does not count as access, since the expiry of fields must not make the hash look recently used.
+    editor = editor.withoutUnusedTimes
     table.setCollection(key, at: position, editor.layout, editor.block, access: position.entry.access)
     if !due.isEmpty {
       let flat = due.flatMap { $0 }
@@ -157,7 +158,7 @@ extension Database {
         body(.set)
       }
     }
-    store(editor, key, at: position)
+    store(&editor, key, at: position)
     if !updated.isEmpty {
       noteTimes(key)
       if effects.isRecording { recordExpiry(key, time, updated.count) { updated[$0] } }
@@ -196,7 +197,7 @@ extension Database {
       body(1)
     }
     guard !persisted.isEmpty else { return }
-    store(editor, key, at: position)
+    store(&editor, key, at: position)
     if effects.isRecording {
       effects.begin(index, 4 + persisted.count, "HPERSIST")
       effects.argument(key)

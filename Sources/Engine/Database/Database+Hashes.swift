@@ -5,7 +5,8 @@ extension Database {
 
   /// Stores an edited hash. `position` must still be valid.
   @inline(__always)
-  func store(_ editor: HashEditor, _ key: KeyView, at position: KeyTable.Position) {
+  func store(_ editor: inout HashEditor, _ key: KeyView, at position: KeyTable.Position) {
+    if editor.view.isTimed { editor = editor.withoutUnusedTimes }
     table.setCollection(key, at: position, editor.layout, editor.block, access: hot.pointee.accessClock)
   }
 
@@ -44,7 +45,7 @@ extension Database {
       let (field, value) = pair(i)
       if keepsExpiry ? editor.set(field, value, .keep) : editor.set(field, value) { fresh &+= 1 }
     }
-    put(editor, key, at: position)
+    put(&editor, key, at: position)
     if effects.isRecording {
       effects.begin(index, 2 + count * 2, "HSET")
       effects.argument(key)
@@ -75,8 +76,8 @@ extension Database {
   }
 
   @inline(__always)
-  func put(_ editor: HashEditor, _ key: KeyView, at position: KeyTable.Position?) {
-    if let position { return store(editor, key, at: position) }
+  func put(_ editor: inout HashEditor, _ key: KeyView, at position: KeyTable.Position?) {
+    if let position { return store(&editor, key, at: position) }
     table.insertCollection(key, editor.value, access: hot.pointee.accessClock)
     added(key)
   }
@@ -97,7 +98,7 @@ extension Database {
     var editor = hashEditor(position.entry)
     var removed = 0
     for i in 0..<count where editor.remove(field(i)) { removed &+= 1 }
-    store(editor, key, at: position)
+    store(&editor, key, at: position)
     guard removed > 0 else { return 0 }
     if effects.isRecording { recordRemoval(key, count, field) }
     hot.pointee.dirty &+= Int64(removed - 1)
@@ -141,7 +142,7 @@ extension Database {
       let count = digits.baseAddress.map { Decimal.write(sum, to: $0) } ?? 0
       _ = editor.set(field, UnsafeRawBufferPointer(rebasing: digits[..<count]), .keep)
     }
-    put(editor, key, at: position)
+    put(&editor, key, at: position)
     if effects.isRecording {
       effects.begin(index, 4, "HINCRBY")
       effects.argument(key)
@@ -174,7 +175,7 @@ extension Database {
     }
     var editor = position.map { hashEditor($0.entry) } ?? HashEditor(table.heap, byteHash, hot.pointee.limits)
     sum.withUnsafeBytes { _ = editor.set(field, $0, .keep) }
-    put(editor, key, at: position)
+    put(&editor, key, at: position)
     if effects.isRecording {
       effects.begin(index, 4, "HSET")
       effects.argument(key)

@@ -26,6 +26,8 @@ extension Database {
     fileprivate let members: Members
     fileprivate let block: Block?
     var weight = 1.0
+    /// AGGREGATE COUNT: every member counts with a score of 1.
+    var ignoresScores: Bool = false
 
     /// `entry` has a set or a sorted set.
     init(_ entry: Entry?) {
@@ -97,7 +99,7 @@ extension Database {
 
   @inline(__always)
   private func weighted(_ score: Double, _ source: ScoredSource) -> Double {
-    let product = score * source.weight
+    let product = source.ignoresScores ? source.weight : score * source.weight
     return product.isNaN ? 0 : product
   }
 
@@ -120,7 +122,7 @@ extension Database {
         for source in sources.dropFirst() {
           // A set that occurs twice need not be searched.
           guard let other = source.block == first.block ? ownScore : source.score(member) else { return true }
-          score = aggregate.join(score, other * source.weight)
+          score = aggregate.join(score, source.ignoresScores ? source.weight : other * source.weight)
         }
         return body(member, score)
       }

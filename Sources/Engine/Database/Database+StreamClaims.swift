@@ -51,7 +51,7 @@ extension Database {
       if let deliveryCount = claim.deliveryCount {
         item.deliveryCount = deliveryCount
       } else if !claim.isSilent {
-        item.deliveryCount &+= 1
+        item.countDelivery()
       }
       give(key, group, item, to: consumer, claimant.slot)
       isKnown = true
@@ -118,7 +118,7 @@ extension Database {
       if minIdleTime > 0, now &- item.deliveryTime < minIdleTime { continue }
       var claimed = item
       claimed.deliveryTime = now
-      if !isSilent { claimed.deliveryCount &+= 1 }
+      if !isSilent { claimed.countDelivery() }
       give(key, group, claimed, to: consumer, claimant.slot)
       isKnown = true
       body(entry)
@@ -143,9 +143,35 @@ extension Database {
       guard let entry = stream.view.entry(item.id) else { continue }
       var claimed = item
       claimed.deliveryTime = now
-      claimed.deliveryCount &+= 1
+      claimed.countDelivery()
       give(key, group, claimed, to: consumer, slot)
       body(entry, item)
+    }
+  }
+
+  /// Gives pending entries back to the group, and returns their number. They are logged as claims of `StreamRecords.releasedConsumer`.
+  ///
+  /// - Parameters:
+  ///   - isForced: also takes entries that are not pending
+  ///   - keepsDeleted: for Redis's stream. Otherwise a reference to a deleted entry is removed, as the logged claim does elsewhere.
+  ///   - deliveries: maps an entry's number of deliveries to the new one
+  func releaseFromStream(
+    _ key: KeyView, _ name: Name, _ ids: [StreamID], isForced: Bool, keepsDeleted: Bool, deliveries: (UInt64) -> UInt64
+  ) throws(CommandError) -> Int {
+    let (group, stream) = try groupForWrite(key, name)
+    return StreamRecords.releasedConsumer.withUnsafeBytes { consumer in
+      ids.count { id in
+        let pending: StreamGroupView.Pending? = group.view.pending(id)?.item
+        let exists: Bool = stream.view.entry(id) != nil
+        guard pending != nil || isForced && exists else { return false }
+        if let pending, !exists, !keepsDeleted {
+          forget(key, group, pending)
+        } else {
+          let item = StreamGroupView.Pending(id: id, deliveryTime: 0, deliveryCount: deliveries(pending?.deliveryCount ?? 0), owner: 0)
+          give(key, group, item, to: consumer, group.view.consumer(consumer)?.slot ?? group.addConsumer(consumer, seenTime: now))
+        }
+        return true
+      }
     }
   }
 
@@ -187,6 +213,11 @@ extension StreamView {
     keepOldest()
     return found
   }
+}
+
+extension StreamGroupView.Pending {
+  /// The greatest number marks an entry that XNACK FATAL has given up, and stays.
+  fileprivate mutating func countDelivery() { if deliveryCount != UInt64(Int64.max) { deliveryCount &+= 1 } }
 }
 
 extension StreamGroupView {

@@ -43,7 +43,7 @@ extension Database {
   /// Moves the group on to this entry, and updates its number of read entries if that is known.
   private func noteRead(_ id: StreamID, _ stream: StreamView, _ group: StreamGroupView) {
     guard id > group.lastID else { return }
-    if group.entriesRead != -1, !stream.mayHaveGaps(from: id) {
+    if group.entriesRead != -1, group.lastID >= stream.firstID, !stream.mayHaveGaps(from: group.lastID) {
       // The counter stops at its maximum, as an overflow could not be replicated.
       if group.entriesRead < .max { group.entriesRead += 1 }
     } else if stream.entriesAdded > 0 {

@@ -62,6 +62,7 @@ extension DumpCommands {
     guard ValuePayload.verify(payload, skippingChecksum: engine.settings.skipsChecksums) else {
       throw CommandError("ERR DUMP payload version or checksum are wrong")
     }
+    engine.statistics.checkedPayloads += 1
     let value: ValuePayload.Value
     do throws(ValuePayload.Refusal) {
       value = try ValuePayload.decode(payload, engine)

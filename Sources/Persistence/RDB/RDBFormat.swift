@@ -9,8 +9,8 @@ package enum RDBVersion {
   package static let redis = 1...9999
   /// The versions accepted after `VALKEY`, which has three digits.
   package static let valkey = 80...999
-  /// The versions that RESTORE accepts. Redis refuses payloads that are newer than itself.
-  package static func isOfPayload(_ version: Int) -> Bool { version <= 12 || version == valkey.lowerBound }
+  /// The versions that RESTORE accepts: Redis's up to 79 and Valkey's up to 99. As in files, the type of the value decides.
+  package static func isOfPayload(_ version: Int) -> Bool { version < 100 }
   /// A payload has no magic.
   static func isOfValkey(_ version: Int) -> Bool { version >= valkey.lowerBound }
   /// From here on a checksum follows the end.

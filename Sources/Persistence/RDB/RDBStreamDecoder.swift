@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// Reads a stream: its nodes, its state, its consumer groups.
 struct RDBStreamDecoder {
   private enum Stage {
@@ -9,10 +11,11 @@ struct RDBStreamDecoder {
     case consumers(UInt64, groups: UInt64)
     case owned(UInt64, consumers: UInt64, groups: UInt64)
     /// Entries that consumers have given back.
-    case released(groups: UInt64)
+    case releasedCount(groups: UInt64)
+    case released(UInt64, groups: UInt64)
     case producerSettings
     case producers(UInt64)
-    case produced(UInt64, producers: UInt64)
+    case produced(UInt64, by: [UInt8], producers: UInt64)
     case producerCounters
     case end
   }
@@ -26,6 +29,9 @@ struct RDBStreamDecoder {
   private var entries: UInt64 = 0
   /// Within a list of IDs that must ascend.
   private var lastPending: RDBStreamID?
+  private var hasRecords: Bool = false
+  /// The file came from Redis, but the stream had been in Tern before.
+  private var hasReservedGroup: Bool = false
 
   init(_ type: RDBType) { self.type = type }
 
@@ -105,12 +111,13 @@ struct RDBStreamDecoder {
       try ascend(id, "a consumer's pending entries", at: start, input)
       add(.owned(id: id), 0)
       stage = left == 1 ? nextConsumer(consumers - 1, groups) : .owned(left - 1, consumers: consumers, groups: groups)
-    case .released(let groups):
-      let start = input.offset
-      guard try input.length() == 0 else {
-        throw input.failure(.unsupportedType, at: start, "a group has entries that XNACK released, which is not supported")
-      }
-      stage = nextGroup(groups)
+    case .releasedCount(let groups):
+      let count: UInt64 = try input.length()
+      if count > 0 { add(.consumer(name: StreamRecords.releasedConsumer, seenAt: 0, activeAt: nil), 0) }
+      stage = count == 0 ? nextGroup(groups) : .released(count, groups: groups)
+    case .released(let left, let groups):
+      add(.owned(id: try RDBStreamDecoder.rawID(&input)), 0)
+      stage = left == 1 ? nextGroup(groups) : .released(left - 1, groups: groups)
     case .producerSettings, .producers, .produced, .producerCounters: try producers(&input)
     case .end: break
     }
@@ -119,32 +126,41 @@ struct RDBStreamDecoder {
   /// `consumers` of this group are left, and `groups` with this one.
   private func nextConsumer(_ consumers: UInt64, _ groups: UInt64) -> Stage {
     if consumers > 0 { return .consumers(consumers, groups: groups) }
-    return type == .streamListpacks5 ? .released(groups: groups) : nextGroup(groups)
+    return type == .streamListpacks5 ? .releasedCount(groups: groups) : nextGroup(groups)
   }
 
   private func nextGroup(_ groups: UInt64) -> Stage { groups > 1 ? .groups(groups - 1) : afterGroups }
   private var afterGroups: Stage { hasProducers ? .producerSettings : .end }
 
-  /// Messages that a producer need not send again (`XADD … IDMP`). Tern does not support them, so they are skipped.
+  /// The messages of `XADD … IDMP` become the records of a reserved group: see `StreamRecords`.
   private mutating func producers(_ input: inout RDBInput) throws(RDBStop) {
     switch stage {
     case .producerSettings:
-      // How long, and how many, are remembered.
-      for _ in 0..<2 { _ = try input.length() }
-      stage = .producers(try input.length())
+      let settings = StreamIdempotence(seconds: Int(clamping: try input.length()), messagesMax: Int(clamping: try input.length()))
+      let count: UInt64 = try input.length()
+      if settings != StreamIdempotence() { addRecord(StreamRecords.record(settings)) }
+      stage = .producers(count)
     case .producers(0): stage = .producerCounters
     case .producers(let left):
-      _ = try input.stringBytes()
-      stage = .produced(try input.length(), producers: left - 1)
-    case .produced(0, let producers): stage = .producers(producers)
-    case .produced(let left, let producers):
-      _ = try input.stringBytes()
-      _ = try RDBStreamDecoder.id(&input)
-      stage = .produced(left - 1, producers: producers)
+      let name: [UInt8] = try input.stringBytes()
+      stage = .produced(try input.length(), by: name, producers: left - 1)
+    case .produced(0, _, let producers): stage = .producers(producers)
+    case .produced(let left, let name, let producers):
+      let message: [UInt8] = try input.stringBytes()
+      addRecord(StreamRecords.record(producer: name, message: message, id: StreamID(try RDBStreamDecoder.id(&input))))
+      stage = .produced(left - 1, by: name, producers: producers)
     default:
       for _ in 0..<2 { _ = try input.length() }
       stage = .end
     }
+  }
+
+  private mutating func addRecord(_ record: [UInt8]) {
+    // A group cannot be continued after another one.
+    guard !hasReservedGroup else { return }
+    if !hasRecords { add(.group(name: StreamRecords.producersGroup, lastID: RDBStreamID(.max, .max), entriesRead: -1), 0) }
+    hasRecords = true
+    add(.consumer(name: record, seenAt: 0, activeAt: nil), record.count)
   }
 
   private mutating func ascend(_ id: RDBStreamID, _ what: StaticString, at start: Int, _ input: RDBInput) throws(RDBStop) {
@@ -215,6 +231,7 @@ struct RDBStreamDecoder {
       entriesRead = value
     }
     let pending = try input.length()
+    if name == StreamRecords.producersGroup { hasReservedGroup = true }
     add(.group(name: name, lastID: lastID, entriesRead: entriesRead), name.count)
     lastPending = nil
     stage = .pending(pending, groups: left)

@@ -256,6 +256,24 @@ struct HashEditor {
 
   // MARK: layouts
 
+  /// Replaces this editor. After the last expiry is gone the layout is plain again, so that files and replicas need no newer format.
+  var withoutUnusedTimes: HashEditor {
+    @inline(never) get {
+      guard view.isTimed, view.nextExpiry == nil else { return self }
+      var editor: HashEditor = self
+      editor.layout = view.isTree ? .tree : .flat
+      guard !view.isTree else { return editor }
+      var plain: ListpackBlock = ListpackBlock.create(heap, capacity: pack.listpack.byteCount)
+      view.forEachWhile { field, value, _ in
+        plain = plain.appending(heap, ListpackValue(field), ListpackValue(value))
+        return true
+      }
+      heap.discard(block, .sized)
+      editor.block = plain.block
+      return editor
+    }
+  }
+
   private mutating func makeTimed() {
     switch layout {
     case .tree:

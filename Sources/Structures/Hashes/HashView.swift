@@ -37,6 +37,7 @@ package struct HashView {
   /// No field expires before this; nil: none ever does.
   var nextExpiry: Int64? {
     if layout == Self.timedTree {
+      guard table.expiryCount > 0 else { return nil }
       let time = FieldTable(block).extra.load(as: Int64.self)
       return time == .max ? nil : time
     }

@@ -22,10 +22,10 @@ extension KeyTable {
     if !heap.isFrozen(entry.block) {
       entry.setValueBlock(block)
       if entry.layout != layout {
-        // The first field with an expiry makes a hash timed; it stays so.
+        // A hash is timed while one of its fields has an expiry.
         let wasTimed = entry.holdsTimedFields
         entry.setLayout(layout)
-        if !wasTimed, entry.holdsTimedFields { state.pointee.timedHashCount &+= 1 }
+        if wasTimed != entry.holdsTimedFields { state.pointee.timedHashCount &+= wasTimed ? -1 : 1 }
       }
       entry.access = access
       return

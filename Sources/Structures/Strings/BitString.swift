@@ -85,7 +85,7 @@ enum BitString {
     for i in 0..<bits { setBit(bytes, offset + i, value >> UInt64(bits - 1 - i) & 1 == 1) }
   }
 
-  enum Combination: Sendable { case copy, and, or, xor, not }
+  enum Combination: Sendable { case copy, and, or, xor, not, clear }
 
   /// Joins `part` into `result`, as long as the longest string; a part that is shorter counts as followed by zeros.
   static func combine(_ combination: Combination, _ part: UnsafeRawBufferPointer, into result: UnsafeMutableRawBufferPointer) {
@@ -98,6 +98,7 @@ enum BitString {
       case .or: join(source, into: target, count, |)
       case .xor: join(source, into: target, count, ^)
       case .not: join(source, into: target, count) { _, part in ~part }
+      case .clear: join(source, into: target, count) { $0 & ~$1 }
       }
     }
     guard count < result.count else { return }

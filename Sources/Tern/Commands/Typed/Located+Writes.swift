@@ -378,6 +378,10 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, group: some KeyspaceBytes, idSelector: XGROUPSETID.IdSelector, entriesread: Int? = nil,
     fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Void { Self.xgroupSetid(_:group:idSelector:entriesread:)(key, group, idSelector, entriesread).at(fileID, line) }
+  @_documentation(visibility: internal) public static func xnack(
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes], count: Int? = nil,
+    force: Bool = false, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == Int { Self.xnack(_:group:mode:ids:count:force:)(key, group, mode, ids, count, force).at(fileID, line) }
   @_documentation(visibility: internal) public static func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, minIdleTime: Int? = nil, noack: Bool = false, streams: XREADGROUP.Streams,
     fileID: StaticString = #fileID, line: UInt = #line
@@ -390,6 +394,9 @@ extension KeyspaceCommand {
   ) -> Self where Value == Bytes? {
     Self.xadd(_:nomkstream:trim:idSelector:data:)(key, nomkstream, trim, idSelector, data).at(fileID, line)
   }
+  @_documentation(visibility: internal) public static func xcfgset(
+    _ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == Void { Self.xcfgset(_:idmpDuration:idmpMaxsize:)(key, idmpDuration, idmpMaxsize).at(fileID, line) }
   @_documentation(visibility: internal) public static func xdel(
     _ key: some KeyspaceBytes, ids: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Int { Self.xdel(_:ids:)(key, ids).at(fileID, line) }

@@ -403,9 +403,8 @@ extension KeyspaceCommand {
   @_disfavoredOverload public static func hscan(
     _ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil, novalues: Bool = false
   ) -> Self where Value == ScanPage<HashFields> {
-    Self(.init("HSCAN").value(key).value(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT").word("NOVALUES", if: novalues)) {
-      try $0.asHashScanPage(hasValues: !novalues)
-    }
+    Self(.init("HSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT").word("NOVALUES", if: novalues))
+    { try $0.asHashScanPage(hasValues: !novalues) }
   }
   /// Sets fields of a hash. `HSET`.
   @_disfavoredOverload public static func hset(_ key: some KeyspaceBytes, data: [HSET.Data]) -> Self where Value == Int {

@@ -342,7 +342,7 @@ extension KeyspaceCommand {
   /// Walks over the keys in steps. `SCAN`.
   public static func scan(cursor: Int, pattern: Bytes? = nil, count: Int? = nil, type: Bytes? = nil) -> Self
   where Value == ScanPage<[Bytes]> {
-    Self(.init("SCAN").value(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT").part(type, after: "TYPE")) {
+    Self(.init("SCAN").cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT").part(type, after: "TYPE")) {
       try $0.asScanPage()
     }
   }

@@ -247,7 +247,7 @@ extension KeyspaceCommand {
   /// Walks over the members of a set in steps. `SSCAN`.
   @_disfavoredOverload public static func sscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
   where Value == ScanPage<[Bytes]> {
-    Self(.init("SSCAN").value(key).value(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) { try $0.asScanPage() }
+    Self(.init("SSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) { try $0.asScanPage() }
   }
   /// Returns the members that any of the sets has. `SUNION`.
   @_disfavoredOverload public static func sunion(keys: [some KeyspaceBytes]) -> Self where Value == [Bytes] {

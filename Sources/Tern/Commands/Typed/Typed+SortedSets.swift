@@ -346,7 +346,7 @@ extension KeyspaceCommand {
   /// Walks over the members of a sorted set in steps. `ZSCAN`.
   @_disfavoredOverload public static func zscan(_ key: some KeyspaceBytes, cursor: Int, pattern: Bytes? = nil, count: Int? = nil) -> Self
   where Value == ScanPage<[KeyspaceContent.Scored]> {
-    Self(.init("ZSCAN").value(key).value(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) { try $0.asScoredScanPage() }
+    Self(.init("ZSCAN").value(key).cursor(cursor).part(pattern, after: "MATCH").part(count, after: "COUNT")) { try $0.asScoredScanPage() }
   }
   /// Returns the score of a member. `ZSCORE`.
   @_disfavoredOverload public static func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) -> Self where Value == Double? {

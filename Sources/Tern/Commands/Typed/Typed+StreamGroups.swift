@@ -55,6 +55,19 @@ public enum XGROUPSETID {
   }
 }
 
+/// Options of `XNACK`.
+public enum XNACK {
+  /// One of `SILENT | FAIL | FATAL`.
+  public enum Mode: String, KeyspaceRequestWord, Hashable, Sendable {
+    /// `SILENT`
+    case silent = "SILENT"
+    /// `FAIL`
+    case fail = "FAIL"
+    /// `FATAL`
+    case fatal = "FATAL"
+  }
+}
+
 /// Options of `XPENDING`.
 public enum XPENDING {
   /// `[IDLE min-idle-time] start end count [consumer]`
@@ -222,6 +235,15 @@ extension KeyspaceWriting where Self: ~Copyable {
     throws(TernError)
   { try run(.xgroupSetid(key, group: group, idSelector: idSelector, entriesread: entriesread)) }
 
+  /// Gives pending entries back to their group.
+  ///
+  /// `XNACK`, since Redis 8.8.0. Complexity: O(log N) an id, N pending in the group.
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
+  @discardableResult public func xnack(
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes], count: Int? = nil,
+    force: Bool = false
+  ) throws(TernError) -> Int { try run(.xnack(key, group: group, mode: mode, ids: ids, count: count, force: force)) }
+
   /// Returns messages of streams to a group's consumer, and may wait for some.
   ///
   /// `XREADGROUP`, since Redis 5.0.0. Complexity: O(N) in the entries returned; with `CLAIM` also in what is pending in the group.
@@ -304,6 +326,11 @@ extension Leader {
   }
   /// Describes the consumer groups of a stream. `XINFO GROUPS`.
   public func xinfoGroups(_ key: some KeyspaceBytes) async throws -> [StreamGroupInfo] { try await run(.xinfoGroups(key)) }
+  /// Gives pending entries back to their group. `XNACK`.
+  @discardableResult public func xnack(
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes], count: Int? = nil,
+    force: Bool = false
+  ) async throws -> Int { try await run(.xnack(key, group: group, mode: mode, ids: ids, count: count, force: force)) }
   /// Lists the messages that a group has not acknowledged. `XPENDING`.
   public func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil) async throws -> StreamPending
   { try await run(.xpending(key, group: group, filters: filters)) }
@@ -383,6 +410,16 @@ extension KeyspaceCommand {
   /// Describes the consumer groups of a stream. `XINFO GROUPS`.
   @_disfavoredOverload public static func xinfoGroups(_ key: some KeyspaceBytes) -> Self where Value == [StreamGroupInfo] {
     Self(.init("XINFO").word("GROUPS").value(key)) { try $0.asStreamGroups() }
+  }
+  /// Gives pending entries back to their group. `XNACK`.
+  @_disfavoredOverload public static func xnack(
+    _ key: some KeyspaceBytes, group: some KeyspaceBytes, mode: XNACK.Mode, ids: [some KeyspaceBytes], count: Int? = nil,
+    force: Bool = false
+  ) -> Self where Value == Int {
+    Self(
+      .init("XNACK").value(key).value(group).part(mode).value(ids.count, after: "IDS").values(ids).part(count, after: "RETRYCOUNT").word(
+        "FORCE", if: force)
+    ) { try $0.asInteger() }
   }
   /// Lists the messages that a group has not acknowledged. `XPENDING`.
   @_disfavoredOverload public static func xpending(_ key: some KeyspaceBytes, group: some KeyspaceBytes, filters: XPENDING.Filters? = nil)

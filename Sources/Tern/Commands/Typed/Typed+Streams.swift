@@ -234,6 +234,14 @@ extension KeyspaceWriting where Self: ~Copyable {
     _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector, data: [XADD.Data]
   ) throws(TernError) -> Bytes? { try run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data)) }
 
+  /// Sets how long a stream remembers the messages of a producer, and how many.
+  ///
+  /// `XCFGSET`, since Redis 8.6.0. Complexity: O(1).
+  /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
+  public func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) throws(TernError) {
+    try run(.xcfgset(key, idmpDuration: idmpDuration, idmpMaxsize: idmpMaxsize))
+  }
+
   /// Removes entries of a stream.
   ///
   /// `XDEL`, since Redis 5.0.0. Complexity: O(1) an id.
@@ -283,6 +291,10 @@ extension Leader {
   @discardableResult public func xadd(
     _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector, data: [XADD.Data]
   ) async throws -> Bytes? { try await run(.xadd(key, nomkstream: nomkstream, trim: trim, idSelector: idSelector, data: data)) }
+  /// Sets how long a stream remembers the messages of a producer, and how many. `XCFGSET`.
+  public func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) async throws {
+    try await run(.xcfgset(key, idmpDuration: idmpDuration, idmpMaxsize: idmpMaxsize))
+  }
   /// Removes entries of a stream. `XDEL`.
   @discardableResult public func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) async throws -> Int {
     try await run(.xdel(key, ids: ids))
@@ -325,6 +337,11 @@ extension KeyspaceCommand {
     _ key: some KeyspaceBytes, nomkstream: Bool = false, trim: XADD.Trim? = nil, idSelector: XADD.IdSelector, data: [XADD.Data]
   ) -> Self where Value == Bytes? {
     Self(.init("XADD").value(key).word("NOMKSTREAM", if: nomkstream).part(trim).part(idSelector).parts(data)) { try $0.asOptionalBytes() }
+  }
+  /// Sets how long a stream remembers the messages of a producer, and how many. `XCFGSET`.
+  @_disfavoredOverload public static func xcfgset(_ key: some KeyspaceBytes, idmpDuration: Int? = nil, idmpMaxsize: Int? = nil) -> Self
+  where Value == Void {
+    Self(.init("XCFGSET").value(key).part(idmpDuration, after: "IDMP-DURATION").part(idmpMaxsize, after: "IDMP-MAXSIZE")) { _ in }
   }
   /// Removes entries of a stream. `XDEL`.
   @_disfavoredOverload public static func xdel(_ key: some KeyspaceBytes, ids: [some KeyspaceBytes]) -> Self where Value == Int {
