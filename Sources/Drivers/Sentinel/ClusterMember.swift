@@ -10,7 +10,6 @@ internal import TernSentinel
 final class ClusterMember: @unchecked Sendable {
   private unowned let node: NodeHost
   private let settings: ClusterSettings
-  private let configuration: Configuration
   private let sentinel: SentinelHost
   private let saved: ClusterBootstrap.View?
   private let decidesItself: Bool
@@ -32,7 +31,6 @@ final class ClusterMember: @unchecked Sendable {
     guard let settings = configuration.cluster else { return nil }
     self.node = node
     self.settings = settings
-    self.configuration = configuration
     decidesItself = configuration.ternDurability == .async
     let distance = settings.portDistance
     let own = Self.endpoint(settings.own)
@@ -47,7 +45,6 @@ final class ClusterMember: @unchecked Sendable {
     port.bind = configuration.bind
     port.bindSourceAddress = configuration.bindSourceAddress
     port.dir = configuration.dir
-    port.requirepass = configuration.requirepass
     port.protectedMode = configuration.protectedMode
     port.loglevel = configuration.loglevel
     port.ternSentinelState = .own
@@ -57,8 +54,6 @@ final class ClusterMember: @unchecked Sendable {
       name: settings.name, members: members, own: own, quorum: settings.quorum, downAfter: settings.downAfter,
       failoverTimeout: settings.failoverTimeout, sentinelPort: { $0 + distance })
     guard !watched.masters.isEmpty else { return nil }
-    watched.masters[0].settings.authPass = configuration.masterauth
-    watched.masters[0].settings.authUser = configuration.masteruser
     let declared = watched.masters
     try file.restore(into: &watched)
     watched.masters.removeAll { $0.name != settings.name }
@@ -77,7 +72,7 @@ final class ClusterMember: @unchecked Sendable {
     options.log = node.options.log
     options.environment = node.options.environment
     options.clock = node.clock
-    options.tls = node.options.tls
+    options.encryption.shared = node.security
     sentinel = SentinelHost(configuration: port, sentinel: watched, state: file, options: options, onExit: { _ in })
     // Members of a quorum wait for their sentinels, and report why these do not elect a leader.
     if !decidesItself {
@@ -89,6 +84,7 @@ final class ClusterMember: @unchecked Sendable {
 
   /// Opens the sentinel's port, starts monitoring, and begins to ask which node leads. Blocks.
   func start() throws(ListenError) {
+    node.mainLoop.executeAndWait { self.shareAccess() }
     let others = settings.members.filter { $0 != settings.own }
     if decidesItself, let first = others.first {
       let now = node.clock.wallMilliseconds()
@@ -98,6 +94,15 @@ final class ClusterMember: @unchecked Sendable {
       node.mainLoop.execute { self.ask() }
     }
     try sentinel.start()
+  }
+
+  /// Gives the sentinel the node's present users and passwords.
+  func shareAccess() {
+    guard !isOver else { return }
+    let admission: NodeCore.Admission = node.withCore { $0.admission }
+    sentinel.node.withCore { $0.adopt(admission) }
+    let (login, requirePass): ([[UInt8]]?, [UInt8]?) = (admission.configuration.memberLogin, admission.configuration.requirepass)
+    sentinel.laterEvent { $0.adopt(login: login, requirePass: requirePass, now: $1) }
   }
 
   /// Blocks until the sentinel has stopped.
@@ -120,15 +125,16 @@ final class ClusterMember: @unchecked Sendable {
       if left == 0 { self.take(bootstrap.decide(answers)) }
     }
     if others.isEmpty { return take(bootstrap.decide([])) }
+    let (login, requirePass): ([[UInt8]]?, [UInt8]?) = node.withCore { ($0.configuration.memberLogin, $0.configuration.requirepass) }
     for (i, other) in others.enumerated() {
       ask(
-        other, port: other.port + settings.portDistance, password: configuration.requirepass,
+        other, port: other.port + settings.portDistance, logins: [requirePass.map { [$0] }, login],
         [["SENTINEL", "MASTER", settings.name], ["SENTINEL", "GET-MASTER-ADDR-BY-NAME", settings.name]]
       ) {
         answers[i].view = $0.flatMap(Self.view)
         answered()
       }
-      ask(other, port: other.port, password: configuration.masterauth, [["INFO", "everything"]]) {
+      ask(other, port: other.port, logins: [login], [["INFO", "everything"]]) {
         answers[i].hasData = $0?.first.flatMap(Self.hasData)
         answered()
       }
@@ -136,10 +142,10 @@ final class ClusterMember: @unchecked Sendable {
   }
 
   private func ask(
-    _ other: InfoReport.Endpoint, port: Int, password: [UInt8]?, _ commands: [[String]], _ completion: @escaping ([RESPValue]?) -> Void
+    _ other: InfoReport.Endpoint, port: Int, logins: [[[UInt8]]?], _ commands: [[String]], _ completion: @escaping ([RESPValue]?) -> Void
   ) {
     PeerQuestion.ask(
-      commands, password: password, host: other.host, port: port, source: configuration.bindSourceAddress,
+      commands, logins: logins.compactMap(\.self), host: other.host, port: port, source: sentinel.sourceAddress,
       identity: node.security.linkIdentity, withinMilliseconds: Self.questionMilliseconds, on: node.mainLoop, completion)
   }
 
@@ -185,4 +191,9 @@ final class ClusterMember: @unchecked Sendable {
     }
     node.withCore { $0.clusterWait = nil }
   }
+}
+
+extension Configuration {
+  /// The words after AUTH for other members.
+  fileprivate var memberLogin: [[UInt8]]? { masterauth.map { (masteruser.map { [$0] } ?? []) + [$0] } }
 }

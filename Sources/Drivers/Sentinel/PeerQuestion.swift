@@ -11,12 +11,13 @@ final class PeerQuestion: @unchecked Sendable {
   private var isOver = false
 
   /// Call this on `loop`. `completion` is called there once, after this method has returned.
+  ///
+  /// - Parameter logins: the words after AUTH; the last one that succeeds counts
   static func ask(
-    _ commands: [[String]], password: [UInt8]?, host: String, port: Int, source: String?, identity: TLSClient?,
+    _ commands: [[String]], logins: [[[UInt8]]], host: String, port: Int, source: String?, identity: TLSClient?,
     withinMilliseconds limit: Int64, on loop: Reactor, _ completion: @escaping ([RESPValue]?) -> Void
   ) {
-    var requests = commands.map { $0.map { Array($0.utf8) } }
-    if let password { requests.insert([Array("AUTH".utf8), password], at: 0) }
+    let requests: [[[UInt8]]] = logins.map { [Array("AUTH".utf8)] + $0 } + commands.map { $0.map { Array($0.utf8) } }
     let question = PeerQuestion(requests.count) { completion($0.map { Array($0.suffix(commands.count)) }) }
     question.timeout = loop.schedule(inMilliseconds: limit) { question.finish(nil) }
     Connector.connect(loop, to: host, port: port, from: source, as: identity, withinMilliseconds: limit) {

@@ -1,4 +1,4 @@
-internal import TernEngine
+package import TernEngine
 package import TernNode
 package import TernSentinel
 
@@ -52,8 +52,12 @@ package final class SentinelHost: @unchecked Sendable {
     node = NodeHost(configuration: configuration, options: options)
     loop = node.mainLoop
     node.withCore { $0.engine.settings.serverMode = "sentinel" }
+    if state.keepsUsers { node.onUsersChanged = { [unowned self] in event { $0.save(now: $1) } } }
     node.onCommand = { [unowned self] sessionID, arguments in command(arguments, of: sessionID) }
   }
+
+  /// Those that a data node does not have.
+  package static var ownCommands: [CommandSpec] { SentinelCommands.all.filter { $0.flags.contains(.onlySentinel) } }
 
   package static func isExecutable(_ path: String) -> Bool { ConfigurationFiles.isExecutable(path) }
 
@@ -146,8 +150,9 @@ package final class SentinelHost: @unchecked Sendable {
   }
 
   private func persist(_ lines: [SentinelDirectiveLine]) {
+    let users: [[[UInt8]]]? = state.keepsUsers ? node.withCore { $0.engine.access.allLines } : nil
     node.inBackground { [self] in
-      let failure = state.write(lines) { node.log(.warning, $0) }
+      let failure = state.write(lines, users: users) { node.log(.warning, $0) }
       laterEvent { core, now in
         if let failure { core.persistFailed(reason: failure, now: now) } else { core.persisted(now: now) }
       }

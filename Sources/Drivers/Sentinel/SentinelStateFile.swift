@@ -39,6 +39,10 @@ package final class SentinelStateFile: Sendable {
     var leftover = Leftover.absent
     /// The lines of the configuration file as they were last read or written.
     var configured: [SentinelDirectiveLine] = []
+    /// The users that the configuration file describes, each as the words after `user`.
+    var configuredUsers: [[[UInt8]]] = []
+    /// nil unless the users are saved here, too.
+    var environment: ConfigurationEnvironment?
   }
 
   let own: String
@@ -91,6 +95,22 @@ package final class SentinelStateFile: Sendable {
     configuration.restore(saved, isCurrent: place == .own)
   }
 
+  /// Whether `write` takes users.
+  var keepsUsers: Bool { state.withLock { $0.environment != nil } }
+
+  /// Merges the users of an earlier run into the configuration, and saves users from now on. A change by ACL SETUSER or DELUSER stays until
+  /// the same user is changed in the configuration. With an `aclfile`, users are kept there instead.
+  package func restoreUsers(into configuration: inout Configuration, environment: ConfigurationEnvironment) throws(StartError) {
+    guard configuration.aclfile.isEmpty else { return }
+    let configured: [[[UInt8]]] = Self.usersFile(environment).access(of: configuration).allLines
+    state.withLock { ($0.configuredUsers, $0.environment) = (configured, environment) }
+    if let text = try read(), let users = SavedUsers(text: text).merged(into: configured) { configuration.users = users }
+  }
+
+  private static func usersFile(_ environment: ConfigurationEnvironment) -> ConfigurationFile {
+    ConfigurationFile(environment: environment, commands: SentinelCommands.all, isSentinel: true)
+  }
+
   /// A master that is described in an included file stays there: repeated in the including file, it would no longer follow the user's changes.
   private func leaveIncludedMasters(_ configuration: SentinelConfiguration) {
     guard fallsBack, case .configuration(let path) = place,
@@ -111,26 +131,35 @@ package final class SentinelStateFile: Sendable {
 
   /// Returns nil when the state is on disk, or an error. Blocks. Only one call at a time is allowed.
   ///
-  /// - Parameter warn: logs a line
-  func write(_ lines: [SentinelDirectiveLine], warn: (String) -> Void) -> String? {
-    guard case .configuration(let path) = place else { return writeOwn(lines) }
-    let text = { (old: [UInt8]) in SentinelConfiguration.rewritten(file: old, state: lines) }
+  /// - Parameters:
+  ///   - users: the words after `user`, for all users
+  ///   - warn: logs a line
+  func write(_ lines: [SentinelDirectiveLine], users: [[[UInt8]]]? = nil, warn: (String) -> Void) -> String? {
+    guard case .configuration(let path) = place else { return writeOwn(lines, users) }
+    let (configuredUsers, environment) = state.withLock { ($0.configuredUsers, $0.environment) }
+    func text(_ old: [UInt8]) throws(ConfigurationReason) -> [UInt8] {
+      let new: [UInt8] = SentinelConfiguration.rewritten(file: old, state: lines)
+      guard let users, users != configuredUsers, let environment else { return new }
+      return try Self.usersFile(environment).text(new, users: users)
+    }
     guard let failure = ConfigurationFiles.rewrite(path: path, files: files, text: text) else {
-      state.withLock { $0.configured = lines }
+      state.withLock { ($0.configured, $0.configuredUsers) = (lines, users ?? configuredUsers) }
       removeLeftover(warn)
       return nil
     }
     guard fallsBack else { return failure }
     // A failed write may leave a file, too.
     state.withLock { $0.leftover = $0.leftover == .absent ? .present : $0.leftover }
-    if let second = writeOwn(lines) { return "\(failure); \(second)" }
+    if let second = writeOwn(lines, users) { return "\(failure); \(second)" }
     state.withLock { $0.place = .own }
     warn("The configuration file can't be rewritten: \(failure). From now on the sentinel's state is in \(own)")
     return nil
   }
 
-  private func writeOwn(_ lines: [SentinelDirectiveLine]) -> String? {
-    let text = SentinelSavedState.text(state: lines, configured: state.withLock { $0.configured })
+  private func writeOwn(_ lines: [SentinelDirectiveLine], _ users: [[[UInt8]]]?) -> String? {
+    let (configured, configuredUsers) = state.withLock { ($0.configured, $0.configuredUsers) }
+    let saved: SavedUsers = SavedUsers(present: users ?? configuredUsers, configured: configuredUsers)
+    let text: [UInt8] = SentinelSavedState.text(state: lines, configured: configured) + saved.text
     // It contains passwords, even if others may read the configuration file.
     return ConfigurationFiles.rewrite(path: own, files: files, permissions: 0o600) { _ in text }
   }

@@ -6,8 +6,8 @@ package struct ServerAccess: Sendable {
   /// Nil: the default user.
   package var user: [UInt8]?
   package var password: [UInt8]?
-  /// For encrypted connections; nil: they are not encrypted.
-  package var identity: TLSClient?
+  /// Asked for each connection, as certificates are renewed; nil: it is not encrypted.
+  package var identity: @Sendable () -> TLSClient?
   /// The address of this end.
   package var source: String?
   /// As `CLIENT LIST` shows it.
@@ -20,7 +20,7 @@ package struct ServerAccess: Sendable {
     self.name = name
     self.user = user
     self.password = password
-    self.identity = identity
+    self.identity = { identity }
   }
 }
 
@@ -116,7 +116,7 @@ final class ServerLink: @unchecked Sendable {
   private func start(_ limit: Int64) {
     isStarted = true
     Connector.connect(
-      reactor, to: address.host, port: address.port, from: access.source, as: access.identity,
+      reactor, to: address.host, port: address.port, from: access.source, as: access.identity(),
       withinMilliseconds: min(limit, access.connectMilliseconds)
     ) { [self] in
       switch $0 {

@@ -31,7 +31,11 @@ final class ServerPool: @unchecked Sendable {
     self.reactor = reactor
     self.seeds = seeds
     var access: ServerAccess = access
-    access.identity?.aliases = seeds.map(\.host)
+    access.identity = { [identity = access.identity] in
+      var client: TLSClient? = identity()
+      client?.aliases = seeds.map(\.host)
+      return client
+    }
     self.access = access
     checkTime()
   }
@@ -96,9 +100,11 @@ final class ServerPool: @unchecked Sendable {
 
   private func take(_ reply: RESPValue, _ address: ServerAddress, _ others: [ServerAddress], _ problems: [String]) {
     if case .error = reply, let line = reply.text {
-      // `cluster-enabled no`; older versions and some others do not know the command.
-      if line.contains("cluster support disabled") || line.hasPrefix("ERR unknown command") { return finish(.success(.single(address))) }
-      return ask(others, problems + ["\(address): \(line)"])
+      if line.contains("cluster support disabled") { return finish(.success(.single(address))) }
+      guard Redirection(error: line, from: address) == nil, !line.hasPrefix("NOAUTH") else {
+        return ask(others, problems + ["\(address): \(line)"])
+      }
+      return askForMode(address, after: line, others, problems)
     }
     do throws(Malformed) {
       let found = try SlotMap(reply, from: address)
@@ -107,6 +113,17 @@ final class ServerPool: @unchecked Sendable {
       finish(.success(found))
     } catch {
       ask(others, problems + ["\(address): \(error)"])
+    }
+  }
+
+  /// Managed services forbid or remove CLUSTER. That only matters if the server is part of a cluster.
+  private func askForMode(_ address: ServerAddress, after refusal: String, _ others: [ServerAddress], _ problems: [String]) {
+    self.link(to: address).send(RESPCommand.encode("INFO", "cluster"), replies: 1, withinMilliseconds: Self.questionMilliseconds) {
+      [self] in
+      guard case .success(let replies) = $0, let reply = replies.first else { return ask(others, problems + ["\(address): \(refusal)"]) }
+      let isSingle: Bool = reply.isError ? refusal.hasPrefix("ERR unknown command") : reply.text?.contains("cluster_enabled:1") == false
+      if isSingle { return finish(.success(.single(address))) }
+      finish(.failure(ServerFailure(description: "\(address) forbids CLUSTER SLOTS, which a cluster needs: \(refusal)", isFinal: true)))
     }
   }
 

@@ -1,8 +1,10 @@
 /// Users as lines of a configuration file: `user alice on >secret ~app:* +@read`.
 extension AccessControl {
-  /// - Parameter lines: the words after `user`, starting with the name
+  /// - Parameters:
+  ///   - lines: the words after `user`, starting with the name
+  ///   - ignoresUnknown: for a sentinel, which has few of a node's commands
   /// - Returns: an error in Redis's words, if there is one
-  package func adopt(lines: [[[UInt8]]]) -> String? {
+  package func adopt(lines: [[[UInt8]]], ignoresUnknown: Bool = false) -> String? {
     for words in lines {
       guard let name = words.first else { continue }
       let shown = String(decoding: name, as: UTF8.self)
@@ -10,7 +12,7 @@ extension AccessControl {
       let (rules, unmatched) = Self.joinSelectors(Array(words.dropFirst()))
       guard unmatched == nil else { return "Error in user declaration '\(shown)': Unmatched parenthesis in selector definition." }
       var problem: AccessRuleProblem?
-      let rights = newRights(rules) { problem = problem ?? $0 }
+      let rights = newRights(rules) { if !ignoresUnknown || $0.error != .unknownCommand { problem = problem ?? $0 } }
       if let problem {
         // The error must not contain passwords, as it is logged.
         let isSecret = [UInt8(ascii: ">"), UInt8(ascii: "<")].contains(problem.rule.first)
@@ -28,8 +30,23 @@ extension AccessControl {
     let plain = AccessControl(table)
     plain.setDefaultPassword(requirepass)
     let users = sortedUsers.filter { $0 !== defaultUser || $0.line != plain.defaultUser.line }
-    return users.map { user in
-      [user.name] + user.rights.text.split(separator: UInt8(ascii: " ")).map(Array.init)
-    }
+    return users.map(\.words)
+  }
+
+  /// The words after `user` for each user.
+  package var allLines: [[[UInt8]]] { sortedUsers.map(\.words) }
+}
+
+extension User {
+  fileprivate var words: [[UInt8]] { [name] + rights.text.split(separator: UInt8(ascii: " ")).map(Array.init) }
+}
+
+extension Engine {
+  /// Makes the users those of another server, as far as this one has their commands. Connections of users who remain stay open.
+  package func copyUsers(_ lines: [[[UInt8]]]) {
+    let names: Set<[UInt8]> = Set(lines.compactMap(\.first))
+    for user in access.sortedUsers where !names.contains(user.name) { _ = access.remove(user.name) }
+    _ = access.adopt(lines: lines, ignoresUnknown: true)
+    accessHasChanged()
   }
 }

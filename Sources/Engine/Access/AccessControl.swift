@@ -10,6 +10,10 @@ package final class AccessControl {
   /// ACL SAVE and LOAD: the driver reads or writes the file. nil without a file.
   package var onFileCommand: ((Call, FileCommand) -> Void)?
 
+  /// Called after a user was added, changed or removed while the server runs.
+  package var onChange: (() -> Void)?
+  package var group: GroupAccess = GroupAccess()
+
   package enum FileCommand: Sendable {
     case save, load
   }

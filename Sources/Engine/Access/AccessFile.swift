@@ -12,7 +12,7 @@ package struct AccessFile {
     var errors = ""
     for (i, line) in text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated() {
       let words = line.split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: "\t") }.map(Array.init)
-      if words.isEmpty { continue }
+      if words.isEmpty || words[0].first == UInt8(ascii: "#") { continue }
       guard words.count >= 2, words[0] == Array("user".utf8) else {
         errors += "\(name):\(i + 1) should start with user keyword followed by the username. "
         continue

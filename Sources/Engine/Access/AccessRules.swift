@@ -21,6 +21,8 @@ package struct AccessRules {
       channels.allowAll(true)
     } else if rule.isWord("resetchannels") {
       channels.allowAll(false)
+    } else if rule.isWord("alldbs") {
+      // Valkey 9.1 writes this for every user. Its other rules about databases stay errors: ignoring one would grant too much.
     } else if rule.isWord("allcommands") {
       commands.allowAll(true)
     } else if rule.isWord("nocommands") {

@@ -22,6 +22,9 @@ package struct CommandRights {
     return words.contains { $0.elementsEqual(arguments[1].buffer.lazy.map(uppercased)) }
   }
 
+  /// The rules only add to nothing, so no command was forbidden on purpose.
+  var onlyGrants: Bool { !startsFromAll && rules.allSatisfy { $0.first == UInt8(ascii: "+") } }
+
   /// `-@all +get`, as in ACL GETUSER.
   package var text: [UInt8] {
     var text = Array((startsFromAll ? "+@all" : "-@all").utf8)

@@ -19,6 +19,7 @@ extension Engine {
   /// Applies changed rights of one user, or of all, to existing sessions. Clients that listen to a forbidden channel are disconnected, and
   /// so are those of removed users.
   package func accessHasChanged(for changed: User? = nil, caller: Session? = nil) {
+    access.onChange?()
     for session in sessionsInOrder {
       guard let user = session.user, changed == nil || user === changed else { continue }
       updateAccess(of: session)
@@ -29,7 +30,9 @@ extension Engine {
   private func mayListenOn(_ session: Session, _ user: User) -> Bool {
     SubscriptionKind.allCases.allSatisfy { kind in
       session.subscriptions[kind].count == 0
-        || session.subscriptions[kind].items.allSatisfy { user.mayListen(to: $0, isPattern: kind == .pattern) }
+        || session.subscriptions[kind].items.allSatisfy {
+          user.mayListen(to: $0, isPattern: kind == .pattern) || access.impliesListening(to: $0, user)
+        }
     }
   }
 
@@ -52,8 +55,10 @@ extension Engine {
   func accessRefusal(_ call: Call) -> CommandError? {
     // A replica sends only acknowledgements, and an error would end up in its replication stream.
     guard call.session.gates.contains(.restricted), !call.session.gates.contains(.replica), let user = call.session.user,
-      let denial = user.denial(of: call)
+      let denial = user.denial(of: call), !access.implies(call, user)
     else { return nil }
+    // The client's line in ACL LOG names this command.
+    call.session.lastCommand = call.command
     note(denial, call, user, call.session.gates.contains(.inMulti) ? .multi : .toplevel)
     return denial.error(user, call.command)
   }

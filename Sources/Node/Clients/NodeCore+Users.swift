@@ -6,13 +6,17 @@ extension NodeCore {
   func adoptUsers() {
     engine.access.setDefaultPassword(configuration.requirepass)
     // All lines are valid, or `Configuration.userProblem` would have prevented the start.
-    _ = engine.access.adopt(lines: configuration.users)
+    _ = engine.access.adopt(lines: configuration.users, ignoresUnknown: true)
+    engine.access.onChange = { [unowned self] in effects.append(.configurationChanged(["user"])) }
   }
 
   /// Settings for all users. Called at the start and after each CONFIG SET.
   func applyUserSettings() {
     engine.access.allowsNewUsersAllChannels = configuration.aclPubsubDefault == .allchannels
     engine.access.log.lengthMax = configuration.acllogMaxLen
+    guard !engine.access.group.isOfMemberSentinel else { return }
+    engine.access.group.memberUser = configuration.masteruser ?? AccessControl.defaultName
+    engine.access.group.hasOwnSentinels = !configuration.ternCluster.isEmpty
   }
 
   /// Logs a client in without a password if its certificate names a user (`tls-auth-clients-user`).
@@ -22,6 +26,25 @@ extension NodeCore {
     case .commonName: engine.logIn(session, asFirstOf: certificate.commonName.map { [$0] } ?? [])
     case .uri: engine.logIn(session, asFirstOf: certificate.uris)
     }
+  }
+
+  /// Who may use a node's port, and how.
+  package struct Admission: Sendable {
+    fileprivate let users: [[[UInt8]]]
+    fileprivate let group: GroupAccess
+    package let configuration: Configuration
+  }
+
+  package var admission: Admission {
+    Admission(users: engine.access.allLines, group: engine.access.groupOfSentinel, configuration: configuration)
+  }
+
+  /// For the port of a member's sentinel, which admits the users of its node.
+  package func adopt(_ admission: Admission) {
+    configuration.protectedMode = admission.configuration.protectedMode
+    configuration.tls = admission.configuration.tls
+    engine.access.group = admission.group
+    engine.copyUsers(admission.users)
   }
 
   /// CONFIG SET requirepass.

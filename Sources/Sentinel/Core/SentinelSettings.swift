@@ -2,7 +2,9 @@
 struct SentinelSettings: Sendable {
   let myID: String
   let port: Int
-  let requirePass: [UInt8]?
+  var requirePass: [UInt8]?
+  /// Of the node in this sentinel's process: the words after AUTH with which it logs in to other members. They are not saved.
+  var memberLogin: [[UInt8]]?
   /// The node in this sentinel's process.
   let ownNode: SentinelAddress?
   var announceIP: String?
