@@ -26,6 +26,15 @@ struct CoordinatedFailoverTests {
     #expect((0..<3).allSatisfy { !world.hasLogged($0, "+sdown") })
   }
 
+  @Test(arguments: [false, true]) func `a plain failover is a handover, unless the primary refuses`(refuses: Bool) {
+    var world: SentinelWorld = settled()
+    if refuses { world.nodes["10.0.1.0"]?.handoverRefusal = "ERR unknown command 'FAILOVER'" }
+    #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster") == SentinelCore.ok)
+    #expect(world.run(limit: 10_000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].currentAddress.ip == "10.0.1.1" } })
+    #expect(world.nodes["10.0.1.0"]?.received.contains { $0[0] == "FAILOVER" } == true)
+    #expect(world.nodes["10.0.1.1"]?.received.contains(["SLAVEOF", "NO", "ONE"]) == refuses)
+  }
+
   @Test func `a primary that refuses stays primary, and the reason is logged`() {
     var world = settled()
     world.nodes["10.0.1.0"]?.handoverRefusal = "ERR unknown command 'FAILOVER'"

@@ -11,7 +11,9 @@
 /// to be a primary, and the failover can only be completed.
 package struct Failover: Sendable {
   package let epoch: UInt64
-  let mode: FailoverMode
+  var mode: FailoverMode
+  /// A plain SENTINEL FAILOVER: if the primary does not hand over its role, a replica is promoted without it.
+  var fallsBack: Bool = false
   /// Only INFO that arrived later counts as recent.
   let startedAt: Int64
   /// The requested time for which the primary may hold back writes, in milliseconds.
@@ -93,7 +95,7 @@ package enum FailoverMode: Hashable, Sendable {
   /// The primary is up, but a member cannot follow any leader before it is fenced into a new epoch. If all data are equal, the primary
   /// stays.
   case inclusion
-  /// SENTINEL FAILOVER: the sentinels need not agree that the primary is down.
+  /// SENTINEL FAILOVER without the primary's help: the sentinels need not agree that it is down.
   case requested
   /// SENTINEL FAILOVER … COORDINATED: a healthy primary hands over its role.
   case coordinated

@@ -85,7 +85,7 @@ extension MonitoredGroup {
     // The address that the primary itself uses.
     let target = replicas[r].address
     guard send(["FAILOVER", "TO", target.host, "\(target.port)", "TIMEOUT", "\(pause)"], to: .primary, .handover, &context) else {
-      return abortFailover("-failover-abort-master-disconnected", because: "the master is disconnected", &context)
+      return giveUpHandover("-failover-abort-master-disconnected", because: "the master is disconnected", &context)
     }
     replicas[r].info.isWanted = true
   }
@@ -101,7 +101,7 @@ extension MonitoredGroup {
       // The replica may have been asked to take over, and stopped before it answered. The primary would continue to wait for it.
       if handover.restsUntil == nil { send(["FAILOVER", "ABORT"], to: .primary, .unattended(what: "FAILOVER ABORT"), &context) }
       let reason = isGone ? "the master is down" : isLate ? "the master did not hand over in time" : "the selected replica is down"
-      return abortFailover("-failover-abort-slave-timeout", because: reason, &context)
+      return giveUpHandover("-failover-abort-slave-timeout", because: reason, &context)
     }
     if let rest = handover.restsUntil {
       if now >= rest { orderHandover(to: r, handover, failover, &context) }
@@ -141,7 +141,7 @@ extension MonitoredGroup {
 
   private mutating func handoverFailed(_ handover: Handover, _ reason: String, isFinal: Bool, _ context: inout SentinelContext) {
     guard !isFinal, handover.attemptsLeft > 0 else {
-      return abortFailover("-failover-abort-handover-refused", because: reason, isShown: true, &context)
+      return giveUpHandover("-failover-abort-handover-refused", because: reason, isShown: true, &context)
     }
     context.log(.notice, "Master \(name) keeps accepting writes: \(reason). It is asked again in \(SentinelTiming.handoverRest) ms.")
     var handover = handover

@@ -10,18 +10,34 @@ extension MonitoredGroup {
     guard !isFailoverInProgress else { return .error(Array("INPROG Failover already in progress".utf8)) }
     guard context.currentEpoch < SentinelEpoch.max else { return SentinelCore.error("the epoch cannot be raised") }
     let isFencing = fences(context)
-    let mode: FailoverMode = option == "coordinated" ? .coordinated : option == "force" && isFencing ? .forced : .requested
+    // Without fencing, a primary that is passed by goes on acknowledging writes for seconds.
+    let triesHandover: Bool = option == nil && !isFencing && handoverObjection(context) == nil
+    let mode: FailoverMode = option == "coordinated" || triesHandover ? .coordinated : option == "force" && isFencing ? .forced : .requested
     if let error = isFencing ? fenceError(mode, &context) : selectionError(mode, &context) { return .error(Array(error.utf8)) }
     context.log(.warning, "Executing user requested FAILOVER of '\(name)'")
-    if !isFencing, mode == .requested, !primary.isSubjectivelyDown {
-      primary.down.isDown = true
-      primary.down.isByRequest = true
-      primary.down.since = context.now
-    }
+    if !isFencing, mode == .requested { assumeDown(context) }
     startFailover(mode, pause: pause, &context)
+    failover?.fallsBack = triesHandover
     if mode.needsVotes(fencing: isFencing) { askOthers(isForced: true, &context) }
     touch()
     return SentinelCore.ok
+  }
+
+  /// Ends a handover that has failed. A plain SENTINEL FAILOVER goes on without the primary, as in Redis.
+  mutating func giveUpHandover(_ type: String, because reason: String, isShown: Bool = false, _ context: inout SentinelContext) {
+    guard failover?.fallsBack == true else { return abortFailover(type, because: reason, isShown: isShown, &context) }
+    context.log(.warning, "Master \(name) did not hand over its role: \(reason). A replica is promoted without it; writes may be lost.")
+    failover?.mode = .requested
+    assumeDown(context)
+    enter(.selection, context)
+    touch()
+  }
+
+  private mutating func assumeDown(_ context: SentinelContext) {
+    guard !primary.isSubjectivelyDown else { return }
+    primary.down.isDown = true
+    primary.down.isByRequest = true
+    primary.down.since = context.now
   }
 
   private mutating func fenceError(_ mode: FailoverMode, _ context: inout SentinelContext) -> String? {

@@ -37,7 +37,7 @@ extension MonitoredGroup {
     if context.links[id]?.commands?.id == connection {
       context.links[id]?.commands?.isEstablished = true
       context.links[id]?.commands?.localHost = localHost
-      if let arguments = authentication(ref, context) { send(arguments, to: ref, .unattended(what: "AUTH"), &context) }
+      for arguments in authentication(ref, context) { send(arguments, to: ref, .unattended(what: "AUTH"), &context) }
       send(["CLIENT", "SETNAME", "\(clientName)-cmd"], to: ref, .unattended(what: "CLIENT SETNAME"), &context)
       if membership != nil, ref.isNode {
         let isSent = send(Self.unheldOrder, to: ref, .unattended(what: "CLIENT DURABILITY"), &context)
@@ -48,7 +48,7 @@ extension MonitoredGroup {
     } else {
       context.links[id]?.subscription?.isEstablished = true
       context.links[id]?.lastSubscriptionActivity = now
-      if let arguments = authentication(ref, context) { context.emit(.send(connection, arguments)) }
+      for arguments in authentication(ref, context) { context.emit(.send(connection, arguments)) }
       context.emit(.send(connection, encoded(["CLIENT", "SETNAME", "\(clientName)-pubsub"])))
       if membership != nil {
         context.links[id]?.subscription?.isUnheld = true
@@ -59,13 +59,21 @@ extension MonitoredGroup {
   }
 
   /// Primaries and replicas use the primary's password. Sentinels use their own, which by default is that of this sentinel's port.
-  private func authentication(_ ref: InstanceRef, _ context: SentinelContext) -> [[UInt8]]? {
+  ///
+  /// A member's sentinel logs in as its node does. Another member's sentinel gets both logins, since one of an earlier version knows only
+  /// the first, and a refused AUTH changes nothing.
+  private func authentication(_ ref: InstanceRef, _ context: SentinelContext) -> [[[UInt8]]] {
     let shared = context.settings
-    let (user, password) =
-      ref.isNode
-      ? (settings.authUser, settings.authPass)
-      : shared.sentinelPass == nil ? (nil, shared.requirePass) : (shared.sentinelUser, shared.sentinelPass)
-    return password.map { encoded(["AUTH"]) + (user.map { [$0] } ?? []) + [$0] }
+    func login(_ user: [UInt8]?, _ password: [UInt8]?) -> [[UInt8]]? { password.map { (user.map { [$0] } ?? []) + [$0] } }
+    let logins: [[[UInt8]]?] =
+      if ref.isNode {
+        [login(settings.authUser, settings.authPass) ?? shared.memberLogin]
+      } else if shared.sentinelPass != nil {
+        [login(shared.sentinelUser, shared.sentinelPass)]
+      } else {
+        [login(nil, shared.requirePass), shared.memberLogin == login(nil, shared.requirePass) ? nil : shared.memberLogin]
+      }
+    return logins.compactMap { $0.map { encoded(["AUTH"]) + $0 } }
   }
 
   // MARK: sending
