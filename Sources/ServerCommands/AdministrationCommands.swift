@@ -4,7 +4,7 @@ package import TernEngine
 /// Work in proportion to the data or to the number of clients belongs in the engine.
 package enum AdministrationCommands {
   package static let all: [CommandSpec] = [
-    ClientCommands.all, IntrospectionCommands.all, AccessCommands.all, SlowlogCommands.all, LatencyCommands.all,
+    ClientCommands.all, IntrospectionCommands.all, AccessCommands.all, SlowlogCommands.all, CommandLogCommands.all, LatencyCommands.all,
     ClusterCommands.all, ModuleCommands.all, LolwutCommands.all,
   ].flatMap(\.self)
 }

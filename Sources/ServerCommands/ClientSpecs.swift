@@ -193,7 +193,7 @@ enum ClientCommands {
           ],
           handler: setinfo),
         CommandSpec(
-          "NO-TOUCH", arity: 3, flags: [.noScript, .loading, .stale, .sentinel], categories: [.connection],
+          "NO-TOUCH", arity: 3, flags: [.noScript, .loading, .stale], categories: [.connection],
           group: .connection, since: "7.2.0", summary: "Says whether this connection's commands count as accesses to the keys they read.",
           complexity: "O(1)",
           arguments: [

@@ -7,7 +7,7 @@ struct CountingTests {
   private func info(_ engine: Engine) -> [String: String] {
     var info = InfoBuilder()
     EngineInfo.memory(engine, EngineInfo.Process(), into: &info)
-    EngineInfo.keyspace(engine, into: &info)
+    EngineInfo.keyspace(engine, engine.keyCounts, into: &info)
     var fields: [String: String] = [:]
     for line in info.text.split(separator: "\r\n") {
       let parts = line.split(separator: ":", maxSplits: 1)

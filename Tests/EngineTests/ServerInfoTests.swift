@@ -37,7 +37,7 @@ struct ServerInfoTests {
       ("clients", { EngineInfo.clients(engine, process, into: &$0) }), ("memory", { EngineInfo.memory(engine, process, into: &$0) }),
       ("stats", { EngineInfo.stats(engine, process, into: &$0) }), ("modules", { EngineInfo.modules(into: &$0) }),
       ("errorstats", { EngineInfo.errorstats(engine, into: &$0) }), ("cluster", { EngineInfo.cluster(into: &$0) }),
-      ("keyspace", { EngineInfo.keyspace(engine, into: &$0) }),
+      ("keyspace", { EngineInfo.keyspace(engine, engine.keyCounts, into: &$0) }),
     ]
     // Fields of Redis 7.2 and 7.4.
     let newer: Set = [

@@ -155,14 +155,14 @@ struct ServerSessionTests {
     server.engine.gates.insert(.timed)
     for i in 0..<23 {
       client.send("ECHO", "\(i)")
-      let shown = server.engine.slowlog.items.map { String(decoding: $0.arguments[1], as: UTF8.self) }
+      let shown = server.engine.commandLogs.slow.items.map { String(decoding: $0.arguments[1], as: UTF8.self) }
       #expect(shown == (max(0, i - 4)...i).reversed().map(String.init))
     }
-    server.engine.slowlog.trim(to: 2)
-    server.engine.slowlog.trim(to: 5)
-    #expect(server.engine.slowlog.items.map(\.id) == [22, 21])
-    server.engine.slowlog.trim(to: 0)
-    #expect(server.engine.slowlog.items.isEmpty)
+    server.engine.commandLogs.slow.trim(to: 2)
+    server.engine.commandLogs.slow.trim(to: 5)
+    #expect(server.engine.commandLogs.slow.items.map(\.id) == [22, 21])
+    server.engine.commandLogs.slow.trim(to: 0)
+    #expect(server.engine.commandLogs.slow.items.isEmpty)
   }
 
   @Test func `CLIENT LIST ID shows those asked for in that order, and no loader`() {
@@ -228,9 +228,9 @@ struct ServerSessionTests {
     client.send("CLIENT", "SETNAME", "n")
     #expect(client.send("DEBUG", "SLEEP", "0.5") == okReply)
     client.send("CLIENT", "LIST")
-    #expect(server.engine.slowlog.items.count == 1)
-    let item = try #require(server.engine.slowlog.items.first)
-    #expect(item.microseconds >= 500_000)
+    #expect(server.engine.commandLogs.slow.items.count == 1)
+    let item = try #require(server.engine.commandLogs.slow.items.first)
+    #expect(item.amount >= 500_000)
     #expect(item.arguments.map { String(decoding: $0, as: UTF8.self) } == ["DEBUG", "SLEEP", "0.5"])
     #expect(item.address == "127.0.0.1:5")
     #expect(item.name == Array("n".utf8))

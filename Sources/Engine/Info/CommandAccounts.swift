@@ -17,7 +17,7 @@ extension Engine {
     guard settings.slowlogMicroseconds >= 0, nanoseconds >= settings.slowlogMicroseconds &* 1000,
       !record.pointee.flags.contains(.skipSlowlog)
     else { return }
-    slowlog.add(call, microseconds: nanoseconds / 1000, time: now / 1000, lengthMax: settings.slowlogLengthMax)
+    commandLogs.slow.add(call, amount: nanoseconds / 1000, time: now / 1000, lengthMax: settings.slowlogLengthMax)
   }
 
   func keepUnfinished(_ call: Call, _ nanoseconds: Int64) {

@@ -100,15 +100,31 @@ package enum EngineInfo {
     info.field("cluster_enabled", 0)
   }
 
-  package static func keyspace(_ engine: Engine, into info: inout InfoBuilder) {
+  package static func keyspace(_ engine: Engine, _ counts: [KeyCounts], into info: inout InfoBuilder) {
     info.section("Keyspace")
-    for index in 0..<engine.databaseCount {
-      let database = engine.database(index)
-      guard database.count > 0 else { continue }
-      var line = "keys=\(database.count),expires=\(database.expiryCount),avg_ttl=\(database.averageTTL())"
+    for count in counts {
+      var line =
+        "keys=\(count.keys),expires=\(count.expiring),avg_ttl=\(count.expiring > 0 ? engine.database(count.database).averageTTL() : 0)"
       // A field of Redis 7.4. It is omitted while it is 0, as some parsers expect exactly three fields.
-      if database.timedHashCount > 0 { line += ",subexpiry=\(database.timedHashCount)" }
-      info.field("db\(index)", line)
+      if count.timedHashes > 0 { line += ",subexpiry=\(count.timedHashes)" }
+      info.field("db\(count.database)", line)
+    }
+  }
+}
+
+/// The numbers of keys in a database.
+package struct KeyCounts: Sendable {
+  let database: Int
+  let keys: Int
+  let expiring: Int
+  let timedHashes: Int
+}
+
+extension Engine {
+  /// Of the databases that have keys.
+  package var keyCounts: [KeyCounts] {
+    tables.indices.filter { tables[$0].count > 0 }.map {
+      KeyCounts(database: $0, keys: tables[$0].count, expiring: tables[$0].expiryCount, timedHashes: tables[$0].timedHashCount)
     }
   }
 }

@@ -1,10 +1,11 @@
-/// The slow commands, newest first.
-package struct Slowlog {
+/// The commands that were slow, or large, newest first.
+package struct CommandLog {
   package struct Item {
     package let id: Int64
     /// Seconds since 1970.
     package let time: Int64
-    package let microseconds: Int64
+    /// Microseconds, or bytes.
+    package let amount: Int64
     package let arguments: [[UInt8]]
     package let address: String
     package let name: [UInt8]
@@ -20,24 +21,24 @@ package struct Slowlog {
   private var nextID: Int64 = 0
 
   /// As in Redis, up to 32 arguments with 128 bytes each are stored.
-  mutating func add(_ call: Call, microseconds: Int64, time: Int64, lengthMax: Int) {
+  mutating func add(_ call: Call, amount: Int64, time: Int64, lengthMax: Int) {
     guard lengthMax > 0 else { return reset() }
     var arguments: [[UInt8]] = []
-    for i in 0..<min(call.count, Slowlog.argumentsMax) {
+    for i in 0..<min(call.count, Self.argumentsMax) {
       if call.engine.isSecret(call, i) {
         arguments.append(Array("(redacted)".utf8))
-      } else if i == Slowlog.argumentsMax - 1, call.count > Slowlog.argumentsMax {
-        arguments.append(Array("... (\(call.count - Slowlog.argumentsMax + 1) more arguments)".utf8))
-      } else if call[i].count > Slowlog.argumentBytesMax {
-        let more = "... (\(call[i].count - Slowlog.argumentBytesMax) more bytes)"
-        arguments.append(Array(call[i].buffer.prefix(Slowlog.argumentBytesMax)) + Array(more.utf8))
+      } else if i == Self.argumentsMax - 1, call.count > Self.argumentsMax {
+        arguments.append(Array("... (\(call.count - Self.argumentsMax + 1) more arguments)".utf8))
+      } else if call[i].count > Self.argumentBytesMax {
+        let more = "... (\(call[i].count - Self.argumentBytesMax) more bytes)"
+        arguments.append(Array(call[i].buffer.prefix(Self.argumentBytesMax)) + Array(more.utf8))
       } else {
         arguments.append(call.bytes(i))
       }
     }
     stored.append(
       Item(
-        id: nextID, time: time, microseconds: microseconds, arguments: arguments, address: call.session.address, name: call.session.name))
+        id: nextID, time: time, amount: amount, arguments: arguments, address: call.session.address, name: call.session.name))
     nextID += 1
     trim(to: lengthMax)
   }
