@@ -13,6 +13,12 @@ final class Round {
     var record: UnsafeMutablePointer<CommandRecord>?
     /// The key's bucket, until a command changes the table; nil without a key, or in an empty table.
     var bucket: Block?
+
+    /// After a command that did not take the fast path: the size of the session's replies. It takes the place of the hash.
+    var replyEnd: Int? {
+      get { Int(exactly: hash) }
+      set { hash = newValue.map { UInt64(truncatingIfNeeded: $0) } ?? .max }
+    }
   }
 
   let commands = UnsafeMutablePointer<Parsed>.allocate(capacity: Round.commandsMax)
@@ -222,6 +228,7 @@ extension Engine {
       let input = commands[i].input
       // Retained once for all requests, as reference counting takes as long as a short command.
       let session = input.pointee.session
+      let (first, consumedBefore, repliedBefore): (Int, Int, Int) = (i, input.pointee.consumed, session.reply.count)
       repeat {
         let command = commands + i
         i &+= 1
@@ -229,17 +236,22 @@ extension Engine {
         // complete.
         if input.pointee.isFull || !session.gates.isDisjoint(with: [.blocked, .closing]) || command.pointee.end <= input.pointee.consumed {
           command.pointee.record = nil
+          command.pointee.replyEnd = nil
           continue
         }
         if dispatch(session, command.pointee.record, arguments + command.pointee.first, command.pointee.count, command.pointee.hash) {
           direct &+= 1
         } else {
           command.pointee.record = nil
+          command.pointee.replyEnd = session.reply.count
         }
         input.pointee.consumed = command.pointee.end
         if session.reply.count > input.pointee.replyCountMax { input.pointee.isFull = true }
         if session.gates.contains(.primaryLink), !session.gates.contains(.inMulti) { session.committedBytes = command.pointee.end }
       } while i < commandCount && commands[i].input == input
+      if max(input.pointee.consumed &- consumedBefore, session.reply.count &- repliedBefore) >= hot.pointee.largeBytesMin {
+        noteLarge(first..<i, of: session, repliesFrom: repliedBefore)
+      }
     }
     if direct > 0 {
       let elapsed = monotonicNanoseconds() &- started &- round.timedNanoseconds
@@ -351,6 +363,8 @@ extension Engine {
       let started = monotonicNanoseconds()
       round.lastReading = started
       let record = table.find(first.pointee.bytes, first.pointee.count)
+      let repliedBefore: Int = session.reply.count
+      defer { noteLarge(first, views.count, of: session, replyBytes: session.reply.count - repliedBefore) }
       if dispatch(session, record, first, views.count, hash), let record {
         record.pointee.noteTime(monotonicNanoseconds() &- started, inHistogram: hot.pointee.tracksLatency)
       }

@@ -49,6 +49,8 @@ package final class Engine {
     var bulkBytesMax = 512 << 20
     /// See `setTurnReplyBytesMax`.
     var turnReplyBytesMax = Int.max / 2
+    /// Smaller requests and replies are not noted in COMMANDLOG.
+    var largeBytesMin: Int = 1 << 20
     /// Of the last execution.
     var consumedBytes = 0
   }
@@ -123,10 +125,11 @@ package final class Engine {
       if settings.trackingKeysMax != oldValue.trackingKeysMax { limitTrackedKeys(added: 20_000) }
       hot.pointee.limits = settings.encodingLimits
       hot.pointee.bulkBytesMax = settings.bulkBytesMax
+      hot.pointee.largeBytesMin = min(settings.largeRequests.bytesMin, settings.largeReplies.bytesMin)
     }
   }
   package var statistics = EngineStatistics()
-  package var slowlog = Slowlog()
+  package var commandLogs: CommandLogs = CommandLogs()
   package var pause = Pause()
   package internal(set) var blocking = BlockedKeys()
   package let scripting = Scripting()
@@ -380,106 +383,5 @@ package final class Engine {
     }
     touch(session)
     resumed.append(session)
-  }
-}
-
-/// Settings for commands. The node copies them from its configuration.
-package struct EngineSettings: Sendable {
-  package var encodingLimits = EncodingLimits()
-  /// Directives whose values MONITOR and SLOWLOG hide, in lower case.
-  package var secretDirectives: Set<String> = []
-  package var bulkBytesMax = 512 << 20
-  package var slowlogMicroseconds: Int64 = 10_000
-  package var slowlogLengthMax = 128
-  package var activeExpireEnabled = true
-  package var lazyExpireEnabled = true
-  package var diskErrorText = ""
-  /// The address of this node's primary; nil if it is a primary.
-  package var primary: PrimaryAddress?
-  /// The error for commands while `gates` contains `emptyStart`.
-  package var emptyStartText = ""
-  package var emptyStartPings = AnsweredPings.none
-  /// The error for reads while `gates` contains `notLeader`.
-  package var notLeaderText = "NOLEADER this node does not lead"
-  package var notifications: KeyspaceNotifications?
-  package var memory = MemorySettings()
-  /// lazyfree-lazy-user-flush, -user-del and -expire. Large values are always freed in steps. These settings only change the counters of
-  /// INFO, and log expired keys as UNLINK.
-  package var flushesLazily = false
-  package var deletesLazily = false
-  package var expiresLazily = false
-  /// tracking-table-max-keys; 0 is no limit.
-  package var trackingKeysMax = 1_000_000
-  package var latencyPercentiles = [50, 99, 99.9]
-  /// The Redis version that HELLO and INFO report.
-  package var serverVersion = CompatibleVersion.redis
-  /// `standalone` or `sentinel`, for HELLO.
-  package var serverMode = "standalone"
-  /// `master` or `slave`, for HELLO. The node updates it.
-  package var role = "master"
-  /// enable-debug-command.
-  package var debugCommand = ProtectedAction.no
-  /// The implementation of DEBUG SLEEP. It either returns after the given time, or blocks the session for that time (`Engine.block`), or
-  /// makes the server unresponsive after the command (`Engine.standStill`).
-  package var debugSleep: (@Sendable (Engine, Session, _ microseconds: Int64) -> Void)?
-  /// DEBUG SLEEP does the last of these, so it also works within MULTI, where no session can wait.
-  package var sleepStandsStill = false
-  /// DEBUG PAUSE-CRON: periodic work is suspended.
-  package var isCronPaused = false
-  /// DEBUG SET-SKIP-CHECKSUM-VALIDATION: ignores the checksums of RDB files.
-  package var skipsChecksums = false
-  /// The destination of DEBUG LOG.
-  package var debugLog: (@Sendable (String) -> Void)?
-  /// `tern-durability quorum`.
-  package var offersQuorum = false
-  package init() {}
-}
-
-/// The clients that may use commands which can harm the server.
-package enum ProtectedAction: String, Sendable, CaseIterable {
-  case no, local, yes
-  func isAllowed(to session: Session) -> Bool {
-    switch self {
-    case .no: false
-    case .yes: true
-    case .local: session.isLocal
-    }
-  }
-}
-
-package struct EngineStatistics: Sendable {
-  package var connectionsReceived: Int64 = 0
-  package var connectionsRejected: Int64 = 0
-  /// Excludes replication. The same applies to the next one.
-  package var inputBytes: Int64 = 0
-  package var outputBytes: Int64 = 0
-  package var replicationInputBytes: Int64 = 0
-  package var replicationOutputBytes: Int64 = 0
-  /// System calls of the driver.
-  package var reads: Int64 = 0
-  package var writes: Int64 = 0
-  var threadedReads: Int64 = 0
-  var threadedWrites: Int64 = 0
-  package var errorReplies: Int64 = 0
-  /// Error replies by code, in order of first occurrence.
-  package var errors: [(code: String, count: Int64)] = []
-  package var unexpectedErrorReplies: Int64 = 0
-  package var evictedKeys: Int64 = 0
-  package var evictedClients: Int64 = 0
-  package var expiredFields: Int64 = 0
-  /// Refused commands, keys and channels by kind. `auth` counts wrong names and passwords.
-  var refusals: [AccessLog.Reason: Int64] = [:]
-  /// Disconnected clients with too much unsent output, and with too long requests.
-  package var outputLimitDisconnections: Int64 = 0
-  package var queryLimitDisconnections: Int64 = 0
-  package init() {}
-
-  package mutating func noteError(_ code: some StringProtocol) {
-    errorReplies += 1
-    if let i = errors.firstIndex(where: { $0.code == code }) {
-      errors[i].count += 1
-    } else if errors.count < 128 {
-      errors.append((String(code), 1))
-    }
   }
 }

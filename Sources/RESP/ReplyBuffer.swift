@@ -1,3 +1,5 @@
+internal import CTern
+
 /// Where replies are written: a growable run of bytes that speaks RESP2 or RESP3.
 ///
 /// A handle, so that handlers can pass it on for nothing; copies write into the same bytes. Made with `init`, given back with `destroy`.
@@ -13,8 +15,11 @@ package struct ReplyBuffer: @unchecked Sendable {
     /// Called before the buffer grows beyond `freeBytesMax`: see `cutsOff`.
     var cutsOff: ((_ bytes: Int) -> Bool)?
     var isCutOff = false
+    var growths: Int = 0
   }
   private static let freeBytesMax = 64 << 10
+  /// Before a buffer with a limit grows beyond this, the system is asked: a failed allocation would end the process.
+  private static let certainBytesMax: Int = 2 << 20
 
   private let state: UnsafeMutablePointer<State>
 
@@ -45,10 +50,27 @@ package struct ReplyBuffer: @unchecked Sendable {
   }
 
   /// Receives the future size of the buffer, and returns whether that is too much for the client. Then the replies are dropped and the
-  /// buffer is muted, so that an endless reply takes no more memory.
+  /// buffer is muted, so that an endless reply takes no more memory. It receives `Int.max` if the system has no memory for the reply.
   package var cutsOff: ((_ bytes: Int) -> Bool)? {
     get { state.pointee.cutsOff }
     nonmutating set { state.pointee.cutsOff = newValue }
+  }
+
+  /// Replies were dropped: see `cutsOff`.
+  @inline(__always) package var isCutOff: Bool { state.pointee.isCutOff }
+
+  /// Makes a buffer that was cut off usable again.
+  package func restore() {
+    removeAll()
+    state.pointee.isCutOff = false
+    isMuted = false
+  }
+
+  /// How often the buffer has grown since `takeGrowths`.
+  var growths: Int { state.pointee.growths }
+  func takeGrowths() -> Int {
+    defer { state.pointee.growths = 0 }
+    return state.pointee.growths
   }
 
   /// Writes even if the buffer is muted: push messages also reach a client that wants no replies.
@@ -98,27 +120,31 @@ package struct ReplyBuffer: @unchecked Sendable {
 
   // MARK: raw bytes
 
+  /// Whether `bytes` more may be written. If so, there is room for them.
   @inline(__always)
-  func ensure(_ bytes: Int) {
-    if state.pointee.capacity &- state.pointee.count < bytes { grow(bytes) }
+  private func accepts(_ bytes: Int) -> Bool {
+    !state.pointee.isMuted && (state.pointee.capacity &- state.pointee.count >= bytes || grow(bytes))
   }
 
   @inline(never)
-  private func grow(_ bytes: Int) {
-    let needed = state.pointee.count + bytes
-    if needed > Self.freeBytesMax, let cutsOff = state.pointee.cutsOff, cutsOff(needed) {
-      state.pointee.count = 0
+  private func grow(_ bytes: Int) -> Bool {
+    let needed: Int = state.pointee.count + bytes
+    let capacity: Int = max(state.pointee.capacity * 2, needed)
+    if needed > Self.freeBytesMax, let cutsOff = state.pointee.cutsOff,
+      cutsOff(capacity <= Self.certainBytesMax || tern_has_room(capacity) != 0 ? needed : .max)
+    {
+      removeAll()
       state.pointee.isCutOff = true
       isMuted = true
-      // The reply being written still needs this room. `move` discards it.
-      if state.pointee.capacity >= bytes { return }
+      return false
     }
-    let capacity = max(state.pointee.capacity * 2, state.pointee.count + bytes)
+    state.pointee.growths += 1
     let base = UnsafeMutableRawPointer.allocate(byteCount: capacity, alignment: 16)
     base.copyMemory(from: state.pointee.base, byteCount: state.pointee.count)
     state.pointee.base.deallocate()
     state.pointee.base = base
     state.pointee.capacity = capacity
+    return true
   }
 
   /// The caller has ensured the room.
@@ -130,13 +156,11 @@ package struct ReplyBuffer: @unchecked Sendable {
 
   @inline(__always)
   package func raw(_ text: StaticString) {
-    if state.pointee.isMuted { return }
-    ensure(text.utf8CodeUnitCount)
+    guard accepts(text.utf8CodeUnitCount) else { return }
     putBytes(text.utf8Start, text.utf8CodeUnitCount)
   }
   package func raw(_ bytes: UnsafeRawBufferPointer) {
-    guard !state.pointee.isMuted, let base = bytes.baseAddress else { return }
-    ensure(bytes.count)
+    guard let base = bytes.baseAddress, accepts(bytes.count) else { return }
     putBytes(base, bytes.count)
   }
   package func raw(_ bytes: some Collection<UInt8>) {
@@ -182,8 +206,7 @@ package struct ReplyBuffer: @unchecked Sendable {
 
   @inline(__always)
   private func headerAtOnce(_ type: UInt8, _ value: Int64) {
-    if state.pointee.isMuted { return }
-    ensure(32)
+    guard accepts(32) else { return }
     let start = state.pointee.base + state.pointee.count
     state.pointee.count &+= Self.putHeader(type, value, at: start) - start
   }
@@ -232,8 +255,7 @@ package struct ReplyBuffer: @unchecked Sendable {
   /// As `bulk`, but inlined: for GET.
   @inline(__always)
   func bulkAtOnce(_ bytes: UnsafeRawPointer, _ count: Int) {
-    if state.pointee.isMuted { return }
-    ensure(count &+ 32)
+    guard accepts(count &+ 32) else { return }
     let start = state.pointee.base + state.pointee.count
     state.pointee.count &+= Self.putBulk(UnsafeRawBufferPointer(start: bytes, count: count), at: start) - start
   }
@@ -250,8 +272,7 @@ package struct ReplyBuffer: @unchecked Sendable {
   /// An integer as a bulk string.
   @inline(never)
   package func bulk(integer value: Int64) {
-    if state.pointee.isMuted { return }
-    ensure(64)
+    guard accepts(64) else { return }
     let digits = Decimal.digitCount(value.magnitude) &+ (value < 0 ? 1 : 0)
     let start = state.pointee.base + state.pointee.count
     let content = Self.putHeader(UInt8(ascii: "$"), Int64(digits), at: start)
@@ -263,8 +284,7 @@ package struct ReplyBuffer: @unchecked Sendable {
   /// An array of three bulk strings: a command with two arguments.
   @inline(__always)
   func command(_ name: StaticString, _ first: UnsafeRawBufferPointer, _ second: UnsafeRawBufferPointer) {
-    if state.pointee.isMuted { return }
-    ensure(name.utf8CodeUnitCount &+ first.count &+ second.count &+ 128)
+    guard accepts(name.utf8CodeUnitCount &+ first.count &+ second.count &+ 128) else { return }
     let start = state.pointee.base + state.pointee.count
     var end = Self.putHeader(UInt8(ascii: "*"), 3, at: start)
     end = Self.putBulk(UnsafeRawBufferPointer(start: name.utf8Start, count: name.utf8CodeUnitCount), at: end)

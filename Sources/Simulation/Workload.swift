@@ -59,8 +59,14 @@ package struct Workload: Sendable {
   }
 
   /// The requests of an action, and how many replies belong to it.
-  static func encode(_ action: KeyAction, _ key: String) -> (bytes: [UInt8], replies: Int) {
-    func one(_ words: String...) -> (bytes: [UInt8], replies: Int) { (RESPCommand.encode(words.map { Array($0.utf8) }), 1) }
+  ///
+  /// - Parameter readsInScript: a single read is made by a script, which must pass the same gates
+  static func encode(_ action: KeyAction, _ key: String, readsInScript: Bool = false) -> (bytes: [UInt8], replies: Int) {
+    func one(_ words: String...) -> (bytes: [UInt8], replies: Int) {
+      let isRead: Bool = ["GET", "SMEMBERS", "LRANGE"].contains(words.first)
+      let script: [String] = readsInScript && isRead ? ["EVAL", "return redis.call(unpack(ARGV))", "0"] : []
+      return (RESPCommand.encode((script + words).map { Array($0.utf8) }), 1)
+    }
     func both(_ command: String) -> (bytes: [UInt8], replies: Int) {
       let words = [["MULTI"], [command, "\(key){a}"], [command, "\(key){b}"], ["EXEC"]]
       return (words.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }, 4)

@@ -65,7 +65,7 @@ package final class WorkloadClient: SimulatedProcess {
   }
 
   private func send(_ action: KeyAction, on key: String, _ connection: Int) {
-    let (bytes, replies) = Workload.encode(action, key)
+    let (bytes, replies) = Workload.encode(action, key, readsInScript: request % 4 == 3)
     open = (world.history.invoke(action, on: key, by: name, at: world.now), action, key, replies)
     received = []
     request += 1

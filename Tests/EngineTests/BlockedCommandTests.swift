@@ -20,7 +20,7 @@ import Testing
   }
 
   private func slow() -> [String] {
-    server.engine.slowlog.items.map { $0.arguments.map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ") }
+    server.engine.commandLogs.slow.items.map { $0.arguments.map { String(decoding: $0, as: UTF8.self) }.joined(separator: " ") }
   }
 
   @Test func `a command that waits is counted, and is in the slowlog, once it has ended`() {

@@ -23,7 +23,7 @@ and, if named with --faults,
 
 Clients: on each of three hosts, a writer and a reader find the primary through redis-py's Sentinel client. Two more clients are connected to
 the current primary and stay with it, whatever happens. Writers add unique members to a set, and set a register to unique values, which all
-clients read. In the mode swift the data nodes are Swift programs (Tests/Member) with more clients in the same process: two that use the leader,
+clients read, a third of the time through a script. In the mode swift the data nodes are Swift programs (Tests/Member) with more clients in the same process: two that use the leader,
 wherever it is, and one that writes and reads with closures on its own node.
 
 The results of each mode:
@@ -275,7 +275,9 @@ class Load:
             value = "%d:%s" % (self.counter, name)
         begin, end, outcome, result = time.monotonic(), None, UNKNOWN, None
         try:
-            if verb == "GET":
+            if verb == "GET" and int(value.split(":")[0]) % 3 == 0:
+                result = client.eval("return redis.call('GET', KEYS[1])", 1, now.register_key)
+            elif verb == "GET":
                 result = client.get(now.register_key)
             elif verb == "SET":
                 result = client.set(now.register_key, value)

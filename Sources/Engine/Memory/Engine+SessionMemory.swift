@@ -54,6 +54,7 @@ extension Engine {
       return
     }
     memory.accounts[session.id]?.shrunkAfter = session.lastInteraction
+    if session.reply.capacity > Session.quietReplyBytesMax { statistics.replyBuffers.shrinks += 1 }
     session.reply.removeAll(keeping: Session.quietReplyBytesMax)
     // The driver must replace its buffer as well.
     touch(session)
@@ -84,6 +85,7 @@ extension Engine {
   /// Updates the session's share of the account, and returns it.
   @discardableResult
   private func count(_ session: Session) -> SessionMemory {
+    if session.reply.growths > 0 { statistics.replyBuffers.expansions += Int64(session.reply.takeGrowths()) }
     let known: SessionAccount? = memory.accounts[session.id]
     var account: SessionAccount = known ?? SessionAccount()
     guard !account.isEvicted else { return account.share }
@@ -145,13 +147,28 @@ extension Engine {
       candidates.append((session, count(session).clients))
     }
     candidates.sort { $0.bytes != $1.bytes ? $0.bytes > $1.bytes : $0.session.id < $1.session.id }
-    for (session, bytes) in candidates where memory.sessions.clients > limit {
-      // The connection will be closed before anything else runs, so no further one needs to be closed for its memory.
-      memory.sessions.clients -= bytes
-      memory.accounts[session.id] = SessionAccount(isEvicted: true)
-      statistics.evictedClients += 1
-      kill(session)
-      onClientEviction?(session, bytes)
-    }
+    for (session, bytes) in candidates where memory.sessions.clients > limit { evict(session, bytes: bytes) }
+  }
+
+  /// Closes the connection if a reply of this size alone exceeds `maxmemory-clients`. Called while the reply is built.
+  package func evicts(_ session: Session, forReplyOf bytes: Int) -> Bool {
+    guard let limit = replyBytesMax(of: session), bytes > limit else { return false }
+    if memory.accounts[session.id]?.isEvicted != true { evict(session, bytes: bytes) }
+    return true
+  }
+
+  /// nil if `maxmemory-clients` does not apply.
+  package func replyBytesMax(of session: Session) -> Int? {
+    let limit: Int = settings.memory.clientsBytesMax
+    return limit > 0 && session.gates.isDisjoint(with: [.replica, .primaryLink, .loader, .noEvict]) ? limit : nil
+  }
+
+  private func evict(_ session: Session, bytes: Int) {
+    // The connection will be closed before anything else runs, so no further one needs to be closed for its memory.
+    memory.sessions.clients -= memory.accounts[session.id]?.share.clients ?? 0
+    memory.accounts[session.id] = SessionAccount(isEvicted: true)
+    statistics.evictedClients += 1
+    kill(session)
+    onClientEviction?(session, bytes)
   }
 }

@@ -68,7 +68,7 @@ extension Engine {
     return outcome
   }
 
-  private func endExcess() {
+  func endExcess() {
     gates.remove(.outOfMemory)
     eviction.isRunning = false
     if let since = eviction.exceededSince { eviction.exceededNanoseconds += monotonicNanoseconds() - since }

@@ -94,7 +94,7 @@ extension Engine {
     memory.lateLog = logBytes - memory.backlog
     memory.replicaLog = min(memory.lateLog, max(0, unsentLog(of: nil) - memory.backlog))
     let channels = pubsub.channelCount + pubsub.shardChannelCount + pubsub.patternCount
-    memory.tables = tracking.memoryBytes + channels * 128 + slowlog.items.count * 256
+    memory.tables = tracking.memoryBytes + channels * 128 + commandLogs.count * 256
     measureScripts()
     memory.startup = startupBytes
     applyMemoryLimits()
@@ -115,7 +115,7 @@ extension Engine {
     let limit = settings.memory
     // Negative if the other memory alone exceeds the limit. Then even an empty heap is too large.
     hot.pointee.heapBytesMax = limit.bytesMax == 0 || limit.isIgnored ? .max : limit.bytesMax - (memory.total - memory.uncounted)
-    if heap.liveBytes <= hot.pointee.heapBytesMax { gates.remove(.outOfMemory) } else { gates.insert(.outOfMemory) }
+    if heap.liveBytes <= hot.pointee.heapBytesMax { endExcess() } else { gates.insert(.outOfMemory) }
   }
 
   /// The settings have changed. With a lower limit, evictions begin at the next tick.
@@ -133,6 +133,8 @@ package protocol EngineOwner: AnyObject {
   func releaseLog()
   /// The bytes of the log that were not sent to the replica of `session` yet, or to the slowest one.
   func unsentLog(of session: Session?) -> Int
-  /// Whether a reply of this size exceeds the session's `client-output-buffer-limit`. If so, the connection is closed without the reply.
+  /// Whether a reply of this size exceeds the session's limits. If so, the connection is closed without the reply.
   func cutsOff(_ session: Session, replyOf bytes: Int) -> Bool
+  /// The size above which `cutsOff` returns true.
+  func replyBytesMax(of session: Session) -> Int
 }

@@ -131,7 +131,7 @@ enum ReplyScan {
 extension Session {
   /// Since `forgetCommands`, the session has executed a command whose reply depends on the data.
   package var hasTouchedData: Bool {
-    hot.pointee.commandFlags & (CommandFlags.write.rawValue | CommandFlags.readonly.rawValue | CommandFlags.mayReplicate.rawValue) != 0
+    hot.pointee.commandFlags & (CommandFlags.touchesData.rawValue | CommandFlags.mayReplicate.rawValue) != 0
   }
   package func forgetCommands() { hot.pointee.commandFlags = 0 }
   /// CLIENT DURABILITY async: replies are not held.

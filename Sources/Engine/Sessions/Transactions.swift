@@ -116,6 +116,8 @@ extension Engine {
     }
     if session.gates.contains(.watchBroken) || hasExpiredWatch(session) {
       abandonTransaction(session)
+      // The reply reveals a write, which may not be committed.
+      try call.showData()
       return call.reply.nullArray()
     }
     let queued = session.transaction.queued
@@ -142,7 +144,7 @@ extension Engine {
 
   /// The user had permission when the command was queued.
   private func refusalInExec(_ call: Call) -> CommandError? {
-    guard let user = call.session.user, let denial = user.denial(of: call) else { return nil }
+    guard let user = call.session.user, let denial = user.denial(of: call), !access.implies(call, user) else { return nil }
     note(denial, call, user, .multi)
     return denial.changedError
   }

@@ -20,9 +20,22 @@ extension NodeCore {
 extension NodeCore: EngineOwner {
   package func releaseLog() { trimLog() }
 
+  package func replyBytesMax(of session: Session) -> Int {
+    let hardBytes: Int = outputLimit(of: session).map { Int(clamping: $0.hardBytes) } ?? 0
+    // `Int.max` stands for a reply that the system has no memory for.
+    return min(hardBytes > 0 ? hardBytes : .max, engine.replyBytesMax(of: session) ?? .max, .max - 1)
+  }
+
   package func cutsOff(_ session: Session, replyOf bytes: Int) -> Bool {
-    guard let limit = outputLimit(of: session), limit.hardBytes > 0, bytes > limit.hardBytes else { return false }
+    guard bytes > replyBytesMax(of: session) else { return false }
     if session.gates.contains(.closing) { return true }
+    guard bytes != .max else {
+      log(.warning, "Client id=\(session.id) addr=\(session.address) is disconnected: the system has no memory for its reply.")
+      engine.kill(session)
+      return true
+    }
+    let exceedsOwnLimit: Bool = outputLimit(of: session).map { $0.hardBytes > 0 && bytes > $0.hardBytes } ?? false
+    if !exceedsOwnLimit, engine.evicts(session, forReplyOf: bytes) { return true }
     log(.warning, Self.overLimitText(session, bytes))
     engine.statistics.outputLimitDisconnections += 1
     engine.kill(session)

@@ -7,6 +7,7 @@ struct Holding {
   /// How many have `held`.
   var sessions = 0
   var queue = HoldQueue()
+  var counts: CommittedCounts = CommittedCounts()
   /// The part at the end of the log that only has this node's own PINGs and GETACKs, which nothing depends on.
   var ownTail: Range<Int64> = -1 ..< -1
 

@@ -149,6 +149,7 @@ extension NodeCore {
   /// The log up to `offset` is durable.
   func release(upTo offset: Int64) {
     holding.releasedOffset = offset
+    if quorum != nil { noteCommittedCounts() }
     if program.feeds.isUsed { program.feeds.wakeAll() }
     releaseHeld(upTo: offset)
   }

@@ -1,0 +1,132 @@
+/// Decides whether a command, or an operation of the embedding program, may run in the present state of the node.
+extension Engine {
+  /// Gates are updated with each tick. Before a command is refused, they are updated again, as the missing replica or disk may have
+  /// returned.
+  func currentRefusal(_ refusal: () -> CommandError?) -> CommandError? {
+    let first = refusal()
+    guard first != nil, !gates.isEmpty, !gates.contains(.busy), let updateGates else { return first }
+    let before = gates
+    updateGates()
+    return gates == before ? first : refusal()
+  }
+
+  /// The error of the first gate that is closed for this call, in Redis's order.
+  func refusal(_ call: Call) -> CommandError? {
+    let session = call.session
+    let (flags, commonFlags) = flags(of: call)
+    if session.gates.contains(.primaryLink) || session.gates.contains(.loader) { return nil }
+    if session.gates.contains(.unauthenticated), !flags.contains(.noAuth) { return CommandError("NOAUTH Authentication required.") }
+    let isDenied = session.gates.contains(.inMulti) && flags.contains(.noMulti)
+    if isDenied { return CommandError("ERR Command not allowed inside a transaction") }
+    if let refusal = accessRefusal(call) { return refusal }
+    if belongsToPrimary(call, flags), let primary = settings.primary { return CommandError("REDIRECT \(primary)") }
+    if gates.contains(.moved), let error = movedError(call, flags) { return error }
+    let writes = flags.contains(.write)
+    if isOutOfMemory(), flags.contains(.denyOOM) || growsQueue(call) { return .outOfMemory }
+    if gates.contains(.diskError), !gates.contains(.readOnlyReplica), writes || call.command.pointee.fullName == "ping" {
+      return CommandError(diskErrorText)
+    }
+    if gates.contains(.tooFewReplicas), !gates.contains(.readOnlyReplica), writes {
+      return CommandError("NOREPLICAS Not enough good replicas to write.")
+    }
+    if gates.contains(.readOnlyReplica), writes { return CommandError("READONLY You can't write against a read only replica.") }
+    if session.gates.contains(.subscribed), !PubSub.allowedWhileSubscribed.contains(call.command.pointee.fullName) {
+      return CommandError(
+        "ERR Can't execute '\(call.command.pointee.fullName)': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"
+      )
+    }
+    if gates.contains(.stale), !commonFlags.contains(.stale) {
+      return .primaryIsDown
+    }
+    if let refusal: CommandError = dataRefusal(flags, session) { return refusal }
+    if gates.contains(.emptyStart), call.command.pointee.fullName == "ping", !settings.emptyStartPings.include(session) {
+      return CommandError(settings.emptyStartText)
+    }
+    if gates.contains(.passedOver), call.command.pointee.fullName == "ping", session.name.starts(with: Array("sentinel-".utf8)) {
+      return CommandError(settings.emptyStartText)
+    }
+    let isLoading = gates.contains(.loading) && !commonFlags.contains(.loading)
+    if isLoading || gates.contains(.asyncLoading) && flags.contains(.noAsyncLoading) {
+      return CommandError("LOADING Redis is loading the dataset in memory")
+    }
+    if gates.contains(.busy), !flags.contains(.allowBusy) || flags.contains(.systemCommand) { return scripting.busyError }
+    if !session.gates.isDisjoint(with: [.replica, .monitor]), !flags.isDisjoint(with: [.write, .readonly, .mayReplicate]) {
+      return CommandError("ERR Replica can't interact with the keyspace")
+    }
+    return nil
+  }
+
+  /// The error for a command that touches data while this node cannot vouch for them. It applies to the commands of scripts, too.
+  @inline(__always)
+  func dataRefusal(_ flags: CommandFlags, _ session: Session) -> CommandError? {
+    guard !gates.isDisjoint(with: [.notLeader, .emptyStart]), !flags.isDisjoint(with: .touchesData) else { return nil }
+    if gates.contains(.notLeader), !session.isAsynchronous { return CommandError(settings.notLeaderText) }
+    return gates.contains(.emptyStart) ? CommandError(settings.emptyStartText) : nil
+  }
+
+  /// The error of the first gate that is closed for the embedding program, which has no session; nil if none is.
+  ///
+  /// - Parameter awaitsQuorum: the program waits until a quorum has the write
+  package func hostRefusal(writes: Bool, awaitsQuorum: Bool = false) -> CommandError? {
+    currentRefusal { shutGate(writes: writes, awaitsQuorum) }
+  }
+
+  private func shutGate(writes: Bool, _ awaitsQuorum: Bool) -> CommandError? {
+    if gates.isEmpty { return nil }
+    if gates.contains(.loading) { return CommandError("LOADING Redis is loading the dataset in memory") }
+    if gates.contains(.stale) {
+      return .primaryIsDown
+    }
+    if gates.contains(.emptyStart) { return CommandError(settings.emptyStartText) }
+    if let relocation { return relocation.error(slot: 0) }
+    guard writes else { return nil }
+    if gates.contains(.readOnlyReplica) { return CommandError("READONLY You can't write against a read only replica.") }
+    if gates.contains(.outOfMemory), relieveMemory() == .failed { return .outOfMemory }
+    if gates.contains(.diskError) { return CommandError(diskErrorText) }
+    if gates.contains(.tooFewReplicas) { return CommandError("NOREPLICAS Not enough good replicas to write.") }
+    if gates.contains(.noLease), !awaitsQuorum {
+      return CommandError("NOQUORUM no quorum has confirmed lately that this node leads: a failover would take the write back")
+    }
+    // For a slow replica or disk, the program waits for a moment (`NodeHost.enterCoreToWrite`), but gets no error.
+    if gates.contains(.paused), !pause.isForLag {
+      return CommandError("PAUSED Writes are paused: CLIENT PAUSE, or a shutdown that waits for replicas.")
+    }
+    return nil
+  }
+
+  /// Begins an operation of the embedding program on database 0, in a single call between modules. Returns nil if a gate is closed.
+  /// `hostRefusal` then returns the reason, or opens the gate.
+  ///
+  /// - Parameter clock: called if the operation depends on the time, or if any key expires. Reading the clock takes as long as reading a
+  ///   small value, so other accesses use the time of the last tick
+  package func beginHostOperation(writes: Bool, isTimed: Bool, clock: () -> Int64) -> Database? {
+    let database = database(0)
+    hot.pointee.programCalls &+= 1
+    if isTimed || database.expiryCount != 0 || database.timedHashCount != 0 {
+      setTime(clock())
+    } else if writes {
+      noteMemory()
+    }
+    return gates.isDisjoint(with: writes ? .hostWrites : .hostReads) ? database : nil
+  }
+
+  /// Whether the finished operation needs no further work: it had no effects, and nothing observes it.
+  package var isHostOperationOver: Bool {
+    !effects.isPending && !hot.pointee.hasReadyKeys && !gates.contains(.paused) && !hasOutboxes
+  }
+
+  /// The error for writes while `gates` contains `diskError`.
+  package var diskErrorText: String {
+    settings.diskErrorText
+  }
+}
+
+extension Call {
+  /// For a command that shows data only in some of its forms. From here on it is refused and held like a read.
+  func showData() throws(CommandError) {
+    guard session.gates.isDisjoint(with: [.primaryLink, .loader]) else { return }
+    if let refusal: CommandError = engine.dataRefusal(.showsData, session) { throw refusal }
+    if let relocation: Relocation = engine.relocation { throw relocation.error(slot: 0) }
+    session.hot.pointee.commandFlags |= CommandFlags.showsData.rawValue
+  }
+}
