@@ -25,9 +25,11 @@ package struct KeyCopier {
 
   /// Payloads above this size are sent in parts.
   package var restoreBytesMax = 32 << 20
-  /// The target has another format of values (Redis before 7.0): every value is sent by its parts.
+  /// The target has another format of values (Redis before 7.0), or forbids RESTORE: every value is sent by its parts.
   package var avoidsRestore = false
   private static let partBytes = 1 << 20
+  /// A script can pass about 8000 words to a command.
+  package static let partWordsMax: Int = 4000
   private var writer = RDBWriter(options: .init(checksum: false, compression: false))
 
   package init() {}
@@ -61,7 +63,7 @@ package struct KeyCopier {
     func add(_ name: String, _ words: [UInt8]...) {
       part += words
       bytes += words.reduce(0) { $0 + $1.count + 16 }
-      if bytes >= Self.partBytes { flush(name) }
+      if bytes >= Self.partBytes || part.count >= Self.partWordsMax - 4 { flush(name) }
     }
     switch entry.type {
     case .string:
@@ -94,7 +96,7 @@ package struct KeyCopier {
       for (field, time) in expiries {
         commands.add("HPEXPIREAT", key, [Self.text(time), Array("FIELDS".utf8), Array("1".utf8), field])
       }
-    case .stream: throw Malformed("streams can only be copied to Redis 7.0 or later, or to Valkey")
+    case .stream: throw Malformed("streams can only be copied with the RESTORE of Redis 7.0 or later, or of Valkey")
     }
   }
 

@@ -13,15 +13,16 @@ package enum Redirection: Hashable, Sendable {
 
   /// Nil for errors of the command itself.
   ///
-  /// - Parameter server: who has replied. A node that does not know the other's host leaves it out.
+  /// - Parameter server: who has replied. A node that does not know the other's host leaves it out, or writes `?`.
   package init?(error line: String, from server: ServerAddress) {
     let words = line.split(separator: " ", maxSplits: 3)
     switch words.first {
     case "MOVED", "ASK":
       guard words.count >= 3, let slot = Int(words[1]), (0..<16_384).contains(slot) else { return nil }
       // `::1:6381` has a host, and `:6381` has none.
-      let lacksHost = words[2].hasPrefix(":") && !words[2].dropFirst().contains(":")
-      guard let address = ServerAddress(lacksHost ? "\(server.host)\(words[2])" : String(words[2])) else { return nil }
+      let endpoint: Substring = words[2].hasPrefix("?:") ? words[2].dropFirst() : words[2]
+      let lacksHost = endpoint.hasPrefix(":") && !endpoint.dropFirst().contains(":")
+      guard let address = ServerAddress(lacksHost ? "\(server.host)\(endpoint)" : String(endpoint)) else { return nil }
       self = words[0] == "MOVED" ? .moved(slot: slot, to: address) : .ask(slot: slot, to: address)
     case "TRYAGAIN", "LOADING", "BUSY": self = .later(line)
     case "READONLY", "CLUSTERDOWN", "MASTERDOWN": self = .elsewhere(line)

@@ -72,6 +72,7 @@ import Testing
     #expect(
       Redirection(error: "MOVED 3999 127.0.0.1:6381", from: server) == .moved(slot: 3999, to: ServerAddress(host: "127.0.0.1", port: 6381)))
     #expect(Redirection(error: "ASK 3999 ::1:6381", from: server) == .ask(slot: 3999, to: ServerAddress(host: "::1", port: 6381)))
+    #expect(Redirection(error: "ASK 1 ?:6381", from: server) == .ask(slot: 1, to: ServerAddress(host: "10.0.0.1", port: 6381)))
     // With `cluster-preferred-endpoint-type unknown-endpoint`.
     #expect(Redirection(error: "MOVED 1 :6381", from: server) == .moved(slot: 1, to: ServerAddress(host: "10.0.0.1", port: 6381)))
   }

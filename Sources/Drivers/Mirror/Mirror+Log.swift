@@ -80,11 +80,19 @@ extension Mirror {
       return refuse("database \(effect.database) was written to, and a cluster has only database 0")
     }
     let line = readyLine(for: first.slot)
-    guard ledger.takesEffect(effect, isReady: line != nil), let line else { return }
+    let forwarded: ForwardedEffect? = ForwardedEffect(effect, mayExpire: mayExpire)
+    guard ledger.takesEffect(effect, isReady: line != nil && forwarded != nil), let line, let forwarded else { return }
     var commands = KeyCopier.Commands()
-    commands.add(effect.words)
-    let debt = MirrorLine.Debt(keys: effect.changed, generation: ledger.generation, count: 1, isCopy: false)
+    commands.add(forwarded.words)
+    let debt = MirrorLine.Debt(keys: effect.changed, generation: ledger.generation, count: 1, isCopy: false, check: forwarded.check)
     line.add(commands, debt, database: effect.database)
+  }
+
+  private func mayExpire(_ key: MirrorKey) -> Bool {
+    host.withCore { core in
+      let database: Database = core.engine.database(key.database)
+      return key.name.withUnsafeBytes { database.peek(database.key($0))?.expiry != nil }
+    }
   }
 
   /// Spares the target the removal of keys one by one. What remains, such as keys on their way between servers, is found later.

@@ -24,6 +24,7 @@ extension Mirror {
       guard let returnPath else {
         return completion(.failure(ServerFailure(description: "clients are served here; nothing has to return")))
       }
+      if let obstacle = returnObstacle { return completion(.failure(ServerFailure(description: obstacle))) }
       guard returnPath.attempt == nil else { return completion(.failure(ServerFailure(description: "a return is under way"))) }
       returnPath.attempt = ReturnAttempt(
         deadline: now + min(limit, Self.millisecondsMax) * 1_000_000, holdMilliseconds: min(hold, Self.millisecondsMax), completion)

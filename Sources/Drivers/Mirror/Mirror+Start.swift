@@ -32,8 +32,8 @@ extension Mirror {
   /// Asks one server after the other.
   private func examine(_ target: Target, _ servers: [ServerAddress]) {
     guard let server = servers.first else { return askForPlace(target) }
-    let request = RESPCommand.encode("INFO", "server") + RESPCommand.encode("INFO", "keyspace")
-    pool.link(to: server).send(request, replies: 2, withinMilliseconds: 5000) { [self] in
+    let request = RESPCommand.encode("INFO", "server") + RESPCommand.encode("INFO", "keyspace") + RESPCommand.encode("INFO", "stats")
+    pool.link(to: server).send(request, replies: 3, withinMilliseconds: 5000) { [self] in
       switch $0 {
       case .failure(.refused(let line)): refuse("\(server) refuses the connection: \(line)")
       case .failure(.notSent(let reason)), .failure(.lost(let reason)): tryLater(reason)
@@ -46,6 +46,8 @@ extension Mirror {
         target.isValkey = facts["valkey_version"] != nil
         if target.version.isEmpty || !version.compareVersion(with: target.version.versionNumbers) { target.version = version }
         for (name, value) in Self.fields(replies[1].text ?? "") where name.hasPrefix("db") { target.keys += Self.keyCount(value) }
+        // Evictions from a server that has keys of an earlier mirror may have hit those.
+        if target.keys == 0 { evictions[server] = Self.fields(replies[2].text ?? "")["evicted_keys"].flatMap { Int($0) } }
         let id = facts["run_id"] ?? ""
         if id == host.options.identity.runID { return refuse("\(server) is this node itself") }
         runIDs[server] = id
@@ -77,8 +79,39 @@ extension Mirror {
       if reply.isError { return tryLater("\(server): \(reply.text ?? "")") }
       var target = target
       target.place = reply.text
+      probe(target, at: server)
+    }
+  }
+
+  /// Commands that managed services remove or forbid, each in a form that changes nothing.
+  private static let probes: [(name: String, words: [String])] = [
+    ("RESTORE", ["RESTORE", String(decoding: placeKey, as: UTF8.self), "0", ""]),
+    ("DUMP", ["DUMP", String(decoding: placeKey, as: UTF8.self)]),
+    ("SCAN", ["SCAN", "0", "COUNT", "1"]), ("CLIENT PAUSE", ["CLIENT", "PAUSE", "0", "WRITE"]),
+    ("CLIENT TRACKING", ["CLIENT", "TRACKING", "OFF"]),
+  ]
+
+  private func probe(_ target: Target, at server: ServerAddress) {
+    let request: [UInt8] = Self.probes.flatMap { RESPCommand.encode($0.words.map { Array($0.utf8) }) }
+    pool.link(to: server).send(request, replies: Self.probes.count, withinMilliseconds: 5000) { [self] in
+      guard case .success(let replies) = $0 else { return tryLater("\(server) has closed the connection") }
+      let errors: [(name: String, line: String)] = zip(Self.probes, replies).filter(\.1.isError).map { ($0.name, $1.text ?? "") }
+      if let passing = errors.first(where: { Redirection(error: $0.line, from: server) != nil || $0.line.hasPrefix("OOM") }) {
+        return tryLater("\(server): \(passing.line)")
+      }
+      // RESTORE that is allowed complains about its arguments.
+      status.forbidden = errors.filter { !$0.line.hasPrefix("BUSYKEY") && !$0.line.contains("payload") }.map(\.name)
+      if let needed = status.forbidden.first(where: { $0 == "DUMP" || $0 == "SCAN" }) {
+        return refuse("\(server) forbids \(needed), without which the two sides cannot be compared")
+      }
+      if let obstacle = returnObstacle { host.log(.warning, "Mirror to \(status.target): \(obstacle).") }
       begin(target)
     }
+  }
+
+  /// Why clients could not come back after a switch.
+  var returnObstacle: String? {
+    status.forbidden.first { $0.hasPrefix("CLIENT") }.map { "the target forbids \($0), so after a switch only RETURN FORCE leads back" }
   }
 
   private func begin(_ target: Target) {
@@ -88,7 +121,7 @@ extension Mirror {
     if let problem = refusal(target) { return refuse(problem) }
     status.problem = nil
     storedPlace = target.place
-    copier.avoidsRestore = !target.knowsPayloads
+    copier.avoidsRestore = !takesPayloads(target)
     functionsVersion += 1
     if let place = target.place, resume(place) { return }
     let hadPlace = target.place != nil
@@ -116,6 +149,8 @@ extension Mirror {
   /// There is a mirror that cannot be continued.
   static var noPlace: [UInt8] { RESPCommand.encode([Array("SET".utf8), placeKey, Array("0".utf8)]) }
 
+  private func takesPayloads(_ target: Target) -> Bool { target.knowsPayloads && !status.forbidden.contains("RESTORE") }
+
   /// Why the target cannot hold these data.
   private func refusal(_ target: Target) -> String? {
     guard target.place != nil || target.keys == 0 else {
@@ -129,15 +164,16 @@ extension Mirror {
     }
     if functions > 0, !target.knowsPayloads { return "there are functions, which need Redis 7.0 or later; the target is \(name)" }
     let timed = snapshot.holdsFieldExpiries && !target.knowsFieldExpiries
-    guard timed || !target.knowsPayloads else { return nil }
+    guard timed || !takesPayloads(target) else { return nil }
     for tree in snapshot.databases {
       var walk = TableWalk(tree)
       while let entry = walk.next() {
         if timed, entry.nextFieldExpiry != nil {
           return "the hash '\(printable(entry.keyBytes))' has fields that expire, which need Redis 7.4 or Valkey 9; the target is \(name)"
         }
-        if !target.knowsPayloads, entry.type == .stream {
-          return "the stream '\(printable(entry.keyBytes))' needs Redis 7.0 or later; the target is \(name)"
+        if !takesPayloads(target), entry.type == .stream {
+          let need: String = target.knowsPayloads ? "RESTORE, which the target forbids" : "Redis 7.0 or later; the target is \(name)"
+          return "the stream '\(printable(entry.keyBytes))' needs \(need)"
         }
       }
     }

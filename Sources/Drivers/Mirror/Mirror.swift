@@ -36,6 +36,8 @@ final class Mirror: @unchecked Sendable {
   /// The target may have keys that were removed here. The debt stays open until this has been checked.
   var sweepDebt: Int?
   var sweeps = 0
+  /// The target has lost keys, and it is not known which.
+  var owesPass: Bool = false
   var hasSweepFailed = false
   /// Keys of slots on their way, with the servers that take them.
   var asked: [MirrorKey: ServerAddress] = [:]
@@ -50,6 +52,8 @@ final class Mirror: @unchecked Sendable {
   var moved: [Int: (line: MirrorLine, batch: Int)] = [:]
   /// By server, to notice one that has lost its data in a restart.
   var runIDs: [ServerAddress: String] = [:]
+  /// The number of keys that each server had evicted when a copy of all keys began.
+  var evictions: [ServerAddress: Int] = [:]
   /// Servers whose connections have ended, with the ids of these connections. Nothing is sent to them until the owners of their slots are known.
   var lost: [ServerAddress: Int64] = [:]
   var isRecovering = false
@@ -131,6 +135,10 @@ final class Mirror: @unchecked Sendable {
       if now >= nextConfirmation || handover != nil {
         nextConfirmation = now + 200_000_000
         for line in lines.values { line.confirm(isUrgent: handover != nil) }
+      }
+      if owesPass, handover == nil {
+        owesPass = false
+        beginAgain("the target has lost keys")
       }
       forgetProblem(now)
       spreadFunctions()

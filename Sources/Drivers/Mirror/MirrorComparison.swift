@@ -11,6 +11,10 @@ final class MirrorComparison: @unchecked Sendable {
   }
 
   private static let sampleMax = 1000
+  /// A target whose clock is further ahead removes keys too early, so they count as missing.
+  private static let skewMillisecondsMax: Int64 = 1000
+  /// Longer than writes are paused.
+  private static let soonMilliseconds: Int64 = 10_000
 
   private let mirror: Mirror
   private let completion: @Sendable (Result<Outcome, ServerFailure>) -> Void
@@ -26,6 +30,12 @@ final class MirrorComparison: @unchecked Sendable {
   private var differing: [MirrorKey] = []
   private var open = 0
   private var failure: String?
+  /// Keys here whose time is over. They are removed from the target before it counts.
+  private var overdue: Int = 0
+  /// When keys vanish that may do so during the comparison.
+  private var endsSoon: [Int64] = []
+  /// The latest time at which a server has counted its keys, by its clock or by this one.
+  private var countedAt: Int64 = 0
 
   init(_ mirror: Mirror, _ completion: @escaping @Sendable (Result<Outcome, ServerFailure>) -> Void) {
     self.mirror = mirror
@@ -42,27 +52,76 @@ final class MirrorComparison: @unchecked Sendable {
 
   func start() {
     guard let map = mirror.pool.map else { return finish("the target is gone") }
-    open = map.shards.count
-    for shard in map.shards {
-      mirror.line(to: shard.primary).ask([Array("INFO".utf8), Array("keyspace".utf8)]) { [self] reply in
-        guard let text = reply?.text, reply?.isError == false else { return answered(failure: "\(shard.primary) did not answer") }
-        for (name, value) in Mirror.fields(text) where name.hasPrefix("db") { outcome.keys += Mirror.keyCount(value) }
-        answered(failure: nil)
+    let snapshot: Snapshot = mirror.host.withCore { $0.engine.takeSnapshot() }
+    self.snapshot = snapshot
+    removeOverdue(in: snapshot)
+    let answers: Countdown = Countdown(map.shards.count) { [self] in if let failure { finish(failure) } else { compareCounts(snapshot) } }
+    for server in map.shards.map(\.primary) {
+      mirror.line(to: server).ask([Array("INFO".utf8)]) { [self] reply in
+        if let text = reply?.text, reply?.isError == false {
+          count(Mirror.fields(text), of: server)
+        } else {
+          failure = "\(server) did not answer"
+        }
+        answers.step()
       }
     }
+  }
+
+  /// Either side removes expired keys when it finds them. If the target kept some, they would hide that others are missing.
+  private func removeOverdue(in snapshot: Snapshot) {
+    guard snapshot.holdsFieldExpiries || snapshot.databases.contains(where: { $0.expiryCount > 0 }) else { return }
+    let now: Int64 = mirror.host.clock.wallMilliseconds()
+    var walk: MirrorWalk = MirrorWalk(snapshot)
+    while let (entry, database) = walk.next() {
+      var end: Int64 = entry.expiry ?? .max
+      if entry.nextFieldExpiry ?? .max <= now + Self.soonMilliseconds {
+        // A hash ends with its last field.
+        var last: Int64 = .min
+        entry.forEachField { _, _, expiry in last = max(last, expiry ?? .max) }
+        end = min(end, last)
+      }
+      if end < now {
+        let key: MirrorKey = MirrorKey(Array(entry.keyBytes), database: database)
+        mirror.line(for: key.slot)?.ask([Array("DEL".utf8), key.name], in: database) { _ in }
+        overdue += 1
+      } else if end <= now + Self.soonMilliseconds {
+        endsSoon.append(end)
+      }
+    }
+  }
+
+  private func count(_ facts: [String: String], of server: ServerAddress) {
+    for (name, value) in facts where name.hasPrefix("db") { outcome.keys += Mirror.keyCount(value) }
+    let now: Int64 = mirror.host.clock.wallMilliseconds()
+    let theirs: Int64 = facts["server_time_usec"].flatMap { Int64($0) }.map { $0 / 1000 + 1 } ?? now
+    countedAt = max(countedAt, now, min(theirs, now + Self.skewMillisecondsMax))
+    // A later write may have made an evicted key anew, with a part of its value, so counting would not find it.
+    let evicted: Int = facts["evicted_keys"].flatMap { Int($0) } ?? 0
+    guard evicted > mirror.evictions.updateValue(evicted, forKey: server) ?? 0 else { return }
+    failure = "\(server) has evicted keys: give it more memory, or the policy noeviction"
+    mirror.owesPass = true
   }
 
   private func answered(failure: String?) {
     self.failure = self.failure ?? failure
     open -= 1
     guard open == 0 else { return }
-    if let failure = self.failure { return finish(failure) }
-    if snapshot == nil { compareCounts() } else { conclude() }
+    if let failure = self.failure { finish(failure) } else { conclude() }
   }
 
-  private func compareCounts() {
-    let (snapshot, sample) = mirror.host.withCore { core -> (Snapshot, [MirrorKey]) in
-      let snapshot = core.engine.takeSnapshot()
+  private func compareCounts(_ snapshot: Snapshot) {
+    // The target also has the mirror's place.
+    outcome.keys -= 1
+    let most: Int = snapshot.keyCount - overdue
+    let least: Int = most - endsSoon.count { $0 <= countedAt }
+    guard (least...most).contains(outcome.keys) else {
+      if outcome.keys < least { mirror.owesPass = true } else if mirror.sweepDebt == nil { mirror.sweepDebt = mirror.ledger.incur() }
+      // It counts, too, and may be missing.
+      mirror.storedPlace = nil
+      return finish("there are \(most) keys here and \(outcome.keys) there")
+    }
+    let sample: Set<MirrorKey> = mirror.host.withCore { core in
       var keys: Set<MirrorKey> = []
       for index in 0..<core.engine.databaseCount where core.engine.database(index).count > 0 {
         let share = max(1, Self.sampleMax * core.engine.database(index).count / max(1, snapshot.keyCount))
@@ -70,18 +129,7 @@ final class MirrorComparison: @unchecked Sendable {
           if let name = core.engine.database(index).randomKey() { keys.insert(MirrorKey(name, database: index)) }
         }
       }
-      return (snapshot, Array(keys))
-    }
-    self.snapshot = snapshot
-    // The target may have removed keys whose time is over, which are still here.
-    let expiring = snapshot.databases.reduce(0) { $0 + $1.expiryCount }
-    // The target also has the mirror's place.
-    outcome.keys -= 1
-    guard (snapshot.keyCount - expiring...snapshot.keyCount).contains(outcome.keys) else {
-      if mirror.sweepDebt == nil { mirror.sweepDebt = mirror.ledger.incur() }
-      // It counts, too, and may be missing.
-      mirror.storedPlace = nil
-      return finish("there are \(snapshot.keyCount) keys here and \(outcome.keys) there")
+      return keys
     }
     outcome.compared = sample.count
     open = sample.count
@@ -108,7 +156,7 @@ final class MirrorComparison: @unchecked Sendable {
     let now = HostClock.system.wallMilliseconds()
     let entry = entries[key]
     // Its time was over in between.
-    if payload == nil { return entry?.isExpired(at: now + 1000) ?? true }
+    if payload == nil { return entry?.isExpired(at: max(now, countedAt) + Self.skewMillisecondsMax) ?? true }
     guard let entry else { return false }
     let expiry = entry.expiry ?? 0
     if let theirs = expiries[key], max(0, theirs) != expiry { return false }

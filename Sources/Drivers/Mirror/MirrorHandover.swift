@@ -48,8 +48,9 @@ extension Mirror {
   /// - Parameter limit: for all of it. If it takes longer, everything stays as it was.
   func switchOver(withinMilliseconds limit: Int64, _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void) {
     reactor.execute { [self] in
-      guard isRunning, status.phase == .following, handover == nil else {
-        let state = handover == nil ? "its state is '\(status.phase.rawValue)'" : "a switch is under way"
+      guard isRunning, status.phase == .following, handover == nil, !owesPass else {
+        let phase: MirrorStatus.Phase = owesPass ? .copying : status.phase
+        let state = handover == nil ? "its state is '\(phase.rawValue)'" : "a switch is under way"
         return completion(
           .failure(ServerFailure(description: "the mirror cannot switch: \(state)\(status.problem.map { ", \($0)" } ?? "")")))
       }

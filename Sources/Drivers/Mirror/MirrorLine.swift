@@ -14,6 +14,7 @@ final class MirrorLine: @unchecked Sendable {
     var count: Int
     /// It sets whole values.
     var isCopy: Bool
+    var check: ForwardedEffect.Check = .none
   }
 
   enum Event {
@@ -112,6 +113,8 @@ final class MirrorLine: @unchecked Sendable {
       let error = replies[next..<min(replies.count, next + debt.count)].first(where: \.isError)
       if let error {
         tell(self, .refused(debt, error.text ?? ""))
+      } else if next < replies.count, !debt.check.passes(replies[next]) {
+        tell(self, .failed(debt))
       } else if replicas > 0 {
         unconfirmed.append(debt)
       } else {

@@ -9,6 +9,8 @@ extension NodeHost {
     mirrorLock.lock()
     defer { mirrorLock.unlock() }
     let configuration = withCore { $0.configuration }
+    // The certificates for a change of `tls-cluster` are still being read. Another call follows.
+    guard configuration.tls.cluster == (security.migrationIdentity != nil) else { return }
     let settings = MirrorSettings(configuration)
     guard settings != mirrorSettings else { return }
     mirrorSettings = settings
@@ -19,7 +21,8 @@ extension NodeHost {
     let stopped = listenLock.withLock { hasStopped }
     let targets = (try? ServerAddress.list(settings.targets)) ?? []
     guard !stopped, !targets.isEmpty else { return nil }
-    var access = ServerAccess(name: "tern-mirror", user: settings.user, password: settings.password, identity: security.migrationIdentity)
+    var access = ServerAccess(name: "tern-mirror", user: settings.user, password: settings.password)
+    access.identity = { [security] in security.migrationIdentity }
     access.source = source
     return Mirror(self, targets, access)
   }
@@ -108,11 +111,13 @@ struct MirrorSettings: Equatable {
   let targets: String
   let user: [UInt8]?
   let password: [UInt8]?
+  let isEncrypted: Bool
 
   init?(_ configuration: Configuration) {
     guard !configuration.mirrorTo.isEmpty else { return nil }
     targets = configuration.mirrorTo
     user = configuration.mirrorUser.map { Array($0.utf8) }
     password = configuration.mirrorAuth
+    isEncrypted = configuration.tls.cluster
   }
 }

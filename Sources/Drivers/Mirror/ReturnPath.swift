@@ -65,7 +65,7 @@ final class ReturnPath: @unchecked Sendable {
 
   /// What was written to the target is here, but for the last moments.
   var isComplete: Bool {
-    guard let map = mirror.pool.map, !map.shards.isEmpty else { return false }
+    guard let map = mirror.pool.map, !map.shards.isEmpty, mirror.returnObstacle == nil else { return false }
     return changed.count < 1000
       && map.shards.allSatisfy { shard in
         watches[shard.primary].map { $0.isOn && $0.search == nil && !$0.hasLostData } ?? false

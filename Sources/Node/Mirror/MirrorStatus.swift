@@ -40,6 +40,8 @@ package struct MirrorStatus: Hashable, Sendable {
   package var keysRefused = 0
   /// After a switch: what clients have written to the target is here, so that they can return.
   package var canReturn = false
+  /// Commands that the target refuses, and that the mirror works without.
+  package var forbidden: [String] = []
   /// How long writes were paused by the last switch, or by the last return.
   package var pauseMilliseconds: Int64?
 
@@ -55,6 +57,7 @@ package struct MirrorStatus: Hashable, Sendable {
       ("keys_waiting", "\(keysWaiting)"), ("commands_open", "\(commandsOpen)"), ("commands_sent", "\(commandsSent)"),
       ("keys_refused", "\(keysRefused)"),
     ]
+    if !forbidden.isEmpty { fields.append(("forbidden", forbidden.joined(separator: ","))) }
     if phase == .switched { fields.append(("can_return", canReturn ? "1" : "0")) }
     if let pauseMilliseconds { fields.append(("last_pause_milliseconds", "\(pauseMilliseconds)")) }
     if let problem { fields.append(("problem", String(problem.map { $0.isNewline ? " " : $0 }))) }

@@ -69,8 +69,31 @@ final class ClosureRunner: Sendable {
     var reader = EffectReader(scratch.core.engine.table, from: 0, database: 0)
     reader.append(bytes)
     var effects: [[[UInt8]]] = []
+    var changed: [MirrorKey] = []
+    while let effect = try reader.next() {
+      effects.append(effect.words)
+      changed += effect.changed
+    }
+    guard effects.contains(where: { $0.count > KeyCopier.partWordsMax }) else { return effects }
+    // A script cannot pass so many words to one command, so it writes the whole values instead.
+    reader.append(try copies(of: Set(changed), in: scratch.core.engine.database(0)))
+    effects = []
     while let effect = try reader.next() { effects.append(effect.words) }
     return effects
+  }
+
+  /// Encoded commands that give the keys their present values.
+  private static func copies(of keys: Set<MirrorKey>, in database: TernEngine.Database) throws(TernError) -> [UInt8] {
+    var copier: KeyCopier = KeyCopier()
+    var commands: KeyCopier.Commands = KeyCopier.Commands()
+    for key in keys {
+      guard let entry = key.name.withUnsafeBytes({ database.peek(database.key($0)) }) else {
+        commands.add([Array("DEL".utf8), key.name])
+        continue
+      }
+      do { try copier.copy(key.name, entry, into: &commands) } catch { throw TernError(.other, "\(key) cannot be written: \(error)") }
+    }
+    return commands.bytes
   }
 
   private static func make(_ now: Int64) throws(TernError) -> Scratch {

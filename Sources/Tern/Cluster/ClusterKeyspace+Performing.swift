@@ -159,23 +159,19 @@ extension ClusterKeyspace {
     return summary.reply(replies)
   }
 
-  /// The low bits of a cursor are the number of the server.
-  private static let serverBits = 10
-
   private func page(_ command: KeyspaceRequest, of count: Int, until end: ContinuousClock.Instant) async throws -> Reply {
     let words = command.words
-    guard words.count > 1, let cursor = UInt64(String(decoding: words[1], as: UTF8.self)) else {
+    guard words.count > 1, let (shard, cursor) = UInt64(String(decoding: words[1], as: UTF8.self)).flatMap(cursors.place) else {
       throw TernError(line: "ERR invalid cursor")
     }
-    let shard = Int(cursor & (1 << Self.serverBits - 1))
     // There are fewer servers than when the scan began.
     guard shard < count else { return .array([.bytes("0"), .array([])]) }
-    var request = KeyspaceRequest("SCAN").value("\(cursor >> Self.serverBits)")
+    var request = KeyspaceRequest("SCAN").value("\(cursor)")
     for word in words.dropFirst(2) { request.add(word) }
     guard let reply = try await perform(ForwardedBatch([request], table), at: .shard(shard), until: end).first?.get(),
-      let next = reply[0].string.flatMap({ UInt64($0) }), next.leadingZeroBitCount > Self.serverBits
+      let next = reply[0].string.flatMap({ UInt64($0) })
     else { throw TernError(.other, "SCAN: the server's cursor is not understood") }
-    let following = next > 0 ? next << Self.serverBits | UInt64(shard) : shard + 1 < count ? UInt64(shard + 1) : 0
+    let following = next > 0 ? cursors.cursor(for: (shard, next)) : shard + 1 < count ? UInt64(shard + 1) : 0
     return .array([.bytes(Bytes("\(following)")), reply[1]])
   }
 }

@@ -40,6 +40,7 @@ public final class ClusterKeyspace: KeyspaceLeading {
   let table = CommandTable(NodeCommands.all)
   let runner: ClosureRunner
   let turns = SlotTurns()
+  let cursors: ClusterCursors = ClusterCursors()
 
   /// Connects to a cluster, and finds out which server has which slots.
   ///

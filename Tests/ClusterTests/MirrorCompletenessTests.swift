@@ -1,0 +1,85 @@
+import Tern
+import TernEngine
+import TestSupport
+import Testing
+
+/// A switch succeeds only if the target has everything. Deleting a key there stands for its early expiry or its eviction.
+@Suite(.serialized) struct MirrorCompletenessTests {
+  private let node: Node
+
+  init() throws {
+    node = try Node()
+    try node.start()
+    for i in 0..<3000 { try node.set("other:\(i)", "x", expiresIn: .seconds(3600)) }
+  }
+
+  private func wait(_ what: String, _ condition: () throws -> Bool) async throws {
+    for _ in 0..<6000 {
+      if try condition() { return }
+      try await Task.sleep(for: .milliseconds(10))
+    }
+    throw RedisServer.Failure(description: "timed out waiting until \(what)")
+  }
+
+  private func mirror(to target: RedisServer) async throws -> Node.Mirror {
+    let mirror: Node.Mirror = try await node.mirror(to: ["127.0.0.1:\(target.port)"])
+    try await wait("the mirror is in step") { try mirror.status.isInStep }
+    return mirror
+  }
+
+  @Test func `a key that the target has expired is copied again when its life is extended`() async throws {
+    defer { node.stop() }
+    let target: RedisServer = try RedisServer(port: try FreePorts.one())
+    for key in ["session", "order"] { try node.set(key, "v", expiresIn: .seconds(1000)) }
+    _ = try node.command("HSET", "cart", "a", "1")
+    _ = try node.command("EXPIRE", "cart", "1000")
+    _ = try await mirror(to: target)
+    try target.call("DEL", "session", "order", "cart")
+    _ = try node.command("EXPIRE", "session", "5000")
+    _ = try node.command("PERSIST", "order")
+    _ = try node.command("HSET", "cart", "b", "2")
+    _ = try node.command("EXPIRE", "cart", "5000")
+    try await wait("they are back") {
+      try target.call("EXISTS", "session", "order").integerValue == 2 && target.call("HLEN", "cart").integerValue == 2
+    }
+  }
+
+  @Test func `one missing key among many that expire stops the switch, and is repaired`() async throws {
+    defer { node.stop() }
+    let target: RedisServer = try RedisServer(port: try FreePorts.one())
+    let mirror: Node.Mirror = try await mirror(to: target)
+    try target.call("DEL", "other:7")
+    await #expect(throws: TernError.self) { try await mirror.switchOver() }
+    try await wait("it is back") { try target.call("EXISTS", "other:7").integerValue == 1 && mirror.status.isInStep }
+    #expect(try await mirror.switchOver().keys == 3000)
+  }
+
+  @Test func `a target that forbids RESTORE, CLUSTER and CLIENT PAUSE still takes the data`() async throws {
+    defer { node.stop() }
+    let target: RedisServer = try RedisServer(port: try FreePorts.one())
+    try target.call("ACL", "SETUSER", "default", "-restore", "-cluster", "-client|pause")
+    _ = try node.command("RPUSH", "list", "a", "b")
+    let mirror: Node.Mirror = try await mirror(to: target)
+    #expect(try node.command("INFO", "replication").string?.contains("tern_mirror_forbidden:RESTORE,CLIENT PAUSE") == true)
+    #expect(try await mirror.switchOver().keys == 3001)
+  }
+
+  /// Pushes as many elements as it is told, in one command.
+  private struct Fill: CustomCommand {
+    static let name: String = "TEST.FILL"
+    var count: Int
+
+    func run(_ db: borrowing Writer) throws -> Int {
+      try db.increment("{t}calls")
+      return try db.rpush("{t}list", elements: (0..<count).map { Bytes("\($0)") })
+    }
+  }
+
+  @Test func `a custom command with a very long effect is applied whole`() async throws {
+    node.stop()
+    let server: RedisServer = try RedisServer(port: try FreePorts.one())
+    let store: ClusterKeyspace = try await ClusterKeyspace(["127.0.0.1:\(server.port)"])
+    #expect(try await store.run(Fill(count: 20_000)) == 20_000)
+    #expect(try server.call("LLEN", "{t}list").integerValue == 20_000 && server.call("GET", "{t}calls").text == "1")
+  }
+}
