@@ -9,8 +9,6 @@ package import TernWire
 package struct Configuration: Sendable {
   /// The node is embedded in a program, which may define commands that users' rules already name. Not a directive.
   package var isEmbedded = false
-  /// The data come from an RDB file, and the append-only file is switched on after they are loaded. Not a directive.
-  package var startsLogLater = false
 
   // MARK: Network
   package var port = 6379
@@ -157,6 +155,12 @@ package struct Configuration: Sendable {
   /// Microseconds; −1 means never.
   package var slowlogLogSlowerThan = 10_000
   package var slowlogMaxLen = 128
+  package var commandlogRequestLargerThan: Int = 1 << 20
+  package var commandlogReplyLargerThan: Int = 1 << 20
+  package var commandlogLargeRequestMaxLen: Int = 128
+  package var commandlogLargeReplyMaxLen: Int = 128
+  package var streamIdmpDuration: Int = 100
+  package var streamIdmpMaxsize: Int = 100
   /// Milliseconds; zero switches it off.
   package var latencyMonitorThreshold = 0
   package var latencyTracking = true

@@ -6,6 +6,8 @@ package struct ConfigurationEnvironment: Sendable {
   package var product = "Tern"
   /// An absolute path. Relative names start here until a `dir` directive.
   package var currentDirectory = "/"
+  /// In the container image, where `protected-mode` is off by default, as in Redis's.
+  package var isContainerImage: Bool = false
 
   /// Returns the absolute path for a `dir` directive, relative to `current`, if the process can enter that directory. Otherwise throws the
   /// operating system's message (`No such file or directory`).

@@ -23,7 +23,8 @@ package struct ConfigurationParser {
   private let environment: ConfigurationEnvironment
   private let isSentinel: Bool
   private var includedBytes = 0
-  private var userNames: Set<[UInt8]> = []
+  /// The file that has declared each user; the empty name is the main file.
+  private var userFiles: [[UInt8]: String] = [:]
   private var removedCommands: Set<String> = []
   private var addedCommands: Set<String> = []
   /// The first `save` replaces the default points, and later ones add to them.
@@ -90,7 +91,7 @@ package struct ConfigurationParser {
     case (_, 1) where Directive.retired.contains(name): break
     case ("include", 1): try include(arguments[0], depth: depth)
     case ("rename-command", 2): try rename(arguments[0], to: arguments[1])
-    case ("user", 1...): try addUser(arguments)
+    case ("user", 1...): try addUser(arguments, in: file ?? "")
     case ("loadmodule", 1...): configuration.modules.append(arguments)
     case (_, let count) where first.contains(UInt8(ascii: ".")):
       guard count > 0 else { throw .reason("Module config specified without value") }
@@ -170,11 +171,14 @@ package struct ConfigurationParser {
     addedCommands.contains(name) || (!removedCommands.contains(name) && environment.hasCommand(bytes))
   }
 
-  private mutating func addUser(_ arguments: [[UInt8]]) throws(LineError) {
-    guard let name = arguments.first, userNames.insert(name).inserted else {
+  /// A line of the main file replaces a user of a file that it has included before: that is how CONFIG REWRITE saves a change.
+  private mutating func addUser(_ arguments: [[UInt8]], in file: String) throws(LineError) {
+    let earlier: String? = userFiles.updateValue(file, forKey: arguments.first ?? [])
+    guard earlier == nil || file.isEmpty && earlier != file else {
       let shown = String(decoding: arguments.first ?? [], as: UTF8.self)
       throw .reason("Error in user declaration '\(shown)': Duplicate user found. A user can only be defined once in config files")
     }
+    if earlier != nil { configuration.users.removeAll { $0.first == arguments.first } }
     configuration.users.append(arguments)
   }
 

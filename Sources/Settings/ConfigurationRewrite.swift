@@ -36,19 +36,45 @@ package struct ConfigurationRewrite: Sendable {
   ) -> [UInt8] {
     var rewrite = ConfigurationRewrite(old)
     for directive in Directive.table {
-      var lines = isSentinel && directive.name == "save" ? [] : directive.lines(configuration)
-      // A member of a cluster learns from the others which node to follow when it starts.
-      if directive.name == "replicaof", !configuration.ternCluster.isEmpty { lines = [] }
-      // Their defaults depend on tern-sentinel-down-after, and on the machine.
-      if ["tern-lease", "io-threads"].contains(directive.name), !configuration.givenDirectives.contains(directive.name) { lines = [] }
+      var lines = isSentinel && directive.name == "save" || !isSaved(directive, of: configuration) ? [] : directive.lines(configuration)
       if configuration.isWrittenWhole { for i in lines.indices { lines[i].isForced = true } }
       rewrite.replace(directive.name, with: lines)
     }
     // The users of a sentinel stay as they are in the file.
-    if !isSentinel {
-      rewrite.replace("user", with: configuration.users.map { RewriteLine("user " + $0.map(word).joined(separator: " "), isForced: true) })
-    }
+    if !isSentinel { rewrite.replace("user", with: configuration.users.map { RewriteLine(line(ofUser: $0), isForced: true) }) }
     for option in options {
+      rewrite.replace(option.name, with: option.lines.map { RewriteLine($0, isForced: true) })
+    }
+    return rewrite.text
+  }
+
+  private static func isSaved(_ directive: Directive, of configuration: Configuration) -> Bool {
+    // A member of a cluster learns from the others which node to follow when it starts.
+    if directive.name == "replicaof" { return configuration.ternCluster.isEmpty }
+    // Their defaults depend on tern-sentinel-down-after, and on the machine.
+    return !["tern-lease", "io-threads"].contains(directive.name) || configuration.givenDirectives.contains(directive.name)
+  }
+
+  package static func line(ofUser words: [[UInt8]]) -> String { "user " + words.map(word).joined(separator: " ") }
+
+  // MARK: included files
+
+  package static func includesFiles(_ text: [UInt8]) -> Bool { ConfigurationRewrite(text).places["include"] != nil }
+
+  /// The directives that `loaded` has other values for, each with one line that sets the value of `configuration` whatever came before.
+  package static func differences(of loaded: Configuration, from configuration: Configuration) -> [Option] {
+    Directive.table.filter { isSaved($0, of: configuration) && $0.value(loaded) != $0.value(configuration) }.map { directive in
+      let value: [UInt8] = directive.value(configuration)
+      return Option(
+        name: directive.name, lines: ["\(directive.name) \(directive.name == "replicaof" && value.isEmpty ? "no one" : word(value))"])
+    }
+  }
+
+  /// Removes all lines of these options, and appends their new ones, which then override those of included files.
+  package static func text(_ old: [UInt8], endingWith options: [Option]) -> [UInt8] {
+    var rewrite: ConfigurationRewrite = ConfigurationRewrite(old)
+    for option in options {
+      rewrite.replace(option.name, with: [])
       rewrite.replace(option.name, with: option.lines.map { RewriteLine($0, isForced: true) })
     }
     return rewrite.text

@@ -17,6 +17,12 @@ extension Directive {
 
   private static let newerHonoured: [Directive] = [
     .string("availability-zone", \.availabilityZone), .string("unixsocketgroup", \.unixsocketgroup, .immutable),
+    .integer("commandlog-request-larger-than", \.commandlogRequestLargerThan, -1...Int128(Int64.max)),
+    .integer("commandlog-reply-larger-than", \.commandlogReplyLargerThan, -1...Int128(Int64.max)),
+    .integer("commandlog-large-request-max-len", \.commandlogLargeRequestMaxLen, natural64),
+    .integer("commandlog-large-reply-max-len", \.commandlogLargeReplyMaxLen, natural64),
+    .integer("stream-idmp-duration", \.streamIdmpDuration, 1...86_400),
+    .integer("stream-idmp-maxsize", \.streamIdmpMaxsize, 1...10_000),
   ]
 
   private static let newerServer: [Directive] = [
@@ -40,10 +46,9 @@ extension Directive {
     .ignoredInteger("min-string-size-avoid-copy-reply", default: 16_384, natural32),
     .ignoredInteger("min-string-size-avoid-copy-reply-threaded", default: 65_536, natural32),
     .ignoredInteger("lookahead", default: 16, positive32),
-    .ignoredInteger("commandlog-request-larger-than", default: 1 << 20, -1...Int128(Int64.max)),
-    .ignoredInteger("commandlog-reply-larger-than", default: 1 << 20, -1...Int128(Int64.max)),
-    .ignoredInteger("commandlog-large-request-max-len", default: 128, natural64),
-    .ignoredInteger("commandlog-large-reply-max-len", default: 128, natural64),
+    .ignoredInteger("slowlog-entry-max-argc", default: 32, positive32),
+    .ignoredInteger("slowlog-entry-max-string-len", default: 128, natural64, in: .memory),
+    .ignoredInteger("aof-load-corrupt-tail-max-size", default: 0, natural64, in: .memory),
   ]
 
   private static let newerMemory: [Directive] = [
@@ -51,6 +56,9 @@ extension Directive {
     .ignoredInteger("active-defrag-cycle-us", default: 500, 0...100_000),
     .ignoredBool("key-memory-histograms", default: false),
     .ignoredBool("lazyexpire-nested-arbitrary-keys", default: true),
+    .ignoredInteger("array-slice-size", default: 4096, positive32),
+    .ignoredInteger("array-sparse-kmin", default: 5, natural32),
+    .ignoredInteger("array-sparse-kmax", default: 10, natural32),
     .ignoredBool("vset-force-single-threaded-execution", default: false),
   ]
 
@@ -80,6 +88,8 @@ extension Directive {
     .ignoredInteger("cluster-slot-migration-log-max-len", default: 1000, natural64),
     .ignoredInteger("cluster-slot-migration-handoff-max-lag-bytes", default: 1 << 20, natural64, in: .memory),
     .ignoredInteger("cluster-slot-migration-write-pause-timeout", default: 10_000, natural64),
+    .ignoredInteger("cluster-slot-migration-sync-buffer-drain-timeout", default: 60_000, natural64),
+    .ignoredInteger("cluster-slot-migration-max-archived-tasks", default: 32, natural64),
     .ignoredInteger("slot-migration-max-failover-repl-bytes", default: 0, natural64, in: .memory),
   ]
 }

@@ -86,10 +86,8 @@ package struct LaunchArguments: Sendable {
   /// The configuration is one text: the file, then standard input, then a line for each option. Errors refer to its line numbers.
   private init(_ options: [String], isSentinel: Bool, _ environment: ConfigurationEnvironment) throws(ConfigurationError) {
     var defaults = Configuration()
-    if isSentinel {
-      defaults.port = 26379
-      defaults.protectedMode = false
-    }
+    if isSentinel { defaults.port = 26379 }
+    if isSentinel || environment.isContainerImage { defaults.protectedMode = false }
     var parser = ConfigurationParser(defaults, environment: environment, isSentinel: isSentinel)
     var input: [UInt8]?
     let file = options.first.flatMap { $0.hasPrefix("-") ? nil : $0 }

@@ -95,8 +95,9 @@ package enum ConfigurationFiles {
   }
 
   /// CONFIG REWRITE. Returns the reason of a failure. Blocks.
-  package static func rewrite(_ path: String, for configuration: Configuration) -> String? {
-    rewrite(path: path) { ConfigurationRewrite.text(of: configuration, old: $0) }
+  package static func rewrite(_ path: String, for configuration: Configuration, environment: ConfigurationEnvironment) -> String? {
+    let file: ConfigurationFile = ConfigurationFile(environment: environment, commands: NodeCommands.all, isSentinel: false)
+    return rewrite(path: path) { old throws(ConfigurationReason) in try file.text(of: configuration, old: old) }
   }
 
   /// Replaces the whole file, or leaves it as it was. Returns the reason of a failure. Blocks.
@@ -106,7 +107,8 @@ package enum ConfigurationFiles {
   ///   - permissions: for a new file; nil: those of the old one
   ///   - text: makes the new text from the old one, which it gets as the server would read it
   static func rewrite(
-    path: String, files: any FileSystem = PosixFileSystem(), permissions given: mode_t? = nil, text: ([UInt8]) -> [UInt8]
+    path: String, files: any FileSystem = PosixFileSystem(), permissions given: mode_t? = nil,
+    text: ([UInt8]) throws(ConfigurationReason) -> [UInt8]
   ) -> String? {
     // If the path is a link, the file that it names is replaced.
     let target = resolved(path)
@@ -116,6 +118,8 @@ package enum ConfigurationFiles {
       if given == nil {
         do throws(TextFileError) { old = try TextFile.normalized(old) } catch { return "\(path): \(error)" }
       }
+      let new: [UInt8]
+      do throws(ConfigurationReason) { new = try text(old) } catch { return "\(path): \(error)" }
       // The file may hold passwords, so the new one must not be more readable than the old one.
       let mode = given ?? permissions(of: target) ?? 0o644
       let descriptor = try PosixFileSystem.check(.open, temporary) {
@@ -123,7 +127,7 @@ package enum ConfigurationFiles {
       }
       let file = PosixFile(path: temporary, descriptor: descriptor)
       do throws(FileSystemError) {
-        try file.writeAll(text(old))
+        try file.writeAll(new)
         try file.sync()
         try file.close()
         try files.rename(temporary, to: target)
@@ -186,7 +190,7 @@ extension NodeHost {
     let (configuration, path) = withCore { ($0.rewritableConfiguration, $0.process.identity.configurationFile) }
     let reference = UncheckedTransfer(session)
     inBackground { [self] in
-      let failure = ConfigurationFiles.rewrite(path, for: configuration)
+      let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: options.environment)
       if let failure {
         log(.warning, "CONFIG REWRITE failed: \(failure)")
       } else {

@@ -23,7 +23,11 @@ package struct ProcessUsage {
     var result = ProcessUsage()
     result.cpu.user = Double(usage.ru_utime.tv_sec) + Double(usage.ru_utime.tv_usec) / 1e6
     result.cpu.system = Double(usage.ru_stime.tv_sec) + Double(usage.ru_stime.tv_usec) / 1e6
-    result.memory.peakBytes = Int(usage.ru_maxrss) * 1024
+    #if canImport(Darwin)
+      result.memory.peakBytes = Int(usage.ru_maxrss)
+    #else
+      result.memory.peakBytes = Int(usage.ru_maxrss) * 1024
+    #endif
     result.memory.residentBytes = residentBytes() ?? result.memory.peakBytes
     result.memory.systemBytes = systemBytes
     return result
