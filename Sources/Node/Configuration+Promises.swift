@@ -1,4 +1,4 @@
-internal import TernEngine
+package import TernEngine
 
 /// Settings that promise safety or restrict access, but are not implemented. Other directives without effect are only listed in the log.
 /// These prevent the start, since users would rely on them.
@@ -10,8 +10,11 @@ extension Configuration {
   var replicationProblem: (name: String, reason: String)? { quorumProblem ?? clusterProblem }
 
   /// The same for a sentinel, which only uses the settings of its port and its process.
-  package var unkeptGuard: (name: String, reason: String)? {
-    if let problem = userProblem { return ("user", problem) }
+  package var unkeptGuard: (name: String, reason: String)? { unkeptGuard(withCommands: []) }
+
+  /// - Parameter more: commands that the rules of users may name besides those of a node
+  package func unkeptGuard(withCommands more: [CommandSpec]) -> (name: String, reason: String)? {
+    if let problem = userProblem(more) { return ("user", problem) }
     if !modules.isEmpty { return ("loadmodule", "modules are not supported") }
     if let name = moduleSettings.first?.first {
       return (String(decoding: name, as: UTF8.self), "names with a dot are settings of modules, which are not supported")
@@ -20,7 +23,7 @@ extension Configuration {
   }
 
   /// The error in the `user` lines, in Redis's words.
-  private var userProblem: String? {
+  private func userProblem(_ more: [CommandSpec]) -> String? {
     guard !users.isEmpty else { return nil }
     guard aclfile.isEmpty else {
       return
@@ -28,6 +31,6 @@ extension Configuration {
         + "to lead to configuration errors and security holes, please define either an ACL file or declare users directly in your "
         + "redis.conf, but not both."
     }
-    return AccessControl(commands: NodeCommands.all, isOpen: isEmbedded).adopt(lines: users)
+    return AccessControl(commands: NodeCommands.all + more, isOpen: isEmbedded).adopt(lines: users)
   }
 }

@@ -48,9 +48,13 @@ extension NodeCore {
   func removeExpired() {
     let started = engine.monotonicNanoseconds()
     let end = started + Self.removalNanosecondsMax
+    let (expiring, expiredBefore): (Int, Int64) = (engine.expiringKeyCount, engine.expiredKeys)
     housekeeping.segmentsLeft = engine.expireCycle(segments: housekeeping.segmentsLeft, until: end)
     housekeeping.isUnfinished = housekeeping.segmentsLeft > 0
-    engine.latency.note("expire-cycle", nanoseconds: engine.monotonicNanoseconds() - started, now: now)
+    let elapsed: Int64 = engine.monotonicNanoseconds() - started
+    engine.latency.note("expire-cycle", nanoseconds: elapsed, now: now)
+    engine.statistics.expiry.noteCycle(
+      nanoseconds: elapsed, removed: engine.expiredKeys - expiredBefore, expiring: expiring, isCutShort: housekeeping.isUnfinished)
     var steps = 20_000
     while steps > 0, engine.reclaim(steps: 500) {
       steps -= 500

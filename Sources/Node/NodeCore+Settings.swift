@@ -11,6 +11,10 @@ extension NodeCore {
     settings.bulkBytesMax = min(configuration.protoMaxBulkLen, Engine.valueBytesMax)
     settings.slowlogMicroseconds = Int64(configuration.slowlogLogSlowerThan)
     settings.slowlogLengthMax = configuration.slowlogMaxLen
+    settings.largeRequests = .init(
+      bytesMin: configuration.commandlogRequestLargerThan, lengthMax: configuration.commandlogLargeRequestMaxLen)
+    settings.largeReplies = .init(bytesMin: configuration.commandlogReplyLargerThan, lengthMax: configuration.commandlogLargeReplyMaxLen)
+    settings.idempotence = StreamIdempotence(seconds: configuration.streamIdmpDuration, messagesMax: configuration.streamIdmpMaxsize)
     settings.notifications = KeyspaceNotifications(configuration.notifyKeyspaceEvents)
     settings.debugCommand = ProtectedAction(configuration.enableDebugCommand)
     settings.memory = memorySettings
@@ -27,7 +31,9 @@ extension NodeCore {
     engine.setNotifies(settings.notifications != nil)
     engine.setTracksLatency(configuration.latencyTracking)
     engine.latency.thresholdMilliseconds = Int64(configuration.latencyMonitorThreshold)
-    engine.slowlog.trim(to: settings.slowlogLengthMax)
+    engine.commandLogs.slow.trim(to: settings.slowlogLengthMax)
+    engine.commandLogs.largeRequests.trim(to: settings.largeRequests.lengthMax)
+    engine.commandLogs.largeReplies.trim(to: settings.largeReplies.lengthMax)
     downstream.configuration = configuration.downstreamConfiguration
     upstream.configuration = replicaConfiguration
     quorum?.adopt(configuration)
@@ -75,6 +81,8 @@ extension NodeCore {
     if changed.contains("requirepass") { changeDefaultPassword() }
     // Scripts search for Redis's wording.
     if wasOn, !new.appendonly, aof.isRewriting { log(.notice, "Killing running AOF rewrite child: the append only file is switched off") }
+    // It was switched off a moment ago, and its thread has not seen that yet. New files will follow.
+    if new.appendonly, !wasOn, aof.phase != .off { aof.outdate() }
     if new.appendonly != wasOn { effects.append(new.appendonly ? .startAOF : .stopAOF) }
     if changed.contains("repl-compression") {
       perform(downstream.renegotiateCompression(now: steadyTime))

@@ -131,6 +131,8 @@ package final class NodeCore {
   /// Changes the role and everything that depends on the role alone. `Roles/NodeCore+Roles.swift` has the transitions.
   func enter(_ role: Role) {
     self.role = role
+    // Its data are the group's from now on.
+    if !role.isReplica { syncs.divergence = nil }
     engine.expiresKeys = !role.isReplica
     // The log of a replica contains its primary's bytes, not effects of its own.
     engine.effects.isFollowing = role.isReplica

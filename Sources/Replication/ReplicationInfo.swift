@@ -15,6 +15,8 @@ package struct ReplicationInfo {
   package var failoverState = "no-failover"
   /// A member of a quorum that neither leads nor follows. It appears as a replica without a primary.
   package var isIdle = false
+  /// A command of the primary could not be applied. Tools only know the state of the link, so that is shown as down.
+  package var hasDiverged: Bool = false
 
   package init(history: ReplicationHistory, log: LogBounds?, now: Int64) {
     self.history = history
@@ -99,7 +101,7 @@ package struct ReplicationInfo {
   private func writeLink(_ replica: UpstreamMachine, _ endpoint: UpstreamMachine.Endpoint, into info: inout InfoBuilder) {
     info.field("master_host", endpoint.host)
     info.field("master_port", endpoint.port)
-    info.field("master_link_status", replica.isConnected ? "up" : "down")
+    info.field("master_link_status", replica.isConnected && !hasDiverged ? "up" : "down")
     info.field("master_last_io_seconds_ago", replica.lastIO.map { seconds(since: $0) } ?? -1)
     info.field("master_sync_in_progress", replica.isSyncing)
     // Redis prints 1 while there is nothing to count from.

@@ -39,6 +39,7 @@ extension NodeCore {
         replicationInfo.write(downstream, upstream, into: &info)
         if engine.gates.contains(.emptyStart), let reason = safeStart.reason { info.field("tern_refusal", reason) }
         for (name, value) in quorumFields { info.field("tern_" + name, value) }
+        if let divergence = syncs.divergence { info.field("tern_diverged", divergence) }
         if let clusterWait { info.field("tern_cluster_wait", clusterWait) }
         for (name, value) in mirrorStatus?.fields ?? [] { info.field("tern_mirror_" + name, value) }
       case "tern":
@@ -62,7 +63,7 @@ extension NodeCore {
       case "latencystats": EngineInfo.latencystats(engine, into: &info)
       case "errorstats": EngineInfo.errorstats(engine, into: &info)
       case "cluster": EngineInfo.cluster(into: &info)
-      case "keyspace": EngineInfo.keyspace(engine, into: &info)
+      case "keyspace": EngineInfo.keyspace(engine, committedKeyCounts ?? engine.keyCounts, into: &info)
       default: break
       }
     }
@@ -172,9 +173,11 @@ extension NodeCore {
     info.field("rdb_last_cow_size", persistence.last.buriedBytes)
     info.field("rdb_last_load_keys_expired", persistence.loaded.expiredKeys)
     info.field("rdb_last_load_keys_loaded", persistence.loaded.keys)
-    info.field("aof_enabled", aof.phase != .off ? 1 : 0)
+    // Another thread begins the files. Until they have all data, INFO must not look as if they had.
+    let owesFiles: Bool = configuration.appendonly && loading == nil && aof.needsNewFiles && !aof.isRewriting
+    info.field("aof_enabled", configuration.appendonly ? 1 : 0)
     info.field("aof_rewrite_in_progress", aof.isRewriting ? 1 : 0)
-    info.field("aof_rewrite_scheduled", aof.rewriting.isScheduled ? 1 : 0)
+    info.field("aof_rewrite_scheduled", aof.rewriting.isScheduled || owesFiles ? 1 : 0)
     info.field("aof_last_rewrite_time_sec", aof.rewriting.lastSeconds)
     info.field("aof_current_rewrite_time_sec", aof.rewriting.startedAt.map { (now - $0) / 1000 } ?? -1)
     info.field("aof_last_bgrewrite_status", aof.lastRewriteSucceeded ? "ok" : "err")

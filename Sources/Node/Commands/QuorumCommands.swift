@@ -43,6 +43,10 @@ enum QuorumCommands {
                   "remove", .block([CommandArgument("remove", .pureToken, token: "REMOVE"), CommandArgument("member", .string)])),
               ]), optional: true)
           ], handler: members),
+        CommandSpec(
+          "MEMBER", arity: 2, flags: [.admin, .noScript, .stale, .loading], group: .server, since: "7.0.0",
+          summary: "Does nothing. The right to call it is the right to speak as a member.", complexity: "O(1)",
+          handler: { call throws(CommandError) in call.reply.ok() }),
         MirrorCommand.spec,
         CommandSpec(
           "STATUS", arity: 2, flags: [.noScript, .stale, .loading], group: .server, since: "7.0.0",
@@ -100,7 +104,7 @@ enum QuorumCommands {
   }
 
   static func help(_ call: Call) throws(CommandError) {
-    call.reply.array(21)
+    call.reply.array(23)
     for line in [
       "TERN <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", "PREPARE <epoch>",
       "    Store the epoch, so that a later FENCE need not wait for the disk. This changes nothing else.",
@@ -111,6 +115,7 @@ enum QuorumCommands {
       "FOLLOW <epoch> <host> <port>", "    Follow the leader of the epoch.", "MEMBERS [ADD|REMOVE <host:port>]",
       "    Who the members are; the leader adds one that follows it, or removes one, and answers when",
       "    enough of the new members have the change.",
+      "MEMBER", "    Does nothing. A user who may call it may join as a member, like the user in 'masteruser'.",
       "MIRROR [SWITCH [TIMEOUT <milliseconds>]|RETURN [HOLD <milliseconds>|FORCE]]",
       "    Shows the progress of the copy on another server or a cluster ('mirror-to'). SWITCH pauses writes, sends the",
       "    rest, compares both sides, and redirects clients. RETURN serves clients here again, with what they have written",

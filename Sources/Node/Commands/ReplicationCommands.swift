@@ -83,8 +83,12 @@ enum ReplicationCommands {
     }
     if call.session.gates.contains(.loader) { return }
     let id = Int(call.session.id)
+    let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
+    if speaksAsMember, !call.engine.access.isMember(call.session) {
+      throw CommandError("NOPERM only this node's masteruser, or a user with +tern|member, may speak as a member")
+    }
     node.replicaSessions[id] = call.session
-    if node.quorum != nil, call.count > 1, call.is(1, "TERN-MEMBER") { return try QuorumCommands.member(call) }
+    if speaksAsMember { return try QuorumCommands.member(call) }
     node.perform(node.downstream.replconf(id, (1..<call.count).map { call.bytes($0) }, now: node.steadyTime))
     if node.quorum != nil { node.noteAcknowledgement(id) }
     node.checkWaits()
@@ -196,7 +200,8 @@ extension NodeCore {
   var replicationInfo: ReplicationInfo {
     var info = ReplicationInfo(history: history, log: logBounds, now: steadyTime)
     // 0 excludes the replica from promotion.
-    info.replicaPriority = hasMadeRoom ? 0 : configuration.replicaPriority
+    info.hasDiverged = syncs.divergence != nil
+    info.replicaPriority = hasMadeRoom || info.hasDiverged ? 0 : configuration.replicaPriority
     info.isReadOnly = configuration.replicaReadOnly
     info.isAnnounced = configuration.replicaAnnounced
     info.failoverState = failoverStateName

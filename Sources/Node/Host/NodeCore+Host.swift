@@ -75,17 +75,6 @@ extension NodeCore {
 }
 
 extension NodeCore {
-  /// See `Configuration.startsLogLater`.
-  package func startLateLog(now: Int64) {
-    guard configuration.startsLogLater else { return }
-    setTime(now)
-    var changed = configuration
-    changed.appendonly = true
-    changed.startsLogLater = false
-    adopt(changed, changed: ["appendonly"], for: nil)
-    afterEvent()
-  }
-
   /// Runs a command for a session without a connection.
   package func execute(_ session: Session, _ arguments: [[UInt8]], now: Int64) {
     setTime(now)

@@ -5,6 +5,8 @@ internal import TernReplication
 
 /// The full syncs that this node receives, one after the other.
 package struct IncomingSyncs {
+  /// Why the data differ from the primary's until the next full sync; see NodeCore+Divergence.swift.
+  package internal(set) var divergence: String?
   /// The data of the present one, until they are complete.
   var staged: StagedLoad?
   /// The present or last one.

@@ -94,6 +94,7 @@ extension NodeCore {
     case .endLoad(let link): finishLoad(link: link)
     case .abortLoad: abandonLoad()
     case .continued(let replid):
+      if let divergence = syncs.divergence { return syncAgain(after: divergence) }
       openStream()
       beginStream()
       // Nothing was logged since a restart. This node's own replicas continue from here.
@@ -226,6 +227,7 @@ extension NodeCore {
     endShownLoading()
     perform(downstream.disconnectAll(now: steadyTime))
     engine.install(load.keyspace)
+    syncs.divergence = nil
     roomIsFilled()
     keepFunctions(load.functions)
     if let replid = load.replid {
@@ -268,6 +270,8 @@ extension NodeCore {
 
   /// Takes input from the link, compressed or not.
   func apply(_ bytes: UnsafeRawBufferPointer) {
+    // Input that arrived together with the answer to PSYNC, for a link that was given up.
+    if syncs.divergence != nil, !upstream.isConnected { return }
     if holdBack(bytes) { return }
     let expander = stream.expander
     var wire = bytes.count + stream.heldWireBytes
@@ -299,28 +303,6 @@ extension NodeCore {
     }
   }
 
-  /// A command of the stream has failed, so the data differ from the primary's. As in Redis, this is logged, and
-  /// `propagation-error-behavior` decides whether the node continues.
-  func streamCommandFailed(_ command: String, _ error: String) {
-    let panics = configuration.propagationErrorBehavior != .ignore && configuration.replicaReadOnly
-    if now - stream.errorLoggedAt >= 1000 || panics {
-      let more = stream.unloggedErrors > 0 ? " (\(stream.unloggedErrors) more since the last such line)" : ""
-      log(
-        .warning,
-        "== CRITICAL == This replica is sending an error to its master: '\(Self.logged(error))' after processing the command '\(command)'\(more)"
-      )
-      stream.errorLoggedAt = now
-      stream.unloggedErrors = 0
-    } else {
-      stream.unloggedErrors += 1
-    }
-    guard panics else { return }
-    effects.append(
-      .crash(
-        "This replica panicked sending an error to its master after processing the command '\(command)' ('propagation-error-behavior' is '\(configuration.propagationErrorBehavior.rawValue)')"
-      ))
-  }
-
   /// Executes the complete commands, and copies their bytes to the log.
   private func applyCommands(_ bytes: UnsafeRawBufferPointer) {
     openStream()
@@ -337,7 +319,9 @@ extension NodeCore {
       pending.removeFirst(min(consumed, pending.count))
       stream.pending = pending
     }
-    if session.gates.contains(.closing) {
+    if quorum != nil, let divergence = syncs.divergence {
+      syncAgain(after: divergence)
+    } else if session.gates.contains(.closing) {
       let said = String(decoding: session.reply.bytes, as: UTF8.self).split(separator: "\r\n").last ?? "the stream's session was closed"
       closeStream()
       let reason = String(said).replacing("-ERR ", with: "", maxReplacements: 1)
@@ -350,7 +334,7 @@ extension NodeCore {
     let consumed = engine.execute(session, bytes, now: now)
     engine.effects.isSuspended = false
     // A malformed rest counts as consumed, but must not be logged.
-    guard !session.gates.contains(.closing) else { return consumed }
+    guard !session.gates.contains(.closing), quorum == nil || syncs.divergence == nil else { return consumed }
     guard consumed > 0 else { return 0 }
     let whole = min(session.committedBytes, consumed)
     guard whole > 0 else {
