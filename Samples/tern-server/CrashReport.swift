@@ -22,6 +22,9 @@ enum CrashReport {
       #if canImport(Darwin)
         action.__sigaction_u.__sa_handler = { CrashReport.report($0) }
         action.sa_flags = Int32(bitPattern: UInt32(SA_RESETHAND) | UInt32(SA_NODEFER))
+      #elseif canImport(Musl)
+        action.__sa_handler.sa_handler = { CrashReport.report($0) }
+        action.sa_flags = Int32(bitPattern: UInt32(SA_RESETHAND)) | SA_NODEFER
       #else
         action.__sigaction_handler.sa_handler = { CrashReport.report($0) }
         action.sa_flags = Int32(bitPattern: UInt32(SA_RESETHAND)) | SA_NODEFER
@@ -62,6 +65,8 @@ enum CrashReport {
     var action = sigaction()
     #if canImport(Darwin)
       action.__sigaction_u.__sa_sigaction = { _, information, _ in CrashReport.alarm(information?.pointee.si_code ?? 0) }
+    #elseif canImport(Musl)
+      action.__sa_handler.sa_sigaction = { _, information, _ in CrashReport.alarm(information?.pointee.si_code ?? 0) }
     #else
       action.__sigaction_handler.sa_sigaction = { _, information, _ in CrashReport.alarm(information?.pointee.si_code ?? 0) }
     #endif

@@ -20,6 +20,7 @@ enum ServerProgram {
   /// - Parameter arguments: the program's name first
   static func run(_ arguments: [String]) -> Never {
     var environment = ConfigurationFiles.environment(product: product)
+    environment.isContainerImage = access("/etc/tern-container", F_OK) == 0
     let readStandardInput = environment.readStandardInput
     environment.readStandardInput = { isSentinel throws(ConfigurationReason) in
       // Otherwise a server that waits for input from a terminal would seem to hang.

@@ -91,7 +91,7 @@ final class ServerRun: @unchecked Sendable {
   }
 
   func runSentinel() -> Never {
-    refuse(configuration.unkeptGuard)
+    refuse(configuration.unkeptGuard(withCommands: SentinelHost.ownCommands))
     let options = prepare()
     let state = SentinelStateFile(configuration, configurationFile: configurationFile)
     var sentinel = SentinelConfiguration()
@@ -106,7 +106,12 @@ final class ServerRun: @unchecked Sendable {
         ConfigurationError(.fatal(line: place, reason: error.reason), product: environment.product).description, to: STDERR_FILENO)
       exit(1)
     }
-    do throws(StartError) { try state.restore(into: &sentinel) } catch { fail("\(error)") }
+    do throws(StartError) {
+      try state.restore(into: &sentinel)
+      try state.restoreUsers(into: &configuration, environment: environment)
+    } catch {
+      fail("\(error)")
+    }
     let host = SentinelHost(configuration: configuration, sentinel: sentinel, state: state, options: options) { [self] in end($0) }
     self.host = host.node
     sentinelHost = host
@@ -305,7 +310,7 @@ final class ServerRun: @unchecked Sendable {
         endFiles(of: host)
         let configuration = host.withCore { $0.rewritableConfiguration }
         if let path = configurationFile,
-          let failure = ConfigurationFiles.rewrite(path, for: configuration)
+          let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: environment)
         {
           host.log(.warning, "CONFIG REWRITE failed: \(failure)")
         }

@@ -72,6 +72,17 @@ static inline int tern_format_fixed(double value, int digits, char *out, size_t 
 static inline double tern_sin(double x) { return sin(x); }
 static inline double tern_cos(double x) { return cos(x); }
 static inline double tern_asin(double x) { return asin(x); }
+static inline double tern_atan2(double y, double x) { return atan2(y, x); }
+
+/// Whether the system would grant `bytes` of memory now, and address space for two copies of it.
+static inline int tern_has_room(size_t bytes) {
+  if (bytes > SIZE_MAX / 3) return 0;
+  void *space = mmap(NULL, 3 * bytes, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (space == MAP_FAILED) return 0;
+  int is_granted = mprotect(space, bytes, PROT_READ | PROT_WRITE) == 0;
+  munmap(space, 3 * bytes);
+  return is_granted;
+}
 
 /// `%.17g` into `out` (32 bytes at least); the length written.
 static inline int tern_format_double(double value, char *out) { return snprintf(out, 32, "%.17g", value); }

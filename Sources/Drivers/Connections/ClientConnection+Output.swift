@@ -39,6 +39,7 @@ extension ClientConnection {
       send(taken)
       if unsentBytes > 0 { outputKept() }
     }
+    if hasInputEnded { closeIfAnswered() }
     guard isClosing else { return }
     // The last reply is sent first.
     if unsentBytes == 0 { end(nil) } else { watchInput() }

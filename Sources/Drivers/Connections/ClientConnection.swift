@@ -30,6 +30,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   @exclusivity(unchecked) private(set) var neededBytes = 0
   @exclusivity(unchecked) private(set) var isBlocked = false
   @exclusivity(unchecked) var isClosing = false
+  @exclusivity(unchecked) private(set) var hasInputEnded: Bool = false
   /// `receive` is on the stack; its caller continues with the pending bytes.
   @exclusivity(unchecked) private var isReceiving = false
   private var pace = ReadingPace()
@@ -135,10 +136,31 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// The client has closed its sending side. It may still read, so its requests are executed and answered. A replica that does this is
   /// gone.
   private func inputEnded(_ count: Int) {
-    guard count == 0, unsentBytes > 0, !isBlocked, !stream.isPrepared else { return endIfOver(count) }
-    if hasPending, isOutputFull { return watch(for: interest.subtracting(.reading)) }
-    isClosing = true
+    guard count == 0, !stream.isPrepared else { return endIfOver(count) }
+    if isGathered { loop.batch.run(host, loop) }
+    hasInputEnded = true
     watchInput()
+    flush()
+  }
+
+  /// After the end of the input: closes the connection unless a reply is still to come.
+  func closeIfAnswered() {
+    guard isOpen, !isClosing, !isReceiving, !isConsuming, let session else { return }
+    let (wait, isHeld, isLagPause, scriptMilliseconds): (BlockedState?, Bool, Bool, Int) = host.lock.withLock {
+      let engine: Engine = host.core.engine
+      return (
+        session.blocked, session.held != nil || session.reply.count > 0, engine.pause.isForLag, engine.scripting.settings.busyMilliseconds
+      )
+    }
+    // A client that has gone looks the same. So it waits for nothing that may take for ever, and takes no element out of a list.
+    switch wait {
+    case .keys?, .wait(_, _, _, deadline: nil)?: isClosing = true
+    case .paused?: isClosing = !isLagPause
+    case .host("script")?:
+      reactor.schedule(inMilliseconds: Int64(scriptMilliseconds)) { [weak self] in if self?.isBlocked == true { self?.close() } }
+    case .host?, .wait?: break
+    case nil: isClosing = !isBlocked && !isHeld && !(hasPending && isOutputFull)
+    }
   }
 
   /// Answers a client that begins a TLS handshake on the port without TLS, and closes the connection. Returns the result of a read that
@@ -297,7 +319,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// bounds what it can send.
   func watchInput() {
     guard isOpen else { return }
-    let mayRead = !isClosing && (isBlocked || !isOutputFull || pending.count <= pendingBytesMax)
+    let mayRead = !isClosing && !hasInputEnded && (isBlocked || !isOutputFull || pending.count <= pendingBytesMax)
     watch(for: mayRead ? interest.union(.reading) : interest.subtracting(.reading))
   }
 

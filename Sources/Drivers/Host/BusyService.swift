@@ -38,6 +38,7 @@ final class BusyService {
   /// The listeners, followed by the clients.
   private var watched: [pollfd] = []
   private var nextLook: Int64 = 0
+  private var nextMeasurement: Int64 = 0
 
   /// The script's loop, if the caller is answering clients from here.
   var servingLoop: ClientLoop? { servingThread.load(ordering: .relaxed) == HostThread.current ? loops.first : nil }
@@ -110,8 +111,16 @@ final class BusyService {
       }
     }
     servingThread.store(0, ordering: .relaxed)
+    if started >= nextMeasurement { measure(host.core, now: started) }
     let now = HostClock.system.monotonicNanoseconds()
     nextLook = now + max(Self.pauseNanosecondsMin, 9 * (now - started))
+  }
+
+  /// Ticks do this otherwise. INFO, in the script or right after it, must not show the process as it was before the script.
+  private func measure(_ core: NodeCore, now: Int64) {
+    nextMeasurement = now + 100_000_000
+    let usage: ProcessUsage = ProcessUsage.current()
+    (core.process.cpu.user, core.process.cpu.system, core.process.memory) = (usage.cpu.user, usage.cpu.system, usage.memory)
   }
 
   /// The first request on an encrypted connection may have come with the end of the handshake.

@@ -124,6 +124,8 @@ extension NodeHost {
   }
 
   private func adoptConfiguration(_ names: [String]) {
+    listenLock.withLock { cluster }?.shareAccess()
+    if names == ["user"] { return onUsersChanged?() ?? () }
     let configuration = withCore { $0.configuration }
     limits.adopt(configuration)
     withCore { $0.engine.setTurnReplyBytesMax(limits.turnReplyBytes) }

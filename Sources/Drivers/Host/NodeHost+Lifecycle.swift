@@ -11,7 +11,9 @@ extension NodeHost {
     // be lost.
     if persistence != nil { withCore { $0.beginLoading(totalBytes: 0, now: clock.wallMilliseconds()) } }
     listenLock.withLock { hasBegun = true }
-    if let problem = security.load(configuration) { throw ListenError(.certificates, SystemError(problem)) }
+    if options.encryption.shared == nil, let problem = security.load(configuration) {
+      throw ListenError(.certificates, SystemError(problem))
+    }
     try listen(configuration)
     if let warning = withCore(\.openPortWarning) { log(.warning, warning) }
     mainLoop.execute { self.scheduleTick(atLatest: self.clock.wallMilliseconds() + NodeHost.tickMilliseconds) }

@@ -151,6 +151,8 @@ extension NodeHost {
     inBackground { [self] in
       let succeeded = relistenLock.withLock { adopt(configuration, instead: change.value.old, changed: change.value.changed) }
       let now = clock.wallMilliseconds()
+      // Before the reply: from then on, no password may travel as it did before.
+      if change.value.changed.contains("tls-cluster") { updateMirror() }
       withCore { $0.listened(change.value, succeeded: succeeded, now: now) }
     }
   }

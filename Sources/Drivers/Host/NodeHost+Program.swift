@@ -16,7 +16,7 @@ package enum HostThread {
   /// Never 0.
   @inline(__always)
   package static var current: UInt {
-    #if canImport(Darwin)
+    #if canImport(Darwin) || canImport(Musl)
       UInt(bitPattern: pthread_self())
     #else
       UInt(pthread_self())

@@ -45,7 +45,7 @@ extension NodeHost {
     }
     if isPeriodic {
       options.restartWatchdog(patience)
-      if security.isCheckDue(now: now) { renewCertificates() }
+      if options.encryption.shared == nil, security.isCheckDue(now: now) { renewCertificates() }
     }
     limits.isReplica = isReplica
     if let leader { leaderLinks.follow(leader) }

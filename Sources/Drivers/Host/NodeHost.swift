@@ -30,7 +30,12 @@ package final class NodeHost: @unchecked Sendable {
     /// A sentinel has no data to load or save.
     package var hasFiles = true
     /// For encrypted connections. Without it, a configuration with TLS is refused.
-    package var tls: (any TLSLibrary)?
+    package var tls: (any TLSLibrary)? {
+      get { encryption.library }
+      set { encryption.library = newValue }
+    }
+    /// `shared` is for a member's sentinel: the certificates of its node, which loads and renews them.
+    var encryption: (library: (any TLSLibrary)?, shared: HostSecurity?)
     package var commands: [CommandSpec] = NodeCommands.all
     /// The role letter in log lines, if it differs from the node's.
     package var fixedRole: LogLine.Role?
@@ -114,6 +119,8 @@ package final class NodeHost: @unchecked Sendable {
   let busyService = BusyService()
   /// Answers commands that the command table leaves to the host. Set before the first connection, and called on the main loop.
   var onCommand: ((_ sessionID: Int64, _ arguments: [[UInt8]]) -> Void)?
+  /// Called on the main loop. Set it before the start.
+  var onUsersChanged: (() -> Void)?
 
   package convenience init(configuration: Configuration, options: Options) {
     self.init(configuration: configuration, options: options, fileSystem: PosixFileSystem(elsewhere: { BackgroundThread.run($0) }))
@@ -143,7 +150,7 @@ package final class NodeHost: @unchecked Sendable {
     core.process.memory = ProcessUsage.current().memory
     core.engine.secret = SystemRandomNumberGenerator()
     limits = ConnectionLimits(configuration)
-    security = HostSecurity(options.tls, isAlwaysNeeded: options.choosesTLSPort)
+    security = options.encryption.shared ?? HostSecurity(options.tls, isAlwaysNeeded: options.choosesTLSPort)
     core.engine.setTurnReplyBytesMax(limits.turnReplyBytes)
     for loop in loops {
       loop.reactor.execute { [self] in loop.reactor.afterReading = { [unowned self, unowned loop] in loop.batch.run(self, loop) } }

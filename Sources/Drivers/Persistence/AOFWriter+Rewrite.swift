@@ -39,7 +39,7 @@ extension AOFWriter {
     return nil
   }
 
-  /// Creates an empty base, as nothing was loaded.
+  /// Creates a base with the data in memory: none, or those of an RDB file.
   private func createFirstFiles(_ offset: Int64) throws(AOFError) {
     let format: AOFManifest.BaseFormat = settings.usesPreamble ? .rdb : .resp
     guard let base = try store?.beginRewrite(format: format, snapshotOffset: offset, onServerStart: true) else { return }

@@ -1,3 +1,5 @@
+internal import CTern
+
 #if canImport(Glibc)
   internal import Glibc
 #elseif canImport(Musl)
@@ -25,6 +27,9 @@ package final class BackgroundThread: @unchecked Sendable {
     }
   }
 
+  /// Any of these threads may run a script, whose calls can nest. The default is 512 KB on macOS, and 128 KB with musl.
+  private static let stackBytes: Int = 8 << 20
+
   private let thread: pthread_t
 
   /// nil if the system has no more threads.
@@ -32,12 +37,18 @@ package final class BackgroundThread: @unchecked Sendable {
   /// - Parameter yields: gives the thread a lower priority
   package init?(yields: Bool = false, _ run: @escaping @Sendable () -> Void) {
     let body = Unmanaged.passRetained(Body(run, yields: yields))
-    #if canImport(Darwin)
+    var attributes: pthread_attr_t = pthread_attr_t()
+    pthread_attr_init(&attributes)
+    defer { pthread_attr_destroy(&attributes) }
+    pthread_attr_setstacksize(&attributes, Self.stackBytes)
+    #if canImport(Darwin) || canImport(Musl)
       var created: pthread_t?
       let code = pthread_create(
-        &created, nil,
+        &created, &attributes,
         { context in
-          Unmanaged<Body>.fromOpaque(context).takeRetainedValue()()
+          // Optional with musl, but not on macOS.
+          let pointer: UnsafeMutableRawPointer? = context
+          if let pointer { Unmanaged<Body>.fromOpaque(pointer).takeRetainedValue()() }
           return nil
         }, body.toOpaque())
       guard code == 0, let created else {
@@ -47,7 +58,7 @@ package final class BackgroundThread: @unchecked Sendable {
     #else
       var created = pthread_t()
       let code = pthread_create(
-        &created, nil,
+        &created, &attributes,
         { context in
           if let context { Unmanaged<Body>.fromOpaque(context).takeRetainedValue()() }
           return nil

@@ -99,12 +99,16 @@ extension PersistenceDriver {
   // MARK: AOF
 
   func loadAOF(_ configuration: Configuration) throws(StartError) {
+    var store: AOFStore
+    do throws(AOFError) { store = try AOFStore.open(fileSystem, configuration.aofStore) } catch { throw StartError(error) }
+    printNotices(store.takeNotices())
+    // Redis starts empty here, and users have lost data by switching `appendonly` on in the configuration of a server with an RDB file.
+    if store.isEmpty, let status = try? fileSystem.status(of: configuration.rdbPath), !status.isDirectory {
+      core.log(.notice, "There is no append-only file yet. It begins with the data of \(configuration.rdbPath).")
+      try loadRDB(configuration)
+    }
     do throws(AOFError) {
-      var store = try AOFStore.open(fileSystem, configuration.aofStore)
-      printNotices(store.takeNotices())
-      if store.isEmpty {
-        warnOfUnusedRDB(configuration)
-      } else {
+      if !store.isEmpty {
         let plan = try store.loadPlan()
         let scan = try replay(plan, configuration)
         if let id = scan.log.replicationID {
@@ -121,16 +125,6 @@ extension PersistenceDriver {
     } catch {
       throw StartError(error)
     }
-  }
-
-  /// Redis does not warn here, and users have lost data by switching `appendonly` on in the configuration of a server that only had an RDB
-  /// file.
-  private func warnOfUnusedRDB(_ configuration: Configuration) {
-    guard let status = try? fileSystem.status(of: configuration.rdbPath), !status.isDirectory else { return }
-    core.log(
-      .warning,
-      "appendonly is on, but there is no append-only file yet. The server starts empty and does not load \(configuration.rdbPath). To keep its data, start with appendonly no and send CONFIG SET appendonly yes."
-    )
   }
 
   private enum LogItem: Sendable {

@@ -49,8 +49,8 @@ package final class PersistenceDriver: @unchecked Sendable {
 
   // MARK: start
 
-  /// Fills the node from the disk, as redis-server does: from the append-only file if `appendonly` is on, else from the RDB file if there
-  /// is one. Meanwhile the node answers -LOADING. Blocks. When it throws, the node must not serve.
+  /// Fills the node from the disk: from the append-only file if `appendonly` is on and there is one, else from the
+  /// RDB file. Meanwhile the node answers -LOADING. Blocks. When it throws, the node must not serve.
   package func loadAtStart() throws(StartError) {
     loadLock.lock()
     let configuration = core.get(Configuration()) { $0.configuration }

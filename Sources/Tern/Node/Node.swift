@@ -123,7 +123,6 @@ public final class Node: Service, Sendable {
       abandon()
       throw TernError(.storage, error.description)
     }
-    host.withCore { $0.startLateLog(now: host.clock.wallMilliseconds()) }
     try useLibraries { $0.use(hostLibraries: functionLibraries) }
     // If it was stopped while it was loading, later writes would not be kept.
     let isStarted = phase.withLock { phase in

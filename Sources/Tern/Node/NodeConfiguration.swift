@@ -166,7 +166,6 @@ extension Node.Configuration {
       throw TernError(.configuration, error.description)
     }
     configuration.isEmbedded = true
-    if chosenPersistence == nil { configuration.keepSnapshot() }
     if spansHosts, configuration.protectedMode, configuration.requirepass == nil {
       throw TernError(
         .configuration,
