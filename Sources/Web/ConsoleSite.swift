@@ -12,7 +12,7 @@ internal import TernNode
 package final class ConsoleSite: Sendable {
   package struct Settings: Sendable {
     package enum Entry: Sendable {
-      /// Viewers log in, unless they are on this machine and the node's default user has no password.
+      /// Viewers log in, unless they are on this machine and no user of the node has a password.
       case login
       /// Every request has all rights: the program has admitted the viewer.
       case open
@@ -114,6 +114,7 @@ extension NodeHost {
   fileprivate var unreadiness: String? {
     withCore { core in
       if core.loading != nil { return "loading" }
+      if core.syncs.divergence != nil { return "diverged from the primary" }
       return core.isReplica && !core.isConnectedToPrimary ? "not connected to the primary" : nil
     }
   }

@@ -64,9 +64,23 @@ import Testing
     #expect(await site.post("api/command", batch, adas).status == 401)
   }
 
-  @Test func `a user without a password can log in on this machine only`() async throws {
+  @Test func `once any user has a password, a request that looks local must log in, too`() async throws {
+    let site: Site = try Site()
+    #expect(try await site.run("ACL", "SETUSER", "ada", "on", ">secret", "+@all").contains("OK"))
+    #expect(await site.post("api/command", ["args": ["PING"]]).status == 401)
+    #expect(await site.post("api/login", ["user": "default", "password": ""]).status == 401)
+  }
+
+  @Test func `a login works behind a proxy that drops the port of the host`() async throws {
+    let site: Site = try Site(locked)
+    let login: JSON = ["user": "ada", "password": "secret"]
+    #expect(await site.post("api/login", login, ["host": "tern.example", "origin": "https://tern.example:8443"]).status == 200)
+    #expect(await site.post("api/login", login, ["host": "tern.example", "origin": "https://other.example:8443"]).status == 403)
+  }
+
+  @Test func `a user without a password cannot log in where others have one`() async throws {
     let site = try Site(locked)
-    #expect(await site.post("api/login", ["user": "eve", "password": ""]).status == 200)
+    #expect(await site.post("api/login", ["user": "eve", "password": ""]).status == 401)
     #expect(await site.post("api/login", ["user": "eve", "password": ""], peer: "203.0.113.5:7").status == 401)
     #expect(await site.post("api/login", ["password": "default's"], peer: "203.0.113.5:7").status == 200)
   }
@@ -75,6 +89,10 @@ import Testing
     let site = try Site(locked)
     for _ in 0..<Logins.failuresMax { #expect(await site.post("api/login", ["user": "ada", "password": "x"]).status == 401) }
     #expect(await site.post("api/login", ["user": "ada", "password": "secret"]).status == 429)
+    // Other addresses, other users and Prometheus are not locked out.
+    #expect(await site.post("api/login", ["user": "ada", "password": "secret"], peer: "203.0.113.5:7").status == 200)
+    #expect(await site.post("api/login", ["user": "bob", "password": "bob's"]).status == 200)
+    #expect(await site.get("metrics", ["authorization": "Basic YWRhOnNlY3JldA=="]).status == 200)
   }
 
   @Test(

@@ -24,7 +24,7 @@ extension ConsoleSite {
     if case .open = settings.entry { return Viewer(user: .server, name: "", proof: proof, address: request.peer) }
     let now = host.clock.wallMilliseconds()
     if let token = request.cookie(Self.cookieName(request)), let login = logins.find(token, now: now) {
-      guard host.mayLogIn(login.name, passwordHash: login.passwordHash, needsPassword: !isFromHere(request)) else {
+      guard host.mayLogIn(login.name, passwordHash: login.passwordHash, needsPassword: !isTrusted(request)) else {
         logins.end(token)
         throw .mustLogIn
       }
@@ -51,8 +51,11 @@ extension ConsoleSite {
     return viewer
   }
 
-  /// Whether the request needs no login: it is sent by this machine, to this machine, and the node's default user has no password.
-  private func isFree(_ request: WebRequest) -> Bool { isFromHere(request) && !host.requiresLogin }
+  /// Whether the request needs no login.
+  private func isFree(_ request: WebRequest) -> Bool { isTrusted(request) && !host.requiresLogin }
+
+  /// A proxy that adds no header looks like a browser on this machine. So that counts only while nobody has set a password.
+  private func isTrusted(_ request: WebRequest) -> Bool { isFromHere(request) && !host.hasUserWithPassword }
 
   private func isFromHere(_ request: WebRequest) -> Bool {
     // A proxy on this machine passes on requests of others.
@@ -64,10 +67,18 @@ extension ConsoleSite {
   private func refuseOtherSites(_ request: WebRequest) throws(WebError) {
     let refusal = WebError.forbidden("This request was made by a page of another site.")
     if let relation = request.headers["sec-fetch-site"], relation != "same-origin", relation != "none" { throw refusal }
-    guard let origin = request.headers["origin"] else { return }
-    let parts = origin.split(separator: "/", omittingEmptySubsequences: true)
-    guard parts.count == 2, parts[1].lowercased() == request.headers["host"]?.lowercased() else { throw refusal }
+    // The browser knows the address that it has used. A proxy may have replaced `Host`.
+    guard let origin = request.headers["origin"], request.headers["sec-fetch-site"] != "same-origin" else { return }
+    let parts = origin.lowercased().split(separator: "/", omittingEmptySubsequences: true)
+    guard parts.count == 2 else { throw refusal }
+    // nginx's `$host` has no port.
+    let hosts: [String] = ["host", "x-forwarded-host"].compactMap { request.headers[$0]?.lowercased() }
+    guard hosts.contains(where: { $0 == parts[1] || Self.hasNoPort($0) && Self.hostName($0) == Self.hostName(String(parts[1])) }) else {
+      throw .forbidden("This request was made by a page of another site, or a proxy has not passed the header Host on.")
+    }
   }
+
+  private static func hasNoPort(_ address: String) -> Bool { address.hasSuffix("]") || !address.contains(":") }
 
   /// Without the port and the brackets of an IPv6 address.
   static func hostName(_ address: String) -> String {
@@ -111,15 +122,17 @@ extension ConsoleSite {
     let name = Array((body["user"]?.string ?? "").utf8)
     let user = name.isEmpty ? AccessControl.defaultName : name
     let now = host.clock.wallMilliseconds()
-    guard !logins.isBarred(now: now) else {
+    let attempt: Logins.Attempt = Logins.Attempt(user: user, peer: Self.hostName(request.peer), isBasic: false)
+    guard !logins.isBarred(attempt, now: now) else {
       throw WebError(status: 429, text: "There were too many wrong passwords. Try again in a minute.", headers: [("Retry-After", "60")])
     }
     let hash = PasswordHash.of(Array(password.utf8))
-    guard host.mayLogIn(user, passwordHash: hash, needsPassword: !isFromHere(request)) else {
-      logins.noteFailure(now: now)
+    guard host.mayLogIn(user, passwordHash: hash, needsPassword: !isTrusted(request)) else {
+      logins.noteFailure(attempt, now: now)
       host.log(.warning, "Console: a login as '\(printable(user.prefix(64)))' from \(request.peer) was refused")
       throw WebError(status: 401, text: "The name or the password is wrong.")
     }
+    logins.noteSuccess(attempt, passwordHash: hash)
     let (token, login) = logins.begin(user, passwordHash: hash, now: now)
     var response = WebResponse(describe(viewer(login, request)))
     response.headers.append((name: "Set-Cookie", value: Self.cookie(request, token)))
@@ -140,7 +153,7 @@ extension ConsoleSite {
   }
 
   /// The user of a program that sends its password with each request, as Prometheus does.
-  func basicViewer(of request: WebRequest) throws(WebError) -> Viewer {
+  func basicViewer(of request: WebRequest) async throws(WebError) -> Viewer {
     guard let words = request.headers["authorization"]?.split(separator: " "), words.count == 2, words[0].lowercased() == "basic" else {
       do throws(WebError) {
         return try viewer(of: request)
@@ -150,13 +163,20 @@ extension ConsoleSite {
     }
     let now = host.clock.wallMilliseconds()
     let parts = Base64.decode(words[1].utf8)?.split(separator: UInt8(ascii: ":"), maxSplits: 1, omittingEmptySubsequences: false) ?? []
-    guard parts.count == 2, !logins.isBarred(now: now) else { throw .mustLogIn }
+    guard parts.count == 2 else { throw .mustLogIn }
     let name = parts[0].isEmpty ? AccessControl.defaultName : Array(parts[0])
     let hash = PasswordHash.of(Array(parts[1]))
-    guard host.mayLogIn(name, passwordHash: hash, needsPassword: !isFromHere(request)) else {
-      logins.noteFailure(now: now)
+    let attempt: Logins.Attempt = Logins.Attempt(user: name, peer: Self.hostName(request.peer), isBasic: true)
+    if logins.isBarred(attempt, now: now) {
+      // Behind a proxy, a scraper shares its address with those who guess. It keeps its access, and every guess takes this long.
+      try? await Task.sleep(for: .seconds(1))
+      guard logins.hasSucceeded(attempt, passwordHash: hash) else { throw .mustLogIn }
+    }
+    guard host.mayLogIn(name, passwordHash: hash, needsPassword: !isTrusted(request)) else {
+      logins.noteFailure(attempt, now: now)
       throw WebError(status: 401, text: "The name or the password is wrong.")
     }
+    logins.noteSuccess(attempt, passwordHash: hash)
     return Viewer(
       user: .user(name: name, passwordHash: hash), name: String(decoding: name, as: UTF8.self), proof: "", address: request.peer)
   }

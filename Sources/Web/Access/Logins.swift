@@ -12,12 +12,31 @@ final class Logins: Sendable {
 
   static let idleMilliseconds: Int64 = 12 * 3600 * 1000
   static let countMax = 1000
-  /// Wrong passwords in a minute, from anywhere. More are refused unchecked, so that guessing is hopeless.
+  /// Wrong passwords in a minute, for one user from one address. More are refused unchecked, so that guessing is hopeless.
   static let failuresMax = 20
+  /// The same from all addresses. It spares those from which the user has logged in.
+  static let userFailuresMax: Int = 200
+  /// Bounds the memory. With more failures in a minute, all new addresses are barred.
+  private static let allFailuresMax: Int = 5000
+
+  struct Attempt: Hashable, Sendable {
+    let user: [UInt8]
+    let peer: String
+    /// By the header Authorization, and not by the page.
+    let isBasic: Bool
+
+    init(user: [UInt8], peer: String, isBasic: Bool) {
+      self.user = Array(user.prefix(256))
+      self.peer = peer
+      self.isBasic = isBasic
+    }
+  }
 
   private struct State {
     var logins: [String: Login] = [:]
-    var failures: [Int64] = []
+    var failures: [(attempt: Attempt, time: Int64)] = []
+    /// The hash of the password that was last accepted.
+    var successes: [Attempt: [UInt8]] = [:]
   }
   private let state = Mutex(State())
 
@@ -46,15 +65,26 @@ final class Logins: Sendable {
   func end(_ token: String) { state.withLock { $0.logins[token] = nil } }
 
   /// Whether there were too many wrong passwords lately.
-  func isBarred(now: Int64) -> Bool {
+  func isBarred(_ attempt: Attempt, now: Int64) -> Bool {
     state.withLock { state in
       // A clock that was set back must not bar people for longer.
-      state.failures.removeAll { now - $0 >= 60_000 || $0 > now }
-      return state.failures.count >= Self.failuresMax
+      state.failures.removeAll { now - $0.time >= 60_000 || $0.time > now }
+      let ofUser: [Attempt] = state.failures.map(\.attempt).filter { $0.user == attempt.user }
+      if ofUser.count(where: { $0 == attempt }) >= Self.failuresMax { return true }
+      return state.successes[attempt] == nil && (ofUser.count >= Self.userFailuresMax || state.failures.count >= Self.allFailuresMax)
     }
   }
 
-  func noteFailure(now: Int64) { state.withLock { $0.failures.append(now) } }
+  func noteFailure(_ attempt: Attempt, now: Int64) { state.withLock { $0.failures.append((attempt, now)) } }
+
+  func noteSuccess(_ attempt: Attempt, passwordHash: [UInt8]) {
+    state.withLock { state in
+      if state.successes.count >= Self.countMax, state.successes[attempt] == nil { state.successes = [:] }
+      state.successes[attempt] = passwordHash
+    }
+  }
+
+  func hasSucceeded(_ attempt: Attempt, passwordHash: [UInt8]) -> Bool { state.withLock { $0.successes[attempt] == passwordHash } }
 
   /// 256 random bits.
   static func secret() -> String {

@@ -5,7 +5,7 @@ internal import TernNode
 /// `metrics`, with the names and labels of redis_exporter.
 extension ConsoleSite {
   func metrics(_ request: WebRequest) async throws(WebError) -> WebResponse {
-    let viewer = try basicViewer(of: request)
+    let viewer = try await basicViewer(of: request)
     let began = ContinuousClock.now
     let replies: [RESPValue]
     do {
