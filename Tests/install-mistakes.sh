@@ -16,6 +16,20 @@ note "what goes wrong with volumes, users and files"
 run foreign -u 1000:1000 -v "$(volume foreign)" docker-entrypoint.sh
 refuses foreign "it belongs to user 0, and this process runs as user 1000"
 
+run version docker-entrypoint.sh --version
+wait "${outer[version]}" && says version "Tern server v=" || broken "--version fails" "$(log_of version)"
+unset "pids[version]" "outer[version]"
+
+run shell -v "$(volume shell)" docker-entrypoint.sh sh -c 'exec redis-server --save ""'
+eventually 20 inside_of shell tern-health
+ask shell 'config get protected-mode' | grep -qx no || broken "started by a shell, the server is in protected mode"
+end shell TERM
+
+for file in compose.yaml compose.quorum.yaml; do
+  [ "$(grep -c '^ *build:' "$samples/$file")" = 2 ] && ! sed '/^services:/,$d' "$samples/$file" | grep -q '^ *build:' ||
+    broken "in $file, one service must build the server's image, and one the client's"
+done
+
 run first -v "$(volume shared)" docker-entrypoint.sh
 eventually 20 inside_of first tern-health
 run second -v "$(volume shared)" docker-entrypoint.sh --port 7000

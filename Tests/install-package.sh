@@ -9,6 +9,10 @@ rm "$work"/debian/usr/local/bin/tern-*
 dpkg-deb -x "$deb" "$work/debian"
 mkdir -p "$work/debian/var/lib/tern"
 
+for tree in server/usr/share/doc/tern debian/usr/share/doc/tern-server; do
+  grep -q 'The SwiftNIO Project' "$work/$tree/copyright" || broken "$tree/copyright lacks the notices of the dependencies"
+done
+
 # No file of the package may be a file of Redis's packages.
 dpkg-deb --fsys-tarfile "$deb" | tar t | sed -n 's/^\.\(.*[^/]\)$/\1/p' | sort >"$work/ours"
 dpkg -L redis-tools redis-server redis-sentinel 2>/dev/null | sort -u | comm -12 - "$work/ours" >"$work/both"

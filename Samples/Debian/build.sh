@@ -38,14 +38,14 @@ for name in server sentinel check-rdb check-aof; do ln -s ../../bin/tern-server 
 
 install -m 644 "$here"/{tern,sentinel}.conf "$package/etc/tern/"
 install -m 644 "$here"/tern-{server,sentinel}.service "$package/usr/lib/systemd/system/"
-for page in tern-server tern-check-rdb; do
+for page in tern-server tern-check-rdb tern-demo; do
   sed "s/@VERSION@/$version/" "$here/$page.1" | gzip -9n >"$package/usr/share/man/man1/$page.1.gz"
 done
 ln -s tern-server.1.gz "$package/usr/share/man/man1/tern-sentinel.1.gz"
 ln -s tern-check-rdb.1.gz "$package/usr/share/man/man1/tern-check-aof.1.gz"
-install -m 644 "$root/LICENSE" "$package/usr/share/doc/tern-server/copyright"
+"$here/notices.sh" >"$package/usr/share/doc/tern-server/copyright"
 date=$(git -C "$root" log -1 --format=%cD 2>/dev/null || date -R)
-maintainer="${DEBFULLNAME:-The authors of Tern} <${DEBEMAIL:-tern@localhost}>"
+maintainer="${DEBFULLNAME:-The authors of Tern} <${DEBEMAIL:-tern@example.com}>"
 printf 'tern-server (%s) stable; urgency=medium\n\n  * See the tag %s of the repository.\n\n -- %s  %s\n' \
   "$version" "$version" "$maintainer" "$date" | gzip -9n >"$package/usr/share/doc/tern-server/changelog.gz"
 

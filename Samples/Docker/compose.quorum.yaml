@@ -6,14 +6,17 @@ name: tern-quorum
 
 x-server: &server
   image: ${TERN_IMAGE:-tern}
-  build: &build
-    context: ../..
-    dockerfile: Samples/Docker/Dockerfile
+  # redis-0 builds the image. Several builds of one tag would collide.
+  pull_policy: never
   stop_grace_period: 1m
 
 services:
   redis-0:
     <<: *server
+    pull_policy: missing
+    build: &build
+      context: ../..
+      dockerfile: Samples/Docker/Dockerfile
     command: tern-server /etc/redis/redis.conf --tern-member redis-0:6379
     volumes: ["./quorum:/etc/redis:ro", "redis-0:/data"]
   redis-1:

@@ -8,15 +8,18 @@ name: tern
 
 x-server: &server
   image: ${TERN_IMAGE:-tern}
-  build: &build
-    context: ../..
-    dockerfile: Samples/Docker/Dockerfile
+  # redis-0 builds the image. Several builds of one tag would collide.
+  pull_policy: never
   # A large dataset takes a while to be saved.
   stop_grace_period: 1m
 
 services:
   redis-0:
     <<: *server
+    pull_policy: missing
+    build: &build
+      context: ../..
+      dockerfile: Samples/Docker/Dockerfile
     command: redis-server /etc/redis/redis.conf
     volumes: ["./redis-0:/etc/redis:ro", "redis-0:/data"]
   redis-1:

@@ -7,26 +7,7 @@ case ${1:-} in
 esac
 
 case $1 in
-  tern-server | redis-server)
-    # Other containers can only connect where the network allows it, and the host only to published ports. protected-mode would also refuse
-    # replicas and clients without a password. A configuration that mentions it decides for itself.
-    program=$1
-    shift
-    file=
-    case ${1:-} in
-      '' | -*) ;;
-      *)
-        file=$1
-        shift
-        ;;
-    esac
-    if [ -n "$file" ] && grep -qi '^[[:space:]]*protected-mode' "$file" 2>/dev/null; then
-      set -- "$program" "$file" "$@"
-    else
-      set -- "$program" ${file:+"$file"} --protected-mode no "$@"
-    fi
-    ;;
-  tern-sentinel | redis-sentinel) ;;
+  tern-server | redis-server | tern-sentinel | redis-sentinel) ;;
   *) exec "$@" ;;
 esac
 

@@ -48,6 +48,8 @@ for program in "$@"; do
   mkdir -p "$root/usr/lib/ssl"
   ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
   copy "$(command -v setpriv)" /usr/bin/setpriv
+  # Other containers can only connect where the network allows it, and the host only to published ports.
+  echo 'While this file exists, the default of protected-mode is no.' >"$root/etc/tern-container"
   install -m 755 "$here/docker-entrypoint.sh" "$here/tern-health" "$root/usr/local/bin/"
 done
 
@@ -73,5 +75,7 @@ sort -u "$origins" | while read -r file; do
     install -D -m 644 "/usr/share/doc/$package/copyright" "$root/usr/share/doc/$package/copyright"
   fi
 done
-install -D -m 644 "$here/../../LICENSE" "$root/usr/share/doc/tern/copyright"
+install -D -m 644 "$here/../../LICENSE" "$root/usr/share/common-licenses/Apache-2.0"
+mkdir -p "$root/usr/share/doc/tern"
+"$here/../Debian/notices.sh" >"$root/usr/share/doc/tern/copyright"
 du -sm "$root" | awk '{ print "image: " $1 " MB" }'
