@@ -70,6 +70,8 @@ final class NodeTrio: Sendable {
     [
       "tern-cluster trio", "tern-members " + members.joined(separator: " "), "tern-durability quorum", "tern-sentinel-port \(ports[0] + 3)",
       "tern-sentinel-down-after 2500", "tern-sentinel-failover-timeout 10000", "save ''", "appendonly yes",
+      // Among members with equal data the priority decides, and then the run id. With a high run id this one would never lead.
+      "replica-priority 10",
     ]
   }
 
