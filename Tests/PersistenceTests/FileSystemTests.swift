@@ -11,7 +11,7 @@ import Testing
     let folder = FilePaths.join(directory, "sub")
     try fileSystem.createDirectory(folder)
     try fileSystem.createDirectory(folder)
-    #expect(try fileSystem.status(of: folder) == FileStatus(byteCount: fileSystem.status(of: folder)?.byteCount ?? -1, isDirectory: true))
+    #expect(try fileSystem.status(of: folder)?.isDirectory == true)
     let path = FilePaths.join(folder, "a")
     #expect(try fileSystem.status(of: path) == nil)
     let missing = try #require(throws: FileSystemError.self) { try fileSystem.open(path, for: .read) }

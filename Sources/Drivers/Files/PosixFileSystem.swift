@@ -30,7 +30,14 @@ package struct PosixFileSystem: FileSystem {
     var information = stat()
     while true {
       if stat(path, &information) == 0 {
-        return FileStatus(byteCount: Int(information.st_size), isDirectory: information.st_mode & S_IFMT == S_IFDIR)
+        #if canImport(Darwin)
+          let changed: timespec = information.st_ctimespec
+        #else
+          let changed: timespec = information.st_ctim
+        #endif
+        return FileStatus(
+          byteCount: Int(information.st_size), isDirectory: information.st_mode & S_IFMT == S_IFDIR,
+          identity: "\(changed.tv_sec).\(changed.tv_nsec)")
       }
       let code = errno
       if code == EINTR { continue }
@@ -66,6 +73,10 @@ package struct PosixFileSystem: FileSystem {
 
   package func rename(_ path: String, to target: String) throws(FileSystemError) {
     _ = try PosixFileSystem.check(.rename, path) { posixRename(path, target) }
+  }
+
+  package func link(_ path: String, to target: String) throws(FileSystemError) {
+    if posixLink(path, target) != 0 { try copy(path, to: target) }
   }
 
   /// The last user of a file waits until its blocks are freed, which takes a second for several gigabytes. So long files are closed on
@@ -115,4 +126,5 @@ extension PosixFileSystem {
 // The names of these calls are also names of methods here.
 func posixOpen(_ path: String, _ flags: Int32, _ mode: mode_t) -> Int32 { open(path, flags, mode) }
 func posixClose(_ descriptor: Int32) -> Int32 { close(descriptor) }
+private func posixLink(_ path: String, _ target: String) -> Int32 { link(path, target) }
 private func posixRename(_ path: String, _ target: String) -> Int32 { rename(path, target) }

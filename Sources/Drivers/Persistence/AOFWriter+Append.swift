@@ -25,25 +25,31 @@ extension AOFWriter {
   func drain() {
     for _ in 0..<1024 where retryAt == nil && restartAt == nil && store?.isAppending == true {
       follow()
-      if pending.isEmpty, pendingIsWhole { return }
+      if pending.isEmpty, isCaughtUp { return }
     }
   }
 
   func take() {
     if pending.capacity < AOFWriter.takeBytes { pending.reserveCapacity(AOFWriter.takeBytes) }
     let bounds = index.bounds
-    core {
-      readSettings($0)
-      noteIndex(bounds, $0)
-      pendingIsWhole = $0.takeAOFBytes(into: &pending, limit: AOFWriter.takeBytes)
-    }
+    var isWhole: Bool = false
+    repeat {
+      core {
+        if pending.isEmpty {
+          readSettings($0)
+          noteIndex(bounds, $0)
+        }
+        isWhole = $0.takeAOFBytes(into: &pending, limit: AOFWriter.takeBytes)
+        isCaughtUp = !$0.hasAOFBytes
+      }
+    } while !isWhole
     index.retain(bytesMax: retention.bytesMax, from: retention.cursor)
   }
 
   /// Appends `pending`. If this fails, returns false and keeps it.
   func append() -> Bool {
     do throws(AOFError) {
-      if settings.timestamps, fileIsWhole {
+      if settings.timestamps {
         let second = core.now() / 1000
         if second != lastTimestamp {
           try store?.appendUncounted(Array("#TS:\(second)\r\n".utf8))
@@ -56,7 +62,6 @@ extension AOFWriter {
       failed(error)
       return false
     }
-    fileIsWhole = pendingIsWhole
     pending.removeAll(keepingCapacity: pending.capacity <= 2 * AOFWriter.takeBytes)
     isUnsynced = true
     isUnreported = true
@@ -67,7 +72,7 @@ extension AOFWriter {
   /// Records in the increment which part of which log follows, at its beginning and when the log has a new name. After a restart, replicas
   /// are served from there. The log before the change is a part of the new one, so the record may come early, but not late.
   func announce() throws(AOFError) {
-    guard fileIsWhole, store != nil else { return }
+    guard store != nil else { return }
     if let select = owedSelect {
       try store?.appendUncounted(select)
       owedSelect = nil
@@ -77,6 +82,7 @@ extension AOFWriter {
     if let announced, announced.id == logID, announced.file == file { return }
     try self.store?.appendUncounted(AOFLogScan.line(logID, store.writtenOffset))
     announced = (logID, file)
+    self.store?.historyEpoch = AOFLogScan.epoch(in: logID)
   }
 
   /// The disk accepts writes again.

@@ -11,7 +11,7 @@ final class WrittenOffset: Sendable {
 }
 
 /// Like Redis, threads write the log before they send replies. So the system has every acknowledged write, and a killed process loses
-/// nothing, whatever `appendfsync` is.
+/// nothing, whatever `appendfsync` is, as long as the disk keeps up.
 ///
 /// A disk may delay a write, especially during a sync. Redis then postpones the write for up to two seconds, but still replies. Here the
 /// AOF thread writes, and replies wait only briefly.
@@ -117,7 +117,7 @@ extension AOFWriter {
       }
     }
     // The AOF thread does the rest. The next tick wakes it for its next fsync.
-    if !pendingIsWhole || settings.fsync == .always { ring() }
+    if !isCaughtUp || settings.fsync == .always { ring() }
     return true
   }
 }

@@ -14,6 +14,7 @@ extension AOFWriter {
       logID = $0.logID
       offset = $0.engine.log.endOffset
     }
+    store?.historyEpoch = AOFLogScan.epoch(in: logID)
     do throws(AOFError) {
       if isEmpty {
         try createFirstFiles(offset)
@@ -26,7 +27,6 @@ extension AOFWriter {
       return error
     }
     printNotices()
-    fileIsWhole = true
     lastSyncAt = core.steady()
     do throws(AOFError) { try announce() } catch { return error }
     let bounds = index.bounds
@@ -165,7 +165,7 @@ extension AOFWriter {
       logID = $0.logID
     }
     guard let (job, isFresh) = begun else { return }
-    pendingIsWhole = true
+    isCaughtUp = true
     do throws(AOFError) {
       if isFresh, mayGoOn {
         // The data were replaced between two checks. `begin` is already scheduled and handles that.
@@ -180,7 +180,6 @@ extension AOFWriter {
       guard let base = try store?.beginRewrite(format: format, snapshotOffset: job.snapshot.logOffset) else {
         throw AOFError(.misuse, file: "", "the append-only file is off")
       }
-      fileIsWhole = true
       lastTimestamp = 0
       printNotices()
       start(job, base, version, isFresh: isFresh)
@@ -316,7 +315,7 @@ extension AOFWriter {
     syncNow()
     drain()
     core {
-      pendingIsWhole = $0.takeAOFBytes(into: &pending, limit: .max)
+      isCaughtUp = $0.takeAOFBytes(into: &pending, limit: .max)
       last($0)
     }
     if restartAt == nil, pending.isEmpty || append() {

@@ -19,6 +19,8 @@ final class AOFWriter: @unchecked Sendable {
     /// Write everything that was logged so far. The result is whether this succeeded.
     case flush(Outcome<Bool>)
     case adopt(AOFStore, isEmpty: Bool, Outcome<AOFError?>)
+    /// Work that must not overlap with a change of the files.
+    case run(@Sendable () -> Void)
     case end
   }
 
@@ -88,12 +90,10 @@ final class AOFWriter: @unchecked Sendable {
   enum OwedRewrite { case ordered, synced }
   var owedRewrite: OwedRewrite?
 
-  /// Taken from the log, but not in the file yet.
+  /// Whole transactions that were taken from the log, but are not in the file yet.
   var pending: [UInt8] = []
-  /// `pending` ends after a complete command.
-  var pendingIsWhole = true
-  /// The file ends after a complete command. Only there may a `#TS:` line follow.
-  var fileIsWhole = true
+  /// `pending` reached the end of the log when it was taken.
+  var isCaughtUp = true
   var lastTimestamp: Int64 = 0
 
   /// The file has data that no fsync has covered.
@@ -213,6 +213,7 @@ final class AOFWriter: @unchecked Sendable {
   private func obey(_ message: Message) {
     switch message {
     case .wake: break
+    case .run(let body): body()
     case .start: begin()
     case .stop: stop()
     case .rewrite: if store != nil { owedRewrite = .ordered } else { rewriteDetached() }

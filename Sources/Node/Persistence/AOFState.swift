@@ -25,6 +25,8 @@ package struct AOFState {
   package private(set) var files = Files.current
   /// The log is needed from this offset on.
   package var cursor: Int64 = 0
+  /// Some offsets after the cursor at which a transaction ends, in order. A block of the file ends at one of them.
+  var boundaries: [Int64] = []
   /// While files are being exchanged, they contain nothing that is logged after this offset.
   var heldFrom: Int64?
   /// If more of the log than this is not written yet, writers wait, too.
@@ -55,6 +57,7 @@ package struct AOFState {
     phase = .on
     files = .current
     cursor = end
+    boundaries = []
     syncedOffset = end
   }
 

@@ -30,12 +30,18 @@ extension NodeCore {
     trimLog()
   }
 
-  /// Appends log bytes from the AOF's cursor on to `buffer`, and advances the cursor. Returns whether that was all. In this case the bytes
-  /// end with a complete command.
+  /// Appends log bytes from the AOF's cursor on to `buffer`, and advances the cursor. Returns whether they end with a complete
+  /// transaction. If not, the next call continues; should the files be given up meanwhile, it empties the buffer.
   package func takeAOFBytes(into buffer: inout [UInt8], limit: Int) -> Bool {
-    guard aof.isFollowing else { return true }
-    engine.effects.commit()
-    var left = limit
+    guard aof.isFollowing else {
+      buffer.removeAll(keepingCapacity: true)
+      return true
+    }
+    noteAOFBoundary()
+    let isBegun: Bool = !buffer.isEmpty && limit < .max
+    let end: Int64 = (isBegun ? nil : aof.boundaries.last { $0 - aof.cursor <= Int64(limit) }) ?? aof.boundaries.first ?? aof.cursor
+    defer { aof.boundaries.removeAll { [cursor = aof.cursor] in $0 <= cursor } }
+    var left = min(limit, Int(end - aof.cursor))
     while left > 0 {
       let taken = engine.log.withBytes(from: aof.cursor, limit: left) { bytes in
         buffer.append(contentsOf: bytes)
@@ -45,13 +51,21 @@ extension NodeCore {
       guard let taken else {
         aofBroke("the log no longer reaches back to offset \(aof.cursor)")
         effects.append(.startAOF)
+        buffer.removeAll()
         return true
       }
       if taken == 0 { break }
       aof.cursor += Int64(taken)
       left -= taken
     }
-    return aof.cursor == engine.log.endOffset
+    return aof.cursor == end
+  }
+
+  /// Also at each tick, so that blocks stay small while the disk is slow.
+  func noteAOFBoundary() {
+    guard aof.isFollowing else { return }
+    engine.effects.commit()
+    if engine.log.endOffset > aof.boundaries.last ?? aof.cursor { aof.boundaries.append(engine.log.endOffset) }
   }
 
   /// If the disk accepts no data, the log stays in memory. A primary then refuses writes, but published messages and a replica's stream
@@ -129,6 +143,7 @@ extension NodeCore {
     aof.rewriting.begin(now: now)
     let job = makeJob(isAOFBase: true)
     aof.cursor = job.snapshot.logOffset
+    aof.boundaries = []
     return (job, isFresh)
   }
 

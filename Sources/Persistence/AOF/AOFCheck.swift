@@ -95,7 +95,25 @@ package struct AOFCheck {
       let kind = file.type == .base ? "BASE AOF" : "INCR AOF"
       guard try check(filePath, named: file.name, kind: kind, isLast: i == files.count - 1) else { return false }
     }
+    guard try checkSeal(path) else { return false }
     say("All AOF files and manifest are valid")
+    return true
+  }
+
+  /// Compares the files with a single node's record of what it had on disk. A repair accepts them as they are.
+  private func checkSeal(_ manifestPath: String) throws(FileSystemError) -> Bool {
+    let name: String = FilePaths.name(of: manifestPath)
+    guard name.hasSuffix(".manifest") else { return true }
+    let files: AOFStore.Configuration = .init(
+      directory: FilePaths.parent(of: manifestPath), directoryName: ".", fileName: String(name.dropLast(9)))
+    guard let damage = (try? LogAudit(fileSystem, files))?.damage, damage.kind != .malformed else { return true }
+    say("[info] \(damage)")
+    guard repair != .none else {
+      say("The files differ from what the server had on disk. Use the --fix option to accept them as they are.")
+      return false
+    }
+    var store: AOFStore = AOFStore.withoutManifest(fileSystem, files)
+    try store.removeSeal()
     return true
   }
 
@@ -161,6 +179,9 @@ package struct AOFCheck {
   }
 
   private func cut(_ path: String, to byteCount: Int) throws(FileSystemError) {
+    let original: String = path + ".before-\(now)"
+    try fileSystem.copy(path, to: original)
+    say("[info] The original is kept as \(original)")
     let file = try fileSystem.open(path, for: .append)
     try file.truncate(to: byteCount)
     try file.sync()
@@ -236,6 +257,10 @@ package struct AOFCheck {
       }
     }
     analysis.good = parser.validByteCount
+    if !parser.beginsWithRDB, case .damaged(let at) = try LogFileWalk(file, isBase: false).end, at <= analysis.good {
+      analysis.good = at
+      analysis.problem = "At offset \(at): a block has a wrong checksum"
+    }
     return analysis
   }
 

@@ -23,11 +23,18 @@ package struct AOFLogScan: Sendable {
   private var base: (id: String?, epoch: UInt64, offset: Int64?) = (nil, 0, nil)
   /// Where the present run begins in the file.
   private var runStart = 0
+  /// The line just before the present run, if it announces a block; where it begins; and the sum of the block before it.
+  private var block: (line: LogBlock, start: Int, previous: UInt32)?
+  /// Of the last complete block.
+  private var sum: UInt32 = 0
 
   package init() {}
 
   /// `name` is the replication id, with `:` and the history epoch if there is one.
   package static func line(_ name: String, _ offset: Int64) -> [UInt8] { Array("#TERN:\(name):\(offset)\r\n".utf8) }
+
+  /// The history epoch in such a name.
+  package static func epoch(in name: String) -> UInt64 { name.split(separator: ":").dropFirst().first.flatMap { UInt64($0) } ?? 0 }
 
   private static func parse(_ line: [UInt8]) -> (id: String, epoch: UInt64, offset: Int64)? {
     let text = String(decoding: line, as: UTF8.self)
@@ -45,7 +52,7 @@ package struct AOFLogScan: Sendable {
     case .file(let file):
       current = file.isBase ? nil : file
       isAnnounced = false
-      runStart = 0
+      (runStart, block, sum) = (0, nil, 0)
       base = (nil, 0, nil)
       if file.isBase { forget() }
     case .rdb(.aux(let name, let value)):
@@ -56,7 +63,13 @@ package struct AOFLogScan: Sendable {
     case .timestamp: endRun(at: position - lineBytes, next: position)
     case .annotation(let line):
       endRun(at: position - lineBytes, next: position)
-      if let (id, epoch, offset) = Self.parse(line) { announce(id, epoch, offset, position) }
+      if let header = LogBlock(line: line[...]) {
+        block = (header, position - lineBytes, sum)
+        // The other blocks contain annotations, which end runs.
+        if !header.isCounted { sum = header.sum }
+      } else if let (id, epoch, offset) = Self.parse(line) {
+        announce(id, epoch, offset, position)
+      }
     case .command(let arguments):
       guard !isAnnounced, current != nil else { return }
       // A new increment begins with the database that the log was in.
@@ -97,13 +110,17 @@ package struct AOFLogScan: Sendable {
   }
 
   private mutating func endRun(at end: Int, next: Int) {
-    defer { runStart = next }
-    guard isAnnounced, end > runStart, !increments.isEmpty else { return }
+    defer { (runStart, block) = (next, nil) }
     let count = end - runStart
-    let last = increments.count - 1
-    increments[last].runs.append(.init(logStart: offset, fileStart: runStart, count: count))
+    // A block of another length was cut, or continued by another server.
+    let whole: (line: LogBlock, start: Int, previous: UInt32)? = block.flatMap {
+      $0.line.isCounted && $0.line.byteCount == count ? $0 : nil
+    }
+    if let block, block.line.isCounted, count >= block.line.byteCount { sum = block.line.sum }
+    guard isAnnounced, count > 0, !increments.isEmpty else { return }
+    let start: Int = whole?.start ?? runStart
+    increments[increments.count - 1].add(count, at: start, fileCount: end - start, after: whole?.previous)
+    increments[increments.count - 1].fileEnd = next
     offset += Int64(count)
-    increments[last].logEnd = offset
-    increments[last].fileEnd = next
   }
 }

@@ -42,6 +42,8 @@ package struct AOFReplay: Sendable {
   private var notices: [AOFNotice] = []
   private var openingNotice: AOFNotice?
   package private(set) var bytesRead = 0
+  /// An incomplete end is skipped instead of being cut off.
+  package var isReadOnly: Bool = false
 
   package init(
     _ fileSystem: any FileSystem, _ plan: AOFLoadPlan, loadsTruncated: Bool = true, rdbOptions: RDBReader.Options = .init(),
@@ -204,6 +206,7 @@ package struct AOFReplay: Sendable {
   }
 
   private func cut(_ file: AOFLoadPlan.File, to byteCount: Int) throws(AOFError) {
+    if isReadOnly { return }
     try AOFStore.fs("Error truncating the AOF file \(file.name)") { () throws(FileSystemError) in
       let opened = try fileSystem.open(file.path, for: .append)
       try opened.truncate(to: byteCount)

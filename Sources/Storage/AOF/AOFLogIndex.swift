@@ -4,25 +4,27 @@ import Synchronization
 /// served from there.
 ///
 /// An increment contains the log's bytes in order, and between commands bytes that are not part of the log: the initial SELECT, and `#TS:`
-/// and `#TERN:` lines. So the index is a list of runs (log offset, place in the file, length). Increments that a rewrite supersedes
+/// and `#TERN:` lines. So the index is a list of runs (log offset, place in the file, length). A run of blocks is verified as a
+/// whole when it is read, so that damage does not reach a replica. Increments that a rewrite supersedes
 /// disappear from the directory, but stay open and readable while a replica reads them, and beyond that up to `retainedBytesMax`.
 ///
 /// The thread that writes the log updates it, and any thread may read. The files are never accessed under the node's lock.
 package final class AOFLogIndex: Sendable {
-  /// One run costs 24 bytes; a `#TS:` line each second makes one. When there are more, the oldest increments are forgotten.
+  /// A `#TS:` line each second makes one. When there are more, the oldest increments are forgotten.
   static let runsMax = 100_000
 
-  package struct Run: Sendable {
+  package struct Run: Hashable, Sendable {
     var logStart: Int64
     var fileStart: Int
     var count: Int
-
-    package init(logStart: Int64, fileStart: Int, count: Int) {
-      self.logStart = logStart
-      self.fileStart = fileStart
-      self.count = count
-    }
+    /// With the lines of its blocks.
+    var fileCount: Int
+    /// The sum of the block before its first one; nil for bytes that are not in blocks.
+    var previous: UInt32?
   }
+
+  /// Blocks are joined up to this length.
+  private static let runBytesMax: Int = 256 << 10
 
   package struct Increment: Sendable {
     package let name: String
@@ -43,6 +45,22 @@ package final class AOFLogIndex: Sendable {
       (logStart, logEnd) = (logOffset, logOffset)
       self.fileEnd = fileEnd
     }
+
+    /// `count` bytes of the log follow, and take `fileCount` bytes from `fileStart` on.
+    ///
+    /// - Parameter previous: if they are a block, the sum of the one before it
+    package mutating func add(_ count: Int, at fileStart: Int, fileCount: Int, after previous: UInt32?) {
+      if let last = runs.last, last.fileStart + last.fileCount == fileStart, (last.previous == nil) == (previous == nil),
+        previous == nil || last.fileCount + fileCount <= AOFLogIndex.runBytesMax
+      {
+        runs[runs.count - 1].count += count
+        runs[runs.count - 1].fileCount += fileCount
+      } else {
+        runs.append(Run(logStart: logEnd, fileStart: fileStart, count: count, fileCount: fileCount, previous: previous))
+      }
+      logEnd += Int64(count)
+      fileEnd = fileStart + fileCount
+    }
   }
 
   private struct State {
@@ -50,6 +68,8 @@ package final class AOFLogIndex: Sendable {
     var retainedBytesMax: Int64 = 0
     /// A replica still needs the log from here on.
     var cursor: Int64?
+    /// The contents of runs that readers have begun, newest last.
+    var verified: [(run: Run, file: any OpenFile, bytes: [UInt8])] = []
   }
 
   private let fileSystem: any FileSystem
@@ -69,7 +89,7 @@ package final class AOFLogIndex: Sendable {
   package func adopt(_ found: [Increment]) { state.withLock { $0.increments = found } }
 
   /// Everything that was written before belongs to another log.
-  package func reset() { state.withLock { $0.increments = [] } }
+  package func reset() { state.withLock { ($0.increments, $0.verified) = ([], []) } }
 
   /// Sets how much of the superseded files to keep for future replicas (`tern-repl-disk-backlog-size`), and the position of a replica that
   /// is still reading.
@@ -77,6 +97,7 @@ package final class AOFLogIndex: Sendable {
     state.withLock { state in
       state.retainedBytesMax = bytesMax
       state.cursor = cursor
+      if cursor == nil, !state.verified.isEmpty { state.verified = [] }
       Self.prune(&state)
     }
   }
@@ -98,20 +119,13 @@ package final class AOFLogIndex: Sendable {
   }
 
   /// `count` bytes of the log were appended.
-  func appended(_ count: Int) {
+  func appended(_ count: Int, fileCount: Int, after previous: UInt32?) {
     state.withLock { state in
       let last = state.increments.count - 1
       guard last >= 0, count > 0 else { return }
-      let place = state.increments[last].fileEnd
-      let run = state.increments[last].runs.count - 1
-      if run >= 0, state.increments[last].runs[run].fileStart + state.increments[last].runs[run].count == place {
-        state.increments[last].runs[run].count += count
-      } else {
-        state.increments[last].runs.append(Run(logStart: state.increments[last].logEnd, fileStart: place, count: count))
-        if run.isMultiple(of: 1024) { Self.prune(&state) }
-      }
-      state.increments[state.increments.count - 1].fileEnd += count
-      state.increments[state.increments.count - 1].logEnd += Int64(count)
+      let (place, runs): (Int, Int) = (state.increments[last].fileEnd, state.increments[last].runs.count)
+      state.increments[last].add(count, at: place, fileCount: fileCount, after: previous)
+      if state.increments[last].runs.count > runs, runs.isMultiple(of: 1024) { Self.prune(&state) }
     }
   }
 
@@ -158,9 +172,9 @@ package final class AOFLogIndex: Sendable {
 
   // MARK: readers
 
-  /// Up to `limit` bytes of the log from `offset` on. Empty at its end, and nil if the files do not contain the offset.
+  /// Up to `limit` bytes of the log from `offset` on. Empty at its end, and nil if the files do not contain the offset intact.
   package func read(from offset: Int64, limit: Int) throws(FileSystemError) -> [UInt8]? {
-    var place: (file: any OpenFile, start: Int, count: Int)?
+    var place: (file: any OpenFile, run: Run, part: Range<Int>)?
     var failure: FileSystemError?
     var isKnown = false
     state.withLock { state in
@@ -188,22 +202,22 @@ package final class AOFLogIndex: Sendable {
           failure = error
         }
       }
-      if let file = state.increments[i].file { place = (file, run.fileStart + skip, min(limit, run.count - skip)) }
+      if let file = state.increments[i].file { place = (file, run, skip..<skip + min(limit, run.count - skip)) }
     }
     if let failure { throw failure }
     guard isKnown else { return nil }
-    guard let place else { return [] }
-    var bytes = [UInt8](repeating: 0, count: place.count)
-    var count = 0
-    while count < bytes.count {
-      let got = try bytes.withUnsafeMutableBufferPointer { bytes throws(FileSystemError) in
-        try place.file.read(
-          into: UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(bytes)[count...]), at: place.start + count)
-      }
-      // Another process has shortened the file, so the following bytes are not the log.
-      if got == 0 { return nil }
-      count += got
+    guard let (file, run, part) = place else { return [] }
+    guard let previous = run.previous else {
+      let bytes: [UInt8] = try file.bytes(at: run.fileStart + part.lowerBound, count: part.count)
+      // Another process may have shortened the file.
+      return bytes.count == part.count ? bytes : nil
     }
-    return bytes
+    var bytes: [UInt8]? = state.withLock { state in
+      state.verified.firstIndex { $0.run == run && $0.file === file }.map { state.verified.remove(at: $0).bytes }
+    }
+    if bytes == nil { bytes = LogBlock.contents(of: try file.bytes(at: run.fileStart, count: run.fileCount), after: previous) }
+    guard let bytes, bytes.count == run.count else { return nil }
+    if part.upperBound < run.count { state.withLock { $0.verified = $0.verified.suffix(3) + [(run, file, bytes)] } }
+    return Array(bytes[part])
   }
 }

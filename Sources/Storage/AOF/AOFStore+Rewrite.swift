@@ -12,7 +12,8 @@ package final class AOFRewrite: Sendable {
   private let counts = Mutex(Counts())
 
   private struct Counts {
-    var written = 0
+    var digest: FileDigest = FileDigest()
+    var written: Int { digest.byteCount }
     var synced = 0
     var isSealed = false
   }
@@ -26,13 +27,14 @@ package final class AOFRewrite: Sendable {
   }
 
   package var byteCount: Int { counts.withLock { $0.written } }
+  var digest: FileDigest { counts.withLock { $0.digest } }
 
   /// `autosyncByteCount` (`aof-rewrite-incremental-fsync`): syncing after this many bytes spreads the work, which would otherwise stall the
   /// disk at the end. 0: never.
   package func write(_ bytes: UnsafeRawBufferPointer, autosyncByteCount: Int = 4 << 20) throws(FileSystemError) {
     try file.writeAll(bytes)
     let isSyncDue = counts.withLock { counts in
-      counts.written += bytes.count
+      counts.digest.add(loose: bytes)
       guard autosyncByteCount > 0, counts.written - counts.synced >= autosyncByteCount else { return false }
       counts.synced = counts.written
       return true
@@ -80,8 +82,13 @@ extension AOFStore {
           "The snapshot is at offset \(snapshotOffset) of the log, but the append-only file ends at \(writtenOffset)")
       }
       try sync()
+      // The seal will describe the whole file.
+      if configuration.hasChecksums, let tail, tail.byteCount != sealing.synced(tail.increment).first?.byteCount ?? 0 {
+        try syncUncounted()
+      }
     } else {
       try createDirectory()
+      if manifest.isEmpty { try AOFStore.fs { () throws(FileSystemError) in try removeSeal() } }
     }
     let increment = manifest.nextIncrement(of: configuration.fileName)
     let incrementFile = try createIncrement(increment)
@@ -100,8 +107,11 @@ extension AOFStore {
       }
       throw error
     }
-    if let tail { try? tail.file.close() }
-    tail = Tail(increment: increment, file: incrementFile, byteCount: 0, isListed: goesOn, syncedOffset: snapshotOffset)
+    if let tail {
+      try? tail.file.close()
+      if goesOn { sealing.closed.append(LogSeal.File(tail.increment, tail.digest)) }
+    }
+    tail = Tail(increment: increment, file: incrementFile, digest: FileDigest(), isListed: goesOn, syncedOffset: snapshotOffset)
     if !goesOn { index?.reset() }
     index?.open(name: increment.name, path: configuration.path(increment.name), byteCount: 0, logOffset: snapshotOffset)
     if !goesOn {
@@ -161,6 +171,12 @@ extension AOFStore {
       throw error
     }
     self.rewrite = nil
+    sealing.closed = [LogSeal.File(base, rewrite.digest)]
+    // A listed increment may have more than its last fsync has covered.
+    record(
+      tail.isListed
+        ? LogSeal(historyEpoch: historyEpoch, offset: tail.syncedOffset, files: sealing.closed + sealing.synced(tail.increment))
+        : presentSeal)
     if !tail.isListed {
       self.tail?.isListed = true
       self.tail?.syncedOffset = writtenOffset

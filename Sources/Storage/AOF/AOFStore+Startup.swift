@@ -16,7 +16,12 @@ extension AOFStore {
     return store
   }
 
-  private static func readManifest(
+  /// Like `open`, for files that must not change.
+  package static func reading(_ fileSystem: any FileSystem, _ configuration: Configuration) throws(AOFError) -> AOFStore {
+    AOFStore(fileSystem: fileSystem, configuration: configuration, manifest: try readManifest(fileSystem, configuration) ?? AOFManifest())
+  }
+
+  static func readManifest(
     _ fileSystem: any FileSystem, _ configuration: Configuration
   ) throws(AOFError) -> AOFManifest? {
     let path = configuration.path(configuration.manifestName)
@@ -110,6 +115,16 @@ package struct AOFLoadPlan: Hashable, Sendable {
   package var byteCount: Int { files.reduce(0) { $0 + $1.byteCount } }
 }
 
+extension AOFLoadPlan {
+  /// A base and its increments that no manifest names.
+  package init(paths: [String], byteCounts: [Int]) {
+    self.init(
+      files: zip(paths, byteCounts).map { path, count in
+        File(name: FilePaths.name(of: path), path: path, isBase: path == paths.first, isLast: path == paths.last, byteCount: count)
+      })
+  }
+}
+
 extension AOFStore {
   package func loadPlan() throws(AOFError) -> AOFLoadPlan {
     var files: [AOFLoadPlan.File] = []
@@ -142,7 +157,7 @@ extension AOFStore {
     try createDirectory()
     let file: any OpenFile
     let increment: AOFManifest.File
-    var byteCount = 0
+    let digest: FileDigest = try takeDigests(plan)
     if let last = manifest.increments.last {
       increment = last
       try writeAgainIfInDoubt(last)
@@ -153,7 +168,6 @@ extension AOFStore {
           throw error
         }
         try fileSystem.syncDirectory(configuration.appendDirectory)
-        byteCount = try file.byteCount()
         return file
       }
       notices.append(.notice("Opening AOF incr file \(last.name) on server start"))
@@ -166,13 +180,14 @@ extension AOFStore {
       manifest = extended
       notices.append(.notice("Creating AOF incr file \(increment.name) on server start"))
     }
-    tail = Tail(increment: increment, file: file, byteCount: byteCount, isListed: true, syncedOffset: logOffset)
-    index?.open(name: increment.name, path: configuration.path(increment.name), byteCount: byteCount, logOffset: logOffset)
+    tail = Tail(increment: increment, file: file, digest: digest, isListed: true, syncedOffset: logOffset)
+    index?.open(name: increment.name, path: configuration.path(increment.name), byteCount: digest.byteCount, logOffset: logOffset)
     health = .healthy
     writtenOffset = logOffset
     syncedOffset = logOffset
     currentByteCount = plan.byteCount
     rewriteBaseByteCount = plan.files.first { $0.isBase }?.byteCount ?? 0
+    record(presentSeal)
     removeLeftovers()
     removeHistory()
   }
@@ -192,22 +207,8 @@ extension AOFStore {
     let doubt = AOFStore.doubtPath(path)
     let isWritten = try AOFStore.fs("Can't write the append-only file \(increment.name) again") { () throws(FileSystemError) in
       guard try fileSystem.status(of: doubt) != nil else { return false }
-      let source = try fileSystem.open(path, for: .read)
       let temporary = configuration.path(configuration.temporaryBaseName)
-      let copy = try fileSystem.open(temporary, for: .replace)
-      var chunk = [UInt8](repeating: 0, count: 1 << 20)
-      var offset = 0
-      while true {
-        let count = try chunk.withUnsafeMutableBufferPointer { chunk throws(FileSystemError) in
-          try source.read(into: UnsafeMutableRawBufferPointer(chunk), at: offset)
-        }
-        if count == 0 { break }
-        try copy.writeAll(Array(chunk[..<count]))
-        offset += count
-      }
-      try source.close()
-      try copy.sync()
-      try copy.close()
+      try fileSystem.copy(path, to: temporary)
       try fileSystem.rename(temporary, to: path)
       try fileSystem.syncDirectory(configuration.appendDirectory)
       try fileSystem.remove(doubt)
@@ -237,7 +238,7 @@ extension AOFStore {
   package mutating func close() throws(AOFError) {
     if rewrite != nil { abortRewrite() }
     guard let tail else { return }
-    defer { self.tail = nil }
+    defer { (self.tail, sealing.file) = (nil, nil) }
     if case .failed(let error) = health { throw failedBefore(error) }
     try sync()
     try AOFStore.fs { () throws(FileSystemError) in try tail.file.close() }

@@ -4,6 +4,8 @@ package struct AOFSync: Sendable {
   let fileName: String
   /// The log's offset that a success proves.
   package let offset: Int64
+  /// nil if the files are not in a manifest yet.
+  let seal: LogSeal?
 
   /// Blocks until the disk has answered. Pass the result to `AOFStore.finishSync` in any case.
   package func run() -> Result<Void, FileSystemError> {
@@ -23,7 +25,7 @@ extension AOFStore {
     guard !isSyncing, let tail, writtenOffset > tail.syncedOffset else { return nil }
     if case .failed = health, tail.isListed { return nil }
     isSyncing = true
-    return AOFSync(file: tail.file, fileName: tail.increment.name, offset: writtenOffset)
+    return AOFSync(file: tail.file, fileName: tail.increment.name, offset: writtenOffset, seal: tail.isListed ? presentSeal : nil)
   }
 
   /// Takes the outcome of `AOFSync.run`. Throws when the sync failed; the store is `failed` from then on.
@@ -34,7 +36,9 @@ extension AOFStore {
     switch outcome {
     case .success:
       self.tail?.syncedOffset = max(tail.syncedOffset, sync.offset)
-      if tail.isListed, health.isTrusted { syncedOffset = max(syncedOffset, sync.offset) }
+      guard tail.isListed, health.isTrusted else { return }
+      syncedOffset = max(syncedOffset, sync.offset)
+      if let seal = sync.seal { record(seal) }
     case .failure(let error):
       health = .failed(error)
       if tail.isListed { AOFStore.noteDoubt(fileSystem, sync.file.path) } else { abortRewrite() }
@@ -54,7 +58,7 @@ extension AOFStore {
   package mutating func syncUncounted() throws(AOFError) {
     try requireNoSync()
     guard let tail, tail.isListed, health.isTrusted else { return }
-    let sync = AOFSync(file: tail.file, fileName: tail.increment.name, offset: writtenOffset)
+    let sync = AOFSync(file: tail.file, fileName: tail.increment.name, offset: writtenOffset, seal: presentSeal)
     try finishSync(sync, sync.run())
   }
 

@@ -17,6 +17,10 @@ package struct AOFStore: Sendable {
     package var temporaryTag = "1"
     /// `aof-disable-auto-gc`
     package var keepsHistory = false
+    /// `tern-aof-checksums`: appends are blocks (`LogBlock`), and each fsync is recorded (`LogSeal`).
+    package var hasChecksums: Bool = false
+    /// The seal is next to the log's directory, so that it notices when that is replaced or removed. For members of a quorum.
+    package var sealsOutside: Bool = false
 
     package init(
       directory: String, directoryName: String = "appendonlydir", fileName: String = "appendonly.aof", temporaryTag: String = "1",
@@ -30,7 +34,10 @@ package struct AOFStore: Sendable {
     }
 
     package var appendDirectory: String { FilePaths.join(directory, directoryName) }
-    func path(_ name: String) -> String { FilePaths.join(appendDirectory, name) }
+    package var sealPath: String {
+      sealsOutside ? FilePaths.join(directory, ".\(directoryName).\(fileName).seal") : path(".\(fileName).seal")
+    }
+    package func path(_ name: String) -> String { FilePaths.join(appendDirectory, name) }
     package var manifestName: String { fileName + ".manifest" }
     var temporaryManifestName: String { "temp-" + manifestName }
     /// With the log's own name in it: logs of several servers may be in one directory.
@@ -51,7 +58,8 @@ package struct AOFStore: Sendable {
   struct Tail: Sendable {
     var increment: AOFManifest.File
     var file: any OpenFile
-    var byteCount: Int
+    var digest: FileDigest
+    var byteCount: Int { digest.byteCount }
     /// False while the manifest does not name it: a rewrite that begins from nothing, or from files in doubt, is not finished. Nothing in
     /// it counts as synced until then.
     var isListed: Bool
@@ -66,6 +74,9 @@ package struct AOFStore: Sendable {
   var tail: Tail?
   var rewrite: AOFRewrite?
   var isSyncing = false
+  var sealing: Sealing = Sealing()
+  /// Of the data that are being appended, for the seal.
+  package var historyEpoch: UInt64 = 0
   /// Where in the files the log's bytes are.
   package var index: AOFLogIndex?
   /// Messages about completed steps, for the caller to log.
@@ -107,11 +118,12 @@ extension AOFStore {
     removeHistory()
   }
 
-  /// Appends bytes of the log. On failure nothing of them is in the file, or the store has `failed`.
+  /// Appends bytes of the log, which must be whole transactions. On failure nothing of them is in the file, or the store has `failed`.
   package mutating func append(_ bytes: UnsafeRawBufferPointer) throws(AOFError) {
-    try write(bytes)
+    let (before, previous): (Int, UInt32) = (currentByteCount, tail?.digest.sum ?? 0)
+    try write(bytes, isCounted: true)
     writtenOffset += Int64(bytes.count)
-    index?.appended(bytes.count)
+    index?.appended(bytes.count, fileCount: currentByteCount - before, after: configuration.hasChecksums ? previous : nil)
   }
 
   package mutating func append(_ bytes: [UInt8]) throws(AOFError) {
@@ -120,24 +132,45 @@ extension AOFStore {
 
   /// Appends bytes that are in the file but not in the log, such as the SELECT that a new increment begins with, or a `#TS:` line.
   package mutating func appendUncounted(_ bytes: [UInt8]) throws(AOFError) {
-    try bytes.withUnsafeBufferPointer { bytes throws(AOFError) in try write(UnsafeRawBufferPointer(bytes)) }
-    index?.skipped(bytes.count)
+    let before: Int = currentByteCount
+    try bytes.withUnsafeBufferPointer { bytes throws(AOFError) in try write(UnsafeRawBufferPointer(bytes), isCounted: false) }
+    index?.skipped(currentByteCount - before)
   }
 
-  private mutating func write(_ bytes: UnsafeRawBufferPointer) throws(AOFError) {
+  private mutating func write(_ bytes: UnsafeRawBufferPointer, isCounted: Bool) throws(AOFError) {
     if case .failed(let error) = health, tail?.isListed ?? true { throw failedBefore(error) }
     guard let tail else { throw AOFError(.misuse, file: configuration.manifestName, "The append-only file is not open") }
     do throws(FileSystemError) {
-      try tail.file.writeAll(bytes)
+      if configuration.hasChecksums, !bytes.isEmpty {
+        let block: LogBlock = LogBlock(bytes, isCounted: isCounted, after: tail.digest.sum)
+        let count: Int = try Self.write(block, bytes, to: tail.file)
+        self.tail?.digest.add(block, count: count)
+        currentByteCount += count
+      } else {
+        try tail.file.writeAll(bytes)
+        self.tail?.digest.byteCount += bytes.count
+        currentByteCount += bytes.count
+      }
     } catch {
       throw writeFailed(error, tail)
     }
-    self.tail?.byteCount += bytes.count
-    currentByteCount += bytes.count
     if case .writeFailed = health {
       health = .healthy
       notices.append(.warning("AOF write error looks solved, Tern can write again."))
     }
+  }
+
+  /// Returns the length with the line. A short block is copied, which costs less than a second system call.
+  private static func write(_ block: LogBlock, _ bytes: UnsafeRawBufferPointer, to file: any OpenFile) throws(FileSystemError) -> Int {
+    let isShort: Bool = bytes.count <= 64 << 10
+    var first: [UInt8] = []
+    first.reserveCapacity(LogBlock.lineBytesMax + (isShort ? bytes.count : 0))
+    block.write(to: &first)
+    let count: Int = first.count + bytes.count
+    if isShort { first.append(contentsOf: bytes) }
+    try file.writeAll(first)
+    if !isShort { try file.writeAll(bytes) }
+    return count
   }
 
   /// Cuts off the remains of a failed write, so that the next command does not begin in the middle of another.

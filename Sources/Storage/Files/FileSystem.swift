@@ -12,6 +12,8 @@ package protocol FileSystem: Sendable {
   func createDirectory(_ path: String) throws(FileSystemError)
   /// Replaces the file at `target` in one step.
   func rename(_ path: String, to target: String) throws(FileSystemError)
+  /// Gives a file a second name, or copies it where that is not possible.
+  func link(_ path: String, to target: String) throws(FileSystemError)
   func remove(_ path: String) throws(FileSystemError)
   /// Until a directory is synced, a power loss may undo the creations, renames and removals in it.
   func syncDirectory(_ path: String) throws(FileSystemError)
@@ -31,8 +33,11 @@ package enum FileAccess: Hashable, Sendable {
 package struct FileStatus: Hashable, Sendable {
   package var byteCount: Int
   package var isDirectory: Bool
+  /// Differs for a copy, even one that keeps all attributes; empty if the file system cannot tell.
+  package var identity: String
 
-  package init(byteCount: Int, isDirectory: Bool) {
+  package init(byteCount: Int, isDirectory: Bool, identity: String = "") {
+    self.identity = identity
     self.byteCount = byteCount
     self.isDirectory = isDirectory
   }
@@ -60,6 +65,21 @@ package protocol FileLock: AnyObject, Sendable {
 }
 
 extension OpenFile {
+  /// Fewer than `count` at the end of the file.
+  package func bytes(at offset: Int, count: Int) throws(FileSystemError) -> [UInt8] {
+    var bytes: [UInt8] = [UInt8](repeating: 0, count: count)
+    var filled: Int = 0
+    while filled < count {
+      let got: Int = try bytes.withUnsafeMutableBufferPointer { bytes throws(FileSystemError) in
+        try read(into: UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(bytes)[filled...]), at: offset + filled)
+      }
+      if got == 0 { break }
+      filled += got
+    }
+    bytes.removeLast(count - filled)
+    return bytes
+  }
+
   /// Writes all of `bytes` or throws; then any prefix of them may be in the file.
   package func writeAll(_ bytes: UnsafeRawBufferPointer) throws(FileSystemError) {
     var written = 0
@@ -74,6 +94,21 @@ extension OpenFile {
 }
 
 extension FileSystem {
+  package func link(_ path: String, to target: String) throws(FileSystemError) { try copy(path, to: target) }
+
+  /// Writes the file, or its beginning, to `target`, and syncs that.
+  package func copy(_ path: String, to target: String, byteCountMax: Int = .max) throws(FileSystemError) {
+    let source: any OpenFile = try open(path, for: .read)
+    let copy: any OpenFile = try open(target, for: .replace)
+    let count: Int = min(byteCountMax, try source.byteCount())
+    for offset in stride(from: 0, to: count, by: 1 << 20) {
+      try copy.writeAll(try source.bytes(at: offset, count: min(1 << 20, count - offset)))
+    }
+    try source.close()
+    try copy.sync()
+    try copy.close()
+  }
+
   /// The whole of a small file, or nil when it does not exist.
   package func contents(of path: String, byteCountMax: Int) throws(FileSystemError) -> [UInt8]? {
     guard try status(of: path) != nil else { return nil }
