@@ -27,6 +27,10 @@ package struct FenceAnswer: Hashable, Sendable {
   package var keys: Int64
   /// The newest epoch that it has led since its start, and leads no longer. Leases that were granted to it are void.
   package var lastLed: UInt64?
+  /// It is empty or has lost part of its files. Data that reach this position contain everything that it may have acknowledged.
+  package var owed: QuorumPosition?
+  /// `Lineage.cluster` of its data.
+  package var cluster: String?
 
   package init(
     position: QuorumPosition, isTrusted: Bool, boots: UInt64, membership: QuorumMembership, keys: Int64 = 0, lastLed: UInt64? = nil
@@ -41,13 +45,15 @@ package struct FenceAnswer: Hashable, Sendable {
 
   // MARK: the reply
 
-  /// `[history epoch, offset, trusted, boots, number of members, copies, keys, version of the members, their names, last led epoch or 0]`
+  /// `[history epoch, offset, trusted, boots, number of members, copies, keys, version of the members, their names, last led epoch or 0,
+  /// owed epoch or 0, owed offset, cluster or an empty string]`
   package var reply: RESPValue {
     .array([
       .integer(Int64(clamping: position.historyEpoch)), .integer(position.offset), .integer(isTrusted ? 1 : 0),
       .integer(Int64(clamping: boots)), .integer(Int64(membership.names.count)), .integer(Int64(membership.copies)), .integer(Int64(keys)),
       .bulkString(Array("\(membership.version)".utf8)), .bulkString(Array(membership.names.joined(separator: ",").utf8)),
-      .integer(Int64(clamping: lastLed ?? 0)),
+      .integer(Int64(clamping: lastLed ?? 0)), .integer(Int64(clamping: owed?.historyEpoch ?? 0)), .integer(owed?.offset ?? 0),
+      .bulkString(Array((cluster ?? "").utf8)),
     ])
   }
 
@@ -63,5 +69,8 @@ package struct FenceAnswer: Hashable, Sendable {
     self.init(
       position: .init(historyEpoch: historyEpoch, offset: Int64(offset)), isTrusted: trusted == 1, boots: boots, membership: membership,
       keys: Int64(keys), lastLed: lastLed == 0 ? nil : lastLed)
+    guard fields.count >= 13, let owedEpoch = number(10), let owedOffset = number(11) else { return }
+    if owedEpoch > 0 { owed = QuorumPosition(historyEpoch: owedEpoch, offset: Int64(owedOffset)) }
+    cluster = fields[12].text.flatMap { $0.isEmpty ? nil : $0 }
   }
 }

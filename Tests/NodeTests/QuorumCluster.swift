@@ -20,6 +20,7 @@ final class QuorumCluster {
     /// It is stopped: nothing is delivered to it, and no time passes for it.
     var sleeps = false
     var log: [String] = []
+    var setAsideCount: Int = 0
 
     init(_ index: Int, _ core: NodeCore) {
       self.index = index
@@ -134,7 +135,7 @@ final class QuorumCluster {
     pass(1200)
     for (index, session) in sessions {
       let text = output(index, session)
-      guard text.hasPrefix("*10") else { continue }
+      guard text.hasPrefix("*13") else { continue }
       answers.append((index, text.split(separator: "\r\n").dropFirst().compactMap { Int64($0.dropFirst()) }))
     }
     let trusted = answers.filter { $0.values[2] == 1 }
@@ -246,6 +247,9 @@ final class QuorumCluster {
       } else {
         store(member, bytes)
       }
+    case .inspect(.setAside): member.setAsideCount += 1
+    case .inspect(.files): member.core.filesChecked(log: nil, snapshot: nil, failure: nil, now: wall)
+    case .inspect(.digest(let id, let snapshot)): member.core.dataDigested(id: id, snapshot, digest: snapshot.digest(), now: wall)
     case .connectPrimary(let link, _, let port):
       let leader = port - 7000
       guard members.indices.contains(leader), !isolated.contains(leader), !isolated.contains(member.index) else {

@@ -20,7 +20,7 @@ import Testing
 
   @Test func `the first answers are those of nodes without a past`() throws {
     let cluster = try QuorumCluster()
-    #expect(cluster.command(0, "TERN", "FENCE", "1").hasPrefix("*10\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
+    #expect(cluster.command(0, "TERN", "FENCE", "1").hasPrefix("*13\r\n:0\r\n:0\r\n:0\r\n:1\r\n:3\r\n:2\r\n:0\r\n$3\r\n0.0\r\n$"))
     #expect(cluster.command(0, "TERN", "FENCE", "1") == "-STALEEPOCH fence 1: promise is 1\r\n")
     #expect(cluster.command(0, "TERN", "FENCE", "0").hasPrefix("-ERR epoch"))
     #expect(cluster.command(0, "TERN", "PROMOTE", "2", "0", "0", "1") == "-STALEEPOCH promote 2: promise is 1\r\n")
@@ -43,7 +43,7 @@ import Testing
     cluster[0].holdsState = false
     for bytes in cluster[0].heldStates { cluster.store(cluster[0], bytes) }
     cluster.settle()
-    #expect(cluster.output(0, session).hasPrefix("*10\r\n"))
+    #expect(cluster.output(0, session).hasPrefix("*13\r\n"))
     #expect(try QuorumState.decode(try #require(cluster[0].state), member: "n0:7000").epoch == 3)
     cluster[0].failsState = true
     #expect(cluster.command(0, "TERN", "FENCE", "4") == "-ERR the promise cannot be stored: No space left on device\r\n")
@@ -93,7 +93,7 @@ import Testing
       cluster.ask(0, client, [["SET", "a", "1"], ["TERN", "FENCE", "2"]]).hasPrefix("-UNCERTAIN this node is no longer the leader"))
     #expect(cluster[0].role == .idle)
     cluster.pass(700)
-    #expect(cluster.output(0, client).hasPrefix("*10\r\n:1\r\n"))
+    #expect(cluster.output(0, client).hasPrefix("*13\r\n:1\r\n"))
   }
 
   @Test func `INFO and the log say how many replies a fenced leader left unacknowledged, until it leads or follows again`() throws {
@@ -168,7 +168,7 @@ import Testing
     cluster.pass(100)
     #expect(cluster.output(1, session) == "")
     cluster.pass(150)
-    #expect(cluster.output(1, session).hasPrefix("*10\r\n"))
+    #expect(cluster.output(1, session).hasPrefix("*13\r\n"))
     #expect(cluster[1].role == .idle)
   }
 
@@ -313,7 +313,7 @@ import Testing
     cluster.pass(300)
     #expect(cluster.output(1, session) == "")
     cluster.pass(300)
-    #expect(cluster.output(1, session).hasPrefix("*10"))
+    #expect(cluster.output(1, session).hasPrefix("*13"))
   }
 
   @Test func `REPLICAOF NO ONE makes a primary with Redis's guarantees, which is logged, until the next fence`() throws {
@@ -325,7 +325,7 @@ import Testing
     let answer = cluster.command(1, "TERN", "FENCE", "2")
     cluster.pass(600)
     // Its data belongs to no history that counts.
-    #expect(answer == "" || answer.hasPrefix("*10\r\n:0\r\n"))
+    #expect(answer == "" || answer.hasPrefix("*13\r\n:0\r\n"))
     #expect(cluster[1].role == .idle && !cluster[1].core.quorum!.machine!.isTrusted)
     cluster.follow(1, 2, 0)
     #expect(cluster.command(0, "FAILOVER").hasPrefix("-ERR FAILOVER"))
@@ -385,9 +385,9 @@ import Testing
     for text in ["", "end\n", "promise 1\n", "\u{0}\u{ff}"] {
       #expect(throws: QuorumState.Malformed.self) { try QuorumState.decode(Array(text.utf8), member: "a:1") }
     }
-    let later = Array("tern-quorum 3\n".utf8) + bytes.drop { $0 != 10 }
+    let later = Array("tern-quorum 4\n".utf8) + bytes.drop { $0 != 10 }
     let error = #expect(throws: QuorumState.Malformed.self) { try QuorumState.decode(later, member: "a:1") }
-    #expect(error?.description == "it is of another version: 'tern-quorum 3'")
+    #expect(error?.description == "it is of another version: 'tern-quorum 4'")
     promise.epoch = UInt64(Int64.max) + 1
     #expect(throws: QuorumState.Malformed.self) { try QuorumState.decode(QuorumState.encode(promise, member: "a:1"), member: "a:1") }
   }

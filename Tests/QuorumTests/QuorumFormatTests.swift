@@ -74,9 +74,14 @@ import Testing
 
   @Test func `an answer may have more fields one day`() {
     let fields = Self.sent(Self.answer()).elements ?? []
-    #expect(fields.count == 10)
+    #expect(fields.count == 13)
     #expect(FenceAnswer(.array(fields + [.integer(1)])) == Self.answer())
-    #expect(FenceAnswer(.array(fields.dropLast())) == nil)
+    // Earlier releases send ten.
+    #expect(FenceAnswer(.array(Array(fields.prefix(10)))) == Self.answer())
+    #expect(FenceAnswer(.array(Array(fields.prefix(9)))) == nil)
+    var owing: FenceAnswer = Self.answer()
+    (owing.owed, owing.cluster) = (QuorumPosition(historyEpoch: 5, offset: 7), "0123456789abcdef")
+    #expect(FenceAnswer(Self.sent(owing)) == owing)
   }
 
   /// The index of a field, and a value that it must not have.

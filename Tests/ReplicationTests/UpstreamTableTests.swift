@@ -114,7 +114,7 @@ import Testing
       case .streamBytes(let bytes): "early\(bytes.count)"
       case .discardPartialCommand: "discard"
       case .introduceMember: "introduce"
-      case .welcomed(_, let epoch, let end, let lease, let isLearner): "welcomed(\(epoch),\(end),\(lease)\(isLearner ? ",learner" : ""))"
+      case .welcomed(_, let epoch, let end, let lease, let isLearner, _): "welcomed(\(epoch),\(end),\(lease)\(isLearner ? ",learner" : ""))"
       case .metStranger: "stranger"
       case .acknowledge(_, let offset): "ack\(offset)"
       }

@@ -13,10 +13,11 @@ struct FenceRoundTests {
   }
 
   private func answer(_ history: UInt64, _ offset: Int64, trusted: Bool = true, keys: Int64 = 0) -> FenceRound.Reply {
-    .answered(
-      FenceAnswer(
-        position: .init(historyEpoch: history, offset: offset), isTrusted: trusted, boots: 1,
-        membership: .init(names: ["a:1", "b:1", "c:1"], copies: 2), keys: keys))
+    var answer: FenceAnswer = FenceAnswer(
+      position: .init(historyEpoch: history, offset: offset), isTrusted: trusted, boots: 1,
+      membership: .init(names: ["a:1", "b:1", "c:1"], copies: 2), keys: keys)
+    if history > 0 { answer.cluster = "own" }
+    return .answered(answer)
   }
 
   private func winner(_ choice: FenceRound.Choice) -> UInt64? {
@@ -25,6 +26,44 @@ struct FenceRoundTests {
 
   private func grounds(_ choice: FenceRound.Choice) -> FenceRound.Grounds? {
     if case .winner(_, _, let grounds, _) = choice { grounds } else { nil }
+  }
+
+  private func lost(_ history: UInt64, _ offset: Int64, owes owed: (UInt64, Int64)) -> FenceRound.Reply {
+    guard case .answered(var answer) = answer(history, offset, trusted: false) else { return .lost }
+    answer.owed = QuorumPosition(historyEpoch: owed.0, offset: owed.1)
+    return .answered(answer)
+  }
+
+  @Test func `members that have lost their files are waited for, unless the best answer has all that they had`() {
+    func choose(_ second: FenceRound.Reply, isForced: Bool = false) -> FenceRound.Choice {
+      let all: [FenceRound.Candidate] = [candidate(1, answer(4, 100)), candidate(2, second), candidate(3, lost(0, 0, owes: (5, 0)))]
+      return FenceRound.choose(all, members: 3, copies: 2, isForced: isForced)
+    }
+    for second in [lost(0, 0, owes: (5, 0)), lost(4, 20, owes: (4, 101))] {
+      #expect("\(choose(second))".contains("waiting for the data of node-2:6379, node-3:6379"))
+      #expect(grounds(choose(second, isForced: true)) == .forced)
+    }
+    #expect(winner(choose(lost(4, 20, owes: (4, 100)))) == 1)
+  }
+
+  @Test func `the latest leader has everything, whatever the others have lost`() throws {
+    guard case .answered(var leader) = answer(4, 100) else { throw CancellationError() }
+    leader.lastLed = 4
+    let all: [FenceRound.Candidate] = [
+      candidate(1, .answered(leader)), candidate(2, lost(0, 0, owes: (6, 0))), candidate(3, lost(0, 0, owes: (6, 0))),
+    ]
+    #expect(winner(FenceRound.choose(all, members: 3, copies: 2, latestEpoch: 4)) == 1)
+    #expect(winner(FenceRound.choose(all, members: 3, copies: 2, latestEpoch: 5)) == nil)
+  }
+
+  @Test func `the files of another cluster win no election`() {
+    let members: [(UInt64, UInt64, String)] = [(1, 9, "other"), (2, 4, "own"), (3, 3, "own")]
+    let all: [FenceRound.Candidate] = members.map { number, epoch, cluster in
+      guard case .answered(var answer) = answer(epoch, 100) else { return candidate(number, nil) }
+      answer.cluster = cluster
+      return candidate(number, .answered(answer))
+    }
+    #expect(winner(FenceRound.choose(all, members: 3, copies: 2)) == 2)
   }
 
   @Test func `a longer log of an older epoch loses against a shorter one of a newer epoch`() {

@@ -48,6 +48,7 @@ package struct RDBEncoder {
     writer.header(header)
     if job.historyEpoch > 0 { writer.aux("tern-history-epoch", String(job.historyEpoch)) }
     if let members = job.membership { writer.aux("tern-members", members) }
+    if let ancestry = job.ancestry { writer.aux("tern-lineage", ancestry) }
     for library in job.functions { writer.function(library) }
   }
 

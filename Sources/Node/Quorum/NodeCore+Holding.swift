@@ -50,6 +50,7 @@ extension NodeCore {
   /// Called after every event. Holds replies, and messages to others, that depend on a part of the log that is not durable yet.
   func holdOutput(_ inputs: UnsafeMutableBufferPointer<Engine.Input>?) {
     engine.completeOutput()
+    if backup.isOn, leads { stampLog(dataEnd: dataEnd) }
     let clock = steadyTime
     let written = dataEnd
     let isPending = written > holding.releasedOffset

@@ -23,6 +23,12 @@ extension NodeCore {
     guard let quorum, quorum.machine == nil else { return }
     engine.effects.commit()
     var stored = stored
+    // A promise is stored before any data of its epoch, so this file is from another time.
+    if stored?.epoch ?? .max < quorum.loaded.epoch { stored = nil }
+    if let sealed = quorum.loaded.sealed, sealed > QuorumPosition(historyEpoch: quorum.loaded.epoch, offset: engine.log.endOffset) {
+      log(.warning, "This member has lost data: its log once reached offset \(sealed.offset) of epoch \(sealed.historyEpoch).")
+      stored?.owe(sealed)
+    }
     // Files without an offset may be from another time.
     if !quorum.loaded.isPositionKnown { stored?.acknowledgesDisk = false }
     if let text = quorum.loaded.replid, let id = ReplicationID(Array(text.utf8)), history.replid != id, quorum.loaded.isPositionKnown {
@@ -130,6 +136,8 @@ extension NodeCore {
     case .appendPing: appendBeat()
     case .answer(let request, var answer):
       answer.keys = Int64((0..<engine.databaseCount).reduce(0) { $0 + engine.database($1).count })
+      answer.cluster = answer.position.historyEpoch > 0 ? quorum.ancestry.lineage?.cluster : nil
+      if let completion = quorum.requests.closeRecovery(request) { return leadAlone(answer, completion) }
       self.answer(request) { $0.value(answer.reply) }
     case .accept(let request):
       guard let link = quorum.requests.closeHandshake(request) else { return answer(request) { $0.ok() } }
@@ -143,6 +151,8 @@ extension NodeCore {
       quorum.refusals.latest = text
       if let link = quorum.requests.closeHandshake(request) {
         perform(upstream.turnedAway(link: link, reason: text, now: steadyTime), Self.noBytes)
+      } else if let completion = quorum.requests.closeRecovery(request) {
+        completion(text)
       } else {
         log(.notice, "Refused: \(text)")
         answer(request) { $0.error(text) }
@@ -157,8 +167,18 @@ extension NodeCore {
 
   /// A PUBLISH, so that a real Redis counts the same bytes. The id is needed when the log is loaded from a file.
   func appendMarker(_ epoch: UInt64) {
-    if let quorum { quorum.markers.note(epochBefore: quorum.historyEpoch) }
-    engine.log.append(RESPCommand.encode("PUBLISH", Self.epochChannel, "\(epoch) \(history.replid)"))
+    guard let quorum else { return }
+    quorum.markers.note(epochBefore: quorum.historyEpoch)
+    let data: QuorumPosition = QuorumPosition(historyEpoch: quorum.historyEpoch, offset: engine.log.endOffset)
+    var random: SplitMix64 = SplitMix64(seed: engine.random.next())
+    // A cluster begins with its second member: empty ones that join a single node have lost nothing.
+    let isAlone: Bool = quorum.machine.map { $0.membership.names.count == 1 && $0.membership.version == .configured } ?? false
+    let lineage: Lineage? =
+      epoch == 0 || isAlone
+      ? nil : Lineage(continuing: quorum.ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
+    (quorum.ancestry.lineage, quorum.ancestry.alarm) = (lineage, nil)
+    engine.log.append(
+      RESPCommand.encode("PUBLISH", Self.epochChannel, "\(epoch) \(history.replid)" + (lineage.map { " " + $0.text } ?? "")))
     logGrew()
   }
 
@@ -176,6 +196,7 @@ extension NodeCore {
     if engine.log.endOffset != downstream.logEnd { logGrew() }
     let start = engine.log.endOffset
     let committed = quorum.machine?.committed ?? -1
+    quorum.ancestry.committed = max(quorum.ancestry.committed, committed)
     engine.log.append(RESPCommand.encode("PUBLISH", Self.beatChannel, "\(committed)"))
     quorum.leadership.beats =
       (quorum.leadership.beats.upperBound == start ? quorum.leadership.beats.lowerBound : start)..<engine.log.endOffset

@@ -15,8 +15,13 @@ extension NodeCore {
     sendToPrimary(link, words)
   }
 
-  func welcomed(_ link: Int, _ epoch: UInt64, _ leaderEnd: Int64, _ lease: Int64, isLearner: Bool) {
+  func welcomed(_ link: Int, _ epoch: UInt64, _ leaderEnd: Int64, _ lease: Int64, isLearner: Bool, _ lineage: Lineage?) {
     guard let quorum else { return }
+    // The machine refuses a deposed leader.
+    if epoch >= quorum.machine?.promise.epoch ?? 0, let objection = objection(toLeaderWith: lineage) {
+      quorum.refusals.latest = objection
+      return perform(upstream.turnedAway(link: link, reason: objection, now: steadyTime), Self.noBytes)
+    }
     let request = quorum.requests.open(for: .handshake(link: link))
     obey { $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request) }
   }
@@ -81,7 +86,7 @@ extension NodeCore {
   /// A connection has become a replica.
   func noteReplica(_ id: Int) {
     guard let quorum, leads, quorum.leadership.members[id] == nil, let replica = downstream.replica(id),
-      quorum.notedReplicas.insert(replica.shownAddress).inserted, quorum.notedReplicas.count < 64
+      quorum.refusals.notedReplicas.insert(replica.shownAddress).inserted, quorum.refusals.notedReplicas.count < 64
     else { return }
     log(.warning, "Replica \(replica.name) has not introduced itself as a member of the quorum: it is served, and counts for nothing.")
   }
@@ -135,12 +140,15 @@ extension NodeCore {
       switch hello {
       case .welcome(let epoch, let end, let lease, let isLearner):
         quorum.leadership.members[Int(session.id)] = name
-        engine.unblock(session) { $0.simple("TERN \(epoch) \(end) \(lease)" + (isLearner ? " learner" : "")) }
+        let lineage: String = quorum.ancestry.lineage.map { " lineage=\($0.text)" } ?? ""
+        engine.unblock(session) { $0.simple("TERN \(epoch) \(end) \(lease)" + (isLearner ? " learner" : "") + lineage) }
       case .refused(let text):
         quorum.refusals.latest = "\(name): \(text)"
         engine.unblock(session) { $0.error(text) }
       }
     case .changeMembers(let change): changeMembers(change, session)
+    case .recover: recover(now: now, answering(session))
+    case .discard: answering(session)(discardOwnData() ? nil : "ERR this member has no alarm, and nothing to discard")
     case .replicaOf(let host, let port):
       let isSame = upstream.isReplica(of: host, port)
       followWithoutEpoch(host, port, session.address)
@@ -156,25 +164,32 @@ extension NodeCore {
     guard let quorum, let machine = quorum.machine else { return engine.unblock(session) { $0.error("LOADING this node is starting") } }
     switch machine.membership(after: change, now: steadyTime) {
     case .failure(let refusal): engine.unblock(session) { $0.error(refusal.text) }
-    case .success(let membership):
-      engine.effects.commit()
-      if engine.log.endOffset != downstream.logEnd { logGrew() }
-      engine.log.append(RESPCommand.encode("PUBLISH", Self.membersChannel, membership.text))
-      log(
-        .warning, "Members are now \(membership.names.joined(separator: " ")) (\(membership.copies) copies), version \(membership.version)")
-      let id = session.id
-      holding.queue.append(
-        .write { [unowned self] outcome in
-          guard let session = engine.sessions[id] else { return }
-          engine.unblock(session) { reply in
-            switch outcome {
-            case .durable: reply.ok()
-            case .uncertain(let text): reply.error(text)
-            }
-          }
-        }, offset: engine.log.endOffset, since: steadyTime)
-      obey { $0.membershipAppended(membership, end: engine.log.endOffset, now: steadyTime) }
-      logGrew()
+    case .success(let membership): append(membership, answering(session))
+    }
+  }
+
+  /// - Parameter completion: takes an error, or nil when the entry is committed
+  func append(_ membership: QuorumMembership, _ completion: @escaping (String?) -> Void) {
+    engine.effects.commit()
+    if engine.log.endOffset != downstream.logEnd { logGrew() }
+    engine.log.append(RESPCommand.encode("PUBLISH", Self.membersChannel, membership.text))
+    log(.warning, "Members are now \(membership.names.joined(separator: " ")) (\(membership.copies) copies), version \(membership.version)")
+    holding.queue.append(
+      .write { outcome in
+        switch outcome {
+        case .durable: completion(nil)
+        case .uncertain(let text): completion(text)
+        }
+      }, offset: engine.log.endOffset, since: steadyTime)
+    obey { $0.membershipAppended(membership, end: engine.log.endOffset, now: steadyTime) }
+    logGrew()
+  }
+
+  /// Answers a waiting session with an error or OK, if it is still open then.
+  private func answering(_ session: Session) -> (String?) -> Void {
+    { [unowned self, id = session.id] failure in
+      guard let session = engine.sessions[id] else { return }
+      engine.unblock(session) { if let failure { $0.error(failure) } else { $0.ok() } }
     }
   }
 
@@ -187,8 +202,14 @@ extension NodeCore {
   func noteReserved(_ session: Session, _ channel: UnsafeRawBufferPointer, _ message: UnsafeRawBufferPointer) {
     guard let quorum else { return }
     if channel.elementsEqual(Self.beatChannel.utf8) {
-      if session.gates.contains(.primaryLink), let committed = Decimal.parse(message) { quorum.following.knownCommit = committed }
+      guard let committed = Decimal.parse(message) else { return }
+      if session.gates.contains(.primaryLink) { quorum.following.knownCommit = committed }
+      quorum.ancestry.committed = max(quorum.ancestry.committed, committed)
       return
+    }
+    if channel.elementsEqual(Self.timeChannel.utf8) { return noteStamp(message) }
+    if channel.elementsEqual(Self.checkChannel.utf8), session.gates.contains(.primaryLink) {
+      return noteCheckMessage(String(decoding: message, as: UTF8.self))
     }
     if channel.elementsEqual(Self.membersChannel.utf8) {
       guard let membership = QuorumMembership(text: String(decoding: message, as: UTF8.self)) else { return }
@@ -202,6 +223,7 @@ extension NodeCore {
     guard channel.elementsEqual(Self.epochChannel.utf8) else { return }
     let words = String(decoding: message, as: UTF8.self).split(separator: " ").map(String.init)
     guard words.count >= 2, let epoch = UInt64(words[0]), epoch <= UInt64(Int64.max) else { return }
+    quorum.ancestry.lineage = words.count > 2 && !isMixed ? Lineage(words[2]) : nil
     if session.gates.contains(.loader) {
       quorum.loaded.epoch = epoch
       quorum.loaded.replid = words[1]
@@ -214,16 +236,16 @@ extension NodeCore {
     }
   }
 
-  /// The epoch of the data, from an RDB.
-  package func noteHistoryEpoch(_ value: [UInt8]) {
-    guard let quorum, quorum.machine == nil, let epoch = UInt64(String(decoding: value, as: UTF8.self)) else { return }
-    quorum.loaded.epoch = epoch
-  }
-
-  /// The members, from an RDB.
-  package func noteMembership(_ value: [UInt8]) {
+  /// An auxiliary field of an RDB file that is being loaded.
+  package func noteQuorumField(_ name: String, _ value: [UInt8]) {
     guard let quorum, quorum.machine == nil else { return }
-    quorum.loaded.membership = QuorumMembership(text: String(decoding: value, as: UTF8.self))
+    let text: String = String(decoding: value, as: UTF8.self)
+    switch name {
+    case "tern-history-epoch": quorum.loaded.epoch = UInt64(text) ?? quorum.loaded.epoch
+    case "tern-members": quorum.loaded.membership = QuorumMembership(text: text)
+    case "tern-lineage": quorum.ancestry = Ancestry(text: text)
+    default: break
+    }
   }
 
   /// The append-only file was loaded and ends at `offset`.

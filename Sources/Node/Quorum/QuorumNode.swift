@@ -16,9 +16,10 @@ package final class QuorumNode {
   var leadership = Leadership()
   var following = Following()
   var markers = EpochMarkers()
+  var ancestry: Ancestry = Ancestry()
+  /// Why this member keeps its data instead of following its leader.
+  package var alarm: String? { ancestry.alarm }
 
-  /// Addresses of replicas that are not members, since each is logged once.
-  var notedReplicas: Set<String> = []
   /// The current data are not in the append-only file yet.
   var awaitsDisk = false
   /// The leader that `notLeaderText` contains; nil before the text is created.
@@ -34,6 +35,8 @@ package final class QuorumNode {
     var membership: QuorumMembership?
     /// The files contain their end offset.
     var isPositionKnown = false
+    /// How far the files once went.
+    var sealed: QuorumPosition?
   }
 
   package internal(set) var refusals = Refusals()
@@ -88,6 +91,8 @@ package struct Refusals {
   /// Replies that got UNCERTAIN instead of an acknowledgement, since the start. Those to one batch of commands count as one.
   var unacknowledgedReplies = 0
   var unacknowledgedLoggedAt: Int64 = .min
+  /// Addresses of replicas that are not members, since each is logged once.
+  var notedReplicas: Set<String> = []
 
   /// For INFO.
   var text: String? {

@@ -13,11 +13,14 @@ struct QuorumRequests {
     case changeMembers(QuorumMembership.Change)
     case replicaOf(host: String, port: Int)
     case replicaOfNobody
+    case recover
+    case discard
   }
 
   enum Asker {
     case session(Int64)
     case handshake(link: Int)
+    case recovery((String?) -> Void)
   }
 
   /// Commands that arrived in the middle of a batch. They run after it, when its replies are held. Otherwise a leader that steps down might
@@ -38,6 +41,13 @@ struct QuorumRequests {
     guard case .handshake(let link)? = askers[request] else { return nil }
     askers[request] = nil
     return link
+  }
+
+  /// Like `closeHandshake`.
+  mutating func closeRecovery(_ request: QuorumRequest) -> ((String?) -> Void)? {
+    guard case .recovery(let completion)? = askers[request] else { return nil }
+    askers[request] = nil
+    return completion
   }
 
   mutating func closeSession(_ request: QuorumRequest) -> Int64? {

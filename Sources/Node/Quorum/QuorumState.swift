@@ -3,8 +3,9 @@ internal import TernPersistence
 package import TernQuorum
 package import TernReplication
 
-/// The file with a member's promise, `tern-quorum.state` in `dir`. Each change replaces it. A malformed file is an error, since a forgotten
-/// promise might be broken. The last line is a CRC64 of the others, as a changed digit could lower a promise without being noticed.
+/// The file with a member's promise, `tern-quorum.state` in `dir`. Each change replaces it. The last line is a CRC64 of the others, as a
+/// changed digit could lower a promise without being noticed. Version 3 adds the line `owed`, and is only written with it: earlier releases
+/// must not start on files that have lost data, and can on all others.
 package enum QuorumState {
   package static let fileName = "tern-quorum.state"
   package static let bytesMax = 64 << 10
@@ -14,15 +15,16 @@ package enum QuorumState {
   }
 
   static func encode(_ promise: QuorumPromise, member: MemberName) -> [UInt8] {
-    var lines = ["\(version)", "member \(member)", "promise \(promise.epoch)", "boots \(promise.boots)"]
+    var lines = [versions[promise.owed == nil ? 0 : 1], "member \(member)", "promise \(promise.epoch)", "boots \(promise.boots)"]
     lines.append("disk \(promise.acknowledgesDisk ? 1 : 0)")
     if promise.isLearner { lines.append("learner 1") }
+    if let owed = promise.owed { lines.append("owed \(owed.historyEpoch) \(owed.offset)") }
     if let clean = promise.cleanEnd { lines.append("clean \(clean.replid) \(clean.offset)" + (clean.formerID.map { " \($0)" } ?? "")) }
     let bytes = Array((lines.joined(separator: "\n") + "\n").utf8)
     return bytes + end(of: bytes)
   }
 
-  private static let version = "tern-quorum 2"
+  private static let versions: [String] = ["tern-quorum 2", "tern-quorum 3"]
 
   private static func end(of bytes: [UInt8]) -> [UInt8] {
     var sum = CRC64()
@@ -33,13 +35,15 @@ package enum QuorumState {
 
   private static let endByteCount = end(of: []).count
 
+  static func isIntact(_ bytes: [UInt8]) -> Bool { bytes.suffix(endByteCount) == end(of: Array(bytes.dropLast(endByteCount)))[...] }
+
   package static func decode(_ bytes: [UInt8], member: MemberName) throws(Malformed) -> QuorumPromise {
     let head = String(decoding: bytes.prefix { $0 != 10 }, as: UTF8.self)
-    if head != version, head.hasPrefix("tern-quorum ") {
+    if !versions.contains(head), head.hasPrefix("tern-quorum ") {
       throw Malformed(description: "it is of another version: '\(printable(Array(head.utf8)))'")
     }
     let body = Array(bytes.dropLast(endByteCount))
-    guard bytes.suffix(endByteCount) == end(of: body)[...] else {
+    guard isIntact(bytes) else {
       throw Malformed(description: "its \(bytes.count) bytes do not end with their checksum: it is truncated or damaged")
     }
     var promise = QuorumPromise()
@@ -57,6 +61,8 @@ package enum QuorumState {
       case ("boots", 2): promise.boots = try number(words[1], malformed())
       case ("disk", 2): promise.acknowledgesDisk = words[1] == "1"
       case ("learner", 2): promise.isLearner = words[1] == "1"
+      case ("owed", 3):
+        promise.owed = .init(historyEpoch: try number(words[1], malformed()), offset: Int64(try number(words[2], malformed())))
       case ("clean", 3...4):
         guard let id = ReplicationID(Array(words[1].utf8)), let offset = Int64(words[2]), offset >= 0 else { throw malformed() }
         let former = words.count > 3 ? ReplicationID(Array(words[3].utf8)) : nil

@@ -38,6 +38,7 @@ struct StagedLoad {
   var functions: [[UInt8]] = []
   var historyEpoch: UInt64 = 0
   var membership: QuorumMembership?
+  var ancestry: Ancestry = Ancestry()
 }
 
 /// A full sync as traces show it.

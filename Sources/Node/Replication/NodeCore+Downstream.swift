@@ -55,7 +55,7 @@ extension NodeCore {
 
   /// Stops the log if nothing needs it.
   func stopLoggingIfUnused() {
-    if aof.phase == .off, !downstream.backlogIsActive, quorum == nil, !program.needsLog { engine.log.isActive = false }
+    if aof.phase == .off, !downstream.backlogIsActive, quorum == nil, !program.needsLog, !backup.isOn { engine.log.isActive = false }
   }
 
   func renewHistory() {
@@ -94,7 +94,7 @@ extension NodeCore {
       isAOFBase: isAOFBase, checksum: configuration.rdbchecksum, compression: configuration.rdbcompression.compressesStrings,
       excludesData: excludesData,
       functions: functions, access: KeyAccessForm(configuration), historyEpoch: quorum?.historyEpoch ?? 0,
-      membership: quorum?.membershipText)
+      membership: quorum?.membershipText, ancestry: quorum?.ancestry.text)
   }
 
   private func release(_ snapshot: Snapshot?) { if let snapshot { engine.release(snapshot) } }
@@ -240,6 +240,7 @@ extension NodeCore {
     var keep = downstream.retainFrom
     if aof.isFollowing { keep = min(keep, aof.cursor) }
     if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
+    if backup.isOn { keep = min(keep, trimForBackup()) }
     engine.log.trim(to: keep)
   }
 }

@@ -104,7 +104,8 @@ extension NodeCore {
     case .stream(let range): apply(UnsafeRawBufferPointer(rebasing: bytes[range]))
     case .streamBytes(let bytes): bytes.withUnsafeBytes { apply($0) }
     case .introduceMember(let link): introduceToLeader(link)
-    case .welcomed(let link, let epoch, let end, let lease, let isLearner): welcomed(link, epoch, end, lease, isLearner: isLearner)
+    case .welcomed(let link, let epoch, let end, let lease, let isLearner, let lineage):
+      welcomed(link, epoch, end, lease, isLearner: isLearner, Lineage(lineage))
     case .metStranger(let link, let reply): metStranger(link, reply)
     case .acknowledge(let link, let offset): acknowledge(link, offset)
     case .discardPartialCommand:
@@ -186,6 +187,7 @@ extension NodeCore {
       if name == Array("repl-stream-db".utf8) { load.streamDatabase = Int(Decimal.parse(value) ?? 0) }
       if name == Array("tern-members".utf8) { load.membership = QuorumMembership(text: String(decoding: value, as: UTF8.self)) }
       if name == Array("tern-history-epoch".utf8) { load.historyEpoch = UInt64(String(decoding: value, as: UTF8.self)) ?? 0 }
+      if name == Array("tern-lineage".utf8) { load.ancestry = Ancestry(text: String(decoding: value, as: UTF8.self)) }
     case .selectDB(let index):
       guard index < engine.databaseCount else { return "the RDB holds database \(index), this node has \(engine.databaseCount)" }
       load.databaseIndex = index
@@ -226,6 +228,7 @@ extension NodeCore {
     syncs.end(now: now)
     endShownLoading()
     perform(downstream.disconnectAll(now: steadyTime))
+    keepDataThatMayBeUnique()
     engine.install(load.keyspace)
     syncs.divergence = nil
     roomIsFilled()
@@ -242,6 +245,7 @@ extension NodeCore {
     program.feeds.breakAll()
     downstream.activateBacklog(now: steadyTime)
     dataReplaced()
+    quorum?.ancestry = isMixed ? Ancestry() : load.ancestry
     quorumDataReplaced(load.historyEpoch, load.membership)
     openStream()
     beginStream()

@@ -63,6 +63,8 @@ package struct QuorumMachine {
     var storedEpoch: UInt64 = 0
     /// The epoch to store. It is above the promise while a planned failover is prepared.
     var preparedEpoch: UInt64 = 0
+    /// When the log is synced up to here, this member owes nothing.
+    var settlesAt: Int64?
   }
 
   package enum Role: Hashable, Sendable {
@@ -114,6 +116,10 @@ package struct QuorumMachine {
     let remembersAll = stored?.acknowledgesDisk == true && configuration.acknowledgesDisk
     hasPast = stored != nil
     trust = endedCleanly || remembersAll ? .trusted : .untrusted(until: nil)
+    if configuration.keepsData, let clean = stored?.cleanEnd, clean.offset > position.offset {
+      trust = .untrusted(until: nil)
+      promise.owe(QuorumPosition(historyEpoch: promise.epoch, offset: clean.offset))
+    }
     promise.boots &+= 1
     promise.cleanEnd = nil
     // Not while data may be missing: the next start would trust this one, although an earlier one has forgotten something.
@@ -148,6 +154,7 @@ package struct QuorumMachine {
   /// waits for their disks during the fence. It is not binding yet, although a restart takes it for a promise.
   package mutating func prepare(_ epoch: UInt64, request: QuorumRequest) -> [QuorumAction] {
     guard epoch > promise.epoch else { return refuse(request, "STALEEPOCH prepare \(epoch): promise is \(promise.epoch)") }
+    noteFirstPromise(epoch)
     disk.preparedEpoch = max(disk.preparedEpoch, epoch)
     return disk.storedEpoch >= epoch ? [.accept(request)] : persist(.preparation(request, epoch: epoch))
   }
@@ -158,6 +165,7 @@ package struct QuorumMachine {
   ///   earlier leaders had expired, or were void, before this one was promoted.)
   package mutating func fence(_ epoch: UInt64, released: UInt64? = nil, now: Int64, request: QuorumRequest) -> [QuorumAction] {
     guard epoch > promise.epoch else { return refuse(request, "STALEEPOCH fence \(epoch): promise is \(promise.epoch)") }
+    noteFirstPromise(epoch)
     promise.epoch = epoch
     if let released, grant.epoch == released { grant.until = .min }
     var actions: [QuorumAction] = []
@@ -166,6 +174,12 @@ package struct QuorumMachine {
     if plants.has(.answersBeforeDisk) { return actions + reply(toFence: request, epoch) + persist(.nothing) }
     if disk.storedEpoch >= epoch { return actions + answer(toFence: request, epoch, now: now) }
     return actions + persist(.fence(request, epoch: epoch))
+  }
+
+  /// An empty directory may stand in for a volume that is not mounted. Whatever that has is from an earlier epoch.
+  private mutating func noteFirstPromise(_ epoch: UInt64) {
+    guard configuration.keepsData, promise.epoch == 0, historyEpoch == 0, disk.preparedEpoch == 0 else { return }
+    promise.owe(QuorumPosition(historyEpoch: epoch, offset: 0))
   }
 
   /// `TERN PROMOTE epoch history offset boots`: the answer that won the election.
@@ -304,6 +318,10 @@ package struct QuorumMachine {
   package mutating func logSynced(to end: Int64) -> [QuorumAction] {
     syncedEnd = max(syncedEnd, min(end, logEnd))
     regainTrust()
+    if promise.owed != nil, trust == .trusted, syncedEnd >= disk.settlesAt ?? .max {
+      promise.owed = nil
+      disk.unpersisted = true
+    }
     return configuration.acknowledgesDisk && isLeading ? commit() : []
   }
 
@@ -322,7 +340,7 @@ package struct QuorumMachine {
 
   // MARK: trust
 
-  /// Mixed company (rule 11): this node has accepted writes, or follows a primary, outside of any epoch. Its data cannot be compared with
+  /// The data belong to no epoch: this node is in mixed company (rule 11), or they are wrong or were discarded. They cannot be compared with
   /// those of others, so it is not trusted until a leader has replaced them.
   package mutating func leaveHistory(_ reason: String) -> [QuorumAction] {
     historyEpoch = 0
@@ -331,13 +349,16 @@ package struct QuorumMachine {
   }
 
   private mutating func regainTrust() {
-    guard case .untrusted(let until?) = trust, case .following = role else { return }
+    guard case .untrusted(let until?) = trust, case .following(let epoch) = role else { return }
     if plants.has(.regainsTrustEarly) { return becomeTrusted() }
-    if (configuration.acknowledgesDisk ? syncedEnd : logEnd) >= until { becomeTrusted() }
+    // Without the leader's marker, a long log may be another one.
+    if historyEpoch >= epoch, (configuration.acknowledgesDisk ? syncedEnd : logEnd) >= until { becomeTrusted() }
   }
 
   private mutating func becomeTrusted() {
     trust = .trusted
+    // A leader's marker comes next.
+    disk.settlesAt = logEnd + (isLeading ? 1 : 0)
     guard configuration.acknowledgesDisk, !promise.acknowledgesDisk else { return }
     promise.acknowledgesDisk = true
     disk.unpersisted = true
@@ -405,8 +426,9 @@ package struct QuorumMachine {
 
   private mutating func reply(toFence request: QuorumRequest, _ epoch: UInt64) -> [QuorumAction] {
     guard epoch == promise.epoch else { return refuse(request, "STALEEPOCH fence \(epoch): promise is \(promise.epoch)") }
-    let answer = FenceAnswer(
+    var answer = FenceAnswer(
       position: position, isTrusted: isTrusted, boots: promise.boots, membership: membership, lastLed: lastLed)
+    answer.owed = promise.owed
     return [.answer(request, answer)]
   }
 

@@ -18,6 +18,8 @@ package struct QuorumConfiguration: Hashable, Sendable {
   package var graceMilliseconds: Int64 = 0
   /// `appendfsync always`: an acknowledgement means "on disk".
   package var acknowledgesDisk = false
+  /// The member has persistence, so an empty directory may stand in for one with data.
+  package var keepsData: Bool = false
 
   package init(members: [MemberName], own: MemberName, copies: Int? = nil) {
     self.members = members
@@ -48,6 +50,15 @@ package struct QuorumPromise: Hashable, Sendable {
   package var acknowledgesDisk = false
   /// The latest leader did not count this node as a member, whatever its own list says. It is not trusted in elections until one does.
   package var isLearner = false
+  /// How far this member's files may have gone before they were lost or cut; nil once they have caught up (rule 12).
+  package var owed: QuorumPosition?
+
+  /// Records that the files may have had data up to `position`.
+  package mutating func owe(_ position: QuorumPosition) {
+    cleanEnd = nil
+    acknowledgesDisk = false
+    if position.historyEpoch > 0 { owed = max(owed ?? position, position) }
+  }
 
   package struct CleanEnd: Hashable, Sendable {
     package var replid: ReplicationID
@@ -147,4 +158,6 @@ package struct QuorumPlants: OptionSet, Hashable, Sendable {
   package static let countsByOldMembership = Self(rawValue: 1 << 25)
   /// A member without a promise obeys any order to follow.
   package static let followsUnfenced = Self(rawValue: 1 << 23)
+  /// A member that has cut its damaged log is as trusted as before.
+  package static let trustsRepaired = Self(rawValue: 1 << 26)
 }

@@ -70,7 +70,7 @@ package enum UpstreamAction: Hashable, Sendable {
   /// Send `REPLCONF tern-member <name> promise <epoch>`.
   case introduceMember(link: Int)
   /// The primary leads that epoch; its log ended there when it answered. Answer with `admitted` or `turnedAway`.
-  case welcomed(link: Int, epoch: UInt64, leaderEnd: Int64, leaseMilliseconds: Int64, isLearner: Bool)
+  case welcomed(link: Int, epoch: UInt64, leaderEnd: Int64, leaseMilliseconds: Int64, isLearner: Bool, lineage: String = "")
   /// The primary knows nothing of epochs. Answer with `admitted` or `turnedAway`.
   case metStranger(link: Int, reply: String)
   /// Everything up to `offset` is applied. Send `REPLCONF ACK` with the offset that this node guarantees, which may be lower.

@@ -23,7 +23,9 @@ extension UpstreamMachine {
       }
       awaitAdmission(handshake)
       actions.append(
-        .welcomed(link: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease, isLearner: words.dropFirst(4).contains("learner")))
+        .welcomed(
+          link: link, epoch: epoch, leaderEnd: end, leaseMilliseconds: lease, isLearner: words.dropFirst(4).contains("learner"),
+          lineage: words.first { $0.hasPrefix("lineage=") }.map { String($0.dropFirst(8)) } ?? ""))
     case "-STALEEPOCH", "-UNFENCED", "-NOLEADER", "-NOMEMBER", "-LOADING", "-NOAUTH", "-NOPERM", "-BUSY":
       actions += refused("The primary takes no follower now: \(Self.reason(line.dropFirst()))", now: now)
     case let word? where word.hasPrefix("-"):

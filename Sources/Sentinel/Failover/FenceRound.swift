@@ -6,8 +6,8 @@ package import TernQuorum
 /// acknowledged write, as that set shares a member with every set that may have acknowledged one. Ties go to the lower priority number,
 /// then to the smaller run id.
 ///
-/// When every member has answered and too few are trusted, nothing better can ever come: the greatest of all answers wins, and writes that were
-/// never synced may be gone. If none of them was ever led, it is a first start: among equal offsets the configured primary is preferred,
+/// When every member has answered and too few are trusted, the greatest of all answers wins, and writes that were never synced may be gone.
+/// But a member that is empty or has lost part of its files only counts for that if the winner has all that it may have had. If none of them was ever led, it is a first start: among equal offsets the configured primary is preferred,
 /// unless it is empty and another is not.
 ///
 /// A requested failover passes over the present primary, if the others alone are enough to choose from.
@@ -69,7 +69,7 @@ package struct FenceRound: Hashable, Sendable {
     let priority: Int
     let runID: String?
     let isPrimary: Bool
-    let reply: Reply?
+    var reply: Reply?
     var answer: FenceAnswer? { if case .answered(let answer)? = reply { answer } else { nil } }
   }
 
@@ -98,12 +98,14 @@ package struct FenceRound: Hashable, Sendable {
   ///   - isRequested: another primary is wanted
   ///   - isForced: SENTINEL FAILOVER … FORCE: any answer will do
   ///   - keepsPrimary: among equals the present primary wins
+  ///   - latestEpoch: of the latest leader that the sentinel knows
   static func choose(
-    _ candidates: [Candidate], members: Int, copies: Int, version: QuorumMembership.Version = .configured, isRequested: Bool = false,
-    isForced: Bool = false, keepsPrimary: Bool = false, plants: FencePlants = []
+    _ all: [Candidate], members: Int, copies: Int, version: QuorumMembership.Version = .configured, isRequested: Bool = false,
+    isForced: Bool = false, keepsPrimary: Bool = false, latestEpoch: UInt64 = 0, plants: FencePlants = []
   ) -> Choice {
     let needed =
       QuorumMembership.answersNeeded(members: members, copies: copies, version: version) - (plants.has(.choosesFromMinority) ? 1 : 0)
+    let candidates: [Candidate] = withoutForeignData(all, members: members)
     let answered = candidates.filter { $0.answer != nil }
     let trusted = answered.filter { $0.answer?.isTrusted == true || plants.has(.choosesUntrusted) }
     let isComplete = !candidates.contains { $0.reply == .awaited }
@@ -122,11 +124,46 @@ package struct FenceRound: Hashable, Sendable {
       return win(isRequested && others.count >= needed ? others : trusted, .quorum)
     }
     if answered.count >= members, members > 0 {
-      return win(answered, answered.allSatisfy { $0.answer?.position.historyEpoch == 0 } ? .firstStart : .disaster)
+      if answered.allSatisfy({ $0.answer?.position.historyEpoch == 0 && $0.answer?.owed?.offset ?? 0 == 0 }) {
+        return win(answered, .firstStart)
+      }
+      let missing: [String] = plants.has(.ignoresLostDisks) ? [] : unaccounted(answered, latestEpoch: latestEpoch)
+      if answered.count - missing.count >= needed { return win(answered, .disaster) }
+      if !isForced {
+        return .insufficient(
+          "waiting for the data of \(missing.joined(separator: ", ")), which may have had acknowledged writes that no member has now. "
+            + "Bring their files back, or accept the loss with SENTINEL FAILOVER <name> FORCE")
+      }
     }
     if isForced, isComplete, !answered.isEmpty { return win(answered, .forced) }
     guard isComplete else { return .open }
     return .insufficient(shortfall(candidates, trusted: trusted.count, needed: needed, members: members))
+  }
+
+  /// The members that have lost data which the best answer may lack.
+  private static func unaccounted(_ answered: [Candidate], latestEpoch: UInt64) -> [String] {
+    guard let best = answered.compactMap(\.answer).max(by: { $0.position < $1.position }) else { return [] }
+    // A leader has all writes up to the end of its epoch.
+    let hasLedLast: Bool = answered.contains {
+      $0.answer?.isTrusted == true && $0.answer?.lastLed == max(best.position.historyEpoch, latestEpoch)
+    }
+    // Data without a cluster are from a single node that is getting its first peers, or from an earlier release.
+    let isAlone: Bool = best.position.historyEpoch > 0 && best.cluster == nil
+    guard !hasLedLast, !isAlone else { return [] }
+    return answered.filter { $0.answer?.isTrusted == false && $0.answer?.owed ?? best.position > best.position }.map(\.name)
+  }
+
+  /// A member with the files of another cluster than the majority's counts as empty.
+  private static func withoutForeignData(_ candidates: [Candidate], members: Int) -> [Candidate] {
+    let clusters: [String] = candidates.compactMap { $0.answer?.cluster }
+    guard let own = clusters.first(where: { cluster in clusters.count { $0 == cluster } > members / 2 }) else { return candidates }
+    return candidates.map { candidate in
+      guard var answer = candidate.answer, answer.cluster ?? own != own else { return candidate }
+      (answer.position, answer.isTrusted) = (QuorumPosition(historyEpoch: 0, offset: 0), false)
+      var empty: Candidate = candidate
+      empty.reply = .answered(answer)
+      return empty
+    }
   }
 
   private static func greatest(_ candidates: [Candidate], _ keepsPrimary: Bool, isFirstStart: Bool) -> Candidate? {
@@ -184,4 +221,6 @@ package struct FencePlants: OptionSet, Hashable, Sendable {
   package static let choosesUntrusted = Self(rawValue: 1 << 2)
   /// Claims that the leader has stood down, although it has not said so.
   package static let claimsRelease = Self(rawValue: 1 << 3)
+  /// Elects from members with empty or cut files as soon as all have answered.
+  package static let ignoresLostDisks = Self(rawValue: 1 << 4)
 }

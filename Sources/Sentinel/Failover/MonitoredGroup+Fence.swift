@@ -103,7 +103,7 @@ extension MonitoredGroup {
     let choice = FenceRound.choose(
       candidates(round, context), members: membership.names.count, copies: membership.copies, version: membership.version,
       isRequested: failover.mode.passesPrimaryBy, isForced: failover.mode == .forced, keepsPrimary: failover.mode == .inclusion,
-      plants: context.plants)
+      latestEpoch: configEpoch, plants: context.plants)
     let isLate = context.now - failover.phaseSince > fenceTimeout(context)
     switch choice {
     case .winner(let id, let answer, let grounds, let isComplete):
