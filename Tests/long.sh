@@ -10,7 +10,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
 cd "$tern_root"
 
-names=(debug plants seeds services release fuzz lua differential crash cluster sanitizers soak debian)
+names=(debug plants seeds services release fuzz lua differential crash cluster restore sanitizers soak debian)
 
 # The tests of the modules without optimization: unsafe buffers are checked, and planted bugs are compiled in.
 check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=3600 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
@@ -26,6 +26,7 @@ check_lua() { Tests/lua.sh; }
 check_differential() { Tests/differential.sh 10; }
 check_crash() { Tests/crash.sh; }
 check_cluster() { Tests/cluster.sh; }
+check_restore() { swift_build --product tern-server && Tests/Faults/restore.py --tern .build/release/tern-server; }
 check_sanitizers() { Tests/sanitizers.sh; }
 check_soak() { Tests/soak.sh; }
 check_debian() { Samples/Debian/build.sh "$scratch" && Tests/debian.sh "$scratch"/tern-server_*.deb; }

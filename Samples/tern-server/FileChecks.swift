@@ -9,7 +9,7 @@ import TernPersistence
   import Darwin
 #endif
 
-/// redis-check-rdb and redis-check-aof: check whether a file can be loaded. Both return the exit status.
+/// redis-check-rdb and redis-check-aof: check whether a file can be loaded, or what a backup has. All return the exit status.
 enum FileChecks {
   static func rdb(_ arguments: [String]) -> Int32 {
     guard arguments.count == 1, let path = arguments.first else {
@@ -45,6 +45,25 @@ enum FileChecks {
     }
     let check = AOFCheck(PosixFileSystem(), repair: repair, now: HostClock.system.wallMilliseconds(), confirm: confirm) { say($0) }
     return check.check(path) ? 0 : 1
+  }
+
+  static func backup(_ arguments: [String]) -> Int32 {
+    guard arguments.count == 1, let place = arguments.first else {
+      ProcessLog.write("Usage: tern-server --restore-list FOLDER\n", to: STDERR_FILENO)
+      return 1
+    }
+    let temporary: String = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+    let store: any ObjectStore =
+      RcloneStore(place, PosixFileSystem(), temporaryDirectory: temporary) ?? FolderStore(PosixFileSystem(), place)
+    do throws(BackupError) {
+      let lines: [String] = BackupCatalog(try store.list()).periodLines
+      guard !lines.isEmpty else { throw BackupError("There is no complete backup in \(place)") }
+      lines.forEach(say)
+      return 0
+    } catch {
+      ProcessLog.write("\(error)\n", to: STDERR_FILENO)
+      return 1
+    }
   }
 
   private static func confirm(_ question: String) -> Bool {

@@ -56,6 +56,7 @@ enum ServerProgram {
       exit(1)
     case .checkRDB(let arguments): exit(FileChecks.rdb(arguments))
     case .checkAOF(let arguments): exit(FileChecks.aof(arguments))
+    case .listRestorable(let arguments): exit(FileChecks.backup(arguments))
     }
   }
 
@@ -82,6 +83,11 @@ enum ServerProgram {
 
     Start a sentinel, which replaces a primary that fails:
       tern-server sentinel.conf --sentinel
+
+    Back up continuously, and restore into an empty directory:
+      tern-server --tern-backup-dir /mnt/backup     a folder, or rclone:REMOTE:PATH
+      tern-server --restore /mnt/backup [--restore-to 2026-12-26T10:00:00Z]
+      tern-server --restore-list /mnt/backup        the moments that can be restored
 
     Check files, also those of redis-server:
       tern-server --check-rdb dump.rdb

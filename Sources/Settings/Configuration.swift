@@ -207,6 +207,14 @@ package struct Configuration: Sendable {
   /// `port` or `host:port` of the web console; empty: there is none. See `ConsoleAddress`.
   package var ternConsole = ""
   package var ternConsoleWrites = false
+  package var ternAofChecksums: Bool = true
+  /// Bytes of replaced and damaged files that are kept.
+  package var ternAsideSize: Int = 1 << 30
+  /// Seconds between checks of the files and the members; zero means never.
+  package var ternCheckInterval: Int = 86_400
+  /// Bytes per second that such a check reads; zero is no limit.
+  package var ternCheckRate: Int = 16 << 20
+  package var backup: BackupSettings = BackupSettings()
 
   // MARK: Directives that are no settings
   /// The arguments of each `user`, in order; see `userProblem`.

@@ -188,6 +188,18 @@ extension Directive {
     .string("tern-console", \.ternConsole, .immutable) { $0.isEmpty || ConsoleAddress($0) != nil ? nil : ConsoleAddress.syntax }
       .notAdded,
     .bool("tern-console-writes", \.ternConsoleWrites, .immutable).notAdded,
+    .bool("tern-aof-checksums", \.ternAofChecksums, .immutable),
+    .integer("tern-aside-size", \.ternAsideSize, natural64, in: .memory),
+    .integer("tern-check-interval", \.ternCheckInterval, natural32),
+    .integer("tern-check-rate", \.ternCheckRate, natural64, in: .memory),
+    // A client must not choose where data go, or which program runs.
+    .string("tern-backup-dir", \.backup.directory, .immutable),
+    .integer("tern-backup-keep", \.backup.keepSeconds, natural32),
+    .integer("tern-backup-size", \.backup.bytesMax, natural64, in: .memory),
+    .integer("tern-backup-verify-interval", \.backup.verifySeconds, natural32),
+    .string("tern-restore", \.backup.restore, .immutable).notAdded,
+    .string("tern-restore-to", \.backup.restoreTo, .immutable).notAdded,
+    .string("tern-restore-timeline", \.backup.restoreTimeline, .immutable).notAdded,
   ]
 
   private static func isFileName(_ text: String) -> Bool { !text.utf8.contains { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "\\") } }

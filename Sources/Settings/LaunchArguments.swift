@@ -8,6 +8,8 @@ package struct LaunchArguments: Sendable {
     /// Followed by the arguments after the program's name.
     case checkRDB([String])
     case checkAOF([String])
+    /// Followed by the place of a backup.
+    case listRestorable([String])
     case version
     case help
     case checkSystem
@@ -50,6 +52,9 @@ package struct LaunchArguments: Sendable {
       return
     case "--check-aof":
       self.init(mode: .checkAOF(Array(options.dropFirst())), environment)
+      return
+    case "--restore-list":
+      self.init(mode: .listRestorable(Array(options.dropFirst())), environment)
       return
     case "--check-system":
       self.init(mode: .checkSystem, environment)
@@ -131,8 +136,8 @@ private struct OptionLines {
         readsStandardInput = true
       } else if mayBeginOption, option.hasPrefix("--") {
         if !text.isEmpty { text.append(UInt8(ascii: "\n")) }
-        // `--console 8080` is short for `--tern-console 8080`.
-        if option.hasPrefix("--console") { text += Array("tern-".utf8) }
+        // `--console 8080` is short for `--tern-console 8080`, and so is `--restore`.
+        if option.hasPrefix("--console") || option.hasPrefix("--restore") { text += Array("tern-".utf8) }
         text += Array(option.utf8.dropFirst(2)) + [UInt8(ascii: " ")]
         let hasValue = QuotedArguments.split(option.utf8)?.count != 1
         mayBeginOption = hasValue

@@ -66,7 +66,7 @@ extension Configuration {
   }
 
   /// The name of this node among the members; nil if it is invalid.
-  var ownMember: MemberName? {
+  package var ownMember: MemberName? {
     let name: String
     if !ternMember.isEmpty {
       name = ternMember
@@ -81,6 +81,9 @@ extension Configuration {
   /// Acknowledged writes are on disk.
   package var acknowledgesDisk: Bool { appendonly && appendfsync == .always }
 
+  /// The data survive a restart.
+  package var keepsData: Bool { appendonly || !savePoints.points.isEmpty }
+
   package var quorumMachine: QuorumConfiguration? {
     guard ternDurability == .quorum, quorumProblem == nil, let own = ownMember else { return nil }
     var machine = QuorumConfiguration(members: ternMembers.names, own: own, copies: ternCopies == 0 ? nil : ternCopies)
@@ -88,6 +91,7 @@ extension Configuration {
     machine.leaseMilliseconds = Int64(ternLease)
     machine.graceMilliseconds = Int64(leaseGrace)
     machine.acknowledgesDisk = acknowledgesDisk
+    machine.keepsData = keepsData
     return machine
   }
 }

@@ -1,3 +1,4 @@
+import Foundation
 import Tern
 import Testing
 
@@ -248,6 +249,13 @@ enum DocumentationSnippets {
       end)
       """
     ]
+  }
+
+  static func backUp() -> Node.Configuration {
+    var configuration = Node.Configuration(directory: "/var/lib/shop")
+    configuration.backup = .init(to: .folder("/mnt/backup/shop"), restoresWhenEmpty: true)
+    configuration.restore = .init(from: .folder("/mnt/backup/shop"), at: Date(timeIntervalSinceNow: -600))
+    return configuration
   }
 
   static func callFunction(_ node: Node) throws -> Int {

@@ -36,8 +36,8 @@ extension NodeHost {
 extension BackgroundThread {
   /// Runs `body` on a detached thread, which frees its stack when it ends. Returns false if the system has no more threads.
   @discardableResult
-  package static func run(_ body: @escaping @Sendable () -> Void) -> Bool {
-    let thread = BackgroundThread {
+  package static func run(yields: Bool = false, _ body: @escaping @Sendable () -> Void) -> Bool {
+    let thread = BackgroundThread(yields: yields) {
       pthread_detach(pthread_self())
       body()
     }

@@ -50,6 +50,7 @@ extension NodeHost {
       withCore { $0.saveFinished(job, keys: 0, failure: "this node has no files", now: now) }
     case .startAOF, .stopAOF, .rewriteAOF, .aofSettingsChanged:
       log(.warning, "This node has no append-only file.")
+    case .inspect: break
     case .reload(let session, _):
       let now = clock.wallMilliseconds()
       withCore { $0.completeHostWait(session, failure: "ERR This node has no files to load from", now: now) }

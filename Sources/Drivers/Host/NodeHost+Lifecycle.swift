@@ -21,9 +21,11 @@ extension NodeHost {
 
   /// Loads the data from disk. Then the node follows its primary, if it has one. Blocks.
   package func load() throws(StartError) {
-    try persistence?.loadAtStart()
+    let configuration: Configuration = withCore { $0.configuration }
+    let restored: String? = try persistence?.loadAtStart(restoring: try restoration(configuration))
     try startQuorum()
     try enterCluster()
+    try startBackup(configuration, restored: restored)
     updateMirror()
   }
 
@@ -65,6 +67,7 @@ extension NodeHost {
 
   /// The process is about to end. Writes the rest of the log to its files. Blocks.
   package func endFiles() {
+    endBackup()
     withCore { $0.resignFromQuorum() }
     persistence?.shutdown()
     withCore { $0.endPositionWaits() }

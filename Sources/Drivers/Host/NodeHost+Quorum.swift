@@ -32,30 +32,17 @@ final class QuorumStore: @unchecked Sendable {
 
 /// Disk operations for `tern-durability quorum`.
 extension NodeHost {
-  private var quorumStatePath: String {
-    let directory = withCore { $0.configuration.dir.path }
-    return FilePaths.join(directory.isEmpty ? "." : directory, QuorumState.fileName)
-  }
+  private var quorumStatePath: String { withCore { $0.configuration.quorumStatePath } }
 
   /// Loads this member's promises, if it is a member. Blocks.
   func startQuorum() throws(StartError) {
-    guard let member = withCore({ $0.quorum?.configuration.own }) else { return }
-    let path = quorumStatePath
-    var stored: [UInt8]?
-    do throws(FileSystemError) {
-      stored = try fileSystem.contents(of: path, byteCountMax: QuorumState.bytesMax)
-    } catch {
-      throw StartError("Fatal: cannot read this member's promises: \(error.reason)", file: path)
-    }
-    do throws(QuorumState.Malformed) {
-      let promise = try stored.map { (bytes) throws(QuorumState.Malformed) in try QuorumState.decode(bytes, member: member) }
-      let now = clock.wallMilliseconds()
-      withCore { $0.startQuorum(promise, now: now) }
-    } catch {
-      throw StartError(
-        "Fatal: the file of this member's promises is damaged: \(error). Restore it, or "
-          + "remove it together with the data, so that the node starts as a new member", file: path)
-    }
+    guard let configuration: Configuration = withCore({ $0.quorum == nil ? nil : $0.configuration }) else { return }
+    var repair: DataRepair = DataRepair(fileSystem, configuration, now: clock.wallMilliseconds())
+    let promise: QuorumPromise?
+    do throws(AOFError) { promise = try repair.promiseAtStart() } catch { throw StartError(error.message, file: error.file) }
+    for notice in repair.notices { log(.warning, notice.text) }
+    let now: Int64 = clock.wallMilliseconds()
+    withCore { $0.startQuorum(promise, now: now) }
   }
 
   /// Runs on the main loop.

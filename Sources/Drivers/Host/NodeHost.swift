@@ -68,6 +68,10 @@ package final class NodeHost: @unchecked Sendable {
   var listeners: [ListeningSocket] = []
   /// The sentinel in this process. Guarded by `listenLock`.
   var cluster: ClusterMember?
+  /// Guarded by `listenLock`.
+  var backup: Backup?
+  /// For backups that are not in a folder. Set it before `load`.
+  package var findStore: StoreFinder = { _ in nil }
   /// Held while the mirror is replaced.
   let mirrorLock = HostLock()
   var mirrorSettings: MirrorSettings?

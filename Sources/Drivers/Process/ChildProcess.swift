@@ -22,8 +22,10 @@ package enum ChildProcess {
   /// - Parameters:
   ///   - arguments: the program's name first
   ///   - standardInput: a descriptor; nil for /dev/null
+  ///   - outputs: the files for the standard output and the standard error
   package static func spawn(
-    _ path: String, arguments: [String], standardInput: Int32? = nil, newSession: Bool = false
+    _ path: String, arguments: [String], standardInput: Int32? = nil, outputs: (String, String) = ("/dev/null", "/dev/null"),
+    newSession: Bool = false
   ) throws(SpawnError) -> Int32 {
     #if canImport(Darwin)
       var actions: posix_spawn_file_actions_t?
@@ -43,8 +45,8 @@ package enum ChildProcess {
     } else {
       posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
     }
-    posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0)
-    posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0)
+    posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, outputs.0, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
+    posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, outputs.1, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
     #if canImport(Glibc)
       // Some libraries open files without close-on-exec.
       _ = tern_spawn_close_from(&actions, 3)

@@ -70,6 +70,7 @@ public final class Node: Service, Sendable {
     functionLibraries = configuration.functionLibraries.map { Array($0.utf8) }
     metrics = (configuration.metricsInterval, configuration.metricsLabel)
     host = NodeHost(configuration: settings, options: options)
+    host.findStore = configuration.storeFinder
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     let retained = Int64(max(0, configuration.changeLogBytes))

@@ -60,6 +60,8 @@ extension Node.Configuration {
       }
       persistence = known
     }
+    if let value = source.text(["backup"]) { backup = Backup(to: .folder(value)) }
+    if let value = source.text(["restore"]) { restore = Restore(from: .folder(value)) }
     if let value = source.text(["replicaOf"]) {
       guard let endpoint = Endpoint(setting: value) else { throw EnvironmentSettings.invalid(["replicaOf"], value, "host:port") }
       replicaOf = endpoint

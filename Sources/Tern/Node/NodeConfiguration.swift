@@ -92,6 +92,10 @@ extension Node {
       set { chosenPersistence = newValue }
     }
     private var chosenPersistence: Persistence?
+    /// A continuous backup; nil: that in `file`, or none.
+    public var backup: Backup?
+    /// Data for a node that starts empty.
+    public var restore: Restore?
     /// The primary that this node follows; nil: this node is a primary.
     public var replicaOf: Endpoint?
     /// The cluster that this node belongs to. This requires a port, and `replicaOf` must be nil.
@@ -210,6 +214,7 @@ extension Node.Configuration {
     if let unixSocket { add("unixsocket", unixSocket) }
     if let ioThreads { add("io-threads", "\(ioThreads)") }
     if let directory { add("dir", directory) }
+    for (name, value) in backupDirectives { add(name, value) }
     if let replicaOf { add("replicaof", replicaOf.host, "\(replicaOf.port)") }
     if let password {
       add("requirepass", password)

@@ -27,6 +27,8 @@ enum NodeMetrics {
     ("tern.replication.offset", "master_repl_offset"), ("tern.replication.replicas", "connected_slaves"),
     ("tern.replication.full_syncs", "sync_full"), ("tern.replication.partial_syncs", "sync_partial_ok"),
     ("tern.persistence.unsaved_changes", "rdb_changes_since_last_save"), ("tern.persistence.log.bytes", "aof_current_size"),
+    ("tern.check.problems", "tern_check_problems"), ("tern.backup.lag.seconds", "tern_backup_lag_seconds"),
+    ("tern.backup.verified_age.seconds", "tern_backup_verified_age_seconds"), ("tern.backup.bytes", "tern_backup_bytes"),
     ("tern.cpu.user.seconds", "used_cpu_user"), ("tern.cpu.system.seconds", "used_cpu_sys"),
   ]
 

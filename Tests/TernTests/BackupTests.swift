@@ -1,0 +1,158 @@
+import Foundation
+import Synchronization
+import Tern
+import TestSupport
+import Testing
+
+/// A store that can fail, or hang.
+private final class MemoryStore: BackupStore {
+  struct Unavailable: Error {}
+
+  let objects: Mutex<[String: [UInt8]]> = Mutex([:])
+  let fails: Atomic<Bool> = Atomic(false)
+  let hangs: Atomic<Bool> = Atomic(false)
+
+  func list() async throws -> [String: Int] { objects.withLock { $0.mapValues(\.count) } }
+
+  func read(_ name: String) async throws -> [UInt8] {
+    guard let bytes = objects.withLock({ $0[name] }) else { throw Unavailable() }
+    return bytes
+  }
+
+  func write(_ name: String, _ bytes: [UInt8]) async throws {
+    while hangs.load(ordering: .relaxed) { try await Task.sleep(for: .milliseconds(5)) }
+    if fails.load(ordering: .relaxed) { throw Unavailable() }
+    objects.withLock { $0[name] = bytes }
+  }
+
+  func remove(_ name: String) async throws { objects.withLock { $0[name] = nil } }
+}
+
+@Suite struct BackupTests {
+  private func started(_ directory: TemporaryDirectory? = nil, _ edit: (inout Node.Configuration) -> Void) throws -> Node {
+    var configuration: Node.Configuration = Node.Configuration(directory: directory?.path)
+    edit(&configuration)
+    let node: Node = try Node(configuration: configuration)
+    try node.start()
+    return node
+  }
+
+  private func restored(_ key: String, from location: BackupLocation, at moment: Date? = nil) throws -> String? {
+    let node: Node = try started { $0.restore = .init(from: location, at: moment) }
+    defer { node.stop() }
+    return try node.get(key, as: String.self)
+  }
+
+  private func info(_ node: Node) throws -> String { try node.command("INFO", "persistence").as(String.self) ?? "" }
+
+  private func awaitBackup(_ node: Node) async throws {
+    try await waitUntil("a verified backup") { try node.figures["tern.backup.verified_age.seconds"] != nil }
+  }
+
+  @Test func `a backup continues over restarts, and gives the state before a FLUSHALL`() async throws {
+    let (directory, backups): (TemporaryDirectory, TemporaryDirectory) = (try TemporaryDirectory(), try TemporaryDirectory())
+    let location: BackupLocation = .folder(backups.file("new"))
+    var moments: [Date] = []
+    for round in 0..<3 {
+      let node: Node = try started(directory) { $0.backup = .init(to: location, restoresWhenEmpty: true) }
+      try await awaitBackup(node)
+      if round == 2 { _ = try node.command("FLUSHALL") } else { try node.set("key", "round \(round)") }
+      try await Task.sleep(for: .milliseconds(3))
+      moments.append(Date())
+      node.stop()
+    }
+    #expect(try moments.map { try restored("key", from: location, at: $0) } == ["round 0", "round 1", nil])
+    #expect(try await location.periods().count == 1)
+    #expect(#expect(throws: TernError.self) { try restored("key", from: location, at: .distantPast) }?.code == .storage)
+  }
+
+  @Test(arguments: [Node.Configuration.Persistence.snapshots, .appendOnly(.always)])
+  func `a restored node keeps the data, continues the backup, and is never overwritten`(_ persistence: Node.Configuration.Persistence)
+    async throws
+  {
+    let store: MemoryStore = MemoryStore()
+    let first: Node = try started { $0.backup = .init(to: .store(store)) }
+    try first.write(database: 3) { try $0.set("key", "other database") }
+    try first.set("key", "first")
+    first.stop()
+    let directory: TemporaryDirectory = try TemporaryDirectory()
+    let second: Node = try started(directory) {
+      ($0.persistence, $0.backup) = (persistence, .init(to: .store(store), restoresWhenEmpty: true))
+    }
+    #expect(try second.read(database: 3) { try $0.get("key", as: String.self) } == "other database")
+    // Its own files have the data before any save.
+    #expect(try restored("key", from: .folder(directory.path)) == "first")
+    try second.set("key", "second")
+    second.stop()
+    #expect(try restored("key", from: .store(store)) == "second")
+    let third: Node = try started(directory) { ($0.persistence, $0.restore) = (persistence, .init(from: .folder("/nonexistent"))) }
+    #expect(try third.get("key", as: String.self) == "second")
+    third.stop()
+  }
+
+  @Test func `a failing or hanging store delays no write, raises an alarm, and catches up`() async throws {
+    let store: MemoryStore = MemoryStore()
+    let node: Node = try started { $0.backup = .init(to: .store(store)) }
+    try await awaitBackup(node)
+    store.fails.store(true, ordering: .relaxed)
+    try node.set("during", "failure")
+    try await waitUntil("an alarm") { try info(node).contains("tern_backup_status:err") }
+    store.hangs.store(true, ordering: .relaxed)
+    store.fails.store(false, ordering: .relaxed)
+    for _ in 0..<1000 { try node.write { _ = try $0.increment("n") } }
+    store.hangs.store(false, ordering: .relaxed)
+    try await waitUntil("the end of the alarm") { try info(node).contains("tern_backup_status:ok") }
+    node.stop()
+    #expect(try restored("during", from: .store(store)) == "failure" && restored("n", from: .store(store)) == "1000")
+    #expect(try await BackupLocation.store(store).periods().count == 1)
+  }
+
+  @Test func `an empty node does not bury the backup of another`() async throws {
+    let store: MemoryStore = MemoryStore()
+    let owner: Node = try started { $0.backup = .init(to: .store(store)) }
+    try owner.set("key", "owner")
+    owner.stop()
+    let before: [String: Int] = try await store.list()
+    let stranger: Node = try started { $0.backup = .init(to: .store(store)) }
+    try await waitUntil("a refusal") { try info(stranger).contains("the backup of another node or cluster") }
+    stranger.stop()
+    #expect(try await store.list() == before)
+  }
+
+  @Test func `verification notices a damaged object, and a new snapshot repairs the backup`() async throws {
+    let store: MemoryStore = MemoryStore()
+    let node: Node = try started { ($0.backup, $0.text) = (.init(to: .store(store)), "tern-backup-verify-interval 1") }
+    try node.set("key", "value")
+    try await awaitBackup(node)
+    store.objects.withLock { $0 = $0.mapValues { Array($0.dropLast()) } }
+    try await waitUntil("a second snapshot") { try await store.list().keys.count { $0.hasSuffix(".snapshot") } > 1 }
+    node.stop()
+    #expect(try restored("key", from: .store(store)) == "value")
+  }
+
+  @Test func `a size limit gives up old moments, and keeps the latest`() async throws {
+    let store: MemoryStore = MemoryStore()
+    let node: Node = try started { $0.backup = .init(to: .store(store), keep: .seconds(4), byteLimit: 20_000) }
+    try await awaitBackup(node)
+    let oldest: [String] = Array(try await store.list().keys)
+    var last: String = ""
+    try await waitUntil("the removal of the first snapshot") {
+      last = (0..<100).map { _ in UUID().uuidString }.joined()
+      try node.set("key", last)
+      return try await store.list().keys.allSatisfy { !oldest.contains($0) }
+    }
+    node.stop()
+    #expect(try restored("key", from: .store(store)) == last)
+  }
+
+  @Test func `a place without a backup is an error, and so is a recovery without a quorum`() async throws {
+    let empty: TemporaryDirectory = try TemporaryDirectory()
+    #expect(
+      #expect(throws: TernError.self) { try restored("key", from: .folder(empty.path)) }?.description.contains("no complete snapshot")
+        == true)
+    let node: Node = try started { _ in }
+    #expect(#expect(throws: TernError.self) { try node.recoveryReport() }?.code == .refused)
+    await #expect(throws: TernError.self) { try await node.recoverAlone() }
+    node.stop()
+  }
+}
