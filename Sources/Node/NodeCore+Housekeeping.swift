@@ -26,6 +26,7 @@ extension NodeCore {
     engine.measureMemory(inParts: true)
     if engine.isEvicting { _ = engine.relieveMemory() }
     checkDiskLag()
+    noteAOFBoundary()
     checkDiskWaits()
     checkLimitedWaits()
     wakeMovement()
@@ -33,6 +34,7 @@ extension NodeCore {
       reviewRelocation()
       saveIfDue()
       rewriteAOFIfDue()
+      advanceChecks()
     }
     trimLog()
     reviewSafeStart()

@@ -47,6 +47,8 @@ package final class NodeCore {
   @exclusivity(unchecked) package internal(set) var persistence = PersistenceState()
   package internal(set) var aof = AOFState()
   var snapshots = SnapshotJobs()
+  var checks: Checks = Checks()
+  @exclusivity(unchecked) package var backup: BackupState = BackupState()
   /// For DUMP. Its buffers are large, so they are reused.
   var payloadWriter = RDBWriter()
 
@@ -131,6 +133,7 @@ package final class NodeCore {
   /// Changes the role and everything that depends on the role alone. `Roles/NodeCore+Roles.swift` has the transitions.
   func enter(_ role: Role) {
     self.role = role
+    (backup.turn, backup.cursor, backup.stamp) = (backup.turn + 1, nil, LogMark(offset: engine.log.endOffset, time: 0))
     // Its data are the group's from now on.
     if !role.isReplica { syncs.divergence = nil }
     engine.expiresKeys = !role.isReplica
@@ -238,6 +241,7 @@ package final class NodeCore {
     if !program.positions.wakes.isEmpty { wakeMovement() }
     checkBackpressure()
     if aof.isFollowing, engine.log.endOffset - aof.cursor > aof.lagBytesMax { checkDiskLag() }
+    if backup.isOn { markForBackup() }
     if quorum != nil { quorumLogGrew() }
   }
 

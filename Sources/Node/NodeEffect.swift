@@ -36,6 +36,7 @@ package enum NodeEffect {
   case aofSettingsChanged
   /// Replace the file with the node's promises, sync it and its directory, then call `quorumStateStored`.
   case storeQuorumState([UInt8])
+  case inspect(Inspection)
   /// Rewrite the configuration file, then call `completeHostWait`.
   case rewriteConfiguration(Session)
   /// Save the data and load them again, then call `completeHostWait`.
@@ -111,6 +112,8 @@ package struct RDBJob: Sendable {
   package var historyEpoch: UInt64 = 0
   /// The members of the quorum, if the log has changed them.
   package var membership: String?
+  /// `Ancestry.text`
+  var ancestry: String?
   /// Set when the file is no longer needed. Its writer then stops with an error.
   package let isCancelled = Flag()
 }

@@ -164,7 +164,7 @@ import Testing
       if let begin = left.lastIndex(of: UInt8(ascii: "#")), !left[begin...].contains(10) { left.removeSubrange(begin...) }
       #expect(kept.starts(with: left), "\(damage)")
       let more = String(decoding: kept[min(left.count, kept.count)...], as: UTF8.self)
-      #expect(more.wholeMatch(of: #/(#TS:\d+\r\n)?(#TERN:[^\n]*\r\n)?/#) != nil, "\(damage): \(more)")
+      #expect(more.wholeMatch(of: #/(#TS:\d+\r\n)?(#~[^\n]*\r\n#TERN:[^\n]*\r\n)?/#) != nil, "\(damage): \(more)")
     }
     #expect(refusals > 10)
   }

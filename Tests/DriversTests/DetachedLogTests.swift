@@ -20,7 +20,7 @@ import Testing
     _ = try client.call("SET", "a", "1")
     try node.rewriteAOF()
     #expect(try Self.manifest(disk) == ["1.base.rdb seq 1 type b"])
-    #expect(try disk.entries(of: "/data/appendonlydir") == ["appendonly.aof.1.base.rdb", "appendonly.aof.manifest"])
+    #expect(try disk.logFiles() == ["appendonly.aof.1.base.rdb", "appendonly.aof.manifest"])
     _ = try client.call("SET", "b", "1")
     #expect(try PersistenceReloadTests.reload(node, client, .aof) == "+OK\r\n")
     #expect(node.value("a") == "1" && node.value("b") == nil)
@@ -49,9 +49,9 @@ import Testing
         "1.base.rdb seq 1 type h",
         "3.incr.aof seq 3 type i",
       ])
-    #expect(try disk.entries(of: "/data/appendonlydir").count == 7)
+    #expect(try disk.logFiles().count == 7)
     _ = try client.call("CONFIG", "SET", "aof-disable-auto-gc", "no")
     try node.wait("the new manifest") { (try? Self.manifest(disk)) == ["3.base.rdb seq 3 type b", "3.incr.aof seq 3 type i"] }
-    try node.wait("the removal") { (try? disk.entries(of: "/data/appendonlydir").count) == 3 }
+    try node.wait("the removal") { (try? disk.logFiles().count) == 3 }
   }
 }

@@ -41,7 +41,7 @@ import Testing
     #expect(node.contents == expected)
     #expect(node.hasLogged("DB loaded from append only file: "))
     #expect(node.hasLogged("DB loaded from incr file appendonly.aof.2.incr.aof: "))
-    #expect(try disk.entries(of: "/data/appendonlydir").count == 3)
+    #expect(try disk.logFiles().count == 3)
   }
 
   @Test(arguments: 0..<12) func `with always, every reply that was released survives a power loss`(seed: UInt64) throws {
@@ -115,7 +115,7 @@ import Testing
     node = PersistenceNode(disk, Self.aof(.everysec, preamble: preamble))
     try node.start()
     #expect(node.contents == expected)
-    #expect(try disk.entries(of: "/data/appendonlydir").count == 3)
+    #expect(try disk.logFiles().count == 3)
   }
 
   @Test func `when switched on at run time, the log contains the existing data`() throws {

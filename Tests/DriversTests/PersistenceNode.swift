@@ -234,6 +234,9 @@ func memoryDisk() throws -> TestDisk {
 }
 
 extension FileSystem {
+  /// The names that `ls` shows in the log's directory.
+  func logFiles() throws -> [String] { try entries(of: "/data/appendonlydir").filter { !$0.hasPrefix(".") } }
+
   func bytes(_ path: String) throws -> [UInt8] { try contents(of: path, byteCountMax: 1 << 30) ?? [] }
 
   func write(_ bytes: [UInt8], to path: String) throws {

@@ -8,6 +8,7 @@ final class EmbeddedCluster {
   let ports: [Int]
   private let durability: String
   private let password: String?
+  private let lines: [String]
   /// In the order of `ports`.
   var nodes: [ServerProcess] = []
 
@@ -18,12 +19,14 @@ final class EmbeddedCluster {
   ///   - members: the number of nodes to start, all at once
   ///   - room: the greatest number of nodes; `members` by default
   ///   - password: for all nodes and their sentinels
-  init(_ durability: String, members: Int = 3, room: Int? = nil, password: String? = nil) async throws {
+  ///   - lines: further directives
+  init(_ durability: String, members: Int = 3, room: Int? = nil, password: String? = nil, lines: [String] = []) async throws {
     let count = room ?? members
     let first = try FreePorts.consecutive(count * 2)
     ports = Array(first..<first + count)
     self.durability = durability
     self.password = password
+    self.lines = lines
     try await start(0..<members, of: members)
   }
 
@@ -47,7 +50,7 @@ final class EmbeddedCluster {
   func start(_ places: Range<Int>, of count: Int) async throws {
     let started = try await withThrowingTaskGroup(of: ServerProcess.self) { group in
       for n in places {
-        let (port, configuration, password) = (ports[n], Self.files + membership(n, of: count), password)
+        let (port, configuration, password) = (ports[n], Self.files + lines + membership(n, of: count), password)
         group.addTask { try await ServerProcess.start(.tern, configuration: configuration, password: password, port: port) }
       }
       var started: [ServerProcess] = []

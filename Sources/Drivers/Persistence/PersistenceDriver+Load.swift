@@ -20,11 +20,23 @@ extension PersistenceDriver {
     return empty
   }
 
+  private func repair<Value>(_ configuration: Configuration, _ body: (inout DataRepair) throws(AOFError) -> Value) throws(StartError)
+    -> Value
+  {
+    var repair: DataRepair = DataRepair(fileSystem, configuration, now: core.now())
+    defer {
+      printNotices(repair.notices)
+      if let sealed = repair.sealed { core { $0.noteSealed(sealed) } }
+    }
+    do throws(AOFError) { return try body(&repair) } catch { throw StartError(error) }
+  }
+
   // MARK: RDB
 
   func loadRDB(_ configuration: Configuration) throws(StartError) {
     let path = configuration.rdbPath
     let started = FileClock.monotonicNanoseconds()
+    try repair(configuration) { repair throws(AOFError) in try repair.checkSnapshot() }
     guard let loader = try openRDB(configuration) else { return }
     core { $0.beginLoading(totalBytes: Int64(loader.bytesTotal), now: core.now()) }
     guard let keys = LoadingKeys(core, .file, byteCount: loader.bytesTotal) else { return }
@@ -32,16 +44,18 @@ extension PersistenceDriver {
       try take(loader, path: path, into: keys)
     } catch {
       keys.discard()
-      throw error
+      guard error.offset != nil else { throw error }
+      throw StartError(
+        "\(error.message) Nothing was changed. A way out: \(configuration.restoreAdvice)", file: error.file, offset: error.offset)
     }
     keys.finish()
     core.log(.notice, "DB loaded from disk: \(FileClock.seconds(since: started)) seconds")
   }
 
   /// Returns nil if the file does not exist.
-  func openRDB(_ configuration: Configuration) throws(StartError) -> RDBFileLoader? {
+  func openRDB(_ configuration: Configuration, at path: String? = nil) throws(StartError) -> RDBFileLoader? {
     do throws(RDBFileLoader.Failure) {
-      return try RDBFileLoader(fileSystem, path: configuration.rdbPath, options: configuration.rdbReader)
+      return try RDBFileLoader(fileSystem, path: path ?? configuration.rdbPath, options: configuration.rdbReader)
     } catch {
       throw PersistenceDriver.startError(error)
     }
@@ -99,8 +113,7 @@ extension PersistenceDriver {
   // MARK: AOF
 
   func loadAOF(_ configuration: Configuration) throws(StartError) {
-    var store: AOFStore
-    do throws(AOFError) { store = try AOFStore.open(fileSystem, configuration.aofStore) } catch { throw StartError(error) }
+    var store: AOFStore = try repair(configuration) { repair throws(AOFError) in try repair.openLog(configuration.aofStore) }
     printNotices(store.takeNotices())
     // Redis starts empty here, and users have lost data by switching `appendonly` on in the configuration of a server with an RDB file.
     if store.isEmpty, let status = try? fileSystem.status(of: configuration.rdbPath), !status.isDirectory {
@@ -138,16 +151,21 @@ extension PersistenceDriver {
   }
 
   /// Returns which part of which log was applied, and the database that it ends in.
+  ///
+  /// - Parameter other: has files that are not the node's own, and that stay as they are
   @discardableResult
-  func replay(_ plan: AOFLoadPlan, _ configuration: Configuration) throws(AOFError) -> (log: AOFLogScan, databaseIndex: Int) {
+  func replay(_ plan: AOFLoadPlan, _ configuration: Configuration, from other: (any FileSystem)? = nil) throws(AOFError) -> (
+    log: AOFLogScan, databaseIndex: Int
+  ) {
     var scan = AOFLogScan()
     let started = FileClock.monotonicNanoseconds()
     core { $0.beginLoading(totalBytes: Int64(plan.byteCount), now: core.now()) }
-    let replay = AOFReplay(fileSystem, plan, loadsTruncated: configuration.aofLoadTruncated, rdbOptions: configuration.rdbReader)
+    var replay = AOFReplay(other ?? fileSystem, plan, loadsTruncated: configuration.aofLoadTruncated, rdbOptions: configuration.rdbReader)
+    replay.isReadOnly = other != nil
     let loading = LoadingCommands(core, byteCount: plan.byteCount)
     let progress = LoadingProgress(core, totalBytes: plan.byteCount)
     let empty = makeBatches()
-    let reading = LoadAhead<LogItem> { put in PersistenceDriver.read(replay, empty, put) }
+    let reading = LoadAhead<LogItem> { [replay] put in PersistenceDriver.read(replay, empty, put) }
     guard let reading else {
       loading.close()
       throw AOFError(.misuse, file: "", "Fatal: cannot create the thread that reads the append-only file")
@@ -240,7 +258,7 @@ extension PersistenceDriver {
     }
   }
 
-  private func printNotices(_ notices: [AOFNotice]) {
+  func printNotices(_ notices: [AOFNotice]) {
     for notice in notices { core.log(notice.level == .notice ? .notice : .warning, notice.text) }
   }
 }

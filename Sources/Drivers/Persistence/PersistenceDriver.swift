@@ -16,6 +16,7 @@ package final class PersistenceDriver: @unchecked Sendable {
   private let loadLock = HostLock()
   private var threads: Threads?
   private var isOver = false
+  private var inspections: [EndSignal] = []
   let locks: DataFileLocks
   private let isStepped: Bool
   let doorbell = Doorbell()
@@ -51,7 +52,11 @@ package final class PersistenceDriver: @unchecked Sendable {
 
   /// Fills the node from the disk: from the append-only file if `appendonly` is on and there is one, else from the
   /// RDB file. Meanwhile the node answers -LOADING. Blocks. When it throws, the node must not serve.
-  package func loadAtStart() throws(StartError) {
+  package func loadAtStart() throws(StartError) { _ = try loadAtStart(restoring: nil) }
+
+  /// Returns the source of the backup, if one was restored.
+  func loadAtStart(restoring restoration: Restoration?) throws(StartError) -> String? {
+    var restored: String?
     loadLock.lock()
     let configuration = core.get(Configuration()) { $0.configuration }
     do throws(StartError) {
@@ -63,9 +68,11 @@ package final class PersistenceDriver: @unchecked Sendable {
       if configuration.appendonly { try locks.lock(.log, configuration) }
       if configuration.appendonly || !configuration.savePoints.points.isEmpty { try locks.lock(.snapshot, configuration) }
       if configuration.ternDurability == .quorum { try locks.lock(.promises, configuration) }
+      let hadSnapshot: Bool = restoration == nil || (try? fileSystem.status(of: configuration.rdbPath)) != nil
+      if let restoration { restored = try restoreIfEmpty(restoration, configuration) }
       if configuration.appendonly {
         try loadAOF(configuration)
-      } else {
+      } else if hadSnapshot {
         try loadRDB(configuration)
       }
       core { $0.finishLoading(now: core.now()) }
@@ -75,6 +82,7 @@ package final class PersistenceDriver: @unchecked Sendable {
       throw error
     }
     loadLock.unlock()
+    return restored
   }
 
   private func startThreads() throws(StartError) {
@@ -133,6 +141,7 @@ package final class PersistenceDriver: @unchecked Sendable {
     case .stopAOF: threads?.aof.post(.stop)
     case .rewriteAOF: threads?.aof.post(.rewrite)
     case .aofSettingsChanged: threads?.aof.post(.wake)
+    case .inspect(let inspection): inspect(inspection, threads)
     case .save(let job):
       guard let threads else {
         core { $0.saveFinished(job, keys: 0, failure: "the server is shutting down", now: core.now()) }
@@ -149,6 +158,24 @@ package final class PersistenceDriver: @unchecked Sendable {
     default: return false
     }
     return true
+  }
+
+  /// Runs long work on a thread of its own, which `shutdown` waits for. Returns false if there is none.
+  func inspect(_ body: @escaping @Sendable () -> Void) -> Bool {
+    state.withLock {
+      guard !isOver, let threads else { return false }
+      if isStepped {
+        threads.saver.run(body)
+        return true
+      }
+      let end: EndSignal = EndSignal()
+      let isRunning: Bool = BackgroundThread.run(yields: true) {
+        body()
+        end.set()
+      }
+      if isRunning { inspections = inspections.filter { !$0.isSet } + [end] }
+      return isRunning
+    }
   }
 
   /// The log may have grown. Call this after commands were executed, without the lock. It costs an atomic load if the thread that writes
@@ -181,6 +208,7 @@ package final class PersistenceDriver: @unchecked Sendable {
       defer { self.threads = nil }
       return self.threads
     }
+    for inspection in state.withLock({ inspections }) { inspection.wait() }
     if let threads {
       threads.saver.end()
       threads.aof.end()
@@ -205,11 +233,5 @@ final class Doorbell: Sendable {
 struct SessionReference: @unchecked Sendable { let session: Session }
 
 extension Configuration {
-  var dataDirectory: String { dir.path.isEmpty ? "." : dir.path }
-  var rdbPath: String { FilePaths.join(dataDirectory, dbfilename) }
-  var aofStore: AOFStore.Configuration {
-    AOFStore.Configuration(
-      directory: dataDirectory, directoryName: appenddirname, fileName: appendfilename, temporaryTag: String(FileClock.processID),
-      keepsHistory: aofDisableAutoGc)
-  }
+  var aofStore: AOFStore.Configuration { logFiles(tag: String(FileClock.processID)) }
 }

@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernNode
+internal import TernPersistence
 internal import TernSentinel
 
 /// Runs a sentinel in a node's process, and decides whether the node leads when it starts. Uses the node's main loop, except where a method
@@ -55,7 +56,12 @@ final class ClusterMember: @unchecked Sendable {
       failoverTimeout: settings.failoverTimeout, sentinelPort: { $0 + distance })
     guard !watched.masters.isEmpty else { return nil }
     let declared = watched.masters
-    try file.restore(into: &watched)
+    do throws(StartError) {
+      try file.restore(into: &watched)
+    } catch {
+      // The members' own promises protect the data, so their sentinel may start over, as on a new disk.
+      guard !decidesItself, members.count > 1, Self.setAside(file.own, error, configuration, node) else { throw error }
+    }
     watched.masters.removeAll { $0.name != settings.name }
     // SENTINEL REMOVE lasts until the process ends: a member without a sentinel would lead without asking.
     if watched.masters.isEmpty { watched.masters = declared }
@@ -78,6 +84,13 @@ final class ClusterMember: @unchecked Sendable {
     if !decidesItself {
       sentinel.onRefusal = (settings.name, { [unowned node] reason in node.withCore { $0.clusterWait = reason } })
     }
+  }
+
+  private static func setAside(_ path: String, _ error: StartError, _ configuration: Configuration, _ node: NodeHost) -> Bool {
+    let aside: AsideFolder = configuration.aside(node.fileSystem)
+    guard let notices = try? aside.keep([path], because: error.message, now: node.clock.wallMilliseconds()) else { return false }
+    for notice in notices { node.log(.warning, notice.text) }
+    return (try? node.fileSystem.remove(path)) != nil
   }
 
   private static func endpoint(_ member: ClusterSettings.Member) -> InfoReport.Endpoint { .init(host: member.host, port: member.port) }
@@ -195,5 +208,5 @@ final class ClusterMember: @unchecked Sendable {
 
 extension Configuration {
   /// The words after AUTH for other members.
-  fileprivate var memberLogin: [[UInt8]]? { masterauth.map { (masteruser.map { [$0] } ?? []) + [$0] } }
+  var memberLogin: [[UInt8]]? { masterauth.map { (masteruser.map { [$0] } ?? []) + [$0] } }
 }

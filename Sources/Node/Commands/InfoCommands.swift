@@ -196,6 +196,8 @@ extension NodeCore {
       info.field("aof_delayed_fsync", aof.delayedSyncs)
       info.field("tern_aof_fsynced_offset", aof.syncedOffset)
     }
+    for (name, value) in checkFields { info.field("tern_check_" + name, value) }
+    for (name, value) in backupFields { info.field("tern_backup_" + name, value) }
     if let loading {
       let progress = loading.progress
       info.field("loading_start_time", loading.startedAt / 1000)

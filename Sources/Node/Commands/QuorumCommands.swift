@@ -54,7 +54,7 @@ enum QuorumCommands {
         CommandSpec(
           "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "7.0.0", summary: "Lists the subcommands.",
           complexity: "O(1)", handler: help),
-      ])
+      ] + SafetyCommands.specs)
   ]
 
   static func prepare(_ call: Call) throws(CommandError) {
@@ -104,26 +104,27 @@ enum QuorumCommands {
   }
 
   static func help(_ call: Call) throws(CommandError) {
-    call.reply.array(23)
-    for line in [
-      "TERN <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", "PREPARE <epoch>",
-      "    Store the epoch, so that a later FENCE need not wait for the disk. This changes nothing else.",
-      "FENCE <epoch> [RELEASED <led-epoch>]",
-      "    Promise the epoch, stop leading or following, and return the position of the data. RELEASED: the leader",
-      "    of that epoch has given up its role, so there is no need to wait until its lease expires.",
-      "PROMOTE <epoch> <history-epoch> <offset> <boots>", "    Lead the epoch, if the data have not changed since FENCE.",
-      "FOLLOW <epoch> <host> <port>", "    Follow the leader of the epoch.", "MEMBERS [ADD|REMOVE <host:port>]",
-      "    Who the members are; the leader adds one that follows it, or removes one, and answers when",
-      "    enough of the new members have the change.",
-      "MEMBER", "    Does nothing. A user who may call it may join as a member, like the user in 'masteruser'.",
-      "MIRROR [SWITCH [TIMEOUT <milliseconds>]|RETURN [HOLD <milliseconds>|FORCE]]",
-      "    Shows the progress of the copy on another server or a cluster ('mirror-to'). SWITCH pauses writes, sends the",
-      "    rest, compares both sides, and redirects clients. RETURN serves clients here again, with what they have written",
-      "    there; for HOLD, writes there wait. FORCE does so without the target, which is lost, and ends the mirror.",
-      "STATUS", "    Returns this member's role, position and promise.",
-      "    (The others are for sentinels: an election by hand must be the only one with its epoch.)", "HELP",
-      "    Prints this help.",
-    ] { call.reply.simple(line) }
+    let lines: [String] =
+      [
+        "TERN <subcommand> [<arg> [value] [opt] ...]. Subcommands are:", "PREPARE <epoch>",
+        "    Store the epoch, so that a later FENCE need not wait for the disk. This changes nothing else.",
+        "FENCE <epoch> [RELEASED <led-epoch>]",
+        "    Promise the epoch, stop leading or following, and return the position of the data. RELEASED: the leader",
+        "    of that epoch has given up its role, so there is no need to wait until its lease expires.",
+        "PROMOTE <epoch> <history-epoch> <offset> <boots>", "    Lead the epoch, if the data have not changed since FENCE.",
+        "FOLLOW <epoch> <host> <port>", "    Follow the leader of the epoch.", "MEMBERS [ADD|REMOVE <host:port>]",
+        "    Who the members are; the leader adds one that follows it, or removes one, and answers when",
+        "    enough of the new members have the change.",
+        "MEMBER", "    Does nothing. A user who may call it may join as a member, like the user in 'masteruser'.",
+        "MIRROR [SWITCH [TIMEOUT <milliseconds>]|RETURN [HOLD <milliseconds>|FORCE]]",
+        "    Shows the progress of the copy on another server or a cluster ('mirror-to'). SWITCH pauses writes, sends the",
+        "    rest, compares both sides, and redirects clients. RETURN serves clients here again, with what they have written",
+        "    there; for HOLD, writes there wait. FORCE does so without the target, which is lost, and ends the mirror.",
+        "STATUS", "    Returns this member's role, position and promise.",
+        "    (The others are for sentinels: an election by hand must be the only one with its epoch.)",
+      ] + SafetyCommands.help + ["HELP", "    Prints this help."]
+    call.reply.array(lines.count)
+    for line in lines { call.reply.simple(line) }
   }
 
   // MARK: REPLCONF tern-member, REPLICAOF
@@ -159,7 +160,7 @@ enum QuorumCommands {
   static let asynchronous = CommandError("ERR this node's tern-durability is async: it takes no part in elections by fence")
 
   /// Runs the command after the current batch: see `QuorumRequests.commands`.
-  private static func enqueue(
+  static func enqueue(
     _ call: Call, _ command: QuorumRequests.Command, isTransactional: Bool = false
   ) throws(CommandError) {
     guard let quorum = call.node.quorum else { throw asynchronous }
@@ -209,11 +210,14 @@ extension NodeCore {
     fields.append(("held_replies", "\(holding.queue.count)"))
     fields.append(("unacknowledged_replies", "\(quorum.refusals.unacknowledgedReplies)"))
     if let refusal = quorum.refusals.text { fields.append(("refusal", Self.oneLine(refusal))) }
+    if let cluster = quorum.ancestry.lineage?.cluster { fields.append(("cluster_id", cluster)) }
+    if let owed = machine?.promise.owed { fields.append(("owed", "epoch=\(owed.historyEpoch),offset=\(owed.offset)")) }
+    if let alarm = quorum.alarm { fields.append(("alarm", alarm)) }
     if let mixedCompany { fields.append(("mixed_company", Self.oneLine(mixedCompany))) }
     return fields
   }
 
-  private static func oneLine(_ text: String) -> String {
+  static func oneLine(_ text: String) -> String {
     text.utf8.allSatisfy { (0x20..<0x7f).contains($0) } ? text : String(text.map { $0.isNewline ? " " : $0 })
   }
 }

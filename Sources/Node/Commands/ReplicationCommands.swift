@@ -82,6 +82,9 @@ enum ReplicationCommands {
       return
     }
     if call.session.gates.contains(.loader) { return }
+    if node.quorum != nil, call.count == 4, call.is(1, "TERN-DIGEST") {
+      return node.noteDigest(UInt64(call.text(3)), id: Int64(call.text(2)), from: call.session)
+    }
     let id = Int(call.session.id)
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
     if speaksAsMember, !call.engine.access.isMember(call.session) {

@@ -85,7 +85,7 @@ extension NodeCore {
   }
 
   /// nil without a log, or if no log can contain the position.
-  private func decision(on position: LogPosition) -> PartialResyncDecision? {
+  func decision(on position: LogPosition) -> PartialResyncDecision? {
     guard engine.log.isActive, position.offset >= 0, position.offset < .max else { return nil }
     let bounds = LogBounds(start: engine.log.startOffset, end: engine.log.endOffset, diskStart: downstream.onDisk?.start)
     return history.partialResyncDecision(

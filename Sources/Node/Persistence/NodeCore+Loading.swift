@@ -37,6 +37,7 @@ extension NodeCore {
   /// The data no longer match the log, so the AOF starts over.
   package func dataReplaced() {
     supersedeSave()
+    interruptBackup()
     guard aof.phase != .off else { return }
     // The new data may have lower offsets than were synced before. A replica's offsets belong to another history.
     aof.syncedOffset = isReplica ? -1 : min(aof.syncedOffset, engine.log.endOffset)

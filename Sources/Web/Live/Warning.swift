@@ -14,7 +14,7 @@ struct Warning: Sendable {
   }
 
   static func all(_ host: NodeHost, _ info: InfoText, _ clusters: [Cluster]) -> [Warning] {
-    var warnings = host.isSentinel ? [] : persistence(host, info) + memory(info)
+    var warnings = host.isSentinel ? [] : persistence(host, info) + safety(info) + memory(info)
     if let warning = port(host) { warnings.append(warning) }
     for cluster in clusters { warnings += members(cluster) }
     return warnings
@@ -44,6 +44,23 @@ struct Warning: Sendable {
     if info["aof_last_write_status"] == "err" {
       warnings.append(
         Warning(id: "log-failed", text: "The append-only file cannot be written: the disk may be full.", remedy: "Free space on the disk."))
+    }
+    return warnings
+  }
+
+  private static func safety(_ info: InfoText) -> [Warning] {
+    var warnings: [Warning] = []
+    if let alarm = info["tern_alarm"] {
+      warnings.append(
+        Warning(id: "alarm", text: "This member does not follow its leader: \(alarm).", remedy: "TERN DISCARD or TERN RECOVER"))
+    }
+    if let error = info["tern_backup_error"] {
+      warnings.append(Warning(id: "backup-failed", text: "The backup fails: \(error)", remedy: "Repair its store. It then catches up."))
+    }
+    if info["tern_check_status"] == "err" {
+      let results: String = ["files", "members"].compactMap { name in info["tern_check_" + name].map { "\(name): \($0)" } }.joined(
+        separator: "; ")
+      warnings.append(Warning(id: "check-failed", text: "The last check found a problem. \(results)", remedy: "TERN CHECK"))
     }
     return warnings
   }

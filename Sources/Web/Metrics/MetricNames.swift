@@ -63,6 +63,11 @@ enum MetricNames {
     "slave_priority": "slave_priority", "sync_full": "replica_resyncs_full", "sync_partial_ok": "replica_partial_resync_accepted",
     "sync_partial_err": "replica_partial_resync_denied",
 
+    "tern_check_status": "tern_check_status", "tern_check_time": "tern_check_timestamp_seconds",
+    "tern_check_problems": "tern_check_problems", "tern_backup_status": "tern_backup_status",
+    "tern_backup_lag_seconds": "tern_backup_lag_seconds", "tern_backup_verified_age_seconds": "tern_backup_verified_age_seconds",
+    "tern_backup_bytes": "tern_backup_bytes",
+
     "sentinel_masters": "sentinel_masters", "sentinel_tilt": "sentinel_tilt", "sentinel_running_scripts": "sentinel_running_scripts",
     "sentinel_scripts_queue_length": "sentinel_scripts_queue_length",
     "sentinel_simulate_failure_flags": "sentinel_simulate_failure_flags",

@@ -96,6 +96,10 @@ function disk() {
     ["Snapshot", field("rdb_bgsave_in_progress") === "1" ? `running, ${number(figure("current_save_keys_processed"))} keys so far`
       : figure("rdb_saves") > 0 ? ago(lastSave) : "none since the start"],
     ["Changes since then", number(figure("rdb_changes_since_last_save"))],
+    ["Last check", figure("tern_check_time") > 0
+      ? `${field("tern_check_status") === "ok" ? "fine" : "failed"}, ${ago(figure("tern_check_time") * 1000)}` : "none since the start"],
+    ["Backup", !field("tern_backup_status") ? "off" : field("tern_backup_status") !== "ok" ? "failing"
+      : field("tern_backup_writing") === "1" ? `${number(figure("tern_backup_lag_seconds"))} s behind` : "written by the leader"],
     ["Written for replicas", `${bytes(figure("master_repl_offset"))} in total`],
     ["Kept for replicas", `the last ${bytes(figure("repl_backlog_histlen"))}`]);
   return h("section", { class: "card" }, h("h2", null, "Log and disk"), list(facts));
