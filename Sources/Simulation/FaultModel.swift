@@ -39,8 +39,8 @@ package struct FaultModel: Sendable {
   package var powerLossShare = 0.5
   /// The share of power failures of nodes after which the remains of unsynced data may contain blocks of zeros or garbage.
   package var garbageShare = 0.0
-  /// The share of crashes of nodes after which a block of a synced file contains garbage. A node that refuses to start on such files gets
-  /// an empty disk, so both cases count as a lost disk (`sparesQuorum`).
+  /// The share of crashes of nodes after which a synced file is damaged, shortened or missing, or the log is another member's. Both cases count as a lost disk
+  /// (`sparesQuorum`). A member repairs itself; another node that refuses to start gets an empty disk.
   package var rotShare = 0.0
   /// Mean time between periods in which a node's disk fails: it is full, returns errors, or loses data during a sync; 0: none.
   package var failingDiskPeriod: Int64 = 0
@@ -49,6 +49,11 @@ package struct FaultModel: Sendable {
   package var failingDiskShare = 0.5
   /// The share of crashes after which the machine returns with an empty disk.
   package var wipeShare = 0.0
+  /// Mean time between spells in which most members run on empty directories, until their volumes return; 0 for
+  /// none. Only for members with `appendfsync always`.
+  package var lostMajorityPeriod: Int64 = 0
+  /// Mean time between comparisons of the members' data (TERN CHECK); 0 for none.
+  package var checkPeriod: Int64 = 0
   /// Mean time between power failures of all nodes at once; 0 for none. Without `appendfsync always` nothing can survive it for certain.
   package var blackoutPeriod: Int64 = 0
   /// Mean time between orderly shutdowns of a node (SIGTERM), which is started again; 0 for none.
@@ -113,4 +118,5 @@ package enum Fault: String, CaseIterable, Sendable {
   case garbage = "garbage for unsynced bytes", rot = "damaged file", refusedStart = "refused start", failingDisk = "failing disk"
   case halfReset = "half reset", duplicate = "request sent twice", ambush
   case firewall = "rejecting firewall", halfOpen = "half-open connection", proxy = "proxy for a dead server"
+  case unmounted = "unmounted volume", swappedLog = "log of another member"
 }

@@ -9,7 +9,8 @@ import TernReplication
 /// - everything that one leader has committed is in the log of each later one: all committed logs are prefixes of one sequence of bytes;
 /// - a node that leads or answers a fence has its promise on disk;
 /// - nobody leads while the leader of a lower epoch holds a lease, with which it answers reads;
-/// - a node whose disk has everything that it acknowledged starts trusted.
+/// - a node whose disk has everything that it acknowledged starts trusted;
+/// - no member has committed writes that its leader lacks, unless more have forgotten than the protocol survives.
 package struct QuorumLedger {
   /// The leader of each epoch, and its incarnation.
   package private(set) var leaders: [UInt64: (host: Int, incarnation: Int)] = [:]
@@ -72,6 +73,7 @@ struct QuorumWatch {
   /// The membership that it uses, and where its log ended when it began to.
   var members: QuorumMembership.Version?
   var membersEnd: Int64 = -1
+  var isAlarmed: Bool = false
 }
 
 extension World {
@@ -87,6 +89,12 @@ extension World {
       node.watched.role = machine.role
       ambush(node)
     }
+    if let alarm = core.quorum?.alarm, !node.watched.isAlarmed {
+      if ledger.disasters == 0 { ledger.note("\(node.name) raises an alarm: \(alarm)") }
+      // An operator accepts the loss.
+      after(100) { _ in node.take(["TERN", "DISCARD"]) }
+    }
+    node.watched.isAlarmed = core.quorum?.alarm != nil
     guard case .leading(let epoch, _) = machine.role else { return }
     if node.watched.epoch != epoch {
       node.watched = QuorumWatch(role: machine.role, epoch: epoch)

@@ -1,5 +1,6 @@
 internal import Synchronization
 internal import TernEngine
+internal import TernNode
 internal import TernPersistence
 
 /// The files of a simulated node, on a disk in memory. Like a real one, it loses data at a power failure; faults and damage are injected.
@@ -68,7 +69,7 @@ struct SimulatedDisk {
     return true
   }
 
-  /// Damages a synced block of one of the files. Returns a description of the place; nil if there is no file.
+  /// Damages one of the files: overwrites a block, flips a bit, cuts its end, or removes it. Returns what it has done; nil if there is no file.
   mutating func rot(using random: inout some RandomNumberGenerator) -> String? {
     var draws = SplitMix64(seed: random.next())
     var found: [(path: String, byteCount: Int)] = []
@@ -81,16 +82,48 @@ struct SimulatedDisk {
     }
     guard let (path, byteCount) = found.randomElement(using: &draws) else { return nil }
     let start = Int.random(in: 0...((byteCount - 1) / Self.blockBytes), using: &draws) * Self.blockBytes
-    overwrite(start..<min(byteCount, start + Self.blockBytes), of: path, using: &draws)
+    let place: Int = Int.random(in: 0..<byteCount, using: &draws)
+    var bytes: [UInt8] = read(path) ?? []
     isDamaged = true
-    return "\(path), from offset \(start) on"
+    switch Int.random(in: 0..<7, using: &draws) {
+    case 0...1:
+      overwrite(start..<min(byteCount, start + Self.blockBytes), of: path, using: &draws)
+      return "garbage in \(path), from offset \(start) on"
+    case 2...3:
+      bytes[place] ^= 1 << UInt8.random(in: 0..<8, using: &draws)
+      put(bytes, at: path)
+      return "a flipped bit in \(path), at offset \(place)"
+    case 4...5:
+      put(Array(bytes[..<place]), at: path)
+      return "only \(place) of \(byteCount) bytes of \(path)"
+    default:
+      try? files.base.remove(path)
+      try? files.base.syncDirectory(FilePaths.parent(of: path))
+      return "lost \(path)"
+    }
   }
 
-  /// Overwrites the block with lines that are not part of a log. Damage that looks like valid data cannot be found, since the log has no
-  /// checksums.
+  /// Somebody has put the log of another member in the place of this one's.
+  mutating func replaceLog(byThatOf other: SimulatedDisk) {
+    for path in (try? logConfiguration.paths(files.base)) ?? [] { try? files.base.remove(path) }
+    for path in (try? logConfiguration.paths(other.files.base)) ?? [] { put(other.read(path) ?? [], at: path) }
+    try? files.base.syncDirectory(logConfiguration.appendDirectory)
+    isDamaged = true
+  }
+
+  /// The machine starts without its volume, on an empty directory. Returns the volume.
+  mutating func unmount() -> SimulatedDisk {
+    defer { wipe() }
+    return self
+  }
+
   private func overwrite(_ block: Range<Int>, of path: String, using random: inout SplitMix64) {
     guard var bytes = read(path), block.upperBound <= bytes.count else { return }
     for i in block { bytes[i] = (i - block.lowerBound).isMultiple(of: 16) ? 10 : UInt8.random(in: 0x80...0xff, using: &random) }
+    put(bytes, at: path)
+  }
+
+  private func put(_ bytes: [UInt8], at path: String) {
     guard let file = try? files.base.open(path, for: .replace) else { return }
     try? file.writeAll(bytes)
     try? file.sync()
@@ -160,6 +193,13 @@ struct SimulatedDisk {
 
   private func replace(_ path: String, _ bytes: [UInt8]) throws(FileSystemError) -> FileSystemError? {
     try files.replaceContents(of: path, with: bytes, temporary: path + ".tmp")
+  }
+
+  /// The configuration with this disk's directory.
+  func placed(_ configuration: Configuration) -> Configuration {
+    var placed: Configuration = configuration
+    placed.dir.path = Self.directory
+    return placed
   }
 
   var logConfiguration: AOFStore.Configuration { AOFStore.Configuration(directory: Self.directory) }

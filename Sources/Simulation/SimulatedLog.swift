@@ -30,15 +30,16 @@ final class SimulatedLog {
   private var restartFailures = 0
 
   /// Loads the files into `core`, and begins to append.
-  init(_ disk: SimulatedDisk, into core: NodeCore, now: Int64) throws {
+  init(_ disk: SimulatedDisk, _ opened: AOFStore, into core: NodeCore, now: Int64) throws {
     files = disk.files
     core.startLogging()
     version = core.process.identity.compatibleVersion
-    store = try AOFStore.open(disk.files, disk.logConfiguration)
+    store = opened
     if store.isEmpty {
       try createFirst(core, now)
     } else {
       try replay(core, now)
+      store.historyEpoch = AOFLogScan.epoch(in: core.logID)
       try store.startAppending(logOffset: core.engine.log.endOffset)
     }
     _ = store.takeNotices()
@@ -83,9 +84,7 @@ final class SimulatedLog {
       case .file: session.databaseIndex = 0
       case .rdb(.selectDB(let index)): database = index
       case .rdb(.key(let key)): _ = keys.insert(key, into: database)
-      case .rdb(.aux(let name, let value)):
-        if name == Array("tern-history-epoch".utf8) { core.noteHistoryEpoch(value) }
-        if name == Array("tern-members".utf8) { core.noteMembership(value) }
+      case .rdb(.aux(let name, let value)): core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
       case .rdb(.end):
         core.engine.install(keys)
         keys = core.engine.stageKeyspace()
@@ -153,6 +152,7 @@ final class SimulatedLog {
     guard let file = store.currentFileName, announced != (logID, file) else { return }
     try store.appendUncounted(AOFLogScan.line(logID, store.writtenOffset))
     announced = (logID, file)
+    store.historyEpoch = AOFLogScan.epoch(in: logID)
   }
 
   func sync(_ core: NodeCore, now: Int64) {

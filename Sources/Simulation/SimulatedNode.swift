@@ -15,7 +15,7 @@ package final class SimulatedNode: SimulatedProcess {
   package private(set) var core: NodeCore?
   unowned let world: World
   fileprivate let configuration: Configuration
-  private var disk = SimulatedDisk()
+  var disk = SimulatedDisk()
   /// nil unless `appendonly yes`.
   private var log: SimulatedLog?
   private var isLogBusy = false
@@ -70,6 +70,8 @@ package final class SimulatedNode: SimulatedProcess {
   private var saveHasFailed = false
   /// The node refuses its files, and waits until they are replaced.
   var awaitsDisk = false
+  var isUnmounted: Bool = false
+  var repairsItself: Bool { isMember && configuration.ternMembers.names.count > 1 }
   var storedPromise: QuorumPromise? {
     guard let memberName, let bytes = disk.promise else { return nil }
     return try? QuorumState.decode(bytes, member: memberName)
@@ -131,13 +133,20 @@ package final class SimulatedNode: SimulatedProcess {
     world.onStart?(core)
     memberName = core.quorum?.configuration.own
     let remembered = remembersWhenDown
+    var repair: DataRepair = DataRepair(disk.files, disk.placed(configuration), now: now, plants: plants)
+    defer { for notice in repair.notices { world.note("\(name): \(notice.text)") } }
     do {
-      if configuration.appendonly { log = try SimulatedLog(disk, into: core, now: now) } else { try load(into: core) }
+      if configuration.appendonly {
+        log = try SimulatedLog(disk, try repair.openLog(disk.placed(configuration).logFiles(tag: "1")), into: core, now: now)
+      } else {
+        try repair.checkSnapshot()
+        try disk.loadSnapshot(into: core)
+      }
       if let quorum = core.quorum {
         quorum.plants = plants
         quorum.plantedEpoch = ledBeforeCrash
-        let stored = try disk.promise.map { try QuorumState.decode($0, member: quorum.configuration.own) }
-        core.startQuorum(stored, now: now)
+        if let sealed = repair.sealed { core.noteSealed(sealed) }
+        core.startQuorum(try repair.promiseAtStart(), now: now)
         if remembered, quorum.machine?.trust != .trusted {
           world.ledger.note("\(name) is not trusted, though its disk has everything that it acknowledged")
         }
@@ -153,33 +162,6 @@ package final class SimulatedNode: SimulatedProcess {
     core.followConfiguredPrimary(now: now)
     world.startTimer(host, token: 0, after: 100)
     settle()
-  }
-
-  private func load(into core: NodeCore) throws {
-    guard var loader = try disk.openSnapshot() else { return }
-    let staged = core.engine.stageKeyspace()
-    var database = 0
-    var id = ""
-    var offset: Int64 = -1
-    do {
-      while let event = try loader.next() {
-        switch event {
-        case .selectDB(let index): database = index
-        case .key(let key): _ = staged.insert(key, into: database)
-        case .aux(let name, let value):
-          if name == Array("repl-id".utf8) { id = String(decoding: value, as: UTF8.self) }
-          if name == Array("tern-history-epoch".utf8) { core.noteHistoryEpoch(value) }
-          if name == Array("tern-members".utf8) { core.noteMembership(value) }
-          if name == Array("repl-offset".utf8) { offset = Int64(String(decoding: value, as: UTF8.self)) ?? -1 }
-        default: break
-        }
-      }
-    } catch {
-      core.engine.discard(staged)
-      throw error
-    }
-    core.engine.install(staged)
-    core.adoptSavedHistory(id: id, offset: offset)
   }
 
   func crash() {
@@ -198,9 +180,6 @@ package final class SimulatedNode: SimulatedProcess {
 
   /// The machine has lost power, and with it everything that was not synced. Returns whether this has left garbage in a file.
   func losePower(leavesGarbage: Bool = false) -> Bool { disk.losePower(using: &world.random, leavesGarbage: leavesGarbage) }
-
-  /// Damages a block on the disk. Returns its position; nil if the disk is empty.
-  func rot() -> String? { disk.rot(using: &world.random) }
 
   /// From now on its disk fails now and then, until the spell is ended, or the process.
   func beginSpell(_ share: Double) { disk.beginSpell(share, using: &world.random) }
@@ -437,6 +416,9 @@ package final class SimulatedNode: SimulatedProcess {
         let failure = fails ? "No space left on device" : node.disk.store(promise: bytes)
         node.core?.quorumStateStored(failure: failure, now: node.now)
       }
+    case .inspect(.digest(let id, let snapshot)): later { $0.core?.dataDigested(id: id, snapshot, digest: snapshot.digest(), now: $0.now) }
+    case .inspect(.files): later { $0.core?.filesChecked(log: nil, snapshot: nil, failure: nil, now: $0.now) }
+    case .inspect(.setAside): break
     case .rewriteConfiguration(let session): core.completeHostWait(session, failure: nil, now: now)
     case .listen(let relisten): core.listened(relisten, succeeded: true, now: now)
     case .startAOF: rewriteLog(anew: true)

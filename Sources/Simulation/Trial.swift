@@ -115,7 +115,7 @@ package struct Trial: Sendable {
     let halves = (draw(0...2), period: draw(150...1_500), delay: draw(0...1))
     let repeats = draw(0...2)
     if garbage == 0 { faults.garbageShare = 0.5 }
-    if rot == 0 { faults.rotShare = 0.1 }
+    if rot == 0 { faults.rotShare = 0.5 }
     if failing.0 == 0 {
       faults.failingDiskPeriod = failing.period
       faults.failingDiskLength = [20...400, 200...2_500][Int(failing.length)]
@@ -129,6 +129,8 @@ package struct Trial: Sendable {
     if firewall.0 == 0 { faults.firewallPeriod = firewall.period }
     if draw(0...3) == 0 { faults.silentEndShare = 0.5 }
     if draw(0...3) == 0 { faults.proxyShare = 0.8 }
+    if draw(0...3) == 0 { faults.checkPeriod = 1_500 }
+    if draw(0...2) == 0, setup.storage == .always, setup.spares == 0 { faults.lostMajorityPeriod = 3_000 }
   }
 
   /// - Parameter keepsTranscript: whether to write a transcript. Another run of the same seed produces the same one.

@@ -58,6 +58,7 @@ extension World {
     faultyHosts.compactMap { host in
       let process = processes[host]
       if !process.isUp { return "\(process.name) is down" }
+      if (process as? SimulatedNode)?.isUnmounted == true { return "\(process.name) waits for its volume" }
       return (process as? SimulatedNode)?.isEnding == true ? "\(process.name) is ending" : nil
     }
   }

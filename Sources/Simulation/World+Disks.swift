@@ -1,5 +1,6 @@
 internal import TernNode
 internal import TernPersistence
+import TernQuorum
 
 /// Disks that fail for a while, damaged files, and the operator's reaction.
 extension World {
@@ -22,10 +23,40 @@ extension World {
     node.fillDisk(isFull)
   }
 
+  /// A majority of the members restarts without its volumes. The others must wait for them, however long it takes.
+  func loseMajorityOfDisks() {
+    guard let members = ledger.members, countingMemberships.count == 1, !isChangingMembers else { return }
+    let counted: [SimulatedNode] = nodes.filter { members.names.contains($0.memberName ?? "") }
+    guard counted.allSatisfy({ $0.isUp && !$0.isEnding && $0.remembers && $0.remembersWhenDown }) else { return }
+    // The leader is among them: with it, the others could go on.
+    let leader: SimulatedNode? = presentLeader?.node
+    let order: [SimulatedNode] = counted.shuffled(using: &random)
+    let lost: [SimulatedNode] = Array((order.filter { $0 === leader } + order.filter { $0 !== leader }).prefix(members.copies))
+    guard leader != nil, lost.count < counted.count else { return }
+    count(.unmounted)
+    let returnsIn: Int64 = Int64.random(in: 500...6_000, using: &random)
+    for node in lost {
+      crash(node.host)
+      noteFault("the volume of \(node.name) is not mounted")
+      let volume: SimulatedDisk = node.disk.unmount()
+      node.isUnmounted = true
+      restart(node.host)
+      after(returnsIn) { world in
+        world.crash(node.host)
+        world.noteFault("the volume of \(node.name) is back")
+        (node.disk, node.isUnmounted) = (volume, false)
+        world.restart(node.host)
+      }
+    }
+  }
+
   /// A node refuses to start, as its disk was damaged. That must say where; then an operator gives it an empty disk.
   func replaceDisk(of node: SimulatedNode, _ error: any Error) {
     noteFault("\(node.name) refuses to start: \(error)")
     if !Self.namesPlace(error) { ledger.note("\(node.name) refuses to start without saying which file is damaged, and where: \(error)") }
+    if node.repairsItself {
+      ledger.note("\(node.name) does not repair itself: \(error)")
+    }
     guard !node.awaitsDisk else { return }
     count(.refusedStart)
     node.awaitsDisk = true

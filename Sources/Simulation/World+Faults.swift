@@ -160,6 +160,8 @@ extension World {
       }
       world.failDisk(of: node)
     }
+    recur(faults.lostMajorityPeriod, until: end) { $0.loseMajorityOfDisks() }
+    recur(faults.checkPeriod, until: end) { $0.presentLeader?.node.take(["TERN", "CHECK"]) }
     if faults.ambushShare > 0 { ambushesEnd = end }
     recur(faults.halfResetPeriod, until: end) { $0.resetHalf() }
     recur(faults.firewallPeriod, until: end) { world in
@@ -223,12 +225,19 @@ extension World {
     guard !isNode || mayForget([host], wiped: isWiped ? [host] : []) else { return }
     let mayDecay = isNode && !isWiped
     let leavesGarbage = mayDecay && losesPower && draws(faults.garbageShare) && mayForget([host], wiped: [host])
-    let rots = mayDecay && draws(faults.rotShare) && mayForget([host], wiped: [host])
+    // A power failure may take the end of the seal, and then a cut there cannot be noticed.
+    let rots = mayDecay && !losesPower && draws(faults.rotShare) && mayForget([host], wiped: [host])
     crash(host, losesPower: losesPower, leavesGarbage: leavesGarbage)
     count(losesPower ? .powerLoss : .crash)
-    if rots, let place = (processes[host] as? SimulatedNode)?.rot() {
+    if rots, draws(0.25), let node = processes[host] as? SimulatedNode, node.isMember,
+      let other = nodes.filter({ $0.isMember && $0 !== node }).randomElement(using: &random)
+    {
+      count(.swappedLog)
+      noteFault("\(node.name) gets the log of \(other.name)")
+      node.disk.replaceLog(byThatOf: other.disk)
+    } else if rots, let place = (processes[host] as? SimulatedNode)?.disk.rot(using: &random) {
       count(.rot)
-      noteFault("\(processes[host].name) has garbage in \(place)")
+      noteFault("\(processes[host].name) has \(place)")
     }
     if isWiped {
       count(.wipe)

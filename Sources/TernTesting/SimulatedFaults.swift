@@ -11,11 +11,11 @@ extension SimulatedCluster {
     public var powerLossShare = 0.5
     /// The share of nodes' crashes after which the disk is empty.
     public var wipeShare = 0.0
-    /// The share of nodes' power losses after which unsynced bytes may have become zeros or garbage, in blocks of 512 bytes. A node that
-    /// refuses to start with them gets an empty disk after another `restartDelay`.
+    /// The share of nodes' power losses after which unsynced bytes may have become zeros or garbage, in blocks of 512 bytes. A member of
+    /// a quorum repairs itself. Another node that refuses to start with them gets an empty disk after another `restartDelay`.
     public var garbageShare = 0.0
-    /// The share of nodes' crashes after which 512 bytes of one file, synced or not, are garbage. As with `garbageShare`, the node may get
-    /// an empty disk.
+    /// The share of nodes' crashes without a power loss after which one file is damaged, cut or missing, or the log is another member's.
+    /// The node reacts as with `garbageShare`.
     public var rotShare = 0.0
     /// The time between periods, of 50 ms to 2 s, in which every other write and sync of one node's disk fails.
     public var failingDiskPeriod: Duration?

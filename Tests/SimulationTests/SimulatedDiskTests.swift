@@ -49,9 +49,9 @@ import Testing
     var random = SplitMix64(seed: 1)
     var rotten = try disk()
     let place = rotten.rot(using: &random)
-    #expect(place?.hasPrefix("/data/file") == true)
+    #expect(place?.contains("/data/file") == true)
     let bytes = try contents(rotten)
-    #expect(bytes.count == Self.synced.count + Self.unsynced.count && bytes != Self.synced + Self.unsynced && rotten.isDamaged)
+    #expect(bytes != Self.synced + Self.unsynced && rotten.isDamaged)
     rotten.losePower(using: &random)
     #expect(try contents(rotten) == bytes)
     rotten.wipe()
@@ -111,22 +111,30 @@ import Testing
     #expect(world.ledger.violations.isEmpty && world.ledger.disasters == 0, "\(world.ledger.violations)")
   }
 
-  @Test(arguments: [QuorumSetup.Storage.always, .snapshots])
-  func `a member with a damaged file refuses to start, and counts again when it has come back with an empty disk`(
-    storage: QuorumSetup.Storage
-  ) throws {
-    let world = cluster(61, storage)
+  @Test(arguments: [QuorumSetup.Storage.always, .snapshots], [61, 62, 63] as [UInt64])
+  func `a member with a damaged file repairs itself, and counts again`(storage: QuorumSetup.Storage, seed: UInt64) throws {
+    let world = cluster(seed, storage)
     #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
     world.run(for: 5_000)
     let member = try #require(world.nodes.first { $0 !== world.settledPrimary })
     world.crash(member.host)
-    #expect(member.rot() != nil)
+    #expect(member.disk.rot(using: &world.random) != nil)
     #expect(!member.remembersWhenDown)
     world.restart(member.host)
-    #expect(!member.isUp, describe(world))
-    #expect(world.injected[.refusedStart] == 1)
-    #expect(world.transcript.contains { $0.contains("\(member.name) refuses to start") })
+    #expect(member.isUp, describe(world))
     #expect(world.run(for: 60_000) { _ in member.remembers }, describe(world))
+    try expectNothingLost(world)
+  }
+
+  @Test func `a member waits for a majority whose volumes are not mounted`() throws {
+    let world: World = cluster(64)
+    #expect(world.run(for: 20_000) { $0.settledPrimary != nil }, describe(world))
+    world.run(for: 3_000)
+    let leaderships: Int = world.ledger.leaders.count
+    world.loseMajorityOfDisks()
+    #expect(world.nodes.count(where: \.isUnmounted) == 2)
+    #expect(world.run(for: 10_000) { $0.nodes.allSatisfy { !$0.isUnmounted } })
+    #expect(world.ledger.leaders.count == leaderships, describe(world))
     try expectNothingLost(world)
   }
 

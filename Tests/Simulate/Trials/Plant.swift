@@ -35,6 +35,8 @@ package enum Plant: String, CaseIterable, Sendable {
   case choosesUntrusted = "chooses-untrusted"
   case claimsRelease = "claims-release"
   case countsByOldMembership = "counts-by-old-membership"
+  case trustsRepaired = "trusts-repaired"
+  case ignoresLostDisks = "ignores-lost-disks"
 
   var member: QuorumPlants {
     switch self {
@@ -64,7 +66,8 @@ package enum Plant: String, CaseIterable, Sendable {
     case .forgetsDistrust: .forgetsDistrust
     case .continuesForked: .continuesForked
     case .countsByOldMembership: .countsByOldMembership
-    case .choosesByOffset, .choosesFromMinority, .choosesUntrusted, .claimsRelease: []
+    case .trustsRepaired: .trustsRepaired
+    case .choosesByOffset, .choosesFromMinority, .choosesUntrusted, .claimsRelease, .ignoresLostDisks: []
     }
   }
 
@@ -74,6 +77,7 @@ package enum Plant: String, CaseIterable, Sendable {
     case .choosesFromMinority: .choosesFromMinority
     case .choosesUntrusted: .choosesUntrusted
     case .claimsRelease: .claimsRelease
+    case .ignoresLostDisks: .ignoresLostDisks
     default: []
     }
   }
@@ -86,9 +90,9 @@ extension Plant {
     switch self {
     case .forgetsPromise, .answersBeforeDisk: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
-    case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease: 6
+    case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
     case .choosesFromMinority, .servesWithoutLeading: 12
-    case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust: 25
+    case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
     case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer, .trustsAmnesiac,
       .trustsBlank, .choosesUntrusted, .raisesHistoryEarly, .regainsTrustEarly:
       nil
@@ -125,6 +129,8 @@ extension Trial {
     faults.proxyShare = 0
     faults.resendShare = 0
     faults.ambushShare = 0
+    faults.lostMajorityPeriod = 0
+    faults.checkPeriod = 0
     clients = 3
     workload.readers = 0
     lean(to: plant)
@@ -155,6 +161,21 @@ extension Trial {
       faults.partitionPeriod = 1_200
       faults.failoverPeriod = 900
       faults.strayOrderPeriod = 100
+    case .trustsRepaired:
+      setup.storage = .always
+      faults.crashPeriod = 400
+      faults.rotShare = 1
+      faults.powerLossShare = 0
+      faults.wipeShare = 0
+      faults.restartDelay = 30...400
+      faults.partitionPeriod = 700
+      faults.healDelay = 500...2_500
+    case .ignoresLostDisks:
+      setup.storage = .always
+      faults.lostMajorityPeriod = 700
+      faults.wipeShare = 0
+      faults.crashPeriod = 0
+      faults.shutdownPeriod = 0
     case .acknowledgesUnsynced:
       setup.storage = .always
       faults.blackoutPeriod = 1_500

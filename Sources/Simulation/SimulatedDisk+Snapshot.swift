@@ -1,0 +1,32 @@
+internal import TernEngine
+internal import TernNode
+internal import TernPersistence
+
+extension SimulatedDisk {
+  /// Loads the RDB file, if there is one.
+  func loadSnapshot(into core: NodeCore) throws {
+    guard var loader = try openSnapshot() else { return }
+    let staged = core.engine.stageKeyspace()
+    var database = 0
+    var id = ""
+    var offset: Int64 = -1
+    do {
+      while let event = try loader.next() {
+        switch event {
+        case .selectDB(let index): database = index
+        case .key(let key): _ = staged.insert(key, into: database)
+        case .aux(let name, let value):
+          if name == Array("repl-id".utf8) { id = String(decoding: value, as: UTF8.self) }
+          if name == Array("repl-offset".utf8) { offset = Int64(String(decoding: value, as: UTF8.self)) ?? -1 }
+          core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
+        default: break
+        }
+      }
+    } catch {
+      core.engine.discard(staged)
+      throw error
+    }
+    core.engine.install(staged)
+    core.adoptSavedHistory(id: id, offset: offset)
+  }
+}
