@@ -24,8 +24,7 @@ let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
   "CTern", "CLua", "CLZ4", "Wire", "Lua", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding", "Settings",
-  "Storage",
-  "Node",
+  "Storage", "Membership", "Node",
   "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole",
 ]
 
@@ -109,15 +108,18 @@ let package = Package(
     tern("ServerCommands", ["TernEngine"], cold),
     tern("Storage", ["TernWire", "CLZ4"], hot),
     tern("Persistence", ["TernEngine", "TernStorage"], hot),
-    tern("Quorum", ["TernWire"], hot),
+    tern("Quorum", ["TernWire"], hot + plants),
+    tern("Membership", ["TernWire", "TernQuorum"], hot + plants),
     tern("Replication", ["TernWire", "TernQuorum"], hot + plants),
     tern("Sentinel", ["TernWire", "TernQuorum"], cold + plants),
     tern("Settings", ["TernWire", "TernQuorum", "TernReplication"], cold),
     tern("Sharding", ["TernEngine", "TernPersistence"], hot),
     tern(
-      "Node", ["TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication"], hot + plants),
-    tern("Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernNode", "TernSentinel"], hot),
-    tern("Drivers", ["TernNode", "TernSentinel", "TernSharding", "CTern"], hot),
+      "Node", ["TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership"],
+      hot + plants),
+    tern(
+      "Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernNode", "TernSentinel"], hot),
+    tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "CTern"], hot),
     tern("TLS", ["TernDrivers", "CTernOpenSSL"], hot, exclude: ["Loader"]),
     tern("Tern", ["TernDrivers", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot),
     tern("TernTesting", ["Tern", "TernNode", "TernSimulation"], cold),
@@ -167,11 +169,11 @@ let package = Package(
     program("tern-fuzz", "Tests/Fuzz/Run", ["FuzzTargets"], settings),
     tests("PersistenceTests", ["TernPersistence", "FuzzTargets", "TestSupport"]),
     .target(
-      name: "SimulationTrials", dependencies: ["TernReplication", "TernSentinel", "TernSimulation", "TernNode"],
+      name: "SimulationTrials", dependencies: ["TernMembership", "TernReplication", "TernSentinel", "TernSimulation", "TernNode"],
       path: "Tests/Simulate/Trials",
       swiftSettings: settings),
     tests("ReplicationTests", ["TernQuorum", "TernReplication", "SimulationTrials", "TestSupport"], settings + plants),
-    tests("QuorumTests", ["TernQuorum"]),
+    tests("QuorumTests", ["TernQuorum", "TernMembership"]),
     tests("SentinelTests", ["TernQuorum", "TernSentinel"]),
     tests("NodeTests", ["TernNode", "TestSupport"]),
     tests("DifferentialTests", ["TernNode", "TestSupport"]),

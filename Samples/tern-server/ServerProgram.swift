@@ -56,6 +56,7 @@ enum ServerProgram {
       exit(1)
     case .checkRDB(let arguments): exit(FileChecks.rdb(arguments))
     case .checkAOF(let arguments): exit(FileChecks.aof(arguments))
+    case .examine(let question, let arguments): exit(Examination.run(question, arguments))
     case .listRestorable(let arguments): exit(FileChecks.backup(arguments))
     }
   }
@@ -88,6 +89,11 @@ enum ServerProgram {
       tern-server --tern-backup-dir /mnt/backup     a folder, or rclone:REMOTE:PATH
       tern-server --restore /mnt/backup [--restore-to 2026-12-26T10:00:00Z]
       tern-server --restore-list /mnt/backup        the moments that can be restored
+
+    Run a cluster, with the same command on every machine:
+      tern-server --tern-join NAME --tern-size 3 --appendonly yes --requirepass SECRET --masterauth SECRET
+      tern-server --doctor HOST[:PORT]              says whether it is safe; the password is in REDISCLI_AUTH
+      tern-server --ready HOST[:PORT]               for probes: fails while that instance catches up
 
     Check files, also those of redis-server:
       tern-server --check-rdb dump.rdb

@@ -19,6 +19,7 @@ extension Engine {
     let isDenied = session.gates.contains(.inMulti) && flags.contains(.noMulti)
     if isDenied { return CommandError("ERR Command not allowed inside a transaction") }
     if let refusal = accessRefusal(call) { return refusal }
+    if session.gates.contains(.forwarded), let refusal = forwardingRefusal(call) { return refusal }
     if belongsToPrimary(call, flags), let primary = settings.primary { return CommandError("REDIRECT \(primary)") }
     if gates.contains(.moved), let error = movedError(call, flags) { return error }
     let writes = flags.contains(.write)
@@ -29,6 +30,7 @@ extension Engine {
     if gates.contains(.tooFewReplicas), !gates.contains(.readOnlyReplica), writes {
       return CommandError("NOREPLICAS Not enough good replicas to write.")
     }
+    if writes, deferring.writes, gates.contains(.notLeader) { return CommandError(settings.notLeaderText) }
     if gates.contains(.readOnlyReplica), writes { return CommandError("READONLY You can't write against a read only replica.") }
     if session.gates.contains(.subscribed), !PubSub.allowedWhileSubscribed.contains(call.command.pointee.fullName) {
       return CommandError(
@@ -60,7 +62,9 @@ extension Engine {
   @inline(__always)
   func dataRefusal(_ flags: CommandFlags, _ session: Session) -> CommandError? {
     guard !gates.isDisjoint(with: [.notLeader, .emptyStart]), !flags.isDisjoint(with: .touchesData) else { return nil }
-    if gates.contains(.notLeader), !session.isAsynchronous { return CommandError(settings.notLeaderText) }
+    if gates.contains(.notLeader), !session.isAsynchronous, !session.gates.contains(.confirmed) {
+      return CommandError(settings.notLeaderText)
+    }
     return gates.contains(.emptyStart) ? CommandError(settings.emptyStartText) : nil
   }
 

@@ -131,6 +131,7 @@ package final class Engine {
   package var statistics = EngineStatistics()
   package var commandLogs: CommandLogs = CommandLogs()
   package var pause = Pause()
+  @exclusivity(unchecked) package var deferring: DeferralRules = DeferralRules()
   package internal(set) var blocking = BlockedKeys()
   package let scripting = Scripting()
   /// Writes the reply when a wait of the session times out. By default it is 0.

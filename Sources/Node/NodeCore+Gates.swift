@@ -13,12 +13,13 @@ extension NodeCore {
     if engine.settings.primary != address { engine.settings.primary = address }
     var gates = engine.gates
     func set(_ gate: Engine.Gates, _ isShut: Bool) { if isShut { gates.insert(gate) } else { gates.remove(gate) } }
-    set(.readOnlyReplica, isReplica && (configuration.replicaReadOnly || quorum != nil))
+    set(.readOnlyReplica, isReplica && safeStart.reclaim == nil && (configuration.replicaReadOnly || quorum != nil))
     set(.localWrites, isReplica && !gates.contains(.readOnlyReplica))
     set(.notLeader, isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false)
     if gates.contains(.notLeader) { updateNotLeaderText() }
+    updateDeferralRules()
     set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.configuration.graceMilliseconds ?? 0)))
-    set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart)
+    set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart || safeStart.reclaim != nil)
     if hasMadeRoom { set(.loading, isReceivingSync) }
     // Without data there is nothing stale to serve. While new data arrive, clients get LOADING.
     let servesStale = hasMadeRoom ? isReceivingSync : configuration.replicaServeStaleData

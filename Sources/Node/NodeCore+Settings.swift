@@ -37,6 +37,7 @@ extension NodeCore {
     downstream.configuration = configuration.downstreamConfiguration
     upstream.configuration = replicaConfiguration
     quorum?.adopt(configuration)
+    adoptCoordinatorSettings()
     updateGates()
     updateHolding()
   }

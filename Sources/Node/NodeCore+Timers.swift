@@ -23,6 +23,8 @@ extension NodeCore {
     timer(engine.nextWaitDeadline, engine.endOverdueWaits())
     timer(failover == nil || shutdown.isUnderWay ? shutdown.nextDeadline : nil, advanceShutdown())
     timer(quorumDeadline, advanceQuorum())
+    timer(coordinationDeadline, advanceCoordination())
+    timer(relayDeadline, ())
   }
 
   /// Links come first, as everything else depends on their news.

@@ -38,6 +38,11 @@ package final class NodeCore {
   /// Only with `tern-durability quorum`.
   @exclusivity(unchecked) package internal(set) var quorum: QuorumNode?
 
+  /// Only where the members hold their own elections.
+  @exclusivity(unchecked) var coordination: Coordination?
+  /// Only with a quorum.
+  @exclusivity(unchecked) var relay: Relay?
+
   /// Nil: there is no mirror.
   package var mirror: MirrorStatus?
   /// Writes what comes back from the mirror's target.
@@ -105,7 +110,8 @@ package final class NodeCore {
       random: SplitMix64(seed: random.next()), now: now, monotonicNanoseconds: monotonicNanoseconds)
     engine.owner = self
     engine.table.isOpen = configuration.isEmbedded
-    if let quorumMachine = configuration.quorumMachine { quorum = QuorumNode(quorumMachine) }
+    if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
+    if let quorumMachine = self.configuration.quorumMachine { quorum = QuorumNode(quorumMachine) }
     // Save points count from the start, as if the data had just been saved.
     persistence.last.time = now / 1000
     beginQuorum()
@@ -119,6 +125,8 @@ package final class NodeCore {
 
   package func takeEffects() -> [NodeEffect] {
     if persistence.owesFlush { saveFlushed() }
+    // Work of the embedding program may have served a forwarded client.
+    if relay != nil { settleRelay() }
     defer { effects.removeAll(keepingCapacity: true) }
     return effects
   }
@@ -133,6 +141,7 @@ package final class NodeCore {
   /// Changes the role and everything that depends on the role alone. `Roles/NodeCore+Roles.swift` has the transitions.
   func enter(_ role: Role) {
     self.role = role
+    coordination?.nextStep = .min
     (backup.turn, backup.cursor, backup.stamp) = (backup.turn + 1, nil, LogMark(offset: engine.log.endOffset, time: 0))
     // Its data are the group's from now on.
     if !role.isReplica { syncs.divergence = nil }
@@ -166,6 +175,7 @@ package final class NodeCore {
     }
     let session = engine.openSession(address: address, localAddress: localAddress)
     session.isUnixSocket = isUnixSocket
+    if relay != nil { session.deferral = Deferral() }
     if let certificate { logIn(session, with: certificate) }
     return .success(session)
   }
@@ -177,6 +187,7 @@ package final class NodeCore {
     }
     waits.forget(session)
     forgetHeld(of: session)
+    forgetRelayed(session)
     quorum?.leadership.members[Int(session.id)] = nil
     engine.closeSession(session)
     afterEvent()
@@ -199,6 +210,7 @@ package final class NodeCore {
     engine.statistics.inputBytes &+= Int64(engine.consumedBytes)
     afterCommands()
     if engine.hasEmptyLines { takeEmptyLines(inputs) }
+    if relay != nil { blockArrivals() }
     // Clients that only read may have seen the writes of others.
     if holding.isOn { holdOutput(inputs) }
     if quorum != nil { obeyQuorumRequests() }
@@ -248,6 +260,7 @@ package final class NodeCore {
   func afterEvent() {
     engine.endUnit()
     if engine.log.endOffset != downstream.logEnd { logGrew() }
+    if relay != nil { holdReads() }
     if holding.isOn { holdOutput(nil) }
     if quorum != nil { obeyQuorumRequests() }
   }

@@ -14,6 +14,8 @@ package enum NodeEffect {
   case pausePrimary(link: Int)
   case resumePrimary(link: Int)
 
+  case peer(PeerEffect)
+
   // Replicas.
   /// `NodeCore.takeStream` has new bytes for this replica.
   case pump(Session)

@@ -1,4 +1,5 @@
-/// A member's name in its group: `host:port` as in `tern-members`, in lower case, with brackets around an IPv6 address.
+/// A member's name in its group: an id from its directory, or `host:port` as in `tern-members`, in lower case, with brackets around an
+/// IPv6 address.
 package typealias MemberName = String
 
 /// Lists of members in messages and files of others.
@@ -12,6 +13,10 @@ package enum MemberNames {
   package static func isPlain(_ name: MemberName) -> Bool {
     name.utf8.count <= bytesMax && name.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7f && $0 != UInt8(ascii: ",") }
   }
+
+  /// The length of an id, in hexadecimal digits.
+  package static let idCount: Int = 12
+  package static func isID(_ name: MemberName) -> Bool { name.utf8.count == idCount && name.allSatisfy(\.isHexDigit) }
 
   /// Names that are separated by commas or spaces. Malformed ones, and those beyond `countMax`, are left out.
   package static func list(_ text: String) -> [MemberName] {

@@ -27,11 +27,13 @@ extension Configuration {
     guard ternCluster.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7f && $0 != UInt8(ascii: ",") }) else {
       return ("tern-cluster", "the name must be printable and without spaces or commas")
     }
-    guard !ternMembers.names.isEmpty else { return ("tern-members", "'tern-cluster' needs the list of the members (host:port each)") }
-    guard let own = ownMember, ternMembers.names.contains(own) else {
+    guard discovers || !ternMembers.names.isEmpty else {
+      return ("tern-members", "'tern-cluster' needs the list of the members (host:port each), or 'tern-join'")
+    }
+    guard let own = ownMember, discovers || ternMembers.names.contains(own) else {
       return ("tern-member", "'tern-members' (\(ternMembers.text)) must name this node; say which of them it is by 'tern-member host:port'")
     }
-    guard ternSentinelQuorum <= ternMembers.names.count else {
+    guard discovers || ternSentinelQuorum <= ternMembers.names.count else {
       return ("tern-sentinel-quorum", "there are only \(ternMembers.names.count) members")
     }
     guard let cluster else { return ("tern-sentinel-port", "the sentinels' ports must be from 1 to 65535, each as far above its node's") }
@@ -41,19 +43,20 @@ extension Configuration {
   /// nil without `tern-cluster`, or if its settings are invalid.
   package var cluster: ClusterSettings? {
     guard !ternCluster.isEmpty, let name = ownMember, let own = Self.member(name) else { return nil }
-    let members = ternMembers.names.compactMap(Self.member)
+    let names: [String] = discovers ? [name] : ternMembers.names
+    let members = names.compactMap(Self.member)
     let distance = ternSentinelPort == 0 ? 20_000 : ternSentinelPort - own.port
-    guard members.count == ternMembers.names.count, members.allSatisfy({ (1...65535).contains($0.port + distance) }) else { return nil }
+    guard members.count == names.count, members.allSatisfy({ (1...65535).contains($0.port + distance) }) else { return nil }
     return ClusterSettings(
-      name: ternCluster, own: own, members: members, quorum: ternSentinelQuorum > 0 ? ternSentinelQuorum : members.count / 2 + 1,
+      name: ternCluster, own: own, members: members,
+      quorum: ternSentinelQuorum > 0 ? ternSentinelQuorum : (discovers ? membership.size : members.count) / 2 + 1,
       portDistance: distance, downAfter: Int64(ternSentinelDownAfter), failoverTimeout: Int64(ternSentinelFailoverTimeout))
   }
 
   /// Half of the time after which the sentinel in this process considers a node down. With a longer lease, a failover may have to wait for
   /// the old leader's lease to expire. nil without leases, or if the sentinels run elsewhere.
   private var leaseLongest: Int? {
-    guard ternDurability == .quorum, let cluster else { return nil }
-    return Int(clamping: cluster.downAfter / 2)
+    ternDurability == .quorum && (discovers || cluster != nil) ? ternSentinelDownAfter / 2 : nil
   }
 
   /// The default lease is short, so that a crashed leader is replaced soon. A follower that is slow for a moment must not make the program's
@@ -75,15 +78,15 @@ extension Configuration {
   /// Announces this node by its name in the list, whatever address its connections come from, and chooses defaults that suit a member.
   /// Returns a warning about settings that are ignored.
   package mutating func announceMember() -> String? {
-    guard let own = cluster?.own else { return nil }
+    guard discovers || cluster != nil else { return nil }
     var warning: String?
     // CONFIG REWRITE may have saved this before the node became a member.
     if let address = replicaof.address {
       replicaof = ReplicationSource()
       warning = "replicaof \(address.host) \(address.port) is ignored: the sentinels decide whom this node follows"
     }
-    if replicaAnnounceIP == nil { replicaAnnounceIP = own.host }
-    if replicaAnnouncePort == 0 { replicaAnnouncePort = own.port }
+    if replicaAnnounceIP == nil { replicaAnnounceIP = announcedHost }
+    if replicaAnnouncePort == 0 { replicaAnnouncePort = announcedPort }
     // All replicas connect to a new leader at the same time, so waiting for more of them would only delay the first.
     if !givenDirectives.contains("repl-diskless-sync-delay") { replDisklessSyncDelay = 0 }
     // A member answers a fence only after the lease that it granted has expired. Failovers must not wait for that.

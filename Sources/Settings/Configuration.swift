@@ -168,7 +168,13 @@ package struct Configuration: Sendable {
   package var notifyKeyspaceEvents: KeyspaceEventClasses = []
 
   // MARK: Tern's own
-  package var ternDurability = DurabilityMode.async
+  /// `tern-join` implies a quorum.
+  package var ternDurability: DurabilityMode {
+    get { discovers ? .quorum : statedDurability }
+    set { statedDurability = newValue }
+  }
+  var statedDurability: DurabilityMode = .async
+  package var membership: MembershipSettings = MembershipSettings()
   package var ternSentinelState = SentinelStatePlace.auto
   /// The number of replicas that receive an RDB at the same time. Others wait.
   package var ternReplFullSyncsMax = 4

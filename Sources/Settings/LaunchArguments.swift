@@ -10,6 +10,8 @@ package struct LaunchArguments: Sendable {
     case checkAOF([String])
     /// Followed by the place of a backup.
     case listRestorable([String])
+    /// `--doctor` and `--ready`: the subcommand of TERN, and the arguments.
+    case examine(String, [String])
     case version
     case help
     case checkSystem
@@ -55,6 +57,9 @@ package struct LaunchArguments: Sendable {
       return
     case "--restore-list":
       self.init(mode: .listRestorable(Array(options.dropFirst())), environment)
+      return
+    case "--doctor", "--ready":
+      self.init(mode: .examine(options.first == "--doctor" ? "DOCTOR" : "READY", Array(options.dropFirst())), environment)
       return
     case "--check-system":
       self.init(mode: .checkSystem, environment)

@@ -48,8 +48,10 @@ extension Configuration {
   /// Why `tern-durability quorum` is impossible with these settings; nil if it works or is not requested.
   package var quorumProblem: (name: String, reason: String)? {
     guard ternDurability == .quorum else { return nil }
+    if let problem = membershipProblem { return problem }
+    guard !discovers else { return nil }
     guard !ternMembers.names.isEmpty else {
-      return ("tern-members", "'tern-durability quorum' needs the list of its members (host:port each)")
+      return ("tern-members", "'tern-durability quorum' needs the list of its members (host:port each), or 'tern-join'")
     }
     guard let own = ownMember else { return ("tern-member", "'\(ternMember)' is not a member: use host:port") }
     guard ternMembers.names.contains(own) else {
@@ -85,8 +87,8 @@ extension Configuration {
   package var keepsData: Bool { appendonly || !savePoints.points.isEmpty }
 
   package var quorumMachine: QuorumConfiguration? {
-    guard ternDurability == .quorum, quorumProblem == nil, let own = ownMember else { return nil }
-    var machine = QuorumConfiguration(members: ternMembers.names, own: own, copies: ternCopies == 0 ? nil : ternCopies)
+    guard ternDurability == .quorum, quorumProblem == nil, let own = discovers ? membership.newID : ownMember else { return nil }
+    var machine = QuorumConfiguration(members: discovers ? [] : ternMembers.names, own: own, copies: ternCopies == 0 ? nil : ternCopies)
     machine.timeoutMilliseconds = Int64(ternQuorumTimeout)
     machine.leaseMilliseconds = Int64(ternLease)
     machine.graceMilliseconds = Int64(leaseGrace)

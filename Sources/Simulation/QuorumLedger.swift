@@ -5,7 +5,7 @@ import TernReplication
 
 /// Checks at every step that the members of a quorum keep the protocol's promises:
 ///
-/// - an epoch has one leader;
+/// - there is one cluster, and an epoch has one leader;
 /// - everything that one leader has committed is in the log of each later one: all committed logs are prefixes of one sequence of bytes;
 /// - a node that leads or answers a fence has its promise on disk;
 /// - nobody leads while the leader of a lower epoch holds a lease, with which it answers reads;
@@ -24,6 +24,8 @@ package struct QuorumLedger {
   package private(set) var disasters = 0
   /// Nodes that refused to start, or whose files failed, although no disk was damaged.
   package private(set) var refusedStarts = 0
+  /// The identity of the cluster that has committed, with discovery.
+  var cluster: String?
 
   package var committedEnd: Int64 { start + Int64(bytes.count) }
 
@@ -120,6 +122,10 @@ extension World {
       note("members are now \(machine.membership.names.joined(separator: " "))")
     }
     guard let committed = machine.committed, committed > node.watched.committed else { return }
+    if node.configuration.discovers, let cluster = core.clusterID {
+      if ledger.cluster ?? cluster != cluster { ledger.note("\(node.name) leads a second cluster") }
+      ledger.cluster = cluster
+    }
     // The first time, compares everything that is there; later only new bytes.
     let from = node.watched.committed < 0 ? core.engine.log.startOffset : max(node.watched.committed, core.engine.log.startOffset)
     node.watched.committed = committed

@@ -17,7 +17,7 @@ struct SimulatedDisk {
   /// All writes fail. Existing files can be read, synced and removed.
   var isFull = false { didSet { planFaults() } }
   /// Files are damaged, and no start has established yet that nothing depends on the lost data.
-  private(set) var isDamaged = false
+  var isDamaged = false
   /// The file of promises was replaced, and its directory could not be synced: a power failure may bring the old one back.
   private(set) var promiseIsInDoubt = false
 

@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernMembership
 package import TernNode
 internal import TernPersistence
 import TernQuorum
@@ -14,7 +15,8 @@ package final class SimulatedNode: SimulatedProcess {
   package private(set) var incarnation = 0
   package private(set) var core: NodeCore?
   unowned let world: World
-  fileprivate let configuration: Configuration
+  /// For its next start.
+  var configuration: Configuration
   var disk = SimulatedDisk()
   /// nil unless `appendonly yes`.
   private var log: SimulatedLog?
@@ -26,11 +28,13 @@ package final class SimulatedNode: SimulatedProcess {
   private var ledBeforeCrash: UInt64?
   /// Rules that this node breaks.
   package var plants: QuorumPlants = []
+  var coordinatorPlants: CoordinatorPlants = []
   /// Which committed data of this run of the node were checked.
   var watched = QuorumWatch()
   /// `fences`: epochs that it was asked to promise, and has not answered.
   private var sessions: [Int: (session: Session, connection: Int, pending: [UInt8], fences: [UInt64])] = [:]
   private var links: [Int: Int] = [:]
+  var peerLinks: [Int: Int] = [:]
   private var pausedLinks: Set<Int> = []
   private var pausedBytes: [Int: [[UInt8]]] = [:]
   /// When the timer for blocked clients' deadlines goes off, which no tick of 100 ms is near enough to.
@@ -71,12 +75,12 @@ package final class SimulatedNode: SimulatedProcess {
   /// The node refuses its files, and waits until they are replaced.
   var awaitsDisk = false
   var isUnmounted: Bool = false
-  var repairsItself: Bool { isMember && configuration.ternMembers.names.count > 1 }
+  var repairsItself: Bool { configuration.hasFellowMembers }
   var storedPromise: QuorumPromise? {
     guard let memberName, let bytes = disk.promise else { return nil }
     return try? QuorumState.decode(bytes, member: memberName)
   }
-  private var now: Int64 { world.wall(host) }
+  var now: Int64 { world.wall(host) }
   /// As the machine that counts leases knows it.
   var steadyTime: Int64 { VirtualClock(world, host).milliseconds }
 
@@ -115,7 +119,7 @@ package final class SimulatedNode: SimulatedProcess {
     incarnation += 1
     isUp = true
     sessions = [:]
-    links = [:]
+    (links, peerLinks) = ([:], [:])
     pausedLinks = []
     pausedBytes = [:]
     deadlineTimer = nil
@@ -131,9 +135,9 @@ package final class SimulatedNode: SimulatedProcess {
       monotonicNanoseconds: { clock.nanoseconds })
     self.core = core
     world.onStart?(core)
-    memberName = core.quorum?.configuration.own
+    var repair: DataRepair = DataRepair(disk.files, disk.placed(core.configuration), now: now, plants: plants)
+    memberName = repair.own
     let remembered = remembersWhenDown
-    var repair: DataRepair = DataRepair(disk.files, disk.placed(configuration), now: now, plants: plants)
     defer { for notice in repair.notices { world.note("\(name): \(notice.text)") } }
     do {
       if configuration.appendonly {
@@ -146,7 +150,8 @@ package final class SimulatedNode: SimulatedProcess {
         quorum.plants = plants
         quorum.plantedEpoch = ledBeforeCrash
         if let sealed = repair.sealed { core.noteSealed(sealed) }
-        core.startQuorum(try repair.promiseAtStart(), now: now)
+        core.startQuorum(try repair.promiseAtStart(), as: repair.own, now: now)
+        core.plant(coordinatorPlants)
         if remembered, quorum.machine?.trust != .trusted {
           world.ledger.note("\(name) is not trusted, though its disk has everything that it acknowledged")
         }
@@ -219,7 +224,9 @@ package final class SimulatedNode: SimulatedProcess {
   // MARK: network
 
   func connected(_ connection: Int, token: Int, failure: String?) {
-    if let failure {
+    if let link = Self.peerLink(of: token) {
+      peerConnected(link, failure: failure)
+    } else if let failure {
       links[token] = nil
       core?.primaryFailed(link: token, reason: failure, now: now)
     } else {
@@ -242,6 +249,8 @@ package final class SimulatedNode: SimulatedProcess {
       sessions[token]?.pending.append(contentsOf: bytes)
       if isMember, let epoch = Self.fencedEpoch(bytes) { sessions[token]?.fences.append(epoch) }
       execute(token)
+    } else if let link = Self.peerLink(of: token) {
+      bytes.withUnsafeBytes { core?.peerReceived(link: link, $0, now: now) }
     } else if pausedLinks.contains(token) {
       pausedBytes[token, default: []].append(bytes)
     } else {
@@ -260,6 +269,8 @@ package final class SimulatedNode: SimulatedProcess {
   func ended(_ connection: Int, token: Int, asServer: Bool, reason: String?) {
     if asServer {
       if let entry = sessions.removeValue(forKey: token) { core?.closeSession(entry.session, now: now) }
+    } else if let link = Self.peerLink(of: token) {
+      peerConnected(link, failure: reason ?? "")
     } else {
       links[token] = nil
       core?.primaryDisconnected(link: token, reason: reason, now: now)
@@ -317,6 +328,7 @@ package final class SimulatedNode: SimulatedProcess {
       if log.takeFailure() { drain(core) }
       guard self.core === core else { return }
     }
+    if let name = core.quorum?.configuration.own { memberName = name }
     world.watch(self, core)
     let clock = world.monotonic(host)
     if let deadline = core.nextDeadline.map({ clock + max(1, $0 - now) }), deadline < deadlineTimer ?? .max {
@@ -328,6 +340,7 @@ package final class SimulatedNode: SimulatedProcess {
 
   private func drain(_ core: NodeCore) {
     while self.core === core, !core.isQuiet {
+      let effects: [NodeEffect] = core.takeEffects()
       for session in core.engine.takeTouched() { flush(session) }
       let killed = core.engine.killed
       core.engine.killed = []
@@ -335,7 +348,7 @@ package final class SimulatedNode: SimulatedProcess {
       let resumed = core.engine.resumed
       core.engine.resumed = []
       for session in resumed { execute(Int(session.id)) }
-      for effect in core.takeEffects() { obey(effect, core) }
+      for effect in effects { obey(effect, core) }
     }
   }
 
@@ -387,6 +400,7 @@ package final class SimulatedNode: SimulatedProcess {
       for bytes in pausedBytes.removeValue(forKey: link) ?? [] {
         bytes.withUnsafeBytes { core.primaryReceived(link: link, $0, now: now) }
       }
+    case .peer(let effect): obey(effect)
     case .pump(let session):
       guard let entry = sessions[Int(session.id)] else { return }
       flush(session)
@@ -432,7 +446,7 @@ package final class SimulatedNode: SimulatedProcess {
   }
 
   /// Background work takes a while, and a crash ends it.
-  private func later(extra: Int64 = 0, _ body: @escaping (SimulatedNode) -> Void) {
+  func later(extra: Int64 = 0, _ body: @escaping (SimulatedNode) -> Void) {
     let incarnation = self.incarnation
     let latency = world.now < slowUntil ? world.faults.slowDiskLatency : world.faults.diskLatency
     world.after(extra + Int64.random(in: latency, using: &world.random), on: host) { [self] world in
@@ -461,18 +475,6 @@ package final class SimulatedNode: SimulatedProcess {
     while !encoder.isFinished { encoder.next(atLeast: 1 << 16) { bytes.append(contentsOf: $0) } }
     return (bytes, encoder.keys)
   }
-}
-
-/// The simulated time for the engine. Only the simulator's thread uses it.
-private final class VirtualClock: @unchecked Sendable {
-  private unowned let world: World
-  private let host: Int
-  init(_ world: World, _ host: Int) {
-    self.world = world
-    self.host = host
-  }
-  var nanoseconds: Int64 { milliseconds * 1_000_000 }
-  var milliseconds: Int64 { world.monotonic(host) - 1_600_000_000_000 }
 }
 
 extension SimulatedNode {

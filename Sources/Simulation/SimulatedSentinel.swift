@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernNode
+package import TernQuorum
 package import TernSentinel
 
 /// A sentinel: the real `SentinelCore`, with a small RESP server in front, driven by the world. Its configuration file survives a crash.

@@ -15,6 +15,8 @@ package struct Trial: Sendable {
     case lostWrites = "lost writes"
     /// An election in which too few members remembered their data, although no more had forgotten it than the protocol survives.
     case disaster
+    /// A majority could talk, and nothing was committed in time.
+    case progress
   }
 
   package struct Violation: Sendable, CustomStringConvertible {
@@ -36,6 +38,14 @@ package struct Trial: Sendable {
     package var virtualMilliseconds: Int64 = 0
     package var events = 0
     package var transcript: [String] = []
+
+    mutating func take(_ world: World) {
+      (acknowledgedWrites, operations, unknownOutcomes) = (
+        world.history.acknowledgedWrites, world.history.operations.count, world.history.unknownOutcomes
+      )
+      (leaderships, disasters, injected) = (world.ledger.leaders.count, world.ledger.disasters, world.injected)
+      (virtualMilliseconds, events, transcript) = (world.now - World.beginning, world.eventCount, world.transcript)
+    }
   }
 
   package let seed: UInt64
@@ -131,6 +141,8 @@ package struct Trial: Sendable {
     if draw(0...3) == 0 { faults.proxyShare = 0.8 }
     if draw(0...3) == 0 { faults.checkPeriod = 1_500 }
     if draw(0...2) == 0, setup.storage == .always, setup.spares == 0 { faults.lostMajorityPeriod = 3_000 }
+    setup.membersElect = draw(0...1) == 0 && setup.copies == 0
+    (workload.usesAnyMember, setup.forwards) = (draw(0...1) == 0 && setup.observers == 0, draw(0...1) == 0)
   }
 
   /// - Parameter keepsTranscript: whether to write a transcript. Another run of the same seed produces the same one.
@@ -140,7 +152,6 @@ package struct Trial: Sendable {
     calm.diskLatency = faults.diskLatency
     let world = World(seed: seed, faults: calm)
     if !keepsTranscript { world.transcriptLinesMax = 0 }
-    let start = world.now
     world.startQuorumCluster(setup)
     world.startWorkload(clients: clients, workload)
     var report = Report(seed: seed)
@@ -158,15 +169,7 @@ package struct Trial: Sendable {
       checkLedger(world, fail)
     }
     if report.violations.isEmpty { conclude(world, fail) }
-    report.acknowledgedWrites = world.history.acknowledgedWrites
-    report.operations = world.history.operations.count
-    report.unknownOutcomes = world.history.unknownOutcomes
-    report.leaderships = world.ledger.leaders.count
-    report.disasters = world.ledger.disasters
-    report.injected = world.injected
-    report.virtualMilliseconds = world.now - start
-    report.events = world.eventCount
-    report.transcript = world.transcript
+    report.take(world)
     return report
   }
 

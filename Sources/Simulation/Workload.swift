@@ -21,6 +21,9 @@ package struct Workload: Sendable {
   /// A client gives an operation up, and calls its outcome unknown, after this.
   package var timeout: Int64 = 1_500
 
+  /// Clients connect to any node, and not to the primary that the sentinels name.
+  package var usesAnyMember: Bool = false
+
   package init() {}
 
   func key(_ kind: Kind, at now: Int64, using random: inout some RandomNumberGenerator) -> String {

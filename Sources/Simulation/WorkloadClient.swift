@@ -75,7 +75,9 @@ package final class WorkloadClient: SimulatedProcess {
 
   private func findPrimary() {
     var address = staysWithPrimary ? lastPrimary : nil
-    if address == nil {
+    if workload.usesAnyMember {
+      address = world.nodes.filter(\.isUp).randomElement(using: &world.random).map { ($0.address, $0.port) }
+    } else if address == nil {
       let sentinels = world.sentinels.filter { $0.isUp && world.canReach(host, $0.host) }
       address = sentinels.randomElement(using: &world.random)?.primaryAddress
     }
@@ -149,7 +151,7 @@ extension World {
       unread = unread.filter { states[$0] == nil }
       guard !unread.isEmpty else { break }
       run(for: 2_000)
-      node = run(for: 30_000) { $0.settledPrimary != nil } ? settledPrimary : nil
+      node = run(for: 30_000) { $0.settledPrimary != nil } ? settledPrimary : workingLeader
     }
     return states
   }

@@ -267,7 +267,7 @@ extension World {
 
   /// Whether the protocol survives a crash of these nodes now, with the disks of `wiped` lost: whether enough members will remember their
   /// data.
-  private func mayForget(_ hosts: [Int], wiped: Set<Int> = []) -> Bool {
+  func mayForget(_ hosts: [Int], wiped: Set<Int> = []) -> Bool {
     guard faults.sparesQuorum else { return true }
     return countingMemberships.allSatisfy { membership in
       isSpared(membership) { hosts.contains($0.host) ? !wiped.contains($0.host) && $0.remembersWhenDown : $0.remembers }

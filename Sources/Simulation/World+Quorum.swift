@@ -1,8 +1,8 @@
 internal import TernEngine
 internal import TernNode
-import TernQuorum
+package import TernQuorum
 package import TernReplication
-package import TernSentinel
+internal import TernSentinel
 
 /// A cluster with a quorum.
 package struct QuorumSetup: Sendable {
@@ -29,6 +29,10 @@ package struct QuorumSetup: Sendable {
   package var lease = 300
   package var timeout = 2_000
   package var downAfter = 600
+  /// The members hold elections, too, with `downAfter` as their timeout.
+  package var membersElect: Bool = false
+  /// `tern-forward`
+  package var forwards: Bool = false
   package var backlogBytes = 1 << 20
   /// Rules that all nodes break.
   package var plants: QuorumPlants = []
@@ -53,6 +57,9 @@ extension World {
         tern-members \(list.joined(separator: " "))
         tern-member \(own)
         tern-copies \(setup.copies)
+        tern-elections \(setup.membersElect ? "members" : "sentinels")
+        tern-election-timeout \(setup.downAfter)
+        tern-forward \(setup.forwards ? "yes" : "no")
         tern-lease \(setup.lease)
         tern-quorum-timeout \(setup.timeout)
         repl-diskless-sync-delay 0

@@ -22,14 +22,14 @@ package enum RESPCommand {
     return bytes
   }
 
-  private static func bulk(_ argument: UnsafeRawBufferPointer, into bytes: inout [UInt8]) {
+  package static func bulk(_ argument: UnsafeRawBufferPointer, into bytes: inout [UInt8]) {
     header("$", argument.count, into: &bytes)
     bytes.append(contentsOf: argument)
     bytes.append(13)
     bytes.append(10)
   }
 
-  private static func header(_ kind: Unicode.Scalar, _ count: Int, into bytes: inout [UInt8]) {
+  package static func header(_ kind: Unicode.Scalar, _ count: Int, into bytes: inout [UInt8]) {
     withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 24) { line in
       guard let start: UnsafeMutablePointer<UInt8> = line.baseAddress else { return }
       let end: Int = 1 + Decimal.write(Int64(count), to: start + 1)

@@ -21,15 +21,17 @@ enum ImportRules {
     "Storage": ["TernWire", "CLZ4", "Synchronization"],
     "Persistence": ["TernEngine", "TernStorage", "Synchronization"],
     "Quorum": ["TernWire", "Synchronization"],
+    "Membership": ["TernWire", "TernQuorum"],
     "Replication": ["TernWire", "TernQuorum", "Synchronization"],
     "Sentinel": ["TernWire", "TernQuorum", "Synchronization"],
     "Sharding": ["TernEngine", "TernPersistence", "Synchronization"],
     "Settings": ["TernWire", "TernQuorum", "TernReplication"],
     "Node": [
-      "TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication", "Synchronization",
+      "TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership",
+      "Synchronization",
     ],
     "Simulation": [
-      "TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernSentinel", "TernNode", "Synchronization",
+      "TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernSentinel", "TernNode", "Synchronization",
     ],
   ]
 

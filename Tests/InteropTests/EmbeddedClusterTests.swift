@@ -8,7 +8,7 @@ import Testing
   func `three empty processes become a cluster that survives a kill of its leader, and of all processes`(durability: String) async throws {
     let trio = try await EmbeddedCluster(durability)
     let first = try await trio.write("a", "1")
-    let reason = durability == "async" ? "this node leads: first start, no member has data" : "first start, all members are blank"
+    let reason = durability == "async" ? "this node leads: first start, no member has data" : "is elected for epoch"
     #expect(trio.nodes.contains { $0.log.contains(reason) })
 
     try await trio.nodes[first].kill()
@@ -20,8 +20,10 @@ import Testing
     for node in trio.nodes { try await node.kill() }
     try await trio.restart(0)
     if durability == "quorum" {
-      let reason = "1 of 3 known Sentinels reachable, 2 needed to agree that it is down"
-      try await trio.nodes[0].waitForInfo("tern_cluster_wait", reason)
+      try await trio.nodes[0].wait("the reason why nobody leads", within: .seconds(60)) {
+        let reason: String = try await trio.nodes[0].info()["tern_cluster_wait"]
+        return reason.hasPrefix("1 of 3 ") ? nil : reason
+      }
     }
     for n in [1, 2] { try await trio.restart(n) }
     for (key, value) in [("a", "1"), ("b", "2"), ("c", "3")] { #expect(try await trio.read(key) == value) }
@@ -61,7 +63,7 @@ import Testing
     let trio = try await EmbeddedCluster(durability)
     let leader = try await trio.write("a", "1")
     #expect(await trio.nodes[leader].stop() == .exited(0))
-    #expect(trio.nodes[leader].log.contains("The primary's role is handed over."), "\(trio.nodes[leader].log)")
+    #expect(trio.nodes[leader].log.contains("role is handed over."), "\(trio.nodes[leader].log)")
     #expect(try await trio.settle() != leader)
     #expect(try await trio.read("a") == "1")
     try await ServerProcess.kill(trio.nodes)

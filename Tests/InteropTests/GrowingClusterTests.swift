@@ -40,8 +40,6 @@ import Testing
     try await cluster.settle()
     try await expectFive(cluster, isQuorum)
     try await writer.expectMore(cluster)
-    // No election took place because of a node that had not been added yet.
-    #expect(!cluster.nodes.contains { $0.log.contains("was never fenced, and cannot follow a leader") })
 
     // Removes one of the first three and one of the later two: the rest could not continue if the later ones did not count.
     let first = try await cluster.settle()
@@ -83,9 +81,11 @@ import Testing
     // It is away for longer than it takes to elect another.
     try await cluster.nodes[0].kill()
     try await cluster.nodes[1].wait("a refusal", within: .seconds(60)) {
-      cluster.nodes[1...].contains { $0.log.contains("is empty and has never been in sync with its master") } ? nil : "not yet"
+      if cluster.nodes[1...].contains(where: { $0.log.contains("is empty and has never been in sync with its master") }) { return nil }
+      let reason: String = try await cluster.nodes[1].info()["tern_cluster_wait"]
+      return durability == "quorum" && reason.contains("members answered and are trusted") ? nil : reason
     }
-    #expect(!cluster.nodes.contains { $0.log.contains("+switch-master") })
+    #expect(!cluster.nodes.contains { $0.log.contains("+switch-master") || $0.log.contains("is elected") })
     let back = EmbeddedCluster.files + cluster.membership(0, of: 3) + ["repl-diskless-sync-delay 0"]
     cluster.nodes[0] = try await cluster.nodes[0].restarted(configuration: back)
     try await cluster.settle()
@@ -105,18 +105,13 @@ import Testing
     cluster.nodes[n] = try await cluster.nodes[n].restarted(configuration: cluster.membership(n, of: count))
   }
 
-  /// Fences a new node, makes it a follower, and adds it on the leader. Starts again if an election interrupts that.
+  /// Adds a new node on the leader, as soon as it has caught up.
   private func add(_ n: Int, _ cluster: EmbeddedCluster) async throws {
     let name = EmbeddedCluster.name(cluster.ports[n])
     try await cluster.nodes[n].wait("to be a member", within: .seconds(60)) {
       guard let leader = try await cluster.leader() else { return "nobody leads" }
       let info = try await cluster.nodes[leader].info()
       if info["tern_members"].split(separator: ",").contains(name[...]) { return nil }
-      if !info["tern_learners"].split(separator: ",").contains(name[...]) {
-        let epoch = info["tern_epoch"]
-        _ = try await cluster.nodes[n].ask("TERN", "FENCE", epoch)
-        _ = try await cluster.nodes[n].ask("TERN", "FOLLOW", epoch, "127.0.0.1", "\(cluster.ports[leader])")
-      }
       let reply = try await cluster.nodes[leader].ask("TERN", "MEMBERS", "ADD", name)
       return "\(reply)"
     }

@@ -20,9 +20,37 @@ import Testing
   /// Persistence is enabled, but nothing has been saved when the primary is killed.
   private static let unsaved = ["save 3600 1000000"]
 
-  @Test(arguments: [
-    Case(replica: .redis, isEarly: true), Case(replica: .redis, isEarly: false), Case(replica: .tern, isEarly: true),
-  ])
+  @Test func `it takes the data back from the Tern replica that has the most, and answers LOADING meanwhile`() async throws {
+    let first: ServerProcess = try await ServerProcess.start(.tern, configuration: Self.unsaved)
+    var replicas: [ServerProcess] = []
+    for count in [3, 5] {
+      let replica: ServerProcess = try await ServerProcess.start(.tern, configuration: ["replicaof 127.0.0.1 \(first.port)"])
+      try await replica.waitForLink(within: .seconds(60))
+      try await write(first, 1...count)
+      try await replica.wait("the data", within: .seconds(60)) { try await replica.ask("DBSIZE") == .integer(Int64(count)) ? nil : "" }
+      // It cannot log in for now, and falls behind.
+      #expect(try await replica.ask("CONFIG", "SET", "masterauth", "wrong").text == "OK")
+      #expect(try await replica.ask("CLIENT", "KILL", "TYPE", "master") == .integer(1))
+      replicas.append(replica)
+    }
+    try await first.kill()
+    for replica in replicas { #expect(try await replica.ask("CONFIG", "SET", "masterauth", "").text == "OK") }
+    let primary: ServerProcess = try await first.restarted()
+    var refusals: Set<Substring> = []
+    try await primary.wait("its data", within: .seconds(60)) {
+      let reply: RESPValue = try await primary.ask("DBSIZE")
+      if reply.isError { refusals.insert((reply.text ?? "").prefix(7)) }
+      return reply == .integer(5) ? nil : "\(reply)"
+    }
+    #expect(refusals.isSubset(of: ["LOADING"]) && primary.log.contains("Clients are not served"))
+    try await write(primary, 6...6)
+    for replica in replicas {
+      try await replica.wait("all data", within: .seconds(60)) { try await replica.ask("DBSIZE") == .integer(6) ? nil : replica.log }
+    }
+    try await ServerProcess.kill(replicas + [primary])
+  }
+
+  @Test(arguments: [Case(replica: .redis, isEarly: true), Case(replica: .redis, isEarly: false)])
   func `it serves no clients and empties no replica until the empty data are confirmed`(shape: Case) async throws {
     let first = try await ServerProcess.start(.tern, configuration: Self.unsaved)
     if shape.isEarly { try await write(first, 1...5) }

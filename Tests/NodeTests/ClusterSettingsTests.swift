@@ -18,6 +18,33 @@ import Testing
   }
 
   @Test(arguments: [
+    ("tern-size 4", "tern-size"), ("tern-copies 3", "tern-copies"), ("tern-elections sentinels", "tern-elections"), ("port 0", "port"),
+    ("tern-member nowhere", "tern-member"),
+  ])
+  func `discovery refuses what it cannot keep`(line: String, directive: String) throws {
+    let text: String = "tern-join desk\n" + line
+    #expect(try Configuration.parse(text.utf8, environment: ConfigurationEnvironment()).unkeptPromise?.name == directive)
+  }
+
+  @Test func `tern-join takes names and addresses with or without a port, and implies a quorum`() throws {
+    let configuration: Configuration = try announced("tern-join Desk.internal 10.0.0.1:7000 ::1 [::2] [::3]:7001")
+    let addresses: [String] = configuration.membership.join.addresses(port: 1).map { "\($0.host) \($0.port)" }
+    #expect(addresses == ["desk.internal 1", "10.0.0.1 7000", "::1 1", "::2 1", "::3 7001"])
+    #expect(configuration.ternDurability == .quorum && configuration.membersElect)
+    for entry in ["desk:0", "desk:port", "a,b"] {
+      #expect(throws: ConfigurationError.self) { try announced("tern-join " + entry) }
+    }
+  }
+
+  @Test(arguments: [
+    ("", 1400), ("tern-sentinel-down-after 5000", 1400), ("tern-sentinel-down-after 600", 600), ("tern-sentinel-down-after 30000", 30_000),
+    ("tern-sentinel-down-after 30000\ntern-election-timeout 3000", 3000),
+  ])
+  func `the election timeout follows a down-after that asks for more haste or more patience`(lines: String, timeout: Int) throws {
+    #expect(try announced(Self.cluster + lines).electionTimeout == timeout)
+  }
+
+  @Test(arguments: [
     ("", 200, ""), ("tern-sentinel-down-after 400", 200, ""), ("tern-sentinel-down-after 399", 199, ""),
     ("tern-sentinel-down-after 300", 150, ""), ("tern-sentinel-down-after 300\ntern-lease 150", 150, ""),
     ("tern-sentinel-down-after 300\ntern-lease 151", 151, "tern-lease is 151 ms, more than half of tern-sentinel-down-after (300 ms)"),

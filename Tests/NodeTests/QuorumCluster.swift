@@ -247,6 +247,10 @@ final class QuorumCluster {
       } else {
         store(member, bytes)
       }
+    // Like a leader of an earlier release. `RelayTests` has the others.
+    case .peer(.open(let link, _)):
+      member.core.peerOpened(link: link, now: wall)
+      Array("-ERR Unrecognized REPLCONF option\r\n".utf8).withUnsafeBytes { member.core.peerReceived(link: link, $0, now: wall) }
     case .inspect(.setAside): member.setAsideCount += 1
     case .inspect(.files): member.core.filesChecked(log: nil, snapshot: nil, failure: nil, now: wall)
     case .inspect(.digest(let id, let snapshot)): member.core.dataDigested(id: id, snapshot, digest: snapshot.digest(), now: wall)

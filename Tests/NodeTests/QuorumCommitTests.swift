@@ -307,11 +307,12 @@ import Testing
     #expect(cluster[0].position == cluster[leader].position)
   }
 
-  @Test func `a follower answers no reads, except to those who asked for Redis's promises`() throws {
+  @Test func `a follower whose leader names no positions answers no reads, except to those who asked for Redis's promises`() throws {
     let cluster = try Self.led()
     _ = cluster.command(0, "SET", "a", "1")
     cluster.settle()
     let client = cluster.connect(1)
+    #expect(cluster.command(1, "GET", "a").hasPrefix("-NOLEADER "))
     #expect(cluster.ask(1, client, "GET", "a").hasPrefix("-NOLEADER "))
     #expect(cluster.ask(1, client, "SET", "a", "2").hasPrefix("-READONLY "))
     #expect(cluster.ask(1, client, "PING") == "+PONG\r\n")

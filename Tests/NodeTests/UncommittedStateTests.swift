@@ -12,13 +12,14 @@ import Testing
     ["FUNCTION", "LIST"], ["FUNCTION", "DUMP"], ["FUNCTION", "STATS"], ["DEBUG", "OBJECT", "a"], ["FCALL", "f", "0"],
     ["EVAL_RO", "return redis.call('GET', 'a')", "0"],
   ])
-  func `a command that shows data is held like a read, and refused by a follower`(words: [String]) throws {
+  func `a command that shows data is held like a read, and refused by a follower without a position`(words: [String]) throws {
     let cluster: QuorumCluster = try QuorumCommitTests.led("enable-debug-command yes")
     #expect(cluster.ask(0, cluster.connect(0), [["SET", "a", "1"], ["FUNCTION", "LOAD", Self.library]]) == "")
     let reader: Session = cluster.connect(0)
     #expect(cluster.ask(0, reader, [words]) == "")
     cluster.settle()
     #expect(cluster.output(0, reader).first.map { $0 != "-" } == true)
+    #expect(cluster.command(1, "GET", "a").hasPrefix("-NOLEADER"))
     #expect(cluster.ask(1, cluster.connect(1), [words]).hasPrefix("-NOLEADER"))
   }
 

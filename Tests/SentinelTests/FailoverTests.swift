@@ -146,11 +146,12 @@ struct FailoverTests {
     world.run(milliseconds: 12_000)
     world.kill("10.0.1.0")
     #expect(world.run(limit: 60_000) { w in (0..<3).allSatisfy { w.primary($0) == "10.0.1.1" } })
+    world.kill("10.0.1.1")
+    world.run(milliseconds: 6000)
     world.restart("10.0.1.0")
     world.nodes["10.0.1.0"]?.keys = 0
     #expect(world.run(limit: 10_000) { w in (0..<3).allSatisfy { w.cores[$0].groups[0].replicas.first?.info.hasKeys == false } })
     #expect(world.nodes["10.0.1.0"]?.primary == nil)
-    world.kill("10.0.1.1")
     world.run(milliseconds: 30_000)
     #expect((0..<3).allSatisfy { world.primary($0) == "10.0.1.1" })
     #expect((0..<3).contains { world.hasLogged($0, "10.0.1.0:6379 is empty and has never been in sync with its master") })

@@ -49,6 +49,7 @@ import Testing
 
   @Test(arguments: [
     ["TERN_PORT": "many"], ["TERN_PERSISTENCE": "often"], ["TERN_REPLICA_OF": "nowhere"], ["TERN_REPLICA_OF": ":6379"],
+    ["TERN_CLUSTER_JOIN": "a", "TERN_CLUSTER_FORWARD": "maybe"], ["TERN_CLUSTER_JOIN": "a", "TERN_CLUSTER_SIZE": "many"],
     ["TERN_CLUSTER_MEMBERS": "a:1", "TERN_CLUSTER_DURABILITY": "some"], ["TERN_CLUSTER_MEMBERS": "a:1", "TERN_CLUSTER_QUORUM": ""],
   ])
   func `a value that means nothing is an error`(environment: [String: String]) {

@@ -66,9 +66,7 @@ enum DocumentationSnippets {
 
   static func member() throws -> Node {
     let node = try Node(
-      configuration: .init(
-        port: 6379, directory: "data", persistence: .appendOnly(.everySecond), password: "secret",
-        cluster: .init(name: "mymaster", members: ["redis-0", "redis-1", "redis-2"])))
+      configuration: .init(port: 6379, directory: "data", password: "secret", cluster: .discovering("desk.internal", size: 3)))
     return node
   }
 

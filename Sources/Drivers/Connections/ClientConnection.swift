@@ -154,7 +154,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     }
     // A client that has gone looks the same. So it waits for nothing that may take for ever, and takes no element out of a list.
     switch wait {
-    case .keys?, .wait(_, _, _, deadline: nil)?: isClosing = true
+    case .keys?, .wait(_, _, _, deadline: nil)?, .host(NodeCore.endlessRelay)?: isClosing = true
     case .paused?: isClosing = !isLagPause
     case .host("script")?:
       reactor.schedule(inMilliseconds: Int64(scriptMilliseconds)) { [weak self] in if self?.isBlocked == true { self?.close() } }

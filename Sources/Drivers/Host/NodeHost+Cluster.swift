@@ -1,4 +1,5 @@
 internal import TernNode
+internal import TernQuorum
 
 /// The sentinel in the node's process, if `tern-cluster` is set.
 extension NodeHost {
@@ -8,9 +9,23 @@ extension NodeHost {
     listenLock.withLock { cluster = member }
     do throws(ListenError) {
       try member.start()
+      mainLoop.execute { [self] in if let view = peers.view { member.announce(view) } }
     } catch {
       throw StartError("Cannot open the sentinel's port: \(error.description)")
     }
+  }
+
+  /// A list with one entry that stands for all instances would make each of them a store of its own. Blocks.
+  func refuseSharedName(_ configuration: Configuration) throws(StartError) {
+    guard !configuration.discovers, configuration.ternDurability == .quorum || !configuration.ternCluster.isEmpty,
+      configuration.ternMembers.names.count == 1, let own = configuration.ternMembers.names.first.flatMap(MemberNames.endpoint),
+      let found = try? SocketAddress.resolve(own.host, port: 0)
+    else { return }
+    let others: [SocketAddress] = found.filter { !$0.isOfThisHost }
+    guard others.contains(where: { other in found.contains { $0.family == other.family && $0.ip != other.ip } }) else { return }
+    throw StartError(
+      "tern-members: \(own.host) stands for several machines (\(found.compactMap(\.ip).joined(separator: ", "))), and each would be a store "
+        + "of its own. Use 'tern-join \(own.host)', or in Swift 'cluster: .discovering(\"\(own.host)\")'")
   }
 
   /// Its port, for connections inside the process.

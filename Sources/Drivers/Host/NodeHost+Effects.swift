@@ -27,6 +27,7 @@ extension NodeHost {
     case .sendPrimary(let link, let bytes): if primaryLink?.link == link { primaryLink?.send(bytes) }
     case .pausePrimary(let link): if primaryLink?.link == link { primaryLink?.setReading(false) }
     case .resumePrimary(let link): if primaryLink?.link == link { primaryLink?.setReading(true) }
+    case .peer(let effect): peers.obey(effect, self)
 
     case .pump(let session): client(of: session)?.onLoop { $0.pump() }
     case .transfer(let transfer): start(transfer)

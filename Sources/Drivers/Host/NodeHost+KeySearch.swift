@@ -9,7 +9,7 @@ extension NodeHost {
     let sessionID: Int64
     let database: Int
     let pattern: [UInt8]
-    /// The epoch in which the node led when the search began.
+    /// `NodeCore.readEpoch` when the search began.
     let epoch: UInt64?
   }
 
@@ -18,7 +18,7 @@ extension NodeHost {
       // Calls of the embedding program do not wait.
       guard session.connection != nil else { return false }
       core.engine.block(session, .host("keys"))
-      keySearches.append(KeySearch(sessionID: session.id, database: database, pattern: pattern, epoch: core.leadingEpoch))
+      keySearches.append(KeySearch(sessionID: session.id, database: database, pattern: pattern, epoch: core.readEpoch))
       if keySearches.count == 1 { inBackground { [self] in searchKeys() } }
       return true
     }
@@ -46,7 +46,7 @@ extension NodeHost {
       core.engine.release(snapshot)
       core.completeHostWait(sessionID: search.sessionID, now: now) { reply in
         // Another leader may have undone changes that the snapshot contains.
-        if core.leadingEpoch != search.epoch { return reply.error("NOLEADER another epoch began during KEYS; try again") }
+        if core.readEpoch != search.epoch { return reply.error("NOLEADER another epoch began during KEYS; try again") }
         if !reply.isMuted { _ = found.move(to: reply) }
       }
     }

@@ -23,6 +23,7 @@ extension NodeHost {
   package func load() throws(StartError) {
     let configuration: Configuration = withCore { $0.configuration }
     let restored: String? = try persistence?.loadAtStart(restoring: try restoration(configuration))
+    try refuseSharedName(configuration)
     try startQuorum()
     try enterCluster()
     try startBackup(configuration, restored: restored)
@@ -57,6 +58,7 @@ extension NodeHost {
       primaryLink?.close()
       primaryLink = nil
       leaderLinks.closeAll()
+      peers.closeAll()
     }
     // They may be waiting for the main loop, so they end first.
     for loop in loops where !loop.isMain { loop.reactor.stop() }

@@ -8,7 +8,7 @@ extension NodeHost {
 
   func installLongReads() {
     core.engine.scripting.onLongRead = { [unowned self] read in
-      waitingReads.append((read, core.leadingEpoch))
+      waitingReads.append((read, core.readEpoch))
       guard readThreads < Self.readThreadsMax else { return }
       readThreads += 1
       // Runs later, without the lock.

@@ -42,7 +42,7 @@ extension NodeHost {
     do throws(AOFError) { promise = try repair.promiseAtStart() } catch { throw StartError(error.message, file: error.file) }
     for notice in repair.notices { log(.warning, notice.text) }
     let now: Int64 = clock.wallMilliseconds()
-    withCore { $0.startQuorum(promise, now: now) }
+    withCore { $0.startQuorum(promise, as: repair.own, now: now) }
   }
 
   /// Runs on the main loop.

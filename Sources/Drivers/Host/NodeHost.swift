@@ -110,6 +110,7 @@ package final class NodeHost: @unchecked Sendable {
   var primaryLink: PrimaryLink?
   /// Connections to the leader, for forwarded commands.
   let leaderLinks = LeaderLinks()
+  package let peers: PeerLinks = PeerLinks()
   let idleMigrations = IdleMigrationConnections()
   /// The present full syncs, by group.
   var snapshotPieces: [Int: WeakSnapshotPieces] = [:]

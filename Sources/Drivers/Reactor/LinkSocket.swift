@@ -94,16 +94,12 @@ final class Connector: @unchecked Sendable {
   private func start(_ port: Int) {
     timer = reactor.schedule(inMilliseconds: timeLeft) { self.finish(.failure(SystemError(ETIMEDOUT))) }
     if let address = SocketAddress.numeric(name, port: port) { return reactor.execute { self.tryAll([address]) } }
-    let isBegun = BackgroundThread.run { [self] in
-      do throws(SystemError) {
-        let found = try SocketAddress.resolve(name, port: port)
-        reactor.execute { self.tryAll(found) }
-      } catch {
-        let reason = SystemError("\(name) can't be resolved: \(error)")
-        reactor.execute { self.finish(.failure(reason)) }
+    reactor.names.resolve(name, port: port, on: reactor) { [self] in
+      switch $0 {
+      case .success(let found): tryAll(found)
+      case .failure(let error): finish(.failure(SystemError("\(name) can't be resolved: \(error)")))
       }
     }
-    if !isBegun { reactor.execute { self.finish(.failure(SystemError(EAGAIN))) } }
   }
 
   private var timeLeft: Int64 { max(0, deadline - reactor.clock.monotonicNanoseconds() / 1_000_000) }

@@ -21,6 +21,7 @@ final class Reactor: @unchecked Sendable {
   private static let readyMax = 256
 
   let clock: HostClock
+  let names: NameCache = NameCache()
   private let poller: any Poller
   private let lock = HostLock()
   private let number = Atomic<UInt>(0)

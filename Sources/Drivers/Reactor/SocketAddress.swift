@@ -1,3 +1,5 @@
+internal import CTern
+
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -28,7 +30,9 @@ struct SocketAddress: Sendable {
     hints.ai_flags = AI_NUMERICSERV | (isNumeric ? AI_NUMERICHOST : 0)
     var list: UnsafeMutablePointer<addrinfo>?
     let code = getaddrinfo(name, String(port), &hints, &list)
-    guard code == 0 else { throw code == EAI_SYSTEM ? SystemError(errno) : SystemError(String(cString: gai_strerror(code))) }
+    guard code == 0 else {
+      throw code == EAI_SYSTEM ? SystemError(errno) : SystemError(String(cString: gai_strerror(code)), code: code == EAI_AGAIN ? EAGAIN : 0)
+    }
     defer { freeaddrinfo(list) }
     var found: [SocketAddress] = []
     var next = list
@@ -74,6 +78,14 @@ struct SocketAddress: Sendable {
     withUnsafePointer(to: storage) { pointer in
       pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { body($0, length) }
     }
+  }
+
+  /// Whether a socket can be bound to it.
+  var isOfThisHost: Bool {
+    let descriptor: Int32 = tern_socket(family)
+    guard descriptor >= 0 else { return true }
+    defer { _ = posixClose(descriptor) }
+    return withPointer { bind(descriptor, $0, $1) } == 0
   }
 
   var family: Int32 { Int32(storage.ss_family) }

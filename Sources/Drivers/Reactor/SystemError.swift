@@ -36,8 +36,8 @@ package struct SystemError: Error, Hashable, Sendable, CustomStringConvertible {
   }
 
   /// For errors without an errno, such as a name without an address.
-  init(_ description: String) {
-    code = 0
+  init(_ description: String, code: Int32 = 0) {
+    self.code = code
     self.description = description
   }
 }

@@ -1,12 +1,13 @@
 internal import TernEngine
 internal import TernNode
 internal import TernPersistence
+internal import TernQuorum
 internal import TernSentinel
 
 /// Runs a sentinel in a node's process, and decides whether the node leads when it starts. Uses the node's main loop, except where a method
 /// blocks.
 ///
-/// With `tern-durability quorum` only the sentinels decide: a node starts idle, and is fenced into an epoch. Otherwise the node asks the other
+/// With `tern-durability quorum` a node starts idle, and is fenced into an epoch by the members or the sentinels. Otherwise the node asks the other
 /// members before it leads (`ClusterBootstrap`), and is a replica until then.
 final class ClusterMember: @unchecked Sendable {
   private unowned let node: NodeHost
@@ -57,7 +58,9 @@ final class ClusterMember: @unchecked Sendable {
     guard !watched.masters.isEmpty else { return nil }
     let declared = watched.masters
     do throws(StartError) {
-      try file.restore(into: &watched)
+      // With discovery, the saved addresses may be anybody's by now.
+      if !configuration.discovers { try file.restore(into: &watched) }
+      if configuration.discovers { (watched.resolveHostnames, watched.announceHostnames) = (true, true) }
     } catch {
       // The members' own promises protect the data, so their sentinel may start over, as on a new disk.
       guard !decidesItself, members.count > 1, Self.setAside(file.own, error, configuration, node) else { throw error }
@@ -82,7 +85,7 @@ final class ClusterMember: @unchecked Sendable {
     sentinel = SentinelHost(configuration: port, sentinel: watched, state: file, options: options, onExit: { _ in })
     // Members of a quorum wait for their sentinels, and report why these do not elect a leader.
     if !decidesItself {
-      sentinel.onRefusal = (settings.name, { [unowned node] reason in node.withCore { $0.clusterWait = reason } })
+      sentinel.onRefusal = (settings.name, { [unowned node] reason in node.withCore { if !$0.membersElect { $0.clusterWait = reason } } })
     }
   }
 
@@ -116,6 +119,12 @@ final class ClusterMember: @unchecked Sendable {
     sentinel.node.withCore { $0.adopt(admission) }
     let (login, requirePass): ([[UInt8]]?, [UInt8]?) = (admission.configuration.memberLogin, admission.configuration.requirepass)
     sentinel.laterEvent { $0.adopt(login: login, requirePass: requirePass, now: $1) }
+  }
+
+  /// Tells the sentinel what the members have decided.
+  func announce(_ view: GroupView) {
+    guard !isOver else { return }
+    sentinel.laterEvent { [name = settings.name] in $0.adopt(view, ofMaster: name, now: $1) }
   }
 
   /// Blocks until the sentinel has stopped.
@@ -204,9 +213,4 @@ final class ClusterMember: @unchecked Sendable {
     }
     node.withCore { $0.clusterWait = nil }
   }
-}
-
-extension Configuration {
-  /// The words after AUTH for other members.
-  var memberLogin: [[UInt8]]? { masterauth.map { (masteruser.map { [$0] } ?? []) + [$0] } }
 }

@@ -31,6 +31,7 @@ extension AccessControl {
   func implies(_ call: Call, _ user: User) -> Bool {
     let name: String = call.command.pointee.fullName
     if group.isOfMemberSentinel, Self.discoveryCommands.contains(name) { return true }
+    if name == "tern|members" || name == "tern|handover", runsSentinels(user) { return true }
     if runsSentinels(user) {
       if name == "publish" || name == "subscribe" && call.count == 2 { return call[1].buffer.elementsEqual(Self.helloChannel) }
       if Self.sentinelCommands.contains(name) { return true }

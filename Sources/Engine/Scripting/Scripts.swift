@@ -214,7 +214,7 @@ final class Scripts {
     let own = session.hot
     own.pointee.databaseIndex = caller.pointee.databaseIndex
     own.pointee.gates = caller.pointee.gates.intersection([.primaryLink, .loader, .noTouch, .restricted])
-    own.pointee.isAsynchronous = caller.pointee.isAsynchronous
+    own.pointee.isAsynchronous = caller.pointee.isAsynchronous || caller.pointee.gates.contains(.confirmed)
     own.pointee.commandFlags = 0
     session.reply.isRESP3 = false
     engine.round.scriptedNanoseconds = 0

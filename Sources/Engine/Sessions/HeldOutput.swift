@@ -95,9 +95,9 @@ package final class HeldOutput {
 }
 
 /// Finds the end of a reply without parsing its values.
-enum ReplyScan {
+package enum ReplyScan {
   /// nil if the reply is incomplete.
-  static func end(of bytes: UnsafeRawBufferPointer, from start: Int) -> Int? {
+  package static func end(of bytes: UnsafeRawBufferPointer, from start: Int) -> Int? {
     var at = start
     var missing = 1
     while missing > 0 {
@@ -112,15 +112,16 @@ enum ReplyScan {
       switch type {
       case UInt8(ascii: "$"), UInt8(ascii: "="), UInt8(ascii: "!"):
         guard let count = Decimal.parse(Array(line)), count >= 0 else { continue }
+        guard count <= bytes.count else { return nil }
         at += Int(count) + 2
         if at > bytes.count { return nil }
       case UInt8(ascii: "*"), UInt8(ascii: "~"), UInt8(ascii: ">"):
-        if let count = Decimal.parse(Array(line)), count > 0 { missing += Int(count) }
+        if let count = Decimal.parse(Array(line)), count > 0 { missing += Int(min(count, 1 << 32)) }
       case UInt8(ascii: "%"):
-        if let count = Decimal.parse(Array(line)), count > 0 { missing += Int(count) * 2 }
+        if let count = Decimal.parse(Array(line)), count > 0 { missing += Int(min(count, 1 << 32)) * 2 }
       case UInt8(ascii: "|"):
         // An attribute precedes its value.
-        if let count = Decimal.parse(Array(line)), count >= 0 { missing += Int(count) * 2 + 1 }
+        if let count = Decimal.parse(Array(line)), count >= 0 { missing += Int(min(count, 1 << 32)) * 2 + 1 }
       default: break
       }
     }

@@ -14,6 +14,8 @@ package struct Pause {
     case disk
     /// The data are being handed over to another server or a cluster.
     case handover
+    /// The leader of a quorum lets its successor catch up.
+    case election
   }
 
   private struct Order {
@@ -137,7 +139,7 @@ extension Engine {
 
 extension Call {
   /// The hello messages of sentinels. They arrive on the same connection as their PINGs, so a delay would make this node look dead.
-  fileprivate var isSentinelHello: Bool {
+  var isSentinelHello: Bool {
     count == 3 && command.pointee.fullName == "publish" && self[1].buffer.elementsEqual("__sentinel__:hello".utf8)
   }
 }

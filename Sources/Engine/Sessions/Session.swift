@@ -41,6 +41,14 @@ package final class Session {
     package static let restricted = Self(rawValue: 1 << 19)
     /// SCRIPT DEBUG was refused, and so is the next script.
     static let expectsDebugger: Self = Self(rawValue: 1 << 20)
+    /// A command waits for the leader, and the following ones are set aside: see `Deferral`.
+    package static let deferring: Self = Self(rawValue: 1 << 21)
+    /// This follower has the leader's position for the present commands, so they may read.
+    package static let confirmed: Self = Self(rawValue: 1 << 22)
+    /// No leader was found in time, so the present commands get their errors.
+    package static let undeferred: Self = Self(rawValue: 1 << 23)
+    /// It stands for a client of a follower.
+    package static let forwarded: Self = Self(rawValue: 1 << 24)
   }
 
   /// Data that every request uses. They are behind a pointer, which avoids exclusivity checks.
@@ -138,6 +146,8 @@ package final class Session {
   package var onWake: (() -> Void)?
   /// Output that waits for durability.
   package var held: HeldOutput?
+  /// Only for clients of a member of a quorum.
+  @exclusivity(unchecked) package var deferral: Deferral?
   /// Pushes that arrived while `isAnswering` was set.
   @exclusivity(unchecked) var latePushes: ReplyBuffer?
   /// The blocked command, for the statistics.

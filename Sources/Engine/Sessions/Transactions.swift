@@ -175,6 +175,7 @@ extension Engine {
     session.transaction.watched = [:]
     session.transaction.watchedBytes = 0
     session.gates.remove(.watchBroken)
+    session.deferral?.watchesAtLeader = false
   }
 
   func breakWatches(of key: KeyView, in database: Int) {

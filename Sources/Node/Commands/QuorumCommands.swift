@@ -54,7 +54,7 @@ enum QuorumCommands {
         CommandSpec(
           "HELP", arity: 2, flags: [.loading, .stale], group: .server, since: "7.0.0", summary: "Lists the subcommands.",
           complexity: "O(1)", handler: help),
-      ] + SafetyCommands.specs)
+      ] + ClusterCommands.specs + SafetyCommands.specs)
   ]
 
   static func prepare(_ call: Call) throws(CommandError) {
@@ -88,9 +88,15 @@ enum QuorumCommands {
       return
     }
     guard call.count == 4, call.is(2, "ADD") || call.is(2, "REMOVE") else { throw .syntax }
-    let name: MemberName
-    do throws(ConfigurationReason) { name = try MemberList.checked(Array(call.text(3).utf8)) } catch { throw CommandError("ERR \(error)") }
-    try enqueue(call, .changeMembers(call.is(2, "ADD") ? .add(name) : .remove(name)))
+    let name: String = try memberText(call, 3)
+    try enqueue(call, .order(call.is(2, "ADD") ? .add(name) : .remove(name)))
+  }
+
+  /// An id or an address.
+  static func memberText(_ call: Call, _ index: Int) throws(CommandError) -> String {
+    let text: String = call.text(index).lowercased()
+    if MemberNames.isID(text) { return text }
+    do throws(ConfigurationReason) { return try MemberList.checked(Array(text.utf8)) } catch { throw CommandError("ERR \(error)") }
   }
 
   static func status(_ call: Call) throws(CommandError) {
@@ -112,7 +118,7 @@ enum QuorumCommands {
         "    Promise the epoch, stop leading or following, and return the position of the data. RELEASED: the leader",
         "    of that epoch has given up its role, so there is no need to wait until its lease expires.",
         "PROMOTE <epoch> <history-epoch> <offset> <boots>", "    Lead the epoch, if the data have not changed since FENCE.",
-        "FOLLOW <epoch> <host> <port>", "    Follow the leader of the epoch.", "MEMBERS [ADD|REMOVE <host:port>]",
+        "FOLLOW <epoch> <host> <port>", "    Follow the leader of the epoch.", "MEMBERS [ADD|REMOVE <id-or-address>]",
         "    Who the members are; the leader adds one that follows it, or removes one, and answers when",
         "    enough of the new members have the change.",
         "MEMBER", "    Does nothing. A user who may call it may join as a member, like the user in 'masteruser'.",
@@ -122,7 +128,7 @@ enum QuorumCommands {
         "    there; for HOLD, writes there wait. FORCE does so without the target, which is lost, and ends the mirror.",
         "STATUS", "    Returns this member's role, position and promise.",
         "    (The others are for sentinels: an election by hand must be the only one with its epoch.)",
-      ] + SafetyCommands.help + ["HELP", "    Prints this help."]
+      ] + ClusterCommands.help + SafetyCommands.help + ["HELP", "    Prints this help."]
     call.reply.array(lines.count)
     for line in lines { call.reply.simple(line) }
   }
@@ -207,6 +213,8 @@ extension NodeCore {
       fields.append(("lease_ms", "\(left)"))
       if let learners = machine?.learners, !learners.isEmpty { fields.append(("learners", learners.joined(separator: ","))) }
     }
+    fields.append(("elections", membersElect ? "members" : "sentinels"))
+    if let counts = relay?.counts { fields += [("follower_reads", "\(counts.reads)"), ("forwarded_commands", "\(counts.forwards)")] }
     fields.append(("held_replies", "\(holding.queue.count)"))
     fields.append(("unacknowledged_replies", "\(quorum.refusals.unacknowledgedReplies)"))
     if let refusal = quorum.refusals.text { fields.append(("refusal", Self.oneLine(refusal))) }

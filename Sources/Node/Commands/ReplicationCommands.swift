@@ -74,6 +74,9 @@ enum ReplicationCommands {
     call.reply.ok()
   }
 
+  static let notMember: CommandError = CommandError(
+    "NOPERM only this node's masteruser, or a user with +tern|member, may speak as a member")
+
   static func replconf(_ call: Call) throws(CommandError) {
     let node = call.node
     if call.session.gates.contains(.primaryLink) {
@@ -86,10 +89,12 @@ enum ReplicationCommands {
       return node.noteDigest(UInt64(call.text(3)), id: Int64(call.text(2)), from: call.session)
     }
     let id = Int(call.session.id)
+    let isOwnOption: Bool = node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
+    if isOwnOption, try node.takeRelayed(call) { return }
+    let isStatus: Bool = isOwnOption && call.is(1, "TERN-PEER")
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
-    if speaksAsMember, !call.engine.access.isMember(call.session) {
-      throw CommandError("NOPERM only this node's masteruser, or a user with +tern|member, may speak as a member")
-    }
+    if speaksAsMember || isStatus, !call.engine.access.isMember(call.session) { throw notMember }
+    if isStatus { return try node.takeStatus(call) }
     node.replicaSessions[id] = call.session
     if speaksAsMember { return try QuorumCommands.member(call) }
     node.perform(node.downstream.replconf(id, (1..<call.count).map { call.bytes($0) }, now: node.steadyTime))

@@ -30,11 +30,11 @@ extension NodeCore: LibraryCoder {
 
   /// A script on a snapshot has ended.
   ///
-  /// - Parameter epoch: the epoch that the node led when the script began. In a later epoch, another leader may have undone what the script
+  /// - Parameter epoch: `readEpoch` when the script began. In a later epoch, another leader may have undone what the script
   ///   has read.
   package func complete(_ read: LongRead, _ outcome: LongRead.Outcome, epoch: UInt64?, now: Int64) {
     setTime(now)
-    let isOutdated = leadingEpoch != epoch
+    let isOutdated = readEpoch != epoch
     engine.complete(
       read, isOutdated ? .reply(Array("-NOLEADER the epoch changed while the script was running; run it again\r\n".utf8)) : outcome)
     afterEvent()

@@ -12,7 +12,7 @@ extension Configuration {
     var files: AOFStore.Configuration = .init(
       directory: dataDirectory, directoryName: appenddirname, fileName: appendfilename, temporaryTag: tag, keepsHistory: aofDisableAutoGc)
     files.hasChecksums = ternAofChecksums
-    files.sealsOutside = ternDurability == .quorum && ternMembers.names.count > 1
+    files.sealsOutside = hasFellowMembers
     return files
   }
 

@@ -10,6 +10,8 @@ package import TernReplication
 package struct DataRepair {
   private let fileSystem: any FileSystem
   private let configuration: Configuration
+  /// The node's name in its quorum. With discovery, it is the id in its directory.
+  package let own: MemberName?
   /// nil for a node that cannot repair itself.
   private let member: MemberName?
   private let now: Int64
@@ -22,7 +24,10 @@ package struct DataRepair {
   package init(_ fileSystem: any FileSystem, _ configuration: Configuration, now: Int64, plants: QuorumPlants = []) {
     self.fileSystem = fileSystem
     self.configuration = configuration
-    member = configuration.quorumMachine.flatMap { $0.members.count > 1 ? $0.own : nil }
+    let stored: [UInt8]? =
+      configuration.discovers ? try? fileSystem.contents(of: configuration.quorumStatePath, byteCountMax: QuorumState.bytesMax) : nil
+    own = stored.flatMap(QuorumState.member(in:)) ?? configuration.quorumMachine?.own
+    member = configuration.hasFellowMembers ? own : nil
     self.now = now
     self.plants = plants
   }
@@ -168,7 +173,7 @@ package struct DataRepair {
 
   /// Returns nil for a member without a past. A damaged file is set aside: the member then follows nobody before it is fenced again.
   private mutating func readPromise() throws(AOFError) -> QuorumPromise? {
-    guard let own = configuration.quorumMachine?.own else { return nil }
+    guard let own else { return nil }
     let path: String = configuration.quorumStatePath
     let bytes: [UInt8]? = try AOFStore.fs("Fatal: cannot read this member's promises") { () throws(FileSystemError) in
       try fileSystem.contents(of: path, byteCountMax: QuorumState.bytesMax)

@@ -94,24 +94,11 @@ extension NodeCore {
       if !held.isWaiting { engine.touch(session) }
       return false
     }
-    let held: HeldOutput
-    if let present = session.held {
-      held = present
-    } else {
-      held = HeldOutput()
-      session.held = held
-      holding.sessions += 1
-    }
+    let held: HeldOutput = heldOutput(of: session)
     let part = held.add(session.reply.bytes, offset: offset, isPush: isPush)
     session.reply.removeAll()
     holding.queue.append(.output(session, part), offset: offset, since: clock)
-    if session.gates.contains(.closing) {
-      // QUIT after a write: the reply to the write is sent first.
-      session.gates.remove(.closing)
-      session.gates.insert(.blocked)
-      session.blocked = .host("close")
-      held.closesAfterwards = true
-    }
+    keepOpenWhileHeld(session)
     let limits = configuration.clientOutputBufferLimits
     let limit = session.subscriptions.isEmpty ? limits.normal : limits.pubsub
     if limit.hardBytes > 0, held.waitingBytes > limit.hardBytes {
@@ -123,6 +110,24 @@ extension NodeCore {
       cutOff(session)
     }
     return true
+  }
+
+  func heldOutput(of session: Session) -> HeldOutput {
+    if let held = session.held { return held }
+    let held: HeldOutput = HeldOutput()
+    session.held = held
+    holding.sessions += 1
+    return held
+  }
+
+  /// QUIT after a write: the reply to the write is sent first.
+  func keepOpenWhileHeld(_ session: Session) {
+    guard session.gates.contains(.closing) else { return }
+    session.gates.remove(.closing)
+    session.gates.insert(.blocked)
+    session.blocked = .host("close")
+    session.held?.closesAfterwards = true
+    engine.killed.removeAll { $0 === session }
   }
 
   /// The connection is closed, and its held output is dropped.
@@ -138,6 +143,7 @@ extension NodeCore {
     guard let quorum, !isMixed else { return }
     engine.completeOutput()
     guard !engine.touched.isEmpty || holding.sessions > 0 else { return }
+    holdReads()
     let clock = steadyTime
     let offset = engine.log.endOffset
     for session in engine.touched where !session.isAsynchronous {
@@ -145,6 +151,7 @@ extension NodeCore {
       _ = hold(session, if: listens && offset > quorum.following.knownCommit, offset: offset, isPush: true, clock)
     }
     releaseHeld(upTo: quorum.following.knownCommit)
+    releaseReads(upTo: quorum.following.knownCommit)
   }
 
   /// The log up to `offset` is durable.
@@ -152,6 +159,7 @@ extension NodeCore {
     holding.releasedOffset = offset
     if quorum != nil { noteCommittedCounts() }
     if program.feeds.isUsed { program.feeds.wakeAll() }
+    if leads { releaseReads(upTo: offset) }
     releaseHeld(upTo: offset)
   }
 
@@ -173,12 +181,7 @@ extension NodeCore {
     guard engine.sessions[session.id] === session, !session.isAsynchronous,
       session.gates.isDisjoint(with: [.primaryLink, .loader, .replica])
     else { return false }
-    let held = session.held ?? HeldOutput()
-    if session.held == nil {
-      session.held = held
-      holding.sessions += 1
-    }
-    held.filesAwaited += 1
+    heldOutput(of: session).filesAwaited += 1
     return true
   }
 
@@ -187,12 +190,14 @@ extension NodeCore {
     held.filesAwaited -= 1
     guard !held.awaitsFile else { return }
     // Drops entries that another release has already handled.
-    releaseHeld(upTo: holding.releasedOffset)
-    if held.release(upTo: holding.releasedOffset) { engine.touch(session) }
+    let offset: Int64 =
+      offersQuorum && !leads && relay?.held.isEmpty == false ? quorum?.following.knownCommit ?? -1 : holding.releasedOffset
+    releaseHeld(upTo: offset)
+    if held.release(upTo: offset) { engine.touch(session) }
     closeIfDrained(session, held)
   }
 
-  private func closeIfDrained(_ session: Session, _ held: HeldOutput) {
+  func closeIfDrained(_ session: Session, _ held: HeldOutput) {
     guard held.closesAfterwards, !held.isWaiting else { return }
     held.closesAfterwards = false
     session.gates.insert(.closing)

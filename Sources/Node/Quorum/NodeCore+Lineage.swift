@@ -25,6 +25,9 @@ struct Ancestry {
 
 /// Rule 12: a member never gives up what may be the only copy of a write.
 extension NodeCore {
+  /// The identity of the cluster that the data are from.
+  package var clusterID: String? { quorum?.ancestry.lineage?.cluster }
+
   /// The log was once on disk up to here. If the loaded data end before that, they are from another time or another member.
   package func noteSealed(_ position: QuorumPosition) { quorum?.loaded.sealed = position }
 

@@ -1,5 +1,6 @@
 internal import TernEngine
-import TernQuorum
+internal import TernMembership
+package import TernQuorum
 package import TernReplication
 
 /// `tern-durability quorum`: passes events to the `QuorumMachine` and carries out its actions. Times are `steadyTime`.
@@ -13,16 +14,24 @@ extension NodeCore {
   /// From the very beginning, this node serves nothing until it is elected or follows a leader.
   func beginQuorum() {
     guard quorum != nil else { return }
+    relay = Relay()
     enter(.idle)
     engine.onReservedMessage = { [unowned self] session, channel, message in noteReserved(session, channel, message) }
   }
 
   /// Call this when the data are loaded. `stored` comes from `QuorumState.decode`, or is nil without a file: the node has no past.
-  package func startQuorum(_ stored: QuorumPromise?, now: Int64) {
+  ///
+  /// - Parameter name: the member's id from that file, with discovery
+  package func startQuorum(_ stored: QuorumPromise?, as name: MemberName? = nil, now: Int64) {
     setTime(now)
     guard let quorum, quorum.machine == nil else { return }
     engine.effects.commit()
     var stored = stored
+    if let name { quorum.configuration.own = name }
+    // The former list counts until the log has the members.
+    if configuration.discovers, stored?.roster == nil, configuration.ternMembers.names.contains(quorum.configuration.own) {
+      stored?.roster = QuorumMembership(names: configuration.ternMembers.names, copies: 0)
+    }
     // A promise is stored before any data of its epoch, so this file is from another time.
     if stored?.epoch ?? .max < quorum.loaded.epoch { stored = nil }
     if let sealed = quorum.loaded.sealed, sealed > QuorumPosition(historyEpoch: quorum.loaded.epoch, offset: engine.log.endOffset) {
@@ -48,6 +57,7 @@ extension NodeCore {
         + "has promised epoch \(machine.promise.epoch); its data are of epoch \(machine.historyEpoch), offset \(machine.logEnd), \(trust). "
         + "It waits to be fenced into a new epoch.")
     if let warning = configuration.leaseWarning { log(.warning, warning) }
+    beginCoordination()
     obey { $0.started(now: steadyTime) }
     #if TERN_PLANTED_BUGS
       if quorum.plants.has(.resumesLeadership), let epoch = quorum.plantedEpoch { obey { $0.resumeLeadership(epoch) } }
@@ -62,6 +72,7 @@ extension NodeCore {
     setTime(now)
     guard let quorum, let stored = quorum.persisting else { return }
     quorum.persisting = nil
+    coordination?.nextStep = .min
     if let failure {
       quorum.refusals.latest = "the promise cannot be stored: \(failure)"
       obey { $0.persistFailed(failure) }
@@ -84,6 +95,9 @@ extension NodeCore {
   /// After this call the log no longer grows.
   package func resignFromQuorum() {
     obey { $0.resign("the node is ending") }
+    coordination?.hasResigned = true
+    coordination?.handedOver?("UNCERTAIN the node is ending; the handover may or may not succeed")
+    coordination?.handedOver = nil
     // Data that a new primary sends now would not be in the last save.
     if case .follower = role { becomeIdle() }
     afterEvent()
@@ -133,10 +147,10 @@ extension NodeCore {
       replicate(host, port, isElected: true, requestedBy: nil, now: now)
       nameSuccessor(.init(host: host, port: port))
     case .release(let offset): release(upTo: offset)
-    case .appendPing: appendBeat()
-    case .answer(let request, var answer):
-      answer.keys = Int64((0..<engine.databaseCount).reduce(0) { $0 + engine.database($1).count })
-      answer.cluster = answer.position.historyEpoch > 0 ? quorum.ancestry.lineage?.cluster : nil
+    case .appendPing: if coordination?.isDraining != true { appendBeat() }
+    case .answer(let request, let partial):
+      let answer: FenceAnswer = completed(partial)
+      if let epoch = quorum.requests.closeVote(request) { return tellCoordinator(epoch, answer) }
       if let completion = quorum.requests.closeRecovery(request) { return leadAlone(answer, completion) }
       self.answer(request) { $0.value(answer.reply) }
     case .accept(let request):
@@ -151,6 +165,9 @@ extension NodeCore {
       quorum.refusals.latest = text
       if let link = quorum.requests.closeHandshake(request) {
         perform(upstream.turnedAway(link: link, reason: text, now: steadyTime), Self.noBytes)
+      } else if let epoch = quorum.requests.closeVote(request) {
+        log(.notice, "Refused: \(text)")
+        tellCoordinator(epoch, nil)
       } else if let completion = quorum.requests.closeRecovery(request) {
         completion(text)
       } else {
@@ -158,6 +175,19 @@ extension NodeCore {
         answer(request) { $0.error(text) }
       }
     }
+  }
+
+  /// Adds what the machine does not know.
+  func completed(_ answer: FenceAnswer) -> FenceAnswer {
+    var answer: FenceAnswer = answer
+    answer.keys = Int64((0..<engine.databaseCount).reduce(0) { $0 + engine.database($1).count })
+    answer.cluster = answer.position.historyEpoch > 0 ? quorum?.ancestry.lineage?.cluster : nil
+    return answer
+  }
+
+  private func tellCoordinator(_ epoch: UInt64, _ answer: FenceAnswer?) {
+    coordination?.coordinator.fenceEnded(epoch: epoch, answer)
+    coordination?.nextStep = .min
   }
 
   func answer(_ request: QuorumRequest, _ body: (ReplyBuffer) -> Void) {
@@ -219,6 +249,8 @@ extension NodeCore {
   func quorumDataReplaced(_ historyEpoch: UInt64, _ membership: QuorumMembership?) {
     guard let quorum else { return }
     quorum.awaitsDisk = true
+    quorum.following.knownCommit = -1
+    failReads()
     quorum.markers = EpochMarkers()
     let epoch = isMixed ? 0 : historyEpoch
     obey {
@@ -247,6 +279,7 @@ extension NodeCore {
     } else {
       // Only leaders hold replies, and those of an earlier leadership have failed.
       holding.releasedOffset = .max
+      if isMixed { failReads() }
       acknowledgeSynced()
     }
   }

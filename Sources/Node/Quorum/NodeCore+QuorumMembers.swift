@@ -11,7 +11,9 @@ extension NodeCore {
     var words = ["REPLCONF", "tern-member", quorum.configuration.own, "promise", "\(machine.promise.epoch)"]
     // A configured list may differ between members, so the leader must compare it with its own.
     let membership = machine.membership
-    if membership.version == .configured { words += ["list", "\(membership.copies)", membership.names.joined(separator: ",")] }
+    if membership.version == .configured, !membership.names.isEmpty {
+      words += ["list", "\(membership.copies)", membership.names.joined(separator: ",")]
+    }
     sendToPrimary(link, words)
   }
 
@@ -94,13 +96,17 @@ extension NodeCore {
   // MARK: commands, after their batch
 
   func obeyQuorumRequests() {
-    guard let quorum, !quorum.requests.commands.isEmpty, !quorum.requests.isExecuting else { return }
+    guard let quorum, !quorum.requests.isExecuting, relay?.isSettling != true else { return }
     quorum.requests.isExecuting = true
-    while !quorum.requests.commands.isEmpty {
-      let (id, command, isAnswered) = quorum.requests.commands.removeFirst()
-      guard let session = engine.sessions[id] else { continue }
-      obey(command, session, isAnswered)
-    }
+    repeat {
+      while !quorum.requests.commands.isEmpty {
+        let (id, command, isAnswered) = quorum.requests.commands.removeFirst()
+        guard let session = engine.sessions[id] else { continue }
+        obey(command, session, isAnswered)
+      }
+      coordinate()
+      settleRelay()
+    } while !quorum.requests.commands.isEmpty
     quorum.requests.isExecuting = false
   }
 
@@ -131,6 +137,7 @@ extension NodeCore {
       if let mixedCompany {
         return engine.unblock(session) { $0.error("ERR no epoch is led here. Mixed company: \(mixedCompany)") }
       }
+      quorum.machine?.forgetLearners(besides: Set(quorum.leadership.members.values))
       var hello = QuorumMachine.Hello.refused("NOLEADER this member does not lead an epoch")
       obey {
         let (answer, actions) = $0.memberArrived(name, promise: promise, list: list)
@@ -146,7 +153,8 @@ extension NodeCore {
         quorum.refusals.latest = "\(name): \(text)"
         engine.unblock(session) { $0.error(text) }
       }
-    case .changeMembers(let change): changeMembers(change, session)
+    case .order(let order): obey(order, answering(session))
+    case .status: answerStatus(session)
     case .recover: recover(now: now, answering(session))
     case .discard: answering(session)(discardOwnData() ? nil : "ERR this member has no alarm, and nothing to discard")
     case .replicaOf(let host, let port):
@@ -159,15 +167,8 @@ extension NodeCore {
     }
   }
 
-  /// The entry counts from when it is in the log; the answer waits until it is committed.
-  private func changeMembers(_ change: QuorumMembership.Change, _ session: Session) {
-    guard let quorum, let machine = quorum.machine else { return engine.unblock(session) { $0.error("LOADING this node is starting") } }
-    switch machine.membership(after: change, now: steadyTime) {
-    case .failure(let refusal): engine.unblock(session) { $0.error(refusal.text) }
-    case .success(let membership): append(membership, answering(session))
-    }
-  }
-
+  /// The entry counts from when it is in the log.
+  ///
   /// - Parameter completion: takes an error, or nil when the entry is committed
   func append(_ membership: QuorumMembership, _ completion: @escaping (String?) -> Void) {
     engine.effects.commit()

@@ -11,7 +11,7 @@ extension NodeCore {
   package func recoveryReport() throws(CommandError) -> [String] {
     guard let quorum, let machine = quorum.machine else { throw QuorumCommands.asynchronous }
     guard quorum.isReady, !shutdown.isUnderWay else { throw CommandError("LOADING this member is starting or stopping") }
-    guard machine.isMember else { throw CommandError("ERR this node is not a member") }
+    guard machine.isMember || configuration.discovers else { throw CommandError("ERR this node is not a member") }
     guard !machine.holdsLease(now: steadyTime), !upstream.isConnected else {
       throw CommandError("ERR this member leads a quorum or follows a leader, so there is nothing to recover from here")
     }
@@ -46,6 +46,8 @@ extension NodeCore {
   /// The fence of a recovery is on disk.
   func leadAlone(_ answer: FenceAnswer, _ completion: @escaping (String?) -> Void) {
     guard let quorum, let epoch = quorum.machine?.promise.epoch else { return }
+    // A stand-by may be all that is left.
+    if quorum.machine?.isMember == false { quorum.machine?.joinForRecovery() }
     obey { $0.promote(epoch, answer.position, boots: answer.boots, request: 0) }
     guard leads else { return completion("ERR this member could not be promoted; try again") }
     log(.warning, "TERN RECOVER: this member continues the cluster alone. Writes that only the others had are lost.")

@@ -10,7 +10,9 @@ struct QuorumRequests {
     case promote(UInt64, QuorumPosition, boots: UInt64)
     case follow(UInt64, host: String, port: Int)
     case memberArrived(MemberName, promise: UInt64, list: QuorumMembership?)
-    case changeMembers(QuorumMembership.Change)
+    case order(ClusterOrder)
+    /// Of another coordinator, which gets this one's in return.
+    case status
     case replicaOf(host: String, port: Int)
     case replicaOfNobody
     case recover
@@ -21,6 +23,7 @@ struct QuorumRequests {
     case session(Int64)
     case handshake(link: Int)
     case recovery((String?) -> Void)
+    case coordinator(epoch: UInt64)
   }
 
   /// Commands that arrived in the middle of a batch. They run after it, when its replies are held. Otherwise a leader that steps down might
@@ -48,6 +51,13 @@ struct QuorumRequests {
     guard case .recovery(let completion)? = askers[request] else { return nil }
     askers[request] = nil
     return completion
+  }
+
+  /// Like `closeHandshake`. Returns the epoch.
+  mutating func closeVote(_ request: QuorumRequest) -> UInt64? {
+    guard case .coordinator(let epoch)? = askers[request] else { return nil }
+    askers[request] = nil
+    return epoch
   }
 
   mutating func closeSession(_ request: QuorumRequest) -> Int64? {

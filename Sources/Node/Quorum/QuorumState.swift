@@ -5,7 +5,7 @@ package import TernReplication
 
 /// The file with a member's promise, `tern-quorum.state` in `dir`. Each change replaces it. The last line is a CRC64 of the others, as a
 /// changed digit could lower a promise without being noticed. Version 3 adds the line `owed`, and is only written with it: earlier releases
-/// must not start on files that have lost data, and can on all others.
+/// must not start on files that have lost data, and can on all others. The line `roster` is only written with discovery.
 package enum QuorumState {
   package static let fileName = "tern-quorum.state"
   package static let bytesMax = 64 << 10
@@ -18,6 +18,7 @@ package enum QuorumState {
     var lines = [versions[promise.owed == nil ? 0 : 1], "member \(member)", "promise \(promise.epoch)", "boots \(promise.boots)"]
     lines.append("disk \(promise.acknowledgesDisk ? 1 : 0)")
     if promise.isLearner { lines.append("learner 1") }
+    if let roster = promise.roster { lines.append("roster \(roster.text)") }
     if let owed = promise.owed { lines.append("owed \(owed.historyEpoch) \(owed.offset)") }
     if let clean = promise.cleanEnd { lines.append("clean \(clean.replid) \(clean.offset)" + (clean.formerID.map { " \($0)" } ?? "")) }
     let bytes = Array((lines.joined(separator: "\n") + "\n").utf8)
@@ -36,6 +37,12 @@ package enum QuorumState {
   private static let endByteCount = end(of: []).count
 
   static func isIntact(_ bytes: [UInt8]) -> Bool { bytes.suffix(endByteCount) == end(of: Array(bytes.dropLast(endByteCount)))[...] }
+
+  /// The member that an intact file belongs to.
+  package static func member(in bytes: [UInt8]) -> MemberName? {
+    guard isIntact(bytes), let line = bytes.split(separator: 10).first(where: { $0.starts(with: "member ".utf8) }) else { return nil }
+    return String(decoding: line.dropFirst(7), as: UTF8.self)
+  }
 
   package static func decode(_ bytes: [UInt8], member: MemberName) throws(Malformed) -> QuorumPromise {
     let head = String(decoding: bytes.prefix { $0 != 10 }, as: UTF8.self)
@@ -61,6 +68,11 @@ package enum QuorumState {
       case ("boots", 2): promise.boots = try number(words[1], malformed())
       case ("disk", 2): promise.acknowledgesDisk = words[1] == "1"
       case ("learner", 2): promise.isLearner = words[1] == "1"
+      case ("roster", 4):
+        guard let version = QuorumMembership.Version(words[1]), let copies = Int(words[2]),
+          let roster = QuorumMembership(version: version, copies: copies, list: words[3])
+        else { throw malformed() }
+        promise.roster = roster
       case ("owed", 3):
         promise.owed = .init(historyEpoch: try number(words[1], malformed()), offset: Int64(try number(words[2], malformed())))
       case ("clean", 3...4):

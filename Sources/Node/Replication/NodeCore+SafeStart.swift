@@ -13,14 +13,14 @@ internal import TernReplication
 ///     ----------+----------+------------+--------------------------------+---------------------------------------------------
 ///     none      | yes      |            | get EMPTYSTART                 | the sentinels have promoted the replica, and made this one its
 ///               |          |            |                                | replica
-///     none      | no       | yes        | get EMPTYSTART                 | an operator decides, or the replica stops asking
+///     none      | no       | yes        | get EMPTYSTART                 | an operator decides. From a replica of Tern, the data
+///               |          |            |                                | are taken back instead (NodeCore+Reclaim.swift)
 ///     none      | no       | no         | are served                     | no sentinel has come within 5 seconds of the start
 ///     some      | yes      |            | are served, sentinels' PING is | the sentinels have promoted the replica
 ///               |          |            | refused                        |
 ///     some      | no       | yes        | are served                     | an operator decides, or the replica stops asking
 ///     some      | no       | no         | are served                     | no sentinel has come within 5 seconds of the start
 /// A replica without keys waits for at most those 5 seconds, and no client is refused because of it.
-/// A replica without keys waits for those 5 seconds at most, and no client is refused anything because of it.
 struct SafeStart {
   /// When this node started without data, in ms since 1970; nil if it had some.
   var emptySince: Int64?
@@ -36,6 +36,9 @@ struct SafeStart {
   var waitingReason: String?
   /// The error for clients; nil while they are served.
   var reason: String?
+  /// The replica that is giving the data back, and since when.
+  var reclaim: (source: ServerAddress, since: Int64)?
+  var hasReclaimFailed: Bool = false
 
   struct Waiter {
     /// Milliseconds since 1970.
@@ -44,6 +47,9 @@ struct SafeStart {
     var hasData: Bool
     /// The address in the form of `Session.addressWithoutPort`.
     var host: String
+    var offset: Int64
+    /// Where it listens; nil unless it can give its data back.
+    var address: ServerAddress?
   }
 
   /// The time within which a disconnected replica returns.
@@ -95,17 +101,18 @@ extension NodeCore {
     let hasOnlyKeepalives: Bool = (offset - 1).isMultiple(of: DownstreamMachine.keepaliveBytes) && !isWatchedBySentinel
     let hasData = !downstream.saysItIsEmpty(Int(session.id)) && !hasOnlyKeepalives
     guard keepsWaiting(hasData: hasData, isKnown: safeStart.waiting[name] != nil, since: since) else { return nil }
-    safeStart.waiting[name] = .init(askedAt: now, hasData: hasData, host: session.addressWithoutPort)
+    safeStart.waiting[name] = .init(
+      askedAt: now, hasData: hasData, host: session.addressWithoutPort, offset: offset,
+      address: downstream.isTern(Int(session.id)) ? ServerAddress(name) : nil)
     let reason =
       safeStart.waitingReason
       ?? "this primary started empty, and the replica at \(session.peerHost) has data of the history \(printable(request[0])) up to "
       + "offset \(offset - 1): fail over to it, or let it be emptied by CONFIG SET tern-safe-start no"
     if safeStart.waitingReason == nil {
       safeStart.waitingReason = reason
-      engine.settings.emptyStartText = "EMPTYSTART \(reason)"
       log(.warning, "Replica \(name) is kept waiting: \(reason)")
     }
-    reviewSafeStart()
+    reviewSafeStart(mayReclaim: false)
     // With this error, Redis's replicas keep their data and ask again.
     return CommandError("NOMASTERLINK \(reason)")
   }
@@ -121,9 +128,12 @@ extension NodeCore {
   }
 
   /// Applies the table above. Sentinels and replicas may have come or gone.
-  func reviewSafeStart() {
+  ///
+  /// - Parameter mayReclaim: false in the middle of a command
+  func reviewSafeStart(mayReclaim: Bool = true) {
     // The next handshake reports this.
     if isReplica, !upstream.isConnected { upstream.holdsNothing = holdsNothing }
+    guard safeStart.reclaim == nil else { return advanceReclaim() }
     guard let waitingReason = safeStart.waitingReason else { return }
     let isOn = configuration.ternSafeStart && !isReplica
     let isWatched = isWatchedBySentinel
@@ -133,6 +143,9 @@ extension NodeCore {
     let awaitsDemotion =
       isOn && isWatched && safeStart.waiting.values.contains { $0.hasData && now - $0.askedAt <= SafeStart.demotionMilliseconds }
     let isClosed = (hasData || awaitsDemotion) && holdsNothing && (isWatched || safeStart.hasLostFiles)
+    let source: ServerAddress? = isClosed ? reclaimSource(among: waiting, isWatched: isWatched) : nil
+    let text: String = source == nil ? "EMPTYSTART \(waitingReason)" : Self.reclaimText
+    if engine.settings.emptyStartText != text { engine.settings.emptyStartText = text }
     if isClosed { answerPings(of: waiting, silence: silence) }
     if isClosed != (safeStart.reason != nil) {
       log(.warning, isClosed ? "Clients are not served: \(waitingReason)" : "Clients are served again.")
@@ -143,6 +156,7 @@ extension NodeCore {
     if waiting.isEmpty, !isClosed { safeStart.waitingReason = nil }
     // Otherwise INFO gets the reason from the gate.
     downstream.refusal = isClosed ? nil : safeStart.waitingReason
+    if let source, mayReclaim, now - (safeStart.emptySince ?? now) >= SafeStart.sentinelMilliseconds { beginReclaim(from: source) }
   }
 
   /// Sentinels consider a node down if it refuses PING. But a replica of Redis also begins with a PING, and disconnects if it is refused.

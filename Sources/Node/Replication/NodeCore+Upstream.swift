@@ -64,6 +64,8 @@ extension NodeCore {
   private func afterLinkEvent() {
     updateSource()
     updateGates()
+    advanceReclaim()
+    if !upstream.isConnected { coordination?.nextStep = .min }
     advanceFailover()
     advanceShutdown()
     afterEvent()

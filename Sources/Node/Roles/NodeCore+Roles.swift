@@ -73,11 +73,12 @@ extension NodeCore {
     disconnectBlocked()
     // This must come last. Writes that waited for the end of a pause are now refused. Before, they would have been logged after the resume
     // point. During a FAILOVER, they wait for its result.
-    if wasPrimary, failover == nil { engine.endPauses(besides: [.shutdown]) }
+    if wasPrimary, failover == nil { engine.endPauses(besides: [.shutdown, .election]) }
     afterEvent()
   }
 
   private func disconnectBlocked() {
+    returnBlockedProxies()
     engine.disconnectBlocked(
       CommandError("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"))
     waits.clients = []
@@ -162,7 +163,7 @@ extension NodeCore {
       disconnectBlocked()
     }
     updateHolding()
-    if wasPrimary { engine.endPauses(besides: [.shutdown]) }
+    if wasPrimary { engine.endPauses(besides: [.shutdown, .election]) }
   }
 
   // MARK: mixed clusters

@@ -1,17 +1,24 @@
 internal import TernEngine
+internal import TernMembership
 internal import TernReplication
 
-/// Before a primary shuts down, it asks the sentinels for a successor. Otherwise they would first have to detect that it is gone.
+/// Before a primary shuts down, it asks for a successor. Otherwise the others would first have to detect that it is gone. Where the members
+/// elect, a voter also waits until a stand-by has its seat.
 extension NodeCore {
   /// How long sentinels have to answer with a FAILOVER or a fence. Those of Redis never do.
   static let resignationPatience: Int64 = 1000
 
   /// Returns false if there are no sentinels to ask, or no replicas that could take over.
   func beginResignation(save: Bool?, force: Bool) -> Bool {
-    guard !isReplica, failover == nil, loading == nil, configuration.shutdownTimeout > 0, downstream.replicas.contains(where: \.isOnline),
-      askForSuccessor() > 0
-    else { return false }
-    log(.notice, "Asking the sentinels for a successor before shutting down.")
+    guard failover == nil, loading == nil, configuration.shutdownTimeout > 0 else { return false }
+    if membersElect {
+      guard coordination?.coordinator.awaitsRelief == true else { return false }
+      log(.notice, "Handing over to other members before shutting down.")
+      coordination?.nextStep = .min
+    } else {
+      guard !isReplica, downstream.replicas.contains(where: \.isOnline), askForSuccessor() > 0 else { return false }
+      log(.notice, "Asking the sentinels for a successor before shutting down.")
+    }
     shutdown.saves = save
     shutdown.isForced = force
     shutdown.phase = .resigning(

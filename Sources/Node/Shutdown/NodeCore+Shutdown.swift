@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernMembership
 internal import TernReplication
 
 extension NodeCore {
@@ -80,6 +81,11 @@ extension NodeCore {
   func advanceShutdown() {
     switch shutdown.phase {
     case .none, .saving, .over: return
+    case .resigning(_, let latest) where membersElect:
+      guard coordination?.coordinator.awaitsRelief != true || now >= latest else { return }
+      log(.notice, leads ? "No other member has taken over." : "This member's role is handed over.")
+      coordination?.nextStep = .min
+      return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
     case .resigning(let until, _):
       guard failover == nil else { return }
       // Repeated, as a sentinel may just have subscribed.
@@ -125,6 +131,7 @@ extension NodeCore {
   private func giveUpShutdown() {
     let sessions = shutdown.sessions
     shutdown = Shutdown()
+    coordination?.hasResigned = false
     engine.endPause(.shutdown)
     for session in sessions {
       engine.unblock(session) { $0.error("ERR Errors trying to SHUTDOWN. Check logs.") }

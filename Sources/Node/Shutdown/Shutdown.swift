@@ -7,7 +7,7 @@ internal import TernEngine
 struct Shutdown {
   enum Phase: Hashable {
     case none
-    /// Asks the sentinels for a successor. After a failed attempt, this may take until `latest`.
+    /// Asks for a successor. After a failed attempt, this may take until `latest`.
     case resigning(until: Int64, latest: Int64)
     case waitingForReplicas(until: Int64)
     /// Another save is under way, and the last one comes after it.

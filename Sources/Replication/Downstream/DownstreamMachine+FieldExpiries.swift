@@ -12,6 +12,8 @@ extension DownstreamMachine {
   static let redis8Capability = "rdb-channel-repl"
   /// The capability of a Tern replica without keys.
   static let emptyCapability = "tern-empty"
+  /// Sent by a primary that takes its data back from a replica.
+  static let reclaimCapability: String = "tern-reclaim"
 
   /// How long a replica is considered old. Afterwards it may have been upgraded.
   static let oldReplicaMilliseconds: Int64 = 3_600_000

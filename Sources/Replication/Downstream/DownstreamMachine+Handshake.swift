@@ -29,6 +29,7 @@ extension DownstreamMachine {
         case "lz4": candidate.understandsLZ4 = true
         case Self.fieldExpiryCapability, Self.redis8Capability: candidate.fieldExpiries = .redis
         case Self.emptyCapability: candidate.holdsNothing = true
+        case Self.reclaimCapability: candidate.reclaims = true
         default: break
         }
       case "ack", "fack", "getack":
@@ -126,7 +127,7 @@ extension DownstreamMachine {
       }
       return actions + [.promote(requestedBy: id)]
     }
-    if source == .disconnected {
+    if source == .disconnected, !candidate.reclaims {
       return actions + [.send(id, Array("-NOMASTERLINK Can't SYNC while not connected with my master\r\n".utf8))]
     }
     if hasPendingOutput { return actions + [.send(id, Self.error("SYNC and PSYNC are invalid with pending output"))] }

@@ -74,6 +74,7 @@ package struct DownstreamMachine {
     var fieldExpiries: FieldExpiryForm?
     /// The replica has no keys, whatever its offset is.
     var holdsNothing = false
+    var reclaims: Bool = false
     var rdbOnly = false
     var filter = SnapshotFilter.everything
     var version: String?
@@ -175,6 +176,8 @@ package struct DownstreamMachine {
 
   /// The name that a connection from `address` would have as a replica.
   package func candidateName(_ id: Int, address: String) -> String { (candidates[id] ?? Candidate()).name(at: address) }
+  /// Whether the connection is from Tern, which alone sends both a version and Redis's form of expiry times.
+  package func isTern(_ id: Int) -> Bool { candidates[id].map { $0.version != nil && $0.fieldExpiries == .redis } ?? false }
   package func saysItIsEmpty(_ id: Int) -> Bool { candidates[id]?.holdsNothing ?? false }
 
   /// The lowest position that any replica or the backlog needs. The log may be trimmed before it.

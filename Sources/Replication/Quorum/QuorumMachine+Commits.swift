@@ -12,6 +12,11 @@ extension QuorumMachine {
     return acknowledgedEnd
   }
 
+  /// Follower: whatever it acknowledges is committed by that alone.
+  package var isSecondCopy: Bool {
+    membership.copies == 2 && role == .following(epoch: historyEpoch) && !configuration.acknowledgesDisk && isTrusted && isMember
+  }
+
   /// The part of the log that this member may acknowledge.
   private var acknowledgedEnd: Int64 {
     configuration.acknowledgesDisk && !plants.has(.acknowledgesUnsynced) ? syncedEnd : logEnd
@@ -22,7 +27,7 @@ extension QuorumMachine {
     guard isLeading, member != configuration.own, offset <= logEnd, leadership.progress[member] != nil || membership.names.contains(member)
     else { return [] }
     var state = leadership.progress[member] ?? Progress()
-    state.acknowledged = max(state.acknowledged, offset)
+    (state.acknowledged, state.heardAt) = (max(state.acknowledged, offset), now)
     if let proof = leadership.timeline.last(where: { $0.offset <= offset }) { state.confirmedAt = max(state.confirmedAt, proof.at) }
     if plants.has(.countsLeaseFromAnswer) { state.confirmedAt = now + configuration.leaseMilliseconds / 5 }
     leadership.progress[member] = state
@@ -65,6 +70,12 @@ extension QuorumMachine {
     guard needed > 0 else { return .max }
     guard times.count >= needed, times[needed - 1] != .min else { return .min }
     return times[needed - 1] + Self.lessMargin(configuration.leaseMilliseconds)
+  }
+
+  /// Leader: for how long it has not heard from a quorum.
+  package func silence(now: Int64) -> Int64 {
+    let times: [Int64] = membership.names.map { $0 == configuration.own ? now : leadership.progress[$0]?.heardAt ?? .min / 2 }
+    return min(now - (times.sorted(by: >).dropFirst(membership.copies - 1).first ?? .min / 2), 1 << 40)
   }
 
   /// Whether reads can be answered without asking a quorum.

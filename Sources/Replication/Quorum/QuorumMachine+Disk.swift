@@ -17,6 +17,9 @@ extension QuorumMachine {
     return [.persist(toStore)]
   }
 
+  /// The highest epoch on the disk.
+  package var storedEpoch: UInt64 { disk.storedEpoch }
+
   private var toStore: QuorumPromise {
     var stored = promise
     stored.epoch = max(promise.epoch, disk.preparedEpoch)

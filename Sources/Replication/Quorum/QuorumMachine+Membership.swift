@@ -29,15 +29,14 @@ extension QuorumMachine {
       guard !names.contains(name) else { return .failure(.init("ERR \(name) is a member already")) }
       guard names.count < MemberNames.countMax else { return .failure(.init("ERR more than \(MemberNames.countMax) members")) }
       guard followsClosely(name, from: markerEnd, now: now) else {
-        return .failure(
-          .init(
-            "ERR \(name) does not follow this leader closely: start it, and send it TERN FENCE \(epoch) and TERN FOLLOW \(epoch) HOST PORT (of this leader)"
-          ))
+        let advice: String =
+          "If sentinels hold the elections, send it TERN FENCE \(epoch) and TERN FOLLOW \(epoch) HOST PORT (of this leader)"
+        return .failure(.init("ERR \(name) does not follow this leader closely: start it, and wait until it has the data. \(advice)"))
       }
       names.append(name)
     case .remove(let name):
       guard names.contains(name) else { return .failure(.init("ERR \(name) is not a member")) }
-      guard name != configuration.own else { return .failure(.init("ERR the leader cannot be removed: SENTINEL FAILOVER first")) }
+      guard name != configuration.own else { return .failure(.init("ERR the leader cannot be removed: hand over first")) }
       names.removeAll { $0 == name }
     }
     // Keeps the difference between the copies and a majority.
@@ -63,6 +62,7 @@ extension QuorumMachine {
   package mutating func membershipAppended(_ new: QuorumMembership, end: Int64, now: Int64) -> [QuorumAction] {
     guard isLeading else { return [] }
     membership = new
+    noteCounted()
     leadership.changeEnd = end
     return logAdvanced(to: end, now: now)
   }
@@ -79,9 +79,38 @@ extension QuorumMachine {
 
   /// After a change that includes this node, its answers count in elections.
   mutating func noteCounted() {
+    if promise.roster != membership, configuration.members.isEmpty, !configuration.keepsData, membership.version > .configured {
+      (promise.roster, disk.unpersisted) = (membership, true)
+    }
     guard promise.isLearner, isMember, membership.version > .configured else { return }
     promise.isLearner = false
     disk.unpersisted = true
+  }
+
+  /// Sets the members of a node whose data have none. They reach the disk with the next promise.
+  package mutating func adopt(roster: QuorumMembership) {
+    (membership, promise.roster, disk.unpersisted) = (roster, roster, true)
+    noteCounted()
+  }
+
+  /// `TERN RECOVER` on a node that is not a member. The entry that makes it the only one comes next.
+  package mutating func joinForRecovery() {
+    membership = QuorumMembership(version: membership.version, names: [configuration.own], copies: 1)
+  }
+
+  /// Leader: its marker and its latest change of the members are committed.
+  package var mayChangeMembers: Bool { committed.map { $0 >= leadership.changeEnd ?? 0 } ?? false }
+
+  /// Leader: the nodes that have acknowledged lately, and those that have acknowledged the whole log.
+  package func followers(now: Int64) -> (close: Set<MemberName>, level: Set<MemberName>) {
+    guard case .leading(_, let markerEnd?) = role else { return ([], []) }
+    let close: [MemberName] = leadership.progress.keys.filter { followsClosely($0, from: markerEnd, now: now) }
+    return (Set(close), Set(close.filter { leadership.progress[$0]?.acknowledged == logEnd }))
+  }
+
+  /// Leader: forgets learners that have gone. There is a limit to their number.
+  package mutating func forgetLearners(besides connected: Set<MemberName>) {
+    leadership.progress = leadership.progress.filter { connected.contains($0.key) || membership.names.contains($0.key) }
   }
 
   /// Nodes that follow without being members.

@@ -84,6 +84,8 @@ package struct QuorumMachine {
   struct Progress {
     var acknowledged: Int64 = 0
     var confirmedAt: Int64 = .min
+    /// When it has last acknowledged anything. A slow disk does not delay this.
+    var heardAt: Int64 = .min / 2
   }
 
   /// Actions that wait until the promise is on disk.
@@ -105,7 +107,7 @@ package struct QuorumMachine {
     membership: QuorumMembership? = nil, plants: QuorumPlants = []
   ) {
     self.configuration = configuration
-    self.membership = membership ?? QuorumMembership(configuration)
+    self.membership = membership ?? stored?.roster ?? QuorumMembership(configuration)
     self.plants = plants
     promise = stored ?? QuorumPromise()
     historyEpoch = position.historyEpoch
@@ -327,7 +329,7 @@ package struct QuorumMachine {
 
   /// A full sync has replaced a follower's data. They are not on disk yet.
   package mutating func dataReplaced(_ position: QuorumPosition, membership replaced: QuorumMembership? = nil) {
-    membership = replaced ?? QuorumMembership(configuration)
+    membership = replaced ?? promise.roster ?? QuorumMembership(configuration)
     noteCounted()
     historyEpoch = position.historyEpoch
     logEnd = position.offset
@@ -426,10 +428,20 @@ package struct QuorumMachine {
 
   private mutating func reply(toFence request: QuorumRequest, _ epoch: UInt64) -> [QuorumAction] {
     guard epoch == promise.epoch else { return refuse(request, "STALEEPOCH fence \(epoch): promise is \(promise.epoch)") }
-    var answer = FenceAnswer(
-      position: position, isTrusted: isTrusted, boots: promise.boots, membership: membership, lastLed: lastLed)
+    return [.answer(request, report)]
+  }
+
+  /// The answer to a fence, as of now.
+  package var report: FenceAnswer {
+    var answer = FenceAnswer(position: position, isTrusted: isTrusted, boots: promise.boots, membership: membership, lastLed: lastLed)
     answer.owed = promise.owed
-    return [.answer(request, answer)]
+    return answer
+  }
+
+  /// The directory is a copy of another member's. This node goes on as a learner with its data.
+  package mutating func rename(_ name: MemberName) -> [QuorumAction] {
+    (configuration.own, promise.isLearner, trust) = (name, true, .untrusted(until: nil))
+    return standDown("it has a new id") + persist(.nothing)
   }
 
   func refuse(_ request: QuorumRequest, _ text: String) -> [QuorumAction] { [.refuse(request, text)] }

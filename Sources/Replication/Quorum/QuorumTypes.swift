@@ -3,7 +3,7 @@ package import TernWire
 
 /// The settings of redis.conf for quorum durability.
 package struct QuorumConfiguration: Hashable, Sendable {
-  /// `tern-members`: the data nodes, including this one. They count until the log holds a change of them.
+  /// `tern-members`: the data nodes, including this one. They count until the log holds a change of them. Empty with discovery.
   package var members: [MemberName]
   /// `tern-member`: this node's own name.
   package var own: MemberName
@@ -52,6 +52,8 @@ package struct QuorumPromise: Hashable, Sendable {
   package var isLearner = false
   /// How far this member's files may have gone before they were lost or cut; nil once they have caught up (rule 12).
   package var owed: QuorumPosition?
+  /// With discovery: the members that count while the data have none, such as the founders (rule 13).
+  package var roster: QuorumMembership?
 
   /// Records that the files may have had data up to `position`.
   package mutating func owe(_ position: QuorumPosition) {
@@ -160,4 +162,10 @@ package struct QuorumPlants: OptionSet, Hashable, Sendable {
   package static let followsUnfenced = Self(rawValue: 1 << 23)
   /// A member that has cut its damaged log is as trusted as before.
   package static let trustsRepaired = Self(rawValue: 1 << 26)
+  /// A follower reads without waiting for its leader's position.
+  package static let readsBehindLeader: Self = Self(rawValue: 1 << 27)
+  /// A follower's replies do not wait until what they have seen is committed.
+  package static let showsUncommitted: Self = Self(rawValue: 1 << 28)
+  /// A forwarded write without a reply is sent again.
+  package static let repeatsForwarded: Self = Self(rawValue: 1 << 29)
 }

@@ -53,9 +53,10 @@ extension UpstreamMachine {
     let text = printable(line)
     let isError = line.first == UInt8(ascii: "-")
     if step == .pong {
-      // A primary may ask for a password. After any other error it is not ready, or not a Redis.
-      guard line.first == UInt8(ascii: "+") || ["-NOAUTH", "-NOPERM", "-ERR operation not permitted"].contains(where: text.hasPrefix)
-      else {
+      // A primary may ask for a password. One that has started empty must learn which replica has the most data. After any other error it is
+      // not ready, or not a Redis.
+      let harmless: [String] = ["-NOAUTH", "-NOPERM", "-ERR operation not permitted", "-LOADING this primary has started empty"]
+      guard line.first == UInt8(ascii: "+") || harmless.contains(where: text.hasPrefix) else {
         actions += refused("Error reply to PING from master: '\(Self.reason(line))'", now: now)
         return
       }
@@ -112,7 +113,7 @@ extension UpstreamMachine {
     handshake.expected.append(.version)
     let capabilities =
       ["eof", "psync2", DownstreamMachine.fieldExpiryCapability] + (configuration.understandsLZ4 ? ["lz4"] : [])
-      + (holdsNothing ? [DownstreamMachine.emptyCapability] : [])
+      + (holdsNothing ? [DownstreamMachine.emptyCapability] : []) + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
     bytes += Self.command(["REPLCONF"] + capabilities.flatMap { ["capa", $0] })
     handshake.expected.append(.capabilities)
     state = .handshake(handshake)

@@ -69,6 +69,18 @@ extension UpstreamMachine {
     return actions
   }
 
+  /// Gives up the present connection, or the pause before the next one, and connects at once.
+  package mutating func relink(now: Int64) -> [UpstreamAction] {
+    guard primary != nil, !isLoading else { return [] }
+    failures = 0
+    return tearDown(now: now) + connect("Reconnecting to MASTER", now: now)
+  }
+
+  /// The primary has been asked for its data, or waits for this node's disk.
+  package var awaitsData: Bool {
+    if case .handshake(let handshake) = state { handshake.expected == [.psync] || handshake.expected == [.admission] } else { isSyncing }
+  }
+
   /// The data are of no history that could be continued.
   package mutating func forgetResumePoint() { resume = nil }
 

@@ -31,6 +31,8 @@ package struct UpstreamMachine {
   var refusal: String?
   /// This node has no keys, whatever its offset is. A primary that has lost its data need not protect it.
   package var holdsNothing = false
+  /// This node is a primary that takes its data back from a replica.
+  package var reclaims: Bool = false
   /// FAILOVER: how far this node is with asking the primary-to-be to take over; see `prepareHandover`.
   package var handover = Handover.none
   var random: any RandomNumberGenerator & Sendable
@@ -161,6 +163,7 @@ extension UpstreamMachine {
   package var isReplica: Bool { primary != nil }
   /// `master_link_status:up`.
   package var isConnected: Bool { if case .connected = state { true } else { false } }
+  package var wasRefused: Bool { refusal != nil }
   /// `master_sync_in_progress`.
   package var isSyncing: Bool { if case .transfer = state { true } else { false } }
   package var isLoading: Bool {

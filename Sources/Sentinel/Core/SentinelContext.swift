@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 /// State that all monitored groups share. A group's methods take it `inout`, and use it for everything outside of the group.

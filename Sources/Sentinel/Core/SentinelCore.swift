@@ -1,3 +1,4 @@
+package import TernQuorum
 import TernWire
 
 /// A sentinel without I/O: events in, actions out, time and randomness given.

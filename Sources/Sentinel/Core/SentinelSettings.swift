@@ -1,3 +1,6 @@
+import TernQuorum
+import TernWire
+
 /// Settings for all monitored groups. SENTINEL CONFIG SET can change some of them.
 struct SentinelSettings: Sendable {
   let myID: String
@@ -7,6 +10,8 @@ struct SentinelSettings: Sendable {
   var memberLogin: [[UInt8]]?
   /// The node in this sentinel's process.
   let ownNode: SentinelAddress?
+  /// What that node has last reported.
+  var ownGroup: GroupView = GroupView()
   var announceIP: String?
   /// 0: `port`.
   var announcePort: Int
@@ -22,6 +27,7 @@ struct SentinelSettings: Sendable {
     port = configuration.port
     requirePass = configuration.requirePass
     ownNode = configuration.ownNode.map { SentinelAddress(host: $0.host, ip: IPLiteral.canonical($0.host) ?? "", port: $0.port) }
+    ownGroup.own = configuration.ownNode.map { ServerAddress(host: $0.host, port: $0.port) }
     announceIP = configuration.announceIP
     announcePort = configuration.announcePort
     resolveHostnames = configuration.resolveHostnames

@@ -14,6 +14,8 @@ struct ElectionState: Sendable {
   var votedForOtherAt: Int64?
   /// When the primary's address last changed.
   var switchedAt: Int64?
+  /// The instance that was the primary until then.
+  var deposed: InstanceID?
 
   /// Keeps the epoch of the latest vote, which must stay valid.
   mutating func reset() {

@@ -1,10 +1,12 @@
+import TernQuorum
 import TernWire
 
 /// Decides whether this sentinel becomes a candidate: whether a failover is needed, and whether it could succeed now.
 extension MonitoredGroup {
   /// Whether the primary is down, has asked for a successor, or leads an epoch that some member cannot join.
   private func isFailoverNeeded(_ context: SentinelContext) -> Bool {
-    isObjectivelyDown || isResigning(context) || stuckMember(context) != nil
+    guard !context.settings.ownGroup.membersElect else { return false }
+    return isObjectivelyDown || isResigning(context) || stuckMember(context) != nil
   }
 
   /// Becomes a candidate if a failover is needed and nothing prevents it. The reason for a refusal is logged once. Returns whether a

@@ -100,7 +100,7 @@ extension MonitoredGroup {
 
   private mutating func decide(_ round: FenceRound, _ failover: Failover, _ context: inout SentinelContext) {
     let membership = counting(round)
-    let choice = FenceRound.choose(
+    let choice = Election<InstanceID>.choose(
       candidates(round, context), members: membership.names.count, copies: membership.copies, version: membership.version,
       isRequested: failover.mode.passesPrimaryBy, isForced: failover.mode == .forced, keepsPrimary: failover.mode == .inclusion,
       latestEpoch: configEpoch, plants: context.plants)
@@ -126,10 +126,10 @@ extension MonitoredGroup {
     }
   }
 
-  private func candidates(_ round: FenceRound, _ context: SentinelContext) -> [FenceRound.Candidate] {
+  private func candidates(_ round: FenceRound, _ context: SentinelContext) -> [Election<InstanceID>.Candidate] {
     members(context).map { ref in
       let instance = self[ref]
-      return FenceRound.Candidate(
+      return Election<InstanceID>.Candidate(
         id: instance.id, name: context.announcedWithPort(instance.address), priority: instance.replication.priority,
         runID: instance.runID, isPrimary: ref == .primary, reply: round[instance.id])
     }
@@ -164,7 +164,7 @@ extension MonitoredGroup {
   }
 
   private mutating func promote(
-    _ id: InstanceID, _ answer: FenceAnswer, _ grounds: FenceRound.Grounds, _ failover: Failover, _ context: inout SentinelContext
+    _ id: InstanceID, _ answer: FenceAnswer, _ grounds: Election<InstanceID>.Grounds, _ failover: Failover, _ context: inout SentinelContext
   ) {
     guard let ref = ref(of: id) else { return abortFence(FenceRound(asksFrom: context.now), "the chosen member is gone", &context) }
     let epoch = failover.epoch

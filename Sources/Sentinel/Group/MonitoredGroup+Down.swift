@@ -16,6 +16,7 @@ extension MonitoredGroup {
       if ref == .primary { wantReplicaInfo() }
     } else {
       self[ref].down.isScriptKillSent = false
+      if self[ref].id == election.deposed { self[ref].info.isWanted = true }
       if !self[ref].down.isByRequest { event(.warning, "-sdown", ref, &context) }
       self[ref].down.isByRequest = false
     }

@@ -92,8 +92,16 @@ extension MonitoredGroup {
     guard failover?.phase.promoted != replica.id, !(fences(context) && replica.quorum != nil) else { return }
     // Usually this is an old primary that has returned. Another sentinel's failover would look the same, so its hello gets time to arrive.
     let (now, wait) = (context.now, context.timing.publishPeriod * 4)
-    guard looksSane(context), isUndisturbed(.replica(r), for: wait, now: now), now - replica.info.roleSince > wait else { return }
+    let hasWaited: Bool = isUndisturbed(.replica(r), for: wait, now: now) && now - replica.info.roleSince > wait
+    guard looksSane(context), hasWaited || isDeposed(replica, context) else { return }
     if sendSlaveof(primary.address, to: .replica(r), &context) { event(.notice, "+convert-to-slave", .replica(r), &context) }
+  }
+
+  /// Whether the instance is the primary that the latest failover has replaced, and cannot have been promoted since: it has not been seen
+  /// as a replica, no later election is known, and a majority of the sentinels would have told of one.
+  private func isDeposed(_ replica: MonitoredInstance, _ context: SentinelContext) -> Bool {
+    guard replica.id == election.deposed, replica.replication.primaryHost == nil, context.currentEpoch == configEpoch else { return false }
+    return sentinels.count { context.now - $0.opinion.lastHello <= context.timing.publishPeriod * 3 / 2 } + 1 >= votesNeeded
   }
 
   private mutating func takeReplicaAsReplica(_ r: Int, _ context: inout SentinelContext) {

@@ -39,6 +39,12 @@ extension MonitoredGroup {
     return .replica(replicas.count - 1)
   }
 
+  mutating func removeReplica(at address: SentinelAddress, _ context: inout SentinelContext) {
+    guard failover == nil, let r = replicas.firstIndex(where: { $0.address.isSame(as: address) }) else { return }
+    releaseLink(of: replicas[r], &context)
+    replicas.remove(at: r)
+  }
+
   /// The maximum number of sentinels. Elections would not work with more, so further announcements must be wrong.
   static let sentinelsMax = 512
 
@@ -118,6 +124,7 @@ extension MonitoredGroup {
     for address in addresses {
       if let ref = addReplica(address, &context) { event(.notice, "+slave", ref, &context) }
     }
+    election.deposed = replicas.first { $0.address.isSame(as: old) }?.id
     context.saveState()
   }
 

@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 /// Handles the replies of instances.

@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 /// Handles members of a quorum whose role differs from this sentinel's view.
@@ -52,7 +53,7 @@ extension MonitoredGroup {
   /// Orders a member that does not follow the leader to do so. The member refuses if it has promised a higher epoch since.
   private mutating func healMember(_ r: Int, _ quorum: QuorumReport, _ context: inout SentinelContext) {
     guard !isFailoverInProgress, !primary.isSubjectivelyDown, let leader = primary.quorum, leader.state == .leader,
-      leader.epoch == configEpoch
+      leader.epoch == configEpoch, !context.settings.ownGroup.membersElect
     else { return }
     // A member without a promise is new or has lost its disk. It cannot follow before it is fenced. If it is still to be added, the
     // operator fences it, since a new epoch would not include it, and would cost the group its leader for nothing.

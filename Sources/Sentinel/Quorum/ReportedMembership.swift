@@ -27,7 +27,7 @@ package struct ReportedMembership: Hashable, Sendable {
   init?(words: [String]) {
     guard words.count == 4, let version = QuorumMembership.Version(words[0]), let historyEpoch = SentinelEpoch.parse(words[1]),
       let copies = Int(words[2]), let members = QuorumMembership(version: version, copies: copies, list: words[3]),
-      members.names.allSatisfy({ MemberNames.endpoint($0) != nil })
+      members.names.allSatisfy({ MemberNames.endpoint($0) != nil || MemberNames.isID($0) })
     else { return nil }
     self.init(members, historyEpoch: historyEpoch)
   }

@@ -71,6 +71,7 @@ public final class Node: Service, Sendable {
     metrics = (configuration.metricsInterval, configuration.metricsLabel)
     host = NodeHost(configuration: settings, options: options)
     host.findStore = configuration.storeFinder
+    host.peers.finder = configuration.cluster?.discovery?.finder
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     let retained = Int64(max(0, configuration.changeLogBytes))

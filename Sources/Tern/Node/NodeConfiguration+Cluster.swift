@@ -7,22 +7,32 @@ extension Node.Configuration {
     guard let cluster else { return [] }
     guard let port, port > 0 else { throw TernError(.configuration, "a member of a cluster needs a fixed port") }
     let members = cluster.members.map { Self.withPort($0, port) }
-    let own = try ownMember(cluster, members, port)
     let durability = cluster.durability ?? .configured
     guard durability != .disk else {
       throw TernError(
         .configuration, "a cluster's durability is async, quorum or configured; for the disk, set the persistence or a call's durability")
     }
-    let isQuorum = durability == .quorum || durability == .configured && members.count >= 3
+    let isQuorum = durability == .quorum || durability == .configured && (members.count >= 3 || cluster.discovery != nil)
+    guard isQuorum || cluster.discovery == nil else { throw TernError(.configuration, "a cluster with discovery always has a quorum") }
     if isQuorum, directory == nil, file == nil {
       throw TernError(.configuration, "a cluster whose writes survive failovers needs a directory for its promises")
     }
     func quoted(_ words: [String]) -> String { words.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " ") }
     var lines = [
-      "tern-durability \(isQuorum ? "quorum" : "async")", "tern-cluster " + quoted([cluster.name]), "tern-members " + quoted(members),
-      "tern-member " + quoted([own]), "tern-sentinel-down-after \(Self.milliseconds(cluster.downAfter))",
+      "tern-durability \(isQuorum ? "quorum" : "async")", "tern-cluster " + quoted([cluster.name]),
+      "tern-sentinel-down-after \(Self.milliseconds(cluster.downAfter))",
       "tern-sentinel-failover-timeout \(Self.milliseconds(cluster.failoverTimeout))",
     ]
+    if !members.isEmpty { lines.append("tern-members " + quoted(members)) }
+    if cluster.discovery == nil || cluster.own != nil { lines.append("tern-member " + quoted([try ownMember(cluster, members, port)])) }
+    if let entries = cluster.discovery?.entries {
+      guard !entries.isEmpty else { throw TernError(.configuration, "discovery needs a name or an address") }
+      lines += [
+        "tern-join " + quoted(entries), "tern-size \(cluster.size)", "tern-replace-after \(Self.milliseconds(cluster.replaceAfter))",
+      ]
+    }
+    if let zone = cluster.zone { lines.append("availability-zone " + quoted([zone])) }
+    if cluster.forwardsWrites { lines.append("tern-forward yes") }
     if let quorum = cluster.quorum { lines.append("tern-sentinel-quorum \(quorum)") }
     if let sentinelPort = cluster.sentinelPort { lines.append("tern-sentinel-port \(sentinelPort)") }
     return lines

@@ -97,10 +97,21 @@ extension Node.Configuration.TLS {
 
 extension Node.Configuration.Cluster {
   fileprivate init?(_ source: some SettingsSource) throws(TernError) {
-    guard let members = source.list(["cluster", "members"]) else { return nil }
+    let (members, join): ([String]?, [String]?) = (source.list(["cluster", "members"]), source.list(["cluster", "join"]))
+    guard members != nil || join != nil else { return nil }
     self.init(
-      name: source.text(["cluster", "name"]) ?? "mymaster", members: members, quorum: try source.number(["cluster", "quorum"]),
+      name: source.text(["cluster", "name"]) ?? "mymaster", members: members ?? [], quorum: try source.number(["cluster", "quorum"]),
       own: source.text(["cluster", "own"]), sentinelPort: try source.number(["cluster", "sentinelPort"]))
+    discovery = join.map { .names($0) }
+    zone = source.text(["cluster", "zone"])
+    if let value = try source.number(["cluster", "size"]) { size = value }
+    if let value = try source.number(["cluster", "replaceAfterMilliseconds"]) { replaceAfter = .milliseconds(value) }
+    if let value = source.text(["cluster", "forward"]) {
+      guard let isOn = ["yes": true, "true": true, "no": false, "false": false][value.trimmed.lowercased()] else {
+        throw EnvironmentSettings.invalid(["cluster", "forward"], value, "yes or no")
+      }
+      forwardsWrites = isOn
+    }
     if let value = source.text(["cluster", "durability"]) {
       switch value.trimmed.lowercased() {
       case "async": durability = .async

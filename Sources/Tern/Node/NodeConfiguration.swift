@@ -42,7 +42,7 @@ extension Node {
       }
     }
 
-    /// Nodes that elect a leader, by the sentinels in their processes.
+    /// Nodes that elect a leader: those that ``discovering(_:size:name:)`` finds, or a fixed list.
     public struct Cluster: Hashable, Sendable {
       /// The name by which clients ask sentinels for the primary.
       public var name: String
@@ -51,17 +51,29 @@ extension Node {
       public var members: [String]
       /// How many sentinels must consider the leader down before a failover; nil: more than half.
       public var quorum: Int?
-      /// This node's entry in `members`; nil: the one with its port, or with this host's name.
+      /// This node's entry in `members`; nil: the one with its port, or with this host's name. With ``discovery``, the address at which
+      /// the others reach it; nil: the one that its connections come from.
       public var own: String?
       /// nil: the node's port plus 20000. The ports of all members' sentinels have the same distance from their nodes' ports.
       public var sentinelPort: Int?
       /// What an acknowledged write survives. With nil or `configured` it survives any failover if there are at least three members, which
       /// requires a directory. `disk` is not allowed here, only in `persistence` and in single calls.
       public var durability: Node.Durability?
-      /// A node that is silent for this long is considered down. In whole milliseconds.
+      /// A node that is silent for this long is considered down. In whole milliseconds. With a quorum, any value from 1.4 seconds to the
+      /// default means 1.4 seconds.
       public var downAfter: Duration = .seconds(5)
       /// The time limit for the steps of a failover, in whole milliseconds.
       public var failoverTimeout: Duration = .seconds(60)
+      /// How the instances find each other; nil with a fixed list. With both, `members` is the list that the cluster had before.
+      public var discovery: Discovery?
+      /// With ``discovery``: the number of voters, which is odd. Further instances are stand-bys.
+      public var size: Int = 3
+      /// With ``discovery``: a voter that has been away for this long is replaced, if a stand-by is ready.
+      public var replaceAfter: Duration = .seconds(10)
+      /// The availability zone of this instance. Voters are spread over the zones.
+      public var zone: String?
+      /// Whether followers pass the writes of Redis clients on to the leader. All instances need the same setting.
+      public var forwardsWrites: Bool = false
 
       /// A cluster of `members`; the other settings keep their defaults.
       public init(
@@ -185,7 +197,7 @@ extension Node.Configuration {
     func isHere(_ place: String) -> Bool {
       Loopback.contains(place) || place.lastIndex(of: ":").map { Loopback.contains(place[..<$0]) } ?? false
     }
-    guard let cluster, !cluster.members.allSatisfy(isHere) else { return false }
+    guard let cluster, !(cluster.members + (cluster.discovery?.entries ?? [])).allSatisfy(isHere) else { return false }
     return addresses.map { !$0.allSatisfy(isHere) } ?? true
   }
 

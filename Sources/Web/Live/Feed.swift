@@ -208,6 +208,7 @@ final class Feed: Sendable {
       .init(name: "clusters", value: .array(clusters)), .init(name: "warnings", value: .array(look.warnings.map(\.json))),
     ]
     if let jobs = look.jobs { members.append(.init(name: "jobs", value: .array(jobs.map(\.json)))) }
+    if let report = host.withCore({ $0.clusterReport }) { members.append(.init(name: "membership", value: report.json)) }
     let common = Self.event("state", .object(members))
     let subscribers = state.withLock { state in
       let subscribers = state.subscribers

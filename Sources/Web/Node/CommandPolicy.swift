@@ -22,7 +22,8 @@ struct CommandPolicy: Sendable {
     "pubsub|shardchannels", "pubsub|shardnumsub", "role", "script|exists", "script|help", "select", "sentinel|ckquorum",
     "sentinel|get-master-addr-by-name", "sentinel|get-primary-addr-by-name", "sentinel|help", "sentinel|info-cache", "sentinel|master",
     "sentinel|masters", "sentinel|myid", "sentinel|pending-scripts", "sentinel|primaries", "sentinel|primary", "sentinel|replicas",
-    "sentinel|sentinels", "sentinel|slaves", "slowlog|get", "slowlog|help", "slowlog|len", "tern|help", "tern|members", "tern|status",
+    "sentinel|sentinels", "sentinel|slaves", "slowlog|get", "slowlog|help", "slowlog|len", "tern|doctor", "tern|help", "tern|nodes",
+    "tern|ready", "tern|members", "tern|status",
     "time",
     "unwatch", "watch",
   ]

@@ -9,6 +9,7 @@ import TernSimulation
 //
 //   tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT]             replication without a quorum
 //
+// --membership runs clusters with discovery, whose instances come and go. The plants of those imply it.
 // --ambush SHARE hits members shortly after their role has changed; no mixture does so by itself.
 // --all continues after a seed that breaks a promise, and prints their number at the end.
 // --plant breaks a rule, with faults that make it matter; --kept runs the same faults with the rule intact.
@@ -24,22 +25,27 @@ var keepsRule = false
 var goesOn = false
 var ambush: Double?
 var isReplication = false
+var isMembership: Bool = false
+var membershipPlant: MembershipPlant?
+let plantNames: [String] = Plant.allCases.map(\.rawValue) + MembershipPlant.allCases.map(\.rawValue)
 
 func usage() -> Never {
   print("usage: tern-simulate [--seeds COUNT] [--from SEED] [--minutes COUNT] [--seed SEED] [--plant NAME [--kept]] [--all] [--each]")
   print("       tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT] [--all]")
-  print("plants: \(Plant.allCases.map(\.rawValue).joined(separator: " "))")
+  print("       tern-simulate --membership, with the options of the first line")
+  print("plants: \(plantNames.joined(separator: " "))")
   exit(2)
 }
 
 var arguments = CommandLine.arguments.dropFirst()
 while let word = arguments.popFirst() {
   if word == "--plants" {
-    print(Plant.allCases.map(\.rawValue).joined(separator: " "))
+    print(plantNames.joined(separator: " "))
     exit(0)
   }
   if word == "--recorded" {
     for plant in Plant.allCases { if let reach = plant.reach { print("\(plant.rawValue):\(reach)") } }
+    for plant in MembershipPlant.allCases { print("\(plant.rawValue):\(plant.reach)") }
     exit(0)
   }
   if word == "--kept" {
@@ -48,6 +54,10 @@ while let word = arguments.popFirst() {
   }
   if word == "--replication" {
     isReplication = true
+    continue
+  }
+  if word == "--membership" {
+    isMembership = true
     continue
   }
   if word == "--each" {
@@ -66,20 +76,28 @@ while let word = arguments.popFirst() {
   case "--minutes": minutes = Double(value) ?? 0
   case "--seed": single = UInt64(value)
   case "--plant":
-    guard let known = Plant(rawValue: value) else { usage() }
+    guard plantNames.contains(value) else { usage() }
     guard QuorumPlants.areCompiledIn else {
       print("this build has no planted bugs: set TERN_PLANTED_BUGS=1 for 'swift build'")
       exit(2)
     }
-    plant = known
+    (plant, membershipPlant) = (Plant(rawValue: value), MembershipPlant(rawValue: value))
   default: usage()
   }
 }
 
-if let single {
-  var trial = Trial(seed: single, plant: plant, isKept: keepsRule)
+@MainActor
+func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
+  if isMembership || membershipPlant != nil {
+    return MembershipTrial(seed: seed, plant: membershipPlant, isKept: keepsRule).run(keepsTranscript: keepsTranscript)
+  }
+  var trial = Trial(seed: seed, plant: plant, isKept: keepsRule)
   if let ambush { trial.faults.ambushShare = ambush }
-  let report = trial.run(keepsTranscript: true)
+  return trial.run(keepsTranscript: keepsTranscript)
+}
+
+if let single {
+  let report = run(single, keepsTranscript: true)
   for line in report.transcript { print(line) }
   print(report.summary)
   exit(report.violations.isEmpty ? 0 : 1)
@@ -105,19 +123,20 @@ if isReplication {
 var totals = Totals()
 var shownAt = begin
 // A broken rule must cost more than time.
-let isBroken = plant != nil && !keepsRule
+let plantName: String? = plant?.rawValue ?? membershipPlant?.rawValue
+let isBroken = plantName != nil && !keepsRule
 for seed in first..<(first + seeds) {
   if minutes > 0, clock.now - begin > .seconds(minutes * 60) { break }
-  var trial = Trial(seed: seed, plant: plant, isKept: keepsRule)
-  if let ambush { trial.faults.ambushShare = ambush }
-  let report = trial.run()
+  let report = run(seed)
   totals.add(report)
   if showsEach { print("\(seed): \(report.summary)") }
-  if isBroken ? report.violations.contains(where: { $0.kind != .convergence }) : !report.violations.isEmpty {
+  if isBroken && plant != nil ? report.violations.contains(where: { $0.kind != .convergence }) : !report.violations.isEmpty {
     broken += 1
-    if !isBroken, !goesOn { for line in trial.run(keepsTranscript: true).transcript.suffix(400) { print(line) } }
+    if !isBroken, !goesOn { for line in run(seed, keepsTranscript: true).transcript.suffix(400) { print(line) } }
     print(report.summary)
-    let words = (plant.map { " --plant \($0.rawValue)" } ?? "") + (keepsRule ? " --kept" : "") + (ambush.map { " --ambush \($0)" } ?? "")
+    let words =
+      (plantName.map { " --plant \($0)" } ?? (isMembership ? " --membership" : "")) + (keepsRule ? " --kept" : "")
+      + (ambush.map { " --ambush \($0)" } ?? "")
     print("seed \(seed) breaks a promise, the \(totals.seeds). that was run. To see it again: tern-simulate --seed \(seed)\(words)")
     if !goesOn { exit(1) }
   }

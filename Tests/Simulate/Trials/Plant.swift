@@ -1,6 +1,5 @@
 import TernQuorum
 import TernReplication
-import TernSentinel
 package import TernSimulation
 
 /// A rule that is broken on purpose: the simulator must find each.
@@ -131,6 +130,7 @@ extension Trial {
     faults.ambushShare = 0
     faults.lostMajorityPeriod = 0
     faults.checkPeriod = 0
+    (setup.membersElect, setup.forwards, workload.usesAnyMember) = (false, false, plant == .servesWithoutLeading)
     clients = 3
     workload.readers = 0
     lean(to: plant)

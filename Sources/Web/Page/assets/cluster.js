@@ -16,6 +16,7 @@ function draw() {
   return [
     clusters.length === 0 && h("p", { class: "empty" }, "This sentinel monitors nothing yet: SENTINEL MONITOR name host port quorum"),
     clusters.map((cluster) => group(cluster, clusters.length > 1)),
+    live.state.membership && live.status !== "lost" && membership(live.state.membership),
     h("section", { class: "card" },
       h("h2", null, "Events"),
       events.length === 0 && h("p", { class: "empty" }, "Nothing has happened since the node started."),
@@ -68,7 +69,7 @@ function vacancy(cluster) {
   return h("div", { class: "node vacant" },
     live.status === "lost" ? [h("strong", null, "Unknown leader"), h("p", null, "The other nodes' pages show it.")] : [
       h("strong", null, "No leader"),
-      h("p", null, cluster.waiting ?? (cluster.sentinels.length > 0 ? "The sentinels are choosing one." : "The connection to it is lost.")),
+      h("p", null, cluster.waiting ?? (cluster.sentinels.length > 0 ? "An election is under way." : "The connection to it is lost.")),
     ]);
 }
 
@@ -140,6 +141,39 @@ function failovers(cluster) {
           h("td", null, failover.to, failover.from && h("span", { class: "dim" }, ` after ${failover.from}`)),
           h("td", null, failover.millis === null ? "–" : failover.millis === 0 ? "no time" : duration(failover.millis),
             cluster.failovers.length > 1 && bar(failover.millis ?? 0, longest)))))));
+}
+
+/// What TERN DOCTOR says, and the instances with the changes that an operator can make.
+function membership({ findings, members }) {
+  const orders = (member) => [
+    member.role === "voter" && member.state === "up" &&
+      orderButton("Make leader", `${member.address} takes over. No write is lost.`, "HANDOVER", member.id),
+    member.role === "stand-by" && orderButton("Make voter", `${member.address} will count for the quorum.`, "MEMBERS", "ADD", member.id),
+    (member.role === "voter" || member.role === "leader") &&
+      orderButton("Remove", `${member.address || member.id} loses its vote. A stand-by takes its seat, if there is one.`, "MEMBERS", "REMOVE", member.id),
+  ];
+  return h("section", { class: "card failovers", "aria-label": "Members" },
+    h("h2", null, "Members"),
+    findings.map((finding, index) => h("p", { class: index > 0 ? "dim" : undefined }, finding)),
+    h("table", { "aria-label": "Members" },
+      h("thead", null, h("tr", null, ["Address", "Id", "Zone", "Role", ""].map((title) => h("th", null, title)))),
+      h("tbody", null, members.map((member) =>
+        h("tr", { key: member.id },
+          h("td", null, member.address || "unknown"), h("td", null, member.id), h("td", null, member.zone || "–"),
+          h("td", null, member.role, member.state === "down" && h("span", { class: "dim" }, " not working")),
+          h("td", null, session.canWrite && orders(member)))))));
+}
+
+function orderButton(action, text, ...words) {
+  return h("button", { onclick: async () => {
+    if (!await ask({ title: `${action}?`, text, action, isDangerous: action === "Remove" })) return;
+    try {
+      await run(0, "TERN", ...words);
+      notify("Done.");
+    } catch (error) {
+      notify(error.message, "bad");
+    }
+  } }, `${action}…`);
 }
 
 /// By the sentinel in this process, or by the node itself if no sentinel watches it.

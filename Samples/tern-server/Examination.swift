@@ -1,0 +1,54 @@
+import TernDrivers
+import TernEngine
+import TernNode
+import TernTLS
+
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#elseif canImport(Darwin)
+  import Darwin
+#endif
+
+/// `--doctor` and `--ready`: one question to a running node.
+enum Examination {
+  private static let usage: String = """
+    Usage: tern-server --doctor HOST[:PORT] [--DIRECTIVE VALUE]...
+    The password is in REDISCLI_AUTH. Directives are those of a replica: --masteruser, --masterauth, --tls-replication yes and the files
+    for TLS.
+
+    """
+
+  /// Returns the exit status: 0 if the cluster is safe or the node is ready, 1 if not, and 2 without an answer.
+  ///
+  /// - Parameter question: a subcommand of TERN
+  static func run(_ question: String, _ arguments: [String]) -> Int32 {
+    guard let address = arguments.first.flatMap({ JoinList.address($0, port: 6379) }), !address.host.hasPrefix("-") else {
+      return fail(usage)
+    }
+    let quoted: [String] = arguments.dropFirst().map { $0.hasPrefix("--") ? "\n" + $0.dropFirst(2) : QuotedArguments.quote(Array($0.utf8)) }
+    var configuration: Configuration
+    do throws(ConfigurationError) {
+      configuration = try Configuration.parse(
+        quoted.joined(separator: " ").utf8, environment: ConfigurationFiles.environment(product: "Tern"))
+    } catch {
+      return fail("\(error)\n" + usage)
+    }
+    if configuration.masterauth == nil { configuration.masterauth = getenv("REDISCLI_AUTH").map { Array(String(cString: $0).utf8) } }
+    let reply: RESPValue
+    switch SingleQuestion.ask(["TERN", question], of: address, configuration, tls: OpenSSLLibrary()) {
+    case .success(let value): reply = value
+    case .failure(let error): return fail("\(address): \(error)\n")
+    }
+    let lines: [String] = (reply.elements ?? [reply]).compactMap(\.text)
+    guard !reply.isError || lines.first?.hasPrefix("NOTREADY") == true else { return fail("\(address) answers: \(lines.joined())\n") }
+    ProcessLog.write(lines.map { $0 + "\n" }.joined(), to: STDOUT_FILENO)
+    return lines.first.map { $0 == "OK" || $0.hasPrefix("SAFE") } == true ? 0 : 1
+  }
+
+  private static func fail(_ text: String) -> Int32 {
+    ProcessLog.write(text, to: STDERR_FILENO)
+    return 2
+  }
+}

@@ -1,0 +1,108 @@
+internal import TernEngine
+internal import TernNode
+internal import TernQuorum
+
+/// The connections of a node's coordinator and relay, and the lookups of `tern-join`. Used on the main loop.
+package final class PeerLinks: @unchecked Sendable {
+  /// Calls its argument once, on any thread, with `host` or `host:port` for each instance.
+  package typealias Finder = @Sendable (_ found: @escaping @Sendable ([String], _ problem: String?) -> Void) -> Void
+
+  /// The discovery of the embedding program. Set it before the start.
+  package var finder: Finder?
+  /// The latest news for the sentinel, which starts later than the node.
+  private(set) var view: GroupView?
+  /// nil while it connects.
+  private var sockets: [Int: LinkSocket?] = [:]
+  private var isClosed: Bool = false
+
+  func obey(_ effect: PeerEffect, _ host: NodeHost) {
+    guard !isClosed else { return }
+    switch effect {
+    case .open(let link, let address): connect(link, to: address, host)
+    case .send(let link, let bytes): sockets[link]??.send(bytes)
+    case .close(let link): sockets.removeValue(forKey: link)??.close()
+    case .discover: discover(host)
+    case .announce(let view):
+      self.view = view
+      host.listenLock.withLock { host.cluster }?.announce(view)
+    }
+  }
+
+  func closeAll() {
+    isClosed = true
+    for socket in sockets.values { socket?.close() }
+    sockets = [:]
+  }
+
+  private func connect(_ link: Int, to address: ServerAddress, _ host: NodeHost) {
+    sockets[link] = .some(nil)
+    let source: String? = host.lock.withLock { host.core.configuration.bindSourceAddress }
+    Connector.connect(
+      host.mainLoop, to: address.host, port: address.port, from: source, as: host.security.linkIdentity, withinMilliseconds: 3000
+    ) { [self] in
+      guard sockets[link] != nil else { return }
+      switch $0 {
+      case .failure(let error): ended(link, error, host)
+      case .success(let socket):
+        SocketOptions.setNoDelay(socket.descriptor, true)
+        SocketOptions.setKeepalive(socket.descriptor)
+        sockets[link] = socket
+        socket.start(
+          received: { bytes in
+            let now: Int64 = host.clock.wallMilliseconds()
+            host.withCore { $0.peerReceived(link: link, bytes, now: now) }
+          }, ended: { [self] in ended(link, $0, host) })
+        let now: Int64 = host.clock.wallMilliseconds()
+        host.withCore { $0.peerOpened(link: link, now: now) }
+      }
+    }
+  }
+
+  private func ended(_ link: Int, _ error: SystemError?, _ host: NodeHost) {
+    sockets[link] = nil
+    let now: Int64 = host.clock.wallMilliseconds()
+    host.withCore { $0.peerEnded(link: link, isRefused: error == .refused, now: now) }
+  }
+
+  // MARK: discovery
+
+  private func discover(_ host: NodeHost) {
+    let (port, names): (Int, [ServerAddress]) = host.withCore {
+      ($0.configuration.announcedPort, $0.configuration.membership.join.addresses(port: $0.configuration.announcedPort))
+    }
+    let report: @Sendable ([ServerAddress], String?) -> Void = { [weak self, weak host] addresses, problem in
+      host?.mainLoop.execute { [weak self, weak host] in
+        guard self?.isClosed == false, let host else { return }
+        let now: Int64 = host.clock.wallMilliseconds()
+        host.withCore { $0.discovered(addresses, problem: problem, now: now) }
+      }
+    }
+    let lookUp: @Sendable ([ServerAddress], String?) -> Void = { names, problem in
+      let body: @Sendable () -> Void = {
+        let (addresses, failure): ([ServerAddress], String?) = Self.resolve(names)
+        report(addresses, problem ?? failure)
+      }
+      if names.allSatisfy({ SocketAddress.numeric($0.host, port: 0) != nil }) { return body() }
+      if !BackgroundThread.run(body) { report([], "the system has no more threads") }
+    }
+    guard let finder else { return lookUp(names, nil) }
+    finder { entries, problem in
+      let malformed: String? = entries.first { JoinList.address($0, port: port) == nil }.map { "'\(printable($0.utf8))' is not an address" }
+      lookUp(entries.compactMap { JoinList.address($0, port: port) }, problem ?? malformed)
+    }
+  }
+
+  /// A name without an address stays in the result, as an instance that does not answer. Blocks.
+  private static func resolve(_ names: [ServerAddress]) -> ([ServerAddress], problem: String?) {
+    var addresses: [ServerAddress] = []
+    var problem: String?
+    for name in names {
+      do throws(SystemError) {
+        addresses += try SocketAddress.resolve(name.host, port: name.port).compactMap(\.ip).map { ServerAddress(host: $0, port: name.port) }
+      } catch {
+        if error.code == 0, names.count > 1 { addresses.append(name) } else { problem = "\(name.host): \(error)" }
+      }
+    }
+    return (addresses, problem)
+  }
+}

@@ -1,0 +1,98 @@
+import TernQuorum
+import TernWire
+
+/// What an instance knows about the health of its leader.
+struct LeaderWatch: Sendable {
+  /// The latest leader, which may be this instance.
+  var leader: MemberName?
+  /// When the leader was last known to commit.
+  var contactAt: Int64 = 0
+  var relinkedAt: Int64 = .min / 2
+  /// The leader has not answered for a while since the last contact, so a full sync from it may hang.
+  var wasUnreachable: Bool = false
+  /// A sentinel or an operator holds an election until then.
+  var quietUntil: Int64 = 0
+  /// The highest epoch that this coordinator has asked its node to promise.
+  var orderedEpoch: UInt64 = 0
+  /// It has voted or followed since its start.
+  var hasTakenPart: Bool = false
+  var hasHadLeader: Bool = false
+}
+
+/// Failure detection by the quorum's own signals: a leader works while its commit offset advances, or while a quorum answers it.
+extension Coordinator {
+  /// The leader that this instance could follow.
+  var leader: Peer? {
+    let leaders: [Peer] = present.filter { $0.status.state.role == .leader && $0.status.state.epoch >= state.promise }
+    return leaders.max { $0.status.state.epoch < $1.status.state.epoch }
+  }
+
+  /// Gives the author of a promise that this coordinator has not asked for time to finish.
+  mutating func notePromise(_ new: MemberState) {
+    if new.promise > max(state.promise, watch.orderedEpoch) { watch.quietUntil = now + timeout }
+  }
+
+  mutating func watchLeader() {
+    let leader: Peer? = leader
+    if state.role == .leader {
+      watch.contactAt = watch.leader != state.name || own.campaign != nil ? now : max(watch.contactAt, now - state.silence)
+      watch.leader = state.name
+    } else if local.hasHeardLeader {
+      (watch.contactAt, watch.wasUnreachable) = (now, false)
+    } else if leader == nil {
+      watch.wasUnreachable = true
+    } else if local.stream == .syncing, !watch.wasUnreachable {
+      watch.contactAt = now
+    } else if local.hasStreamMoved, let leader {
+      // The commits may be waiting for disks, which another leader would not speed up.
+      watch.contactAt = max(watch.contactAt, leader.repliedAt - leader.status.state.silence)
+    }
+    if state.role == .follower, let leader, leader.status.state.epoch == state.epoch { watch.leader = leader.name }
+    if state.role != .leader, let leader { own.barred = leader.status.barred }
+    if state.isWorking { (watch.hasHadLeader, watch.quietUntil) = (true, 0) }
+    let isVacant: Bool = state.role != .leader && local.stream != .up && leader == nil && isLeaderGone
+    own.isOrphaned = now >= watch.quietUntil && (isVacant || now - watch.contactAt > timeout)
+  }
+
+  /// The latest leader has ended or stood down. That is certain, and needs no timeout.
+  private var isLeaderGone: Bool {
+    guard let name = watch.leader else { return table.isSettled && table.links.allSatisfy { $0.trouble != .silent && $0.trouble != .busy } }
+    if status(of: name) != nil { return true }
+    return table.links.allSatisfy { $0.status?.state.name != name || $0.trouble == .gone }
+  }
+
+  /// Points the node to the newest leader, and replaces a link that has gone silent.
+  mutating func followLeader() -> Bool {
+    guard let leader, state.role != .leader || leader.status.state.epoch > state.epoch else { return relinkIfSilent() }
+    let epoch: UInt64 = leader.status.state.epoch
+    if state.promise == 0 {
+      // A voter without a promise may have forgotten one, and needs a new epoch. A newcomer has never promised anything.
+      guard !leader.status.state.voters.contains(state.name) else { return false }
+      order(.fence(epoch: epoch, released: nil), epoch)
+      return true
+    }
+    let follows: Bool = state.role == .follower && state.epoch == epoch || state.promise == epoch && local.following == leader.address
+    guard !follows else { return relinkIfSilent() }
+    guard state.stored >= state.promise else { return false }
+    (watch.leader, watch.contactAt, watch.relinkedAt, watch.wasUnreachable, own.isOrphaned) = (leader.name, now, now, false, false)
+    order(.follow(epoch: epoch, leader.address), epoch)
+    return true
+  }
+
+  private mutating func relinkIfSilent() -> Bool {
+    guard local.following != nil, state.role != .leader, now - watch.contactAt > timeout, !settings.plants.has(.keepsSilentLink) else {
+      return false
+    }
+    // Once to show that the link is down, and again when the leader answers.
+    let hasReturned: Bool = leader != nil && watch.wasUnreachable
+    guard hasReturned || now - watch.relinkedAt > timeout && (leader != nil || local.stream == .up) else { return false }
+    (watch.relinkedAt, watch.wasUnreachable) = (now, false)
+    actions.append(.relink)
+    return true
+  }
+
+  mutating func order(_ action: CoordinatorAction, _ epoch: UInt64) {
+    (watch.orderedEpoch, watch.hasTakenPart) = (max(watch.orderedEpoch, epoch), true)
+    actions.append(action)
+  }
+}

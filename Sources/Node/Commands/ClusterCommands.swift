@@ -1,0 +1,61 @@
+internal import TernEngine
+internal import TernMembership
+
+/// The subcommands of TERN with which people and probes look at a cluster, and move its leader.
+enum ClusterCommands {
+  static let specs: [CommandSpec] = [
+    CommandSpec(
+      "NODES", arity: 2, flags: [.noScript, .stale, .loading], group: .server, since: "7.0.0",
+      summary: "Lists the instances of the cluster with their roles.", complexity: "O(N) with N being the number of instances",
+      handler: nodes),
+    CommandSpec(
+      "HANDOVER", arity: -2, flags: [.admin, .noScript, .stale, .noMulti, .noAsyncLoading], categories: [.dangerous], group: .server,
+      since: "7.0.0", summary: "Makes another voter the leader.", complexity: "O(1)",
+      arguments: [CommandArgument("member", .string, optional: true)], handler: handOver),
+    CommandSpec(
+      "DOCTOR", arity: 2, flags: [.noScript, .stale, .loading], group: .server, since: "7.0.0",
+      summary: "Says whether the cluster is safe, and what to do if not.", complexity: "O(N) with N being the number of instances",
+      handler: doctor),
+    CommandSpec(
+      "READY", arity: 2, flags: [.noScript, .stale, .loading, .fast], group: .server, since: "7.0.0",
+      summary: "Fails unless this node has caught up with its leader.", complexity: "O(1)", handler: ready),
+  ]
+
+  static let help: [String] = [
+    "NODES", "    List the instances with their ids, addresses, zones and roles.", "HANDOVER [<id-or-address>]",
+    "    Make another voter the leader. No write is lost.", "DOCTOR", "    Say whether the cluster is safe, and what to do if not.",
+    "READY",
+    "    For probes: fails while this node loads, catches up or stops.",
+  ]
+
+  private static func nodes(_ call: Call) throws(CommandError) {
+    guard let members = call.node.clusterReport?.members else {
+      throw CommandError("ERR the members of this node do not elect by themselves; TERN MEMBERS lists those of a quorum")
+    }
+    call.reply.array(members.count)
+    for member in members {
+      let fields: [(String, String)] = [
+        ("id", member.name), ("address", member.address?.description ?? ""), ("zone", member.zone), ("role", member.role.rawValue),
+        ("up", member.isUp ? "1" : "0"),
+      ]
+      call.reply.map(fields.count)
+      for word in fields.flatMap({ [$0, $1] }) { call.reply.bulk(word) }
+    }
+  }
+
+  private static func handOver(_ call: Call) throws(CommandError) {
+    guard call.count <= 3 else { throw .syntax }
+    try QuorumCommands.enqueue(call, .order(.handOver(to: call.count == 3 ? try QuorumCommands.memberText(call, 2) : nil)))
+  }
+
+  private static func doctor(_ call: Call) throws(CommandError) {
+    let lines: [String] = call.node.diagnosis
+    call.reply.array(lines.count)
+    for line in lines { call.reply.bulk(line) }
+  }
+
+  private static func ready(_ call: Call) throws(CommandError) {
+    if let reason = call.node.unreadiness { throw CommandError("NOTREADY \(NodeCore.oneLine(reason))") }
+    call.reply.ok()
+  }
+}

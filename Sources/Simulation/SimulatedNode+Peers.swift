@@ -1,0 +1,29 @@
+internal import TernEngine
+internal import TernNode
+
+/// The connections of a node's coordinator and relay, and its discovery.
+extension SimulatedNode {
+  /// Their tokens are far from those of the links to primaries.
+  private static let peerTokens: Int = 1 << 40
+
+  static func peerLink(of token: Int) -> Int? { token > peerTokens / 2 ? token - peerTokens : nil }
+
+  func obey(_ effect: PeerEffect) {
+    switch effect {
+    case .open(let link, let address):
+      peerLinks[link] = world.connect(from: host, token: Self.peerTokens + link, to: address.host, port: address.port)
+    case .send(let link, let bytes): if let connection = peerLinks[link] { world.send(bytes, on: connection, fromClient: true) }
+    case .close(let link): if let connection = peerLinks.removeValue(forKey: link) { world.close(connection, byClient: true) }
+    case .announce: break
+    case .discover:
+      let answer: [ServerAddress]? = world.discovery(self)?.map { ServerAddress(host: World.address($0), port: port) }
+      later { $0.core?.discovered(answer ?? [], problem: answer == nil ? "Temporary failure in name resolution" : nil, now: $0.now) }
+    }
+  }
+
+  func peerConnected(_ link: Int, failure: String?) {
+    guard let failure else { return core?.peerOpened(link: link, now: now) ?? () }
+    peerLinks[link] = nil
+    core?.peerEnded(link: link, isRefused: failure == World.refusal, now: now)
+  }
+}

@@ -1,0 +1,111 @@
+internal import TernDrivers
+internal import TernEngine
+internal import TernMembership
+internal import TernNode
+
+extension Node {
+  /// An instance of the cluster.
+  public struct Member: Hashable, Sendable {
+    /// From its directory, or its entry in a fixed list.
+    public let id: String
+    /// Its latest known address.
+    public let endpoint: Configuration.Endpoint?
+    /// ``Configuration/Cluster/zone``.
+    public let zone: String?
+    /// Whether it leads.
+    public let isLeader: Bool
+    /// Whether it counts for the quorum. The others are stand-bys, or are catching up.
+    public let isVoter: Bool
+    /// Whether it leads or follows now.
+    public let isUp: Bool
+  }
+
+  /// The state of the cluster in plain words, as `tern-server --doctor` prints it.
+  public struct Health: Hashable, Sendable {
+    /// How many more voters may fail before writes stop; nil if they have stopped, or if the members do not hold the elections.
+    public let tolerance: Int?
+    /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other instances to start.
+    public let isReady: Bool
+    /// The verdict, and then one line for each finding.
+    public let lines: [String]
+  }
+
+  /// The instances as this node sees them, the voters first. Empty unless it is in a cluster with a quorum.
+  ///
+  /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
+  public var members: [Member] {
+    get throws(TernError) {
+      try enterCoreTyped(refuses: false) { core in core.clusterReport?.members ?? [] }.map {
+        Member(
+          id: $0.name, endpoint: $0.address.map { .init(host: $0.host, port: $0.port) }, zone: $0.zone.isEmpty ? nil : $0.zone,
+          isLeader: $0.role == .leader, isVoter: $0.role == .leader || $0.role == .voter, isUp: $0.isUp)
+      }
+    }
+  }
+
+  /// The state of the cluster as this node sees it.
+  ///
+  /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
+  public var health: Health {
+    get throws(TernError) {
+      try enterCoreTyped(refuses: false) { core in
+        Health(
+          tolerance: core.clusterReport.flatMap { $0.tolerance < 0 ? nil : $0.tolerance }, isReady: core.unreadiness == nil,
+          lines: core.diagnosis)
+      }
+    }
+  }
+}
+
+/// Changes of the cluster by hand. With discovery they are rarely needed, as the leader keeps the voters complete.
+extension Leader {
+  /// Makes an instance that follows the leader a voter. With discovery, another voter becomes a stand-by if there are too many then.
+  ///
+  /// - Parameter member: its id, or its address as `host:port`.
+  /// - Throws: ``TernError/Code/refused`` with the reason, and as ``run(_:)``.
+  public func addMember(_ member: String) async throws { try await order(.add(member.lowercased()), ["MEMBERS", "ADD", member]) }
+
+  /// Takes a voter's seat away. A leader hands over first. If the instance still runs, it gets no seat again before it restarts.
+  ///
+  /// - Throws: as ``addMember(_:)``.
+  public func removeMember(_ member: String) async throws { try await order(.remove(member.lowercased()), ["MEMBERS", "REMOVE", member]) }
+
+  /// Makes another voter the leader, without losing a write.
+  ///
+  /// - Parameter member: nil for any that is up to date.
+  /// - Throws: as ``addMember(_:)``.
+  public func handOver(to member: String? = nil) async throws {
+    try await order(.handOver(to: member?.lowercased()), ["HANDOVER"] + (member.map { [$0] } ?? []))
+  }
+
+  private func order(_ order: ClusterOrder, _ words: [String]) async throws {
+    func outcome(_ failure: String?) throws(TernError) -> LeaderAttempt<Void> {
+      guard let failure else { return .done(()) }
+      if failure.hasPrefix("UNCERTAIN") { throw TernError(.outcomeUnknown, failure) }
+      guard NotLeading.isSaid(by: failure) else { throw TernError(.refused, failure) }
+      return .again(failure)
+    }
+    try await attempt { _ in
+      let failure: String? = try await withCheckedThrowingContinuation { continuation in
+        do throws(TernError) {
+          try node.enterCoreTyped(refuses: false) { core in
+            core.obey(order, now: node.host.clock.wallMilliseconds()) { continuation.resume(returning: $0) }
+          }
+        } catch {
+          continuation.resume(throwing: error)
+        }
+      }
+      return try outcome(failure)
+    } there: { host, port, end in
+      let (request, left): ([UInt8], Int64) = (
+        RESPCommand.encode(words: ["TERN"] + words), max(1, (end - node.clock.now).wholeMilliseconds)
+      )
+      switch await node.forward(request, replies: 1, to: host, port, .plain, database: 0, withinMilliseconds: left) {
+      case .success(let replies): return try outcome(replies.first { $0.isError }?.text)
+      case .failure(.notSent(let reason)): return .again(reason)
+      case .failure(.refused(let line)): return try outcome(line)
+      case .failure(.lost(let reason)): return try outcome("UNCERTAIN \(reason); the change may or may not have been made")
+      }
+    }
+  }
+}

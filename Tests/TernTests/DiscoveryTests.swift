@@ -1,0 +1,110 @@
+import Foundation
+import Synchronization
+import Tern
+import TernEngine
+import TestSupport
+import Testing
+import VirtualClock
+
+/// Nodes with sockets and files that the program's own discovery brings together, in virtual time.
+@Suite struct DiscoveryTests {
+  private final class Fleet: Sendable {
+    let clock: VirtualClock = VirtualClock()
+    let nodes: Mutex<[Int: Node]> = Mutex([:])
+    private let folder: TemporaryDirectory
+    private let firstPort: Int
+
+    init() throws { (folder, firstPort) = (try TemporaryDirectory(), try FreePorts.consecutive(12)) }
+
+    var all: [Node] { nodes.withLock { $0.sorted { $0.key < $1.key }.map(\.value) } }
+
+    @discardableResult
+    func start(_ number: Int, size: Int = 3, password: String = "secret") async throws -> Node {
+      var cluster: Node.Configuration.Cluster = .discovering(
+        by: .custom { [weak self] in self?.all.compactMap { $0.port.map { "127.0.0.1:\($0)" } } ?? [] }, size: size)
+      cluster.sentinelPort = firstPort + 6 + number
+      let configuration: Node.Configuration = .init(
+        port: firstPort + number, directory: folder.path + "/\(number)", password: password, cluster: cluster)
+      let node: Node = try await Self.onThread { [clock] in Result { try clock.startNode(configuration) } }.get()
+      nodes.withLock { $0[number] = node }
+      return node
+    }
+
+    func stop(_ number: Int) async {
+      let node: Node? = nodes.withLock { $0.removeValue(forKey: number) }
+      await Self.onThread { node?.stop() }
+    }
+
+    func settle(voters: Int = 3) async throws {
+      try await clock.wait(for: "\(voters) voters") {
+        try all.allSatisfy { node in
+          let seats: [Node.Member] = try node.members.filter(\.isVoter)
+          return try node.health.isReady && node.health.tolerance == voters / 2 && seats.count == voters && seats.allSatisfy(\.isUp)
+        }
+      }
+    }
+
+    private static func onThread<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value {
+      await withCheckedContinuation { continuation in Thread { continuation.resume(returning: body()) }.start() }
+    }
+  }
+
+  @Test func `one instance grows to three, and all are replaced by starting and stopping them`() async throws {
+    let fleet: Fleet = try Fleet()
+    #expect(try await fleet.start(0, size: 1).leader.incr("n") == 1)
+    for number in 1...2 { try await fleet.start(number) }
+    try await fleet.settle()
+    for number in 0...2 {
+      let node: Node = try await fleet.start(number + 3)
+      try await fleet.settle()
+      await fleet.stop(number)
+      #expect(try await node.leader.incr("n") == number + 2)
+    }
+    try await fleet.settle()
+    #expect(Set(try fleet.all[0].members.map(\.endpoint?.port)) == Set(fleet.all.map(\.port)))
+    // Its sentinel has followed, without a restart.
+    let sentinel: TestClient = try TestClient(port: try #require(fleet.all[0].port) + 6)
+    _ = try sentinel.command("AUTH", "secret")
+    try await fleet.clock.wait(for: "the sentinel") {
+      let leader: Int? = try fleet.all[0].members.first(where: \.isLeader)?.endpoint?.port
+      return try sentinel.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster").elements?.last?.text == leader.map { "\($0)" }
+        && sentinel.command("SENTINEL", "REPLICAS", "mymaster").elements?.count == 2
+        && sentinel.command("SENTINEL", "SENTINELS", "mymaster").elements?.count == 2
+    }
+    for number in 3...5 { await fleet.stop(number) }
+  }
+
+  @Test func `members are changed from any node, and an instance with another password stays outside`() async throws {
+    let fleet: Fleet = try Fleet()
+    for number in 0...3 { try await fleet.start(number) }
+    try await fleet.settle()
+    let members: [Node.Member] = try fleet.all[0].members
+    let standby: Node.Member = try #require(members.first { !$0.isVoter })
+    let node: Node = try #require(fleet.all.first { $0.port == standby.endpoint?.port })
+    await #expect(throws: TernError.self) { try await node.leader.handOver(to: standby.id) }
+    try await node.leader.addMember(standby.id)
+    try await fleet.settle()
+    try await node.leader.handOver(to: standby.id)
+    try await fleet.settle()
+    #expect(try node.topology.role == .primary)
+    let voter: Node.Member = try #require(try node.members.first { $0.isVoter && !$0.isLeader })
+    try await node.leader.removeMember(voter.id)
+    try await fleet.settle()
+    #expect(try node.members.first { $0.id == voter.id }?.isVoter == false)
+
+    let stranger: Node = try await fleet.start(4, password: "guess")
+    try await fleet.clock.wait(for: "the refusal") { try stranger.health.lines.contains { $0.contains("WRONGPASS") } }
+    #expect(try node.members.count == 4 && stranger.health.tolerance == nil)
+    for number in 0...4 { await fleet.stop(number) }
+  }
+
+  @Test func `the environment has the same settings`() throws {
+    let variables: [String: String] = [
+      "TERN_CLUSTER_JOIN": "desk.internal", "TERN_CLUSTER_SIZE": "5", "TERN_CLUSTER_ZONE": "a", "TERN_CLUSTER_FORWARD": "yes",
+      "TERN_CLUSTER_REPLACE_AFTER_MILLISECONDS": "3000",
+    ]
+    var cluster: Node.Configuration.Cluster = .discovering("desk.internal", size: 5)
+    (cluster.zone, cluster.forwardsWrites, cluster.replaceAfter) = ("a", true, .seconds(3))
+    #expect(try Node.Configuration(environment: variables).cluster == cluster)
+  }
+}
