@@ -1,3 +1,5 @@
+import Logging
+import ServiceLifecycle
 import Tern
 import TernServices
 import Testing
@@ -37,6 +39,26 @@ import VirtualClock
     #expect(outcome == .lockLost)
     try #require(times.value.count == 2)
     #expect((Duration.seconds(5)...Duration.seconds(10)).contains(times.value[1] - times.value[0]))
+    await trio.stopAll()
+  }
+
+  @Test func `without a leader, recurring tasks stop within seconds`() async throws {
+    let trio: VirtualTrio = try await VirtualTrio()
+    let leader: Int = try await trio.leader()
+    let everyone: [Services] = trio.all.map { Services($0) }
+    let runs: Shared<Int> = Shared(0)
+    let tasks: [RecurringTask] = ["a", "b", "c"].map { name in
+      everyone[(leader + 1) % 3].recurring(name, .every(.seconds(3600))) { _, _ in runs.change { $0 += 1 } }
+    }
+    let group: ServiceGroup = ServiceGroup(services: tasks, logger: .init(label: "test"))
+    let running: Task<Void, any Error> = Task { try await group.run() }
+    try await trio.clock.sleep(for: .seconds(1))
+    for other in [2, 0] { await trio.stop((leader + other) % 3) }
+    try await trio.clock.sleep(for: .seconds(4))
+    let began: Duration = trio.clock.now
+    await group.triggerGracefulShutdown()
+    try await running.value
+    #expect(trio.clock.now - began < .seconds(4))
     await trio.stopAll()
   }
 

@@ -19,17 +19,30 @@ public struct JobWorker<Work: Job>: Service {
   /// queue. If the task is cancelled, this happens at once.
   public func run() async throws {
     let run = WorkerRun(self)
-    // In a task of its own, which can still return the jobs after this one is cancelled.
-    let loop = Task { await run.loop() }
+    let (ended, end): (AsyncStream<Void>, AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
+    // In tasks of their own, which can still return the jobs after this one is cancelled.
+    let loop: Task<Void, Never> = Task {
+      await run.loop()
+      end.finish()
+    }
+    let waiter: Task<Void, Never> = Task { for await _ in ended {} }
+    let stop: @Sendable (Duration) -> Void = { grace in
+      run.end(within: grace)
+      Task {
+        await run.awaitPatience()
+        end.finish()
+      }
+    }
     await withTaskCancellationHandler {
       await withGracefulShutdownHandler {
-        await loop.value
+        await waiter.value
       } onGracefulShutdown: {
-        run.end(within: grace)
+        stop(grace)
       }
     } onCancel: {
-      run.end(within: .zero)
+      stop(.zero)
     }
+    loop.cancel()
   }
 }
 
@@ -61,6 +74,8 @@ private final class WorkerRun<Work: Job>: Sendable {
     var tasks: [Int: Task<Void, Never>] = [:]
     /// When jobs that are still running are cancelled.
     var end: Duration?
+    /// Cancelled jobs have not ended yet.
+    var isGivingUp: Bool = false
     /// No further warning before this time.
     var quietUntil: Duration = .zero
   }
@@ -84,11 +99,26 @@ private final class WorkerRun<Work: Job>: Sendable {
     bell.ring()
   }
 
+  /// Returns when an ending worker has waited long enough for a leader. Only results are worth the whole grace period.
+  func awaitPatience() async {
+    var busyAt: Duration = services.clock.uptime
+    while (try? await services.clock.sleep(for: .milliseconds(50))) != nil {
+      let now: Duration = services.clock.uptime
+      let isOver: Bool = state.withLock { state in
+        let isLate: Bool = now >= state.end ?? now
+        if isLate { for task in state.tasks.values { task.cancel() } }
+        if !state.tasks.isEmpty || state.isGivingUp { busyAt = now }
+        return now >= busyAt + .seconds(1) && (isLate || !state.machine.hasResults)
+      }
+      if isOver { return }
+    }
+  }
+
   func loop() async {
     var pause: Duration = .milliseconds(1)
     while true {
       let now = services.clock.uptime
-      if state.withLock({ $0.machine.isLost(at: now) }) { await giveUp() }
+      if Task.isCancelled || state.withLock({ $0.machine.isLost(at: now) }) { await giveUp() }
       let isOver = state.withLock { state -> Bool in
         if let end = state.end, now >= end { for task in state.tasks.values { task.cancel() } }
         return state.machine.hasLeft
@@ -138,7 +168,7 @@ private final class WorkerRun<Work: Job>: Sendable {
   /// Logs an error, at most once a minute. Those of failovers are temporary, and left out.
   private func complain(_ error: any Error) {
     let code = (error as? TernError)?.code
-    guard code != .unavailable, code != .outcomeUnknown, code != .notRunning, code != .loading else { return }
+    guard !Task.isCancelled, code != .unavailable, code != .outcomeUnknown, code != .notRunning, code != .loading else { return }
     let isNew = state.withLock { state -> Bool in
       let now = services.clock.uptime
       defer { if now >= state.quietUntil { state.quietUntil = now + .seconds(60) } }
@@ -151,7 +181,7 @@ private final class WorkerRun<Work: Job>: Sendable {
   private func giveUp() async {
     let tasks = state.withLock { state -> [Task<Void, Never>] in
       defer {
-        state.tasks = [:]
+        (state.tasks, state.isGivingUp) = ([:], true)
         state.machine.restart(as: Names.unique())
       }
       return Array(state.tasks.values)
@@ -162,6 +192,7 @@ private final class WorkerRun<Work: Job>: Sendable {
     }
     for task in tasks { task.cancel() }
     for task in tasks { await task.value }
+    state.withLock { $0.isGivingUp = false }
   }
 
   private func begin(_ job: JobDelivery, _ identity: Bytes) {

@@ -42,6 +42,9 @@ package struct WorkerMachine: Sendable {
     others = LeaseWatch(patience: settings.patience)
   }
 
+  /// Whether the leader has yet to learn how some jobs have ended.
+  package var hasResults: Bool { !results.isEmpty }
+
   /// Whether others may have the jobs by now. Then cancel them, and continue as a new worker (``restart(as:)``).
   package func isLost(at now: Duration) -> Bool { hasJoined && now >= confirmed + settings.lease }
 

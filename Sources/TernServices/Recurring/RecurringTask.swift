@@ -18,10 +18,13 @@ public struct RecurringTask: Service {
 
   /// Runs until the service shuts down. A slot that is running then has a grace period.
   public func run() async throws {
-    try await withThrowingTaskGroup(of: Void.self) { group in
-      group.addTask { await cancelWhenGracefulShutdown { await watchClock() } }
-      group.addTask { try await worker.run() }
-      try await group.waitForAll()
+    // It is not waited for: without a quorum, its last request takes seconds.
+    let clock: Task<Void, Never> = Task { await watchClock() }
+    defer { clock.cancel() }
+    try await withTaskCancellationOrGracefulShutdownHandler {
+      try await worker.run()
+    } onCancelOrGracefulShutdown: {
+      clock.cancel()
     }
   }
 
