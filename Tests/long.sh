@@ -10,12 +10,13 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
 cd "$tern_root"
 
-names=(debug plants seeds services release fuzz lua differential crash cluster restore sanitizers soak debian)
+names=(debug plants seeds services release fuzz lua differential crash cluster restore deploy sanitizers soak debian)
 
 # The tests of the modules without optimization: unsafe buffers are checked, and planted bugs are compiled in.
 check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=3600 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
 check_plants() { Tests/planted-bugs.sh; }
-check_seeds() { Tests/simulate.sh 2000 0 1 2 && Tests/simulate-replication.sh 2000 0 2; }
+check_seeds() { Tests/simulate.sh 2000 0 1 2 && Tests/simulate-replication.sh 2000 0 2 && check_membership; }
+check_membership() { swift_build --product tern-simulate && .build/release/tern-simulate --membership --seeds 1000; }
 check_services() { Tests/services.sh; }
 # The budget in a plain `swift build -c release`, which is how other packages compile Tern.
 check_release() {
@@ -27,6 +28,7 @@ check_differential() { Tests/differential.sh 10; }
 check_crash() { Tests/crash.sh; }
 check_cluster() { Tests/cluster.sh; }
 check_restore() { swift_build --product tern-server && Tests/Faults/restore.py --tern .build/release/tern-server; }
+check_deploy() { need_packages python3-yaml iproute2 && swift_build --product tern-server && Tests/Faults/deploy.py --tern .build/release/tern-server; }
 check_sanitizers() { Tests/sanitizers.sh; }
 check_soak() { Tests/soak.sh; }
 check_debian() { Samples/Debian/build.sh "$scratch" && Tests/debian.sh "$scratch"/tern-server_*.deb; }

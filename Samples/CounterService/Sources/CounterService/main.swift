@@ -1,3 +1,4 @@
+import Foundation
 import Hummingbird
 import Logging
 import Tern
@@ -6,9 +7,14 @@ import Tern
 //
 //   HTTP_PORT=8001 NODE_PORT=7001 MEMBERS=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003 DATA=data/1 CounterService
 //
+// Or with the same settings on every machine, as in Samples/Kubernetes:
+//
+//   HTTP_HOST=0.0.0.0 TERN_PORT=6379 TERN_DIRECTORY=/data TERN_PASSWORD=secret TERN_CLUSTER_JOIN=counter-peers CounterService
+//
 //   POST /counters/<name>     adds one, and returns the sum and a token
 //   GET  /counters/<name>     the sum on this instance; ?read=leader: the newest; ?after=<token>: at least the state of that token
 //   GET  /health              200 when this instance can serve requests
+//   GET  /ready               200 when it has caught up, or waits for the other instances to start
 
 let environment = Environment()
 let httpPort = environment.get("HTTP_PORT", as: Int.self) ?? 8001
@@ -18,7 +24,9 @@ let directory = environment.get("DATA") ?? "data"
 var logger = Logger(label: "counter")
 logger.logLevel = environment.get("LOG_LEVEL").flatMap { Logger.Level(rawValue: $0) } ?? .info
 
-var configuration = Node.Configuration(port: nodePort, directory: directory, persistence: .appendOnly(.everySecond))
+var configuration = try Node.Configuration(environment: ProcessInfo.processInfo.environment)
+configuration.port = configuration.port ?? nodePort
+configuration.directory = configuration.directory ?? directory
 if members.count > 1 {
   var cluster = Node.Configuration.Cluster(name: "counters", members: members)
   cluster.downAfter = .seconds(2)
@@ -74,7 +82,14 @@ router.get("/health") { _, _ -> String in
   }
 }
 
+router.get("/ready") { _, _ -> String in
+  let health: Node.Health = try await asResponse { try node.health }
+  guard health.isReady else { throw HTTPError(.serviceUnavailable, message: health.lines.joined(separator: "\n")) }
+  return health.lines.joined(separator: "\n") + "\n"
+}
+
 // The server ends first, then the node, which hands its leadership over before it does.
 let app = Application(
-  router: router, configuration: .init(address: .hostname("127.0.0.1", port: httpPort)), services: [node], logger: logger)
+  router: router, configuration: .init(address: .hostname(environment.get("HTTP_HOST") ?? "127.0.0.1", port: httpPort)), services: [node],
+  logger: logger)
 try await app.runService()

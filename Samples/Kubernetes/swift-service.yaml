@@ -1,0 +1,113 @@
+# Three instances of Samples/CounterService, which is its own database. See Deploying.md in the documentation.
+#
+#   kubectl create secret generic counter --from-literal=password="$(openssl rand -hex 16)"
+#   kubectl apply -f swift-service.yaml
+#
+# More replicas than TERN_CLUSTER_SIZE are stand-bys: they serve requests, and take the seat of a voter that leaves.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: counter
+spec:
+  replicas: 3
+  serviceName: counter-peers
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {app: counter}
+  template:
+    metadata:
+      labels: {app: counter}
+    spec:
+      terminationGracePeriodSeconds: 60
+      # Kubernetes would add variables such as TERN_PORT for a service that is called tern.
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 999
+        runAsGroup: 999
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: counter}}}
+        - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: counter}}}
+      containers:
+        - name: counter
+          # Your image of the service.
+          image: counter-service
+          env:
+            - {name: HTTP_HOST, value: 0.0.0.0}
+            - {name: HTTP_PORT, value: "8080"}
+            - {name: TERN_PORT, value: "6379"}
+            - {name: TERN_DIRECTORY, value: /data}
+            - {name: TERN_BACKUP, value: /backup}
+            - {name: TERN_CLUSTER_JOIN, value: counter-peers}
+            - {name: TERN_CLUSTER_SIZE, value: "3"}
+            - name: TERN_PASSWORD
+              valueFrom:
+                secretKeyRef: {name: counter, key: password}
+          ports:
+            - {name: http, containerPort: 8080}
+            - {name: redis, containerPort: 6379}
+          readinessProbe:
+            httpGet: {path: /ready, port: http}
+            periodSeconds: 2
+          livenessProbe:
+            tcpSocket: {port: redis}
+            periodSeconds: 10
+          resources:
+            requests: {cpu: 500m, memory: 512Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: backup, mountPath: /backup}
+      volumes:
+        - name: backup
+          persistentVolumeClaim: {claimName: counter-backup}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 2Gi}
+---
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: counter-backup
+spec:
+  accessModes: [ReadWriteMany]
+  resources:
+    requests: {storage: 10Gi}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: counter-peers
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: counter}
+  ports:
+    - {name: redis, port: 6379}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: counter
+spec:
+  selector: {app: counter}
+  ports:
+    - {name: http, port: 80, targetPort: http}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: counter
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: counter}

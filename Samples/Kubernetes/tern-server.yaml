@@ -1,0 +1,118 @@
+# Three servers that find each other, elect a leader and take every command on any of them. See Deploying.md in the documentation.
+#
+#   kubectl create secret generic tern --from-literal=password="$(openssl rand -hex 16)"
+#   kubectl apply -f tern-server.yaml
+#
+# Clients connect to tern:6379. To resize, change `replicas` and `--tern-size` together.
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: tern
+spec:
+  replicas: 3
+  serviceName: tern-peers
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {app: tern}
+  template:
+    metadata:
+      labels: {app: tern}
+    spec:
+      # A handover takes up to shutdown-timeout, which is 10 seconds. The files are synced after it.
+      terminationGracePeriodSeconds: 60
+      enableServiceLinks: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 999
+        runAsGroup: 999
+        fsGroup: 999
+        # Otherwise each start changes the owner of all files, and the member takes its directory for a copy.
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      topologySpreadConstraints:
+        - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: DoNotSchedule, labelSelector: {matchLabels: {app: tern}}}
+        - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: {matchLabels: {app: tern}}}
+      containers:
+        - name: tern
+          # Built from Samples/Docker/Dockerfile, and pushed to your registry.
+          image: tern
+          args: [
+            tern-server, --dir, /data, --appendonly, "yes", --save, "",
+            --tern-join, tern-peers, --tern-size, "3", --tern-forward, "yes", --tern-cluster, mymaster,
+            --requirepass, $(REDISCLI_AUTH), --masterauth, $(REDISCLI_AUTH), --tern-backup-dir, /backup,
+          ]
+          env:
+            - name: REDISCLI_AUTH
+              valueFrom:
+                secretKeyRef: {name: tern, key: password}
+          ports:
+            - {name: redis, containerPort: 6379}
+            - {name: sentinel, containerPort: 26379}
+          readinessProbe:
+            exec:
+              command: [tern-server, --ready, 127.0.0.1]
+            periodSeconds: 2
+            timeoutSeconds: 6
+          # It must not depend on the other instances: restarting this one would not bring them back.
+          livenessProbe:
+            tcpSocket: {port: redis}
+            periodSeconds: 10
+          resources:
+            requests: {cpu: 500m, memory: 512Mi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: data, mountPath: /data}
+            - {name: backup, mountPath: /backup}
+      volumes:
+        - name: backup
+          persistentVolumeClaim: {claimName: tern-backup}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 2Gi}
+---
+# The leader writes the continuous backup, so all instances need this volume.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: tern-backup
+spec:
+  accessModes: [ReadWriteMany]
+  resources:
+    requests: {storage: 10Gi}
+---
+# One name for all instances, including those that are not ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: tern-peers
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: tern}
+  ports:
+    - {name: redis, port: 6379}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: tern
+spec:
+  selector: {app: tern}
+  ports:
+    - {name: redis, port: 6379}
+    - {name: sentinel, port: 26379}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: tern
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: tern}
