@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+"""Linearizable reads on a follower and forwarded writes, beside the same commands on the leader of the same cluster.
+
+  followers.py [--tern PATH] [--rounds 7] [--requests 200000] [--connections 50]
+
+Three servers with tern-join and tern-forward run on this machine, with an append-only file. The client is redis-benchmark. Prints the
+medians of requests a second, and the median, lowest and highest ratio of the pairs."""
+import argparse, os, shutil, statistics, subprocess, sys, tempfile, time
+from servers import Client, die_with_parent, end_in_order, need, release_server
+
+PORTS = [24101, 24102, 24103]
+# The title, the command, the depth of the pipeline, and whether another client writes to the leader meanwhile.
+ROWS = [("GET", "get", 1, False), ("GET beside a writer", "get", 1, True), ("SET", "set", 1, False), ("GET -P 16", "get", 16, False),
+        ("SET -P 16", "set", 16, False)]
+
+
+def benchmark(port, *words):
+    return [need("redis-benchmark"), "-p", str(port), "-r", "100000", "-d", "64", "--csv", *map(str, words)]
+
+
+def rate(port, command, depth, options):
+    words = benchmark(port, "-t", command, "-P", depth, "-c", options.connections, "-n", options.requests * min(depth, 4))
+    return float(subprocess.run(words, capture_output=True, text=True, check=True, timeout=300).stdout.splitlines()[-1].split('","')[1])
+
+
+def roles():
+    """The leader's port and a follower's, when all three work."""
+    for _ in range(100):
+        time.sleep(0.2)
+        try:
+            if Client(PORTS[0])("TERN", "DOCTOR")[0].startswith(b"SAFE"):
+                return sorted(PORTS, key=lambda port: Client(port)("ROLE")[0] != b"master")[:2]
+        except OSError:
+            pass
+    sys.exit("the cluster does not start")
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--tern", type=os.path.abspath)
+    parser.add_argument("--rounds", type=int, default=7)
+    parser.add_argument("--requests", type=int, default=200_000)
+    parser.add_argument("--connections", type=int, default=50)
+    options = parser.parse_args()
+    end_in_order()
+    folder, servers = tempfile.mkdtemp(prefix="tern-followers-"), []
+    try:
+        for port in PORTS:
+            words = [options.tern or release_server(), "--port", str(port), "--bind", "127.0.0.1", "--dir", tempfile.mkdtemp(dir=folder),
+                     "--appendonly", "yes", "--save", "", "--tern-forward", "yes", "--tern-join", *("127.0.0.1:%d" % p for p in PORTS)]
+            servers.append(subprocess.Popen(words, stdout=subprocess.DEVNULL, preexec_fn=die_with_parent))
+        leader, follower = roles()
+        rate(leader, "set", 16, options)
+        print("| | leader | follower | ratio |\n|---|---|---|---|")
+        for title, command, depth, has_writer in ROWS:
+            if has_writer:
+                servers.append(subprocess.Popen(benchmark(leader, "-t", "set", "-c", 1, "-l"), stdout=subprocess.DEVNULL))
+            pairs = []
+            for number in range(options.rounds):
+                rates = {port: rate(port, command, depth, options) for port in (leader, follower)[::1 if number % 2 else -1]}
+                pairs.append((rates[leader], rates[follower]))
+            if has_writer:
+                servers[-1].kill()
+            ratios = sorted(b / a for a, b in pairs)
+            print("| %s | %.0f | %.0f | %.2f (%.2f to %.2f) |" % (
+                title, *map(statistics.median, zip(*pairs)), statistics.median(ratios), ratios[0], ratios[-1]), flush=True)
+        if roles()[0] != leader:
+            sys.exit("the leader has changed under the load")
+    finally:
+        for server in servers:
+            server.kill()
+            server.wait()
+        shutil.rmtree(folder)
+
+
+if __name__ == "__main__":
+    main()
