@@ -86,8 +86,8 @@ package struct CoordinatorPlants: OptionSet, Hashable, Sendable {
 
   /// Any `tern-size` instances found a cluster, however many others discovery names.
   package static let foundsInMinority: Self = Self(rawValue: 1 << 0)
-  /// A follower waits for TCP on a silent link.
-  package static let keepsSilentLink: Self = Self(rawValue: 1 << 1)
+  /// Only a leader that has ended is replaced.
+  package static let keepsSilentLeader: Self = Self(rawValue: 1 << 1)
   /// Absent voters are never replaced.
   package static let keepsAbsentVoters: Self = Self(rawValue: 1 << 2)
 }

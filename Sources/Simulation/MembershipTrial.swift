@@ -7,6 +7,8 @@ internal import TernReplication
 /// One seed for a cluster that runs itself: instances start in any order with unreliable discovery, and then come, go, move and fail,
 /// while clients use any of them. Nobody gives an order.
 package struct MembershipTrial: Sendable {
+  package enum Event: Sendable { case start, stop, kill, restart, move, suspend, cut, split, resize, handOver }
+
   package let seed: UInt64
   package var setup: DiscoverySetup = DiscoverySetup()
   package var workload: Workload = Workload()
@@ -15,12 +17,18 @@ package struct MembershipTrial: Sendable {
   /// The mean time between two events, and how long they go on.
   package var period: Int64
   package var duration: Int64 = 12_000
+  /// Each event is drawn from this list.
+  package var events: [Event] = [.start, .start, .start, .stop, .kill, .restart, .move, .suspend, .cut, .cut, .split, .resize, .handOver]
+  /// Single connections stall for a moment, as after a lost packet. So a follower's log may be behind the answers of its leader.
+  package var losesPackets: Bool
+  private static let stallMax: Int64 = 100
   private let latency: ClosedRange<Int64>
 
   package init(seed: UInt64) {
     self.seed = seed
     var random: SplitMix64 = SplitMix64(seed: seed ^ 0xd15c_0fe2)
     func draw(_ range: ClosedRange<Int>) -> Int { Int.random(in: range, using: &random) }
+    losesPackets = seed.isMultiple(of: 3)
     (setup.size, setup.zones, setup.replaceAfter) = ([1, 3, 3, 3, 5][draw(0...4)], [0, 3][draw(0...1)], [500, 2000][draw(0...1)])
     (setup.forwards, setup.syncsAlways) = (draw(0...2) > 0, draw(0...1) == 0)
     (startsPartitioned, period, latency) = (draw(0...1) == 0, [400, 1000, 2500][draw(0...2)], [0...1, 0...5, 1...12][draw(0...2)])
@@ -42,10 +50,11 @@ package struct MembershipTrial: Sendable {
     if !world.run(for: 20_000, until: { $0.workingLeader != nil }) { fail(.convergence, "no cluster has formed: \(Self.waits(world))") }
     world.startWorkload(clients: 4, workload)
     var size: Int = setup.size
-    var progress: ProgressWatch = ProgressWatch(bound: 2000 + 16 * latency.upperBound)
+    var progress: ProgressWatch = ProgressWatch(bound: 2000 + 16 * latency.upperBound + (losesPackets ? 4 * Self.stallMax : 0))
     let end: Int64 = world.now + duration
     while world.now < end, report.violations.isEmpty, world.ledger.violations.isEmpty {
       if world.draws(20 / Double(period)) { disturb(world, &size) }
+      if losesPackets { world.stallConnections(share: 0.03, upTo: Self.stallMax) }
       world.run(for: 20)
       progress.look(at: world)
     }
@@ -82,30 +91,34 @@ package struct MembershipTrial: Sendable {
     let free: SimulatedNode? = world.nodes.filter { !$0.isUp }.randomElement(using: &world.random)
     let isSpared: Bool = world.mayForget([victim.host], wiped: [victim.host]) && running.count > 1
     let pause: Int64 = Int64.random(in: 50...3000, using: &world.random)
-    switch Int.random(in: 0..<12, using: &world.random) {
-    case 0...2: if let free { start(free, world, size) }
-    case 3 where isSpared: world.stop(victim)
-    case 4 where isSpared:
+    switch events.randomElement(using: &world.random) {
+    case .start: if let free { start(free, world, size) }
+    case .stop where isSpared: world.stop(victim)
+    case .kill where isSpared:
       world.crash(victim.host)
       if world.draws(0.5) { victim.wipe() }
-    case 5 where world.mayForget([victim.host]):
+    case .restart where world.mayForget([victim.host]):
       world.crash(victim.host, losesPower: world.draws(0.5))
       world.after(pause) { $0.restart(victim.host) }
-    case 6 where isSpared:
-      guard let free, !free.remembers || world.mayForget([free.host], wiped: [free.host, victim.host]) else { return }
+    case .move where isSpared:
+      guard let free, !free.remembers || world.mayForget([free.host, victim.host], wiped: [free.host, victim.host]) else { return }
       world.crash(victim.host)
       world.moveVolume(of: victim, to: free)
       world.after(pause) { $0.restart(free.host) }
-    case 7:
+    case .suspend:
       world.putToSleep(victim.host)
       world.after(pause) { $0.wake(victim.host) }
-    case 8...9 where world.cuts.isEmpty:
+    case .cut where world.cuts.isEmpty:
       // Clients reach both sides.
       let others: [Int] = world.nodes.map(\.host).filter { $0 != victim.host && (victim === leader || world.draws(0.7)) }
       if world.draws(0.3) { world.cut(from: others, to: [victim.host]) } else { world.partition([victim.host], from: others) }
       world.after(pause + 500) { if $0.draws(0.5) { $0.healSlowly() } else { $0.heal() } }
-    case 10: size = Bool.random(using: &world.random) ? 3 : 5
-    case 11: victim.take(["TERN", "HANDOVER"])
+    case .split where world.cuts.isEmpty:
+      let side: [Int] = Array(Set([victim, running.randomElement(using: &world.random) ?? victim].map(\.host))).sorted()
+      world.partition(side, from: world.nodes.map(\.host).filter { !side.contains($0) })
+      world.after(pause + 500) { $0.heal() }
+    case .resize: size = Bool.random(using: &world.random) ? 3 : 5
+    case .handOver: victim.take(["TERN", "HANDOVER"])
     default: break
     }
   }

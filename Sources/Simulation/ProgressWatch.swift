@@ -39,6 +39,13 @@ extension World {
     }
   }
 
+  /// Delays what the servers of some connections send next.
+  func stallConnections(share: Double, upTo delay: Int64) {
+    for (id, connection) in connections.sorted(by: { $0.key < $1.key }) where draws(share) {
+      connections[id]?.lastToClient = max(connection.lastToClient, now + Int64.random(in: 0...delay, using: &random))
+    }
+  }
+
   /// Ends all partitions, but the connections that crossed one stay silent for a long time, as after many retransmissions of TCP.
   package func healSlowly() {
     let delay: Int64 = 25_000

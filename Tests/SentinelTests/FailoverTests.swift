@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 import Testing
 
@@ -155,6 +156,18 @@ struct FailoverTests {
     world.run(milliseconds: 30_000)
     #expect((0..<3).allSatisfy { world.primary($0) == "10.0.1.1" })
     #expect((0..<3).contains { world.hasLogged($0, "10.0.1.0:6379 is empty and has never been in sync with its master") })
+  }
+
+  @Test func `a replica that is not a member is pointed to the leader that the members have elected`() {
+    var world: SentinelWorld = settled(sentinels: 1, quorum: 1)
+    world.kill("10.0.1.0")
+    world.nodes["10.0.1.1"]?.primary = nil
+    var view: GroupView = GroupView()
+    (view.membersElect, view.leader, view.epoch) = (true, ServerAddress(host: "10.0.1.1", port: 6379), 2)
+    world.cores[0].adopt(view, ofMaster: "mymaster", now: world.now)
+    world.perform(0)
+    #expect(world.run(limit: 11_000) { $0.nodes["10.0.1.2"]?.primary == "10.0.1.1" })
+    #expect(!world.hasLogged(0, "+try-failover"))
   }
 
   @Test func `a master is reported up only if it was reported down`() {

@@ -51,7 +51,7 @@ extension Coordinator {
     if state.role != .leader, let leader { own.barred = leader.status.barred }
     if state.isWorking { (watch.hasHadLeader, watch.quietUntil) = (true, 0) }
     let isVacant: Bool = state.role != .leader && local.stream != .up && leader == nil && isLeaderGone
-    own.isOrphaned = now >= watch.quietUntil && (isVacant || now - watch.contactAt > timeout)
+    own.isOrphaned = now >= watch.quietUntil && (isVacant || now - watch.contactAt > timeout && !settings.plants.has(.keepsSilentLeader))
   }
 
   /// The latest leader has ended or stood down. That is certain, and needs no timeout.
@@ -80,9 +80,7 @@ extension Coordinator {
   }
 
   private mutating func relinkIfSilent() -> Bool {
-    guard local.following != nil, state.role != .leader, now - watch.contactAt > timeout, !settings.plants.has(.keepsSilentLink) else {
-      return false
-    }
+    guard local.following != nil, state.role != .leader, now - watch.contactAt > timeout else { return false }
     // Once to show that the link is down, and again when the leader answers.
     let hasReturned: Bool = leader != nil && watch.wasUnreachable
     guard hasReturned || now - watch.relinkedAt > timeout && (leader != nil || local.stream == .up) else { return false }

@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 /// Handles the INFO of a primary or replica.
@@ -127,8 +128,11 @@ extension MonitoredGroup {
     let isRightHost = port == 0 ? false : replica.replication.primaryHost.map { context.isHost($0, of: primary.address) } ?? false
     guard port != primary.address.port || isRightHost == false else { return }
     let (now, wait) = (context.now, settings.failoverTimeout)
-    guard looksSane(context), !(fences(context) && replica.quorum != nil), isUndisturbed(.replica(r), for: wait, now: now),
-      now - replica.replication.changedSince > wait, sendSlaveof(primary.address, to: .replica(r), &context)
+    let hasWaited: Bool = isUndisturbed(.replica(r), for: wait, now: now) && now - replica.replication.changedSince > wait
+    // After an election by the members, no sentinel's failover takes the other replicas along.
+    let isLeftBehind: Bool = context.settings.ownGroup.membersElect && replica.quorum == nil && now - primary.info.roleSince <= wait
+    guard looksSane(context), !(fences(context) && replica.quorum != nil), hasWaited || isLeftBehind,
+      sendSlaveof(primary.address, to: .replica(r), &context)
     else { return }
     event(.notice, "+fix-slave-config", .replica(r), &context)
   }

@@ -1,3 +1,5 @@
+internal import TernEngine
+internal import TernMembership
 internal import TernNode
 
 /// A group of nodes that replicate, and the sentinels that watch them, as far as one of them knows.
@@ -66,7 +68,8 @@ extension Cluster {
   /// - Parameters:
   ///   - own: the node's address
   ///   - greetings: the latest message of each sentinel
-  init(node info: InfoText, own: String, greetings: [Greeting], now: Int64) {
+  ///   - instances: known if the members elect. They may have ids, so INFO lacks their addresses.
+  init(node info: InfoText, own: String, greetings: [Greeting], instances: [ClusterReport.Member]? = nil, now: Int64) {
     let isPrimary = info["role"] == "master"
     var ownNode = Node(address: own, role: isPrimary ? .primary : .replica, isSelf: true, epoch: info.integer("tern_epoch"))
     ownNode.offset = info.integer(isPrimary ? "master_repl_offset" : "slave_repl_offset")
@@ -91,10 +94,14 @@ extension Cluster {
       }
       nodes.append(ownNode)
     }
-    let members = info["tern_members"]?.split(separator: ",").map(String.init) ?? []
-    let ownName = info["tern_member"]
-    for member in members where member != ownName && !nodes.contains(where: { $0.address == member }) {
-      nodes.append(Node(address: member, condition: isPrimary ? .down : .up))
+    let ownName: String? = info["tern_member"]
+    let listed: [String] = info["tern_members"]?.split(separator: ",").map(String.init).filter { $0 != ownName } ?? []
+    let known: [Node]? = instances?.filter { $0.name != ownName }.map { instance in
+      let role: Role = instance.role == .leader ? .unknown : .replica
+      return Node(address: instance.address?.description ?? instance.name, role: role, condition: instance.isUp ? .up : .down)
+    }
+    for other in known ?? listed.map({ Node(address: $0, condition: isPrimary ? .down : .up) }) {
+      if !nodes.contains(where: { $0.address == other.address }) { nodes.append(other) }
     }
     for greeting in greetings {
       name = name ?? greeting.group

@@ -2,6 +2,7 @@ internal import NIOPosix
 internal import Synchronization
 internal import TernDrivers
 internal import TernEngine
+internal import TernMembership
 internal import TernNode
 internal import TernSentinel
 
@@ -100,7 +101,8 @@ final class FeedSources: Sendable {
         greetings = greetings.filter { now - $0.value.time < 600_000 }
         return greetings.values.sorted { $0.address < $1.address }
       }
-      look.clusters = [Cluster(node: look.info, own: host.shownAddress, greetings: greetings, now: now)]
+      let instances: [ClusterReport.Member]? = host.withCore { $0.clusterReport?.members }
+      look.clusters = [Cluster(node: look.info, own: host.shownAddress, greetings: greetings, instances: instances, now: now)]
     }
     look.warnings = Warning.all(host, look.info, look.clusters)
     if let queues { look.jobs = await JobsProbe.look(queues(), now: now) { await self.ask(self.host, $0) } }

@@ -9,26 +9,28 @@ import Testing
   .serialized, .timeLimit(.minutes(5)),
   .enabled(if: Browser.program != nil, "There is no browser; on Debian: apt-get install chromium-headless-shell"))
 struct PageTests {
-  /// Three members of a quorum, each with its sentinel and its page.
+  /// Three members of a quorum, each with its page. With a fixed list, they have sentinels as well.
   private struct Trio {
     static let keys = ["greeting", "user:ada", "user:bob", "<script>alert('key')</script>"]
     var servers: [ServerProcess] = []
     let pages: [String]
 
-    init() async throws {
+    init(discovers: Bool = false) async throws {
       let first = try FreePorts.consecutive(9)
       let ports = Array(first..<first + 3)
       pages = (6..<9).map { "http://127.0.0.1:\(first + $0)/" }
       let members = ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
       servers = try await withThrowingTaskGroup(of: ServerProcess.self) { group in
         for port in ports {
+          let listed: [String] = [
+            "tern-cluster trio", "tern-members \(members)", "tern-durability quorum", "tern-sentinel-port \(port + 3)",
+            "tern-sentinel-down-after 2000",
+          ]
           group.addTask {
             try await ServerProcess.start(
               .tern,
-              configuration: [
-                "tern-cluster trio", "tern-members \(members)", "tern-durability quorum", "tern-sentinel-port \(port + 3)",
-                "tern-sentinel-down-after 2000", "tern-console \(port + 6)", "tern-console-writes yes", "save ''",
-                "slowlog-log-slower-than 0",
+              configuration: (discovers ? ["tern-join \(members)"] : listed) + [
+                "tern-console \(port + 6)", "tern-console-writes yes", "save ''", "slowlog-log-slower-than 0",
               ], port: port)
           }
         }
@@ -110,6 +112,22 @@ struct PageTests {
       try await browser.run("document.querySelector('.banner') === null") == "true" ? .done(true) : .missing("the banner is there")
     }
     #expect(browser.complaints == [])
+    try await ServerProcess.kill(trio.servers)
+  }
+
+  @Test func `a follower's page shows the diagnosis, and makes another member the leader`() async throws {
+    let trio: Trio = try await Trio(discovers: true)
+    let first: Int = try await trio.leader()
+    let browser: Browser = try await Browser()
+    try await browser.open(trio.pages[(first + 1) % 3])
+    try await browser.shows("SAFE: the cluster takes writes", in: "section[aria-label=Members] p")
+    // Each instance once, although it has an id and an address.
+    #expect(try await browser.run("document.querySelectorAll('.node').length") == "3")
+    try await browser.click("table[aria-label=Members] td button:not(:only-child)")
+    try await browser.shows("takes over", in: "dialog[open] p")
+    try await browser.click("dialog[open] button[value=yes]")
+    try await browser.shows("Done.", in: "#notice")
+    #expect(try await trio.leader() != first && browser.complaints == [])
     try await ServerProcess.kill(trio.servers)
   }
 

@@ -161,7 +161,7 @@ function membership({ findings, members }) {
         h("tr", { key: member.id },
           h("td", null, member.address || "unknown"), h("td", null, member.id), h("td", null, member.zone || "–"),
           h("td", null, member.role, member.state === "down" && h("span", { class: "dim" }, " not working")),
-          h("td", null, session.canWrite && orders(member)))))));
+          h("td", null, h("div", { class: "buttons" }, session.canWrite && orders(member))))))));
 }
 
 function orderButton(action, text, ...words) {
