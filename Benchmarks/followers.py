@@ -9,9 +9,9 @@ import argparse, os, shutil, statistics, subprocess, sys, tempfile, time
 from servers import Client, die_with_parent, end_in_order, need, release_server
 
 PORTS = [24101, 24102, 24103]
-# The title, the command, the depth of the pipeline, and whether another client writes to the leader meanwhile.
-ROWS = [("GET", "get", 1, False), ("GET beside a writer", "get", 1, True), ("SET", "set", 1, False), ("GET -P 16", "get", 16, False),
-        ("SET -P 16", "set", 16, False)]
+# The title, the command, the depth of the pipeline, and the seconds between the writes of another client of the leader.
+ROWS = [("GET", "get", 1, None), ("GET beside a writer that pauses for 1 ms", "get", 1, 0.001), ("GET beside a writer without pauses", "get", 1, 0),
+        ("SET", "set", 1, None), ("GET -P 16", "get", 16, None), ("SET -P 16", "set", 16, None)]
 
 
 def benchmark(port, *words):
@@ -52,14 +52,15 @@ def main():
         leader, follower = roles()
         rate(leader, "set", 16, options)
         print("| | leader | follower | ratio |\n|---|---|---|---|")
-        for title, command, depth, has_writer in ROWS:
-            if has_writer:
-                servers.append(subprocess.Popen(benchmark(leader, "-t", "set", "-c", 1, "-l"), stdout=subprocess.DEVNULL))
+        for title, command, depth, pause in ROWS:
+            if pause is not None:
+                writer = [need("redis-cli"), "-p", str(leader), "-r", "-1", "-i", str(pause), "SET", "written", "x" * 64]
+                servers.append(subprocess.Popen(writer, stdout=subprocess.DEVNULL))
             pairs = []
             for number in range(options.rounds):
                 rates = {port: rate(port, command, depth, options) for port in (leader, follower)[::1 if number % 2 else -1]}
                 pairs.append((rates[leader], rates[follower]))
-            if has_writer:
+            if pause is not None:
                 servers[-1].kill()
             ratios = sorted(b / a for a, b in pairs)
             print("| %s | %.0f | %.0f | %.2f (%.2f to %.2f) |" % (

@@ -83,6 +83,7 @@ import VirtualClock
     let node: Node = try #require(fleet.all.first { $0.port == standby.endpoint?.port })
     await #expect(throws: TernError.self) { try await node.leader.handOver(to: standby.id) }
     try await node.leader.addMember(standby.id)
+    try await fleet.clock.wait(for: "its seat") { try node.members.contains { $0.id == standby.id && $0.isVoter } }
     try await fleet.settle()
     try await node.leader.handOver(to: standby.id)
     try await fleet.settle()

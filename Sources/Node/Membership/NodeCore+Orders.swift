@@ -42,6 +42,7 @@ extension NodeCore {
     case .success(let membership):
       coordination?.coordinator.setBarred(name, change == .remove(name))
       append(membership, completion)
+      coordination?.nextStep = .min
     }
   }
 
