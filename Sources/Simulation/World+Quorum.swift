@@ -50,6 +50,8 @@ extension World {
     func start(_ name: String, _ list: [String]) {
       let own = "\(World.address(processes.count)):6379"
       let list = list.contains(own) ? list : list + [own]
+      // A spare node that knows only itself would elect itself.
+      let elects: Bool = setup.membersElect && list.count > 1
       let text = """
         port 6379
         dir /data
@@ -57,7 +59,7 @@ extension World {
         tern-members \(list.joined(separator: " "))
         tern-member \(own)
         tern-copies \(setup.copies)
-        tern-elections \(setup.membersElect ? "members" : "sentinels")
+        tern-elections \(elects ? "members" : "sentinels")
         tern-election-timeout \(setup.downAfter)
         tern-forward \(setup.forwards ? "yes" : "no")
         tern-lease \(setup.lease)
