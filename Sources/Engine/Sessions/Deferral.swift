@@ -121,7 +121,7 @@ extension Engine {
     !flags.isDisjoint(with: [.touchesData, .runsScript, .mayReplicate]) && flags.isDisjoint(with: [.blocking, .admin])
   }
 
-  /// Takes a command that has arrived behind a deferred one.
+  /// Takes a command that has arrived after a deferred one.
   @inline(never)
   func setAside(_ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
   {

@@ -48,7 +48,8 @@ extension Coordinator {
     }
     let order: [PeerStatus] = voters.filter { !$0.state.isImpaired } + voters.filter(\.state.isImpaired)
     guard let turn = order.firstIndex(where: { $0.run == own.run }), isTurn(turn) else { return }
-    log(.warning, "The leader is gone or commits nothing; \(voters.count) of \(membership.names.count) voters agree")
+    let reason: String = watch.hasHadLeader ? "The leader is gone or commits nothing" : "There is no leader yet"
+    log(watch.hasHadLeader ? .warning : .notice, "\(reason); \(voters.count) of \(membership.names.count) voters agree")
     beginCampaign(favourite: state.isBlank ? membership.names.first : nil)
   }
 

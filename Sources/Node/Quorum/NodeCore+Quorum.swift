@@ -50,7 +50,8 @@ extension NodeCore {
       position: .init(historyEpoch: quorum.loaded.epoch, offset: engine.log.endOffset), membership: quorum.loaded.membership,
       plants: quorum.plants)
     quorum.machine = machine
-    let trust = machine.isTrusted ? "trusted" : "not trusted: this node is new, or may have lost acknowledged writes"
+    let doubt: String = stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
+    let trust: String = machine.isTrusted ? "trusted" : "not trusted: \(doubt)"
     log(
       .notice,
       "Member \(quorum.configuration.own) of \(machine.membership.names.count) (a write is acknowledged when \(machine.membership.copies) hold it) "
