@@ -62,6 +62,10 @@ import Testing
   func `a leader hands over before it stops`(durability: String) async throws {
     let trio = try await EmbeddedCluster(durability)
     let leader = try await trio.write("a", "1")
+    try await trio.nodes[leader].wait("a successor that has caught up", within: .seconds(60)) {
+      let verdict: String = try await trio.nodes[leader].ask("TERN", "DOCTOR").elements?.first?.text ?? ""
+      return durability == "async" || verdict.hasPrefix("SAFE") ? nil : verdict
+    }
     #expect(await trio.nodes[leader].stop() == .exited(0))
     #expect(trio.nodes[leader].log.contains("role is handed over."), "\(trio.nodes[leader].log)")
     #expect(try await trio.settle() != leader)

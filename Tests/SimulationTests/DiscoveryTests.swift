@@ -155,6 +155,16 @@ import Testing
     #expect(Set(world.voters.compactMap { $0.map { $0.host % 3 } }) == [0, 1, 2])
   }
 
+  @Test func `a leader that is stopped before the others have caught up still hands over`() throws {
+    let world: World = .discovering(3)
+    #expect(world.run(for: 20_000) { $0.presentLeader != nil })
+    let first: SimulatedNode = try #require(world.presentLeader?.node)
+    world.stop(first)
+    #expect(world.run(for: 3000) { _ in !first.isUp })
+    #expect(world.transcript.contains { $0.contains("role is handed over") })
+    #expect(world.run(for: 300) { $0.workingLeader != nil })
+  }
+
   @Test func `a copy of a voter's directory gets an id of its own`() throws {
     let world: World = .discovering(3)
     let original: SimulatedNode = try world.settle().others[0]

@@ -136,6 +136,11 @@ extension Coordinator {
     own.barred = own.barred.filter { $0 != run } + (isBarred ? [run] : [])
   }
 
+  /// This instance leads, and another voter answers that may be able to take over soon.
+  package var expectsSuccessor: Bool {
+    state.role == .leader && state.voters.contains { $0 != state.name && status(of: $0).map(isFit) == true }
+  }
+
   /// Whether an instance that was asked to stop should wait until others have taken its leadership or its seat.
   package var awaitsRelief: Bool {
     guard membersElect else { return false }

@@ -5,14 +5,14 @@ internal import TernReplication
 /// Before a primary shuts down, it asks for a successor. Otherwise the others would first have to detect that it is gone. Where the members
 /// elect, a voter also waits until a stand-by has its seat.
 extension NodeCore {
-  /// How long sentinels have to answer with a FAILOVER or a fence. Those of Redis never do.
+  /// How long sentinels have to answer with a FAILOVER or a fence (those of Redis never do), and voters to catch up.
   static let resignationPatience: Int64 = 1000
 
   /// Returns false if there are no sentinels to ask, or no replicas that could take over.
   func beginResignation(save: Bool?, force: Bool) -> Bool {
     guard failover == nil, loading == nil, configuration.shutdownTimeout > 0 else { return false }
     if membersElect {
-      guard coordination?.coordinator.awaitsRelief == true else { return false }
+      guard let coordinator = coordination?.coordinator, coordinator.awaitsRelief || coordinator.expectsSuccessor else { return false }
       log(.notice, "Handing over to other members before shutting down.")
       coordination?.nextStep = .min
     } else {

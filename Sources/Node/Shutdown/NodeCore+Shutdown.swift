@@ -81,8 +81,9 @@ extension NodeCore {
   func advanceShutdown() {
     switch shutdown.phase {
     case .none, .saving, .over: return
-    case .resigning(_, let latest) where membersElect:
+    case .resigning(let until, let latest) where membersElect:
       guard coordination?.coordinator.awaitsRelief != true || now >= latest else { return }
+      guard coordination?.coordinator.expectsSuccessor != true || now >= until else { return }
       log(.notice, leads ? "No other member has taken over." : "This member's role is handed over.")
       coordination?.nextStep = .min
       return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
