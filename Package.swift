@@ -25,7 +25,7 @@ let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
   "CTern", "CLua", "CLZ4", "Wire", "Lua", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding", "Settings",
   "Storage", "Membership", "Node",
-  "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole",
+  "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole", "tern-server",
 ]
 
 func tern(_ folder: String, _ dependencies: [Target.Dependency], _ swiftSettings: [SwiftSetting], exclude: [String] = []) -> Target {
@@ -145,7 +145,7 @@ let package = Package(
     .executableTarget(
       name: "tern-server",
       dependencies: ["CTern", "TernDrivers", "TernEngine", "TernNode", "TernPersistence", "TernSentinel", "TernTLS", "TernWeb"],
-      path: "Samples/tern-server", swiftSettings: cold,
+      path: "Sources/tern-server", swiftSettings: cold,
       // It runs where Swift is not installed. --static-swift-stdlib would compile all modules again, with options that tests cannot use.
       linkerSettings: [.unsafeFlags(["-static-stdlib"], .when(platforms: [.linux], configuration: .release))]),
     program("ThreeNodeCluster", "Samples/ThreeNodeCluster", ["SampleSupport", "TernWire", arguments, signals]),
