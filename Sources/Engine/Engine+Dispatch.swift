@@ -100,7 +100,7 @@ extension Engine {
     } else {
       error = unknownCommand(arguments, count)
     }
-    onReplicaCommand?(session, record?.pointee.fullName ?? "<unknown>", error)
+    delegate?.report(.replicaCommand(session, command: record?.pointee.fullName ?? "<unknown>", error: error))
   }
 
   /// Runs a handler that may be slow, with its time, SLOWLOG and MONITOR.
@@ -230,7 +230,7 @@ extension Engine {
     statistics.noteError(error.code)
     if session.gates.contains(.primaryLink) {
       statistics.unexpectedErrorReplies += 1
-      onStreamError?(record?.pointee.fullName ?? "", error.line)
+      delegate?.report(.streamError(command: record?.pointee.fullName ?? "", error: error.line))
     }
     if session.gates.contains(.inMulti) { session.gates.insert(.execAborted) }
     if let record, record.pointee.fullName == "exec" {
@@ -250,7 +250,7 @@ extension Engine {
   /// Handles the first word of a POST, or the Host header. A web page can make a browser send such a request to a server in the visitor's
   /// network, with commands in its body. The connection is closed before they are parsed.
   private func rejectHTTP(_ session: Session) {
-    onHTTPRequest?(session)
+    delegate?.report(.httpRequest(session))
     kill(session)
   }
 

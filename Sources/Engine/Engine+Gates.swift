@@ -4,9 +4,9 @@ extension Engine {
   /// returned.
   func currentRefusal(_ refusal: () -> CommandError?) -> CommandError? {
     let first = refusal()
-    guard first != nil, !gates.isEmpty, !gates.contains(.busy), let updateGates else { return first }
+    guard first != nil, !gates.isEmpty, !gates.contains(.busy), !settings.isCronPaused, let delegate else { return first }
     let before = gates
-    updateGates()
+    delegate.updateGates()
     return gates == before ? first : refusal()
   }
 

@@ -110,7 +110,7 @@ package final class Engine {
   /// The source of secrets (ACL GENPASS). A server uses the system's generator.
   package var secret: any RandomNumberGenerator
   /// The node that owns the engine.
-  package unowned(unsafe) var owner: AnyObject?
+  package unowned(unsafe) var delegate: (any EngineDelegate)?
 
   package internal(set) var sessions: [Int64: Session] = [:]
   private var nextSessionID: Int64 = 1
@@ -134,26 +134,7 @@ package final class Engine {
   @exclusivity(unchecked) package var deferring: DeferralRules = DeferralRules()
   package internal(set) var blocking = BlockedKeys()
   package let scripting = Scripting()
-  /// Writes the reply when a wait of the session times out. By default it is 0.
-  package var replyOnTimeout: ((Session, BlockedState) -> Void)?
-  /// Called for a message on a reserved channel, in the primary's stream or in a file.
-  package var onReservedMessage: ((Session, _ channel: UnsafeRawBufferPointer, _ message: UnsafeRawBufferPointer) -> Void)?
-  /// Called before a connection is closed because of `maxmemory-clients`.
-  package var onClientEviction: ((Session, _ bytes: Int) -> Void)?
-  /// Updates `gates` from the state of the node.
-  package var updateGates: (() -> Void)?
-  /// KEYS searches a large database. Returns true if the owner has blocked the session and will reply later.
-  package var onLongKeySearch: ((Session, _ database: Int, _ pattern: [UInt8]) -> Bool)?
-  /// A command in the primary's stream has failed. The arguments are its name, which is empty if unknown, and the error.
-  package var onStreamError: ((String, String) -> Void)?
-  /// Called for an HTTP request: see `rejectHTTP`.
-  package var onHTTPRequest: ((Session) -> Void)?
-  /// A replica has sent a command that replicas do not send, which is not executed. The arguments are its name, and its error if it is
-  /// invalid.
-  package var onReplicaCommand: ((Session, String, CommandError?) -> Void)?
   var streamFailure = ""
-  /// Subcommands of DEBUG that need more than the engine (RELOAD, LOADAOF, CHANGE-REPL-ID …). Returns false for an unknown one.
-  package var debugExtension: ((Call) throws(CommandError) -> Bool)?
   @exclusivity(unchecked) var tombs: [Tomb] = []
   /// The number of keys that were freed after the command that removed them, and of large values.
   @exclusivity(unchecked) var lazilyFreed = 0
@@ -327,7 +308,7 @@ package final class Engine {
     guard sessions.removeValue(forKey: session.id) != nil else { return }
     if !scripting.longReads.isEmpty { scripting.stopLongReads(of: session) }
     // If the last healthy replica has gone, writes must be refused from now on.
-    if session.gates.contains(.replica) { updateGates?() }
+    if session.gates.contains(.replica) { delegate?.updateGates() }
     unwatchAll(session)
     pubsub.removeAll(of: session)
     stopTracking(session)

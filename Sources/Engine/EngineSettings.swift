@@ -47,8 +47,6 @@ package struct EngineSettings: Sendable {
   package var isCronPaused = false
   /// DEBUG SET-SKIP-CHECKSUM-VALIDATION: ignores the checksums of RDB files.
   package var skipsChecksums = false
-  /// The destination of DEBUG LOG.
-  package var debugLog: (@Sendable (String) -> Void)?
   /// `tern-durability quorum`.
   package var offersQuorum = false
   package init() {}

@@ -3,7 +3,7 @@ internal import TernReplication
 
 extension NodeCore {
   /// Gates that follow from the node's state.
-  func updateGates() {
+  package func updateGates() {
     let role = isReplica ? "slave" : "master"
     if engine.settings.role != role {
       engine.settings.role = role

@@ -108,7 +108,7 @@ package final class NodeCore {
     engine = Engine(
       databases: configuration.databases, commands: commands, renames: configuration.renamedCommands,
       random: SplitMix64(seed: random.next()), now: now, monotonicNanoseconds: monotonicNanoseconds)
-    engine.owner = self
+    engine.delegate = self
     engine.table.isOpen = configuration.isEmbedded
     if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
     if let quorumMachine = self.configuration.quorumMachine { quorum = QuorumNode(quorumMachine) }
@@ -118,9 +118,6 @@ package final class NodeCore {
     applySettings()
     adoptUsers()
     installDebugCommands()
-    connectScripts()
-    engine.onStreamError = { [unowned self] command, error in streamCommandFailed(command, error) }
-    engine.onHTTPRequest = { [unowned self] session in warnOfHTTP(session) }
   }
 
   package func takeEffects() -> [NodeEffect] {

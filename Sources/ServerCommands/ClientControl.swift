@@ -103,8 +103,8 @@ extension ClientCommands {
     } else if asError {
       engine.statistics.noteError(error.code)
       engine.unblock(session) { $0.error(error.line) }
-    } else if let replyOnTimeout = engine.replyOnTimeout {
-      engine.unblock(session) { _ in replyOnTimeout(session, state) }
+    } else if let delegate = engine.delegate {
+      engine.unblock(session) { _ in delegate.replyAfterTimeout(to: session, state) }
     } else {
       engine.unblock(session) { $0.integer(0) }
     }

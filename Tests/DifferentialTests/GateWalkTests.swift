@@ -63,7 +63,8 @@ struct GateWalkTests {
     _ = nodes[0].ask("FUNCTION", "LOAD", "#!lua name=more\nredis.register_function('more', function() return 1 end)")
     for node in nodes {
       _ = node.ask("FUNCTION", "LOAD", library)
-      node.core.engine.updateGates = nil
+      // Otherwise the node would open the gates again.
+      node.core.engine.settings.isCronPaused = true
       node.core.engine.settings.emptyStartText = "EMPTYSTART no"
     }
     return nodes

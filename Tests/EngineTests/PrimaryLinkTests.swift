@@ -36,14 +36,15 @@ import Testing
     let link = test.open()
     link.gates = [.primaryLink]
     link.reply.isMuted = true
-    var told: [String] = []
-    test.engine.onStreamError = { command, error in told.append("\(command): \(error)") }
+    let delegate: RecordingDelegate = RecordingDelegate()
+    test.engine.delegate = delegate
+    defer { withExtendedLifetime(delegate) {} }
     func execute(_ bytes: [UInt8]) { _ = bytes.withUnsafeBytes { test.engine.execute(link, $0, now: test.now) } }
     execute(
       command("SELECT", "2") + command("SET", "a", "1") + command("SELECT", "99") + command("SET", "a", "wrong") + command("DEL", "a"))
     #expect(link.missingDatabase == 99)
     let missing = "ERR DB index is out of range"
-    #expect(told == ["select: \(missing)", "set: \(missing)", "del: \(missing)"])
+    #expect(delegate.lines == ["select: \(missing)", "set: \(missing)", "del: \(missing)"])
     #expect(test.ask("SELECT 2") == "OK")
     #expect(test.ask("GET a") == "1")
     // A transaction, too, may go to and fro.

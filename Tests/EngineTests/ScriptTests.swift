@@ -174,12 +174,10 @@ struct ScriptTests {
   @Test func `libraries that were loaded with the data are compiled on first use, and kept if they are invalid`() {
     let good = Array("#!lua name=good\nredis.register_function('f', function() return 1 end)".utf8)
     let bad = Array("#!lua name=bad\nreturn (".utf8)
-    var unusable: [String] = []
-    server.engine.scripting.onUnusableLibrary = { name, _ in unusable.append(name) }
     server.engine.scripting.replaceLibraries([good, bad])
     #expect(server.engine.scripting.scripts == nil)
     #expect(server.connect().send("FCALL", "f", "0") == .integer(1))
-    #expect(unusable == ["bad"])
+    #expect(server.delegate.lines.map { $0.contains("library 'bad' cannot be used") } == [true])
     #expect(server.engine.scripting.librarySources == [good, bad])
   }
 

@@ -7,6 +7,7 @@ import Testing
 /// An engine with a clock that only the test moves, and clients that talk to it in RESP.
 final class ServerTestEngine {
   let engine: Engine
+  let delegate: RecordingDelegate = RecordingDelegate()
   private(set) var now: Int64 = 1_700_000_000_000
 
   init(databases: Int = 16, extra: [CommandSpec] = []) {
@@ -19,6 +20,7 @@ final class ServerTestEngine {
           return $0
         }
       })
+    engine.delegate = delegate
     // As the server that replies are compared with.
     engine.settings.serverVersion = ServerRelease.current?.version ?? "7.0.15"
   }

@@ -93,7 +93,7 @@ struct ServerTransactionTests {
     let client = server.connect()
     server.engine.gates.insert(.tooFewReplicas)
     #expect(client.text("SET", "k", "v").hasPrefix("NOREPLICAS"))
-    server.engine.updateGates = { [unowned engine = server.engine] in engine.gates.remove(.tooFewReplicas) }
+    server.delegate.onUpdateGates = { [unowned engine = server.engine] in engine.gates.remove(.tooFewReplicas) }
     #expect(client.send("SET", "k", "v") == okReply)
   }
 

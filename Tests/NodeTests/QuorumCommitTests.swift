@@ -55,11 +55,10 @@ import Testing
   @Test func `a read that is answered later, by another thread, needs the lease of that time`() throws {
     let cluster = try Self.led()
     let core = cluster[0].core
-    core.engine.onLongKeySearch = { session, _, _ in
-      core.engine.block(session, .host("keys"))
-      return true
-    }
     let (writer, reader) = (cluster.connect(0), cluster.connect(0))
+    // Only a connection with a driver waits for another thread.
+    reader.driver = cluster
+    defer { reader.driver = nil }
     _ = cluster.ask(0, writer, (0...5000).map { ["SET", "key:\($0)", ""] })
     cluster.settle()
     _ = cluster.output(0, writer)

@@ -41,6 +41,7 @@ extension NodeHost {
 
     case .migrate(let migration): migrate(migration)
     case .mirror(let sessionID, let words): obeyMirrorCommand(sessionID, words)
+    case .searchKeys(let search): enqueue(search)
     case .shutdown(let status): options.onShutdown(status)
     case .sleep(let milliseconds): sleep(milliseconds)
     case .crash(let reason): crash(reason)
@@ -82,7 +83,6 @@ extension NodeHost {
   /// program.
   func installDebugHooks() {
     let isServerProcess = options.isServerProcess
-    core.engine.settings.debugLog = { [unowned self] text in core.order(.log(.warning, "DEBUG LOG: \(text)")) }
     core.engine.settings.sleepStandsStill = isServerProcess
     core.engine.settings.debugSleep = { [unowned self] engine, session, microseconds in
       if isServerProcess {

@@ -5,23 +5,12 @@ internal import TernNode
 ///
 /// One search at a time: the threads have other work, and each snapshot keeps overwritten data in memory.
 extension NodeHost {
-  struct KeySearch: Sendable {
-    let sessionID: Int64
-    let database: Int
-    let pattern: [UInt8]
-    /// `NodeCore.readEpoch` when the search began.
-    let epoch: UInt64?
-  }
-
-  func installKeySearch() {
-    core.engine.onLongKeySearch = { [unowned self] session, database, pattern in
-      // Calls of the embedding program do not wait.
-      guard session.connection != nil else { return false }
-      core.engine.block(session, .host("keys"))
-      keySearches.append(KeySearch(sessionID: session.id, database: database, pattern: pattern, epoch: core.readEpoch))
-      if keySearches.count == 1 { inBackground { [self] in searchKeys() } }
-      return true
+  func enqueue(_ search: KeySearch) {
+    let isFirst: Bool = lock.withLock {
+      keySearches.append(search)
+      return keySearches.count == 1
     }
+    if isFirst { inBackground { [self] in searchKeys() } }
   }
 
   private func searchKeys() {

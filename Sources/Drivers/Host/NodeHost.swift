@@ -161,7 +161,6 @@ package final class NodeHost: @unchecked Sendable {
       loop.reactor.execute { [self] in loop.reactor.afterReading = { [unowned self, unowned loop] in loop.batch.run(self, loop) } }
     }
     installDebugHooks()
-    installKeySearch()
     installBusyService()
     installLongReads()
     if let warning { log(.warning, warning) }

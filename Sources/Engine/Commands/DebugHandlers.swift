@@ -8,7 +8,7 @@ extension DebugCommands {
     if try inspect(call) { return }
     if try inspectTables(call) { return }
     if try change(call) { return }
-    if let debugExtension = call.engine.debugExtension, try debugExtension(call) { return }
+    if try call.engine.delegate?.debug(call) == true { return }
     throw .subcommandSyntax(call)
   }
 
@@ -61,7 +61,7 @@ extension DebugCommands {
     } else if call.is(1, "SET-SKIP-CHECKSUM-VALIDATION"), call.count == 3 {
       call.engine.settings.skipsChecksums = number(call, 2) != 0
     } else if call.is(1, "LOG"), call.count == 3 {
-      call.engine.settings.debugLog?(call.text(2))
+      call.engine.delegate?.report(.log(.warning, "DEBUG LOG: \(call.text(2))"))
     } else if call.is(1, "POPULATE"), call.count >= 3 {
       try populate(call)
     } else if call.is(1, "QUICKLIST-PACKED-THRESHOLD"), call.count == 3 {

@@ -1,4 +1,4 @@
-/// Encodes and decodes payloads with function libraries. The engine's owner implements it, since it knows the file formats.
+/// Encodes and decodes payloads with function libraries. The engine's delegate implements it, since it knows the file formats.
 package protocol LibraryCoder: AnyObject {
   func dump(libraries: [[UInt8]]) -> [UInt8]
   func libraries(ofDump payload: [UInt8]) throws(CommandError) -> [[UInt8]]
@@ -55,13 +55,13 @@ extension ScriptingCommands {
   private static let emptyDump: [UInt8] = [0x0a, 0x00, 0x5d, 0x9b, 0x5c, 0x40, 0x0f, 0x7f, 0xa2, 0xda]
 
   static func functionDump(_ call: Call) throws(CommandError) {
-    let coder = call.engine.owner as? any LibraryCoder
+    let coder = call.engine.delegate as? any LibraryCoder
     call.reply.bulk(coder?.dump(libraries: call.engine.scripting.librarySources) ?? emptyDump)
   }
 
   private static func libraries(_ call: Call) throws(CommandError) -> [[UInt8]] {
     let payload = call.bytes(2)
-    if let coder = call.engine.owner as? any LibraryCoder { return try coder.libraries(ofDump: payload) }
+    if let coder = call.engine.delegate as? any LibraryCoder { return try coder.libraries(ofDump: payload) }
     guard payload == emptyDump else { throw CommandError("ERR DUMP payload version or checksum are wrong") }
     return []
   }

@@ -28,6 +28,7 @@ extension KeyCommands {
   static func flushAll(_ call: Call) throws(CommandError) {
     call.engine.removeAll(from: call.database, isLazy: try isLazyFlush(call))
     call.reply.ok()
+    call.engine.delegate?.report(.flushedAll(call.session))
   }
 
   static func swapDatabases(_ call: Call) throws(CommandError) {

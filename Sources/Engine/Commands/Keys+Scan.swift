@@ -4,8 +4,8 @@ extension KeyCommands {
   static let keysSearchedMax = 5_000
 
   static func matchingKeys(_ call: Call) throws(CommandError) {
-    if call.database.count > keysSearchedMax, !call.engine.isExecutingTransaction, let search = call.engine.onLongKeySearch,
-      search(call.session, call.database.index, call.bytes(1))
+    if call.database.count > keysSearchedMax, !call.engine.isExecutingTransaction,
+      call.engine.delegate?.defersKeySearch(of: call.session, in: call.database.index, for: call.bytes(1)) == true
     {
       return
     }

@@ -36,7 +36,7 @@ extension Call {
   @inline(never)
   private func tooLarge(from start: Int) -> CommandError {
     reply.truncate(to: start)
-    if let owner = engine.owner as? any EngineOwner, owner.cutsOff(session, replyOf: Call.repeatedReplyBytesMax) { reply.isMuted = true }
+    if engine.delegate?.cutsOff(session, replyOf: Call.repeatedReplyBytesMax) == true { reply.isMuted = true }
     return CommandError("ERR the reply to so large a count would take more than \(Call.repeatedReplyBytesMax) bytes")
   }
 

@@ -48,7 +48,7 @@ extension PubSubCommands {
       guard !call.session.gates.isDisjoint(with: [.primaryLink, .loader]) else {
         throw CommandError("ERR channels that begin with __tern: are reserved")
       }
-      engine.onReservedMessage?(call.session, call[1].buffer, call[2].buffer)
+      engine.delegate?.report(.reservedMessage(call.session, channel: call[1].buffer, message: call[2].buffer))
     }
     // Messages in a file were delivered when it was written.
     let isNew = !call.session.gates.contains(.loader)

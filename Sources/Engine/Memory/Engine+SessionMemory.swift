@@ -169,6 +169,7 @@ extension Engine {
     memory.accounts[session.id] = SessionAccount(isEvicted: true)
     statistics.evictedClients += 1
     kill(session)
-    onClientEviction?(session, bytes)
+    delegate?.report(
+      .log(.notice, "Evicting client: id=\(session.id) addr=\(session.address) laddr=\(session.localAddress) tot-mem=\(bytes)"))
   }
 }

@@ -88,7 +88,7 @@ extension Engine {
   /// some hundreds of them each time.
   package func measureMemory(inParts: Bool = false) {
     if inParts, sessions.count > SessionWalk.partMax { goOnLookingAtSessions() } else { lookAtSessions() }
-    (owner as? any EngineOwner)?.releaseLog()
+    delegate?.trimLog()
     let logBytes = Int(log.endOffset - log.startOffset)
     memory.backlog = min(logBytes, settings.memory.backlogBytes)
     memory.lateLog = logBytes - memory.backlog
@@ -102,7 +102,7 @@ extension Engine {
   }
 
   /// The bytes of the log that were not sent to the replica of `session` yet, or to the slowest one.
-  func unsentLog(of session: Session?) -> Int { (owner as? any EngineOwner)?.unsentLog(of: session) ?? 0 }
+  func unsentLog(of session: Session?) -> Int { delegate?.unsentLog(of: session) ?? 0 }
 
   private var startupBytes: Int {
     table.records.count * (MemoryLayout<CommandRecord>.stride + 64) + (8 << 10) + Round.argumentsMax * 16
@@ -125,16 +125,4 @@ extension Engine {
     measureMemory()
     eviction.isRunning = heap.liveBytes > hot.pointee.heapBytesMax
   }
-}
-
-/// The engine's requests to its node.
-package protocol EngineOwner: AnyObject {
-  /// Frees the part of the log that nothing needs.
-  func releaseLog()
-  /// The bytes of the log that were not sent to the replica of `session` yet, or to the slowest one.
-  func unsentLog(of session: Session?) -> Int
-  /// Whether a reply of this size exceeds the session's limits. If so, the connection is closed without the reply.
-  func cutsOff(_ session: Session, replyOf bytes: Int) -> Bool
-  /// The size above which `cutsOff` returns true.
-  func replyBytesMax(of session: Session) -> Int
 }

@@ -155,7 +155,7 @@ extension Engine {
       isFunction: call.command.pointee.fullName.hasPrefix("fcall"), database: call.session.databaseIndex, isRESP3: call.reply.isRESP3,
       isStale: gates.contains(.stale), startedAt: monotonicNanoseconds(), settings: scripting.settings, carriedState: carriedState,
       snapshot: takeSnapshot(), context: snapshotContext,
-      tally: LongRead.Tally(replyBytesMax: (owner as? any EngineOwner)?.replyBytesMax(of: call.session) ?? .max - 1))
+      tally: LongRead.Tally(replyBytesMax: delegate?.replyBytesMax(of: call.session) ?? .max - 1))
     block(call.session, .host("script"))
     scripting.longReads.append(read)
     scripting.onLongRead?(read)
@@ -180,7 +180,7 @@ extension Engine {
     case .reply(let bytes):
       adopt(read.tally, of: session)
       if let excess: Int = read.tally.excessBytes {
-        if (owner as? any EngineOwner)?.cutsOff(session, replyOf: excess) != true { kill(session) }
+        if delegate?.cutsOff(session, replyOf: excess) != true { kill(session) }
       } else if bytes.first == UInt8(ascii: "-") {
         let error = CommandError(bytes: Array(bytes.dropFirst().dropLast(2)), isCounted: true)
         statistics.noteError(error.code)

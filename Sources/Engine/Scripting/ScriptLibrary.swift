@@ -123,7 +123,8 @@ extension Scripts {
       text += try lua.string(a, i).prefix(max(0, Self.logBytesMax - text.count))
     }
     run?.staysHere = true
-    engine.scripting.onLog?(level, String(decoding: text, as: UTF8.self))
+    let levels: [LogLevel] = [.debug, .verbose, .notice, .warning]
+    engine.delegate?.report(.log(levels[min(max(level, 0), 3)], String(decoding: text, as: UTF8.self)))
     return lua.give(a)
   }
 }

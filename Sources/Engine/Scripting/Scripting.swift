@@ -8,10 +8,6 @@ package final class Scripting {
   /// In a snapshot's engine: the scripts that the node had.
   private var carriedSources: [SHA1Key: [UInt8]] = [:]
   @exclusivity(unchecked) package var settings = ScriptSettings()
-  /// Receives the messages of redis.log, with a level from 0 (debug) to 3 (warning).
-  package var onLog: ((Int, String) -> Void)?
-  /// Called for a saved library that cannot be used. It is kept, and still saved and replicated.
-  package var onUnusableLibrary: ((_ name: String, _ reason: String) -> Void)?
 
   /// Called after each command of a script.
   @exclusivity(unchecked) package var onCommand: ((Call) -> Void)?
@@ -47,7 +43,8 @@ package final class Scripting {
       } catch {
         let name = (try? LibraryHeader(source).name).map { String(decoding: $0, as: UTF8.self) } ?? "without a name"
         scripts.unusable.append(source)
-        onUnusableLibrary?(name, error.line)
+        // It is still saved and replicated.
+        engine.delegate?.report(.log(.warning, "The function library '\(name)' cannot be used, and is kept unchanged: \(error.line)"))
       }
     }
     return scripts

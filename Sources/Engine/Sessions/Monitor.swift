@@ -36,7 +36,7 @@ extension Engine {
     // Commands within an EXEC were noted individually.
     guard call.command.pointee.fullName != "exec" else { return }
     statistics.unexpectedErrorReplies += 1
-    onStreamError?(call.command.pointee.fullName, streamFailure)
+    delegate?.report(.streamError(command: call.command.pointee.fullName, error: streamFailure))
   }
 
   /// CLIENT REPLY SKIP applies to the next command, whether it is executed, queued or refused.

@@ -15,10 +15,6 @@ extension NodeCore {
     "Client id=\(session.id) addr=\(session.address) laddr=\(session.localAddress) omem=\(bytes) "
       + "scheduled to be closed ASAP for overcoming of output buffer limits."
   }
-}
-
-extension NodeCore: EngineOwner {
-  package func releaseLog() { trimLog() }
 
   package func replyBytesMax(of session: Session) -> Int {
     let hardBytes: Int = outputLimit(of: session).map { Int(clamping: $0.hardBytes) } ?? 0

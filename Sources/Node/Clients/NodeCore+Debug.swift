@@ -1,30 +1,19 @@
-internal import TernEngine
+package import TernEngine
 internal import TernReplication
 
 /// The subcommands of DEBUG that need more than the engine: RELOAD, LOADAOF, CHANGE-REPL-ID, SLEEP, and those that end the process.
 extension NodeCore {
   func installDebugCommands() {
-    engine.updateGates = { [unowned self] in updateGates() }
-    engine.debugExtension = { [unowned self] call throws(CommandError) in try debug(call) }
     engine.settings.debugSleep = { engine, session, microseconds in
-      guard let owner = engine.owner else { return }
-      let node = unsafeDowncast(owner, to: NodeCore.self)
+      guard let node = engine.delegate as? NodeCore else { return }
       engine.block(session, .host("debug sleep"))
       node.waits.sleepers.append((session, node.now + microseconds / 1000))
       node.effects.append(.sleep(milliseconds: microseconds / 1000))
     }
-    engine.onClientEviction = { [unowned self] session, bytes in
-      log(.notice, "Evicting client: id=\(session.id) addr=\(session.address) laddr=\(session.localAddress) tot-mem=\(bytes)")
-    }
-    engine.replyOnTimeout = { [unowned self] session, state in
-      guard case .wait(let offset, let local, _, _) = state else { return }
-      waits.forget(session)
-      answerWait(session.reply, offset, isSynced: local != nil)
-    }
   }
 
   /// Returns false for a subcommand that the node does not implement.
-  private func debug(_ call: Call) throws(CommandError) -> Bool {
+  package func debug(_ call: Call) throws(CommandError) -> Bool {
     if call.is(1, "RELOAD") {
       var save = true
       var flush = true

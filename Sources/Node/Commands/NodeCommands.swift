@@ -4,7 +4,7 @@ internal import TernServerCommands
 /// The command table of a node: the engine's families and the node's own.
 package enum NodeCommands {
   package static let all: [CommandSpec] = [
-    EngineCommands.all.map(\.withFile), AdministrationCommands.all, DumpCommands.all, ReplicationCommands.all, PersistenceCommands.all,
+    EngineCommands.all, AdministrationCommands.all, DumpCommands.all, ReplicationCommands.all, PersistenceCommands.all,
     ConfigurationCommands.all, InfoCommands.all, MemoryCommands.all, QuorumCommands.all,
   ].flatMap { $0 }
 
@@ -22,9 +22,4 @@ package enum NodeCommands {
 extension NodeCore {
   /// Passes a command to the driver, which answers it.
   package static func forward(_ call: Call) { call.node.forwardToHost(call) }
-}
-
-extension Call {
-  /// The node that owns the engine. Only the node's own commands use it, and they run in no other engine.
-  var node: NodeCore { unsafeDowncast(engine.owner.unsafelyUnwrapped, to: NodeCore.self) }
 }

@@ -143,7 +143,6 @@ enum ReplicationCommands {
       node.noteServed(replica)
       call.session.gates.insert(.replica)
       call.reply.isMuted = true
-      node.watchReplicaCommands()
       if node.quorum != nil { node.noteReplica(id) }
     }
     node.perform(actions)

@@ -8,17 +8,6 @@ extension NodeCore: LibraryCoder {
   /// Replaces the libraries by those of a loaded file or full sync.
   package func keepFunctions(_ sources: [[UInt8]]) { engine.scripting.replaceLibraries(sources) }
 
-  /// Sends the log messages of scripts, and errors in libraries, to the node's log.
-  func connectScripts() {
-    engine.scripting.onLog = { [unowned self] level, text in
-      let levels: [LogLevel] = [.debug, .verbose, .notice, .warning]
-      log(levels[min(max(level, 0), 3)], text)
-    }
-    engine.scripting.onUnusableLibrary = { [unowned self] name, reason in
-      log(.warning, "The function library '\(name)' cannot be used, and is kept unchanged: \(reason)")
-    }
-  }
-
   func applyScriptSettings() {
     var settings = engine.scripting.settings
     settings.busyMilliseconds = configuration.busyReplyThreshold

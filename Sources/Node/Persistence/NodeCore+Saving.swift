@@ -177,17 +177,3 @@ extension NodeCore {
     if save.kind == .background { persistence.isScheduled = true }
   }
 }
-
-extension CommandSpec {
-  /// The engine implements FLUSHALL, and the node replaces the file.
-  var withFile: CommandSpec {
-    guard "\(name)" == "FLUSHALL" else { return self }
-    var spec = self
-    let flush = handler
-    spec.handler = { call throws(CommandError) in
-      try flush(call)
-      (call.engine.owner as? NodeCore)?.keyspaceFlushed(by: call.session)
-    }
-    return spec
-  }
-}

@@ -16,7 +16,6 @@ extension NodeCore {
     guard quorum != nil else { return }
     relay = Relay()
     enter(.idle)
-    engine.onReservedMessage = { [unowned self] session, channel, message in noteReserved(session, channel, message) }
   }
 
   /// Call this when the data are loaded. `stored` comes from `QuorumState.decode`, or is nil without a file: the node has no past.

@@ -103,16 +103,13 @@ extension NodeCore {
   package func isSnapshotWanted(group: Int) -> Bool { snapshots.isWanted(group) }
 
   /// Replicas only send acknowledgements. Any other command is a mistake, or the client is not a replica.
-  func watchReplicaCommands() {
-    guard engine.onReplicaCommand == nil else { return }
-    engine.onReplicaCommand = { [unowned self] session, command, error in
-      perform(downstream.replyGenerated(Int(session.id), command: command, now: steadyTime))
-      guard let error else { return }
-      let reason = Self.logged(error.line)
-      log(
-        .warning,
-        "== CRITICAL == This master is sending an error to its replica: '\(reason)' after processing the command '\(command)'")
-    }
+  func replicaSent(_ session: Session, _ command: String, _ error: CommandError?) {
+    perform(downstream.replyGenerated(Int(session.id), command: command, now: steadyTime))
+    guard let error else { return }
+    let reason = Self.logged(error.line)
+    log(
+      .warning,
+      "== CRITICAL == This master is sending an error to its replica: '\(reason)' after processing the command '\(command)'")
   }
 
   // MARK: reports from the driver
@@ -236,7 +233,7 @@ extension NodeCore {
   }
 
   /// Frees the part of the log that no cursor needs.
-  func trimLog() {
+  package func trimLog() {
     var keep = downstream.retainFrom
     if aof.isFollowing { keep = min(keep, aof.cursor) }
     if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
