@@ -115,7 +115,7 @@ extension Engine {
     let spared = hot.pointee.sparesExpired
     hot.pointee.sparesExpired = !session.gates.isDisjoint(with: [.primaryLink, .loader])
     let isSpecial = !session.gates.isDisjoint(with: [.tracking, .noTouch])
-    if isSpecial { beginSpecial(call) }
+    if isSpecial { tracking.beginSpecial(call) }
     let started = monotonicNanoseconds()
     round.startedAt = started
     do throws(CommandError) {
@@ -125,11 +125,11 @@ extension Engine {
       fail(call, error)
     }
     hot.pointee.sparesExpired = spared
-    if gates.contains(.localWrites), flags.contains(.write) { noteLocalExpiries(call) }
+    if gates.contains(.localWrites), flags.contains(.write) { expiry.noteLocalWrite(call) }
     var elapsed = monotonicNanoseconds() &- started
-    if isSpecial { endSpecial(call) }
+    if isSpecial { tracking.endSpecial(call, isInTransaction: isInTransaction) }
     // Comes after the command, so that a client that monitors itself gets the reply first, and does not see its own MONITOR.
-    if gates.contains(.monitors), flags.isDisjoint(with: [.skipMonitor, .admin]), !session.gates.contains(.loader) { feedMonitors(call) }
+    if gates.contains(.monitors), flags.isDisjoint(with: [.skipMonitor, .admin]), !session.gates.contains(.loader) { call.feedMonitors() }
     if isOutermost { session.endAnswer() }
     if session.reply.errorCount > errorsBefore, session.gates.contains(.primaryLink) { noteStreamError(call) }
     if isInTransaction {
@@ -220,7 +220,7 @@ extension Engine {
   func fail(_ call: Call, _ error: CommandError) {
     call.command.pointee.failed &+= 1
     if !error.isCounted { statistics.noteError(error.code) }
-    if call.session.gates.contains(.primaryLink) { streamFailure = error.line }
+    if call.session.gates.contains(.primaryLink) { round.streamFailure = error.line }
     call.reply.error(error)
   }
 
@@ -266,5 +266,25 @@ extension Engine {
   }
 
   /// An EXEC is being executed. Its effects are logged together.
-  var isInTransaction: Bool { transactionDepth > 0 }
+  var isInTransaction: Bool { hostTransaction.depth > 0 }
+
+  /// A failed command of the primary means that the data differ. It is counted for INFO.
+  func noteStreamError(_ call: Call) {
+    // Commands within an EXEC were noted individually.
+    guard call.command.pointee.fullName != "exec" else { return }
+    statistics.unexpectedErrorReplies += 1
+    delegate?.report(.streamError(command: call.command.pointee.fullName, error: round.streamFailure))
+  }
+
+  /// CLIENT REPLY SKIP applies to the next command, whether it is executed, queued or refused.
+  func endCommandOfSkippedReply(_ session: Session, wasSkipped: Bool) {
+    if session.gates.contains(.replySkipArmed) {
+      session.gates.remove(.replySkipArmed)
+      session.gates.insert(.replySkipped)
+      session.reply.isMuted = true
+    } else if wasSkipped, !session.gates.contains(.blocked) {
+      session.gates.remove(.replySkipped)
+      session.reply.isMuted = session.gates.contains(.replyOff)
+    }
+  }
 }

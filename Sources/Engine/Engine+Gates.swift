@@ -58,6 +58,16 @@ extension Engine {
     return nil
   }
 
+  /// Whether to redirect this command to the primary. During a handover neither node is the primary, so commands wait. Otherwise clients
+  /// would be sent back and forth.
+  ///
+  /// - Parameter flags: those of the command, or of all commands of an EXEC
+  func belongsToPrimary(_ call: Call, _ flags: CommandFlags) -> Bool {
+    let referral = call.session.referral
+    guard referral.isWanted, settings.primary != nil, !call.session.gates.contains(.primaryLink) else { return false }
+    return flags.contains(.write) || !referral.readsHere && flags.contains(.readonly)
+  }
+
   /// The error for a command that touches data while this node cannot vouch for them. It applies to the commands of scripts, too.
   @inline(__always)
   func dataRefusal(_ flags: CommandFlags, _ session: Session) -> CommandError? {

@@ -28,8 +28,8 @@ extension Engine {
     }
     let session = self.hostSession
     // A command of the program runs others before it replies, and these need another session.
-    hostSessionStorage = nil
-    defer { hostSessionStorage = session }
+    hostTransaction.session = nil
+    defer { hostTransaction.session = session }
     session.databaseIndex = database
     session.reply.removeAll()
     let hash = arguments.count > 1 ? self.hash(arguments[1].bytes, arguments[1].count) : 0
@@ -40,12 +40,12 @@ extension Engine {
   }
 
   var hostSession: Session {
-    if let session = hostSessionStorage { return session }
+    if let session = hostTransaction.session { return session }
     let session = Session(id: 0, address: "in-process", localAddress: "", now: now)
     session.reply.isRESP3 = true
     // The program may read a follower's data; `node.leader` checks the leadership itself.
     session.isAsynchronous = true
-    hostSessionStorage = session
+    hostTransaction.session = session
     return session
   }
 }

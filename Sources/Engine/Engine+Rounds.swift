@@ -26,6 +26,8 @@ final class Round {
   let members = UnsafeMutablePointer<Member>.allocate(capacity: Round.commandsMax)
   /// The time of those commands in the present round that were measured individually.
   @exclusivity(unchecked) var timedNanoseconds: Int64 = 0
+  /// The error of the primary's last failed command.
+  var streamFailure: String = ""
   /// When the present measured command began.
   @exclusivity(unchecked) var startedAt: Int64 = 0
   /// The last reading of the clock: at the start of the round, or at the end of a measured script.
@@ -335,7 +337,7 @@ extension Engine {
     // An empty line from a client has no meaning. From a replica, it is a sign of life during loading.
     if words.isEmpty {
       session.emptyLines &+= 1
-      hasEmptyLines = true
+      sessions.hasEmptyLines = true
     } else {
       execute(session, words)
     }

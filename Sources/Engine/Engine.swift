@@ -51,8 +51,11 @@ package final class Engine {
     var turnReplyBytesMax = Int.max / 2
     /// Smaller requests and replies are not noted in COMMANDLOG.
     var largeBytesMin: Int = 1 << 20
-    /// Of the last execution.
+    /// The bytes that the last execution has consumed.
     var consumedBytes = 0
+    /// The settings of an LFU policy; nil with any other.
+    var frequency: AccessFrequency? = nil
+    var random: RandomSource
   }
 
   /// Conditions that force commands to take the slow path, for all sessions.
@@ -96,7 +99,6 @@ package final class Engine {
   package internal(set) var relocation: Relocation?
   package let table: CommandTable
   package let access: AccessControl
-  package let log = Log()
   package let effects: Effects
   let hot: UnsafeMutablePointer<Hot>
   let heap: Heap
@@ -106,67 +108,42 @@ package final class Engine {
 
   /// A monotonic clock. That of the simulator is virtual.
   package let monotonicNanoseconds: @Sendable () -> Int64
-  package var random: RandomSource
   /// The source of secrets (ACL GENPASS). A server uses the system's generator.
   package var secret: any RandomNumberGenerator
   /// The node that owns the engine.
   package unowned(unsafe) var delegate: (any EngineDelegate)?
 
-  package internal(set) var sessions: [Int64: Session] = [:]
-  private var nextSessionID: Int64 = 1
-  package var watched = WatchedKeys()
-  var localExpiries = LocalExpiries()
-  package var pubsub = PubSub()
-  package var monitors: [Session] = []
+  // The parts. Each class sees only what its initializer gets.
+  package let sessions: SessionTable = SessionTable()
+  package let watches: Watches
+  package let tracking: Tracking
+  package let scripting: Scripting = Scripting()
+  let clientMemory: ClientMemory
+  let eviction: Eviction
+  let expiry: ActiveExpiry
+  let reclaimer: Reclaimer
+  package var pubsub: PubSub = PubSub()
+  package var pause: Pause = Pause()
+  package internal(set) var blocking: BlockedKeys = BlockedKeys()
+  @exclusivity(unchecked) package var deferring: DeferralRules = DeferralRules()
+  @exclusivity(unchecked) var hostTransaction: HostTransaction
+
+  package var statistics: EngineStatistics = EngineStatistics()
+  package var commandLogs: CommandLogs = CommandLogs()
+  @exclusivity(unchecked) package var latency: LatencyMonitor = LatencyMonitor()
+  /// Memory outside of the heap: see `measureMemory`.
+  package internal(set) var memory: MemoryUse = MemoryUse()
+
   @exclusivity(unchecked) package var settings = EngineSettings() {
     didSet {
       hot.pointee.notifies = settings.notifications != nil
       if settings.memory != oldValue.memory { adoptMemorySettings() }
-      if settings.trackingKeysMax != oldValue.trackingKeysMax { limitTrackedKeys(added: 20_000) }
+      if settings.trackingKeysMax != oldValue.trackingKeysMax { tracking.setKeysMax(settings.trackingKeysMax) }
       hot.pointee.limits = settings.encodingLimits
       hot.pointee.bulkBytesMax = settings.bulkBytesMax
       hot.pointee.largeBytesMin = min(settings.largeRequests.bytesMin, settings.largeReplies.bytesMin)
     }
   }
-  package var statistics = EngineStatistics()
-  package var commandLogs: CommandLogs = CommandLogs()
-  package var pause = Pause()
-  @exclusivity(unchecked) package var deferring: DeferralRules = DeferralRules()
-  package internal(set) var blocking = BlockedKeys()
-  package let scripting = Scripting()
-  var streamFailure = ""
-  @exclusivity(unchecked) var tombs: [Tomb] = []
-  /// The number of keys that were freed after the command that removed them, and of large values.
-  @exclusivity(unchecked) var lazilyFreed = 0
-  var retired: [KeyTable] = []
-  /// The number of nested EXECs; 1 during one.
-  @exclusivity(unchecked) var transactionDepth = 0
-  @exclusivity(unchecked) var hostTransaction = HostTransaction()
-  /// The user whose client has called the program's own command that is running.
-  package internal(set) var caller: [UInt8]?
-  /// The session for commands of the embedding program, created when it is first needed.
-  var hostSessionStorage: Session?
-  @exclusivity(unchecked) var expiryPosition: (database: Int, position: UInt64) = (0, 0)
-
-  // Read after every call, so without exclusivity checks. Nothing else runs during a change.
-  /// Sessions with output caused by others, sessions to close, and sessions that can continue. The driver empties these after every call.
-  @exclusivity(unchecked) package var touched: [Session] = []
-  @exclusivity(unchecked) package var killed: [Session] = []
-  @exclusivity(unchecked) package var resumed: [Session] = []
-  package var hasOutboxes: Bool { !touched.isEmpty || !killed.isEmpty || !resumed.isEmpty }
-
-  /// Memory outside of the heap: see `measureMemory`.
-  package internal(set) var memory = MemoryUse()
-  var sessionWalk = SessionWalk()
-  /// The result of the last complete count.
-  var clientSums = ClientSums()
-  var eviction = EvictionState()
-  package var tracking = TrackingTable()
-  @exclusivity(unchecked) package var latency = LatencyMonitor()
-  /// Some session has received empty lines.
-  @exclusivity(unchecked) package var hasEmptyLines = false
-  /// The session whose command is being executed, if it tracks keys. It is notified of its own changes after the reply.
-  unowned(unsafe) var tracker: Session?
 
   package convenience init(
     databases: Int = 16, commands: [CommandSpec], renames: [(from: [UInt8], to: [UInt8])] = [], random: some RandomNumberGenerator,
@@ -187,22 +164,30 @@ package final class Engine {
     access = AccessControl(table)
     heap = Heap()
     byteHash = hash
-    self.random = RandomSource(random)
     secret = random
     self.monotonicNanoseconds = monotonicNanoseconds
-    effects = Effects(log: log)
+    effects = Effects(log: Log())
     hot = .allocate(capacity: 1)
     tables = .allocate(capacity: max(1, databases))
     for i in tables.indices { tables.initializeElement(at: i, to: KeyTable(heap: heap, hash: byteHash)) }
-    hot.initialize(to: Hot(engine: self, effects: effects, now: now))
+    let databases: Databases = Databases(tables: tables, hot: hot)
+    let notices: PendingNotices = PendingNotices()
+    hostTransaction = HostTransaction(notices: notices)
+    reclaimer = Reclaimer(heap)
+    expiry = ActiveExpiry(databases)
+    watches = Watches(databases, notices)
+    clientMemory = ClientMemory(sessions)
+    tracking = Tracking(sessions, clientMemory, notices, hot)
+    eviction = Eviction(databases, reclaimer, clock: monotonicNanoseconds)
+    hot.initialize(to: Hot(engine: self, effects: effects, now: now, random: RandomSource(random)))
   }
 
   deinit {
     for table in tables { table.destroy() }
     tables.deallocate()
     heap.destroy()
-    effects.destroy()
     log.destroy()
+    effects.destroy()
     round.destroy()
     hostTransaction.journal.destroy()
     hot.deinitialize(count: 1)
@@ -213,6 +198,14 @@ package final class Engine {
   package static let valueBytesMax = Int(UInt32.max) - 1024
 
   package var databaseCount: Int { tables.count }
+  var databases: Databases { Databases(tables: tables, hot: hot) }
+  @inline(__always) package var log: Log { effects.log }
+  package var random: RandomSource {
+    get { hot.pointee.random }
+    _modify { yield &hot.pointee.random }
+  }
+  /// The driver has to send output, close connections, or resume them.
+  package var hasOutboxes: Bool { sessions.needDriver }
 
   @inline(__always)
   package func database(_ index: Int) -> Database { Database(index: index, table: tables[index], hot: hot) }
@@ -247,14 +240,6 @@ package final class Engine {
   /// Memory that the heap has reserved but not used yet.
   package var sparedBytes: Int { heap.sparedBytes }
 
-  package func resetKeyspaceStatistics() {
-    hot.pointee.hits = 0
-    hot.pointee.misses = 0
-    hot.pointee.expired = 0
-    hot.pointee.commands = 0
-    hot.pointee.programCalls = 0
-  }
-
   /// Sets the time for commands. Called at the start of every batch and tick.
   @inline(__always)
   package func setTime(_ now: Int64) {
@@ -281,89 +266,9 @@ package final class Engine {
   /// requests for long values do not fill the memory. For drivers that send between turns.
   package func setTurnReplyBytesMax(_ bytes: Int) { hot.pointee.turnReplyBytesMax = bytes }
 
-  /// Keyspace notifications are on.
   package var limits: EncodingLimits { @inline(__always) get { hot.pointee.limits } }
   package func setNotifies(_ notifies: Bool) { hot.pointee.notifies = notifies }
 
   /// An EXEC is being executed, in which nothing may block.
-  package var isExecutingTransaction: Bool { transactionDepth > 0 }
-
-  func swapDatabases(_ a: Int, _ b: Int) {
-    tables.swapAt(a, b)
-    // Expiry must not continue in the middle of another table.
-    expiryPosition = (0, 0)
-  }
-
-  // MARK: sessions
-
-  package func openSession(address: String, localAddress: String) -> Session {
-    let session = Session(id: nextSessionID, address: address, localAddress: localAddress, now: now)
-    nextSessionID += 1
-    sessions[session.id] = session
-    resetUser(of: session)
-    return session
-  }
-
-  package func closeSession(_ session: Session) {
-    guard sessions.removeValue(forKey: session.id) != nil else { return }
-    if !scripting.longReads.isEmpty { scripting.stopLongReads(of: session) }
-    // If the last healthy replica has gone, writes must be refused from now on.
-    if session.gates.contains(.replica) { delegate?.updateGates() }
-    unwatchAll(session)
-    pubsub.removeAll(of: session)
-    stopTracking(session)
-    monitors.removeAll { $0 === session }
-    if monitors.isEmpty { gates.remove(.monitors) }
-    session.gates.insert(.closing)
-    abandonWait(of: session)
-    // Removes the client's waiting requests. Otherwise a pause could collect those of any number of connections.
-    if !pause.waiting.isEmpty { pause.waiting.removeAll { $0.session === session } }
-    session.blocked = nil
-    session.unfinished = nil
-    touched.removeAll { $0 === session }
-    killed.removeAll { $0 === session }
-    resumed.removeAll { $0 === session }
-    forgetMemory(of: session)
-  }
-
-  /// Sorted by id.
-  package var sessionsInOrder: [Session] { sessions.values.sorted { $0.id < $1.id } }
-
-  /// Marks a session that has output for its driver.
-  package func touch(_ session: Session) {
-    guard !session.isOnFlushList else { return }
-    session.isOnFlushList = true
-    touched.append(session)
-  }
-
-  package func takeTouched() -> [Session] {
-    if tracking.hasBroadcasts { broadcastInvalidations() }
-    for session in touched { session.isOnFlushList = false }
-    defer { touched.removeAll(keepingCapacity: true) }
-    return touched
-  }
-
-  /// Blocks the session. Its further requests wait until `unblock`.
-  package func block(_ session: Session, _ state: BlockedState) {
-    session.gates.insert(.blocked)
-    session.blocked = state
-  }
-
-  /// Ends the wait of `session` with the reply that `body` writes, and resumes its requests.
-  package func unblock(_ session: Session, _ body: (ReplyBuffer) -> Void) {
-    guard session.gates.contains(.blocked) else { return }
-    session.gates.remove(.blocked)
-    session.blocked = nil
-    let errorsBefore = session.reply.errorCount
-    body(session.reply)
-    finish(session, hasFailed: session.reply.errorCount > errorsBefore)
-    // CLIENT REPLY SKIP applied to this command.
-    endCommandOfSkippedReply(session, wasSkipped: session.gates.contains(.replySkipped))
-    if let wake = session.onWake {
-      session.onWake = nil
-      return wake()
-    }
-    touch(session)
-    resumed.append(session)
-  }
+  package var isExecutingTransaction: Bool { hostTransaction.depth > 0 }
 }

@@ -78,7 +78,7 @@ extension NodeCore {
     }
     for session in idle.sorted(by: { $0.id < $1.id }) {
       session.gates.insert(.closing)
-      engine.killed.append(session)
+      engine.sessions.killed.append(session)
     }
   }
 

@@ -8,7 +8,7 @@ package import TernReplication
 /// Not thread-safe: all calls are made under the node's lock. No method does I/O, reads a clock or waits. Work in proportion to the data is
 /// split into steps (`tick`), or runs on a snapshot outside the lock.
 ///
-/// After each call, the driver takes `engine.takeTouched()` (sessions with output), `engine.killed`, `engine.resumed` and `takeEffects()`,
+/// After each call, the driver takes `engine.takeTouched()` (sessions with output), `engine.sessions.killed`, `engine.sessions.resumed` and `takeEffects()`,
 /// still under the lock. It carries them out after it has released the lock. `holdsReplies(of:)` tells whether a session's output must
 /// wait.
 package final class NodeCore {
@@ -206,7 +206,7 @@ package final class NodeCore {
     engine.execute(inputs, now: now)
     engine.statistics.inputBytes &+= Int64(engine.consumedBytes)
     afterCommands()
-    if engine.hasEmptyLines { takeEmptyLines(inputs) }
+    if engine.sessions.hasEmptyLines { takeEmptyLines(inputs) }
     if relay != nil { blockArrivals() }
     // Clients that only read may have seen the writes of others.
     if holding.isOn { holdOutput(inputs) }
@@ -216,7 +216,7 @@ package final class NodeCore {
   /// A replica sends empty lines as a sign of life while it loads data.
   @inline(never)
   private func takeEmptyLines(_ inputs: UnsafeMutableBufferPointer<Engine.Input>) {
-    engine.hasEmptyLines = false
+    engine.sessions.hasEmptyLines = false
     for input in inputs where input.session.emptyLines > 0 {
       input.session.emptyLines = 0
       downstream.newline(Int(input.session.id), now: steadyTime)

@@ -342,11 +342,11 @@ package final class SimulatedNode: SimulatedProcess {
     while self.core === core, !core.isQuiet {
       let effects: [NodeEffect] = core.takeEffects()
       for session in core.engine.takeTouched() { flush(session) }
-      let killed = core.engine.killed
-      core.engine.killed = []
+      let killed = core.engine.sessions.killed
+      core.engine.sessions.killed = []
       for session in killed { flush(session); close(session) }
-      let resumed = core.engine.resumed
-      core.engine.resumed = []
+      let resumed = core.engine.sessions.resumed
+      core.engine.sessions.resumed = []
       for session in resumed { execute(Int(session.id)) }
       for effect in effects { obey(effect, core) }
     }

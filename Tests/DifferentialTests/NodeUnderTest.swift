@@ -63,9 +63,9 @@ final class NodeUnderTest {
 
   private func settle() -> [Int: [[UInt8]]] {
     // After a wait has ended, the client's other commands continue.
-    while !core.engine.resumed.isEmpty {
-      let resumed = core.engine.resumed
-      core.engine.resumed = []
+    while !core.engine.sessions.resumed.isEmpty {
+      let resumed = core.engine.sessions.resumed
+      core.engine.sessions.resumed = []
       for (client, session) in sessions where resumed.contains(where: { $0 === session }) {
         guard let rest = leftovers[client], !rest.isEmpty else { continue }
         let consumed = rest.withUnsafeBytes { core.receive(session, $0, now: Self.clock()) }
@@ -74,7 +74,7 @@ final class NodeUnderTest {
     }
     _ = core.engine.takeTouched()
     _ = core.takeEffects()
-    core.engine.killed = []
+    core.engine.sessions.killed = []
     if let bytes = core.engine.log.bytes(from: logOffset) {
       log += bytes
       logOffset = core.engine.log.endOffset

@@ -35,9 +35,9 @@ final class PersistenceNode: @unchecked Sendable {
       body(core)
       let effects = core.takeEffects()
       _ = core.engine.takeTouched()
-      for session in core.engine.killed { killed.insert(session.id) }
-      core.engine.killed = []
-      core.engine.resumed = []
+      for session in core.engine.sessions.killed { killed.insert(session.id) }
+      core.engine.sessions.killed = []
+      core.engine.sessions.resumed = []
       lock.unlock()
       for effect in effects {
         if case .log(_, let line) = effect { print(line) } else { _ = driver?.handle(effect) }

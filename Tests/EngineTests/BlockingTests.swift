@@ -30,7 +30,7 @@ import Testing
     engine.endOverdueWaits()
     #expect(text(test, late) == "*-1\r\n")
     #expect(never.gates.contains(.blocked) && engine.blocking.nextDeadline == nil)
-    #expect(engine.resumed.map(\.id) == [early.id, late.id])
+    #expect(engine.sessions.resumed.map(\.id) == [early.id, late.id])
   }
 
   @Test func `commands after a blocked command run when it has ended`() {
@@ -40,7 +40,7 @@ import Testing
     #expect(test.feed(bytes, on: session).isEmpty)
     #expect(test.ask("RPUSH k x") == "1")
     #expect(text(test, session) == "*2\r\n$1\r\nk\r\n$1\r\nx\r\n")
-    #expect(test.engine.resumed.map(\.id) == [session.id])
+    #expect(test.engine.sessions.resumed.map(\.id) == [session.id])
     #expect(String(decoding: test.feed([], on: session), as: UTF8.self) == "+PONG\r\n")
   }
 
@@ -70,11 +70,11 @@ import Testing
     #expect(text(test, killed).isEmpty)
     #expect(text(test, third) == "*2\r\n$1\r\nk\r\n$1\r\na\r\n")
     let other = waiting(test, "BLPOP nothing 0")
-    engine.killed = []
+    engine.sessions.killed = []
     engine.closeSession(killed)
     engine.disconnectBlocked(CommandError("UNBLOCKED instance state changed"))
     #expect(text(test, other) == "-UNBLOCKED instance state changed\r\n")
-    #expect(engine.killed.map(\.id) == [other.id])
+    #expect(engine.sessions.killed.map(\.id) == [other.id])
     #expect(engine.blocking.waitCount == 0 && engine.blocking.keyCount == 0)
   }
 

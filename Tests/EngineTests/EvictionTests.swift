@@ -52,7 +52,7 @@ struct EvictionTests {
     #expect(log.contains("DEL $3 old *3 $3 SET $3 new"), "\(log)")
     #expect(!log.contains("MULTI"))
     #expect(listener.received().count == 1)
-    #expect(engine.statistics.evictedKeys == 1)
+    #expect(engine.eviction.evictedKeys == 1)
   }
 
   /// Of n keys used one after the other half go; an exact order would take the oldest. redis-server 7.0 gets to 0.87-0.93 here.
@@ -190,7 +190,7 @@ struct EvictionTests {
     spared.session.unsentBytes = 2 << 20
     engine.settings.memory.clientsBytesMax = 512 << 10
     engine.measureMemory()
-    #expect(engine.killed.map(\.id) == [large.session.id])
+    #expect(engine.sessions.killed.map(\.id) == [large.session.id])
     #expect(!small.session.gates.contains(.closing))
     #expect(engine.statistics.evictedClients == 1)
   }

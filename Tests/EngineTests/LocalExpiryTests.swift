@@ -64,7 +64,7 @@ import Testing
 
   @Test func `the list holds each key once, and nothing when the node is a primary`() {
     for time in 1...50 { test.ask("SET a 1 PX \(time * 1000)") }
-    #expect(test.engine.localExpiries.keys.count == 1)
+    #expect(test.engine.expiry.localCount == 1)
     advance(49_999)
     #expect(count == 1)
     test.engine.expiresKeys = true

@@ -33,14 +33,14 @@ struct ServerSessionTests {
     let caller = server.connect()
     let victim = server.connect("10.0.0.1:77")
     caller.write(RESPCommand.encode("CLIENT", "KILL", "ADDR", "10.0.0.1:77"))
-    #expect(server.engine.killed.map(\.id) == [victim.session.id])
+    #expect(server.engine.sessions.killed.map(\.id) == [victim.session.id])
     #expect(caller.received() == [.integer(1)])
     #expect(victim.session.gates.contains(.closing))
     server.engine.closeSession(victim.session)
     #expect(caller.send("CLIENT", "KILL", "TYPE", "normal") == .integer(0))
     #expect(caller.send("CLIENT", "KILL", "TYPE", "normal", "SKIPME", "no") == .integer(1))
     #expect(caller.session.gates.contains(.closing))
-    #expect(server.engine.killed.isEmpty)
+    #expect(server.engine.sessions.killed.isEmpty)
   }
 
   @Test func `CLIENT PAUSE WRITE holds writes and publishing back, and lets reads through`() {

@@ -37,8 +37,8 @@ final class ServerTestEngine {
   /// Empties only the driver's lists; each client's output stays in its buffer.
   func settle() {
     _ = engine.takeTouched()
-    engine.killed = []
-    engine.resumed = []
+    engine.sessions.killed = []
+    engine.sessions.resumed = []
   }
 
   func withKey<R>(_ key: String, in database: Int = 0, _ body: (Database, KeyView) -> R) -> R {

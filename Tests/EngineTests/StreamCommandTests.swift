@@ -195,7 +195,7 @@ import Testing
     #expect(engine.engine.keyspaceMisses == 2)
     let event = "*4\r\n$8\r\npmessage\r\n$6\r\n__key*\r\n$22\r\n__keyevent@0__:keymiss\r\n$1\r\ns\r\n"
     #expect(engine.takeReplies(of: listener) == Array((event + event).utf8))
-    #expect(engine.engine.touched.contains { $0 === listener })
+    #expect(engine.engine.sessions.touched.contains { $0 === listener })
   }
 
   @Test func `nothing waits inside of a transaction`() {

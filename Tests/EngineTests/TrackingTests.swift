@@ -229,7 +229,7 @@ struct TrackingTests {
     tracker.send("CLIENT", "TRACKING", "on")
     var forgotten = 0
     for i in 0..<30 { forgotten += tracker.sendAll([Array("GET".utf8), Array("k\(i)".utf8)]).count - 1 }
-    #expect(server.engine.tracking.keyCount == 10)
+    #expect(server.engine.tracking.table.keyCount == 10)
     #expect(forgotten == 20)
   }
 
@@ -239,7 +239,7 @@ struct TrackingTests {
     tracker.send("HELLO", "3")
     tracker.send("CLIENT", "TRACKING", "on")
     let replies = tracker.sendAll([Array("MGET".utf8)] + (0..<500).map { Array("k\($0)".utf8) })
-    #expect(server.engine.tracking.keyCount == 10)
+    #expect(server.engine.tracking.table.keyCount == 10)
     #expect(replies.count == 1 + 490)
   }
 
@@ -272,7 +272,7 @@ struct TrackingTests {
     #expect(track("b", "ab", "aa") == "OK")
     #expect(track("c", "d", "a", "d") == overlap("d", "another provided", "d"))
     #expect(track("c", "aaa", "a") == overlap("aaa", "an existing", "aa"))
-    #expect(server.engine.tracking.prefixCount == 3)
+    #expect(server.engine.tracking.table.prefixCount == 3)
     #expect(tracker.send("CLIENT", "TRACKING", "off") == okReply)
     #expect(track() == "OK" && track() == "OK" && tracker.session.tracking?.prefixes == [[]])
   }
@@ -287,15 +287,15 @@ struct TrackingTests {
     writer.write(RESPCommand.encode("MSET", "p7:a", "1", "p3:a", "1", "p100:a", "1"))
     #expect(tracker.received().map { $0.elements?[1].elements?.first } == [bulk("p100:a"), bulk("p3:a"), bulk("p7:a")])
     tracker.send("CLIENT", "TRACKING", "off")
-    #expect(server.engine.tracking.prefixCount == 0)
+    #expect(server.engine.tracking.table.prefixCount == 0)
   }
 
   @Test func `a closed connection leaves no state`() {
     let tracker = server.connect()
     tracker.send("CLIENT", "TRACKING", "on", "BCAST", "PREFIX", "a", "PREFIX", "b")
-    #expect(server.engine.tracking.prefixCount == 2)
+    #expect(server.engine.tracking.table.prefixCount == 2)
     server.engine.closeSession(tracker.session)
-    #expect(server.engine.tracking.prefixCount == 0)
-    #expect(server.engine.trackingSessionCount == 0)
+    #expect(server.engine.tracking.table.prefixCount == 0)
+    #expect(server.engine.tracking.sessionCount == 0)
   }
 }

@@ -220,13 +220,13 @@ final class QuorumCluster {
     let core = member.core
     guard !core.isQuiet else { return false }
     for session in core.engine.takeTouched() { collect(member, session) }
-    let killed = core.engine.killed
-    core.engine.killed = []
+    let killed = core.engine.sessions.killed
+    core.engine.sessions.killed = []
     for session in killed {
       collect(member, session)
       if let pipe = pipes.first(where: { $0.session === session }) { close(pipe) }
     }
-    core.engine.resumed = []
+    core.engine.sessions.resumed = []
     for effect in core.takeEffects() { obey(effect, member) }
     return true
   }

@@ -220,12 +220,12 @@ package final class NodeHost: @unchecked Sendable {
       lock.lock()
       isDrainScheduled = false
       let effects = core.takeEffects()
-      let touched = core.engine.touched.isEmpty ? [] : core.engine.takeTouched().compactMap(\.connection)
-      let killed = core.engine.killed.compactMap(\.connection)
-      let cutsPrimary = core.engine.killed.contains { $0.gates.contains(.primaryLink) }
-      core.engine.killed.removeAll(keepingCapacity: true)
-      let resumed = core.engine.resumed.compactMap(\.connection)
-      core.engine.resumed.removeAll(keepingCapacity: true)
+      let touched = core.engine.sessions.touched.isEmpty ? [] : core.engine.takeTouched().compactMap(\.connection)
+      let killed = core.engine.sessions.killed.compactMap(\.connection)
+      let cutsPrimary = core.engine.sessions.killed.contains { $0.gates.contains(.primaryLink) }
+      core.engine.sessions.killed.removeAll(keepingCapacity: true)
+      let resumed = core.engine.sessions.resumed.compactMap(\.connection)
+      core.engine.sessions.resumed.removeAll(keepingCapacity: true)
       let deadline = core.nextDeadline
       let isReplica = core.isReplica
       let answered = core.answeredOffset

@@ -40,13 +40,3 @@ extension AccessControl {
 extension User {
   fileprivate var words: [[UInt8]] { [name] + rights.text.split(separator: UInt8(ascii: " ")).map(Array.init) }
 }
-
-extension Engine {
-  /// Makes the users those of another server, as far as this one has their commands. Connections of users who remain stay open.
-  package func copyUsers(_ lines: [[[UInt8]]]) {
-    let names: Set<[UInt8]> = Set(lines.compactMap(\.first))
-    for user in access.sortedUsers where !names.contains(user.name) { _ = access.remove(user.name) }
-    _ = access.adopt(lines: lines, ignoresUnknown: true)
-    accessHasChanged()
-  }
-}

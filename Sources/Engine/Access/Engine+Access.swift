@@ -20,7 +20,7 @@ extension Engine {
   /// so are those of removed users.
   package func accessHasChanged(for changed: User? = nil, caller: Session? = nil) {
     access.onChange?()
-    for session in sessionsInOrder {
+    for session in sessions.inOrder {
       guard let user = session.user, changed == nil || user === changed else { continue }
       updateAccess(of: session)
       if user.isDeleted || user.isRestricted && !mayListenOn(session, user) { kill(session, caller: caller) }
@@ -71,7 +71,7 @@ extension Engine {
       case .channel(let index): (.channel, call.bytes(index))
       }
     statistics.refusals[reason, default: 0] += 1
-    let client = describe(client ?? call.session, within: call)
+    let client = call.describe(client ?? call.session)
     access.log.add(reason, context, object: object, user: user.name, client: client, now: now)
   }
 
@@ -83,7 +83,7 @@ extension Engine {
       statistics.refusals[.auth, default: 0] += 1
       access.log.add(
         .auth, call.session.gates.contains(.inMulti) || isInTransaction ? .multi : .toplevel, object: call.bytes(0), user: name,
-        client: describe(call.session, within: call), now: now)
+        client: call.describe(call.session), now: now)
       throw CommandError("WRONGPASS invalid username-password pair or user is disabled.")
     }
     call.session.user = user
@@ -118,5 +118,13 @@ extension Engine {
     let call = Call(
       engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: 0, reply: session.reply)
     return user.denial(of: call) == nil
+  }
+
+  /// Makes the users those of another server, as far as this one has their commands. Connections of users who remain stay open.
+  package func copyUsers(_ lines: [[[UInt8]]]) {
+    let names: Set<[UInt8]> = Set(lines.compactMap(\.first))
+    for user in access.sortedUsers where !names.contains(user.name) { _ = access.remove(user.name) }
+    _ = access.adopt(lines: lines, ignoresUnknown: true)
+    accessHasChanged()
   }
 }

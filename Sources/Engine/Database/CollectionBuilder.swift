@@ -42,24 +42,6 @@ package struct CollectionBuilder {
   }
 }
 
-extension Engine {
-  /// The access field of a key that was last used this long ago.
-  package func access(idleSeconds: UInt64) -> UInt32 {
-    let clock = hot.pointee.accessClock
-    return (clock &- UInt32(truncatingIfNeeded: min(idleSeconds, 0x00ff_ffff))) & 0x00ff_ffff
-  }
-
-  /// A small collection with a copy of these bytes. Returns nil unless they can be used as they are (`PackedValues`).
-  package func collection(_ type: ValueType, listpack bytes: UnsafeRawBufferPointer) -> CollectionValue? {
-    var packed = PackedValues(hash: byteHash, limits: limits)
-    guard packed.accepts(listpack: bytes, as: type) else { return nil }
-    return CollectionValue(type, .flat, ListpackBlock.create(heap, copying: bytes).block)
-  }
-
-  /// Frees a built value that is not needed.
-  package func discard(_ value: CollectionValue) { heap.discardCollection(value.type, value.layout, value.block) }
-}
-
 extension Entry {
   /// The number of members, fields or entries. Expired fields count until they are removed.
   package var collectionCount: Int {

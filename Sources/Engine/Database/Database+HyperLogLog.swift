@@ -80,7 +80,7 @@ extension Database {
       effects.argument(key)
     }
     hot.pointee.dirty &+= 1
-    if hot.pointee.watchers > 0 { engine.breakWatches(of: key, in: index) }
+    if hot.pointee.watchers > 0 { engine.watches.breakAll(of: key, in: index) }
     return cardinality
   }
 

@@ -63,7 +63,15 @@ extension Database {
     guard isLazy || engine.settings.deletesLazily, position.entry.partCount > 64 else { return table.removeKey(position, key.hash) }
     let before = table.heap.graveCount
     table.removeKey(position, key.hash)
-    if table.heap.graveCount == before { engine.lazilyFreed &+= 1 }
+    if table.heap.graveCount == before { engine.reclaimer.noteFreed(1) }
+  }
+
+  /// Removes all keys in O(1). As in Redis, this is logged even if there were none.
+  package func removeAll(isLazy: Bool = false) {
+    hot.pointee.dirty &+= Int64(count)
+    engine.flush(index, isLazy: isLazy)
+    engine.tracking.invalidateAll()
+    if effects.isRecording { effects.begin(index, 1, "FLUSHDB") }
   }
 
   // MARK: questions

@@ -21,7 +21,7 @@ extension Database {
       stream = Stream.create(table.heap)
       table.insertCollection(key, CollectionValue(.stream, .tree, stream.root), access: accessClock)
       added(key)
-      if hot.pointee.watchers > 0 { engine.breakWatches(of: key, in: index) }
+      if hot.pointee.watchers > 0 { engine.watches.breakAll(of: key, in: index) }
     }
     stream.addGroup(name, lastID: id, entriesRead: entriesRead)
     if effects.isRecording {

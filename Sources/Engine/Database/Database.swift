@@ -38,14 +38,14 @@ package struct Database {
   @inline(__always)
   func locateForWrite(_ key: KeyView) -> KeyTable.Position? {
     guard let position = table.locate(key.hash, key.bytes, key.count) else {
-      if hot.pointee.accessMode != .clock { engine.noteNewKey() }
+      if hot.pointee.accessMode != .clock { hot.pointee.noteNewKey() }
       return nil
     }
     if position.entry.hasExpiry, removesExpired(position.entry, key) {
-      if hot.pointee.accessMode != .clock { engine.noteNewKey() }
+      if hot.pointee.accessMode != .clock { hot.pointee.noteNewKey() }
       return nil
     }
-    if hot.pointee.accessMode != .clock { engine.noteWriteAccess(position.entry) }
+    if hot.pointee.accessMode != .clock { hot.pointee.noteWriteAccess(position.entry) }
     return position
   }
 
@@ -68,7 +68,7 @@ package struct Database {
     if hot.pointee.accessMode == .clock {
       position.entry.access = hot.pointee.accessClock
     } else {
-      engine.noteAccess(position.entry)
+      hot.pointee.noteAccess(position.entry)
     }
     return position.entry
   }

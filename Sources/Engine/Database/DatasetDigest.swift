@@ -8,6 +8,20 @@ internal import CTern
 struct DatasetDigest {
   private(set) var bytes = [UInt8](repeating: 0, count: 20)
 
+  init() {}
+
+  init(_ databases: Databases) {
+    for index in databases.indices where databases[index].count > 0 {
+      mix(bigEndian(UInt32(index)))
+      databases.tables[index].tree.forEach { entry in
+        var digest: DatasetDigest = DatasetDigest()
+        digest.mix(entry.keyBytes)
+        digest.mixValue(of: entry)
+        xor(digest.bytes)
+      }
+    }
+  }
+
   mutating func xor(_ part: some Sequence<UInt8>) {
     for (i, byte) in SHA1.digest(part).enumerated() { bytes[i] ^= byte }
   }
@@ -76,24 +90,5 @@ extension Entry {
     var digest = DatasetDigest()
     digest.mixValue(of: self)
     return digest.bytes
-  }
-}
-
-extension Engine {
-  /// Covers all databases. For tests, as its time grows with the data.
-  package func datasetDigest() -> [UInt8] {
-    var whole = DatasetDigest()
-    for index in 0..<databaseCount {
-      let tree = database(index).table.tree
-      guard tree.count > 0 else { continue }
-      whole.mix(bigEndian(UInt32(index)))
-      tree.forEach { entry in
-        var digest = DatasetDigest()
-        digest.mix(entry.keyBytes)
-        digest.mixValue(of: entry)
-        whole.xor(digest.bytes)
-      }
-    }
-    return whole.bytes
   }
 }

@@ -1,18 +1,3 @@
-extension Engine {
-  /// Returns a batch for keys that are decoded elsewhere. Small encodings follow the present settings.
-  package func newLoadBatch() -> LoadBatch { LoadBatch(hash: byteHash, limits: limits) }
-
-  /// The access field of an entry; nil if the policy uses another format, so that the key counts as new.
-  package func access(_ access: LoadBatch.Access) -> UInt32? {
-    let countsFrequency = settings.memory.policy.order == .frequency
-    switch access {
-    case .new: return nil
-    case .idle(let seconds): return countsFrequency ? nil : self.access(idleSeconds: seconds)
-    case .frequency(let counter): return countsFrequency ? AccessFrequency.minutes(now) << 8 | UInt32(counter) : nil
-    }
-  }
-}
-
 /// Batches of decoded keys.
 extension StagedKeyspace {
   package enum BatchStop: Hashable, Sendable {
@@ -50,7 +35,7 @@ extension StagedKeyspace {
     _ batch: LoadBatch, _ progress: inout BatchProgress, count: Int, _ rules: BatchRules, onExpired: ([UInt8], Int) -> Void
   ) -> BatchStop {
     let end = min(batch.records.count, progress.index + count)
-    let newAccess = engine.newAccess
+    let newAccess = engine.hot.pointee.newAccess
     return batch.records.withUnsafeBufferPointer { records in
       let base = UnsafeRawPointer(batch.storage)
       // Prefetches all buckets together, so that there is only one wait for memory.

@@ -1,15 +1,16 @@
 /// Databases that are loaded separately, and then replace those in use in one step. For full syncs, DEBUG RELOAD and the start.
 package final class StagedKeyspace {
-  fileprivate let tables: UnsafeMutableBufferPointer<KeyTable>
+  private let tables: UnsafeMutableBufferPointer<KeyTable>
   package unowned let engine: Engine
-  fileprivate var isOver = false
+  private var isOver = false
   /// Builds a value that arrives in parts.
   package var builder: CollectionBuilder?
   private var longString: LongStringBuilder?
   /// Some parts of a value have arrived, and others will follow.
   package var isWithinValue: Bool { builder != nil || longString != nil }
 
-  fileprivate init(_ engine: Engine) {
+  init(_ engine: Engine) {
+    engine.heap.state.pointee.stagedKeyspaces += 1
     self.engine = engine
     tables = .allocate(capacity: engine.databaseCount)
     for i in tables.indices { tables.initializeElement(at: i, to: KeyTable(heap: engine.heap, hash: engine.byteHash)) }
@@ -28,7 +29,7 @@ package final class StagedKeyspace {
       let base = bytes.baseAddress ?? emptyBytes
       let key = KeyView(bytes: base, count: bytes.count, hash: table.hash(base, bytes.count))
       let position = table.locate(key.hash, key.bytes, key.count)
-      let access = access ?? engine.newAccess
+      let access = access ?? engine.hot.pointee.newAccess
       switch value {
       case .integer(let integer): table.setInteger(key, at: position, integer, expiry: expiry, access: access)
       case .bytes(let bytes): bytes.withUnsafeBytes { table.setString(key, at: position, $0, expiry: expiry, access: access) }
@@ -44,7 +45,7 @@ package final class StagedKeyspace {
       let base = bytes.baseAddress ?? emptyBytes
       let key = KeyView(bytes: base, count: bytes.count, hash: table.hash(base, bytes.count))
       let position = table.locate(key.hash, key.bytes, key.count)
-      table.putCollection(key, at: position, value, expiry: expiry, access: access ?? engine.newAccess)
+      table.putCollection(key, at: position, value, expiry: expiry, access: access ?? engine.hot.pointee.newAccess)
     }
   }
 
@@ -62,15 +63,21 @@ package final class StagedKeyspace {
       let base = bytes.baseAddress ?? emptyBytes
       let key = KeyView(bytes: base, count: bytes.count, hash: table.hash(base, bytes.count))
       table.putLongString(
-        key, at: table.locate(key.hash, key.bytes, key.count), string, expiry: expiry, access: access ?? engine.newAccess)
+        key, at: table.locate(key.hash, key.bytes, key.count), string, expiry: expiry, access: access ?? engine.hot.pointee.newAccess)
     }
   }
 
-  fileprivate func discardParts() {
+  /// Ends the staging, and hands the tables over. Returns nil the second time.
+  func takeTables() -> [KeyTable]? {
+    guard !isOver else { return nil }
+    isOver = true
+    engine.heap.state.pointee.stagedKeyspaces -= 1
     builder?.discard()
     builder = nil
     longString?.discard()
     longString = nil
+    defer { tables.deallocate() }
+    return Array(tables)
   }
 
   /// Reserves space in `database` for this number of keys, none of which exists yet, in steps. `position` starts at 0. Returns false after
@@ -95,59 +102,6 @@ package final class StagedKeyspace {
   /// nil if there is no database with this number.
   @inline(__always)
   func table(_ database: Int) -> KeyTable? { tables.indices.contains(database) ? tables[database] : nil }
-}
-
-extension Engine {
-  package func stageKeyspace() -> StagedKeyspace {
-    heap.state.pointee.stagedKeyspaces += 1
-    return StagedKeyspace(self)
-  }
-
-  /// Replaces all databases with the staged ones. The old data are freed in steps. O(databases).
-  package func install(_ staged: StagedKeyspace) {
-    guard !staged.isOver else { return }
-    staged.isOver = true
-    heap.state.pointee.stagedKeyspaces -= 1
-    breakWatches(inDatabases: Set(tables.indices))
-    invalidateAll()
-    localExpiries = LocalExpiries()
-    // Frees reserved space that was not used, since an empty table has no tree.
-    for table in staged.tables where table.count == 0 && table.tree.root != nil { table.mergeIfThin(0) }
-    for i in tables.indices {
-      let old = tables[i]
-      let tree = old.takeTree()
-      retired.append(old)
-      if tree.root != nil { tombs.append(Tomb(table: staged.tables[i], tree: tree, position: 0)) }
-      tables[i] = staged.tables[i]
-    }
-    retireTables()
-    // Keys that only exist in the new data have changed, too.
-    breakWatches(inDatabases: Set(tables.indices))
-    noteChanges(inDatabases: Set(tables.indices))
-    staged.tables.deallocate()
-  }
-
-  package func discard(_ staged: StagedKeyspace) {
-    guard !staged.isOver else { return }
-    staged.isOver = true
-    heap.state.pointee.stagedKeyspaces -= 1
-    staged.discardParts()
-    for table in staged.tables {
-      let tree = table.takeTree()
-      if tree.root != nil { tombs.append(Tomb(table: tables[0], tree: tree, position: 0)) }
-      table.destroy()
-    }
-    staged.tables.deallocate()
-  }
-
-  /// Removes handles of emptied tables that are no longer needed.
-  private func retireTables() {
-    for (i, tomb) in tombs.enumerated() where retired.contains(where: { $0.state == tomb.table.state }) {
-      tombs[i].table = tables[0]
-    }
-    for table in retired { table.destroy() }
-    retired = []
-  }
 }
 
 extension Session {

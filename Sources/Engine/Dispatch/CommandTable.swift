@@ -291,4 +291,12 @@ extension CommandTable {
     guard let parent = find(base, bar), bar + 1 < path.count else { return nil }
     return find(subcommand: base + (bar + 1), path.count - bar - 1, of: parent.pointee.id)?.pointee.id
   }
+
+  /// Finds the command or subcommand with these names.
+  @inline(never)
+  package func find(_ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> UnsafeMutablePointer<CommandRecord>? {
+    guard let record = find(arguments[0].bytes, arguments[0].count) else { return nil }
+    guard record.pointee.hasSubcommands, count > 1 else { return record }
+    return find(subcommand: arguments[1].bytes, arguments[1].count, of: record.pointee.id)
+  }
 }

@@ -1,5 +1,8 @@
 /// Execution of the embedding program's own commands.
 extension Engine {
+  /// The user whose client has called the custom command that is running.
+  package var caller: [UInt8]? { hostTransaction.caller }
+
   /// Makes a command of the program available to clients. Users' rules decide who may call it.
   package func register(_ command: OwnCommand) throws(CommandError) -> UnsafeMutablePointer<CommandRecord> {
     let record = try table.add(command)
@@ -14,8 +17,8 @@ extension Engine {
   /// - Parameter session: the client's session; nil if the program has called the command itself
   package func runOwn<Value>(_ name: String, for session: Session?, _ body: () throws -> Value) throws -> Value {
     let before = caller
-    caller = session?.user?.name
-    defer { caller = before }
+    hostTransaction.caller = session?.user?.name
+    defer { hostTransaction.caller = before }
     guard !hostTransaction.isUndoable else { return try runNested(name, body) }
     beginHostTransaction(isUndoable: true)
     let value: Value
@@ -64,7 +67,7 @@ extension Engine {
     let session = hostSession
     session.databaseIndex = database
     withCall(words(), session, record) { call in
-      if gates.contains(.monitors) { feedMonitors(call) }
+      if gates.contains(.monitors) { call.feedMonitors() }
       account(for: call, nanoseconds: nanoseconds)
     }
   }

@@ -5,32 +5,28 @@
 /// counters, and a mark in the collected effects. Scripts need no savepoint as long as they make few short changes (`KeyJournal`).
 /// Notifications of changes (watches, caches, blocked clients, events, messages) cannot be undone, so they wait for the commit.
 struct HostTransaction {
-  /// A postponed notification.
-  enum Notice {
-    case change(KeyEventKind, StaticString, key: [UInt8], database: Int)
-    case event(KeyEventKind, StaticString, key: [UInt8], database: Int)
-    case message([UInt8], channel: [UInt8], sharded: Bool)
-    case brokenWatch(Session, WatchedKeys.Key, exists: Bool)
-    case wholeDatabases(Set<Int>, areRemovals: Bool)
-    case invalidationOfAll
-  }
-
   /// The state before the first change.
   struct Restorable {
     var dirty: Int64
     var expired: Int64
     var effects: Effects.Mark
-    var tombCount: Int
+    var flushedCount: Int
     var expiryPosition: (database: Int, position: UInt64)
   }
 
+  let notices: PendingNotices
+  /// The number of nested transactions: EXEC, scripts, and closures of the program.
+  var depth: Int = 0
+  /// The user whose client has called the custom command that is running.
+  var caller: [UInt8]?
+  /// The session for commands of the embedding program, created when it is first needed.
+  var session: Session?
   var restorable: Restorable?
   /// Changes before the savepoint was opened.
   var journal = KeyJournal()
   /// The databases' tables in their earlier order, and the states of those that were not empty. The arrays are reused.
   var tables: [KeyTable] = []
   var states: [(table: KeyTable, state: KeyTable.State)] = []
-  var notices: [Notice] = []
   /// The earlier function libraries, after a change. They are not on the heap.
   var libraries: [[UInt8]]?
   /// The closure can throw, so changes must be undoable.
@@ -54,7 +50,7 @@ extension Engine {
   /// Begins a unit of the embedding program. Until it ends, commands behave as within EXEC: they do not block, and are not units of their
   /// own.
   package func beginHostTransaction(isUndoable: Bool) {
-    transactionDepth += 1
+    hostTransaction.depth += 1
     hostTransaction.isUndoable = isUndoable
   }
 
@@ -62,7 +58,7 @@ extension Engine {
   /// does that.
   func beginScript() -> Bool {
     guard !hostTransaction.isUndoable else {
-      transactionDepth += 1
+      hostTransaction.depth += 1
       hostTransaction.scriptBeganFirst = !hasHostChanges
       return false
     }
@@ -72,7 +68,7 @@ extension Engine {
 
   func endScript(ownsTransaction: Bool, isUndone: Bool) {
     guard ownsTransaction else {
-      transactionDepth -= 1
+      hostTransaction.depth -= 1
       guard isUndone, hostTransaction.restorable != nil, scripting.scripts?.run?.hasWritten ?? false else { return }
       if hostTransaction.scriptBeganFirst {
         undoHostChanges()
@@ -120,7 +116,7 @@ extension Engine {
   private func beginChanges() {
     hostTransaction.restorable = HostTransaction.Restorable(
       dirty: hot.pointee.dirty, expired: hot.pointee.expired, effects: effects.mark,
-      tombCount: tombs.count, expiryPosition: expiryPosition)
+      flushedCount: reclaimer.mark, expiryPosition: expiry.cursor)
     hot.pointee.keepsNotices = true
   }
 
@@ -139,7 +135,7 @@ extension Engine {
 
   /// The closure has returned. The caller ends the unit (`endUnit`).
   package func commitHostTransaction() {
-    transactionDepth -= 1
+    hostTransaction.depth -= 1
     hostTransaction.isUndoable = false
     guard hostTransaction.restorable != nil else { return }
     hostTransaction.restorable = nil
@@ -147,15 +143,13 @@ extension Engine {
     hostTransaction.journal.removeAll()
     if heap.state.pointee.isTracking { heap.commitSavepoint() }
     hot.pointee.keepsNotices = false
-    guard !hostTransaction.notices.isEmpty else { return }
-    let notices = hostTransaction.notices
-    hostTransaction.notices = []
-    for notice in notices { tell(notice) }
+    guard !hostTransaction.notices.all.isEmpty else { return }
+    for notice in hostTransaction.notices.take() { tell(notice) }
   }
 
   /// The closure has thrown. Restores the state before its first change.
   package func rollBackHostTransaction() {
-    transactionDepth -= 1
+    hostTransaction.depth -= 1
     hostTransaction.isUndoable = false
     hostTransaction.failure = nil
     undoHostChanges()
@@ -172,7 +166,8 @@ extension Engine {
   var hostChanges: HostChanges {
     guard let before = hostTransaction.restorable else { return HostChanges() }
     return HostChanges(
-      dirty: hot.pointee.dirty - before.dirty, effects: effects.mark.count - before.effects.count, notices: hostTransaction.notices.count,
+      dirty: hot.pointee.dirty - before.dirty, effects: effects.mark.count - before.effects.count,
+      notices: hostTransaction.notices.all.count,
       changesLibraries: hostTransaction.libraries != nil)
   }
 
@@ -182,7 +177,7 @@ extension Engine {
   func undoHostChanges() {
     guard let before = hostTransaction.restorable else { return }
     hostTransaction.restorable = nil
-    hostTransaction.notices = []
+    _ = hostTransaction.notices.take()
     if heap.state.pointee.isTracking {
       heap.rollBackSavepoint()
       for (i, table) in hostTransaction.tables.enumerated() {
@@ -196,8 +191,8 @@ extension Engine {
     hot.pointee.dirty = before.dirty
     hot.pointee.expired = before.expired
     effects.rewind(to: before.effects)
-    tombs.removeLast(tombs.count - before.tombCount)
-    expiryPosition = before.expiryPosition
+    reclaimer.mark = before.flushedCount
+    expiry.cursor = before.expiryPosition
     if let libraries = hostTransaction.libraries {
       scripting.replaceLibraries(libraries)
       hostTransaction.libraries = nil
@@ -206,9 +201,9 @@ extension Engine {
 
   // MARK: deferred notifications
 
-  func keep(_ notice: HostTransaction.Notice) { hostTransaction.notices.append(notice) }
+  func keep(_ notice: PendingNotices.Notice) { hostTransaction.notices.append(notice) }
 
-  private func tell(_ notice: HostTransaction.Notice) {
+  private func tell(_ notice: PendingNotices.Notice) {
     switch notice {
     case .change(let kind, let event, let name, let database):
       name.withUnsafeBytes { tellObservers(kind, event, self.database(database).key($0), in: database) }
@@ -216,9 +211,9 @@ extension Engine {
       name.withUnsafeBytes { notify(kind, event, self.database(database).key($0), in: database) }
     case .message(let message, let channel, let sharded):
       message.withUnsafeBytes { message in channel.withUnsafeBytes { _ = publish(message, to: $0, sharded: sharded) } }
-    case .brokenWatch(let session, let key, let exists): breakWatch(of: session, key, exists: exists)
+    case .brokenWatch(let session, let key, let exists): watches.breakWatch(of: session, key, exists: exists)
     case .wholeDatabases(let databases, let areRemovals): noteChanges(inDatabases: databases, areRemovals: areRemovals)
-    case .invalidationOfAll: invalidateAll()
+    case .invalidationOfAll: tracking.invalidateAll()
     }
   }
 }

@@ -12,8 +12,8 @@ package struct SharedKeyspace {
     case needsEngine
   }
 
-  fileprivate let table: KeyTable
-  fileprivate let hot: UnsafeMutablePointer<Engine.Hot>
+  let table: KeyTable
+  let hot: UnsafeMutablePointer<Engine.Hot>
 
   /// - Parameters:
   ///   - type: the type that the caller expects. nil accepts any, and does not count as access, like EXISTS
@@ -35,14 +35,6 @@ package struct SharedKeyspace {
     hot.pointee.hits &+= hits
     hot.pointee.misses &+= misses
     hot.pointee.programCalls &+= hits &+ misses
-  }
-}
-
-extension Engine {
-  /// nil while reads are refused, and with an LFU policy, under which each read changes a counter.
-  package var sharedKeyspace: SharedKeyspace? {
-    guard gates.isDisjoint(with: .hostReads), hot.pointee.accessMode == .clock else { return nil }
-    return SharedKeyspace(table: tables[0], hot: hot)
   }
 }
 

@@ -69,4 +69,10 @@ extension Engine {
     }
     latency.note("epoch-renewal", nanoseconds: monotonicNanoseconds() - started, now: now)
   }
+
+  /// nil while reads are refused, and with an LFU policy, under which each read changes a counter.
+  package var sharedKeyspace: SharedKeyspace? {
+    guard gates.isDisjoint(with: .hostReads), hot.pointee.accessMode == .clock else { return nil }
+    return SharedKeyspace(table: tables[0], hot: hot)
+  }
 }

@@ -25,7 +25,7 @@ package struct CommandLog {
     guard lengthMax > 0 else { return reset() }
     var arguments: [[UInt8]] = []
     for i in 0..<min(call.count, Self.argumentsMax) {
-      if call.engine.isSecret(call, i) {
+      if call.isSecret(i) {
         arguments.append(Array("(redacted)".utf8))
       } else if i == Self.argumentsMax - 1, call.count > Self.argumentsMax {
         arguments.append(Array("... (\(call.count - Self.argumentsMax + 1) more arguments)".utf8))

@@ -22,7 +22,7 @@ extension EngineInfo {
     info.field("expired_stale_perc", decimals: statistics.expiry.stalePercent)
     info.field("expired_time_cap_reached_count", statistics.expiry.cyclesCutShort)
     info.field("expire_cycle_cpu_milliseconds", statistics.expiry.nanoseconds / 1_000_000)
-    info.field("evicted_keys", statistics.evictedKeys)
+    info.field("evicted_keys", engine.eviction.evictedKeys)
     info.field("evicted_clients", statistics.evictedClients)
     info.field("evicted_scripts", engine.scripting.evictedScripts)
     let exceeded = engine.eviction.exceededSince.map { engine.monotonicNanoseconds() - $0 } ?? 0
@@ -37,16 +37,16 @@ extension EngineInfo {
     info.field("latest_fork_usec", 0)
     info.field("total_forks", forks)
     info.field("migrate_cached_sockets", process.idleMigrationConnections)
-    info.field("slave_expires_tracked_keys", engine.localExpiries.times.count)
+    info.field("slave_expires_tracked_keys", engine.expiry.localCount)
     info.field("active_defrag_hits", 0)
     info.field("active_defrag_misses", 0)
     info.field("active_defrag_key_hits", 0)
     info.field("active_defrag_key_misses", 0)
     info.field("total_active_defrag_time", 0)
     info.field("current_active_defrag_time", 0)
-    info.field("tracking_total_keys", engine.tracking.keyCount)
-    info.field("tracking_total_items", engine.tracking.items)
-    info.field("tracking_total_prefixes", engine.tracking.prefixCount)
+    info.field("tracking_total_keys", engine.tracking.table.keyCount)
+    info.field("tracking_total_items", engine.tracking.table.items)
+    info.field("tracking_total_prefixes", engine.tracking.table.prefixCount)
     info.field("unexpected_error_replies", statistics.unexpectedErrorReplies)
     info.field("total_error_replies", statistics.errorReplies)
     info.field("dump_payload_sanitizations", statistics.checkedPayloads)
@@ -54,8 +54,8 @@ extension EngineInfo {
     info.field("total_writes_processed", statistics.writes)
     info.field("io_threaded_reads_processed", statistics.threadedReads)
     info.field("io_threaded_writes_processed", statistics.threadedWrites)
-    info.field("reply_buffer_shrinks", statistics.replyBuffers.shrinks)
-    info.field("reply_buffer_expands", statistics.replyBuffers.expansions)
+    info.field("reply_buffer_shrinks", engine.clientMemory.replyBuffers.shrinks)
+    info.field("reply_buffer_expands", engine.clientMemory.replyBuffers.expansions)
     // Fields of Redis 7.2 and 7.4.
     info.field("expired_subkeys", statistics.expiredFields)
     info.field("client_query_buffer_limit_disconnections", statistics.queryLimitDisconnections)
@@ -92,24 +92,5 @@ extension EngineInfo {
   package static func errorstats(_ engine: Engine, into info: inout InfoBuilder) {
     info.section("Errorstats")
     for (code, count) in engine.statistics.errors.sorted(by: { $0.code < $1.code }) { info.field("errorstat_\(code)", "count=\(count)") }
-  }
-}
-
-extension Engine {
-  /// CONFIG RESETSTAT for the statistics of the engine.
-  package func resetStatistics() {
-    resetKeyspaceStatistics()
-    statistics = EngineStatistics()
-    lazilyFreed = 0
-    heap.state.pointee.dismantledGraves = 0
-    eviction.exceededNanoseconds = 0
-    for i in table.records.indices {
-      table.records[i].histogram?.destroy()
-      table.records[i].histogram = nil
-      table.records[i].calls = 0
-      table.records[i].nanoseconds = 0
-      table.records[i].rejected = 0
-      table.records[i].failed = 0
-    }
   }
 }

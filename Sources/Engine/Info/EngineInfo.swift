@@ -24,7 +24,7 @@ package enum EngineInfo {
   // MARK: clients, memory
 
   package static func clients(_ engine: Engine, _ process: Process, into info: inout InfoBuilder) {
-    let sums = engine.presentClientSums()
+    let sums = engine.clientMemory.presentSums(now: engine.now)
     info.section("Clients")
     info.field("connected_clients", max(0, engine.sessions.count - sums.nodeLinks))
     info.field("cluster_connections", 0)
@@ -32,14 +32,14 @@ package enum EngineInfo {
     info.field("client_recent_max_input_buffer", sums.inputBytesMax)
     info.field("client_recent_max_output_buffer", sums.outputBytesMax)
     info.field("blocked_clients", sums.blocked)
-    info.field("tracking_clients", engine.trackingSessionCount)
+    info.field("tracking_clients", engine.tracking.sessionCount)
     info.field("clients_in_timeout_table", sums.timed)
     // Fields of Redis 7.2 and 7.4.
     info.field("total_blocking_keys", engine.blocking.keyCount)
     info.field("total_blocking_keys_on_nokey", engine.blocking.removalQueues)
     info.field("pubsub_clients", sums.subscribed)
     info.field("watching_clients", sums.watching)
-    info.field("total_watched_keys", engine.watched.sessions.count)
+    info.field("total_watched_keys", engine.watches.keyCount)
   }
 
   package static func memory(_ engine: Engine, _ process: Process, into info: inout InfoBuilder) {
@@ -85,8 +85,8 @@ package enum EngineInfo {
     info.field("mem_aof_buffer", process.aofBufferBytes)
     info.field("mem_allocator", "tern-slabs")
     info.field("active_defrag_running", 0)
-    info.field("lazyfree_pending_objects", engine.lazyPending)
-    info.field("lazyfreed_objects", engine.lazilyFreed + engine.heap.state.pointee.dismantledGraves)
+    info.field("lazyfree_pending_objects", engine.reclaimer.pendingCount)
+    info.field("lazyfreed_objects", engine.reclaimer.freedCount)
   }
 
   private static func percent(_ part: Int, of whole: Int) -> Double { whole > 0 ? Double(part) / Double(whole) * 100 : 0 }
@@ -118,15 +118,6 @@ package struct KeyCounts: Sendable {
   let keys: Int
   let expiring: Int
   let timedHashes: Int
-}
-
-extension Engine {
-  /// Of the databases that have keys.
-  package var keyCounts: [KeyCounts] {
-    tables.indices.filter { tables[$0].count > 0 }.map {
-      KeyCounts(database: $0, keys: tables[$0].count, expiring: tables[$0].expiryCount, timedHashes: tables[$0].timedHashCount)
-    }
-  }
 }
 
 extension BlockedState {

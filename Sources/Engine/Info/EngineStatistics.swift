@@ -15,13 +15,11 @@ package struct EngineStatistics: Sendable {
   /// Error replies by code, in order of first occurrence.
   package var errors: [(code: String, count: Int64)] = []
   package var unexpectedErrorReplies: Int64 = 0
-  package var evictedKeys: Int64 = 0
   package var evictedClients: Int64 = 0
   package var expiredFields: Int64 = 0
   package var expiry: ExpiryStatistics = ExpiryStatistics()
   /// Payloads of RESTORE. All of them are validated.
   package var checkedPayloads: Int64 = 0
-  var replyBuffers: (expansions: Int64, shrinks: Int64) = (0, 0)
   /// Refused commands, keys and channels by kind. `auth` counts wrong names and passwords.
   var refusals: [AccessLog.Reason: Int64] = [:]
   /// Disconnected clients with too much unsent output, and with too long requests.
@@ -54,9 +52,4 @@ package struct ExpiryStatistics: Sendable {
     let share: Double = expiring > 0 ? min(1, Double(removed) / Double(expiring)) : 0
     stalePercent = stalePercent * 0.95 + share * 5
   }
-}
-
-extension Engine {
-  /// In all databases.
-  package var expiringKeyCount: Int { tables.reduce(0) { $0 + $1.expiryCount } }
 }

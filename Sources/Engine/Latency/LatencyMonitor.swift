@@ -47,13 +47,3 @@ package struct LatencyMonitor {
     return before - events.count
   }
 }
-
-extension Engine {
-  /// A command took longer than the threshold.
-  @inline(never)
-  func noteLatency(_ call: Call, _ nanoseconds: Int64) {
-    // The commands within an EXEC are reported individually.
-    guard call.command.pointee.fullName != "exec" else { return }
-    latency.note(call.command.pointee.flags.contains(.fast) ? "fast-command" : "command", nanoseconds: nanoseconds, now: now)
-  }
-}

@@ -11,7 +11,15 @@ enum AccessMode: UInt8 {
 /// The LFU field of an entry. The counter grows with the logarithm of the number of accesses, since the probability that an access
 /// increments it decreases. It falls by one for each `lfu-decay-time` without an access. Source:
 /// https://redis.io/docs/latest/develop/reference/eviction/#lfu-eviction
-enum AccessFrequency {
+struct AccessFrequency {
+  let logFactor: Int
+  let decayMinutes: Int
+
+  init?(_ settings: MemorySettings) {
+    guard settings.policy.order == .frequency else { return nil }
+    (logFactor, decayMinutes) = (settings.lfuLogFactor, settings.lfuDecayMinutes)
+  }
+
   /// New keys start above 0. Otherwise they would be evicted before they can be used again.
   static let initialCounter: UInt32 = 5
 
@@ -43,46 +51,46 @@ extension Entry {
   }
 }
 
-extension Engine {
+extension Engine.Hot {
   /// A read has found `entry`, and the access mode is not the LRU clock.
   @inline(never)
-  func noteAccess(_ entry: Entry) {
+  mutating func noteAccess(_ entry: Entry) {
     noteWriteAccess(entry)
-    if hot.pointee.accessMode == .frequency { entry.access = hot.pointee.accessClock }
+    if accessMode == .frequency { entry.access = accessClock }
   }
 
   /// A command that writes has looked up `entry`. It will store `accessClock` in this entry, or in the one that replaces it.
   @inline(never)
-  func noteWriteAccess(_ entry: Entry) {
-    switch hot.pointee.accessMode {
+  mutating func noteWriteAccess(_ entry: Entry) {
+    switch accessMode {
     case .clock: break
-    case .untouched: hot.pointee.accessClock = entry.access
+    case .untouched: accessClock = entry.access
     case .frequency:
-      let counter = AccessFrequency.counter(entry.access, at: now, decayMinutes: settings.memory.lfuDecayMinutes)
-      let raised = AccessFrequency.incremented(counter, logFactor: settings.memory.lfuLogFactor, using: &random)
-      hot.pointee.accessClock = AccessFrequency.minutes(now) << 8 | raised
+      let counter = AccessFrequency.counter(entry.access, at: now, decayMinutes: frequency?.decayMinutes ?? 0)
+      let raised = AccessFrequency.incremented(counter, logFactor: frequency?.logFactor ?? 0, using: &random)
+      accessClock = AccessFrequency.minutes(now) << 8 | raised
     }
   }
 
   /// A command that writes has found no key, and may create it.
   @inline(never)
-  func noteNewKey() { hot.pointee.accessClock = newAccess }
+  mutating func noteNewKey() { accessClock = newAccess }
 
   /// The access field of a new entry.
-  var newAccess: UInt32 { settings.memory.policy.order == .frequency ? AccessFrequency.new(at: now) : lruClock }
+  var newAccess: UInt32 { frequency != nil ? AccessFrequency.new(at: now) : lruClock }
 
   var lruClock: UInt32 { UInt32(truncatingIfNeeded: now / 1000) & 0x00ff_ffff }
 
   /// Seconds since the last access of the entry. The clock wraps around after 194 days.
   func idleSeconds(_ entry: Entry) -> Int64 { Int64((lruClock &- entry.access) & 0x00ff_ffff) }
 
-  func frequency(_ entry: Entry) -> UInt32 {
-    AccessFrequency.counter(entry.access, at: now, decayMinutes: settings.memory.lfuDecayMinutes)
+  func frequency(of entry: Entry) -> UInt32 {
+    AccessFrequency.counter(entry.access, at: now, decayMinutes: frequency?.decayMinutes ?? 0)
   }
 
   /// The mode for the present policy.
-  func resetAccessMode() {
-    hot.pointee.accessMode = settings.memory.policy.order == .frequency ? .frequency : .clock
-    hot.pointee.accessClock = newAccess
+  mutating func resetAccessMode() {
+    accessMode = frequency != nil ? .frequency : .clock
+    accessClock = newAccess
   }
 }

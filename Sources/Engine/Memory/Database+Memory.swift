@@ -1,8 +1,3 @@
-extension Engine {
-  /// Keys of flushed databases and large values that are not freed yet.
-  var lazyPending: Int { tombs.reduce(heap.graveCount) { $0 + $1.keyCount } }
-}
-
 extension Entry {
   /// The approximate number of allocations that Redis would free. It decides whether Redis frees a value lazily.
   var partCount: Int {

@@ -30,8 +30,6 @@ package struct MemoryUse: Sendable {
   /// The memory of the empty engine.
   package internal(set) var startup = 0
   package internal(set) var peak = 0
-  /// The parts of `sessions`, by session id.
-  var accounts: [Int64: SessionAccount] = [:]
   package init() {}
 
   package var clients: Int { sessions.clients + sessions.sparedClients }
@@ -73,56 +71,5 @@ package struct SessionMemory: Sendable, Equatable {
     sparedClients += new.sparedClients - old.sparedClients
     replicas += new.replicas - old.replicas
     uncounted += new.uncounted - old.uncounted
-  }
-}
-
-extension Engine {
-  /// The `used_memory` of INFO: the heap and everything else.
-  package var usedMemory: Int { heap.usedBytes + memory.total }
-  /// Dead blocks that snapshots still need.
-  package var buriedBytes: Int { heap.usedBytes - heap.liveBytes }
-  /// The part of `usedMemory` that does not cause evictions.
-  package var uncountedMemory: Int { memory.uncounted + buriedBytes }
-
-  /// Updates the account, and applies the limits. O(connections). `inParts` is for periodic calls: with many connections, it only counts
-  /// some hundreds of them each time.
-  package func measureMemory(inParts: Bool = false) {
-    if inParts, sessions.count > SessionWalk.partMax { goOnLookingAtSessions() } else { lookAtSessions() }
-    delegate?.trimLog()
-    let logBytes = Int(log.endOffset - log.startOffset)
-    memory.backlog = min(logBytes, settings.memory.backlogBytes)
-    memory.lateLog = logBytes - memory.backlog
-    memory.replicaLog = min(memory.lateLog, max(0, unsentLog(of: nil) - memory.backlog))
-    let channels = pubsub.channelCount + pubsub.shardChannelCount + pubsub.patternCount
-    memory.tables = tracking.memoryBytes + channels * 128 + commandLogs.count * 256
-    measureScripts()
-    memory.startup = startupBytes
-    applyMemoryLimits()
-    memory.peak = max(memory.peak, usedMemory)
-  }
-
-  /// The bytes of the log that were not sent to the replica of `session` yet, or to the slowest one.
-  func unsentLog(of session: Session?) -> Int { delegate?.unsentLog(of: session) ?? 0 }
-
-  private var startupBytes: Int {
-    table.records.count * (MemoryLayout<CommandRecord>.stride + 64) + (8 << 10) + Round.argumentsMax * 16
-      + databaseCount * MemoryLayout<KeyTable.State>.stride
-  }
-
-  /// Clients are disconnected before keys are evicted, as this frees memory, too.
-  func applyMemoryLimits() {
-    evictClients()
-    let limit = settings.memory
-    // Negative if the other memory alone exceeds the limit. Then even an empty heap is too large.
-    hot.pointee.heapBytesMax = limit.bytesMax == 0 || limit.isIgnored ? .max : limit.bytesMax - (memory.total - memory.uncounted)
-    if heap.liveBytes <= hot.pointee.heapBytesMax { endExcess() } else { gates.insert(.outOfMemory) }
-  }
-
-  /// The settings have changed. With a lower limit, evictions begin at the next tick.
-  func adoptMemorySettings() {
-    resetAccessMode()
-    eviction.pool.removeAll()
-    measureMemory()
-    eviction.isRunning = heap.liveBytes > hot.pointee.heapBytesMax
   }
 }

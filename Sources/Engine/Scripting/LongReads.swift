@@ -97,7 +97,7 @@ extension Scripts {
   /// would find the variables of a library that was just loaded.
   func mayLeave(_ run: ScriptRun) -> Bool {
     let session = run.call.session
-    guard run.isReadOnly, !run.staysHere, !mustStay, engine.scripting.onLongRead != nil, engine.transactionDepth == 1,
+    guard run.isReadOnly, !run.staysHere, !mustStay, engine.scripting.onLongRead != nil, engine.hostTransaction.depth == 1,
       session.driver != nil, session.gates.isDisjoint(with: [.tracking, .inMulti, .restricted]),
       engine.gates.isDisjoint(with: [.monitors, .moved]), engine.dataRefusal(.readonly, session) == nil
     else { return false }
@@ -195,8 +195,8 @@ extension Engine {
       scripting.scripts?.mustStay = true
       execute(session, read.arguments)
       scripting.scripts?.mustStay = false
-      touch(session)
-      if !session.gates.contains(.blocked) { resumed.append(session) }
+      sessions.touch(session)
+      if !session.gates.contains(.blocked) { sessions.resumed.append(session) }
     }
   }
 }

@@ -125,7 +125,8 @@ extension Scripting {
       return
     }
     if run.isObeyed {
-      throw CommandError("UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be killed.")
+      throw CommandError(
+        "UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be sessions.killed.")
     }
     guard run.isFunction == isFunction else { throw busyError }
     scripts.stop(Scripts.killedText)
@@ -139,13 +140,13 @@ extension Engine {
   ///
   /// The script's transaction is open, so the time does not change, no waiting client is served, and the buffers of the round are in use.
   package func executeBesideScript(_ session: Session, _ input: UnsafeRawBufferPointer) -> Int {
-    let tracker = self.tracker
+    let tracker = tracking.tracker
     let accessMode = hot.pointee.accessMode
     gates.insert(.busy)
     scripting.leavesRequest = false
     let consumed = executeIrregular(session, input)
     gates.remove(.busy)
-    self.tracker = tracker
+    tracking.tracker = tracker
     hot.pointee.accessMode = accessMode
     guard consumed > 0 else {
       session.partial = nil

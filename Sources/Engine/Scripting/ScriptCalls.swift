@@ -95,7 +95,7 @@ extension Scripts {
     }
     if run.isTracked {
       engine.scripting.onCommand?(call)
-      engine.rememberKeys(of: call, for: run.call.session)
+      engine.tracking.rememberKeys(of: call, for: run.call.session)
     }
     return nil
   }
@@ -146,16 +146,6 @@ extension Scripts {
     if gates.contains(.tooFewReplicas) { return CommandError("NOREPLICAS Not enough good replicas to write.") }
     if gates.contains(.outOfMemory), flags.contains(.denyOOM), !run.flags.contains(.allowOOM) { return .outOfMemory }
     return nil
-  }
-}
-
-extension Engine {
-  /// Finds the command or subcommand with these names.
-  @inline(never)
-  package func find(_ arguments: UnsafePointer<ArgumentView>, _ count: Int) -> UnsafeMutablePointer<CommandRecord>? {
-    guard let record = table.find(arguments[0].bytes, arguments[0].count) else { return nil }
-    guard record.pointee.hasSubcommands, count > 1 else { return record }
-    return table.find(subcommand: arguments[1].bytes, arguments[1].count, of: record.pointee.id)
   }
 }
 

@@ -65,7 +65,7 @@ extension Scripts {
 
   /// Whether the caller may execute the command in `views`; nil if it does not exist.
   private func mayCall(_ count: Int) -> Bool? {
-    guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let record = engine.find(arguments, count) else { return nil }
+    guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let record = engine.table.find(arguments, count) else { return nil }
     let call = Call(
       engine: engine, session: session, command: record, arguments: arguments, count: count, firstHash: 0, reply: session.reply)
     return session.user?.denial(of: call) == nil

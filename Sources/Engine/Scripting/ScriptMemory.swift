@@ -31,13 +31,6 @@ package struct ScriptMemory: Sendable, Equatable {
   }
 }
 
-extension Engine {
-  /// While a script runs, the interpreter is in use, so the last measurement stays.
-  func measureScripts() {
-    if scripting.scripts?.run == nil, scripting.scripts?.loading == nil { memory.scripts = ScriptMemory(scripting) }
-  }
-}
-
 extension EngineInfo {
   /// One interpreter runs scripts and functions. All of its memory counts as `eval`.
   static func scripts(_ engine: Engine, into info: inout InfoBuilder) {

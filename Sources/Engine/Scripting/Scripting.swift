@@ -27,6 +27,9 @@ package final class Scripting {
 
   package init() {}
 
+  /// A script is running, or a library is being loaded.
+  var isRunning: Bool { scripts?.run != nil || scripts?.loading != nil }
+
   /// Scripts from EVAL that were removed to limit their number.
   package internal(set) var evictedScripts: Int64 = 0
 

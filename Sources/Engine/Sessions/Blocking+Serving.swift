@@ -58,14 +58,14 @@ extension Engine {
   package func endUnit() {
     effects.commit()
     if hot.pointee.hasReadyKeys { serveReadyKeys() }
-    if hot.pointee.gates.contains(.paused), transactionDepth == 0, !pause.endsAfterTransaction.isEmpty { endPausesAfterTransaction() }
+    if hot.pointee.gates.contains(.paused), hostTransaction.depth == 0, !pause.endsAfterTransaction.isEmpty { endPausesAfterTransaction() }
   }
 
   // MARK: serving
 
   @inline(never)
   private func serveReadyKeys() {
-    guard !blocking.isServing, transactionDepth == 0 else { return }
+    guard !blocking.isServing, hostTransaction.depth == 0 else { return }
     blocking.isServing = true
     var next = 0
     while next < blocking.ready.count {
@@ -116,7 +116,7 @@ extension Engine {
   private func tryAgain(_ call: Call, _ wait: KeyWait, _ key: KeyView?) -> KeyWait.Outcome? {
     let isSpecial = !call.session.gates.isDisjoint(with: [.tracking, .noTouch])
     let isOutermost = call.session.beginAnswer()
-    if isSpecial { beginSpecial(call) }
+    if isSpecial { tracking.beginSpecial(call) }
     let outcome = outcomeOf { () throws(CommandError) -> Bool in
       // There may have been enough memory when the wait began.
       if call.command.pointee.flags.contains(.denyOOM), isOutOfMemory() { throw .outOfMemory }
@@ -125,7 +125,7 @@ extension Engine {
       if mustDecideAnew(wait), try executeAgain(call) { return true }
       return try wait.attempt(key)
     }
-    if isSpecial { endSpecial(call) }
+    if isSpecial { tracking.endSpecial(call, isInTransaction: isInTransaction) }
     if isOutermost { call.session.endAnswer() }
     return outcome
   }
@@ -206,7 +206,7 @@ extension Engine {
   /// Disconnects blocked clients after a change of the role, as the expected data may never arrive here.
   package func disconnectBlocked(_ error: CommandError) {
     referBlocked()
-    for session in sessionsInOrder where !waitsHere(session) {
+    for session in sessions.inOrder where !waitsHere(session) {
       switch session.blocked {
       case .keys(let wait): end(wait, .failed(error))
       case .wait:
@@ -216,5 +216,21 @@ extension Engine {
       }
       kill(session)
     }
+  }
+
+  /// This node has become a replica. Redirects blocked clients to the primary, except those that may read here. `disconnectBlocked` handles
+  /// all others.
+  private func referBlocked() {
+    guard let primary = settings.primary else { return }
+    for session in sessions.inOrder where session.referral.isWanted {
+      guard case .keys(let wait)? = session.blocked, !waitsHere(session) else { continue }
+      end(wait, .failed(CommandError("REDIRECT \(primary)")))
+    }
+  }
+
+  /// The expected data may arrive in the primary's stream.
+  private func waitsHere(_ session: Session) -> Bool {
+    guard session.referral.isWanted, session.referral.readsHere, case .keys(let wait)? = session.blocked else { return false }
+    return wait.command?.pointee.flags.contains(.write) == false
   }
 }

@@ -27,15 +27,16 @@ package enum ClientType {
   }
 }
 
-extension Engine {
+extension Call {
   /// A client as a line of CLIENT LIST. Source: https://redis.io/docs/latest/commands/client-list/
-  package func describe(_ session: Session, within call: Call) -> String {
+  package func describe(_ session: Session) -> String {
     var line = TextBuilder()
-    describe(session, within: call, into: &line)
+    describe(session, into: &line)
     return line.text
   }
 
-  package func describe(_ session: Session, within call: Call, into line: inout TextBuilder) {
+  package func describe(_ session: Session, into line: inout TextBuilder) {
+    let now: Int64 = engine.now
     line.append("id=", session.id)
     line.append(" addr=", session.address)
     line.append(" laddr=", session.localAddress)
@@ -50,7 +51,7 @@ extension Engine {
     line.append(" psub=", session.subscriptions.patterns.count)
     line.append(" ssub=", session.subscriptions.shards.count)
     line.append(" multi=", session.gates.contains(.inMulti) ? session.transaction.count : -1)
-    describeMemory(of: session, within: call, into: &line)
+    describeMemory(of: session, into: &line)
     line.append(" events=", session.unsentBytes > 0 ? "rw" : "r")
     line.append(" cmd=", session.lastCommand?.pointee.fullName ?? "NULL")
     line.append(" user=", session.user?.displayName ?? "default")
@@ -58,6 +59,32 @@ extension Engine {
     line.append(" resp=", session.reply.isRESP3 ? 3 : 2)
     line.append(" lib-name=", String(decoding: session.libraryName, as: UTF8.self))
     line.append(" lib-ver=", String(decoding: session.libraryVersion, as: UTF8.self))
+  }
+
+  /// The fields of CLIENT LIST about a connection's memory, from `qbuf` to `tot-mem`. Source:
+  /// https://redis.io/docs/latest/commands/client-list/
+  private func describeMemory(of session: Session, into line: inout TextBuilder) {
+    let isCaller = session === self.session
+    // The present request is no longer in the connection's buffer.
+    let request = isCaller ? requestBytes : 0
+    let arguments = isCaller ? argumentBytes : session.partial?.argumentBytes ?? 0
+    let input = isCaller ? request : session.inputBytes - (session.partial?.parsedBytes ?? 0)
+    let inputFree = max(0, session.inputCapacity - session.inputBytes)
+    let buffered = isCaller ? 0 : session.reply.count
+    var unsent = session.unsentBytes
+    // Replicas read the log directly. Bytes on their way to a replica are a copy of a part of it.
+    if session.gates.contains(.replica) { unsent = max(unsent, engine.unsentLog(of: session)) }
+    let total = session.memoryBytes + request + unsent - session.unsentBytes
+    line.append(" qbuf=", max(0, input))
+    line.append(" qbuf-free=", inputFree)
+    line.append(" argv-mem=", arguments)
+    line.append(" multi-mem=", session.transaction.memoryBytes)
+    line.append(" rbs=", session.reply.capacity)
+    line.append(" rbp=", session.reply.capacity)
+    line.append(" obl=", buffered)
+    line.append(" oll=", unsent > 0 ? 1 : 0)
+    line.append(" omem=", unsent)
+    line.append(" tot-mem=", total)
   }
 
   private func flags(of session: Session) -> String {
@@ -90,5 +117,15 @@ extension Session {
       throw CommandError("ERR Client names cannot contain spaces, newlines or special characters.")
     }
     return Array(bytes)
+  }
+}
+
+extension Call {
+  var argumentBytes: Int { (0..<count).reduce(0) { $0 + self[$1].count } }
+
+  /// The size of the request as an array of bulk strings.
+  var requestBytes: Int {
+    func header(_ number: Int) -> Int { 3 + Decimal.digitCount(UInt64(number)) }
+    return (0..<count).reduce(header(count)) { $0 + header(self[$1].count) + self[$1].count + 2 }
   }
 }

@@ -141,13 +141,3 @@ extension Session {
     set { hot.pointee.isAsynchronous = newValue }
   }
 }
-
-extension Engine {
-  /// The prefix of channels with messages between members of a cluster, which are part of the log. Clients may not publish to these.
-  package static let reservedChannelPrefix = Array("__tern:".utf8)
-
-  /// Sends collected invalidation messages.
-  package func completeOutput() {
-    if tracking.hasBroadcasts { broadcastInvalidations() }
-  }
-}

@@ -80,7 +80,7 @@ extension Engine {
   package func endPause(_ purpose: Pause.Purpose = .client) {
     guard gates.contains(.paused), pause.isOn(purpose) else { return }
     // Waiting commands must not become part of the present transaction.
-    guard transactionDepth == 0 else {
+    guard hostTransaction.depth == 0 else {
       if !pause.endsAfterTransaction.contains(purpose) { pause.endsAfterTransaction.append(purpose) }
       return
     }
@@ -90,9 +90,9 @@ extension Engine {
     let waiting = pause.waiting
     pause = Pause()
     // Their changes do not count as those of the client whose command ends the pause.
-    let caller = tracker
-    tracker = nil
-    defer { tracker = caller }
+    let caller = tracking.tracker
+    tracking.tracker = nil
+    defer { tracking.tracker = caller }
     for (session, arguments) in waiting where session.gates.contains(.blocked) && !session.gates.contains(.closing) {
       session.gates.remove(.blocked)
       session.blocked = nil
@@ -104,8 +104,8 @@ extension Engine {
         }
         continue
       }
-      touch(session)
-      if !session.gates.contains(.blocked) { resumed.append(session) }
+      sessions.touch(session)
+      if !session.gates.contains(.blocked) { sessions.resumed.append(session) }
     }
   }
 

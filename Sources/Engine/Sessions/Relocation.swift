@@ -29,7 +29,7 @@ extension Engine {
     }
     gates.insert(.moved)
     guard wasHere else { return }
-    for session in sessionsInOrder {
+    for session in sessions.inOrder {
       guard case .keys(let wait)? = session.blocked else { continue }
       end(wait, .failed(relocation.error(slot: 0)))
     }

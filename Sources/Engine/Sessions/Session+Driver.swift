@@ -17,18 +17,3 @@ extension Session {
       replyBytes: replyBytes, neededBytes: hot.pointee.neededBytes, isStopped: !hot.pointee.gates.isDisjoint(with: [.blocked, .closing]))
   }
 }
-
-extension Engine {
-  /// Counts turns of `reads` connections, `writes` of which got replies, with `bytes` bytes in total.
-  package func noteTurns(reads: Int, writes: Int, bytes: Int) {
-    statistics.reads &+= Int64(reads)
-    statistics.writes &+= Int64(writes)
-    statistics.outputBytes &+= Int64(bytes)
-  }
-
-  /// Those of `noteTurns` that were not made by the main event loop.
-  package func noteThreadedTurns(reads: Int, writes: Int) {
-    statistics.threadedReads &+= Int64(reads)
-    statistics.threadedWrites &+= Int64(writes)
-  }
-}

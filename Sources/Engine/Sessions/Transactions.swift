@@ -12,7 +12,7 @@ package struct Transaction {
   var commonFlags = CommandFlags.all
   /// The value is true if the key had already expired at WATCH but was not removed yet. Then its removal is not a change. This is a
   /// dictionary, as a client may watch very many keys.
-  var watched: [WatchedKeys.Key: Bool] = [:]
+  var watched: [Watches.Key: Bool] = [:]
   /// The size of the queue in bytes.
   package internal(set) var queuedBytes = 0
   /// The part that the account of memory already includes.
@@ -47,21 +47,6 @@ package struct Transaction {
     commonFlags = .all
     return wasAccounted
   }
-}
-
-/// The sessions that watch each key.
-package struct WatchedKeys {
-  struct Key: Hashable {
-    let database: Int
-    let key: [UInt8]
-
-    func hash(into hasher: inout Hasher) {
-      hasher.combine(database)
-      hasher.combine(ByteName(key))
-    }
-  }
-  /// Unordered, since each session gets a separate flag.
-  var sessions: [Key: [Session]] = [:]
 }
 
 extension CommandFlags {
@@ -103,7 +88,7 @@ extension Engine {
   package func abandonTransaction(_ session: Session) {
     session.gates.subtract([.inMulti, .execAborted])
     let wasAccounted = session.transaction.emptyQueue()
-    unwatchAll(session)
+    watches.removeAll(of: session)
     if wasAccounted { recount(session) }
   }
 
@@ -114,7 +99,7 @@ extension Engine {
       abandonTransaction(session)
       throw CommandError("EXECABORT Transaction discarded because of previous errors.")
     }
-    if session.gates.contains(.watchBroken) || hasExpiredWatch(session) {
+    if session.gates.contains(.watchBroken) || watches.hasExpired(for: session) {
       abandonTransaction(session)
       // The reply reveals a write, which may not be committed.
       try call.showData()
@@ -123,7 +108,7 @@ extension Engine {
     let queued = session.transaction.queued
     abandonTransaction(session)
     call.reply.array(queued.count)
-    transactionDepth += 1
+    hostTransaction.depth += 1
     for item in queued {
       item.bytes.withUnsafeBytes { bytes in
         let base = bytes.baseAddress ?? emptyBytes
@@ -138,7 +123,7 @@ extension Engine {
         }
       }
     }
-    transactionDepth -= 1
+    hostTransaction.depth -= 1
     session.lastCommand = call.command
   }
 
@@ -153,91 +138,5 @@ extension Engine {
     call.command.pointee.rejected &+= 1
     statistics.noteError(error.code)
     call.reply.error(error)
-  }
-
-  // MARK: WATCH
-
-  func watch(_ session: Session, _ key: KeyView, in database: Int) {
-    let watched = WatchedKeys.Key(database: database, key: key.copy)
-    guard session.transaction.watched[watched] == nil else { return }
-    session.transaction.watched[watched] = isExpired(watched) == true
-    session.transaction.watchedBytes += key.count
-    self.watched.sessions[watched, default: []].append(session)
-    hot.pointee.watchers += 1
-  }
-
-  package func unwatchAll(_ session: Session) {
-    for key in session.transaction.watched.keys {
-      watched.sessions[key]?.removeAll { $0 === session }
-      if watched.sessions[key]?.isEmpty == true { watched.sessions[key] = nil }
-      hot.pointee.watchers -= 1
-    }
-    session.transaction.watched = [:]
-    session.transaction.watchedBytes = 0
-    session.gates.remove(.watchBroken)
-    session.deferral?.watchesAtLeader = false
-  }
-
-  func breakWatches(of key: KeyView, in database: Int) {
-    let changed = WatchedKeys.Key(database: database, key: key.copy)
-    guard let sessions = watched.sessions[changed] else { return }
-    let exists = tables[database].locate(key.hash, key.bytes, key.count) != nil
-    for session in sessions { breakWatch(of: session, changed, exists: exists) }
-  }
-
-  /// For FLUSHALL, FLUSHDB, SWAPDB and full syncs: every existing watched key in these databases counts as changed. Call this before the
-  /// change.
-  func breakWatches(inDatabases databases: Set<Int>) {
-    guard hot.pointee.watchers > 0 else { return }
-    for (watched, sessions) in watched.sessions where databases.contains(watched.database) {
-      let isHeld = watched.key.withUnsafeBytes { bytes in
-        let key = database(watched.database).key(bytes)
-        return databases.contains { tables[$0].locate(key.hash, key.bytes, key.count) != nil }
-      }
-      guard isHeld else { continue }
-      for session in sessions { breakWatch(of: session, watched, exists: databases.count > 1) }
-    }
-  }
-
-  /// For SWAPDB: compares each watched key with the one that replaces it. Expired keys count as missing. Call this before the exchange.
-  func breakWatches(bySwapping a: Int, _ b: Int) {
-    guard hot.pointee.watchers > 0 else { return }
-    for (watched, sessions) in watched.sessions where watched.database == a || watched.database == b {
-      let wasHeld = isExpired(watched) != nil
-      let willExpire = isExpired(WatchedKeys.Key(database: watched.database == a ? b : a, key: watched.key))
-      for session in sessions {
-        if session.transaction.watched[watched] == true {
-          if willExpire != true { breakWatch(of: session, watched, exists: willExpire != nil) }
-        } else if !wasHeld, willExpire == true {
-          session.transaction.watched[watched] = true
-        } else if wasHeld || willExpire != nil {
-          breakWatch(of: session, watched, exists: true)
-        }
-      }
-    }
-  }
-
-  func breakWatch(of session: Session, _ key: WatchedKeys.Key, exists: Bool) {
-    if hot.pointee.keepsNotices { return keep(.brokenWatch(session, key, exists: exists)) }
-    if !exists, session.transaction.watched[key] == true {
-      session.transaction.watched[key] = false
-      return
-    }
-    session.gates.insert(.watchBroken)
-  }
-
-  /// nil if the key does not exist.
-  private func isExpired(_ watched: WatchedKeys.Key) -> Bool? {
-    watched.key.withUnsafeBytes { bytes in
-      let database = database(watched.database)
-      let key = database.key(bytes)
-      guard let position = database.table.locate(key.hash, key.bytes, key.count) else { return nil }
-      return position.entry.isExpired(at: now)
-    }
-  }
-
-  /// A watched key that has expired since WATCH counts as changed. One that had expired before does not.
-  func hasExpiredWatch(_ session: Session) -> Bool {
-    session.transaction.watched.contains { key, wasExpired in !wasExpired && isExpired(key) == true }
   }
 }

@@ -4,7 +4,7 @@ package import TernEngine
 extension NodeCore {
   /// Returns the first error in the libraries.
   package func check(hostLibraries sources: [[UInt8]]) -> CommandError? {
-    do throws(CommandError) { try engine.check(libraries: sources) } catch { return error }
+    do throws(CommandError) { try HostLibraries.check(sources, in: engine) } catch { return error }
     return nil
   }
 
@@ -19,7 +19,7 @@ extension NodeCore {
   private func loadHostLibraries() -> CommandError? {
     guard !isReplica, loading == nil, engine.hostRefusal(writes: true) == nil else { return nil }
     program.libraries.areLoaded = true
-    do throws(CommandError) { try engine.loadMissing(libraries: program.libraries.sources) } catch { return error }
+    do throws(CommandError) { try HostLibraries.loadMissing(program.libraries.sources, in: engine) } catch { return error }
     afterEvent()
     return nil
   }

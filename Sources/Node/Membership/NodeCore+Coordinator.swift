@@ -227,7 +227,7 @@ extension NodeCore {
 
   /// Clients that use sentinels ask for the leader only when they connect.
   private func dismissClients() {
-    for session in engine.sessionsInOrder where session.deferral != nil && !session.isAsynchronous && session.held == nil {
+    for session in engine.sessions.inOrder where session.deferral != nil && !session.isAsynchronous && session.held == nil {
       let isOwn: Bool = session.name.starts(with: "tern-".utf8) || session.libraryName.starts(with: "tern-".utf8)
       guard !isOwn, session.blocked == nil, session.reply.count == 0, replicaSessions[Int(session.id)] == nil else { continue }
       engine.kill(session)

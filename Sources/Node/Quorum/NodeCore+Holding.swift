@@ -49,7 +49,7 @@ extension NodeCore {
 
   /// Called after every event. Holds replies, and messages to others, that depend on a part of the log that is not durable yet.
   func holdOutput(_ inputs: UnsafeMutableBufferPointer<Engine.Input>?) {
-    engine.completeOutput()
+    engine.tracking.sendBroadcasts()
     if backup.isOn, leads { stampLog(dataEnd: dataEnd) }
     let clock = steadyTime
     let written = dataEnd
@@ -69,10 +69,10 @@ extension NodeCore {
       if !session.gates.contains(.blocked) { session.forgetCommands() }
     }
     if isPending || lacksLease || holding.sessions > 0 {
-      for session in engine.touched {
+      for session in engine.sessions.touched {
         // Output without a request: the end of a wait (BLPOP, KEYS), a message, or an invalidation.
         let wasWaiting = session.hasTouchedData
-        let listens = !session.subscriptions.isEmpty || session.gates.contains(.monitor) || engine.trackingSessionCount > 0
+        let listens = !session.subscriptions.isEmpty || session.gates.contains(.monitor) || engine.tracking.sessionCount > 0
         let mustWait = isPending && (wasWaiting || listens) || lacksLease && wasWaiting
         let isHeld = hold(
           session, if: mustWait && !session.isAsynchronous, offset: wasWaiting ? offset : written, isPush: !wasWaiting, clock)
@@ -91,7 +91,7 @@ extension NodeCore {
       guard let held = session.held else { return false }
       held.follow(session.reply.bytes)
       session.reply.removeAll()
-      if !held.isWaiting { engine.touch(session) }
+      if !held.isWaiting { engine.sessions.touch(session) }
       return false
     }
     let held: HeldOutput = heldOutput(of: session)
@@ -127,7 +127,7 @@ extension NodeCore {
     session.gates.insert(.blocked)
     session.blocked = .host("close")
     session.held?.closesAfterwards = true
-    engine.killed.removeAll { $0 === session }
+    engine.sessions.killed.removeAll { $0 === session }
   }
 
   /// The connection is closed, and its held output is dropped.
@@ -135,19 +135,19 @@ extension NodeCore {
     dropHeld(of: session)
     session.reply.removeAll()
     session.gates.insert(.closing)
-    engine.killed.append(session)
+    engine.sessions.killed.append(session)
   }
 
   /// A follower may have applied writes that the leader has not committed yet. Messages that they caused wait for the commit.
   func holdMessages() {
     guard let quorum, !isMixed else { return }
-    engine.completeOutput()
-    guard !engine.touched.isEmpty || holding.sessions > 0 else { return }
+    engine.tracking.sendBroadcasts()
+    guard !engine.sessions.touched.isEmpty || holding.sessions > 0 else { return }
     holdReads()
     let clock = steadyTime
     let offset = engine.log.endOffset
-    for session in engine.touched where !session.isAsynchronous {
-      let listens = !session.subscriptions.isEmpty || session.gates.contains(.monitor) || engine.trackingSessionCount > 0
+    for session in engine.sessions.touched where !session.isAsynchronous {
+      let listens = !session.subscriptions.isEmpty || session.gates.contains(.monitor) || engine.tracking.sessionCount > 0
       _ = hold(session, if: listens && offset > quorum.following.knownCommit, offset: offset, isPush: true, clock)
     }
     releaseHeld(upTo: quorum.following.knownCommit)
@@ -168,7 +168,7 @@ extension NodeCore {
       switch item {
       case .output(let session, _):
         guard let held = session.held else { continue }
-        if held.release(upTo: offset) { engine.touch(session) }
+        if held.release(upTo: offset) { engine.sessions.touch(session) }
         closeIfDrained(session, held)
       case .write(let completion): completion(.durable)
       case .done: break
@@ -193,7 +193,7 @@ extension NodeCore {
     let offset: Int64 =
       offersQuorum && !leads && relay?.held.isEmpty == false ? quorum?.following.knownCommit ?? -1 : holding.releasedOffset
     releaseHeld(upTo: offset)
-    if held.release(upTo: offset) { engine.touch(session) }
+    if held.release(upTo: offset) { engine.sessions.touch(session) }
     closeIfDrained(session, held)
   }
 
@@ -201,7 +201,7 @@ extension NodeCore {
     guard held.closesAfterwards, !held.isWaiting else { return }
     held.closesAfterwards = false
     session.gates.insert(.closing)
-    engine.killed.append(session)
+    engine.sessions.killed.append(session)
   }
 
   /// Nothing that waits will become durable here. Every held reply is replaced by an error. Messages are not delivered, and subscribers
@@ -214,7 +214,7 @@ extension NodeCore {
         guard let held = session.held else { continue }
         held.fail(part, line)
         _ = held.release(upTo: .min)
-        engine.touch(session)
+        engine.sessions.touch(session)
         closeIfDrained(session, held)
         if held.isWaiting { listeners.append(session) }
       case .write(let completion): completion(.uncertain(line))
@@ -228,7 +228,7 @@ extension NodeCore {
       session.reply.removeAll()
       session.reply.unmuted { session.reply.raw(ready) }
       session.gates.insert(.closing)
-      engine.killed.append(session)
+      engine.sessions.killed.append(session)
     }
   }
 
@@ -243,11 +243,11 @@ extension NodeCore {
         guard let held = session.held, !part.isPush else { continue }
         count += 1
         if quorum.plants.has(.releasesAtTimeout) {
-          if held.release(upTo: part.offset) { engine.touch(session) }
+          if held.release(upTo: part.offset) { engine.sessions.touch(session) }
           continue
         }
         held.fail(part, Self.timeoutText)
-        if held.release(upTo: .min) { engine.touch(session) }
+        if held.release(upTo: .min) { engine.sessions.touch(session) }
         closeIfDrained(session, held)
       case .write(let completion):
         count += 1

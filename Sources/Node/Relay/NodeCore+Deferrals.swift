@@ -81,21 +81,21 @@ extension NodeCore {
     session.gates = session.gates.subtracting(.blocked).union(gates)
     let consumed: Int = bytes.isEmpty ? 0 : bytes.withUnsafeBytes { engine.execute(session, $0, now: now) }
     session.gates.subtract(gates)
-    engine.touch(session)
+    engine.sessions.touch(session)
     deferral.later += bytes[consumed...]
-    if session.gates.contains(.closing) { return engine.killed.append(session) }
+    if session.gates.contains(.closing) { return engine.sessions.killed.append(session) }
     guard !session.gates.contains(.deferring) else { return }
     deferral.since = nil
     let goOn: () -> Void = { [unowned self, unowned session] in
       session.gates.insert(.deferring)
       engine.deferring.arrivals.append(session)
-      engine.touch(session)
+      engine.sessions.touch(session)
     }
     if session.gates.contains(.blocked) {
       // The driver must not pass on newer commands before these.
       if !deferral.later.isEmpty { session.onWake = goOn }
     } else if deferral.later.isEmpty {
-      engine.resumed.append(session)
+      engine.sessions.resumed.append(session)
     } else {
       goOn()
     }

@@ -33,10 +33,10 @@ extension NodeCore {
 
   /// Holds the replies of reads that have seen more than is known to be committed.
   func holdReads() {
-    guard let relay, !engine.touched.isEmpty else { return }
+    guard let relay, !engine.sessions.touched.isEmpty else { return }
     let offset: Int64 = engine.log.endOffset
     let isCommitted: Bool = leads || offset <= max(relay.confirmed, knownCommit) || plants(.showsUncommitted)
-    for session in engine.touched {
+    for session in engine.sessions.touched {
       guard let deferral = session.deferral, deferral.hasRead else { continue }
       // A read that waits, such as XREAD or KEYS, has its reply later.
       deferral.hasRead = session.gates.contains(.blocked) && deferral.kind == .rest
@@ -59,7 +59,7 @@ extension NodeCore {
   func releaseReads(upTo offset: Int64) {
     while case .output(let session, _)? = relay?.held.next(upTo: offset) {
       guard let held = session.held else { continue }
-      if held.release(upTo: offset) { engine.touch(session) }
+      if held.release(upTo: offset) { engine.sessions.touch(session) }
       closeIfDrained(session, held)
     }
   }
@@ -69,7 +69,7 @@ extension NodeCore {
     while relay.held.oldest ?? .max <= time, case .output(let session, let part)? = relay.held.next(upTo: .max) {
       guard let held = session.held else { continue }
       held.fail(part, "NOLEADER no leader has confirmed the data that were read; try again")
-      if held.release(upTo: .min) { engine.touch(session) }
+      if held.release(upTo: .min) { engine.sessions.touch(session) }
       closeIfDrained(session, held)
     }
   }

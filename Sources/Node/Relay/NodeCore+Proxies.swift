@@ -59,7 +59,7 @@ extension NodeCore {
         if flags.contains(UInt8(ascii: "w")) {
           if known == nil { session.gates.insert(.watchBroken) }
         } else if session.transaction.watchCount > 0 || session.gates.contains(.watchBroken) {
-          engine.unwatchAll(session)
+          engine.watches.removeAll(of: session)
         }
         proxy.rest += bytes
         run(proxy)
@@ -81,7 +81,7 @@ extension NodeCore {
     carrier.reply.integer(frame.rawValue)
     for number in numbers { carrier.reply.integer(number) }
     if let bytes { carrier.reply.bulk(bytes) }
-    engine.touch(carrier)
+    engine.sessions.touch(carrier)
   }
 
   // MARK: sessions
@@ -110,23 +110,23 @@ extension NodeCore {
       if consumed == 0 || proxy.session.gates.contains(.closing) { return engine.kill(proxy.session) }
       if consumed == proxy.rest.count { proxy.rest = [] } else { proxy.rest.removeFirst(consumed) }
     }
-    engine.touch(proxy.session)
+    engine.sessions.touch(proxy.session)
   }
 
   /// Does for the proxies what a driver does for sessions with a connection.
   func collectProxies(_ relay: Relay) {
-    let resumed: [Proxy] = engine.resumed.compactMap { relay.proxies[$0.id] }
+    let resumed: [Proxy] = engine.sessions.resumed.compactMap { relay.proxies[$0.id] }
     if !resumed.isEmpty {
-      engine.resumed.removeAll { relay.proxies[$0.id] != nil }
+      engine.sessions.resumed.removeAll { relay.proxies[$0.id] != nil }
       for proxy in resumed { run(proxy) }
       afterCommands()
       if holding.isOn { holdOutput(nil) }
     }
-    for session in engine.touched where session.gates.contains(.forwarded) {
+    for session in engine.sessions.touched where session.gates.contains(.forwarded) {
       guard let proxy = relay.proxies[session.id], case let bytes = takeOutput(of: session), !bytes.isEmpty else { continue }
       send(.output, [proxy.client, Int64(session.databaseIndex)], bytes: bytes, to: proxy.carrier)
     }
-    for proxy in engine.killed.compactMap({ relay.proxies[$0.id] }) {
+    for proxy in engine.sessions.killed.compactMap({ relay.proxies[$0.id] }) {
       send(.lost, [proxy.client], to: proxy.carrier)
       closeProxy(proxy.session.id, relay)
     }

@@ -147,7 +147,7 @@ extension NodeCore {
         at = end
       }
     }
-    engine.touch(run.session)
+    engine.sessions.touch(run.session)
     guard run.missing == 0 else { return link.runs[client] = run }
     link.runs[client] = nil
     // The transaction may have had a SELECT.

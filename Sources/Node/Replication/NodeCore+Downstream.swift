@@ -16,11 +16,11 @@ extension NodeCore {
       guard let session = replicaSessions[id] else { return }
       // The replies to a replica's own commands are muted, as they would corrupt the stream.
       session.reply.unmuted { session.reply.raw(bytes) }
-      engine.touch(session)
+      engine.sessions.touch(session)
     case .close(let id):
       guard let session = replicaSessions.removeValue(forKey: id) else { return }
       session.gates.insert(.closing)
-      engine.killed.append(session)
+      engine.sessions.killed.append(session)
     // The machine has already given the log a new name.
     case .startLogging: startLogging(isNamed: true)
     case .releaseBacklog:
@@ -151,7 +151,7 @@ extension NodeCore {
       log(.warning, "Diskless rdb transfer to \(session.address) failed: \(failure)")
       if replicaSessions.removeValue(forKey: Int(session.id)) != nil {
         session.gates.insert(.closing)
-        engine.killed.append(session)
+        engine.sessions.killed.append(session)
         perform(downstream.disconnected(Int(session.id), now: steadyTime))
       }
     } else {
@@ -167,7 +167,7 @@ extension NodeCore {
       // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a stream with a gap.
       log(.warning, "Replica \(session.address): the log no longer has offset \(range.lowerBound); the connection is closed")
       session.gates.insert(.closing)
-      engine.killed.append(session)
+      engine.sessions.killed.append(session)
       return nil
     }
     return (bytes, range.upperBound)
@@ -204,7 +204,7 @@ extension NodeCore {
       .warning,
       "Replica \(session.address): offset \(position) cannot be read from the append only file (\(reason)); the connection is closed")
     session.gates.insert(.closing)
-    engine.killed.append(session)
+    engine.sessions.killed.append(session)
     afterEvent()
   }
 

@@ -105,7 +105,7 @@ extension AccessCommands {
     guard let user = engine.access.user(call[2].buffer) else { throw CommandError("ERR User '\(call.text(2))' not found") }
     let arguments = call.arguments + 3
     let count = call.count - 3
-    guard let command = engine.find(arguments, count) else { throw CommandError("ERR Command '\(call.text(3))' not found") }
+    guard let command = engine.table.find(arguments, count) else { throw CommandError("ERR Command '\(call.text(3))' not found") }
     let arity = command.pointee.arity
     guard arity > 0 ? count == arity : count >= -arity else { throw .wrongArity(command.pointee.fullName) }
     let tried: Call = call.inner(command, from: 3)

@@ -27,13 +27,13 @@ extension ClientCommands {
   // MARK: CLIENT LIST and INFO
 
   static func info(_ call: Call) throws(CommandError) {
-    call.reply.verbatim(call.engine.describe(call.session, within: call) + "\n")
+    call.reply.verbatim(call.describe(call.session) + "\n")
   }
 
   static func list(_ call: Call) throws(CommandError) {
     let engine = call.engine
     var shown: [Session] = []
-    func all() -> [Session] { engine.sessionsInOrder.filter { !$0.gates.contains(.loader) } }
+    func all() -> [Session] { engine.sessions.inOrder.filter { !$0.gates.contains(.loader) } }
     if call.count == 4, call.is(2, "TYPE") {
       let type = try ClientType(call, 3)
       shown = all().filter { ClientType($0) == type }
@@ -48,7 +48,7 @@ extension ClientCommands {
     }
     var lines = TextBuilder()
     for session in shown {
-      engine.describe(session, within: call, into: &lines)
+      call.describe(session, into: &lines)
       lines.append("\n")
     }
     call.reply.verbatim(lines.text)

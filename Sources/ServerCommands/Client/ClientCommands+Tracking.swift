@@ -34,7 +34,7 @@ extension ClientCommands {
       i += 1
     }
     if call.is(2, "OFF") {
-      call.engine.stopTracking(call.session)
+      call.engine.tracking.stop(call.session)
       return call.reply.ok()
     }
     guard call.is(2, "ON") else { throw .syntax }
@@ -47,7 +47,7 @@ extension ClientCommands {
       new.prefixes = []
       for prefix in sorted where prefix != new.prefixes.last { new.prefixes.append(prefix) }
     }
-    call.engine.startTracking(call.session, new)
+    call.engine.tracking.start(call.session, new)
     call.reply.ok()
   }
 

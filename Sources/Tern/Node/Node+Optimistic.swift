@@ -32,16 +32,16 @@ extension Node {
       let (source, context, watch) = try enterTyped(writes: false, isUndoable: false) { (engine) throws(TernError) in
         // Checks the number.
         _ = try Reader(engine, database, coder: coder)
-        return (engine.takeSnapshot(), engine.snapshotContext, engine.beginHostWatch(names, database: database))
+        return (engine.takeSnapshot(), engine.snapshotContext, engine.watches.begin(names, database: database))
       }
       let snapshot = Snapshot(self, source, context)
-      defer { host.soon { $0.engine.endHostWatch(watch) } }
+      defer { host.soon { $0.engine.watches.end(watch) } }
       let plan = try await compute(snapshot)
       try Task.checkCancellation()
       let site = CallSite(fileID, line)
       let outcome: Value? = try enter(writes: true, isUndoable: true, at: site) { (engine) -> Value? in
-        if engine.isBroken(watch) { return nil }
-        engine.endHostWatch(watch)
+        if engine.watches.isBroken(watch) { return nil }
+        engine.watches.end(watch)
         return try checkingSlots(site) { keys in try body(try Writer(engine, database, coder: coder, watch: keys), plan) }
       }
       if let outcome { return outcome }

@@ -98,35 +98,3 @@ extension ConnectionCommands {
     reply.array(0)
   }
 }
-
-extension Engine {
-  /// Restores the state of a new connection. The id and the addresses stay.
-  package func reset(_ session: Session) {
-    stopMonitoring(session)
-    stopTracking(session)
-    session.databaseIndex = 0
-    session.reply.isRESP3 = false
-    resetUser(of: session)
-    abandonTransaction(session)
-    pubsub.removeAll(of: session)
-    session.name = []
-    session.isAsynchronous = false
-    // The capabilities of the client stay.
-    session.referral.readsHere = false
-    session.gates.subtract([.subscribed, .hearsMessages, .replyOff, .replySkipped, .replySkipArmed, .noTouch, .noEvict, .expectsDebugger])
-    session.reply.isMuted = false
-  }
-
-  func startMonitoring(_ session: Session) {
-    guard !session.gates.contains(.monitor) else { return }
-    session.gates.insert(.monitor)
-    monitors.append(session)
-    gates.insert(.monitors)
-  }
-
-  func stopMonitoring(_ session: Session) {
-    session.gates.remove(.monitor)
-    monitors.removeAll { $0 === session }
-    if monitors.isEmpty { gates.remove(.monitors) }
-  }
-}

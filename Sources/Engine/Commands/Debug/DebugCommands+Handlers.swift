@@ -25,7 +25,7 @@ extension DebugCommands {
       }
     } else if call.is(1, "OBJECT"), call.count >= 3 {
       guard let entry = call.database.peek(call.key(2)) else { throw .noSuchKey }
-      call.reply.simple(describe(entry, clock: call.engine.lruClock))
+      call.reply.simple(describe(entry, clock: call.engine.hot.pointee.lruClock))
     } else if call.is(1, "LISTPACK"), call.count == 3 {
       guard let entry = call.database.peek(call.key(2)) else { throw .noSuchKey }
       guard "\(KeyCommands.encoding(entry))" == "listpack" else { throw CommandError("ERR Not a listpack encoded object.") }

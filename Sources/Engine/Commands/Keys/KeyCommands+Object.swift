@@ -43,13 +43,13 @@ extension KeyCommands {
         "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when switching between policies at runtime "
           + "LRU and LFU data will take some time to adjust.")
     }
-    call.reply.integer(call.engine.idleSeconds(entry))
+    call.reply.integer(call.engine.hot.pointee.idleSeconds(entry))
   }
 
   static func objectFrequency(_ call: Call) throws(CommandError) {
     guard let entry = call.database.examine(call.key(2), notifyingMiss: false) else { return call.reply.null() }
     if call.engine.settings.memory.policy.order == .frequency {
-      return call.reply.integer(Int64(call.engine.frequency(entry)))
+      return call.reply.integer(Int64(call.engine.hot.pointee.frequency(of: entry)))
     }
     throw CommandError(
       "ERR An LFU maxmemory policy is not selected, access frequency not tracked. Please note that when switching between policies at "

@@ -1,4 +1,4 @@
-/// The declarations of commands for keys of any type and for whole databases. The handlers are in `Keys+Names.swift` and similar files.
+/// The declarations of commands for keys of any type and for whole databases.
 package enum KeyCommands {
   package static let all: [CommandSpec] = [
     delSpec, unlinkSpec, existsSpec, typeSpec, touchSpec, keysSpec, scanSpec, randomkeySpec, renameSpec, renamenxSpec, copySpec, moveSpec,

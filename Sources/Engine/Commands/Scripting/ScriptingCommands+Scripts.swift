@@ -1,4 +1,4 @@
-/// EVAL and SCRIPT. (FUNCTION and FCALL: FunctionHandlers.swift.)
+/// EVAL and SCRIPT.
 extension ScriptingCommands {
   /// Checks `numkeys`, the second argument.
   @inline(__always)
@@ -18,7 +18,7 @@ extension ScriptingCommands {
 
   /// MONITOR shows a script before the commands that it calls. `perform` would show it last.
   static func showToMonitors(_ call: Call) {
-    if call.engine.gates.contains(.monitors), !call.session.gates.contains(.loader) { call.engine.feedMonitors(call) }
+    if call.engine.gates.contains(.monitors), !call.session.gates.contains(.loader) { call.feedMonitors() }
   }
 
   static func evaluate(_ call: Call) throws(CommandError) {

@@ -14,7 +14,7 @@ extension ServerCommands {
     guard !call.engine.isInTransaction else { throw CommandError("ERR MONITOR isn't allowed for DENY BLOCKING client") }
     // A replica already has its own stream.
     guard !call.session.gates.contains(.replica) else { return }
-    call.engine.startMonitoring(call.session)
+    call.engine.setMonitoring(true, of: call.session)
     call.reply.ok()
   }
 }

@@ -1,5 +1,4 @@
-/// The declarations of the string commands, as COMMAND and COMMAND DOCS show them. The handlers are in `Strings+Read.swift` and similar
-/// files.
+/// The declarations of the string commands, as COMMAND and COMMAND DOCS show them.
 package enum StringCommands {
   package static let all: [CommandSpec] = [
     getSpec, setSpec, setnxSpec, setexSpec, psetexSpec, getsetSpec, getdelSpec, getexSpec, delifeqSpec, delexSpec, digestSpec, mgetSpec,

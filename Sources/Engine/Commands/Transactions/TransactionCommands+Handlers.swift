@@ -17,13 +17,13 @@ extension TransactionCommands {
     guard !call.session.gates.contains(.inMulti) else { throw CommandError("ERR WATCH inside MULTI is not allowed") }
     // After a watched key has changed, further ones make no difference.
     if !call.session.gates.contains(.watchBroken) {
-      for i in 1..<call.count { call.engine.watch(call.session, call.key(i), in: call.session.databaseIndex) }
+      for i in 1..<call.count { call.engine.watches.add(call.session, call.key(i), in: call.session.databaseIndex) }
     }
     call.reply.ok()
   }
 
   static func unwatch(_ call: Call) throws(CommandError) {
-    call.engine.unwatchAll(call.session)
+    call.engine.watches.removeAll(of: call.session)
     call.reply.ok()
   }
 }

@@ -1,26 +1,39 @@
 /// Client-side caching: remembers which keys clients have read, and notifies them of changes.
-extension Engine {
+package final class Tracking {
   static let invalidationChannel: StaticString = "__redis__:invalidate"
 
-  package var trackingSessionCount: Int { hot.pointee.trackers }
+  private let sessions: SessionTable
+  private let memory: ClientMemory
+  private let notices: PendingNotices
+  private let hot: UnsafeMutablePointer<Engine.Hot>
+  private(set) var table: TrackingTable = TrackingTable()
+  private var keysMax: Int = EngineSettings().trackingKeysMax
+  /// The session whose command is being executed, if it tracks keys. It is notified of its own changes after the reply.
+  unowned(unsafe) var tracker: Session?
 
-  package func startTracking(_ session: Session, _ new: SessionTracking) {
+  init(_ sessions: SessionTable, _ memory: ClientMemory, _ notices: PendingNotices, _ hot: UnsafeMutablePointer<Engine.Hot>) {
+    (self.sessions, self.memory, self.notices, self.hot) = (sessions, memory, notices, hot)
+  }
+
+  package var sessionCount: Int { hot.pointee.trackers }
+
+  package func start(_ session: Session, _ new: SessionTracking) {
     if session.tracking == nil { hot.pointee.trackers += 1 }
-    for prefix in new.prefixes { tracking.add(session.id, prefix: prefix) }
+    for prefix in new.prefixes { table.add(session.id, prefix: prefix) }
     session.tracking = new
     session.gates.insert(.tracking)
     sessions[new.redirect]?.gates.insert(.hearsInvalidations)
   }
 
-  package func stopTracking(_ session: Session) {
+  package func stop(_ session: Session) {
     guard let old = session.tracking else { return }
-    for prefix in old.prefixes { tracking.remove(session.id, prefix: prefix) }
+    for prefix in old.prefixes { table.remove(session.id, prefix: prefix) }
     session.tracking = nil
     session.gates.remove(.tracking)
     hot.pointee.trackers -= 1
     if tracker === session { tracker = nil }
     // There are no clients left to notify.
-    if hot.pointee.trackers == 0 { tracking.forgetAll() }
+    if hot.pointee.trackers == 0 { table.forgetAll() }
   }
 
   // MARK: commands of sessions with tracking or no-touch
@@ -35,16 +48,16 @@ extension Engine {
     // A script may name keys that it does not read. Its commands come here one by one.
     let flags: CommandFlags = call.command.pointee.flags
     guard let state = session.tracking, state.remembers, flags.contains(.readonly), !flags.contains(.runsScript) else { return }
-    let countBefore = tracking.keyCount
+    let countBefore = table.keyCount
     for reference in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) {
-      tracking.remember(call.bytes(reference.index), session.id)
+      table.remember(call.bytes(reference.index), session.id)
     }
-    limitTrackedKeys(added: tracking.keyCount - countBefore)
+    limitKeys(added: table.keyCount - countBefore)
   }
 
-  func endSpecial(_ call: Call) {
+  func endSpecial(_ call: Call, isInTransaction: Bool) {
     let session = call.session
-    if hot.pointee.accessMode == .untouched { resetAccessMode() }
+    if hot.pointee.accessMode == .untouched { hot.pointee.resetAccessMode() }
     guard let state = session.tracking else { return }
     rememberKeys(of: call, for: session)
     guard !isInTransaction else { return }
@@ -60,10 +73,10 @@ extension Engine {
 
   /// A key has changed. The database does not matter, as caches ignore it.
   func invalidate(_ key: UnsafeRawBufferPointer, byLimit: Bool = false) {
-    if !byLimit, !tracking.prefixes.isEmpty { noteBroadcast(key) }
-    guard tracking.keyCount > 0 else { return }
+    if !byLimit, !table.prefixes.isEmpty { noteBroadcast(key) }
+    guard table.keyCount > 0 else { return }
     let name = Array(key)
-    for id in tracking.forget(name) {
+    for id in table.forget(name) {
       guard let session = sessions[id], let state = session.tracking, !state.isBroadcasting else { continue }
       let isOwn = session === tracker
       if isOwn, state.isNoLoop, !byLimit { continue }
@@ -72,26 +85,27 @@ extension Engine {
   }
 
   private func noteBroadcast(_ key: UnsafeRawBufferPointer) {
-    for i in tracking.prefixes.indices where key.starts(with: tracking.prefixes[i].bytes) {
-      tracking.prefixes[i].changed[Array(key)] = tracker?.id ?? 0
-      tracking.hasBroadcasts = true
-      for id in tracking.prefixes[i].sessions {
+    for i in table.prefixes.indices where key.starts(with: table.prefixes[i].bytes) {
+      table.prefixes[i].changed[Array(key)] = tracker?.id ?? 0
+      table.hasBroadcasts = true
+      for id in table.prefixes[i].sessions {
         guard let session = sessions[id] else { continue }
-        touch(receiver(of: session) ?? session)
+        sessions.touch(receiver(of: session) ?? session)
       }
     }
   }
 
   /// Sends one message for each prefix and client, with all keys that have changed since the last one. Called when the driver takes the
   /// output.
-  func broadcastInvalidations() {
-    tracking.hasBroadcasts = false
-    let due = tracking.prefixes.indices.filter { !tracking.prefixes[$0].changed.isEmpty }
-    for i in due.sorted(by: { tracking.prefixes[$0].bytes.lexicographicallyPrecedes(tracking.prefixes[$1].bytes) }) {
-      let changed = tracking.prefixes[i].changed
-      tracking.prefixes[i].changed = [:]
+  package func sendBroadcasts() {
+    guard table.hasBroadcasts else { return }
+    table.hasBroadcasts = false
+    let due = table.prefixes.indices.filter { !table.prefixes[$0].changed.isEmpty }
+    for i in due.sorted(by: { table.prefixes[$0].bytes.lexicographicallyPrecedes(table.prefixes[$1].bytes) }) {
+      let changed = table.prefixes[i].changed
+      table.prefixes[i].changed = [:]
       let keys = changed.keys.sorted { $0.lexicographicallyPrecedes($1) }
-      for id in tracking.prefixes[i].sessions {
+      for id in table.prefixes[i].sessions {
         guard let session = sessions[id], let state = session.tracking else { continue }
         let told = state.isNoLoop ? keys.filter { changed[$0] != id } : keys
         if !told.isEmpty { sendInvalidation(.keys(told), to: session) }
@@ -102,24 +116,28 @@ extension Engine {
   /// A database was emptied, which invalidates all caches completely.
   func invalidateAll() {
     guard hot.pointee.trackers > 0 else { return }
-    if hot.pointee.keepsNotices { return keep(.invalidationOfAll) }
-    for session in sessionsInOrder where session.tracking != nil {
+    if hot.pointee.keepsNotices { return notices.append(.invalidationOfAll) }
+    for session in sessions.inOrder where session.tracking != nil {
       if session === tracker { session.tracking?.ownChanges.append(.all) } else { sendInvalidation(.all, to: session) }
     }
-    tracking.forgetAll()
+    table.forgetAll()
   }
 
   /// `tracking-table-max-keys`: forgets random keys and notifies their clients. It removes as many keys as the command has `added`, so that
   /// the table cannot grow, and a few more, so that it gradually reaches a lower limit.
-  func limitTrackedKeys(added: Int) {
-    let limit = settings.trackingKeysMax
-    guard limit > 0 else { return }
+  private func limitKeys(added: Int) {
+    guard keysMax > 0 else { return }
     var effort = 100 + added
-    while tracking.keyCount > limit, effort > 0 {
+    while table.keyCount > keysMax, effort > 0 {
       effort -= 1
-      let key = tracking.slots[Int.random(in: 0..<tracking.keyCount, using: &random)].key
+      let key = table.slots[Int.random(in: 0..<table.keyCount, using: &hot.pointee.random)].key
       key.withUnsafeBytes { invalidate($0, byLimit: true) }
     }
+  }
+
+  func setKeysMax(_ limit: Int) {
+    keysMax = limit
+    limitKeys(added: 20_000)
   }
 
   // MARK: messages
@@ -139,18 +157,18 @@ extension Engine {
         reply.bulk("tracking-redir-broken")
         reply.integer(state.redirect)
       }
-      return touch(session)
+      return sessions.touch(session)
     }
     receiver.push { reply in
       let before = reply.count
-      defer { noteInvalidation(reply.count - before, of: receiver) }
+      defer { memory.noteInvalidation(reply.count - before, of: receiver) }
       if reply.isRESP3 {
         reply.push(2)
         reply.bulk("invalidate")
       } else if state.redirect != 0, !receiver.subscriptions.isEmpty {
         reply.array(3)
         reply.bulk("message")
-        reply.bulk(Engine.invalidationChannel)
+        reply.bulk(Self.invalidationChannel)
       } else {
         // A RESP2 connection without subscriptions cannot receive messages.
         return
@@ -162,6 +180,6 @@ extension Engine {
       case .all: reply.null()
       }
     }
-    touch(receiver)
+    sessions.touch(receiver)
   }
 }
