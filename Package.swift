@@ -23,7 +23,8 @@ let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [
 /// parser, the table and the commands as one module (no call on the hot path is left uninlined).
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
-  "CTern", "CLua", "CLZ4", "Wire", "Lua", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding", "Settings",
+  "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding",
+  "Settings",
   "Storage", "Membership", "Node",
   "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole", "tern-server",
 ]
@@ -105,9 +106,10 @@ let package = Package(
     .target(
       name: "TernEngine", dependencies: ["CTern", "TernWire", "TernLua"], path: "Sources", exclude: otherFolders + ["README.md"],
       sources: engineFolders, swiftSettings: hot),
+    tern("DataTypes", ["CTern", "TernEngine"], hot),
     tern("ServerCommands", ["TernEngine"], cold),
     tern("Storage", ["TernWire", "CLZ4"], hot),
-    tern("Persistence", ["TernEngine", "TernStorage"], hot),
+    tern("Persistence", ["TernEngine", "TernDataTypes", "TernStorage"], hot),
     tern("Quorum", ["TernWire"], hot + plants),
     tern("Membership", ["TernWire", "TernQuorum"], hot + plants),
     tern("Replication", ["TernWire", "TernQuorum"], hot + plants),
@@ -115,7 +117,11 @@ let package = Package(
     tern("Settings", ["TernWire", "TernQuorum", "TernReplication"], cold),
     tern("Sharding", ["TernEngine", "TernPersistence"], hot),
     tern(
-      "Node", ["TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership"],
+      "Node",
+      [
+        "TernEngine", "TernDataTypes", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication",
+        "TernMembership",
+      ],
       hot + plants),
     tern(
       "Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernNode", "TernSentinel"], hot),
@@ -127,7 +133,8 @@ let package = Package(
     tern(
       "Web",
       [
-        "TernDrivers", "TernPersistence", "TernNode", "TernSentinel", "TernEngine", "CTernPage", nio("NIOCore"), nio("NIOPosix"),
+        "TernDrivers", "TernPersistence", "TernNode", "TernSentinel", "TernEngine", "TernDataTypes", "CTernPage", nio("NIOCore"),
+        nio("NIOPosix"),
         nio("NIOHTTP1"),
       ], cold, exclude: ["Page"]),
     tern("TernServices", ["Tern", logging, metrics, lifecycle], hot),
@@ -164,7 +171,7 @@ let package = Package(
       name: "LuaTests", dependencies: ["TernLua"], path: "Tests/LuaTests", exclude: ["Programs"], swiftSettings: settings),
     tests("RESPTests", ["TernEngine"]),
     tests("StructuresTests", ["TernEngine"]),
-    tests("EngineTests", ["TernEngine", "TernServerCommands", "TestSupport"]),
+    tests("EngineTests", ["TernEngine", "TernDataTypes", "TernServerCommands", "TestSupport"]),
     .target(name: "FuzzTargets", dependencies: ["TernPersistence"], path: "Tests/Fuzz/Targets", swiftSettings: settings),
     program("tern-fuzz", "Tests/Fuzz/Run", ["FuzzTargets"], settings),
     tests("PersistenceTests", ["TernPersistence", "FuzzTargets", "TestSupport"]),

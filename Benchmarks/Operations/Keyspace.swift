@@ -1,3 +1,4 @@
+import TernDataTypes
 import TernEngine
 
 /// A keyspace to measure, without a network or a node. It is identical in every run: its clock stands still (so the results exclude the two
@@ -14,7 +15,9 @@ final class Keyspace {
   private var position: UInt64 = 0
 
   init() {
-    engine = Engine(databases: 1, commands: EngineCommands.all, random: SplitMix64(seed: 20_261), now: Keyspace.now) { 0 }
+    engine = Engine(databases: 1, commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 20_261), now: Keyspace.now) {
+      0
+    }
     session = engine.openSession(address: "benchmark", localAddress: "benchmark")
     database = engine.database(0)
     text = .allocate(byteCount: 64, alignment: 16)

@@ -30,6 +30,10 @@ enum RequestBenchmarks {
           [Array("SREM".utf8), Array("set".utf8), key]
         }
       },
+      MicroBenchmark("requests: SADD, new") { additions("SADD", areNew: true) },
+      MicroBenchmark("requests: BF.ADD, new") { additions("BF.ADD", areNew: true) },
+      MicroBenchmark("requests: SADD, known") { additions("SADD", areNew: false) },
+      MicroBenchmark("requests: BF.ADD, known") { additions("BF.ADD", areNew: false) },
       MicroBenchmark("requests: ZADD") {
         run(0) { keyspace, key in [Array("ZADD".utf8), Array("scores".utf8), Array("\(keyspace.next(below: 1 << 20))".utf8), key] }
       },
@@ -56,6 +60,17 @@ enum RequestBenchmarks {
     }
     let turn = Turn(pipelines)
     return MicroRun { keyspace.execute(turn.next()) }
+  }
+
+  /// A thousand items for one key. A filter is reserved for ten times as many, at 1 %. With `areNew`, the key is removed before each run.
+  private static func additions(_ command: String, areNew: Bool) -> MicroRun {
+    let keyspace: Keyspace = Keyspace()
+    var setup: [UInt8] = RESPCommand.encode("DEL", "seen")
+    if command == "BF.ADD" { setup += RESPCommand.encode("BF.RESERVE", "seen", "0.01", "10000") }
+    let items: [UInt8] = (0..<1000).flatMap { RESPCommand.encode([Array(command.utf8), Array("seen".utf8), Array(keyspace.name($0))]) }
+    keyspace.execute(setup + items)
+    let pipeline: [UInt8] = areNew ? setup + items : items
+    return MicroRun { keyspace.execute(pipeline) }
   }
 
   /// 250 transactions of four requests.

@@ -1,3 +1,4 @@
+import TernDataTypes
 import TernEngine
 
 /// Values of each type: small ones (ten elements under each of a thousand keys, in one flat block) and a large one (a hundred thousand

@@ -1,6 +1,7 @@
 internal import TernEngine
 
-/// The MODULE command. Modules of Redis are machine code for its own interface, so they cannot be loaded.
+/// The MODULE command. Modules of Redis are machine code for its own interface, so they cannot be loaded. LIST shows those
+/// whose commands are built in.
 enum ModuleCommands {
   private static let flags: CommandFlags = [.admin, .noScript, .noAsyncLoading]
 
@@ -35,7 +36,7 @@ enum ModuleCommands {
       ])
   ]
 
-  static func list(_ call: Call) throws(CommandError) { call.reply.array(0) }
+  static func list(_ call: Call) throws(CommandError) { call.engine.table.listModules(call.reply) }
 
   /// With the default of `enable-module-command`, Redis replies the same.
   static func refuse(_ call: Call) throws(CommandError) {
@@ -48,7 +49,7 @@ enum ModuleCommands {
     call.reply.help(
       "MODULE",
       [
-        ("LIST", ["The modules: there are none."]), ("LOAD <path> [<arg> ...]", ["Not supported."]),
+        ("LIST", ["The modules that are built in."]), ("LOAD <path> [<arg> ...]", ["Not supported."]),
         ("LOADEX <path> [CONFIG <name> <value> [...]] [ARGS <arg> ...]", ["Not supported."]), ("UNLOAD <name>", ["Not supported."]),
       ])
   }

@@ -38,7 +38,8 @@ package struct KeyCopier {
   package mutating func copy(_ key: [UInt8], _ entry: Entry, into commands: inout Commands) throws(Malformed) {
     let expiry = entry.expiry
     // Redis and Valkey have different payloads for fields that expire.
-    if !avoidsRestore, entry.nextFieldExpiry == nil, stringBytes(entry) <= restoreBytesMax {
+    // The payload of a module's value can be far larger than its memory.
+    if !avoidsRestore, entry.type != .module, entry.nextFieldExpiry == nil, stringBytes(entry) <= restoreBytesMax {
       let payload = ValuePayload.encode(entry, with: &writer)
       if payload.count <= restoreBytesMax || entry.type == .stream {
         guard payload.count < 512 << 20 else { throw Malformed("the stream has more than 512 MB, the most that a server takes at once") }
@@ -96,6 +97,9 @@ package struct KeyCopier {
       for (field, time) in expiries {
         commands.add("HPEXPIREAT", key, [Self.text(time), Array("FIELDS".utf8), Array("1".utf8), field])
       }
+    case .module:
+      guard let (type, root) = entry.moduleValue else { break }
+      type.commands(root) { commands.add("\($0)", key, $1) }
     case .stream: throw Malformed("streams can only be copied with the RESTORE of Redis 7.0 or later, or of Valkey")
     }
   }

@@ -16,6 +16,7 @@ extension Heap {
     case .list: return listBytes(ListRoot(block), samples: samples)
     case .sortedSet: return sizedBytes(block) + FieldTable(block).table.byteCount(samples: samples) + LargeSortedSet(block).treeBytes
     case .stream: return streamBytes(StreamView(block), samples: samples)
+    case .module: return ValueHeap.type(of: block).byteCount(block)
     case .string: return sizedBytes(block)
     }
   }

@@ -46,6 +46,7 @@ extension Heap {
     case .list: dismantleList(&grave, steps: steps)
     case .stream: dismantleStream(grave.root, &grave.next, steps: steps)
     case .sortedSet: dismantleSortedSet(&grave, steps: steps)
+    case .module: ValueHeap.type(of: grave.root).free(grave.root, in: ValueHeap(self), from: &grave.next, steps: steps)
     case .string: finish(&grave)
     }
   }
@@ -92,6 +93,7 @@ extension KeyTable {
     case .list: heap.copiedList(entry.valueBlock)
     case .stream: heap.copyStream(entry.valueBlock)
     case .sortedSet: LargeSortedSet(entry.valueBlock).deepCopy(heap).fields.root
+    case .module: ValueHeap.type(of: entry.valueBlock).copy(entry.valueBlock, in: ValueHeap(heap))
     case .string: entry.valueBlock
     }
   }

@@ -17,9 +17,10 @@ enum ImportRules {
     "Engine": ["CTern", "TernWire", "TernLua", "Synchronization"],
     // Scripts: nothing of the engine, so that a fault there has little to reach.
     "Lua": ["CLua", "Synchronization"],
+    "DataTypes": ["CTern", "TernEngine"],
     "ServerCommands": ["TernEngine"],
     "Storage": ["TernWire", "CLZ4", "Synchronization"],
-    "Persistence": ["TernEngine", "TernStorage", "Synchronization"],
+    "Persistence": ["TernEngine", "TernDataTypes", "TernStorage", "Synchronization"],
     "Quorum": ["TernWire", "Synchronization"],
     "Membership": ["TernWire", "TernQuorum"],
     "Replication": ["TernWire", "TernQuorum", "Synchronization"],
@@ -27,7 +28,8 @@ enum ImportRules {
     "Sharding": ["TernEngine", "TernPersistence", "Synchronization"],
     "Settings": ["TernWire", "TernQuorum", "TernReplication"],
     "Node": [
-      "TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership",
+      "TernEngine", "TernDataTypes", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication",
+      "TernMembership",
       "Synchronization",
     ],
     "Simulation": [

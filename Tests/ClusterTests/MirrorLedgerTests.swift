@@ -1,3 +1,4 @@
+import TernDataTypes
 import TernEngine
 import TernSharding
 import Testing
@@ -131,7 +132,7 @@ import Testing
 }
 
 @Suite struct EffectReaderTests {
-  private let table = CommandTable(EngineCommands.all)
+  private let table = CommandTable(EngineCommands.all + Modules.commands)
 
   private func effects(_ commands: [String], split: Int = .max) throws -> (effects: [LoggedEffect], boundary: Int64) {
     var reader = EffectReader(table, from: 100, database: 0)

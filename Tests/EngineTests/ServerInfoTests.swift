@@ -35,7 +35,7 @@ struct ServerInfoTests {
     let process = EngineInfo.Process()
     let sections: [(String, (inout InfoBuilder) -> Void)] = [
       ("clients", { EngineInfo.clients(engine, process, into: &$0) }), ("memory", { EngineInfo.memory(engine, process, into: &$0) }),
-      ("stats", { EngineInfo.stats(engine, process, into: &$0) }), ("modules", { EngineInfo.modules(into: &$0) }),
+      ("stats", { EngineInfo.stats(engine, process, into: &$0) }), ("modules", { EngineInfo.modules(engine, into: &$0) }),
       ("errorstats", { EngineInfo.errorstats(engine, into: &$0) }), ("cluster", { EngineInfo.cluster(into: &$0) }),
       ("keyspace", { EngineInfo.keyspace(engine, engine.keyCounts, into: &$0) }),
     ]
@@ -56,7 +56,7 @@ struct ServerInfoTests {
     #expect(newer.isSubset(of: names(whole.text)))
     let parts = try link.value(["INFO", "modules", "cluster"]).text
     var two = InfoBuilder()
-    EngineInfo.modules(into: &two)
+    EngineInfo.modules(engine, into: &two)
     EngineInfo.cluster(into: &two)
     #expect(two.text == parts)
     #expect(whole.text.contains("db0:keys=1,expires=0,avg_ttl=0\r\n"))

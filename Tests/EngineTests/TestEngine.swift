@@ -1,3 +1,4 @@
+import TernDataTypes
 import TernServerCommands
 import Testing
 
@@ -5,7 +6,7 @@ import Testing
 
 /// An engine with a fixed random source and a virtual clock, spoken to in bytes as a connection does.
 final class TestEngine {
-  static let commands: [CommandSpec] = EngineCommands.all + AdministrationCommands.all
+  static let commands: [CommandSpec] = EngineCommands.all + Modules.commands + AdministrationCommands.all
 
   let engine: Engine
   /// Milliseconds since 1970.

@@ -138,7 +138,7 @@ import Testing
     records += [2, 1, 2, 5, 1, 63, 5, 3, 65, 66, 67, 3, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0]
     for pieces in [Int.max, 1] {
       let read = try ReadRDB(Self.file(records + [0, 1, 65, 1, 66]), pieces: pieces)
-      #expect(read.events.first == .moduleAux(module: "ReJSON-RL"))
+      #expect(read.events.first == .moduleAux(module: "ReJSON-RL", isEmpty: false))
       #expect(read.databases.count == 1)
     }
   }

@@ -1,3 +1,4 @@
+import TernDataTypes
 import TernEngine
 import TestSupport
 import Testing
@@ -8,7 +9,7 @@ import Testing
 /// An engine whose keyspace the tests load from files and inspect.
 final class LoadedEngine {
   let engine = Engine(
-    commands: EngineCommands.all, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
+    commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
   private(set) var skipped: [String] = []
 
   var digest: String { Hex.text(engine.datasetDigest()) }

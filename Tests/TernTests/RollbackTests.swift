@@ -1,3 +1,4 @@
+import TernDataTypes
 import TernEngine
 import Testing
 
@@ -113,14 +114,15 @@ final class EngineUnderTest {
 
   init(seed: UInt64) {
     engine = Engine(
-      databases: 2, commands: EngineCommands.all, random: SplitMix64(seed: seed &* 0x9e37_79b9_7f4a_7c15),
+      databases: 2, commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: seed &* 0x9e37_79b9_7f4a_7c15),
       now: 1_000_000_000_000, monotonicNanoseconds: { 0 })
     engine.log.isActive = true
   }
 
   init(viewing snapshot: Snapshot, _ context: SnapshotContext) {
     engine = Engine(
-      viewing: snapshot, context, table: CommandTable(Engine.snapshotCommands), monotonicNanoseconds: { 0 })
+      viewing: snapshot, context, table: CommandTable(Engine.snapshotCommands(EngineCommands.all + Modules.commands)),
+      monotonicNanoseconds: { 0 })
   }
 
   @discardableResult

@@ -69,6 +69,7 @@ static inline int tern_format_fixed(double value, int digits, char *out, size_t 
   return length < 0 ? 0 : (size_t)length >= capacity ? (int)capacity - 1 : length;
 }
 
+static inline double tern_log(double x) { return log(x); }
 static inline double tern_sin(double x) { return sin(x); }
 static inline double tern_cos(double x) { return cos(x); }
 static inline double tern_asin(double x) { return asin(x); }
@@ -86,6 +87,7 @@ static inline int tern_has_room(size_t bytes) {
 
 /// `%.17g` into `out` (32 bytes at least); the length written.
 static inline int tern_format_double(double value, char *out) { return snprintf(out, 32, "%.17g", value); }
+static inline int tern_format_short(double value, char *out) { return snprintf(out, 32, "%g", value); }
 
 /// Adds two decimal texts in long double, and prints the sum as Redis's INCRBYFLOAT does: `%.17Lf` without trailing zeros.
 /// `out` holds 5200 bytes at least. Returns the length, -1 if `a` is no float, -2 if `b` is none, -3 if the sum is NaN or infinite.

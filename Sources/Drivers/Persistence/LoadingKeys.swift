@@ -111,7 +111,11 @@ final class LoadingKeys {
       adopt()
       try take(key, offset: offset)
     case .function(let source): functions.append(source)
-    case .moduleAux(let module):
+    case .moduleAux(_, isEmpty: true): break
+    // The definitions of search indexes, and dictionaries for spelling. The keys are complete without them.
+    case .moduleAux(let module, _) where module == "ft_index0" || module == "scdtype00":
+      core.log(.warning, "The RDB file has search indexes or dictionaries ('\(module)'), which are left out.")
+    case .moduleAux(let module, _):
       throw Failure(reason: "The RDB file contains AUX module data I can't load: no matching module '\(module)'", offset: offset)
     case .end: break
     }

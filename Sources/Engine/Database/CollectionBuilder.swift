@@ -7,13 +7,19 @@ package struct CollectionBuilder {
   package var hash: HashBuilder?
   package var sortedSet: SortedSetBuilder?
   package var stream: StreamBuilder?
+  package var module: (any ValueLoader)?
 
-  /// `type` is not `.string`.
+  package init(_ type: any DataType.Type, _ engine: Engine) {
+    self.type = .module
+    module = type.loader(in: ValueHeap(engine.heap))
+  }
+
+  /// `type` is one of the collections that are built in.
   package init(_ type: ValueType, _ engine: Engine) {
     self.type = type
     let (heap, hash, limits) = (engine.heap, engine.byteHash, engine.limits)
     switch type {
-    case .list, .string: list = ListBuilder(heap: heap, hash: hash, limits: limits)
+    case .list, .string, .module: list = ListBuilder(heap: heap, hash: hash, limits: limits)
     case .set: set = SetBuilder(heap: heap, hash: hash, limits: limits)
     case .hash: self.hash = HashBuilder(heap: heap, hash: hash, limits: limits)
     case .sortedSet: sortedSet = SortedSetBuilder(heap: heap, hash: hash, limits: limits)
@@ -29,6 +35,7 @@ package struct CollectionBuilder {
     case .hash: hash?.finish()
     case .sortedSet: sortedSet?.finish()
     case .stream: stream?.finish()
+    case .module: module?.finish().map { CollectionValue(.module, .tree, $0) }
     }
   }
 
@@ -39,6 +46,7 @@ package struct CollectionBuilder {
     hash?.discard()
     sortedSet?.discard()
     stream?.discard()
+    module?.discard()
   }
 }
 
@@ -46,7 +54,7 @@ extension Entry {
   /// The number of members, fields or entries. Expired fields count until they are removed.
   package var collectionCount: Int {
     switch type {
-    case .string: 0
+    case .string, .module: 0
     case .list: ListReader(self).count
     case .set: SetView(self).count
     case .sortedSet: SortedSetView(self).count

@@ -115,12 +115,12 @@ extension Database {
   /// number is a valid cursor. Matching keys that have expired are removed. As in Redis, a filter by type counts hits and misses.
   package func scan(
     from cursor: UInt64, count: Int, matching: (UnsafeRawBufferPointer) -> Bool = { _ in true },
-    ofType isOfType: ((ValueType) -> Bool)? = nil
+    ofType isOfType: ((_ name: StaticString) -> Bool)? = nil
   ) -> (cursor: UInt64, keys: [[UInt8]]) {
-    var found: [(key: [UInt8], type: ValueType, isOver: Bool)] = []
+    var found: [(key: [UInt8], type: StaticString, isOver: Bool)] = []
     let next = table.scan(from: cursor, count: count) { entry in
       guard matching(entry.keyBytes) else { return }
-      found.append((Array(entry.keyBytes), entry.type, entry.hasExpiry && isOver(entry)))
+      found.append((Array(entry.keyBytes), entry.typeName, entry.hasExpiry && isOver(entry)))
     }
     var keys: [[UInt8]] = []
     for item in found {
@@ -212,7 +212,7 @@ extension Database {
 }
 
 extension KeyView {
-  func hasSameBytes(as other: KeyView) -> Bool {
+  package func hasSameBytes(as other: KeyView) -> Bool {
     hash == other.hash && count == other.count && tern_memcmp(bytes, other.bytes, count) == 0
   }
 }

@@ -30,7 +30,7 @@ extension Database {
   package typealias ScoredMember = (member: UnsafeRawBufferPointer, score: Double)
 
   @inline(__always)
-  func sortedSet(_ key: KeyView) throws(CommandError) -> SortedSetView? {
+  package func sortedSet(_ key: KeyView) throws(CommandError) -> SortedSetView? {
     guard let entry = try collection(key, .sortedSet) else { return nil }
     return SortedSetView(entry)
   }
@@ -198,7 +198,7 @@ extension Database {
   /// Replaces the value at `key` with a built sorted set; nil removes the key. The caller must record the effect first, except for a
   /// removal. Returns whether anything has changed.
   @discardableResult
-  func replaceSortedSet(_ key: KeyView, _ value: CollectionValue?, event: StaticString, recordingEffect: () -> Void) -> Bool {
+  package func replaceSortedSet(_ key: KeyView, _ value: CollectionValue?, event: StaticString, recordingEffect: () -> Void) -> Bool {
     guard let value else { return remove(key) }
     setCollectionValue(key, value, expiry: nil)
     if effects.isRecording { recordingEffect() }
@@ -206,7 +206,9 @@ extension Database {
     return true
   }
 
-  var sortedSetBuilder: SortedSetBuilder { SortedSetBuilder(heap: table.heap, hash: table.state.pointee.hash, limits: hot.pointee.limits) }
+  package var sortedSetBuilder: SortedSetBuilder {
+    SortedSetBuilder(heap: table.heap, hash: table.state.pointee.hash, limits: hot.pointee.limits)
+  }
 }
 
 /// Finds ranges of a sorted set for the typed API.

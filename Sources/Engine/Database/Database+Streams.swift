@@ -215,7 +215,7 @@ extension Effects {
 }
 
 extension CommandError {
-  static let streamID = CommandError("ERR Invalid stream ID specified as stream command argument")
+  package static let streamID = CommandError("ERR Invalid stream ID specified as stream command argument")
   static let streamIDTooSmall = CommandError("ERR The ID specified in XADD is equal or smaller than the target stream top item")
 
   /// An error with two names from the client.
@@ -230,13 +230,13 @@ extension CommandError {
     return error
   }
 
-  static func noGroup(_ key: KeyView, _ group: UnsafeRawBufferPointer) -> CommandError {
+  package static func noGroup(_ key: KeyView, _ group: UnsafeRawBufferPointer) -> CommandError {
     line("NOGROUP No such key '", key.buffer, "' or consumer group '", group, "'")
   }
-  static func noGroupToRead(_ key: KeyView, _ group: UnsafeRawBufferPointer) -> CommandError {
+  package static func noGroupToRead(_ key: KeyView, _ group: UnsafeRawBufferPointer) -> CommandError {
     line("NOGROUP No such key '", key.buffer, "' or consumer group '", group, "' in XREADGROUP with GROUP option")
   }
-  static func noGroup(_ group: UnsafeRawBufferPointer, of key: KeyView) -> CommandError {
+  package static func noGroup(_ group: UnsafeRawBufferPointer, of key: KeyView) -> CommandError {
     line("NOGROUP No such consumer group '", group, "' for key name '", key.buffer, "'")
   }
 }

@@ -1,7 +1,7 @@
 /// Operations on strings, for the commands and the typed API.
 extension Database {
   @inline(__always)
-  func stringEntry(_ key: KeyView) throws(CommandError) -> Entry? {
+  package func stringEntry(_ key: KeyView) throws(CommandError) -> Entry? {
     guard let entry = find(key) else { return nil }
     guard entry.type == .string else { throw .wrongType }
     return entry
@@ -198,13 +198,14 @@ extension Entry {
   }
 
   /// The bytes of a string, or the digits of an integer. Valid during `body`.
-  func withStringBytes<R>(_ body: (UnsafeRawBufferPointer) -> R) -> R {
+  package func withStringBytes<R: ~Copyable, E: Error>(_ body: (UnsafeRawBufferPointer) throws(E) -> R) throws(E) -> R {
     switch KeyTable.string(self) {
-    case .bytes(let bytes): body(bytes)
+    case .bytes(let bytes): return try body(bytes)
     case .integer(let value):
-      withUnsafeTemporaryAllocation(byteCount: 24, alignment: 8) { digits in
+      var digits: (UInt64, UInt64, UInt64) = (0, 0, 0)
+      return try withUnsafeMutableBytes(of: &digits) { digits throws(E) in
         let count = digits.baseAddress.map { Decimal.write(value, to: $0) } ?? 0
-        return body(UnsafeRawBufferPointer(rebasing: digits[..<count]))
+        return try body(UnsafeRawBufferPointer(rebasing: digits[..<count]))
       }
     }
   }

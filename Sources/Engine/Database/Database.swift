@@ -6,7 +6,7 @@ package struct Database {
   /// key.
   let hot: UnsafeMutablePointer<Engine.Hot>
   package var engine: Engine { @inline(__always) get { hot.pointee.engine } }
-  var effects: Effects { @inline(__always) get { hot.pointee.effects } }
+  package var effects: Effects { @inline(__always) get { hot.pointee.effects } }
   /// A copy of the engine's.
   var byteHash: ByteHash { @inline(__always) get { table.state.pointee.hash } }
 
@@ -74,7 +74,7 @@ package struct Database {
   }
 
   @inline(__always)
-  func noteMiss(_ key: KeyView) {
+  package func noteMiss(_ key: KeyView) {
     hot.pointee.misses &+= 1
     if hot.pointee.notifies { engine.notify(.miss, "keymiss", key, in: index) }
   }
@@ -142,7 +142,7 @@ package struct Database {
 
   /// Announces a new key. The event for its value follows.
   @inline(__always)
-  func added(_ key: KeyView) {
+  package func added(_ key: KeyView) {
     if hot.pointee.notifies { engine.notify(.new, "new", key, in: index) }
   }
 }

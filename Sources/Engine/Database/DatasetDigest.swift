@@ -60,8 +60,23 @@ struct DatasetDigest {
           value.withBytes { mix($0) }
         }
       }
+    case .module:
+      guard let (type, root) = entry.moduleValue else { break }
+      var items: any IteratorProtocol<ValueItem> = type.items(root)
+      while let item: ValueItem = items.next() { mix(item) }
     }
     if entry.hasExpiry { xor(Array("!!expire!!".utf8)) }
+  }
+
+  private mutating func mix(_ item: ValueItem) {
+    switch item {
+    case .signed(let value): mix(Array(String(value).utf8))
+    case .unsigned(let value): mix(Array(String(value).utf8))
+    case .float(let value): mix(Self.text(Double(value)))
+    case .double(let value): mix(Self.text(value))
+    case .string: break
+    case .piece(let bytes): mix(bytes)
+    }
   }
 
   private mutating func mixString(of entry: Entry) {
@@ -73,7 +88,7 @@ struct DatasetDigest {
   }
 
   /// Redis counts the type of modules before streams.
-  private static func code(_ type: ValueType) -> UInt32 { type == .stream ? 6 : UInt32(type.rawValue) }
+  private static func code(_ type: ValueType) -> UInt32 { type == .stream ? 6 : type == .module ? 5 : UInt32(type.rawValue) }
 
   /// C's `%.17g`.
   private static func text(_ score: Double) -> [UInt8] {

@@ -23,6 +23,8 @@ package struct CommandSpec: Sendable {
   package var arguments: [CommandArgument]
   package var subcommands: [CommandSpec]
   package var handler: Handler
+  /// Set by `Module`.
+  package internal(set) var module: Module.Listing?
 
   package struct Deprecation: Sendable {
     package var since: StaticString
@@ -165,7 +167,7 @@ package enum CommandGroup: String, Sendable {
   case sortedSet = "sorted-set"
   case hash, pubsub, transactions, connection, server, scripting
   case hyperLogLog = "hyperloglog"
-  case cluster, geo, stream, bitmap, sentinel
+  case cluster, geo, stream, bitmap, sentinel, module
 }
 
 /// Describes which arguments are keys: where the search begins, and how it continues.

@@ -14,12 +14,14 @@ extension Engine {
   }
 
   /// Commands that work on a snapshot: they only read, and need nothing but data.
-  package static let snapshotCommands: [CommandSpec] = EngineCommands.all.compactMap { spec in
-    if spec.flags.contains(.readonly), spec.flags.isDisjoint(with: [.admin, .blocking, .pubsub]) { return spec }
-    guard !spec.subcommands.isEmpty, spec.flags.isDisjoint(with: [.admin]), spec.group != .server else { return nil }
-    var container = spec
-    container.subcommands = spec.subcommands.filter { $0.flags.contains(.readonly) }
-    return container.subcommands.isEmpty ? nil : container
+  package static func snapshotCommands(_ commands: [CommandSpec]) -> [CommandSpec] {
+    commands.compactMap { spec in
+      if spec.flags.contains(.readonly), spec.flags.isDisjoint(with: [.admin, .blocking, .pubsub]) { return spec }
+      guard !spec.subcommands.isEmpty, spec.flags.isDisjoint(with: [.admin]), spec.group != .server else { return nil }
+      var container = spec
+      container.subcommands = spec.subcommands.filter { $0.flags.contains(.readonly) }
+      return container.subcommands.isEmpty ? nil : container
+    }
   }
 
   /// Creates an engine for reading a snapshot. Its time does not change, and nothing that it does affects the snapshot. Its own heap

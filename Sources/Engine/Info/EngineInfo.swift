@@ -93,7 +93,12 @@ package enum EngineInfo {
 
   // MARK: small sections
 
-  package static func modules(into info: inout InfoBuilder) { info.section("Modules") }
+  package static func modules(_ engine: Engine, into info: inout InfoBuilder) {
+    info.section("Modules")
+    for module in engine.table.modules {
+      info.field("module", "name=\(module.name),ver=\(module.version),api=1,filters=0,usedby=[],using=[],options=[]")
+    }
+  }
 
   package static func cluster(into info: inout InfoBuilder) {
     info.section("Cluster")

@@ -8,7 +8,7 @@ extension Entry {
     case .hash: HashView(self).count
     case .sortedSet: sortedSetCount
     case .stream: streamView.nodeCount
-    case .string: 1
+    case .string, .module: 1
     }
   }
 }

@@ -122,7 +122,7 @@ extension Scripting {
   /// All `commands`, so that names, arities and flags are the same. Those that need more than data end the run.
   package static func snapshotCommands(_ commands: [CommandSpec]) -> [CommandSpec] {
     var known: [String: CommandSpec] = [:]
-    for spec in Engine.snapshotCommands { known["\(spec.name)"] = spec }
+    for spec in Engine.snapshotCommands(commands) { known["\(spec.name)"] = spec }
     for spec in EngineCommands.all where ["ECHO", "PING", "SELECT", "TIME"].contains("\(spec.name)") { known["\(spec.name)"] = spec }
     return commands.map { spec in
       if spec.flags.contains(.runsScript) { return spec }

@@ -7,6 +7,12 @@ extension Call {
     !engine.isExecutingTransaction && session.gates.isDisjoint(with: [.primaryLink, .loader])
   }
 
+  /// If this call is another attempt of a blocked command, lets its wait continue and returns true.
+  package func keepsWaiting() -> Bool {
+    if engine.blocking.isTryingAgain { engine.blocking.mustWaitOn = true }
+    return engine.blocking.isTryingAgain
+  }
+
   /// Blocks the session until one of `keys` has a value of `type` and `attempt` succeeds, or until `deadline`, which gives a null reply.
   /// Before, the handler must have tried once, and checked `mayBlock`. It writes no reply itself.
   ///
@@ -17,11 +23,8 @@ extension Call {
     on keys: some Sequence<KeyView>, for type: ValueType, wakesOnRemoval: Bool = false, deadline: Int64?,
     nextTry: ((_ call: Call) -> Int64?)? = nil, attempt: @escaping (_ call: Call, _ ready: KeyView) throws(CommandError) -> Bool
   ) {
+    if keepsWaiting() { return }
     let engine = self.engine
-    if engine.blocking.isTryingAgain {
-      engine.blocking.mustWaitOn = true
-      return
-    }
     let owned = OwnedArguments(self)
     let session = self.session
     let command = self.command

@@ -24,14 +24,14 @@ extension Engine {
     session.gates.insert(session.reply.isRESP3 ? .hearsMessages : .subscribed)
   }
 
-  /// Notifies observers of a changed key. As in Redis, watches and caches come first.
+  /// Notifies observers of a changed key. As in Redis, watches and caches come first. An empty `event` is not published.
   @inline(never)
   func tellObservers(_ kind: KeyEventKind, _ event: StaticString, _ key: KeyView, in database: Int) {
     if hot.pointee.keepsNotices { return keep(.change(kind, event, key: key.copy, database: database)) }
     if hot.pointee.watchers > 0 { watches.breakAll(of: key, in: database) }
     if hot.pointee.trackers > 0 { tracking.invalidate(key.buffer) }
     if hot.pointee.keyWaits > 0 { noteChange(key, kind, in: database) }
-    if hot.pointee.notifies { notify(kind, event, key, in: database) }
+    if hot.pointee.notifies, event.utf8CodeUnitCount > 0 { notify(kind, event, key, in: database) }
   }
 
   /// Publishes a keyspace event if `notify-keyspace-events` includes it.

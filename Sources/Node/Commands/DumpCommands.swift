@@ -5,7 +5,10 @@ internal import TernPersistence
 extension DumpCommands {
   static func dump(_ call: Call) throws(CommandError) {
     guard let entry = call.database.find(call.key(1)) else { return call.reply.null() }
-    call.reply.bulk(call.node.payload(of: entry))
+    guard call.engine.delegate == nil else { return call.reply.bulk(call.node.payload(of: entry)) }
+    // The engine of a snapshot has no node.
+    var writer: RDBWriter = RDBWriter()
+    call.reply.bulk(ValuePayload.encode(entry, with: &writer))
   }
 
   /// The same as RESTORE, as there are no cluster slots to import.

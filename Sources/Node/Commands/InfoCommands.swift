@@ -58,7 +58,7 @@ extension NodeCore {
         info.field("used_cpu_user_children", "0.000000")
         info.field("used_cpu_sys_main_thread", Self.seconds(self.process.cpu.system))
         info.field("used_cpu_user_main_thread", Self.seconds(self.process.cpu.user))
-      case "modules": EngineInfo.modules(into: &info)
+      case "modules": EngineInfo.modules(engine, into: &info)
       case "commandstats": EngineInfo.commandstats(engine, into: &info)
       case "latencystats": EngineInfo.latencystats(engine, into: &info)
       case "errorstats": EngineInfo.errorstats(engine, into: &info)

@@ -53,6 +53,14 @@ package struct CommandForm {
       }
     case .hash: hash(entry, flush)
     case .stream: stream(entry.streamView, key, flush)
+    case .module:
+      guard let (type, root) = entry.moduleValue else { break }
+      type.commands(root) { name, arguments in
+        begin(name, 2 + arguments.count)
+        argument(key)
+        for bytes in arguments { bytes.withUnsafeBytes { argument($0, flush) } }
+        flush(&self)
+      }
     }
     if let expiry = entry.expiry {
       begin("PEXPIREAT", 3)

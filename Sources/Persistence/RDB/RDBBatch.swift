@@ -52,6 +52,7 @@ extension RDBValue {
     case .integer: 64
     case .list(let elements), .set(let elements), .sortedSet(let elements), .hash(let elements): elements.byteCount
     case .stream(let items): items.reduce(0) { $0 + $1.approximateBytes }
+    case .module(_, let items): items.reduce(0) { if case .piece(let bytes) = $1 { $0 + bytes.count } else { $0 + 16 } }
     }
   }
 }

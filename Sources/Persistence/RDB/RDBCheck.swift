@@ -78,7 +78,7 @@ package struct RDBCheck {
         if time <= now { expired += 1 }
       }
     case .function: functions += 1
-    case .moduleAux(let module): say("[offset \(offset)] MODULE AUX for: \(module)")
+    case .moduleAux(let module, _): say("[offset \(offset)] MODULE AUX for: \(module)")
     case .end(.verified): say("[offset \(offset)] Checksum OK")
     case .end(.disabled): say("[offset \(offset)] RDB file was saved with checksum disabled: no check performed.")
     case .end(.absent): break

@@ -25,6 +25,7 @@ package struct RDBEntryWriter {
     case pending(PendingWalk, StreamGroupView, StreamGroupWalk)
     case consumers(ConsumerWalk, StreamGroupWalk)
     case owned(ConsumerPendingWalk, ConsumerWalk, StreamGroupWalk)
+    case module(any IteratorProtocol<ValueItem>)
     case end
   }
 
@@ -82,6 +83,10 @@ package struct RDBEntryWriter {
       writer.bits(UInt64(bitPattern: earliest))
       begin(entry.collectionCount, .hash(walk, earliest: earliest), &writer)
     case .stream: begin(entry.streamView.nodeCount, .nodes(StreamNodeWalk(entry.streamView), entry.streamView), &writer)
+    case .module(let type, let root):
+      drainItems(&writer)
+      writer.moduleID(type.id)
+      stage = .module(type.items(root))
     }
   }
 
@@ -242,6 +247,10 @@ package struct RDBEntryWriter {
       guard let id = walk.next() else { return stage = .consumers(consumers, groups) }
       stage = .owned(walk, consumers, groups)
       writer.rawID(id, isString: false)
+    case .module(var items):
+      let item: ValueItem? = items.next()
+      stage = item == nil ? .end : .module(items)
+      writer.moduleItem(item)
     case .end: break
     }
   }

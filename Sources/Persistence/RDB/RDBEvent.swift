@@ -1,3 +1,5 @@
+package import TernEngine
+
 /// The parts of an RDB, in the order of the file.
 package enum RDBEvent: Hashable, Sendable {
   /// A field in front of the data (`redis-ver`, `repl-id` …). Unknown ones are to be ignored.
@@ -8,8 +10,8 @@ package enum RDBEvent: Hashable, Sendable {
   case key(RDBKey)
   /// The source of a function library.
   case function([UInt8])
-  /// Data of a module; its content is skipped.
-  case moduleAux(module: String)
+  /// Data of a module beside the keys. Its content is skipped. It is empty if it has only counts of zero.
+  case moduleAux(module: String, isEmpty: Bool)
   case end(RDBChecksum)
 }
 
@@ -51,6 +53,8 @@ package enum RDBValue: Hashable, Sendable {
   /// Expiry (ms since 1970, 0: none), field, value.
   case hash(RDBElements)
   case stream([RDBStreamItem])
+  /// `Modules` has a type with this id.
+  case module(id: UInt64, [ValueItem])
 }
 
 package enum RDBChecksum: Hashable, Sendable {

@@ -24,9 +24,6 @@ struct RDBInput {
 
   mutating func commit() { committed = position }
 
-  /// Back to where the last `commit` was.
-  mutating func rewind() { position = committed }
-
   /// The last `count` bytes that were read are to be read again.
   mutating func stepBack(_ count: Int) { position = max(committed, position - count) }
 

@@ -16,7 +16,7 @@ struct RDBLongString {
     switch try input.lengthOrEncoding() {
     case .plain(let value):
       guard value > UInt64(RDBLongString.partBytes) else {
-        input.rewind()
+        input.stepBack(input.offset - start)
         return nil
       }
       total = try input.checkedStringLength(value, at: start)
@@ -25,7 +25,7 @@ struct RDBLongString {
       let compressed = try input.checkedStringLength(try input.length(), at: start)
       let count = try input.checkedStringLength(try input.length(), at: start)
       guard count > RDBLongString.partBytes else {
-        input.rewind()
+        input.stepBack(input.offset - start)
         return nil
       }
       guard count <= LZF.expandedBytesMax(compressed) else {
@@ -36,7 +36,7 @@ struct RDBLongString {
       left = compressed
       expander = LZFExpander()
     default:
-      input.rewind()
+      input.stepBack(input.offset - start)
       return nil
     }
     input.commit()

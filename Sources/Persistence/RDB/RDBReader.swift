@@ -23,7 +23,7 @@ package struct RDBReader: Sendable {
     case records
     /// The name of a key was read, its value was not yet.
     case value(OpenKey)
-    case moduleAux(module: String)
+    case moduleAux(RDBModuleDecoder)
     case checksum
     case ended
     case failed(RDBError)
@@ -203,8 +203,8 @@ extension RDBReader {
       // The decoder must have one owner, or each piece would copy its state.
       state = .records
       return try value(open, &input)
-    case .moduleAux(let module):
-      return try moduleAux(module, &input)
+    case .moduleAux(let decoder):
+      return try skip(decoder, &input)
     case .magic:
       try magic(&input)
       return nil
@@ -265,7 +265,7 @@ extension RDBReader {
         .unsupportedType, at: start, "The RDB contains field names that hashes share, which only Redis after 8.8 can read")
     case .moduleAux:
       input.subject = "module data"
-      state = .moduleAux(module: try moduleHeader(&input))
+      state = .moduleAux(try RDBModuleDecoder(aux: &input))
     case .end:
       state = version < RDBVersion.firstWithChecksum ? .ended : .checksum
       if version < RDBVersion.firstWithChecksum { event = .end(.absent) }
@@ -328,8 +328,6 @@ extension RDBReader {
   private func checkSupport(_ key: KeyHeader, at start: Int, _ input: inout RDBInput) throws(RDBStop) {
     let what: String
     switch key.type {
-    case .module2:
-      what = "data of the module type '\(RDBReader.moduleName(try input.length()))', but there are no modules"
     case .modulePreGA: what = "data of a module in a pre-release format"
     case .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpack, .hashTemplateListpackReference, .hashTemplateArray,
       .hashTemplateArrayReference, .valkeyPathHash, .valkeySetTTL:
@@ -339,7 +337,19 @@ extension RDBReader {
     throw input.failure(.unsupportedType, at: start, "The RDB contains \(what), in key '\(printable(key.name))'")
   }
 
-  mutating func moduleAuxEnded() { state = .records }
+  /// Steps over the data that a module stores beside the keys. Returns an event at their end.
+  private mutating func skip(_ aux: RDBModuleDecoder, _ input: inout RDBInput) throws(RDBStop) -> RDBEvent? {
+    var decoder: RDBModuleDecoder = aux
+    var isOver: Bool = false
+    input.subject = "module data"
+    defer {
+      _ = decoder.takeItems()
+      state = isOver ? .records : .moduleAux(decoder)
+    }
+    isOver = try decoder.decode(&input)
+    input.commit()
+    return isOver ? .moduleAux(module: ModuleID.name(decoder.id), isEmpty: decoder.isEmpty) : nil
+  }
 
   private mutating func magic(_ input: inout RDBInput) throws(RDBStop) {
     input.subject = "the magic and the version"

@@ -1,3 +1,4 @@
+internal import TernDataTypes
 package import TernEngine
 
 extension RDBValue {
@@ -10,11 +11,23 @@ extension RDBValue {
     case .sortedSet: .sortedSet
     case .hash: .hash
     case .stream: .stream
+    case .module: .module
     }
   }
 }
 
 extension CollectionBuilder {
+  /// A builder for the value that begins with this part; nil for a string.
+  init?(for part: RDBValue, _ engine: Engine) {
+    if case .module(let id, _) = part, let type: any DataType.Type = Modules.type(id: id) {
+      self.init(type, engine)
+    } else if let type: ValueType = part.collectionType {
+      self.init(type, engine)
+    } else {
+      return nil
+    }
+  }
+
   /// Adds a part of a value of the builder's type. Returns false if the part contradicts earlier ones (a duplicate member, an entry that is
   /// pending for two consumers …); then discard the builder.
   package mutating func append(_ part: RDBValue) -> Bool {
@@ -33,6 +46,8 @@ extension CollectionBuilder {
       elements.forEachField { isGood = hash?.append($0, $1, $2) == true && isGood }
     case .stream(let items):
       for item in items where isGood { isGood = stream?.append(item) ?? false }
+    case .module(_, let items):
+      for item in items where isGood { isGood = module?.append(item) ?? false }
     }
     return isGood
   }
@@ -91,11 +106,12 @@ extension StagedKeyspace {
 
   private func insertCollection(_ key: RDBKey, into database: Int) -> Insertion {
     guard let type = key.value.collectionType else { return .skippedEmpty }
-    if builder == nil { builder = CollectionBuilder(type, engine) }
+    if builder == nil { builder = CollectionBuilder(for: key.value, engine) }
     guard builder?.append(key.value) == true else {
       builder?.discard()
       builder = nil
-      return .corrupt(corruption(key, "a duplicate or contradictory element"))
+      return .corrupt(
+        corruption(key, type == .module ? "the value is not valid, or exceeds a limit" : "a duplicate or contradictory element"))
     }
     guard key.isLast else { return .begun }
     defer { builder = nil }
@@ -103,7 +119,7 @@ extension StagedKeyspace {
       if type == .stream {
         return .corrupt(corruption(key, "a pending entry without a consumer, or a duplicate group or consumer"))
       }
-      return .skippedEmpty
+      return type == .module ? .corrupt(corruption(key, "the value is incomplete")) : .skippedEmpty
     }
     insert(key.name, value, expiry: key.expireAt, access: access(key), into: database)
     return .inserted

@@ -15,6 +15,7 @@ struct RDBValueDecoder {
     case elements(UInt64)
     case stream(RDBStreamDecoder)
     case longString(RDBLongString)
+    case module(RDBModuleDecoder)
   }
 
   /// Of a string or a stream, whose parts are only copied.
@@ -40,6 +41,7 @@ struct RDBValueDecoder {
     case .start: try begin(&input)
     case .elements(let left): try continued(left, &input)
     case .stream: try stream(&input)
+    case .module(let decoder): try module(decoder, &input)
     case .longString(let string): try longString(string, &input)
     }
   }
@@ -81,7 +83,12 @@ struct RDBValueDecoder {
       stage = .stream(RDBStreamDecoder(type))
       return try stream(&input)
 
-    case .modulePreGA, .module2, .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpack, .hashTemplateListpackReference,
+    case .module2:
+      let id: UInt64 = try RDBModuleDecoder.knownID(&input)
+      input.commit()
+      return try module(RDBModuleDecoder(id: id), &input)
+
+    case .modulePreGA, .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpack, .hashTemplateListpackReference,
       .hashTemplateArray, .hashTemplateArrayReference, .valkeyPathHash, .valkeySetTTL:
       throw input.failure(.unsupportedType, "values of this type cannot be loaded")
     }
@@ -312,7 +319,16 @@ struct RDBValueDecoder {
     }
   }
 
-  // MARK: streams
+  // MARK: streams and modules
+
+  private mutating func module(_ decoder: consuming RDBModuleDecoder, _ input: inout RDBInput) throws(RDBStop) -> Part {
+    var decoder: RDBModuleDecoder = decoder
+    stage = .start
+    defer { stage = .module(decoder) }
+    let isLast: Bool = try decoder.decode(&input)
+    let value: RDBValue = .module(id: decoder.id, decoder.takeItems())
+    return isLast ? .last(value) : .some(value)
+  }
 
   private mutating func stream(_ input: inout RDBInput) throws(RDBStop) -> Part {
     guard case .stream(var decoder) = stage else { throw input.failure(.malformed, "a stream was expected") }

@@ -71,6 +71,14 @@ extension RDBWriter {
       string(bytes)
     case .expiringHash(let earliest): expiringHash(entry, earliest, flush)
     case .stream: stream(entry.streamView, flush)
+    case .module(let type, let root):
+      moduleID(type.id)
+      var items: any IteratorProtocol<ValueItem> = type.items(root)
+      while let item: ValueItem = items.next() {
+        moduleItem(item)
+        flush(&self)
+      }
+      moduleItem(nil)
     }
   }
 
@@ -204,6 +212,7 @@ enum ValueForm {
   /// The same as one string, in Redis 7.4's form.
   case timedBytes(Int64, UnsafeRawBufferPointer)
   case stream
+  case module(any DataType.Type, ValueBlock)
 
   init(_ entry: Entry, fieldExpiries: RDBWriter.FieldExpiries = .redis) {
     switch entry.type {
@@ -229,6 +238,7 @@ enum ValueForm {
         self = earliest == .max ? .hash : .expiringHash(earliest)
       }
     case .stream: self = .stream
+    case .module: self = entry.moduleValue.map { .module($0.type, $0.root) } ?? .string
     }
   }
 
@@ -245,6 +255,7 @@ enum ValueForm {
     case .valkeyHash: .hashMetadataPreGA
     case .timedBytes: .hashListpackTTL
     case .stream: .streamListpacks2
+    case .module: .module2
     }
   }
 }

@@ -78,8 +78,8 @@ package enum ValuePayload {
         case .last(let value): (value, true)
         case .some(let value): (value, false)
         }
-      guard let collection = value.collectionType else { return .string(value) }
-      if builder == nil { builder = CollectionBuilder(collection, engine) }
+      guard value.collectionType != nil else { return .string(value) }
+      if builder == nil { builder = CollectionBuilder(for: value, engine) }
       guard builder?.append(value) == true else {
         builder?.discard()
         throw .malformed("a duplicate or contradictory element")

@@ -6,6 +6,8 @@ package enum ValueType: UInt8, Sendable, CaseIterable {
   case sortedSet = 3
   case hash = 4
   case stream = 5
+  /// A `DataType`, which the root of the value names. Its layout is `tree`.
+  case module = 6
 
   package var name: StaticString {
     switch self {
@@ -15,6 +17,7 @@ package enum ValueType: UInt8, Sendable, CaseIterable {
     case .sortedSet: "zset"
     case .hash: "hash"
     case .stream: "stream"
+    case .module: "module"
     }
   }
 }

@@ -39,7 +39,7 @@ package struct PackedValues: Sendable {
     case .sortedSet:
       return pack.storedCount & 1 == 0 && pack.storedCount / 2 <= limits.sortedSetEntries
         && accepts(pack, step: 2, bytesMax: limits.sortedSetValueBytes) && isInOrder(pack)
-    case .string, .stream: return false
+    case .string, .stream, .module: return false
     }
   }
 

@@ -117,11 +117,15 @@ enum ScoreText {
 }
 
 /// A range of scores; a border that is exclusive does not belong to it.
-struct ScoreRange {
+package struct ScoreRange {
   var min: Double
   var max: Double
   var excludesMin = false
   var excludesMax = false
+
+  package init(min: Double, max: Double, excludesMin: Bool = false, excludesMax: Bool = false) {
+    (self.min, self.max, self.excludesMin, self.excludesMax) = (min, max, excludesMin, excludesMax)
+  }
 
   @inline(__always) func isBelow(_ score: Double) -> Bool { excludesMin ? score <= min : score < min }
   @inline(__always) func isAbove(_ score: Double) -> Bool { excludesMax ? score >= max : score > max }

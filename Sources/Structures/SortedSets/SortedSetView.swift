@@ -1,6 +1,6 @@
 /// A read-only view of a sorted set, small or large. It only follows pointers in its blocks, so any thread can read the set of a snapshot.
 /// Ranks begin with 0 for the lowest score.
-struct SortedSetView {
+package struct SortedSetView {
   private enum Form {
     case flat(FlatSortedSet)
     case large(LargeSortedSet)
@@ -12,10 +12,10 @@ struct SortedSetView {
     form = layout == .tree ? .large(LargeSortedSet(block)) : .flat(FlatSortedSet(block))
   }
 
-  @inline(__always) init(_ entry: Entry) { self.init(entry.layout, entry.valueBlock) }
+  @inline(__always) package init(_ entry: Entry) { self.init(entry.layout, entry.valueBlock) }
 
   @inline(__always)
-  var count: Int {
+  package var count: Int {
     switch form {
     case .flat(let set): set.count
     case .large(let set): set.count
@@ -23,7 +23,7 @@ struct SortedSetView {
   }
 
   @inline(__always)
-  func score(_ member: UnsafeRawBufferPointer) -> Double? {
+  package func score(_ member: UnsafeRawBufferPointer) -> Double? {
     switch form {
     case .flat(let set): set.find(member).map { set.score(at: $0) }
     case .large(let set): set.score(member)
@@ -38,7 +38,7 @@ struct SortedSetView {
   }
 
   /// The ranks of the scores in a range.
-  func ranks(_ range: ScoreRange) -> Range<Int> {
+  package func ranks(_ range: ScoreRange) -> Range<Int> {
     if range.isEmpty { return 0..<0 }
     switch form {
     case .flat(let set): return set.ranks(range)
@@ -58,7 +58,7 @@ struct SortedSetView {
 
   /// The members of these ranks (which must exist), in order or backwards. `withScores`: false saves reading them, and gives zeros.
   @inline(__always)
-  func forEach(
+  package func forEach(
     _ ranks: Range<Int>, reversed: Bool = false, withScores: Bool = true, _ body: (UnsafeRawBufferPointer, Double) -> Void
   ) {
     if ranks.isEmpty { return }
@@ -68,7 +68,7 @@ struct SortedSetView {
     }
   }
 
-  func forEach(_ body: (UnsafeRawBufferPointer, Double) -> Void) {
+  package func forEach(_ body: (UnsafeRawBufferPointer, Double) -> Void) {
     switch form {
     case .flat(let set): set.forEach(0..<set.count, reversed: false, withScores: true, body)
     case .large(let set): set.tree.forEach { body($0.member, $0.score) }

@@ -38,26 +38,11 @@ final class ShadowKeyspace {
   }
 
   private func bring(_ key: Bytes, _ database: Int) {
-    guard let content = ((try? base.read(database: database) { try $0.content(of: key) }) ?? nil) else { return }
-    switch content {
-    case .string(let value): run([["SET", key, value]], database)
-    case .list(let elements): for part in parts(elements) { run([["RPUSH", key] + part], database) }
-    case .set(let members): for part in parts(members) { run([["SADD", key] + part], database) }
-    case .sortedSet(let members):
-      for part in parts(members.flatMap { [Bytes($0.score), $0.member] }) { run([["ZADD", key] + part], database) }
-    case .hash(let fields): for part in parts(fields.flatMap { [$0.name, $0.value] }) { run([["HSET", key] + part], database) }
-    case .stream(let entries):
-      // A stream without entries still exists.
-      if entries.isEmpty { run([["XADD", key, "0-1", "", ""], ["XDEL", key, "0-1"]], database) }
-      for entry in entries { run([["XADD", key, entry.id] + entry.fields.flatMap { [$0.name, $0.value] }], database) }
-    }
+    guard let payload: Bytes = try? base.read(database: database, { try $0.command("DUMP", key).bytes }) else { return }
+    run(["RESTORE", key, "0", payload], database)
     if let time = ((try? base.read(database: database) { try $0.command("PEXPIRETIME", key).integer }) ?? nil), time > 0 {
-      run([["PEXPIREAT", key, Bytes(time)]], database)
+      run(["PEXPIREAT", key, Bytes(time)], database)
     }
-  }
-
-  private func parts(_ all: [Bytes]) -> [[Bytes]] {
-    stride(from: 0, to: all.count, by: 512).map { Array(all[$0..<min($0 + 512, all.count)]) }
   }
 
   /// - Parameter name: the command's name, in upper case
@@ -68,7 +53,7 @@ final class ShadowKeyspace {
     case "SWAPDB": for word in words.dropFirst() { if let index = word.as(Int.self) { bringAll(index) } }
     default: break
     }
-    run([words], database)
+    run(words, database)
   }
 
   /// Everything has been copied: the base snapshot is no longer needed.
@@ -79,13 +64,11 @@ final class ShadowKeyspace {
     }
   }
 
-  private func run(_ commands: [[Bytes]], _ database: Int) {
-    for words in commands {
-      var request = KeyspaceRequest(word: words.first ?? "")
-      for word in words.dropFirst() { request.add(word) }
-      _ = try? core.transact(writes: true, isUndoable: false, now: base.unixMilliseconds) { engine in
-        try request.run(engine, database: database, mayWrite: true)
-      }
+  private func run(_ words: [Bytes], _ database: Int) {
+    var request = KeyspaceRequest(word: words.first ?? "")
+    for word in words.dropFirst() { request.add(word) }
+    _ = try? core.transact(writes: true, isUndoable: false, now: base.unixMilliseconds) { engine in
+      try request.run(engine, database: database, mayWrite: true)
     }
   }
 

@@ -1,6 +1,9 @@
 internal import TernEngine
 
-/// What kind of value a key holds.
+/// The six classic kinds of values. It never gets another case.
+///
+/// Values of other types, such as Bloom filters, appear as `string`, with the payload of `DUMP` as their content. ``KeyspaceType`` tells
+/// them apart.
 public enum ValueKind: String, Hashable, Sendable, CaseIterable {
   /// Bytes, or a number.
   case string
@@ -14,21 +17,9 @@ public enum ValueKind: String, Hashable, Sendable, CaseIterable {
   case hash
   /// Entries with ids.
   case stream
-
-  init(_ type: ValueType) {
-    self =
-      switch type {
-      case .string: .string
-      case .list: .list
-      case .set: .set
-      case .sortedSet: .sortedSet
-      case .hash: .hash
-      case .stream: .stream
-      }
-  }
 }
 
-/// A whole value, whatever its kind.
+/// A whole value. For a type that is not a ``ValueKind``, it is `string` with the payload of `DUMP`, which `RESTORE` accepts.
 public enum KeyspaceContent: Hashable, Sendable {
   /// The bytes.
   case string(Bytes)
@@ -97,11 +88,9 @@ extension KeyspaceReading where Self: ~Copyable {
   /// The whole value at `key`, nil if there is none. O(n) in its elements.
   public func content(of key: some KeyspaceBytes) throws(TernError) -> KeyspaceContent? {
     let key = Bytes(key)
-    guard let kind = ValueKind(rawValue: String(try type(key))) else { return nil }
-    switch kind {
-    case .string:
-      guard let value = try command("GET", key).bytes else { return nil }
-      return .string(value)
+    guard let type: KeyspaceType = try valueType(of: key) else { return nil }
+    switch type.kind {
+    case .string, nil: return try command(type == .string ? "GET" : "DUMP", key).bytes.map(KeyspaceContent.string)
     case .list: return .list(try command("LRANGE", key, 0, -1).asBytesArray())
     case .set: return .set(try command("SMEMBERS", key).asBytesArray())
     case .hash: return .hash(try command("HGETALL", key).asFields())
@@ -116,8 +105,10 @@ extension Snapshot {
   public struct Item: Sendable {
     /// Its name.
     public let key: Bytes
-    /// The kind of its value.
-    public let kind: ValueKind
+    /// The type of its value.
+    public let type: KeyspaceType
+    /// The kind of its ``content``.
+    public var kind: ValueKind { type.kind ?? .string }
     /// When the key expires, in milliseconds since 1970; nil if it does not.
     public let expiresAtUnixMilliseconds: Int64?
     let database: Int
@@ -171,7 +162,7 @@ extension Snapshot {
           if let pattern = items.pattern, !Glob.matches(pattern, entry.keyBytes) { return }
           found.append(
             Item(
-              key: Bytes(Array(entry.keyBytes)), kind: ValueKind(entry.type), expiresAtUnixMilliseconds: entry.expiry,
+              key: Bytes(Array(entry.keyBytes)), type: KeyspaceType(rawValue: "\(entry.typeName)"), expiresAtUnixMilliseconds: entry.expiry,
               database: items.database, snapshot: items.snapshot))
         }
         batch = found

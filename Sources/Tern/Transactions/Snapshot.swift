@@ -1,6 +1,7 @@
 internal import Synchronization
 internal import TernDrivers
 internal import TernEngine
+internal import TernNode
 
 /// The whole keyspace as it was at one moment. It never changes, whatever is written later. ``Node/snapshot()`` creates one in O(1). It can
 /// be read from any thread, without the node's lock. Keys that expire later stay in it.
@@ -106,6 +107,6 @@ extension Node {
 final class SnapshotViews: Sendable {
   private let idle = Mutex<[CommandTable]>([])
 
-  func take() -> CommandTable { idle.withLock { $0.popLast() } ?? CommandTable(Engine.snapshotCommands) }
+  func take() -> CommandTable { idle.withLock { $0.popLast() } ?? CommandTable(Engine.snapshotCommands(NodeCommands.all)) }
   func giveBack(_ table: CommandTable) { idle.withLock { if $0.count < 8 { $0.append(table) } } }
 }

@@ -1,3 +1,4 @@
+internal import TernDataTypes
 internal import TernDrivers
 internal import TernEngine
 internal import TernNode
@@ -112,6 +113,7 @@ extension ConsoleSite {
       "csrf": JSON(viewer?.proof),
       "version": .string(TernVersion.current), "kind": .string(isSentinel ? "sentinel" : "server"), "address": .string(ownAddress),
       "hasSentinel": .bool(host.sentinelInProcess != nil),
+      "summaries": .object(Modules.types.map { JSON.Member(name: "\($0.name)", value: .string($0.summaryCommand)) }),
     ]
   }
 

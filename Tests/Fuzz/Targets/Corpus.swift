@@ -1,3 +1,4 @@
+import TernDataTypes
 import TernEngine
 import TernPersistence
 
@@ -7,7 +8,8 @@ package enum Corpus {
   package static func records() -> [[UInt8]] { written() + old() }
 
   private static func engine() -> Engine {
-    Engine(commands: EngineCommands.all, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
+    Engine(
+      commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
   }
 
   package static func text(_ text: String) -> [UInt8] { Array(text.utf8) }

@@ -1,3 +1,4 @@
+import TernDataTypes
 import TernEngine
 import TernPersistence
 
@@ -37,7 +38,8 @@ package final class FuzzTargets {
   }
 
   private static func engine() -> Engine {
-    Engine(commands: EngineCommands.all, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
+    Engine(
+      commands: EngineCommands.all + Modules.commands, random: SplitMix64(seed: 1), now: 1_700_000_000_000, monotonicNanoseconds: { 0 })
   }
 
   /// LZF can expand 3 bytes to 264, and a table's segment may be allocated for one element.

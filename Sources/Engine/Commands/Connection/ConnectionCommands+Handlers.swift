@@ -95,6 +95,6 @@ extension ConnectionCommands {
       reply.bulk(settings.role == "slave" ? "replica" : settings.role)
     }
     reply.bulk("modules")
-    reply.array(0)
+    call.engine.table.listModules(reply)
   }
 }

@@ -22,7 +22,7 @@ extension KeyCommands {
   }
 
   static func typeName(_ call: Call) throws(CommandError) {
-    call.reply.simple(call.database.examine(call.key(1))?.type.name ?? "none")
+    call.reply.simple(call.database.examine(call.key(1))?.typeName ?? "none")
   }
 
   static func randomKey(_ call: Call) throws(CommandError) {

@@ -16,6 +16,7 @@ extension KeyCommands {
       case .list: entry.listEncoding
       case .sortedSet: "skiplist"
       case .stream: "stream"
+      case .module: "raw"
       case .set, .hash, .string: "hashtable"
       }
     }

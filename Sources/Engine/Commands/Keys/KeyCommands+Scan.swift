@@ -47,9 +47,9 @@ extension KeyCommands {
     for key in keys { call.reply.bulk(key) }
   }
 
-  private static func isNamed(_ type: ValueType, _ name: UnsafeRawBufferPointer) -> Bool {
-    name.count == type.name.utf8CodeUnitCount
-      && zip(name, UnsafeBufferPointer(start: type.name.utf8Start, count: name.count)).allSatisfy { uppercased($0) == uppercased($1) }
+  private static func isNamed(_ type: StaticString, _ name: UnsafeRawBufferPointer) -> Bool {
+    name.count == type.utf8CodeUnitCount
+      && zip(name, UnsafeBufferPointer(start: type.utf8Start, count: name.count)).allSatisfy { uppercased($0) == uppercased($1) }
   }
 
   /// Parses like strtoul, as Redis does: a sign is allowed, -1 is the greatest number, and an empty text is 0.

@@ -1,7 +1,7 @@
 /// Arguments that several groups of commands share.
 extension Call {
   /// The command's name in error messages.
-  var name: String { command.pointee.fullName }
+  package var name: String { command.pointee.fullName }
 
   /// A 32-bit integer, such as the number of a database.
   func int32(_ index: Int) throws(CommandError) -> Int {
@@ -10,6 +10,11 @@ extension Call {
       throw CommandError("ERR value is out of range, value must between \(Int32.min) and \(Int32.max)")
     }
     return Int(value)
+  }
+
+  package func double(_ index: Int, or error: CommandError = .notFloat) throws(CommandError) -> Double {
+    guard let score = ScoreText.parse(self[index].buffer) else { throw error }
+    return score
   }
 
   /// The database whose number is in this argument.
@@ -21,7 +26,7 @@ extension Call {
 
   /// The keys from argument `first` on, at intervals of `step`, for operations on many keys.
   @inline(__always)
-  func keys(from first: Int, step: Int = 1) -> (count: Int, at: (Int) -> KeyView) {
+  package func keys(from first: Int, step: Int = 1) -> (count: Int, at: (Int) -> KeyView) {
     ((count - first + step - 1) / step, { self.key(first + $0 * step) })
   }
 

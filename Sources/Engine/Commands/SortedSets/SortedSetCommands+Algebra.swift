@@ -28,7 +28,7 @@ extension SortedSetCommands {
       let left = call.count - i
       if joins, left >= count + 1, call.is(i, "WEIGHTS") {
         for k in 0..<count {
-          request.sources[k].weight = try score(call, i + 1 + k, or: CommandError("ERR weight value is not a float"))
+          request.sources[k].weight = try call.double(i + 1 + k, or: CommandError("ERR weight value is not a float"))
         }
         i += 1 + count
       } else if joins, left >= 2, call.is(i, "AGGREGATE") {

@@ -20,7 +20,7 @@ extension SortedSetCommands {
     let count = (call.count - first) / 2
     var scores: [Double] = []
     scores.reserveCapacity(count)
-    for i in 0..<count { scores.append(try score(call, first + i * 2)) }
+    for i in 0..<count { scores.append(try call.double(first + i * 2)) }
     if options.increments {
       let sum = try call.database.incrementScore(call.key(1), call[first + 1].buffer, by: scores[0], options.condition)
       if let sum { call.reply.double(sum) } else { call.reply.null() }
@@ -70,13 +70,8 @@ extension SortedSetCommands {
     return (options, i)
   }
 
-  static func score(_ call: Call, _ index: Int, or error: CommandError = .notFloat) throws(CommandError) -> Double {
-    guard let score = ScoreText.parse(call[index].buffer) else { throw error }
-    return score
-  }
-
   static func incrementBy(_ call: Call) throws(CommandError) {
-    let delta = try score(call, 2)
+    let delta = try call.double(2)
     let sum = try call.database.incrementScore(call.key(1), call[3].buffer, by: delta)
     call.reply.double(sum ?? delta)
   }

@@ -30,7 +30,7 @@ extension LcsCommands {
 
     let empty = UnsafeRawBufferPointer(start: nil, count: 0)
     func withBytes(_ entry: Entry?, _ body: (UnsafeRawBufferPointer) throws(CommandError) -> Void) throws(CommandError) {
-      if let entry { try entry.withText(body) } else { try body(empty) }
+      if let entry { try entry.withStringBytes(body) } else { try body(empty) }
     }
     try withBytes(entries[0]) { a throws(CommandError) in
       try withBytes(entries[1]) { b throws(CommandError) in

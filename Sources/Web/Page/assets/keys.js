@@ -158,7 +158,8 @@ function filters() {
     h("select", { "aria-label": "Type", value: search.type, onchange: (event) => {
       search.type = event.target.value;
       begin();
-    } }, h("option", { value: "" }, "All types"), types.map((type) => h("option", { value: type }, type))),
+    } }, h("option", { value: "" }, "All types"),
+      [...types, ...Object.keys(session.summaries ?? {})].map((type) => h("option", { value: type }, type))),
     databases.size > 1 && h("select", { "aria-label": "Database", value: String(search.db), onchange: (event) => {
       location.hash = `#/keys/${event.target.value}`;
     } }, [...databases].sort((a, b) => a - b).map((db) => h("option", { key: db, value: String(db) }, `Database ${db}`))),

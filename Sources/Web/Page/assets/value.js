@@ -73,6 +73,15 @@ const collections = {
   },
 };
 
+/// The view of a type: one of the above, or the names and values that the server has a command for.
+function kindOf(type) {
+  const summary = session.summaries?.[type];
+  return collections[type] ?? (summary && {
+    columns: ["Property", "Value"],
+    part: async (view) => pairs(await view.ask(summary)).map((cells) => cells.map(plain)),
+  });
+}
+
 export class ValueView {
   type = null;
   error = null;
@@ -100,7 +109,7 @@ export class ValueView {
       Object.assign(this, { type: name, size: toNumber(size), encoding: typeof encoding === "string" ? encoding : "", error: null });
       this.expiresAt = toNumber(expiry) >= 0 ? Date.now() + toNumber(expiry) : null;
       if (name === "string") await this.loadString(this.start ?? 0);
-      else if (collections[name]) await this.loadRows();
+      else if (kindOf(name)) await this.loadRows();
     } catch (error) {
       this.error = error.message;
     }
@@ -116,14 +125,15 @@ export class ValueView {
 
   async loadRows() {
     Object.assign(this, { rows: [], cursor: "0", next: false, row: null });
-    this.length = toNumber(await this.ask(collections[this.type].length));
+    const { length } = kindOf(this.type);
+    this.length = length ? toNumber(await this.ask(length)) : 0;
     await this.more();
   }
 
   async more() {
     try {
       const mine = this.rows;
-      const rows = await collections[this.type].part(this);
+      const rows = await kindOf(this.type).part(this);
       if (mine === this.rows) this.rows = [...mine, ...rows];
     } catch (error) {
       notify(error.message, "bad");
@@ -163,7 +173,7 @@ export class ValueView {
   // MARK: drawing
 
   draw() {
-    const kind = collections[this.type];
+    const kind = kindOf(this.type);
     return h("section", { class: "card value", key: `${this.db} ${identity(this.key)}`, "aria-label": "Value" },
       h("a", { class: "back", href: `#/keys/${this.db}` }, "← All keys"),
       h("h2", { class: "key-name" }, plain(this.key) || "(empty name)"),
@@ -181,7 +191,7 @@ export class ValueView {
     const left = this.expiresAt === null ? null : this.expiresAt - Date.now();
     return h("div", { class: "about" },
       h("span", { class: `type ${this.type}` }, this.type),
-      kind ? count(this.length ?? 0, ...kind.element) : bytes(this.length ?? 0),
+      kind ? kind.element && count(this.length ?? 0, ...kind.element) : bytes(this.length ?? 0),
       h("span", null, `${bytes(this.size)} of memory`),
       h("span", { class: "dim" }, this.encoding),
       h("span", null, left === null ? "does not expire" : left > 0 ? `expires in ${duration(Math.ceil(left / 1000) * 1000)}` : "expired"));

@@ -1,0 +1,36 @@
+/// Operations for families of commands in other modules that keep their data in strings, sorted sets or streams.
+extension Database {
+  /// A string that a command has looked up for writing. It is valid until the next change of the database.
+  package struct StringPlace {
+    fileprivate let position: KeyTable.Position
+    package var entry: Entry { position.entry }
+  }
+
+  /// nil if the key does not exist.
+  package func stringPlace(_ key: KeyView) throws(CommandError) -> StringPlace? { try stringForWrite(key).map(StringPlace.init) }
+
+  /// The string's bytes, to be changed in place. The caller records the effect and the event.
+  package func editBytes(_ key: KeyView, at place: StringPlace) -> UnsafeMutableRawBufferPointer {
+    table.editableString(key, at: place.position, count: place.entry.stringCount, access: accessClock)
+  }
+
+  /// Replaces or creates the string, and keeps its expiry. The caller records the effect and the event.
+  package func replaceBytes(_ key: KeyView, at place: StringPlace?, with bytes: UnsafeRawBufferPointer) {
+    table.setByteString(key, at: place?.position, bytes, isRaw: true, expiry: place?.entry.expiry, access: accessClock)
+  }
+
+  /// A stream that a command is about to change; nil if the key does not exist.
+  package func existingStream(_ key: KeyView) throws(CommandError) -> StreamView? { try collectionForWrite(key, .stream)?.entry.streamView }
+
+  /// Whether a command that reads may store a result: on a primary, and for commands from a primary or a file.
+  package var mayCacheResults: Bool { hot.pointee.expiresKeys || hot.pointee.sparesExpired }
+
+  /// Counts a change that has no event, and breaks the watches of its key.
+  package func changedQuietly(_ key: KeyView) {
+    hot.pointee.dirty &+= 1
+    if hot.pointee.watchers > 0 { engine.watches.breakAll(of: key, in: index) }
+  }
+
+  /// Counts lookups that Redis makes, and that were not necessary here.
+  package func countHits(_ count: Int) { hot.pointee.hits &+= Int64(count) }
+}

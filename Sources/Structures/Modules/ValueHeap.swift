@@ -1,0 +1,60 @@
+/// A block of a `DataType`'s value, aligned to 8 bytes. Its first `ValueHeap.headerBytes` belong to the heap.
+@usableFromInline package typealias ValueBlock = UnsafeMutableRawPointer
+
+/// The heap, as a `DataType` sees it.
+@usableFromInline
+package struct ValueHeap {
+  @inlinable package static var headerBytes: Int { 8 }
+  /// A root also names its type.
+  @inlinable package static var rootHeaderBytes: Int { 24 }
+
+  private let heap: Heap
+  /// A copy of the heap's, so that other modules can inline `editable`. It does not change during a command.
+  @usableFromInline let frozen: UInt32
+
+  init(_ heap: Heap) {
+    self.heap = heap
+    frozen = heap.state.pointee.frozen
+  }
+
+  /// Room for `bytes` after the header, filled with zeros.
+  package func allocate(_ bytes: Int) -> ValueBlock {
+    let block: Block = heap.allocateSized(Self.headerBytes + bytes)
+    (block + Self.headerBytes).initializeMemory(as: UInt8.self, repeating: 0, count: Heap.rounded(bytes))
+    return block
+  }
+
+  /// Room for `bytes` after the root's header, filled with zeros.
+  package func allocateRoot(of type: any DataType.Type, _ bytes: Int) -> ValueBlock {
+    let root: Block = allocate(Self.rootHeaderBytes - Self.headerBytes + bytes)
+    root.storeBytes(of: type, toByteOffset: Self.headerBytes, as: (any DataType.Type).self)
+    return root
+  }
+
+  static func type(of root: Block) -> any DataType.Type { root.load(fromByteOffset: headerBytes, as: (any DataType.Type).self) }
+
+  /// The size of a block, with its header.
+  package static func byteCount(_ block: ValueBlock) -> Int { Heap.sizedBytes(block) }
+
+  /// A new block with the same bytes.
+  package func copy(_ block: ValueBlock) -> ValueBlock {
+    let bytes: Int = Heap.sizedBytes(block)
+    let copy: Block = heap.allocateSized(bytes)
+    (copy + Self.headerBytes).copyMemory(from: block + Self.headerBytes, byteCount: bytes - Self.headerBytes)
+    return copy
+  }
+
+  /// The block itself, or a copy that replaces it if a snapshot can reach it. The caller stores the result where it had the block, so it
+  /// makes the root editable first.
+  @inlinable
+  package func editable(_ block: ValueBlock) -> ValueBlock { block.load(as: UInt32.self) > frozen ? block : replaced(block) }
+
+  @usableFromInline
+  func replaced(_ block: ValueBlock) -> ValueBlock {
+    defer { discard(block) }
+    return copy(block)
+  }
+
+  /// The value no longer uses the block.
+  package func discard(_ block: ValueBlock) { heap.discard(block, .sized) }
+}
