@@ -10,11 +10,9 @@ with the least and the greatest.
 
 import argparse
 import statistics
-import subprocess
 import tempfile
 
-from scripts import nanoseconds
-from servers import Server, add_server_options, compiled, die_with_parent, end_in_order, machine, servers_of, spread_text, version_of
+from servers import Server, add_server_options, compiled, end_in_order, machine, output_of, servers_of, spread_text, version_of
 
 CONNECTIONS, REQUESTS, KEYS = 50, 1_000_000, 10_000
 RIGHTS = {"full": ["allkeys", "+@all"], "restricted": ["resetkeys", "~key:*", "+@all", "-@admin"]}
@@ -22,10 +20,9 @@ RIGHTS = {"full": ["allkeys", "+@all"], "restricted": ["resetkeys", "~key:*", "+
 
 def cost(server, admin, client, rights, pipeline):
     admin("ACL", "SETUSER", "default", *RIGHTS[rights])
-    before = nanoseconds(server)
-    command = [client, server.port, CONNECTIONS, pipeline, REQUESTS, KEYS, "GET", "key:__rand_int__"]
-    subprocess.run([str(word) for word in command], check=True, capture_output=True, preexec_fn=die_with_parent)
-    return (nanoseconds(server) - before) / REQUESTS
+    before = server.cpu_nanoseconds()
+    output_of([client, server.port, CONNECTIONS, pipeline, REQUESTS, KEYS, "GET", "key:__rand_int__"])
+    return (server.cpu_nanoseconds() - before) / REQUESTS
 
 
 def main():
@@ -40,15 +37,12 @@ def main():
     with tempfile.TemporaryDirectory() as folder:
         client = compiled("pipeline.c", folder)
         for path, label in zip(paths, labels):
-            server = Server(path, arguments.options.split())
-            try:
+            with Server(path, arguments.options.split()) as server:
                 server.client("ACL", "SETUSER", "admin", "on", "nopass", "allkeys", "+@all")
                 server.client("AUTH", "admin", "any")
-                server.client.pipeline(b"*3\r\n$3\r\nSET\r\n$16\r\nkey:%012d\r\n$24\r\na value of 24 bytes here\r\n" % i for i in range(KEYS))
+                server.fill(KEYS)
                 cost(server, server.client, client, "full", arguments.pipeline)
                 rounds = [[cost(server, server.client, client, rights, arguments.pipeline) for rights in RIGHTS] for _ in range(arguments.rounds)]
-            finally:
-                server.stop()
             full, restricted = ([figures[i] for figures in rounds] for i in (0, 1))
             print("%-8s full %4.0f ns   restricted %4.0f ns   %s" % (
                 label, statistics.median(full), statistics.median(restricted), spread_text([b / a for a, b in zip(full, restricted)])), flush=True)

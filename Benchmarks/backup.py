@@ -6,15 +6,15 @@
 Each round runs redis-benchmark (SET, 50 connections, 64 bytes, 100 000 keys) against three servers with `appendfsync everysec`, in a random
 order: without checksums, with them, and with a backup to a folder as well. Then a backup of --keys keys is restored, beside a start from the
 same data in a dump.rdb. Prints ratios to the first of each: medians with least and greatest."""
-import argparse, random, shutil, statistics, subprocess, tempfile, time
-from servers import Server, end_in_order, need, release_server, spread_text
+import argparse, random, shutil, statistics, tempfile, time
+from servers import Server, end_in_order, need, output_of, release_server, spread_text, wait_until
 
 
 def load(server, requests, depth, keys=100_000):
     """Seconds and processor seconds."""
     words = [need("redis-benchmark"), "-p", server.port, "-t", "set", "-d", 64, "-r", keys, "-n", requests, "-P", depth, "-q"]
     begin, cpu = time.monotonic(), server.cpu()
-    subprocess.run([str(word) for word in words], check=True, capture_output=True)
+    output_of(words)
     return time.monotonic() - begin, server.cpu() - cpu
 
 
@@ -24,33 +24,26 @@ def cost(options, depth):
         for name in random.sample(names, 3):
             with tempfile.TemporaryDirectory(prefix="tern-benchmark-") as folder:
                 more = [["--tern-aof-checksums", "no"], [], ["--tern-backup-dir", folder]][names.index(name)]
-                server = Server(options.tern, more, appends=True)
-                figures.setdefault(name, []).append(load(server, options.requests * (8 if depth > 1 else 1), depth))
-                server.stop()
+                with Server(options.tern, more, appends=True) as server:
+                    figures.setdefault(name, []).append(load(server, options.requests * (8 if depth > 1 else 1), depth))
     for name in names[1:]:
         pairs = list(zip(figures[names[0]], figures[name]))
         print("| %s, `-P %d` | %s | %s |" % (name, depth, spread_text([a[0] / b[0] for a, b in pairs]), spread_text([b[1] / a[1] for a, b in pairs])))
 
 
 def start_time(options, words):
-    begin = time.monotonic()
-    server = Server(options.tern, words)
-    seconds, keys = time.monotonic() - begin, server.client("DBSIZE")
-    server.stop()
-    return seconds, keys
+    with Server(options.tern, words) as server:
+        return server.start_seconds, server.client("DBSIZE")
 
 
 def restore(options):
     with tempfile.TemporaryDirectory(prefix="tern-benchmark-") as folder:
-        source = Server(options.tern, ["--enable-debug-command", "yes"])
-        source.client("DEBUG", "POPULATE", options.keys, "key", 64)
-        source.client("SAVE")
-        shutil.copy(source.directory + "/dump.rdb", folder)
-        source.stop()
-        source = Server(options.tern, ["--dir", folder, "--tern-backup-dir", folder + "/backup"])
-        while "tern_backup_verified_age_seconds" not in source.client.info("persistence"):
-            time.sleep(0.1)
-        source.stop()
+        with Server(options.tern, ["--enable-debug-command", "yes"]) as source:
+            source.client("DEBUG", "POPULATE", options.keys, "key", 64)
+            source.client("SAVE")
+            shutil.copy(source.directory + "/dump.rdb", folder)
+        with Server(options.tern, ["--dir", folder, "--tern-backup-dir", folder + "/backup"]) as source:
+            wait_until(lambda: "tern_backup_verified_age_seconds" in source.client.info("persistence"), interval=0.1)
         pairs = [(start_time(options, ["--dir", folder]), start_time(options, ["--restore", folder + "/backup"])) for _ in range(options.rounds)]
     assert all(a[1] == b[1] == options.keys for a, b in pairs), pairs
     print("%d keys: a dump loads in %.2f s, a backup is restored in %.2f s; ratio %s" % (

@@ -5,7 +5,7 @@
 
 redis-benchmark sends the requests. The result is the number of requests for each second of processor time of the server's event loop, which is
 the limit of a server on a machine of its own. So the clients on this machine do not matter."""
-import argparse, os, statistics, subprocess
+import argparse, os, statistics, time
 import servers
 
 KINDS = [
@@ -18,10 +18,9 @@ KINDS = [
 
 def rate(server, command, depth, options):
     before = int(server.client.info("stats")["eventloop_duration_sum"])
-    subprocess.run(["redis-benchmark", "-p", str(server.port), "-n", str(options.requests), "-c", "50", "-P", str(depth), "-r", str(options.keys),
-                    "-q", *command], check=True, stdout=subprocess.DEVNULL)
+    servers.output_of(["redis-benchmark", "-p", server.port, "-n", options.requests, "-c", 50, "-P", depth, "-r", options.keys, "-q", *command])
     # The sum is updated ten times a second.
-    subprocess.run(["sleep", "0.2"])
+    time.sleep(0.2)
     return options.requests / (int(server.client.info("stats")["eventloop_duration_sum"]) - before) * 1e6
 
 
@@ -35,20 +34,17 @@ def main():
     options = parser.parse_args()
     servers.end_in_order()
     program = os.path.abspath(options.tern) if options.tern else servers.release_server()
-    leader, *followers = [servers.Server(program) for _ in range(3)]
-    try:
+    with servers.Servers() as group:
+        leader, *followers = [group.start(program) for _ in range(3)]
         for follower in followers:
             follower.follow(leader)
-        leader.client.pipeline(servers.encode("SET", "key:%012d" % i, "x" * 100) for i in range(options.keys))
+        leader.fill(options.keys, "x" * 100)
         places = [(name, leader, command) for name, command in KINDS] + [("GET, on a follower", followers[0], KINDS[0][1])]
         rates = {(name, depth): [] for name, _, _ in places for depth in (1, 16)}
         for _ in range(options.rounds):
             for name, server, command in places:
                 for depth in (1, 16):
                     rates[name, depth].append(rate(server, command, depth, options))
-    finally:
-        for server in (leader, *followers):
-            server.stop()
     text = "%d requests of 50 clients, %d keys, medians of %d rounds. %s.\n\n" % (options.requests, options.keys, options.rounds, servers.machine())
     text += "| requests a second | one by one | `-P 16` |\n|---|---|---|\n"
     rows = [[name, *(statistics.median(rates[name, depth]) for depth in (1, 16))] for name, _, _ in places]

@@ -8,24 +8,23 @@ PATH of --tern is tern-server, by default built here in release; that of --clien
 Without --client, only the copies are measured. Let nothing else run on the machine."""
 import argparse, os, statistics, subprocess, sys, time
 import servers
+from resp import fields
 
 TASKS = 50
 
 
 class Cluster:
-    """Three primaries without replicas."""
+    """Three primaries without replicas, which are started in `group`."""
 
-    def __init__(self):
-        redis = servers.need("redis-server")
-        self.members = [servers.Server(redis, ["--cluster-enabled", "yes"]) for _ in range(3)]
+    def __init__(self, group):
+        self.members = [group.start(servers.need("redis-server"), ["--cluster-enabled", "yes"]) for _ in range(3)]
         self.address = "127.0.0.1:%d" % self.members[0].port
         for i, member in enumerate(self.members):
             member.client("CLUSTER", "ADDSLOTSRANGE", i * 16384 // 3, (i + 1) * 16384 // 3 - 1)
             if i:
                 self.members[0].client("CLUSTER", "MEET", "127.0.0.1", member.port)
-        while any("cluster_state:ok" not in m.client("CLUSTER", "INFO").decode() or "known_nodes:3" not in m.client("CLUSTER", "INFO").decode()
-                  for m in self.members):
-            time.sleep(0.05)
+        formed = {"cluster_state": "ok", "cluster_known_nodes": "3"}
+        servers.wait_until(lambda: all(formed.items() <= fields(member.client("CLUSTER", "INFO")).items() for member in self.members))
 
     def empty(self):
         for member in self.members:
@@ -33,15 +32,6 @@ class Cluster:
 
     def keys(self):
         return sum(member.client("DBSIZE") for member in self.members)
-
-    def stop(self):
-        for member in self.members:
-            member.stop()
-
-
-def fill(server, options):
-    value = "x" * options.value
-    server.client.pipeline(servers.encode("SET", "key:%012d" % i, value) for i in range(options.keys))
 
 
 def mirrored(tern, cluster, options):
@@ -68,12 +58,11 @@ def imported(redis, cluster, options):
 
 
 def copies(options, tern_path):
-    cluster = Cluster()
-    tern, redis = servers.Server(tern_path), servers.Server(servers.need("redis-server"))
     pairs = []
-    try:
-        fill(tern, options)
-        fill(redis, options)
+    with servers.Servers() as group:
+        cluster, tern, redis = Cluster(group), group.start(tern_path), group.start(servers.need("redis-server"))
+        for server in (tern, redis):
+            server.fill(options.keys, "x" * options.value)
         for number in range(options.rounds):
             pair = {}
             for name, job, source in [("tern", mirrored, tern), ("redis", imported, redis)][:: 1 if number % 2 == 0 else -1]:
@@ -85,36 +74,29 @@ def copies(options, tern_path):
                 pair[name] = options.keys / seconds
             pairs.append(pair)
             print("copy", number + 1, {name: round(rate) for name, rate in pair.items()}, flush=True)
-    finally:
-        for server in (tern, redis):
-            server.stop()
-        cluster.stop()
     return pairs
 
 
 def ours(options, cluster):
-    output = subprocess.run([options.client, "--cluster", cluster.address, str(options.requests), str(TASKS)], check=True, capture_output=True,
-                            text=True).stdout
+    output = servers.output_of([options.client, "--cluster", cluster.address, options.requests, TASKS])
     return {name: float(rate) for name, rate in (line.split() for line in output.splitlines())}
 
 
 def theirs(options, cluster):
-    output = subprocess.run(["redis-benchmark", "--cluster", "-p", cluster.address.split(":")[1], "-t", "set,get", "-n", str(options.requests), "-c",
-                             str(TASKS), "-r", "100000", "-d", "3", "--csv"], check=True, capture_output=True, text=True).stdout
+    output = servers.output_of(["redis-benchmark", "--cluster", "-p", cluster.members[0].port, "-t", "set,get", "-n", options.requests, "-c", TASKS,
+                                "-r", 100_000, "-d", 3, "--csv"])
     rows = [line.replace('"', "").split(",") for line in output.splitlines() if line.startswith(('"SET"', '"GET"'))]
     return {row[0].lower(): float(row[1]) for row in rows}
 
 
 def requests(options):
-    cluster = Cluster()
     pairs = []
-    try:
+    with servers.Servers() as group:
+        cluster = Cluster(group)
         for number in range(options.rounds):
             sides = {name: job(options, cluster) for name, job in [("tern", ours), ("redis", theirs)][:: 1 if number % 2 == 0 else -1]}
             pairs.append(sides)
             print("requests", number + 1, sides, flush=True)
-    finally:
-        cluster.stop()
     return [(name, [{side: pair[side][name] for side in pair} for pair in pairs]) for name in ("set", "get")]
 
 

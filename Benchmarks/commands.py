@@ -11,7 +11,6 @@ Prints a summary and the cases above 1.0; --out writes commands.md, and all figu
 """
 
 import argparse
-import glob
 import os
 import random
 import re
@@ -19,7 +18,8 @@ import statistics
 import sys
 import time
 
-from servers import Server, add_server_options, encode, end_in_order, machine, need, servers_of, spread_text, version_of, write_report
+from resp import encode
+from servers import Servers, add_server_options, end_in_order, machine, need, servers_of, spread_text, version_of, write_report
 
 SCRIPT = "return redis.call('get', KEYS[1])"
 LIBRARY = """#!lua name=library
@@ -108,24 +108,16 @@ class Subject:
                 raise ConnectionError("the server closed the connection")
             tail = tail[-32:] + self.buffer[max(0, count - 32):count]
 
-    def cpu(self):
-        """Nanoseconds of all its threads."""
-        total = 0
-        for path in glob.glob("/proc/%d/task/*/schedstat" % self.server.process.pid):
-            with open(path) as file:
-                total += int(file.read().split()[0])
-        return total
-
     def measure(self, pipelines, depth, seconds):
         """Processor time and elapsed time of one case, in nanoseconds."""
-        before, start, count = self.cpu(), time.monotonic_ns(), 0
+        before, start, count = self.server.cpu_nanoseconds(), time.monotonic_ns(), 0
         while time.monotonic_ns() - start < seconds * 1e9:
             self.send(pipelines[count % len(pipelines)])
             count += 1
         elapsed = time.monotonic_ns() - start
         # The system accounts for a thread's time when it goes to sleep.
         time.sleep(0.002)
-        return (self.cpu() - before) / (count * depth), elapsed / (count * depth)
+        return (self.server.cpu_nanoseconds() - before) / (count * depth), elapsed / (count * depth)
 
 
 def measure(case, subjects, data, arguments):
@@ -188,10 +180,10 @@ def main():
     end_in_order()
     paths, names = servers_of(arguments)
     header = "%s / %s %s, %d rounds; medians (least-greatest). %s." % (*names, version_of(paths[1]), arguments.rounds, machine())
-    cases, data, results, servers = read_cases(), dataset(), {}, []
-    try:
+    cases, data, results = read_cases(), dataset(), {}
+    with Servers() as servers:
         for path in (*paths, need("redis-server")):
-            servers.append(Server(path, arguments.options.split()))
+            servers.start(path, arguments.options.split())
         subjects = [Subject(server, target=servers[2]) for server in servers[:2]]
         missing = missing_commands(cases, subjects[1].client)
         if missing:
@@ -203,9 +195,6 @@ def main():
                 except RuntimeError as error:
                     sys.exit("%s: %s" % (case, error))
                 print("%s  %s" % (spread_text([a[0] / b[0] for a, b in zip(*results[case])]), case), file=sys.stderr, flush=True)
-    finally:
-        for server in servers:
-            server.stop()
     if not results:
         sys.exit("no case matches " + arguments.only)
     report(results, header, names, arguments.out)

@@ -24,15 +24,14 @@ Prints a table (Markdown); --out writes compare.md, compare.csv, compare.svg, an
 import argparse
 import os
 import re
-import resource
 import statistics
 import subprocess
 import sys
 import tempfile
 
 import chart
-from servers import (Certificate, Server, add_server_options, compiled, die_with_parent, end_in_order, machine, need, raise_file_limit,
-                     servers_of, spread, spread_text, version_of, write_report)
+from servers import (Certificate, Servers, add_server_options, children_cpu, compiled, die_with_parent, end_in_order, machine, need,
+                     raise_file_limit, servers_of, spread, spread_text, version_of, write_report)
 
 TESTS = ["ping_inline", "ping_mbulk", "set", "get", "incr", "lpush", "rpush", "lpop", "rpop", "sadd", "hset", "spop", "zadd", "zpopmin",
          "lrange_100", "lrange_300", "lrange_500", "lrange_600", "mset", "xadd"]
@@ -79,12 +78,6 @@ class Cell:
                   for who, what in (("server", "cpu"), ("client", "client cpu"))}
         busiest = max(shares, key=shares.get)
         return busiest if shares[busiest] >= BUSY_SHARE_MIN else "waiting"
-
-
-def clients_cpu():
-    """Seconds of all child processes that have ended; the servers have not."""
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
 
 
 def size_text(size):
@@ -184,7 +177,7 @@ class Bench:
 
     def timed(self, server, n, *words):
         """The figures of one run."""
-        before, clients_before = server.cpu(), clients_cpu()
+        before, clients_before = server.cpu(), children_cpu()
         out = self.run(server, "-n", n, *words, is_timed=True)
         spent = server.cpu() - before
         rate = float(re.findall(r"throughput summary: ([0-9.]+)", out)[-1])
@@ -193,13 +186,13 @@ class Bench:
         tail = [float(value) for percent, value in re.findall(r"([0-9.]+)% <= ([0-9.]+) milliseconds", out.rsplit("Cumulative", 1)[0])
                 if float(percent) >= 99.9]
         return {"rate": rate, "cpu": spent * 1e6 / n, "p50": float(latency[2]), "p99": float(latency[4]),
-                "p99.9": min(tail) if tail else float(latency[5]), "client cpu": (clients_cpu() - clients_before) * 1e6 / n}
+                "p99.9": min(tail) if tail else float(latency[5]), "client cpu": (children_cpu() - clients_before) * 1e6 / n}
 
     def timed_light(self, server, n, words):
-        before, clients_before = server.cpu(), clients_cpu()
+        before, clients_before = server.cpu(), children_cpu()
         rate, *latencies = [float(word) for word in self.output(words).split()]
         return {"rate": rate, "cpu": (server.cpu() - before) * 1e6 / n, **dict(zip(("p50", "p99", "p99.9"), latencies)),
-                "client cpu": (clients_cpu() - clients_before) * 1e6 / n}
+                "client cpu": (children_cpu() - clients_before) * 1e6 / n}
 
     def requests(self, cell):
         """As many as take about --seconds, by a short run against the second server."""
@@ -307,15 +300,14 @@ def main():
         os.makedirs(arguments.out, exist_ok=True)
     header = "%s / %s %s, %d round%s, up to %d keys; medians (least-greatest). %s." % (
         names[0], names[1], version_of(paths[1]), arguments.rounds, "" if arguments.rounds == 1 else "s", arguments.keys, machine())
-    servers, replicas = [], []
+    servers, replicas = Servers(), Servers()
     folder = tempfile.TemporaryDirectory(prefix="tern-benchmark-")
     certificate = Certificate(folder.name) if arguments.tls else None
     try:
         for path in paths:
-            servers.append(Server(path, arguments.options.split(), certificate=certificate))
+            servers.start(path, arguments.options.split(), certificate=certificate)
             if arguments.replica:
-                replicas.append(Server(path, arguments.options.split()))
-                replicas[-1].follow(servers[-1])
+                replicas.start(path, arguments.options.split()).follow(servers[-1])
         bench = Bench(servers, arguments, compiled("pipeline.c", folder.name) if arguments.light else None, certificate)
         for number, cell in enumerate(cells):
             bench.fill(cell.size)
@@ -327,8 +319,8 @@ def main():
     except KeyboardInterrupt:
         print("stopped; what was measured until then:", file=sys.stderr)
     finally:
-        for server in servers + replicas:
-            server.stop()
+        servers.stop()
+        replicas.stop()
     report(cells, arguments, header, names, arguments.out)
 
 

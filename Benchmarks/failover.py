@@ -14,58 +14,12 @@ status 1) when one is gone, or when the median of either way is above 100 ms; ro
 
 --durability is that of Tern's nodes.
 """
-import argparse, os, shutil, signal, socket, statistics, subprocess, sys, tempfile, threading, time
+import argparse, os, shutil, signal, statistics, sys, tempfile, threading, time
+from resp import Client, ask, fields, pairs
+from servers import RELEASE_SERVER, kill, spawn, spread, wait_until
 
 # What a planned failover may take: milliseconds without an accepted write, in the median of the rounds of each way.
 PLANNED_LIMIT = 100
-
-
-class Connection:
-    def __init__(self, port, timeout=1.0):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=timeout)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.file = self.socket.makefile("rb")
-
-    def ask(self, *words):
-        data = b"*%d\r\n" % len(words)
-        for word in words:
-            word = str(word).encode()
-            data += b"$%d\r\n%s\r\n" % (len(word), word)
-        self.socket.sendall(data)
-        return self.reply()
-
-    def reply(self):
-        line = self.file.readline()
-        if not line:
-            raise ConnectionError("closed")
-        kind, rest = line[:1], line[1:-2].decode()
-        if kind in b"+":
-            return rest
-        if kind == b"-":
-            return RuntimeError(rest)
-        if kind == b":":
-            return int(rest)
-        if kind == b"$":
-            return None if rest == "-1" else self.file.read(int(rest) + 2)[:-2].decode(errors="replace")
-        if kind == b"*":
-            return None if rest == "-1" else [self.reply() for _ in range(int(rest))]
-        raise ConnectionError("not RESP: %r" % line)
-
-    def close(self):
-        self.file.close()
-        self.socket.close()
-
-
-def ask(port, *words, timeout=1.0):
-    connection = Connection(port, timeout)
-    try:
-        return connection.ask(*words)
-    finally:
-        connection.close()
-
-
-def fields(text):
-    return dict(line.split(":", 1) for line in text.split("\r\n") if ":" in line)
 
 
 class Cluster:
@@ -77,8 +31,7 @@ class Cluster:
         self.processes = {}
 
     def launch(self, port, command):
-        log = open(os.path.join(self.directory, "%d.log" % port), "ab")
-        self.processes[port] = subprocess.Popen(command, stdout=log, stderr=log, cwd=self.directory)
+        self.processes[port] = spawn(command, os.path.join(self.directory, "%d.log" % port), cwd=self.directory)
 
     def start_node(self, port, primary=None):
         folder = os.path.join(self.directory, str(port))
@@ -88,7 +41,7 @@ class Cluster:
             words += ["--tern-durability", "quorum", "--tern-members", " ".join("127.0.0.1:%d" % member for member in self.ports)]
         elif primary:
             words += ["--replicaof", "127.0.0.1 %d" % primary]
-        self.launch(port, [str(word) for word in words])
+        self.launch(port, words)
 
     def start(self):
         for port in self.ports:
@@ -116,7 +69,7 @@ class Cluster:
                 why = self.unsettled(primary)
                 if not why:
                     return primary
-            except (OSError, ConnectionError, TypeError, ValueError) as error:
+            except (OSError, TypeError, ValueError, KeyError) as error:
                 why = repr(error)
             time.sleep(0.1)
         raise SystemExit("%s does not settle: %s (logs in %s)" % (self.name, why, self.directory))
@@ -125,23 +78,17 @@ class Cluster:
         if primary is None:
             return "the sentinels disagree"
         for port in self.sentinels:
-            reply = ask(port, "SENTINEL", "MASTER", "mymaster")
-            state = dict(zip(reply[::2], reply[1::2]))
+            state = pairs(ask(port, "SENTINEL", "MASTER", "mymaster"))
             if state["flags"] != "master" or state["num-other-sentinels"] != "2" or state["num-slaves"] != "2":
                 return "sentinel %d: %s" % (port, state)
-            for replica in ask(port, "SENTINEL", "REPLICAS", "mymaster"):
-                replica = dict(zip(replica[::2], replica[1::2]))
+            for replica in map(pairs, ask(port, "SENTINEL", "REPLICAS", "mymaster")):
                 if replica["flags"] != "slave" or replica["master-link-status"] != "ok" or replica["master-port"] != str(primary):
                     return "sentinel %d: %s" % (port, replica)
         info = fields(ask(primary, "INFO", "replication"))
         return "" if info["role"] == "master" and info["connected_slaves"] == "2" else "primary: %s" % info
 
     def stop(self):
-        for process in self.processes.values():
-            if process.poll() is None:
-                process.kill()
-        for process in self.processes.values():
-            process.wait()
+        kill(*self.processes.values())
         if not self.options.keep:
             shutil.rmtree(self.directory, ignore_errors=True)
 
@@ -151,11 +98,11 @@ def probe(port, found, stop):
     connection = None
     while not stop.is_set():
         try:
-            connection = connection or Connection(port)
-            if connection.ask("SET", "probe", "1") == "OK":
+            connection = connection or Client(port, 1, raises=False)
+            if connection("SET", "probe", "1") == "OK":
                 found.append((time.monotonic(), port))
                 return
-        except (OSError, ConnectionError):
+        except OSError:
             connection = None
         time.sleep(0.002)
 
@@ -173,8 +120,7 @@ def unplanned(cluster, options):
         process = cluster.processes[primary]
         start = time.monotonic()
         process.kill()
-        while not found and time.monotonic() - start < 60:
-            time.sleep(0.001)
+        wait_until(lambda: found, 60, 0.001)
         stop.set()
         for thread in threads:
             thread.join()
@@ -197,10 +143,10 @@ def writer(cluster, stop, accepted, gaps):
                     try:
                         port = int(ask(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster", timeout=0.2)[1])
                         break
-                    except (OSError, ConnectionError, TypeError):
+                    except (OSError, TypeError):
                         continue
-                connection = Connection(port, timeout=2)
-            reply = connection.ask("RPUSH", "written", value)
+                connection = Client(port, 2, raises=False)
+            reply = connection("RPUSH", "written", value)
             if isinstance(reply, int):
                 accepted.append(value)
                 now = time.monotonic()
@@ -210,7 +156,7 @@ def writer(cluster, stop, accepted, gaps):
                 connection.close()
                 connection = None
             value += 1
-        except (OSError, ConnectionError):
+        except OSError:
             connection, value = None, value + 1
             time.sleep(0.001)
     # What was not over yet counts as well.
@@ -237,18 +183,11 @@ def planned(cluster, options):
             reply = ask(cluster.sentinels[number // 2 % 3], "SENTINEL", "FAILOVER", "mymaster", "COORDINATED")
             if reply != "OK":
                 raise SystemExit("COORDINATED: %s" % reply)
-        end = time.monotonic() + 20
-        successor = primary
-        while time.monotonic() < end and successor in (primary, None):
-            time.sleep(0.05)
-            try:
-                successor = cluster.primary()
-            except (OSError, ConnectionError, TypeError):
-                pass
+        successor = wait_until(lambda: (named := cluster.primary()) != primary and named, 20, ignoring=(OSError, TypeError))
         time.sleep(0.5)
         stop.set()
         thread.join()
-        if successor in (primary, None):
+        if successor is None:
             raise SystemExit("%s: no handover within 20 s (logs in %s)" % (way, cluster.directory))
         kept = {int(value) for value in ask(successor, "LRANGE", "written", 0, -1, timeout=10)}
         gone = [value for value in accepted if value not in kept]
@@ -278,8 +217,7 @@ def planned(cluster, options):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    root = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-    parser.add_argument("--tern", type=os.path.abspath, default=os.path.join(root, ".build/release/tern-server"))
+    parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
     parser.add_argument("--rounds", type=int, default=20)
     parser.add_argument("--down-after", type=int, default=1000, dest="down_after")
     parser.add_argument("--failover-timeout", type=int, default=2000, dest="failover_timeout")
@@ -309,7 +247,7 @@ def main():
         options.rounds, options.down_after, options.durability))
     print("\n| server | median, ms | least | greatest |\n|---|---|---|---|")
     for name, times in results.items():
-        print("| %s | %.0f | %.0f | %.0f |" % (name, statistics.median(times), min(times), max(times)))
+        print("| %s | %.0f | %.0f | %.0f |" % (name, *spread(times)))
 
 
 main()

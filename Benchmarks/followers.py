@@ -5,8 +5,9 @@
 
 Three servers with tern-join and tern-forward run on this machine, with an append-only file. The client is redis-benchmark. Prints the
 medians of requests a second, and the median, lowest and highest ratio of the pairs."""
-import argparse, os, shutil, statistics, subprocess, sys, tempfile, time
-from servers import Client, die_with_parent, end_in_order, need, release_server
+import argparse, os, shutil, statistics, sys, tempfile
+from resp import Client
+from servers import end_in_order, kill, need, output_of, release_server, spawn, wait_until
 
 PORTS = [24101, 24102, 24103]
 # The title, the command, the depth of the pipeline, and the seconds between the writes of another client of the leader.
@@ -15,24 +16,18 @@ ROWS = [("GET", "get", 1, None), ("GET beside a writer that pauses for 1 ms", "g
 
 
 def benchmark(port, *words):
-    return [need("redis-benchmark"), "-p", str(port), "-r", "100000", "-d", "64", "--csv", *map(str, words)]
+    return [need("redis-benchmark"), "-p", port, "-r", 100_000, "-d", 64, "--csv", *words]
 
 
 def rate(port, command, depth, options):
     words = benchmark(port, "-t", command, "-P", depth, "-c", options.connections, "-n", options.requests * min(depth, 4))
-    return float(subprocess.run(words, capture_output=True, text=True, check=True, timeout=300).stdout.splitlines()[-1].split('","')[1])
+    return float(output_of(words, timeout=300).splitlines()[-1].split('","')[1])
 
 
 def roles():
     """The leader's port and a follower's, when all three work."""
-    for _ in range(100):
-        time.sleep(0.2)
-        try:
-            if Client(PORTS[0])("TERN", "DOCTOR")[0].startswith(b"SAFE"):
-                return sorted(PORTS, key=lambda port: Client(port)("ROLE")[0] != b"master")[:2]
-        except OSError:
-            pass
-    sys.exit("the cluster does not start")
+    wait_until(lambda: Client(PORTS[0])("TERN", "DOCTOR")[0].startswith(b"SAFE"), 20, 0.2, SystemExit("the cluster does not start"), OSError)
+    return sorted(PORTS, key=lambda port: Client(port)("ROLE")[0] != b"master")[:2]
 
 
 def main():
@@ -48,14 +43,14 @@ def main():
         for port in PORTS:
             words = [options.tern or release_server(), "--port", str(port), "--bind", "127.0.0.1", "--dir", tempfile.mkdtemp(dir=folder),
                      "--appendonly", "yes", "--save", "", "--tern-forward", "yes", "--tern-join", *("127.0.0.1:%d" % p for p in PORTS)]
-            servers.append(subprocess.Popen(words, stdout=subprocess.DEVNULL, preexec_fn=die_with_parent))
+            servers.append(spawn(words, stderr=None))
         leader, follower = roles()
         rate(leader, "set", 16, options)
         print("| | leader | follower | ratio |\n|---|---|---|---|")
         for title, command, depth, pause in ROWS:
             if pause is not None:
                 writer = [need("redis-cli"), "-p", str(leader), "-r", "-1", "-i", str(pause), "SET", "written", "x" * 64]
-                servers.append(subprocess.Popen(writer, stdout=subprocess.DEVNULL))
+                servers.append(spawn(writer, stderr=None))
             pairs = []
             for number in range(options.rounds):
                 rates = {port: rate(port, command, depth, options) for port in (leader, follower)[::1 if number % 2 else -1]}
@@ -68,9 +63,7 @@ def main():
         if roles()[0] != leader:
             sys.exit("the leader has changed under the load")
     finally:
-        for server in servers:
-            server.kill()
-            server.wait()
+        kill(*servers)
         shutil.rmtree(folder)
 
 

@@ -6,7 +6,8 @@ append to a file that is synced once a second, start with an empty queue, and ru
 
 TERN_JOBS is the program of `swift build -c release --product tern-jobs`. Needs bullmq: the tests install it in .build/python.
 """
-import asyncio, json, os, shutil, socket, statistics, subprocess, sys, tempfile, time
+import asyncio, json, statistics, sys, time
+from servers import Server, output_of, spread_text
 
 CONCURRENCY = 64
 
@@ -38,28 +39,12 @@ async def bullmq(port, count):
 
 
 def redis(count):
-    directory = tempfile.mkdtemp(prefix="tern-jobs-redis-")
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        port = probe.getsockname()[1]
-    server = subprocess.Popen(["redis-server", "--port", str(port), "--save", "", "--appendonly", "yes", "--appendfsync", "everysec", "--dir", directory],
-                              stdout=subprocess.DEVNULL)
-    try:
-        for _ in range(100):
-            try:
-                socket.create_connection(("127.0.0.1", port)).close()
-                break
-            except OSError:
-                time.sleep(0.05)
-        return asyncio.run(bullmq(port, count))
-    finally:
-        server.terminate()
-        server.wait()
-        shutil.rmtree(directory, ignore_errors=True)
+    with Server("redis-server", ["--appendfsync", "everysec"], appends=True) as server:
+        return asyncio.run(bullmq(server.port, count))
 
 
 def tern(program, count):
-    output = subprocess.run([program, str(count)], check=True, capture_output=True, text=True).stdout
-    return {name: float(value) for name, value in (line.split() for line in output.splitlines())}
+    return {name: float(value) for name, value in (line.split() for line in output_of([program, count]).splitlines())}
 
 
 def main():
@@ -75,8 +60,8 @@ def main():
     print("| per second, medians of %d rounds | Tern | BullMQ | ratio |\n|---|---|---|---|" % rounds)
     for name in ("enqueued", "worked", "both"):
         ours, theirs = (statistics.median(pair[side][name] for pair in results) for side in (0, 1))
-        ratios = sorted(pair[0][name] / pair[1][name] for pair in results)
-        print("| %s | %d | %d | %.1f (%.1f-%.1f) |" % (name, ours, theirs, statistics.median(ratios), ratios[0], ratios[-1]))
+        ratios = [pair[0][name] / pair[1][name] for pair in results]
+        print("| %s | %d | %d | %s |" % (name, ours, theirs, spread_text(ratios, 1)))
     for name in ("locked", "transactions"):
         print("| %s | %d | | |" % (name, statistics.median(pair[0][name] for pair in results)))
 

@@ -12,28 +12,21 @@ what one does, and not more than fits into the lock. Moving the lock and the dat
 
 import argparse
 import statistics
-import subprocess
 import tempfile
 
 import locks
-from servers import Server, add_server_options, compiled, die_with_parent, end_in_order, machine, servers_of, spread_text, version_of
+from servers import Servers, add_server_options, compiled, end_in_order, machine, output_of, servers_of, spread_text, version_of
 
 CONNECTIONS, KEYS = 50, 10_000
 # Requests of one run, by the depth of the pipeline.
 REQUESTS = {1: 100_000, 16: 1_000_000}
 
 
-def filled(server):
-    server.client.pipeline(b"*3\r\n$3\r\nSET\r\n$16\r\nkey:%012d\r\n$24\r\na value of 24 bytes here\r\n" % i for i in range(KEYS))
-    return server
-
-
 def run(client, server, depth):
     """Requests a second, and the server's nanoseconds of processor time for one."""
     before = server.cpu()
-    words = [client, server.port, CONNECTIONS, depth, REQUESTS[depth], KEYS, "GET", "key:__rand_int__"]
-    output = subprocess.run([str(word) for word in words], check=True, capture_output=True, text=True, preexec_fn=die_with_parent)
-    return float(output.stdout.split()[0]), (server.cpu() - before) * 1e9 / REQUESTS[depth]
+    output = output_of([client, server.port, CONNECTIONS, depth, REQUESTS[depth], KEYS, "GET", "key:__rand_int__"])
+    return float(output.split()[0]), (server.cpu() - before) * 1e9 / REQUESTS[depth]
 
 
 def compare(client, pairs, arguments):
@@ -70,22 +63,18 @@ def main():
     end_in_order()
     paths, labels = servers_of(arguments)
     print("%s beside %s %s; %s" % (labels[0], labels[1], version_of(paths[1]), machine()))
-    servers = []
 
     def start(path, loops, meter=None):
         options = ["--io-threads", str(loops), "--io-threads-do-reads", "yes"] + arguments.options.split()
-        servers.append(Server(path, options, meter=meter))
-        return filled(servers[-1])
+        server = servers.start(path, options, meter=meter)
+        server.fill(KEYS)
+        return server
 
-    try:
-        with tempfile.TemporaryDirectory() as folder:
-            client = compiled("pipeline.c", folder)
-            cpu = compare(client, {label: (start(path, 1), start(path, arguments.loops)) for label, path in zip(labels, paths)}, arguments)
-            if meter := locks.meter():
-                estimate(client, start(paths[0], 1, meter), cpu, arguments)
-    finally:
-        for server in servers:
-            server.stop()
+    with Servers() as servers, tempfile.TemporaryDirectory() as folder:
+        client = compiled("pipeline.c", folder)
+        cpu = compare(client, {label: (start(path, 1), start(path, arguments.loops)) for label, path in zip(labels, paths)}, arguments)
+        if meter := locks.meter():
+            estimate(client, start(paths[0], 1, meter), cpu, arguments)
 
 
 if __name__ == "__main__":

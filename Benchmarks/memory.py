@@ -12,22 +12,17 @@ Prints a table (Markdown); --out writes memory.md, memory.csv and memory.svg.
 
 import argparse
 import os
-import shutil
-import signal
-import socket
-import subprocess
 import sys
-import tempfile
 import time
 
 import chart
-from servers import encode as request
-from servers import machine, name_of, write_report
+from resp import encode
+from servers import Server, machine, names_of, write_report
 
 
 def strings(n):
     for i in range(n):
-        yield request("SET", "key:%012d" % i, "x" * 32)
+        yield encode("SET", "key:%012d" % i, "x" * 32)
 
 
 def grouped(command, per_key, value):
@@ -39,7 +34,7 @@ def grouped(command, per_key, value):
             words = [command, "key:%012d" % (first // per_key)]
             for i in range(first, min(first + step, n)):
                 words += value(i)
-            yield request(*words)
+            yield encode(*words)
 
     return generate
 
@@ -60,72 +55,19 @@ def datasets(elements):
 
     def stream(n):
         for i in range(n):
-            yield request("XADD", "stream", "%d-0" % (i + 1), "sensor", "s%06d" % (i % 1000), "value", str(i * 31 % 10007))
+            yield encode("XADD", "stream", "%d-0" % (i + 1), "sensor", "s%06d" % (i % 1000), "value", str(i * 31 % 10007))
 
     yield "stream", elements // 2, stream
 
 
-class Server:
-    def __init__(self, path):
-        self.directory = tempfile.mkdtemp()
-        with socket.socket() as probe:
-            probe.bind(("127.0.0.1", 0))
-            self.port = probe.getsockname()[1]
-        self.process = subprocess.Popen(
-            [path, "--port", str(self.port), "--dir", self.directory, "--save", "", "--appendonly", "no"],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        for _ in range(100):
-            try:
-                self.socket = socket.create_connection(("127.0.0.1", self.port))
-                self.socket.settimeout(60)
-                return
-            except OSError:
-                time.sleep(0.1)
-        self.stop()
-        sys.exit(f"{path} did not start")
-
-    def stop(self):
-        self.process.send_signal(signal.SIGKILL)
-        self.process.wait()
-        shutil.rmtree(self.directory, ignore_errors=True)
-
-    def resident(self):
-        with open(f"/proc/{self.process.pid}/status") as status:
-            return next(int(line.split()[1]) * 1024 for line in status if line.startswith("VmRSS"))
-
-    def load(self, requests):
-        """Sends all, 500 at a time, and reads one line of reply for each; an error ends the run."""
-        reader = self.socket.makefile("rb")
-        batch = []
-
-        def flush():
-            self.socket.sendall(b"".join(batch))
-            for _ in batch:
-                line = reader.readline()
-                if line[:1] == b"-":
-                    raise RuntimeError(line.decode().strip())
-                if line[:1] == b"$":
-                    reader.read(int(line[1:]) + 2)
-            batch.clear()
-
-        for one in requests:
-            batch.append(one)
-            if len(batch) == 500:
-                flush()
-        flush()
-
-
 def measure(path, count, generate):
-    server = Server(path)
-    try:
-        server.load([request("SET", "warm", "up"), request("DEL", "warm")])
+    with Server(path) as server:
+        server.client.batch([encode("SET", "warm", "up"), encode("DEL", "warm")])
         time.sleep(0.3)
         before = server.resident()
-        server.load(generate(count))
+        server.client.pipeline(generate(count), depth=500)
         time.sleep(0.5)
         return (server.resident() - before) / count
-    finally:
-        server.stop()
 
 
 def main():
@@ -136,9 +78,7 @@ def main():
     parser.add_argument("--elements", type=int, default=1_000_000, help="of each dataset; of the stream, half as many")
     parser.add_argument("--out", default=None, help="a directory for the table, the figures and the chart")
     arguments = parser.parse_args()
-    names = [name_of(arguments.a), name_of(arguments.b)]
-    if names[0] == names[1]:
-        names = ["A", "B"]
+    names = names_of(arguments.a, arguments.b)
     header = "Bytes an element (of strings: a key), by what the process has in memory. %s." % machine()
     lines, rows = [header, "", "| dataset | elements | %s | %s | %s / %s |" % (*names, *names), "|---|---|---|---|---|"], []
     for name, count, generate in datasets(arguments.elements):

@@ -20,66 +20,20 @@ import argparse
 import os
 import random
 import shutil
-import signal
-import socket
 import statistics
-import subprocess
 import sys
 import tempfile
 import threading
 import time
 
-from servers import encode as command
-from servers import spread_text
+from resp import Client, encode
+from servers import Servers, quantile, spread_text
 
 SEED = 20261
 
 
-class Client:
-    def __init__(self, port, timeout=600):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.buffer = b""
-
-    def line(self):
-        while True:
-            end = self.buffer.find(b"\r\n")
-            if end >= 0:
-                line, self.buffer = self.buffer[:end], self.buffer[end + 2:]
-                return line
-            more = self.socket.recv(1 << 16)
-            if not more:
-                raise EOFError("the server closed the connection")
-            self.buffer += more
-
-    def reply(self):
-        line = self.line()
-        kind, rest = line[:1], line[1:]
-        if kind == b"$":
-            count = int(rest)
-            if count < 0:
-                return None
-            while len(self.buffer) < count + 2:
-                self.buffer += self.socket.recv(1 << 16)
-            bulk, self.buffer = self.buffer[:count], self.buffer[count + 2:]
-            return bulk
-        if kind == b"*":
-            return [self.reply() for _ in range(int(rest))]
-        if kind == b"-":
-            raise RuntimeError(rest.decode())
-        return int(rest) if kind == b":" else rest
-
-    def __call__(self, *words):
-        self.socket.sendall(command(*words))
-        return self.reply()
-
-    def info(self, section):
-        lines = self("INFO", section).decode().splitlines()
-        return dict(line.split(":", 1) for line in lines if ":" in line)
-
-
 def dataset(keys):
-    """Yields commands, and how many replies each piece has."""
+    """Yields encoded commands."""
     rng = random.Random(SEED)
     words = [rng.randbytes(rng.randint(4, 14)).hex().encode() for _ in range(4096)]
     text = [b" ".join(rng.choice(words) for _ in range(rng.randint(3, 40))) for _ in range(2048)]
@@ -95,138 +49,37 @@ def dataset(keys):
             strings += 1
             if rng.random() < 0.2:
                 words_ += ["PXAT", 4102444800000 + i]
-            yield command(*words_)
+            yield encode(*words_)
         elif kind < 0.60:
-            yield command("SET", "counter:%d" % i, rng.randrange(10 ** rng.randint(1, 15)))
+            yield encode("SET", "counter:%d" % i, rng.randrange(10 ** rng.randint(1, 15)))
         elif kind < 0.75:
             fields = []
             for f in range(rng.randint(3, 12)):
                 fields += ["field%d" % f, rng.choice(words)]
-            yield command("HSET", "user:%d" % i, *fields)
+            yield encode("HSET", "user:%d" % i, *fields)
         elif kind < 0.83:
-            yield command("RPUSH", "queue:%d" % i, *(value(4, 40) for _ in range(rng.randint(2, 12))))
+            yield encode("RPUSH", "queue:%d" % i, *(value(4, 40) for _ in range(rng.randint(2, 12))))
         elif kind < 0.90:
-            yield command("SADD", "tags:%d" % i, *(rng.choice(words) for _ in range(rng.randint(2, 10))))
+            yield encode("SADD", "tags:%d" % i, *(rng.choice(words) for _ in range(rng.randint(2, 10))))
         elif kind < 0.94:
-            yield command("SADD", "ids:%d" % i, *(rng.randrange(1 << 24) for _ in range(rng.randint(2, 30))))
+            yield encode("SADD", "ids:%d" % i, *(rng.randrange(1 << 24) for _ in range(rng.randint(2, 30))))
         elif kind < 0.99:
             members = []
             for m in range(rng.randint(2, 16)):
                 members += [rng.randrange(100000) if m & 1 else round(rng.random() * 1000, 3), "member:%d" % rng.randrange(10000)]
-            yield command("ZADD", "board:%d" % i, *members)
+            yield encode("ZADD", "board:%d" % i, *members)
         else:
             for e in range(rng.randint(1, 8)):
-                yield command("XADD", "events:%d" % i, "%d-1" % (e + 1), "kind", rng.choice(words), "n", e)
+                yield encode("XADD", "events:%d" % i, "%d-1" % (e + 1), "kind", rng.choice(words), "n", e)
     # A few large ones: together about a twentieth of the elements.
     for big in range(max(1, keys // 500_000)):
         count = min(20_000, max(1000, keys // 50))
         for start in range(0, count, 500):
             part = range(start, start + 500)
-            yield command("HSET", "big:hash:%d" % big, *(w for e in part for w in ("field:%d" % e, rng.choice(words))))
-            yield command("RPUSH", "big:list:%d" % big, *(rng.choice(words) for e in part))
-            yield command("SADD", "big:set:%d" % big, *("member:%d" % e for e in part))
-            yield command("ZADD", "big:zset:%d" % big, *(w for e in part for w in (rng.random() * 1e6, "member:%d" % e)))
-
-
-def generate(port, keys):
-    client = Client(port)
-    sent = [0]
-    failures = []
-
-    def read():
-        seen = 0
-        while True:
-            try:
-                client.reply()
-            except RuntimeError as error:
-                failures.append(str(error))
-            except (EOFError, OSError):
-                return
-            seen += 1
-            if sent[0] < 0 and seen == -sent[0]:
-                return
-
-    reader = threading.Thread(target=read, daemon=True)
-    reader.start()
-    pieces, size, count = [], 0, 0
-    for piece in dataset(keys):
-        pieces.append(piece)
-        size += len(piece)
-        count += 1
-        if size > 1 << 18:
-            client.socket.sendall(b"".join(pieces))
-            pieces, size = [], 0
-    pieces.append(command("PING"))
-    count += 1
-    sent[0] = -count
-    client.socket.sendall(b"".join(pieces))
-    reader.join(3600)
-    if failures:
-        raise RuntimeError("%d commands failed, the first: %s" % (len(failures), failures[0]))
-
-
-def free_port():
-    with socket.socket() as s:
-        s.bind(("127.0.0.1", 0))
-        return s.getsockname()[1]
-
-
-class Server:
-    def __init__(self, binary, directory, options):
-        self.port = free_port()
-        self.directory = directory
-        self.log = open(os.path.join(directory, "log"), "ab")
-        started = time.monotonic()
-        self.process = subprocess.Popen(
-            [binary, "--port", str(self.port), "--dir", directory, "--save", "", "--appendonly", "no", "--protected-mode", "no"] + options,
-            stdout=self.log, stderr=self.log)
-        while True:
-            if self.process.poll() is not None:
-                raise RuntimeError("%s ended: see %s/log" % (binary, directory))
-            try:
-                client = Client(self.port, 5)
-                if client("PING") == b"PONG" and client.info("persistence")["loading"] == "0":
-                    break
-            except (OSError, RuntimeError, EOFError):
-                pass
-            time.sleep(0.002)
-        self.seconds = time.monotonic() - started
-
-    def client(self):
-        return Client(self.port)
-
-    def stop(self):
-        self.process.send_signal(signal.SIGKILL)
-        self.process.wait()
-        self.log.close()
-
-    def pids(self):
-        try:
-            children = open("/proc/%d/task/%d/children" % (self.process.pid, self.process.pid)).read().split()
-        except OSError:
-            children = []
-        return [self.process.pid] + [int(child) for child in children]
-
-    def memory(self):
-        """Bytes, shared pages counted once."""
-        total = 0
-        for pid in self.pids():
-            try:
-                for line in open("/proc/%d/smaps_rollup" % pid):
-                    if line.startswith("Pss:"):
-                        total += int(line.split()[1]) * 1024
-                        break
-            except OSError:
-                pass
-        return total
-
-
-def wait_for_save(client):
-    while int(client.info("persistence")["rdb_bgsave_in_progress"]):
-        time.sleep(0.005)
-    status = client.info("persistence")["rdb_last_bgsave_status"]
-    if status != "ok":
-        raise RuntimeError("BGSAVE: " + status)
+            yield encode("HSET", "big:hash:%d" % big, *(w for e in part for w in ("field:%d" % e, rng.choice(words))))
+            yield encode("RPUSH", "big:list:%d" % big, *(rng.choice(words) for e in part))
+            yield encode("SADD", "big:set:%d" % big, *("member:%d" % e for e in part))
+            yield encode("ZADD", "big:zset:%d" % big, *(w for e in part for w in (rng.random() * 1e6, "member:%d" % e)))
 
 
 def overwrite(port, strings, stop, count):
@@ -235,14 +88,12 @@ def overwrite(port, strings, stop, count):
     rng = random.Random(threading.get_ident())
     payload = os.urandom(64).hex().encode()
     while not stop.is_set():
-        client.socket.sendall(b"".join(command("SET", "string:%d" % rng.randrange(strings), payload[: rng.randint(30, 120)]) for _ in range(64)))
-        for _ in range(64):
-            client.reply()
+        client.batch([encode("SET", "string:%d" % rng.randrange(strings), payload[: rng.randint(30, 120)]) for _ in range(64)])
         count[0] += 64
 
 
 def measure_memory(server, strings):
-    client = server.client()
+    client = server.client
     stop, counts = threading.Event(), [[0], [0]]
     writers = [threading.Thread(target=overwrite, args=(server.port, strings, stop, count), daemon=True) for count in counts]
     for writer in writers:
@@ -265,12 +116,12 @@ def measure_memory(server, strings):
 
 
 def measure_latency(server, strings):
-    client = server.client()
+    client = server.client
     rng = random.Random(7)
     latencies = []
 
     def one():
-        piece = command("SET", "string:%d" % rng.randrange(strings), b"x" * 64)
+        piece = encode("SET", "string:%d" % rng.randrange(strings), b"x" * 64)
         started = time.perf_counter_ns()
         client.socket.sendall(piece)
         client.reply()
@@ -278,7 +129,7 @@ def measure_latency(server, strings):
 
     for _ in range(2000):
         one()
-    other = server.client()
+    other = Client(server.port)
     # The command that forks is answered when it has: from another connection, as a client would see it.
     trigger = threading.Thread(target=lambda: other("BGSAVE"), daemon=True)
     trigger.start()
@@ -291,11 +142,7 @@ def measure_latency(server, strings):
             if not int(other.info("persistence")["rdb_bgsave_in_progress"]):
                 break
     latencies.sort()
-
-    def quantile(q):
-        return latencies[min(len(latencies) - 1, int(len(latencies) * q))] / 1e6
-
-    return quantile(0.99), quantile(0.999), latencies[-1] / 1e6
+    return [quantile(latencies, q) / 1e6 for q in (0.99, 0.999, 1)]
 
 
 def main():
@@ -313,16 +160,10 @@ def main():
     only = arguments.only.split(",")
     work = tempfile.mkdtemp(prefix="persistence-", dir=arguments.dir)
     binaries = {"tern": os.path.abspath(arguments.tern), "redis": arguments.redis}
-    running = []
+    running = Servers()
 
     def start(name, directory):
-        server = Server(binaries[name], directory, options)
-        running.append(server)
-        return server
-
-    def end(server):
-        server.stop()
-        running.remove(server)
+        return running.start(binaries[name], options, directory=directory, interval=0.002)
 
     try:
         source = os.path.join(work, "dump.rdb")
@@ -331,10 +172,10 @@ def main():
         else:
             server = start("redis", work)
             begun = time.monotonic()
-            generate(server.port, arguments.keys)
-            server.client()("SAVE")
+            server.client.pipeline(dataset(arguments.keys), depth=2000)
+            server.client("SAVE")
             print("%d keys generated and saved in %.1f s, %.1f MB" % (arguments.keys, time.monotonic() - begun, os.path.getsize(source) / 1e6), file=sys.stderr)
-            end(server)
+            running.stop()
         # About half of the keys, which are chosen at random: overwritten keys exist.
         strings = max(1, arguments.keys * 49 // 100)
         directories = {}
@@ -345,8 +186,8 @@ def main():
             starts = []
             for _ in range(3):
                 server = start(name, directories[name])
-                starts.append(server.seconds)
-                end(server)
+                starts.append(server.start_seconds)
+                running.stop()
             empty[name] = statistics.median(starts)
         results = {}
 
@@ -359,12 +200,11 @@ def main():
                 path = os.path.join(directories[name], "dump.rdb")
                 shutil.copy(source, path)
                 server = start(name, directories[name])
-                note("load time", "s", name, max(0.001, server.seconds - empty[name]))
-                client = server.client()
+                note("load time", "s", name, max(0.001, server.start_seconds - empty[name]))
                 note("memory after loading", "MB", name, server.memory() / 1e6)
                 if "save" in only:
                     begun = time.monotonic()
-                    client("SAVE")
+                    server.client("SAVE")
                     note("save time (SAVE)", "s", name, time.monotonic() - begun)
                     note("file size", "MB", name, os.path.getsize(path) / 1e6)
                 if "latency" in only:
@@ -376,7 +216,7 @@ def main():
                     extra, seconds = measure_memory(server, strings)
                     note("extra memory, overwriting", "MB", name, max(0.1, extra / 1e6))
                     note("BGSAVE time, overwriting", "s", name, seconds)
-                end(server)
+                running.stop()
             print("round %d of %d done" % (round_ + 1, arguments.rounds), file=sys.stderr)
         print("%d keys, %d rounds; medians (least-greatest)" % (arguments.keys, arguments.rounds))
         print()
@@ -387,8 +227,7 @@ def main():
             print("| %s | %s | %.3f %s | %.3f %s |" % (
                 what, spread_text(ratios), statistics.median(figures["tern"]), unit, statistics.median(figures["redis"]), unit))
     finally:
-        for server in list(running):
-            end(server)
+        running.stop()
         shutil.rmtree(work, ignore_errors=True)
 
 

@@ -14,7 +14,7 @@ All in one run, in turn; the load comes from load.c beside this file, which is c
 import argparse, os, shutil, statistics, subprocess, sys, tempfile, time
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Tests", "Faults"))
 import lab
-from servers import compiled
+from servers import RELEASE_SERVER, compiled
 
 WAYS = {"quorum": [("quorum", 0)], "async": [("async", 0), ("async+WAIT", 1)], "redis": [("redis", 0), ("redis+WAIT", 1)]}
 
@@ -32,8 +32,7 @@ def measure(load, port, connections, seconds, waits, value):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    root = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-    parser.add_argument("--tern", type=os.path.abspath, default=os.path.join(root, ".build/release/tern-server"))
+    parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=4)
     parser.add_argument("--connections", default="1,50,500")

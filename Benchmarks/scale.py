@@ -26,7 +26,6 @@ Prints tables (Markdown); --out writes scale.md, scale.csv, and scale-keys.svg a
 
 import argparse
 import os
-import resource
 import statistics
 import subprocess
 import sys
@@ -35,8 +34,9 @@ import time
 import chart
 import locks
 from compare import Bench, Cell, size_text
-from servers import (Client, Server, add_server_options, encode, end_in_order, machine, need, raise_file_limit, servers_of, spread, spread_text,
-                     version_of, write_report)
+from resp import Client, encode
+from servers import (TICK, Servers, add_server_options, children_cpu, end_in_order, machine, need, raise_file_limit, servers_of, spread,
+                     spread_text, version_of, wait_until, write_report)
 
 # Parts of the whole time.
 AXES = {"keys": 170, "connections": 110, "sizes": 110, "replicas": 110, "semantics": 190, "locks": 30}
@@ -51,7 +51,6 @@ HELD_BYTES_MAX = 1 << 29
 BUSY, IDLE = 0.9, 0.06
 # The load of unrelated programs, in processors, above which the figures are worthless.
 OTHERS_MAX = 0.2
-TICK = os.sysconf("SC_CLK_TCK")
 WAIT_SECONDS_MAX = 60
 # Both servers allow a replica the same lag.
 REPLICATED = ["--client-output-buffer-limit", "replica 0 0 0", "--repl-backlog-size", "64mb"]
@@ -96,32 +95,26 @@ class Pace:
 class Scale:
     def __init__(self, paths, names, arguments):
         self.paths, self.names, self.arguments = paths, names, arguments
-        self.points, self.lock_rows, self.servers = [], [], []
+        self.points, self.lock_rows, self.servers = [], [], Servers()
         self.failed = False
 
     # MARK: servers
 
     def start(self, path, options=(), meter=None):
-        server = Server(path, self.arguments.options.split() + list(options), meter=meter)
-        self.servers.append(server)
-        return server
+        return self.servers.start(path, self.arguments.options.split() + list(options), meter=meter)
 
     def pair(self, options=()):
         return [self.start(path, options) for path in self.paths]
-
-    def stop(self):
-        while self.servers:
-            self.servers.pop().stop()
 
     # MARK: measuring
 
     def measure(self, bench, server, point, n, words, replicas=()):
         """One run of redis-benchmark, and which processes were busy during it."""
-        spent, before, machine_before, began = client_cpu(), [replica.cpu() for replica in replicas], machine_cpu(), time.monotonic()
+        spent, before, machine_before, began = children_cpu(), [replica.cpu() for replica in replicas], machine_cpu(), time.monotonic()
         figure = bench.timed(server, n, "-P", point.pipeline, "-c", point.clients, "-d", point.size, *words)
         seconds = n / figure["rate"]
         figure["server"] = figure["cpu"] * n / 1e6 / seconds
-        figure["client"] = (client_cpu() - spent) / seconds
+        figure["client"] = (children_cpu() - spent) / seconds
         figure["replicas"] = sum(replica.cpu() - cpu for replica, cpu in zip(replicas, before)) / seconds
         # Of the whole time, redis-benchmark's start included: ticks are coarse.
         elapsed = time.monotonic() - began
@@ -157,12 +150,9 @@ class Scale:
 
     @staticmethod
     def wait_for(server, replicas):
-        end = time.monotonic() + WAIT_SECONDS_MAX
         offset = int(server.client.info("replication")["master_repl_offset"])
-        while any(int(replica.client.info("replication")["slave_repl_offset"]) < offset for replica in replicas):
-            if time.monotonic() > end:
-                raise RuntimeError("a replica is behind after %d s" % WAIT_SECONDS_MAX)
-            time.sleep(0.01)
+        wait_until(lambda: all(int(replica.client.info("replication")["slave_repl_offset"]) >= offset for replica in replicas),
+                   WAIT_SECONDS_MAX, 0.01, RuntimeError("a replica is behind after %d s" % WAIT_SECONDS_MAX))
 
     # MARK: axes
 
@@ -235,7 +225,7 @@ class Scale:
                 if mode == "expiry" and test == "set":
                     words = ["-r", keys, "SET", "key:__rand_int__", "x" * 32, "EX", 600]
                 self.run_filled(bench, point, cell, words, pace)
-            self.stop()
+            self.servers.stop()
 
     def run_filled(self, bench, point, cell, words, pace):
         """Like `run`, but fills the keys that a test removes elements from. Fewer rounds, because filling takes longer than the test."""
@@ -277,12 +267,6 @@ def machine_cpu():
     with open("/proc/stat") as file:
         user, nice, system, idle, waiting, *interrupts = (int(word) / TICK for word in file.readline().split()[1:9])
     return user + nice + system + sum(interrupts), idle + waiting
-
-
-def client_cpu():
-    """Seconds of all of redis-benchmark's runs so far. The servers' times are added at the end of an axis."""
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
 
 
 def fill(server, first, end, size=32, expires=False):
@@ -467,12 +451,12 @@ def main():
                 scale.failed = True
                 print("%s: %s" % (axis, error), file=sys.stderr)
             finally:
-                scale.stop()
+                scale.servers.stop()
             print("%s: %.0f s" % (axis, time.monotonic() - began), file=sys.stderr, flush=True)
     except KeyboardInterrupt:
         print("stopped; what was measured until then:", file=sys.stderr)
     finally:
-        scale.stop()
+        scale.servers.stop()
     report(scale, header, arguments.out)
     sys.exit(scale.failed)
 

@@ -13,10 +13,9 @@ import argparse
 import glob
 import os
 import statistics
-import subprocess
 import tempfile
 
-from servers import (Server, add_server_options, compiled, die_with_parent, end_in_order, machine, need, servers_of, spread_text, version_of)
+from servers import Servers, add_server_options, compiled, end_in_order, machine, need, output_of, servers_of, spread_text, version_of
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "Scripts")
 JOB = '{"name": "mail", "priority": 3, "data": {"to": "someone@example.com", "steps": [1, 2], "retry": false}}'
@@ -39,24 +38,13 @@ def names(folder, only):
     return [name for name in known if not only or name in only]
 
 
-def nanoseconds(server):
-    """On a processor, of all threads."""
-    folder = "/proc/%d/task" % server.process.pid
-    total = 0
-    for thread in os.listdir(folder):
-        with open("%s/%s/schedstat" % (folder, thread)) as file:
-            total += int(file.read().split()[0])
-    return total
-
-
 def lua_milliseconds(name):
     """A first run warms up, as on a server."""
     code = "local f = assert(loadfile(arg[1])) f() collectgarbage() local s = os.clock() f() print((os.clock() - s) * 1000)"
     with tempfile.NamedTemporaryFile("w", suffix=".lua") as program:
         program.write(code)
         program.flush()
-        return float(subprocess.run([need("lua5.1"), program.name, os.path.join(FOLDER, "programs", name + ".lua")], check=True,
-                                    capture_output=True, text=True).stdout)
+        return float(output_of([need("lua5.1"), program.name, os.path.join(FOLDER, "programs", name + ".lua")]))
 
 
 def row(cells, widths=(18, 12, 12, 12, 20, 20)):
@@ -74,9 +62,9 @@ def compare_programs(servers, labels, arguments):
         for _ in range(arguments.rounds):
             figures = []
             for server, sha in zip(servers, shas):
-                before = nanoseconds(server)
+                before = server.cpu_nanoseconds()
                 server.client("EVALSHA", sha, 0)
-                figures.append((nanoseconds(server) - before) / 1e6)
+                figures.append((server.cpu_nanoseconds() - before) / 1e6)
             times.append(figures + [lua_milliseconds(name)])
         a, b, lua = ([figures[i] for figures in times] for i in range(3))
         median = ["%.1f" % statistics.median(figures) for figures in (lua, b, a)]
@@ -95,16 +83,15 @@ def compare_calls(servers, labels, arguments):
             figures = [[], []]
             for server in servers:
                 server.client("FLUSHALL")
-                server.client.pipeline(b"*3\r\n$3\r\nSET\r\n$16\r\nkey:%012d\r\n$24\r\na value of 24 bytes here\r\n" % i for i in range(KEYS))
+                server.fill(KEYS)
             shas = [server.client("SCRIPT", "LOAD", text("calls", name)).decode() for server in servers]
             for number in range(arguments.rounds + 1):
                 for i, (server, sha) in enumerate(zip(servers, shas)):
-                    before = nanoseconds(server)
-                    command = [client, server.port, CONNECTIONS, PIPELINE, count, KEYS, "EVALSHA", sha] + words
-                    output = subprocess.run([str(word) for word in command], check=True, capture_output=True, text=True, preexec_fn=die_with_parent)
+                    before = server.cpu_nanoseconds()
+                    output = output_of([client, server.port, CONNECTIONS, PIPELINE, count, KEYS, "EVALSHA", sha, *words])
                     # The first round warms up.
                     if number > 0:
-                        figures[i].append((float(output.stdout.split()[0]) / 1000, (nanoseconds(server) - before) / 1000 / count))
+                        figures[i].append((float(output.split()[0]) / 1000, (server.cpu_nanoseconds() - before) / 1000 / count))
             a, b = figures
             medians = [[statistics.median(figure[what] for figure in side) for side in (b, a)] for what in (0, 1)]
             row([name, "%.0f" % medians[0][0], "%.0f" % medians[0][1], spread_text([x[0] / y[0] for x, y in zip(a, b)]),
@@ -122,17 +109,13 @@ def main():
     end_in_order()
     paths, labels = servers_of(arguments)
     print("%s %s beside %s %s; %s" % (labels[0], version_of(paths[0]), labels[1], version_of(paths[1]), machine()))
-    servers = []
-    try:
+    with Servers() as servers:
         for path in paths:
-            servers.append(Server(path, arguments.options.split()))
+            servers.start(path, arguments.options.split())
         if not arguments.calls:
             compare_programs(servers, labels, arguments)
         if not arguments.programs:
             compare_calls(servers, labels, arguments)
-    finally:
-        for server in servers:
-            server.stop()
 
 
 if __name__ == "__main__":

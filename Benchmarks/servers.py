@@ -1,7 +1,10 @@
-"""Two RESP servers side by side, for compare.py, scale.py and stress.py: started on loopback, asked, measured, and ended by their process ids."""
+"""Starts, measures and stops servers and other child processes, for the scripts in Benchmarks and Tests."""
 
+import contextlib
 import csv
 import ctypes
+import glob
+import math
 import os
 import random
 import resource
@@ -14,8 +17,14 @@ import sys
 import tempfile
 import time
 
+from resp import Client, ReplyError, encode
+
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+RELEASE_SERVER = os.path.join(ROOT, ".build/release/tern-server")
 PORTS = range(21000, 22000)
+# A server's TLS port and its Redis Cluster bus port are this far above its own.
+TLS_OFFSET, BUS_OFFSET = 1000, 10000
+LIBC = ctypes.CDLL(None)
 TICK = os.sysconf("SC_CLK_TCK")
 
 
@@ -65,15 +74,12 @@ def servers_of(arguments):
     b = os.path.abspath(arguments.b) if os.sep in arguments.b else need(arguments.b or "redis-server")
     if not os.access(a, os.X_OK):
         sys.exit("%s is no program" % a)
-    names = [name_of(a), name_of(b)]
-    if names[0] == names[1]:
-        names = ["A", "B"]
-    return (a, b), names
+    return (a, b), names_of(a, b)
 
 
-def name_of(path):
-    name = os.path.basename(path)
-    return {"tern-server": "tern", "redis-server": "redis"}.get(name, name)
+def names_of(*paths):
+    names = [{"tern-server": "tern", "redis-server": "redis"}.get(name, name) for name in map(os.path.basename, paths)]
+    return ["A", "B"] if names[0] == names[1] else names
 
 
 def version_of(path):
@@ -100,138 +106,152 @@ def end_in_order():
 
 def die_with_parent():
     """In a child, before its program: it ends when this script does, however that ends."""
-    ctypes.CDLL(None).prctl(1, signal.SIGKILL)
+    if sys.platform == "linux":
+        LIBC.prctl(1, signal.SIGKILL)
 
 
-def encode(*words):
-    parts = [b"*%d\r\n" % len(words)]
-    for word in words:
-        word = word if isinstance(word, bytes) else str(word).encode()
-        parts.append(b"$%d\r\n%s\r\n" % (len(word), word))
-    return b"".join(parts)
+def spawn(words, log=os.devnull, **options):
+    """Starts a program, and appends its output to the file `log`. Call it on the main thread: the child is killed when the calling thread ends."""
+    with open(log, "ab") as file:
+        options = {"stdin": subprocess.DEVNULL, "stdout": file, "stderr": file, **options}
+        return subprocess.Popen([str(word) for word in words], preexec_fn=die_with_parent, **options)
 
 
-class Client:
-    """RESP2 over a socket; replies are Python values, an error is raised."""
+def kill(*processes):
+    for process in processes:
+        process.kill()
+    for process in processes:
+        process.wait()
 
-    def __init__(self, port, timeout=600):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.file = self.socket.makefile("rb")
 
-    def reply(self):
-        line = self.file.readline()
-        if not line.endswith(b"\r\n"):
-            raise ConnectionError("the server closed the connection")
-        kind, rest = line[:1], line[1:-2]
-        if kind == b"$":
-            return None if rest == b"-1" else self.file.read(int(rest) + 2)[:-2]
-        if kind == b"*":
-            return None if rest == b"-1" else [self.reply() for _ in range(int(rest))]
-        if kind == b"-":
-            raise RuntimeError(rest.decode(errors="replace"))
-        return int(rest) if kind == b":" else rest.decode()
+def output_of(words, **options):
+    """Runs a program, which must succeed, and returns its standard output."""
+    return subprocess.run([str(word) for word in words], check=True, stdout=subprocess.PIPE, text=True, preexec_fn=die_with_parent, **options).stdout
 
-    def __call__(self, *words):
-        self.socket.sendall(encode(*words))
-        return self.reply()
 
-    def pipeline(self, requests, depth=200):
-        """Sends all, `depth` at a time, and takes their replies."""
-        batch = []
-        for request in requests:
-            batch.append(request)
-            if len(batch) == depth:
-                self.flush(batch)
-        self.flush(batch)
+def children_cpu():
+    """Seconds of all child processes that have ended. Running servers do not count."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
 
-    def flush(self, batch):
-        if batch:
-            self.socket.sendall(b"".join(batch))
-            for _ in batch:
-                self.reply()
-            batch.clear()
 
-    def info(self, section):
-        lines = self("INFO", section).decode().split("\r\n")
-        return dict(line.split(":", 1) for line in lines if ":" in line)
+def wait_until(condition, timeout=math.inf, interval=0.05, error=None, ignoring=()):
+    """Polls `condition`, and returns its first true value. An exception of the types in `ignoring` counts as false.
 
-    def close(self):
-        self.file.close()
-        self.socket.close()
+    After `timeout` seconds, raises `error`, or returns None if there is none."""
+    deadline = time.monotonic() + timeout
+    while True:
+        try:
+            if value := condition():
+                return value
+        except ignoring:
+            pass
+        if time.monotonic() > deadline:
+            if error:
+                raise error
+            return None
+        time.sleep(interval)
+
+
+def free_port(choices=PORTS, offsets=(0,)):
+    """One of `choices`, such that it is free on loopback at each of the offsets. The choice 0 stands for an ephemeral port."""
+    for port in random.sample(choices, len(choices)):
+        try:
+            for offset in offsets:
+                with socket.socket() as probe:
+                    probe.bind(("127.0.0.1", port + offset))
+                    port = port or probe.getsockname()[1]
+            return port
+        except OSError:
+            pass
+    sys.exit("there are no free ports")
 
 
 class Server:
-    """A server in a directory of its own; with a `Meter` of locks.py, which ends with it, if one is given."""
+    """A server on loopback, and `client`, a connection to it. `options` override the defaults.
 
-    def __init__(self, path, options=(), appends=False, meter=None, certificate=None):
-        self.meter = meter
-        self.directory = tempfile.mkdtemp(prefix="tern-benchmark-")
-        for _ in range(50):
-            self.port = random.choice(PORTS)
-            if self.is_taken():
-                continue
-            self.tls_port = self.port + len(PORTS)
-            words = ["--port", self.port, "--bind", "127.0.0.1", "--dir", self.directory, "--save", "", "--appendonly", "yes" if appends else "no",
-                     "--protected-mode", "no", "--maxclients", "12000", "--repl-diskless-sync-delay", "0",
-                     "--logfile", os.path.join(self.directory, "log")] + (certificate.options(self.tls_port) if certificate else [])
-            self.process = subprocess.Popen(
-                [path] + [str(word) for word in words] + list(options), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-                stderr=subprocess.DEVNULL, env=meter.environment if meter else None, preexec_fn=die_with_parent)
-            if self.answers():
-                self.client = Client(self.port)
-                return
-            self.end()
-        self.remove()
-        sys.exit("%s does not start; its log:\n%s" % (path, self.log))
+    It has a temporary directory unless one is given. A `meter` of locks.py ends with the server. A start polls every `interval` seconds."""
 
-    def is_taken(self):
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", self.port)) == 0
+    def __init__(self, path, options=(), appends=False, meter=None, certificate=None, directory=None, port=None, timeout=600, interval=0.02):
+        self.path, self.meter, self.timeout, self.interval = path, meter, timeout, interval
+        self.port = port or free_port(offsets=(0, TLS_OFFSET, BUS_OFFSET))
+        self.tls_port = self.port + TLS_OFFSET
+        self.is_temporary = directory is None
+        self.directory = directory or tempfile.mkdtemp(prefix="tern-benchmark-")
+        self.options = ["--port", self.port, "--bind", "127.0.0.1", "--dir", self.directory, "--save", "", "--appendonly", "yes" if appends else "no",
+                        "--protected-mode", "no", "--maxclients", "12000", "--repl-diskless-sync-delay", "0",
+                        *(certificate.options(self.tls_port) if certificate else []), *options]
+        self.start()
+
+    def start(self, *options):
+        """Also restarts it after `kill`, with further options. Returns when it has loaded its data, which took `start_seconds`."""
+        log, began = os.path.join(self.directory, "log"), time.monotonic()
+        self.process = spawn([self.path, *self.options, *options], log, env=self.meter.environment if self.meter else None)
+        is_over = wait_until(lambda: self.process.poll() is not None or self.answers(), self.timeout, self.interval, ignoring=(OSError, ReplyError))
+        self.start_seconds = time.monotonic() - began
+        if not is_over or self.process.poll() is not None:
+            with open(log, errors="replace") as file:
+                problem = "%s does not start (status %s); the end of its log:\n%s" % (self.path, self.process.poll(), file.read()[-4000:])
+            self.stop()
+            sys.exit(problem)
+        self.client = Client(self.port)
 
     def answers(self):
-        end = time.monotonic() + 15
-        while time.monotonic() < end and self.process.poll() is None:
-            try:
-                client = Client(self.port, 5)
-                answer = client("PING")
-                client.close()
-                if answer == "PONG":
-                    return True
-            except (OSError, RuntimeError):
-                pass
-            time.sleep(0.02)
-        return False
+        with Client(self.port, 5) as client:
+            return client("PING") == "PONG"
 
-    def end(self):
-        self.process.kill()
-        self.process.wait()
-        try:
-            with open(os.path.join(self.directory, "log"), errors="replace") as log:
-                self.log = log.read()
-        except OSError:
-            self.log = ""
+    def kill(self):
+        kill(self.process)
 
-    def remove(self):
-        shutil.rmtree(self.directory, ignore_errors=True)
+    def stop(self):
+        self.kill()
+        if self.is_temporary:
+            shutil.rmtree(self.directory, ignore_errors=True)
         if self.meter:
             self.meter.close()
 
-    def stop(self):
-        self.end()
-        self.remove()
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.stop()
+
+    def is_linked(self):
+        return self.client.info("replication").get("master_link_status") == "up"
 
     def follow(self, primary):
-        """Becomes a replica, and waits until it is in step."""
+        """Becomes a replica, and waits until its link is up."""
         self.client("REPLICAOF", "127.0.0.1", primary.port)
-        while self.client.info("replication").get("master_link_status") != "up":
-            time.sleep(0.05)
+        wait_until(self.is_linked)
 
-    def cpu(self):
-        """Seconds of all its threads, in user and in system mode, by ticks of 10 ms."""
+    def fill(self, count, value=b"a value of 24 bytes here"):
+        """Sets `count` keys, named as redis-benchmark and pipeline.c name them."""
+        self.client.pipeline(encode("SET", b"key:%012d" % i, value) for i in range(count))
+
+    def cpu(self, children=False):
+        """Seconds of all its threads, in user and in system mode, by ticks of 10 ms. `children` adds the forks that have ended."""
         with open("/proc/%d/stat" % self.process.pid) as stat:
             fields = stat.read().rsplit(")", 1)[1].split()
-        return (int(fields[11]) + int(fields[12])) / TICK
+        return sum(map(int, fields[11:15 if children else 13])) / TICK
+
+    def cpu_nanoseconds(self):
+        """More precise than `cpu`, but counts only the threads that still exist."""
+        total = 0
+        for path in glob.glob("/proc/%d/task/*/schedstat" % self.process.pid):
+            with open(path) as file:
+                total += int(file.read().split()[0])
+        return total
+
+    def memory(self):
+        """Bytes of the process and its forks, with shared pages counted once (Pss)."""
+        pids, total = [self.process.pid], 0
+        with contextlib.suppress(OSError), open("/proc/%d/task/%d/children" % (pids[0], pids[0])) as file:
+            pids += map(int, file.read().split())
+        for pid in pids:
+            # A fork may end at any time.
+            with contextlib.suppress(OSError), open("/proc/%d/smaps_rollup" % pid) as file:
+                total += sum(int(line.split()[1]) * 1024 for line in file if line.startswith("Pss:"))
+        return total
 
     def resident(self):
         with open("/proc/%d/status" % self.process.pid) as status:
@@ -249,6 +269,24 @@ class Server:
             before = used
 
 
+class Servers(list):
+    """Servers that are stopped together, at the latest at the end of a `with` block."""
+
+    def start(self, *arguments, **options):
+        self.append(Server(*arguments, **options))
+        return self[-1]
+
+    def stop(self):
+        while self:
+            self.pop().stop()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.stop()
+
+
 def write_report(out, name, text, columns, rows):
     """Prints a table, and writes it and its figures (Markdown, CSV) into the folder `out` if there is one. Returns whether there is."""
     print(text)
@@ -260,6 +298,10 @@ def write_report(out, name, text, columns, rows):
     with open(os.path.join(out, name + ".csv"), "w", newline="") as file:
         csv.writer(file).writerows([columns] + list(rows))
     return True
+
+
+def quantile(ascending, q):
+    return ascending[min(len(ascending) - 1, int(len(ascending) * q))]
 
 
 def spread(values):

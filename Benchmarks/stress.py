@@ -37,8 +37,9 @@ import time
 
 import chart
 import locks
-from servers import (Client, Server, add_server_options, die_with_parent, end_in_order, encode, machine, need, raise_file_limit, servers_of, spread,
-                     spread_text, version_of, write_report)
+from resp import Client, encode
+from servers import (Servers, add_server_options, end_in_order, kill, machine, need, output_of, quantile, raise_file_limit, servers_of, spawn,
+                     spread, spread_text, version_of, wait_until, write_report)
 
 CASES = ["idle", "growth", "keys", "bgsave", "aof rewrite", "full sync", "expiry", "del", "unlink", "flushall", "idle clients"]
 VALUE = b"x" * 32
@@ -69,8 +70,8 @@ def probe(port, rate, keys):
         pass
     done = threading.Event()
     threading.Thread(target=lambda: (sys.stdin.read(), done.set()), daemon=True).start()
-    client = socket.create_connection(("127.0.0.1", port), 60)
-    client.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    # The replies are not parsed, to keep the probe's own time out of the latencies.
+    client = Client(port, 60).socket
     get = [b"*2\r\n$3\r\nGET\r\n$16\r\n" + name(i * 7919 % keys) + b"\r\n" for i in range(1000)]
     put = [b"*3\r\n$3\r\nSET\r\n$16\r\n" + name((i * 104729 + 1) % keys) + b"\r\n$32\r\n" + VALUE + b"\r\n" for i in range(1000)]
     requests = [request for pair in zip(get, put) for request in pair]
@@ -98,8 +99,8 @@ def probe(port, rate, keys):
 
 class Probe:
     def __init__(self, port, rate, keys):
-        words = [sys.executable, os.path.abspath(__file__), "--probe", str(port), str(rate), str(max(1, keys))]
-        self.process = subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, preexec_fn=die_with_parent)
+        words = [sys.executable, os.path.abspath(__file__), "--probe", port, rate, max(1, keys)]
+        self.process = spawn(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=None, text=True)
         if self.process.stdout.readline().strip() != "ready":
             raise RuntimeError("the probe does not start")
 
@@ -109,15 +110,6 @@ class Probe:
         if self.process.returncode:
             raise RuntimeError("the probe failed")
         return sorted(value / 1000 for value in json.loads(text))
-
-    def abandon(self):
-        if self.process.poll() is None:
-            self.process.kill()
-        self.process.wait()
-
-
-def quantile(latencies, q):
-    return latencies[min(len(latencies) - 1, int(len(latencies) * q))]
 
 
 # MARK: the cases
@@ -129,20 +121,17 @@ class Run:
     def __init__(self, path, arguments, metered=False):
         self.path, self.arguments, self.metered = path, arguments, metered
         self.results, self.notes, self.holds = {}, {}, {}
-        self.servers = []
+        self.servers = Servers()
         self.loaded = 0
 
     def all(self):
         only = self.arguments.only
-        try:
+        with self.servers:
             self.server = self.start()
             for case in CASES:
                 if case in only:
                     getattr(self, case.replace(" ", "_"))()
                     print("  %s: %s" % (case, self.line(case)), file=sys.stderr, flush=True)
-        finally:
-            for server in self.servers:
-                server.stop()
         return self
 
     def line(self, case):
@@ -150,9 +139,7 @@ class Run:
         return "p99 %.2f, p99.9 %.2f, max %.2f ms in %.1f s" % (figures["p99"], figures["p99.9"], figures["max"], figures["seconds"])
 
     def start(self, *options, appends=False):
-        server = Server(self.path, self.arguments.options.split() + list(options), appends, locks.meter() if self.metered else None)
-        self.servers.append(server)
-        return server
+        return self.servers.start(self.path, self.arguments.options.split() + list(options), appends, locks.meter() if self.metered else None)
 
     def stop(self, server):
         self.servers.remove(server)
@@ -177,18 +164,14 @@ class Run:
             time.sleep(max(0.5, 1.5 - seconds))
             latencies = probe.finish()
         finally:
-            probe.abandon()
+            kill(probe.process)
         if server.meter:
             self.holds[case] = server.meter.end()
         self.results[case] = {"p50": quantile(latencies, 0.5), "p99": quantile(latencies, 0.99), "p99.9": quantile(latencies, 0.999),
                               "max": latencies[-1], "seconds": seconds, "samples": len(latencies)}
 
-    def wait(self, is_over, pause=0.05):
-        end = time.monotonic() + SECONDS_MAX
-        while not is_over():
-            if time.monotonic() > end:
-                raise RuntimeError("it is not over after %d s" % SECONDS_MAX)
-            time.sleep(pause)
+    def wait(self, is_over):
+        wait_until(is_over, SECONDS_MAX, error=RuntimeError("it is not over after %d s" % SECONDS_MAX))
 
     def idle(self):
         self.watch("idle", lambda: time.sleep(self.arguments.idle))
@@ -197,8 +180,7 @@ class Run:
         """By redis-benchmark, whose keys are random ones: so many requests that about 95 of 100 keys come to be; then the others."""
         def grow():
             keys = self.arguments.keys
-            words = [need("redis-benchmark"), "-p", self.server.port, "-t", "set", "-d", 32, "-r", keys, "-n", 3 * keys, "-P", 16, "-c", 4, "-q"]
-            subprocess.run([str(word) for word in words], check=True, stdout=subprocess.DEVNULL, preexec_fn=die_with_parent)
+            output_of([need("redis-benchmark"), "-p", self.server.port, "-t", "set", "-d", 32, "-r", keys, "-n", 3 * keys, "-P", 16, "-c", 4, "-q"])
 
         self.watch("growth", grow)
         self.need_keys()
