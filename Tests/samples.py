@@ -8,10 +8,12 @@ Nothing may be lost, and nothing done twice.
 
 As root, each instance has a network of its own, and the partition is one. Otherwise the leader is suspended (SIGSTOP).
 """
-import http.client, os, shutil, signal, socket, subprocess, sys, tempfile, threading, time, uuid
+import http.client, os, shutil, signal, socket, sys, tempfile, threading, time, uuid
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "Faults"))
-from lab import Connection, Network, ask, end_on_signals
+from lab import Network, end_on_signals  # Also puts Benchmarks on the import path.
+from resp import ask
+from servers import kill, spawn, wait_until
 
 PASSWORD = "secret"
 
@@ -34,35 +36,26 @@ class Instances:
 
     def start(self, name):
         environment = dict(os.environ, HTTP_HOST=self.web[name][0], HTTP_PORT=str(self.web[name][1]), **self.settings(name))
-        with open(os.path.join(self.directory, name + ".log"), "ab") as log:
-            self.processes[name] = subprocess.Popen(
-                self.network.command(name, [self.program]), env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.processes[name] = spawn(self.network.command(name, [self.program]), os.path.join(self.directory, name + ".log"), env=environment)
 
     def end(self, name, number):
         self.processes[name].send_signal(number)
         return self.processes[name].wait(timeout=90)
 
     def ask(self, name, *words, timeout=5):
-        connection = Connection(self.nodes[name], timeout)
-        try:
-            connection.ask("AUTH", PASSWORD)
-            return connection.ask(*words)
-        finally:
-            connection.close()
+        return ask(self.nodes[name], *words, timeout=timeout, password=PASSWORD)
 
-    def leader(self, limit=60):
+    def leads(self, name):
+        try:
+            info = str(self.ask(name, "INFO", "replication", timeout=1))
+            return "role:master" in info and "connected_slaves:2" in info and self.ask(name, "SET", "probe", "1") == "OK"
+        except OSError:
+            return False
+
+    def leader(self, timeout=60):
         """The name of the instance that takes writes, once both others are connected."""
-        end = time.monotonic() + limit
-        while time.monotonic() < end:
-            for name in self.names:
-                try:
-                    info = str(self.ask(name, "INFO", "replication", timeout=1))
-                    if "role:master" in info and "connected_slaves:2" in info and self.ask(name, "SET", "probe", "1") == "OK":
-                        return name
-                except (OSError, ConnectionError):
-                    pass
-            time.sleep(0.1)
-        raise SystemExit("no leader within %d s; logs in %s" % (limit, self.directory))
+        error = SystemExit("no leader within %d s; logs in %s" % (timeout, self.directory))
+        return wait_until(lambda: next(filter(self.leads, self.names), None), timeout, 0.1, error)
 
     def trouble(self, seconds):
         def note(text):
@@ -99,10 +92,7 @@ class Instances:
         time.sleep(seconds)
 
     def stop(self, keep):
-        for process in self.processes.values():
-            if process.poll() is None:
-                process.kill()
-                process.wait()
+        kill(*self.processes.values())
         if keep:
             print("logs are in %s" % self.directory)
         else:
@@ -120,18 +110,11 @@ class Guests(Instances):
     def settings(self, name):
         return dict(SHOP_SERVERS=self.servers)
 
-    def leader(self, limit=60):
+    def leader(self, timeout=60):
         """Returns when all instances serve. An earlier signal would end them at once."""
-        end = time.monotonic() + limit
         for name in self.names:
-            while True:
-                try:
-                    socket.create_connection(self.web[name], timeout=1).close()
-                    break
-                except OSError:
-                    if time.monotonic() > end:
-                        raise SystemExit("%s does not serve; logs in %s" % (name, self.directory))
-                    time.sleep(0.02)
+            error = SystemExit("%s does not serve; logs in %s" % (name, self.directory))
+            wait_until(lambda: socket.create_connection(self.web[name], timeout=1), timeout, 0.02, error, OSError).close()
 
     def ask(self, name, *words, timeout=5):
         address = self.servers.split(",")[0]
@@ -166,9 +149,9 @@ def shop(instances, seconds):
         finally:
             connection.close()
 
-    def insist(method, path, turn=0, limit=120):
+    def insist(method, path, turn=0, timeout=120):
         """The same request to one instance after the other, until one answers."""
-        end = time.monotonic() + limit
+        end = time.monotonic() + timeout
         while time.monotonic() < end:
             turn += 1
             try:
@@ -178,7 +161,7 @@ def shop(instances, seconds):
             except (OSError, http.client.HTTPException):
                 pass
             time.sleep(0.05)
-        raise SystemExit("no answer to %s %s within %d s" % (method, path, limit))
+        raise SystemExit("no answer to %s %s within %d s" % (method, path, timeout))
 
     def buy(number):
         instances.network.enter("control")

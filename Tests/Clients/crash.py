@@ -11,73 +11,23 @@ counted, and no violation.
 import os
 import random
 import shutil
-import signal
-import socket
-import subprocess
 import sys
 import tempfile
 import threading
 import time
 
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
+from resp import Client, ReplyError, encode, pairs
+from servers import Server, free_port
+
 CLIENTS = 6
-
-
-def encode(*words):
-    out = [b"*%d\r\n" % len(words)]
-    for word in words:
-        word = word if isinstance(word, bytes) else str(word).encode()
-        out.append(b"$%d\r\n%s\r\n" % (len(word), word))
-    return b"".join(out)
-
-
-class Connection:
-    def __init__(self, port):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=30)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.buffer = b""
-
-    def send(self, data):
-        self.socket.sendall(data)
-
-    def line(self):
-        while b"\r\n" not in self.buffer:
-            data = self.socket.recv(65536)
-            if not data:
-                raise ConnectionError("the server has closed the connection")
-            self.buffer += data
-        line, self.buffer = self.buffer.split(b"\r\n", 1)
-        return line
-
-    def reply(self):
-        line = self.line()
-        kind, rest = line[:1], line[1:]
-        if kind == b"-":
-            raise RuntimeError(rest.decode())
-        if kind == b"$":
-            count = int(rest)
-            if count < 0:
-                return None
-            while len(self.buffer) < count + 2:
-                data = self.socket.recv(65536)
-                if not data:
-                    raise ConnectionError("the server has closed the connection")
-                self.buffer += data
-            value, self.buffer = self.buffer[:count], self.buffer[count + 2 :]
-            return value
-        if kind == b"*":
-            return [self.reply() for _ in range(int(rest))]
-        return rest
-
-    def call(self, *words):
-        self.send(encode(*words))
-        return self.reply()
 
 
 class Lost(Exception):
     pass
 
 
-class Client:
+class Writer:
     """A writer with keys of its own. Its n-th command follows from n alone."""
 
     def __init__(self, number):
@@ -120,7 +70,7 @@ class Client:
     def write(self, port, random, stopped):
         """Until the connection breaks."""
         try:
-            connection = Connection(port)
+            connection = Client(port, 30)
             while not stopped.is_set():
                 depth = random.choice([1, 1, 2, 5, 20])
                 batch, replies = b"", []
@@ -129,28 +79,26 @@ class Client:
                     batch += data
                     replies.append((n, count))
                 self.sent += depth
-                connection.send(batch)
+                connection.socket.sendall(batch)
                 for n, count in replies:
                     for _ in range(count):
                         connection.reply()
                     self.acknowledged = n
-        except RuntimeError as error:
+        except ReplyError as error:
             self.refusal = error
-        except (OSError, ConnectionError):
+        except OSError:
             pass
 
     def found(self, connection):
         name = self.name
-        pairs = connection.call("ZRANGE", name + ":zset", 0, -1, "WITHSCORES")
-        fields = connection.call("HGETALL", name + ":hash")
-        keys = {i: connection.call("GET", "%s:key:%d" % (name, i)) for i in range(100)}
+        keys = {i: connection("GET", "%s:key:%d" % (name, i)) for i in range(100)}
         return {
-            "a": connection.call("GET", name + ":a"),
-            "b": connection.call("GET", name + ":b"),
-            "list": int(connection.call("LLEN", name + ":list")),
-            "last": connection.call("LINDEX", name + ":list", -1),
-            "hash": dict(zip(fields[::2], fields[1::2])),
-            "zset": dict(zip(pairs[::2], pairs[1::2])),
+            "a": connection("GET", name + ":a"),
+            "b": connection("GET", name + ":b"),
+            "list": connection("LLEN", name + ":list"),
+            "last": connection("LINDEX", name + ":list", -1),
+            "hash": pairs(connection("HGETALL", name + ":hash")),
+            "zset": pairs(connection("ZRANGE", name + ":zset", 0, -1, "WITHSCORES")),
             "keys": {i: value for i, value in keys.items() if value is not None},
         }
 
@@ -174,31 +122,9 @@ class Client:
         return beyond
 
 
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
-
-
 def start(program, directory, port, options):
-    log = open(os.path.join(directory, "log"), "ab")
-    words = [program, "--port", str(port), "--bind", "127.0.0.1", "--dir", directory, "--save", "", "--appendonly", "yes"]
-    words += ["--auto-aof-rewrite-min-size", "200kb", "--logfile", ""]
-    process = subprocess.Popen(words + options, stdout=log, stderr=log, stdin=subprocess.DEVNULL)
-    log.close()
-    began = time.monotonic()
-    while True:
-        try:
-            connection = Connection(port)
-            connection.call("PING")
-            return process, connection, time.monotonic() - began
-        except (OSError, ConnectionError, RuntimeError):
-            if process.poll() is not None:
-                raise SystemExit("the server does not start (status %s); see %s/log" % (process.returncode, directory))
-            if time.monotonic() - began > 120:
-                process.kill()
-                raise SystemExit("the server does not answer; see %s/log" % directory)
-            time.sleep(0.005)
+    options = ["--auto-aof-rewrite-min-size", "200kb", *options]
+    return Server(program, options, appends=True, directory=directory, port=port, timeout=120, interval=0.005)
 
 
 def stalled(directory):
@@ -224,20 +150,21 @@ def main():
     dice = random.Random(seed)
     directory = tempfile.mkdtemp(prefix="tern-crash-")
     print("program %s, %d rounds, seed %d, data in %s" % (program, rounds, seed, directory), flush=True)
-    clients = [Client(number) for number in range(CLIENTS)]
-    process, policy = None, "always"
-    total, beyond, rewriting, stalls, slowest, port = 0, 0, 0, 0, 0.0, free_port()
+    clients = [Writer(number) for number in range(CLIENTS)]
+    server, policy = None, "always"
+    # An ephemeral port, because other tests run at the same time and use the lower ones.
+    total, beyond, rewriting, stalls, slowest, port = 0, 0, 0, 0, 0.0, free_port([0])
     try:
         for number in range(1, rounds + 1):
             options = dice.choice([[], [], ["--aof-use-rdb-preamble", "no"], ["--aof-timestamp-enabled", "yes"]])
             next_policy = ["always", "everysec", "no"][number % 3]
-            process, control, seconds = start(program, directory, port, options + ["--appendfsync", next_policy])
-            slowest = max(slowest, seconds)
+            server = start(program, directory, port, options + ["--appendfsync", next_policy])
+            control, slowest = Client(port, 30), max(slowest, server.start_seconds)
             found = check_all(clients, control, policy, directory)
             if found is None:
                 stalls += 1
-                control.call("FLUSHALL")
-                clients = [Client(number) for number in range(CLIENTS)]
+                control("FLUSHALL")
+                clients = [Writer(number) for number in range(CLIENTS)]
             beyond += found or 0
             policy = next_policy
             before, stopped = sum(client.acknowledged for client in clients), threading.Event()
@@ -249,14 +176,12 @@ def main():
             time.sleep(dice.uniform(0.02, 0.5))
             if dice.random() < 0.5:
                 try:
-                    control.call("BGREWRITEAOF")
-                except RuntimeError:
+                    control("BGREWRITEAOF")
+                except ReplyError:
                     pass  # one has begun by itself
                 time.sleep(dice.uniform(0, 0.08))
-            fields = control.call("INFO", "persistence").split(b"\r\n")
-            rewriting += b"aof_rewrite_in_progress:1" in fields
-            process.send_signal(signal.SIGKILL)
-            process.wait()
+            rewriting += control.info("persistence")["aof_rewrite_in_progress"] == "1"
+            server.kill()
             stopped.set()
             for thread in threads:
                 thread.join()
@@ -267,15 +192,14 @@ def main():
             total += written
             if number % 10 == 0 or rounds < 10:
                 print("round %d: %d writes were acknowledged before the kill" % (number, written), flush=True)
-        process, control, seconds = start(program, directory, port, [])
-        found = check_all(clients, control, policy, directory)
+        server = start(program, directory, port, [])
+        found = check_all(clients, Client(port, 30), policy, directory)
         stalls += found is None
         beyond += found or 0
-        process.kill()
-        process.wait()
+        server.kill()
     except BaseException:
-        if process and process.poll() is None:
-            process.kill()
+        if server:
+            server.kill()
         print("seed %d, round %d, data in %s" % (seed, number, directory), file=sys.stderr)
         raise
     shutil.rmtree(directory)

@@ -11,19 +11,17 @@ import argparse, http.client, os, shutil, signal, socket, struct, subprocess, sy
 
 import yaml
 
-from lab import Connection, Network, end_on_signals, fields
+from lab import Network, end_on_signals  # Also puts Benchmarks on the import path.
+from resp import Client, ask, fields
+from servers import ROOT, spawn, wait_until
 
-SAMPLES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Samples", "Kubernetes")
+SAMPLES = os.path.join(ROOT, "Samples", "Kubernetes")
 PASSWORD = "secret"
 PAUSE_MAX = 2.0
 
 
-def wait_for(condition, what, limit=40):
-    end = time.monotonic() + limit
-    while not condition():
-        if time.monotonic() > end:
-            raise TimeoutError(what)
-        time.sleep(0.05)
+def wait_for(condition, what):
+    wait_until(condition, 40, error=TimeoutError(what))
 
 
 class NameServer(threading.Thread):
@@ -53,17 +51,13 @@ class Pod:
         self.process, self.is_ending = None, False
 
     def connect(self, timeout):
-        connection = Connection((self.address, 6379), timeout)
-        connection.ask("AUTH", PASSWORD)
+        connection = Client((self.address, 6379), timeout, raises=False)
+        connection("AUTH", PASSWORD)
         return connection
 
     def ask(self, *words):
         try:
-            connection = self.connect(1)
-            try:
-                return connection.ask(*words)
-            finally:
-                connection.close()
+            return ask((self.address, 6379), *words, password=PASSWORD)
         except OSError:
             return None
 
@@ -105,8 +99,7 @@ class Platform:
                       "--tern-member", self.members[number % len(self.members)]]
         # `ip netns exec` gives the process mounts of its own.
         words = ["sh", "-c", 'mount --bind "$0" /etc/resolv.conf && exec "$@"', self.folder + "/resolv.conf"] + words
-        with open("%s/%s.log" % (self.folder, pod.name), "ab") as log:
-            pod.process = subprocess.Popen(self.network.command(host, words), env={**os.environ, **environment}, stdout=log, stderr=log)
+        pod.process = spawn(self.network.command(host, words), "%s/%s.log" % (self.folder, pod.name), env={**os.environ, **environment})
 
     def is_ready(self, number):
         pod = self.pods[number]
@@ -201,7 +194,7 @@ class Load:
                         self.acknowledged.append((time.monotonic(), key))
                 else:
                     connection = connection or pod.connect(1)
-                    if connection.ask("INCR", "counter:" + key) == 1:
+                    if connection("INCR", "counter:" + key) == 1:
                         self.acknowledged.append((time.monotonic(), key))
             except OSError:
                 connection = None

@@ -4,61 +4,13 @@ Each host is a network namespace with one link to a router, which is a namespace
 from one host to another, so it can be one-way. Without the right to create namespaces, or without iproute2, all hosts are 127.0.0.1 with
 different ports, and nothing can be cut.
 """
-import ctypes, os, shutil, signal, socket, subprocess, sys, tempfile, threading, time
+import ctypes, os, shutil, signal, subprocess, sys, tempfile, threading, time
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
+from resp import ask, fields, pairs
+from servers import kill, spawn, wait_until
 
 GROUP = "mymaster"
 MODES = ("quorum", "swift", "async", "redis")
-
-
-class Connection:
-    """RESP2 over a socket, replies as Python values; an error is a RuntimeError that is returned."""
-
-    def __init__(self, address, timeout=1.0):
-        self.socket = socket.create_connection(address, timeout=timeout)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.file = self.socket.makefile("rb")
-
-    def ask(self, *words):
-        words = [word if isinstance(word, bytes) else str(word).encode() for word in words]
-        self.socket.sendall(b"".join([b"*%d\r\n" % len(words)] + [b"$%d\r\n%s\r\n" % (len(word), word) for word in words]))
-        return self.reply()
-
-    def reply(self):
-        line = self.file.readline()
-        if not line.endswith(b"\r\n"):
-            raise ConnectionError("closed")
-        kind, rest = line[:1], line[1:-2].decode(errors="replace")
-        if kind == b"+":
-            return rest
-        if kind == b"-":
-            return RuntimeError(rest)
-        if kind == b":":
-            return int(rest)
-        if kind == b"$":
-            return None if rest == "-1" else self.file.read(int(rest) + 2)[:-2].decode(errors="replace")
-        if kind == b"*":
-            return None if rest == "-1" else [self.reply() for _ in range(int(rest))]
-        raise ConnectionError("not RESP: %r" % line)
-
-    def close(self):
-        self.file.close()
-        self.socket.close()
-
-
-def ask(address, *words, timeout=1.0):
-    connection = Connection(address, timeout)
-    try:
-        return connection.ask(*words)
-    finally:
-        connection.close()
-
-
-def fields(text):
-    return dict(line.split(":", 1) for line in text.split("\r\n") if ":" in line) if isinstance(text, str) else {}
-
-
-def pairs(reply):
-    return dict(zip(reply[::2], reply[1::2])) if isinstance(reply, list) else {}
 
 
 def ip(*words, check=True, batch=None):
@@ -107,7 +59,7 @@ class Network:
             ip("netns", "exec", self.router, sys.executable, "-c", "open('/proc/sys/net/ipv4/ip_forward', 'w').write('1')")
             ip("-n", self.router, "rule", "add", "from", "10.77.250.2", "to", "10.77.251.2", "blackhole")
             return None
-        except (OSError, FileNotFoundError) as error:
+        except OSError as error:
             return str(error)
 
     def enter(self, name):
@@ -225,11 +177,9 @@ class Cluster:
         words += [host] if is_member else ["--sentinel"] if kind == "sentinel" else []
         if kind == "node":
             words = self.prefix() + words
-        pipes = dict(stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1) if is_member else dict(stdin=subprocess.DEVNULL)
-        with open(os.path.join(self.directory, name + ".log"), "ab") as log:
-            if not is_member:
-                pipes["stdout"] = log
-            self.processes[kind, host] = subprocess.Popen(self.network.command(host, words), stderr=log, cwd=self.directory, **pipes)
+        pipes = dict(stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1) if is_member else {}
+        log = os.path.join(self.directory, name + ".log")
+        self.processes[kind, host] = spawn(self.network.command(host, words), log, cwd=self.directory, **pipes)
         if is_member:
             self.on_member(host, self.processes[kind, host])
         self.note("start %s, pid %d" % (name, self.processes[kind, host].pid))
@@ -265,9 +215,9 @@ class Cluster:
         address, port = said.pop()
         return self.host_of((address, int(port)))
 
-    def settle(self, limit=90):
+    def settle(self, timeout=90):
         """Waits until all nodes and sentinels agree. Returns the primary's host; or None, with the reason in `self.why`."""
-        end = time.monotonic() + limit
+        end = time.monotonic() + timeout
         self.why = ""
         while time.monotonic() < end:
             try:
@@ -275,7 +225,7 @@ class Cluster:
                 self.why = self.unsettled(primary)
                 if not self.why:
                     return primary
-            except (OSError, ConnectionError, TypeError, ValueError, KeyError) as error:
+            except (OSError, TypeError, ValueError, KeyError) as error:
                 self.why = repr(error)
             time.sleep(0.1)
         self.note("not settled: %s" % self.why)
@@ -308,9 +258,9 @@ class Cluster:
                     return "sentinel %s: %s" % (address[0], pairs(replica))
         return ""
 
-    def digests(self, limit=10):
+    def digests(self, timeout=10):
         """The set of the nodes' digests: only one if they have the same data."""
-        end = time.monotonic() + limit
+        end = time.monotonic() + timeout
         while True:
             said = {str(ask(self.node(host), "DEBUG", "DIGEST", timeout=10)) for host in self.nodes}
             if len(said) == 1 or time.monotonic() > end:
@@ -318,11 +268,7 @@ class Cluster:
             time.sleep(0.2)
 
     def stop(self, keep):
-        for process in self.processes.values():
-            if process.poll() is None:
-                process.kill()
-        for process in self.processes.values():
-            process.wait()
+        kill(*self.processes.values())
         if keep:
             print("logs, files and the times of the faults are in %s" % self.directory, flush=True)
         else:
@@ -354,17 +300,11 @@ class Stopping(threading.Event):
         self.busy = 0
         self.lock = threading.Lock()
 
-    def pause(self, limit=30):
+    def pause(self, timeout=30):
         """Returns true when no operation is in progress. None begins until `open` is set."""
         with self.lock:
             self.open.clear()
-        end = time.monotonic() + limit
-        while time.monotonic() < end:
-            with self.lock:
-                if self.busy == 0:
-                    return True
-            time.sleep(0.005)
-        return False
+        return bool(wait_until(lambda: self.busy == 0, timeout, 0.005))
 
     def __enter__(self):
         while not self.is_set():

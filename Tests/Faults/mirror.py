@@ -6,69 +6,16 @@ are compared.
   mirror.py TERN_SERVER [--keys 1000000] [--slots 200] [--writers 4]
 
 Exits with 1 if anything is missing. Needs redis-server and redis-cli."""
-import argparse, os, random, shutil, signal, socket, subprocess, sys, tempfile, threading, time
+import argparse, os, random, subprocess, sys, threading, time
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
+from resp import Client, ReplyError, encode
+from servers import Servers, end_in_order, wait_until
 
 BATCH = 1000
 
 
-def encode(*words):
-    parts = [b"*%d\r\n" % len(words)]
-    for word in words:
-        word = word if isinstance(word, bytes) else str(word).encode()
-        parts.append(b"$%d\r\n%s\r\n" % (len(word), word))
-    return b"".join(parts)
-
-
-class Client:
-    """Errors are returned as replies that begin with '-'."""
-
-    def __init__(self, port, timeout=60):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout)
-        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-        self.file = self.socket.makefile("rb")
-
-    def reply(self):
-        line = self.file.readline()
-        if not line.endswith(b"\r\n"):
-            raise ConnectionError("the server has closed the connection")
-        kind, rest = line[:1], line[1:-2]
-        if kind == b"$":
-            return None if rest == b"-1" else self.file.read(int(rest) + 2)[:-2]
-        if kind == b"*":
-            return None if rest == b"-1" else [self.reply() for _ in range(int(rest))]
-        return int(rest) if kind == b":" else line[:-2].decode() if kind == b"-" else rest.decode()
-
-    def all(self, commands):
-        self.socket.sendall(b"".join(commands))
-        return [self.reply() for _ in commands]
-
-    def __call__(self, *words):
-        return self.all([encode(*words)])[0]
-
-
-class Server:
-    def __init__(self, program, port, directory, *options):
-        self.words = [program, "--port", port, "--bind", "127.0.0.1", "--dir", directory, "--save", "", "--logfile", directory + "/log", *options]
-        self.port = port
-        os.makedirs(directory, exist_ok=True)
-        self.start()
-
-    def start(self):
-        self.process = subprocess.Popen([str(word) for word in self.words], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-        end = time.monotonic() + 120
-        while True:
-            try:
-                if Client(self.port, 5)("PING") == "PONG":
-                    return
-            except OSError:
-                pass
-            if self.process.poll() is not None or time.monotonic() > end:
-                sys.exit("%s does not start" % self.words[0])
-            time.sleep(0.05)
-
-    def kill(self):
-        self.process.kill()
-        self.process.wait()
+def connect(port, timeout=60):
+    return Client(port, timeout, raises=False)
 
 
 class Writer(threading.Thread):
@@ -84,11 +31,11 @@ class Writer(threading.Thread):
         client, n = None, 0
         while True:
             try:
-                client = client or Client(self.port, 30)
+                client = client or connect(self.port, 30)
                 n += 1
                 key = "k:%d:%d" % (self.number, self.random.randrange(2000))
                 began = time.monotonic()
-                counted, done, appended = client.all(
+                counted, done, appended = client.batch(
                     [encode("INCR", "count:%d" % self.number), encode("SET", key, n), encode("RPUSH", "list:%d" % self.number, n)])
                 if isinstance(counted, int):
                     self.counted = counted
@@ -96,7 +43,7 @@ class Writer(threading.Thread):
                     self.values[key] = n
                 if isinstance(appended, int):
                     self.appended = appended
-                if any(isinstance(reply, str) and reply.startswith("-MOVED") for reply in (counted, done, appended)):
+                if any(isinstance(reply, ReplyError) and str(reply).startswith("MOVED") for reply in (counted, done, appended)):
                     return
                 self.worst = max(self.worst, time.monotonic() - began)
             except (OSError, ValueError):
@@ -106,17 +53,9 @@ class Writer(threading.Thread):
 
 class Trial:
     def __init__(self, options):
-        self.options, self.directory, self.servers, self.problems = options, tempfile.mkdtemp(prefix="tern-mirror-"), [], 0
-        with socket.create_server(("127.0.0.1", 0)) as probe:
-            base = probe.getsockname()[1] % 20000 + 20000
-        self.ports = range(base, base + 6)
-        self.began = time.monotonic()
-        try:
+        self.options, self.problems, self.began = options, 0, time.monotonic()
+        with Servers() as self.servers:
             self.run()
-        finally:
-            for server in self.servers:
-                server.kill()
-            shutil.rmtree(self.directory, ignore_errors=True)
 
     def say(self, text):
         print("%6.1f s  %s" % (time.monotonic() - self.began, text), flush=True)
@@ -125,22 +64,20 @@ class Trial:
         return subprocess.run(["redis-cli", *[str(word) for word in words]], capture_output=True, text=True).stdout
 
     def state(self):
-        lines = Client(self.tern.port)("INFO", "replication").decode().splitlines()
-        return {name[12:]: value for name, value in (line.split(":", 1) for line in lines if line.startswith("tern_mirror_"))}
+        info = connect(self.tern.port).info("replication")
+        return {name[12:]: value for name, value in info.items() if name.startswith("tern_mirror_")}
 
-    def wait(self, what, condition, limit=1800):
-        end = time.monotonic() + limit
+    def wait(self, what, condition):
         # There is no state at first.
-        while not (state := self.state()) or not condition(state):
-            if time.monotonic() > end:
-                sys.exit("it did not come to pass that %s: %s" % (what, state))
-            time.sleep(0.1)
+        state = wait_until(lambda: (now := self.state()) and condition(now) and now, 1800, 0.1)
+        if not state:
+            sys.exit("timed out waiting until %s: %s" % (what, self.state()))
         self.say("%s (%s commands were sent)" % (what, state["commands_sent"]))
 
     def primaries(self):
         for server in self.servers[:6]:
             if server.process.poll() is None:
-                client = Client(server.port)
+                client = connect(server.port)
                 if client("ROLE")[0] == b"master" and client("DBSIZE"):
                     yield client
 
@@ -151,7 +88,7 @@ class Trial:
             cursor = "0"
             while True:
                 cursor, names = client("SCAN", cursor, "COUNT", BATCH)
-                values = client.all([encode("LLEN" if name.startswith(b"list:") else "GET", name) for name in names])
+                values = client.batch([encode("LLEN" if name.startswith(b"list:") else "GET", name) for name in names])
                 found.update(zip(names, values))
                 if cursor == b"0":
                     break
@@ -179,22 +116,19 @@ class Trial:
             len(found), sum(writer.counted * 3 for writer in writers), self.problems))
 
     def run(self):
-        for port in self.ports:
-            self.servers.append(Server("redis-server", port, "%s/%d" % (self.directory, port), "--cluster-enabled", "yes",
-                                       "--cluster-node-timeout", "2000", "--repl-diskless-sync-delay", "0"))
-        addresses = ["127.0.0.1:%d" % port for port in self.ports]
+        ports = [self.servers.start("redis-server", ["--cluster-enabled", "yes", "--cluster-node-timeout", "2000"]).port for _ in range(6)]
+        addresses = ["127.0.0.1:%d" % port for port in ports]
         self.cli("--cluster", "create", *addresses, "--cluster-replicas", "1", "--cluster-yes")
-        self.tern = Server(self.options.tern, base_port(self.ports), self.directory + "/tern", "--appendonly", "yes")
-        self.servers.append(self.tern)
-        client = Client(self.tern.port)
+        self.tern = self.servers.start(self.options.tern, appends=True)
+        client = connect(self.tern.port)
         for first in range(0, self.options.keys, BATCH):
-            client.all([encode("SET", "key:%d" % i, i) for i in range(first, min(first + BATCH, self.options.keys))])
+            client.batch([encode("SET", "key:%d" % i, i) for i in range(first, min(first + BATCH, self.options.keys))])
         self.say("%d keys are here" % self.options.keys)
         writers = [Writer(number, self.tern.port) for number in range(self.options.writers)]
 
         client("CONFIG", "SET", "mirror-to", addresses[0])
         self.wait("the first copy has begun", lambda state: int(state["keys_copied"]) > 0)
-        ids = [self.cli("-p", port, "cluster", "myid").strip() for port in self.ports[:2]]
+        ids = [self.cli("-p", port, "cluster", "myid").strip() for port in ports[:2]]
         self.cli("--cluster", "reshard", addresses[0], "--cluster-from", ids[0], "--cluster-to", ids[1], "--cluster-slots", self.options.slots,
                  "--cluster-yes")
         self.say("%d slots were moved" % self.options.slots)
@@ -204,12 +138,11 @@ class Trial:
         # So that it has stored its place in the log there. Otherwise everything is copied again.
         time.sleep(3)
         self.tern.kill()
-        self.tern.words += ["--mirror-to", ",".join(addresses)]
-        self.tern.start()
+        self.tern.start("--mirror-to", ",".join(addresses))
         self.say("tern-server was killed, and has started again")
         self.wait("changes follow", lambda state: state["state"] == "following" and int(state["lag_bytes"]) < 1 << 16)
         time.sleep(2)
-        answer = Client(self.tern.port)("TERN", "MIRROR", "SWITCH")
+        answer = connect(self.tern.port)("TERN", "MIRROR", "SWITCH")
         if answer != "OK":
             sys.exit("the switch failed: %s" % answer)
         self.wait("clients are with the cluster", lambda state: "last_pause_milliseconds" in state)
@@ -223,19 +156,15 @@ class Trial:
         for i in range(100):
             self.cli("-c", "-p", port, "SET", "key:%d" % i, i + 1)
         self.wait("clients can return", lambda state: state["can_return"] == "1")
-        answer = Client(self.tern.port)("TERN", "MIRROR", "RETURN", "HOLD", "0")
+        answer = connect(self.tern.port)("TERN", "MIRROR", "RETURN", "HOLD", "0")
         if answer != "OK":
             sys.exit("the return failed: %s" % answer)
         time.sleep(0.1)
         self.say("clients are served here again; writes were paused for %s ms" % self.state()["last_pause_milliseconds"])
-        values = Client(self.tern.port).all([encode("GET", "key:%d" % i) for i in range(1000)])
+        values = connect(self.tern.port).batch([encode("GET", "key:%d" % i) for i in range(1000)])
         wrong = sum(int(value or -1) != i + (i < 100) for i, value in enumerate(values))
         self.say("%d of 1000 keys are wrong here" % wrong)
         self.problems += wrong
-
-
-def base_port(ports):
-    return ports[-1] + 1
 
 
 def main():
@@ -244,7 +173,7 @@ def main():
     parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--slots", type=int, default=200, help="that move during the first copy")
     parser.add_argument("--writers", type=int, default=4)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
+    end_in_order()
     sys.exit(1 if Trial(parser.parse_args()).problems else 0)
 
 

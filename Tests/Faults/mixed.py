@@ -1,6 +1,7 @@
 """A steady load of mixed commands for rounds.py, from a client that is fast enough to measure latencies (Benchmarks/mixed.c)."""
 import collections, subprocess, threading
-import lab
+import lab  # Also puts Benchmarks on the import path.
+from resp import ask
 from servers import compiled
 
 
@@ -21,7 +22,7 @@ class MixedLoad:
         votes = collections.Counter()
         for sentinel in self.cluster.sentinel_addresses():
             try:
-                address, port = lab.ask(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", lab.GROUP, timeout=0.3)
+                address, port = ask(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", lab.GROUP, timeout=0.3)
                 votes[self.cluster.host_of((address, int(port)))] += 1
             except (OSError, TypeError, ValueError):
                 pass  # It is down.

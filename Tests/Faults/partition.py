@@ -7,7 +7,9 @@ still there after the partition has healed?
 
 Needs redis-py, and root for network namespaces. Exits with 1 if quorum loses anything."""
 import argparse, os, shutil, statistics, sys, threading, time
-import lab
+import lab  # Also puts Benchmarks on the import path.
+from resp import ask
+from servers import RELEASE_SERVER
 
 MODES = ("quorum", "async", "redis")
 HOSTS = ["h1", "h2", "h3", "h4", "h5"]
@@ -77,7 +79,7 @@ def experiment(mode, options, network):
             raise SystemExit("%s does not recover: %s" % (mode, cluster.why))
         if not gate.pause():
             raise SystemExit("%s: a client hangs" % mode)
-        held = lab.ask(cluster.node(primary), "SMEMBERS", "written", timeout=20)
+        held = ask(cluster.node(primary), "SMEMBERS", "written", timeout=20)
         if not isinstance(held, list):
             raise SystemExit("%s: SMEMBERS: %s" % (mode, held))
         held = set(held)
@@ -102,8 +104,7 @@ def experiment(mode, options, network):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-    parser.add_argument("--tern", type=os.path.abspath, default=os.path.join(root, ".build/release/tern-server"))
+    parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
     parser.add_argument("--modes", default="quorum,async,redis")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=30)

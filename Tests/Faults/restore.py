@@ -6,26 +6,17 @@
 One client appends the numbers 1, 2, … to a list, and notes when it sent each and when it was acknowledged. A restored list must be the
 beginning of the final one, have every number that was acknowledged before its moment, and none that was sent after it. With --from, the
 cluster starts with that earlier server, and is upgraded one member at a time under the same load. Exits with 1 if anything differs."""
-import argparse, datetime, os, random, shutil, signal, socket, subprocess, sys, tempfile, threading, time
+import argparse, datetime, os, random, shutil, signal, subprocess, sys, tempfile, threading, time
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
-from servers import Client, Server, die_with_parent, end_in_order
-
-
-def free_ports():
-    for first in random.sample(range(24000, 25000, 10), 100):
-        try:
-            for port in range(first, first + 6):
-                with socket.socket() as probe:
-                    probe.bind(("127.0.0.1", port))
-            return [first, first + 1, first + 2]
-        except OSError:
-            pass
-    sys.exit("there are no free ports")
+from resp import Client
+from servers import Server, end_in_order, free_port, spawn, wait_until
 
 
 class Trio:
     def __init__(self, folder):
-        self.folder, self.ports, self.processes = folder, free_ports(), {}
+        # Three ports for the data nodes, followed by three for their sentinels.
+        first = free_port(range(24000, 25000, 10), offsets=range(6))
+        self.folder, self.ports, self.processes = folder, [first, first + 1, first + 2], {}
 
     def start(self, port, program, *options):
         directory = os.path.join(self.folder, str(port))
@@ -33,7 +24,7 @@ class Trio:
         words = ["--port", port, "--bind", "127.0.0.1", "--dir", directory, "--logfile", "log", "--save", "", "--appendonly", "yes",
                  "--appendfsync", "always", "--repl-diskless-sync-delay", 0, "--tern-durability", "quorum", "--tern-cluster", "trio",
                  "--tern-sentinel-port", port + 3, "--tern-sentinel-down-after", 1000, "--tern-members", *("127.0.0.1:%d" % p for p in self.ports)]
-        self.processes[port] = subprocess.Popen([program] + [str(word) for word in words] + list(options), preexec_fn=die_with_parent)
+        self.processes[port] = spawn([program, *words, *options], stdout=None, stderr=None)
 
     def end(self, port, number):
         self.processes[port].send_signal(number)
@@ -41,15 +32,12 @@ class Trio:
 
     def leader(self):
         """Waits until both others follow it."""
-        for _ in range(600):
-            try:
-                infos = {port: Client(port, 2).info("replication") for port in self.ports}
-                if all(info.get("tern_trusted") == "1" for info in infos.values()) and sum(i.get("master_link_status") == "up" for i in infos.values()) == 2:
-                    return next(port for port, info in infos.items() if info["tern_state"] == "leader")
-            except (OSError, RuntimeError, StopIteration):
-                pass
-            time.sleep(0.1)
-        sys.exit("the cluster does not settle; see " + self.folder)
+        def settled():
+            infos = {port: Client(port, 2).info("replication") for port in self.ports}
+            if all(info.get("tern_trusted") == "1" for info in infos.values()) and sum(i.get("master_link_status") == "up" for i in infos.values()) == 2:
+                return next((port for port, info in infos.items() if info["tern_state"] == "leader"), None)
+
+        return wait_until(settled, 60, 0.1, SystemExit("the cluster does not settle; see " + self.folder), (OSError, RuntimeError))
 
 
 def write(ports, history, stopping):
@@ -68,11 +56,8 @@ def write(ports, history, stopping):
 
 def restored(options, moment):
     text = datetime.datetime.fromtimestamp(moment, datetime.timezone.utc).isoformat(timespec="milliseconds") if moment else None
-    server = Server(options.tern, ["--restore", options.place] + (["--restore-to", text] if moment else []))
-    try:
+    with Server(options.tern, ["--restore", options.place] + (["--restore-to", text] if moment else [])) as server:
         return [int(number) for number in server.client("LRANGE", "numbers", 0, -1)]
-    finally:
-        server.stop()
 
 
 def main():

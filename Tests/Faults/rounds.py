@@ -36,10 +36,11 @@ The results of each mode:
               out, as DEBUG DIGEST reads all data at once.
 Exits with 1 if quorum or swift loses a write, returns a stale read, or does not recover."""
 import argparse, json, os, random, shutil, signal, statistics, subprocess, sys, threading, time
-import lab
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
+import lab  # Also puts Benchmarks on the import path.
 import locks
 from mixed import MixedLoad
+from resp import ask
+from servers import RELEASE_SERVER, ROOT
 
 FAULTS = ["kill", "sleep", "cut", "peers", "deaf", "mute", "minority", "all"]
 MORE_FAULTS = ["planned", "mixed", "wipe"]
@@ -336,7 +337,7 @@ def inflict(fault, cluster, network, primary, random):
         else:
             # redis-sentinel does not support COORDINATED.
             words = ["SENTINEL", "FAILOVER", lab.GROUP] + ([way] if way and cluster.mode != "redis" else [])
-            reply = lab.ask(random.choice(cluster.sentinel_addresses()), *words)
+            reply = ask(random.choice(cluster.sentinel_addresses()), *words)
             cluster.note("%s: %s" % (" ".join(words), reply))
         time.sleep(down)
     elif fault == "mixed":
@@ -427,7 +428,7 @@ def longest_gap(now, begin, end):
 def members_on(cluster, primary, key):
     """Reads the set from the primary. If the reply takes longer than down-after, there is a failover; then the next primary is asked."""
     for _ in range(5):
-        reply = lab.ask(cluster.node(primary), "SMEMBERS", key, timeout=20)
+        reply = ask(cluster.node(primary), "SMEMBERS", key, timeout=20)
         if isinstance(reply, list):
             return set(reply)
         primary = cluster.settle() or primary
@@ -587,9 +588,8 @@ class Mode:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-    parser.add_argument("--tern", type=os.path.abspath, default=os.path.join(root, ".build/release/tern-server"))
-    parser.add_argument("--member", default=os.path.join(root, ".build/release/tern-member"), help="for the mode swift")
+    parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
+    parser.add_argument("--member", default=os.path.join(ROOT, ".build/release/tern-member"), help="for the mode swift")
     parser.add_argument("--modes", default="quorum,swift,async,redis")
     parser.add_argument("--rounds", type=int, default=50)
     parser.add_argument("--minutes", type=float, default=0, help="of each mode, instead of a number of rounds")
