@@ -12,7 +12,7 @@ import argparse
 import statistics
 import tempfile
 
-from servers import Server, add_server_options, compiled, end_in_order, machine, output_of, servers_of, spread_text, version_of
+from servers import Server, add_server_options, compiled, exit_on_sigterm, machine, output_of, servers_of, spread_text, version_of
 
 CONNECTIONS, REQUESTS, KEYS = 50, 1_000_000, 10_000
 RIGHTS = {"full": ["allkeys", "+@all"], "restricted": ["resetkeys", "~key:*", "+@all", "-@admin"]}
@@ -31,7 +31,7 @@ def main():
     parser.add_argument("--rounds", type=int, default=9)
     parser.add_argument("--pipeline", type=int, default=16)
     arguments = parser.parse_args()
-    end_in_order()
+    exit_on_sigterm()
     paths, labels = servers_of(arguments)
     print("%s %s beside %s %s; %s" % (labels[0], version_of(paths[0]), labels[1], version_of(paths[1]), machine()))
     with tempfile.TemporaryDirectory() as folder:

@@ -7,7 +7,7 @@ Each round runs redis-benchmark (SET, 50 connections, 64 bytes, 100 000 keys) ag
 order: without checksums, with them, and with a backup to a folder as well. Then a backup of --keys keys is restored, beside a start from the
 same data in a dump.rdb. Prints ratios to the first of each: medians with least and greatest."""
 import argparse, random, shutil, statistics, tempfile, time
-from servers import Server, end_in_order, need, output_of, release_server, spread_text, wait_until
+from servers import Server, exit_on_sigterm, need, output_of, release_server, spread_text, wait_until
 
 
 def load(server, requests, depth, keys=100_000):
@@ -57,7 +57,7 @@ def main():
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()
     options.tern = options.tern or release_server()
-    end_in_order()
+    exit_on_sigterm()
     print("| | requests a second | processor time |\n|---|---|---|")
     for depth in (1, 16):
         cost(options, depth)

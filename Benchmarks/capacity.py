@@ -32,7 +32,7 @@ def main():
     parser.add_argument("--keys", type=int, default=100_000)
     parser.add_argument("--out", default="")
     options = parser.parse_args()
-    servers.end_in_order()
+    servers.exit_on_sigterm()
     program = os.path.abspath(options.tern) if options.tern else servers.release_server()
     with servers.Servers() as group:
         leader, *followers = [group.start(program) for _ in range(3)]

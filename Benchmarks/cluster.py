@@ -110,7 +110,7 @@ def main():
     parser.add_argument("--requests", type=int, default=200_000)
     parser.add_argument("--out", default="")
     options = parser.parse_args()
-    servers.end_in_order()
+    servers.exit_on_sigterm()
     rows = [("keys copied", copies(options, os.path.abspath(options.tern) if options.tern else servers.release_server()))]
     if options.client:
         rows += requests(options)

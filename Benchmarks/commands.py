@@ -19,7 +19,7 @@ import sys
 import time
 
 from resp import encode
-from servers import Servers, add_server_options, end_in_order, machine, need, servers_of, spread_text, version_of, write_report
+from servers import Servers, add_server_options, exit_on_sigterm, machine, need, servers_of, spread_text, version_of, write_report
 
 SCRIPT = "return redis.call('get', KEYS[1])"
 LIBRARY = """#!lua name=library
@@ -35,11 +35,11 @@ END = b"end-of-the-pipeline"
 
 def dataset():
     """The requests that create each key, or each family of keys."""
-    chance = random.Random(1)
-    words = [bytes(chance.choices(b"abcdefghijklmnopqrstuvwxyz", k=7)) + b" " for _ in range(5000)]
+    rng = random.Random(1)
+    words = [bytes(rng.choices(b"abcdefghijklmnopqrstuvwxyz", k=7)) + b" " for _ in range(5000)]
 
     def text(size):
-        return b"".join(chance.choices(words, k=size // 8))
+        return b"".join(rng.choices(words, k=size // 8))
 
     def members(count, first=0):
         return ["member:%d" % i for i in range(first, first + count)]
@@ -49,13 +49,13 @@ def dataset():
 
     keys = {name: [("SET", name, value)] for name, value in {
         "text": text(1024), "text2": text(1024), "kilobytes4": text(4096), "kilobytes64": text(1 << 16), "megabyte": text(1 << 20),
-        "bits": chance.randbytes(1 << 17), "bits2": chance.randbytes(1 << 17), "zeros": bytes(1 << 17)}.items()}
+        "bits": rng.randbytes(1 << 17), "bits2": rng.randbytes(1 << 17), "zeros": bytes(1 << 17)}.items()}
     keys["expiring"] = [("SET", "expiring", "value", "EX", 100_000)]
     keys["string:"] = [("MSET", *pairs(("string:%d" % i for i in range(LARGE)), (text(32) for _ in range(LARGE))))]
     keys["number:"] = [("MSET", *pairs(("number:%d" % i for i in range(LARGE)), range(LARGE)))]
     for size, count, first in (("small", SMALL, 0), ("medium", MEDIUM, 0), ("large", LARGE, 0), ("large2", LARGE, LARGE // 2)):
         names = members(count, first)
-        places = [word for name in names for word in (13 + chance.random(), 52 + chance.random(), name)]
+        places = [word for name in names for word in (13 + rng.random(), 52 + rng.random(), name)]
         for kind, command, rest in (
                 ("list", "RPUSH", names), ("set", "SADD", names), ("ints", "SADD", range(count)), ("geo", "GEOADD", places),
                 ("hash", "HSET", pairs(names, (text(16) for _ in names))), ("zset", "ZADD", pairs(range(count), names)),
@@ -86,10 +86,10 @@ class Subject:
             if name.endswith(":") or name in case:
                 self.client.pipeline(requests)
 
-    def requests(self, case, chance):
+    def requests(self, case, rng):
         """A case with its placeholders filled in."""
         numbers = {}
-        case = re.sub(r"\{(\d+)\}", lambda match: str(numbers.setdefault(match[1], chance.randrange(int(match[1])))), case)
+        case = re.sub(r"\{(\d+)\}", lambda match: str(numbers.setdefault(match[1], rng.randrange(int(match[1])))), case)
         return [encode(*map(self.word, re.findall(r"\{.*?\}|\S+", request))) for request in case.split(" ; ")]
 
     def word(self, text):
@@ -131,10 +131,10 @@ def measure(case, subjects, data, arguments):
     depth = max(1, min(DEPTH_MAX, int(4e6 / cost), (4 << 20) // len(once)))
     pipelines = []
     for subject in subjects:
-        chance = random.Random(1)
+        rng = random.Random(1)
         varies = re.search(r"\{\d+\}", case)
-        fixed = None if varies else b"".join(subject.requests(case, chance))
-        pipelines.append([b"".join(fixed or b"".join(subject.requests(case, chance)) for _ in range(depth)) + encode("ECHO", END)
+        fixed = None if varies else b"".join(subject.requests(case, rng))
+        pipelines.append([b"".join(fixed or b"".join(subject.requests(case, rng)) for _ in range(depth)) + encode("ECHO", END)
                           for _ in range(16 if varies else 1)])
     figures = [[], []]
     for _ in range(arguments.rounds):
@@ -177,7 +177,7 @@ def main():
     parser.add_argument("--only", default="", help="a regular expression that selects cases")
     parser.add_argument("--out", default=None, help="a directory for the table and the figures")
     arguments = parser.parse_args()
-    end_in_order()
+    exit_on_sigterm()
     paths, names = servers_of(arguments)
     header = "%s / %s %s, %d rounds; medians (least-greatest). %s." % (*names, version_of(paths[1]), arguments.rounds, machine())
     cases, data, results = read_cases(), dataset(), {}

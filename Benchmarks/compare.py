@@ -30,7 +30,7 @@ import sys
 import tempfile
 
 import chart
-from servers import (Certificate, Servers, add_server_options, children_cpu, compiled, die_with_parent, end_in_order, machine, need,
+from servers import (Certificate, Servers, add_server_options, children_cpu, compiled, die_with_parent, exit_on_sigterm, machine, need,
                      raise_file_limit, servers_of, spread, spread_text, version_of, write_report)
 
 TESTS = ["ping_inline", "ping_mbulk", "set", "get", "incr", "lpush", "rpush", "lpop", "rpop", "sadd", "hset", "spop", "zadd", "zpopmin",
@@ -293,7 +293,7 @@ def main():
     if unknown:
         parser.error("there is no test %s" % ", ".join(sorted(set(unknown))))
     need("redis-benchmark")
-    end_in_order()
+    exit_on_sigterm()
     paths, names = servers_of(arguments)
     raise_file_limit()
     if arguments.out:

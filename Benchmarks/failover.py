@@ -56,12 +56,12 @@ class Cluster:
             self.launch(port, self.sentinel + [path, "--sentinel"])
 
     def primary(self):
-        """The address that all sentinels give out, if they are of one mind."""
-        said = {int(ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")[1]) for port in self.sentinels}
-        return said.pop() if len(said) == 1 else None
+        """The port that all sentinels report as the primary; None if they differ."""
+        ports = {int(ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")[1]) for port in self.sentinels}
+        return ports.pop() if len(ports) == 1 else None
 
-    def settle(self, limit=90):
-        end = time.monotonic() + limit
+    def settle(self, timeout=90):
+        end = time.monotonic() + timeout
         why = ""
         while time.monotonic() < end:
             try:

@@ -7,7 +7,7 @@ Three servers with tern-join and tern-forward run on this machine, with an appen
 medians of requests a second, and the median, lowest and highest ratio of the pairs."""
 import argparse, os, shutil, statistics, sys, tempfile
 from resp import Client
-from servers import end_in_order, kill, need, output_of, release_server, spawn, wait_until
+from servers import exit_on_sigterm, kill, need, output_of, release_server, spawn, wait_until
 
 PORTS = [24101, 24102, 24103]
 # The title, the command, the depth of the pipeline, and the seconds between the writes of another client of the leader.
@@ -37,7 +37,7 @@ def main():
     parser.add_argument("--requests", type=int, default=200_000)
     parser.add_argument("--connections", type=int, default=50)
     options = parser.parse_args()
-    end_in_order()
+    exit_on_sigterm()
     folder, servers = tempfile.mkdtemp(prefix="tern-followers-"), []
     try:
         for port in PORTS:

@@ -15,7 +15,7 @@ import statistics
 import tempfile
 
 import locks
-from servers import Servers, add_server_options, compiled, end_in_order, machine, output_of, servers_of, spread_text, version_of
+from servers import Servers, add_server_options, compiled, exit_on_sigterm, machine, output_of, servers_of, spread_text, version_of
 
 CONNECTIONS, KEYS = 50, 10_000
 # Requests of one run, by the depth of the pipeline.
@@ -60,7 +60,7 @@ def main():
     parser.add_argument("--loops", type=int, default=2)
     parser.add_argument("--rounds", type=int, default=5)
     arguments = parser.parse_args()
-    end_in_order()
+    exit_on_sigterm()
     paths, labels = servers_of(arguments)
     print("%s beside %s %s; %s" % (labels[0], labels[1], version_of(paths[1]), machine()))
 

@@ -35,7 +35,7 @@ import chart
 import locks
 from compare import Bench, Cell, size_text
 from resp import Client, encode
-from servers import (TICK, Servers, add_server_options, children_cpu, end_in_order, machine, need, raise_file_limit, servers_of, spread,
+from servers import (TICK, Servers, add_server_options, children_cpu, exit_on_sigterm, machine, need, raise_file_limit, servers_of, spread,
                      spread_text, version_of, wait_until, write_report)
 
 # Parts of the whole time.
@@ -432,7 +432,7 @@ def main():
     arguments.rounds = arguments.rounds or (1 if arguments.quick else 3)
     arguments.seconds = arguments.seconds or (0.1 if arguments.quick else 0.8)
     need("redis-benchmark")
-    end_in_order()
+    exit_on_sigterm()
     paths, names = servers_of(arguments)
     raise_file_limit()
     if arguments.out:

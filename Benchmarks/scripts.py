@@ -15,7 +15,7 @@ import os
 import statistics
 import tempfile
 
-from servers import Servers, add_server_options, compiled, end_in_order, machine, need, output_of, servers_of, spread_text, version_of
+from servers import Servers, add_server_options, compiled, exit_on_sigterm, machine, need, output_of, servers_of, spread_text, version_of
 
 FOLDER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "Scripts")
 JOB = '{"name": "mail", "priority": 3, "data": {"to": "someone@example.com", "steps": [1, 2], "retry": false}}'
@@ -106,7 +106,7 @@ def main():
     parser.add_argument("--calls", action="store_true", help="only these")
     parser.add_argument("--only", nargs="+", default=[], help="these programs or calls")
     arguments = parser.parse_args()
-    end_in_order()
+    exit_on_sigterm()
     paths, labels = servers_of(arguments)
     print("%s %s beside %s %s; %s" % (labels[0], version_of(paths[0]), labels[1], version_of(paths[1]), machine()))
     with Servers() as servers:

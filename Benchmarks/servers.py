@@ -99,13 +99,13 @@ def raise_file_limit():
     return hard
 
 
-def end_in_order():
-    """SIGTERM ends a script as Ctrl-C does: servers and their directories go."""
+def exit_on_sigterm():
+    """Turns SIGTERM into SystemExit, so that servers are stopped and their directories removed."""
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
 
 
 def die_with_parent():
-    """In a child, before its program: it ends when this script does, however that ends."""
+    """Runs in a child before exec. The child is killed when this script exits, for whatever reason."""
     if sys.platform == "linux":
         LIBC.prctl(1, signal.SIGKILL)
 

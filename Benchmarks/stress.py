@@ -38,7 +38,7 @@ import time
 import chart
 import locks
 from resp import Client, encode
-from servers import (Servers, add_server_options, end_in_order, kill, machine, need, output_of, quantile, raise_file_limit, servers_of, spawn,
+from servers import (Servers, add_server_options, exit_on_sigterm, kill, machine, need, output_of, quantile, raise_file_limit, servers_of, spawn,
                      spread, spread_text, version_of, wait_until, write_report)
 
 CASES = ["idle", "growth", "keys", "bgsave", "aof rewrite", "full sync", "expiry", "del", "unlink", "flushall", "idle clients"]
@@ -376,7 +376,7 @@ def main():
     if "idle clients" in arguments.only and arguments.connections > limit - 200:
         print("this process may open %d files: fewer idle clients" % limit, file=sys.stderr)
         arguments.connections = limit - 200
-    end_in_order()
+    exit_on_sigterm()
     paths, names = servers_of(arguments)
     if arguments.out:
         os.makedirs(arguments.out, exist_ok=True)

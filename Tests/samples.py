@@ -23,9 +23,9 @@ class Instances:
         self.program, self.network = os.path.abspath(program), network
         self.names = ["a", "b", "c"]
         self.directory = tempfile.mkdtemp(prefix="tern-samples-")
-        alone = network.obstacle is not None
-        self.nodes = {name: (network.hosts[name].address, base + n if alone else 7000) for n, name in enumerate(self.names)}
-        self.web = {name: (network.hosts[name].address, base + 50 + n if alone else 8000) for n, name in enumerate(self.names)}
+        on_loopback = network.setup_error is not None
+        self.nodes = {name: (network.hosts[name].address, base + n if on_loopback else 7000) for n, name in enumerate(self.names)}
+        self.web = {name: (network.hosts[name].address, base + 50 + n if on_loopback else 8000) for n, name in enumerate(self.names)}
         self.processes = {}
 
     def settings(self, name):
@@ -57,7 +57,7 @@ class Instances:
         error = SystemExit("no leader within %d s; logs in %s" % (timeout, self.directory))
         return wait_until(lambda: next(filter(self.leads, self.names), None), timeout, 0.1, error)
 
-    def trouble(self, seconds):
+    def inject_faults(self, seconds):
         def note(text):
             print("%s: %s" % (time.strftime("%H:%M:%S"), text), flush=True)
 
@@ -77,8 +77,8 @@ class Instances:
             self.leader()
         time.sleep(seconds)
         leader = self.leader()
-        if self.network.obstacle:
-            note("the leader, %s, is suspended: %s" % (leader, self.network.obstacle))
+        if self.network.setup_error:
+            note("the leader, %s, is suspended: %s" % (leader, self.network.setup_error))
             self.processes[leader].send_signal(signal.SIGSTOP)
             time.sleep(4 * seconds)
             self.processes[leader].send_signal(signal.SIGCONT)
@@ -99,7 +99,7 @@ class Instances:
             shutil.rmtree(self.directory, ignore_errors=True)
 
 
-class Guests(Instances):
+class RedisClusterInstances(Instances):
     """Instances whose data are on a Redis Cluster."""
 
     def __init__(self, program, network, servers):
@@ -125,7 +125,7 @@ class Guests(Instances):
                 return reply
             address = str(reply).split()[2]
 
-    def trouble(self, seconds):
+    def inject_faults(self, seconds):
         for name in self.names:
             time.sleep(seconds)
             print("restart of %s" % name, flush=True)
@@ -149,7 +149,7 @@ def shop(instances, seconds):
         finally:
             connection.close()
 
-    def insist(method, path, turn=0, timeout=120):
+    def retry(method, path, turn=0, timeout=120):
         """The same request to one instance after the other, until one answers."""
         end = time.monotonic() + timeout
         while time.monotonic() < end:
@@ -168,7 +168,7 @@ def shop(instances, seconds):
         turn = number
         while not stop.is_set():
             key, turn = str(uuid.uuid4()), turn + 1
-            order = insist("POST", "/buy/pen?key=" + key, turn)
+            order = retry("POST", "/buy/pen?key=" + key, turn)
             with lock:
                 orders[key] = order
             time.sleep(0.01)
@@ -178,7 +178,7 @@ def shop(instances, seconds):
     buyers = [threading.Thread(target=buy, args=(n,), daemon=True) for n in range(4)]
     for buyer in buyers:
         buyer.start()
-    instances.trouble(seconds)
+    instances.inject_faults(seconds)
     stop.set()
     for buyer in buyers:
         buyer.join(130)
@@ -188,8 +188,8 @@ def shop(instances, seconds):
     undelivered = set(orders.values())
     end = time.monotonic() + 90
     while undelivered and time.monotonic() < end:
-        undelivered = {order for order in undelivered if insist("GET", "/orders/" + order) != "pen, deliveries: 1"}
-    problems += ["order %s: %s" % (order, insist("GET", "/orders/" + order)) for order in sorted(undelivered)[:5]]
+        undelivered = {order for order in undelivered if retry("GET", "/orders/" + order) != "pen, deliveries: 1"}
+    problems += ["order %s: %s" % (order, retry("GET", "/orders/" + order)) for order in sorted(undelivered)[:5]]
     leader = instances.leader()
     made = int(instances.ask(leader, "GET", "{shop}orders"))
     left = int(instances.ask(leader, "GET", "{shop}stock:pen"))
@@ -200,7 +200,7 @@ def shop(instances, seconds):
 
 
 def trio(instances, seconds):
-    instances.trouble(seconds)
+    instances.inject_faults(seconds)
     # The last slots may not have been run yet.
     time.sleep(20)
     leader = instances.leader()
@@ -229,7 +229,7 @@ def main():
     seconds = float(sys.argv[3]) if len(sys.argv) > 3 else 5
     servers = sys.argv[4] if len(sys.argv) > 4 else None
     network = Network(["a", "b", "c"], namespaces=servers is None)
-    instances = Guests(sys.argv[2], network, servers) if servers else Instances(sys.argv[2], network)
+    instances = RedisClusterInstances(sys.argv[2], network, servers) if servers else Instances(sys.argv[2], network)
     problems = ["interrupted"]
     try:
         network.enter("control")

@@ -147,7 +147,7 @@ def check_all(clients, control, policy, directory):
 def main():
     program, rounds = sys.argv[1], int(sys.argv[2])
     seed = int(sys.argv[3]) if len(sys.argv) > 3 else random.randrange(1 << 30)
-    dice = random.Random(seed)
+    rng = random.Random(seed)
     directory = tempfile.mkdtemp(prefix="tern-crash-")
     print("program %s, %d rounds, seed %d, data in %s" % (program, rounds, seed, directory), flush=True)
     clients = [Writer(number) for number in range(CLIENTS)]
@@ -156,7 +156,7 @@ def main():
     total, beyond, rewriting, stalls, slowest, port = 0, 0, 0, 0, 0.0, free_port([0])
     try:
         for number in range(1, rounds + 1):
-            options = dice.choice([[], [], ["--aof-use-rdb-preamble", "no"], ["--aof-timestamp-enabled", "yes"]])
+            options = rng.choice([[], [], ["--aof-use-rdb-preamble", "no"], ["--aof-timestamp-enabled", "yes"]])
             next_policy = ["always", "everysec", "no"][number % 3]
             server = start(program, directory, port, options + ["--appendfsync", next_policy])
             control, slowest = Client(port, 30), max(slowest, server.start_seconds)
@@ -169,17 +169,17 @@ def main():
             policy = next_policy
             before, stopped = sum(client.acknowledged for client in clients), threading.Event()
             threads = [
-                threading.Thread(target=client.write, args=(port, random.Random(dice.random()), stopped)) for client in clients
+                threading.Thread(target=client.write, args=(port, random.Random(rng.random()), stopped)) for client in clients
             ]
             for thread in threads:
                 thread.start()
-            time.sleep(dice.uniform(0.02, 0.5))
-            if dice.random() < 0.5:
+            time.sleep(rng.uniform(0.02, 0.5))
+            if rng.random() < 0.5:
                 try:
                     control("BGREWRITEAOF")
                 except ReplyError:
                     pass  # one has begun by itself
-                time.sleep(dice.uniform(0, 0.08))
+                time.sleep(rng.uniform(0, 0.08))
             rewriting += control.info("persistence")["aof_rewrite_in_progress"] == "1"
             server.kill()
             stopped.set()

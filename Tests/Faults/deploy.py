@@ -69,8 +69,8 @@ class Platform:
         self.options, self.pods, self.size, self.uses_service, self.members = options, {}, 3, False, None
         self.free = ["host%d" % n for n in range(12)]
         self.network = Network(self.free)
-        if self.network.obstacle:
-            sys.exit("no network namespaces: " + self.network.obstacle)
+        if self.network.setup_error:
+            sys.exit("no network namespaces: " + self.network.setup_error)
         self.network.enter("control")
         self.folder = tempfile.mkdtemp(prefix="tern-deploy-")
         with open(self.folder + "/resolv.conf", "w") as file:

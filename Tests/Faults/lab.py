@@ -35,10 +35,10 @@ class Network:
         self.rules = []
         self.namespaces = []
         names = list(names) + ["control"]
-        self.obstacle = self.try_namespaces(names) if namespaces else "not wanted"
-        if self.obstacle:
+        self.setup_error = self.try_namespaces(names) if namespaces else "not wanted"
+        if self.setup_error:
             self.close()
-        self.hosts = {name: Host(name, n + 1, None if self.obstacle else self.namespace(name)) for n, name in enumerate(names)}
+        self.hosts = {name: Host(name, n + 1, None if self.setup_error else self.namespace(name)) for n, name in enumerate(names)}
 
     def namespace(self, name):
         return "tern-%d-%s" % (os.getpid(), name)
@@ -117,12 +117,12 @@ class Cluster:
         self.down_after, self.failover_timeout = down_after, failover_timeout
         self.directory = tempfile.mkdtemp(prefix="tern-lab-%s-" % mode)
         self.processes = {}
-        alone = network.obstacle is not None
+        on_loopback = network.setup_error is not None
         self.addresses = {}
         for n, host in enumerate(self.nodes):
-            self.addresses["node", host] = (network.hosts[host].address, base + n if alone else 6379)
+            self.addresses["node", host] = (network.hosts[host].address, base + n if on_loopback else 6379)
         for n, host in enumerate(self.sentinels):
-            self.addresses["sentinel", host] = (network.hosts[host].address, base + 100 + n if alone else 26379)
+            self.addresses["sentinel", host] = (network.hosts[host].address, base + 100 + n if on_loopback else 26379)
         self.write_files(lines)
 
     def node(self, host):
@@ -209,10 +209,10 @@ class Cluster:
 
     def primary(self):
         """The host that all sentinels report as the primary; None if they differ."""
-        said = {tuple(ask(address, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", GROUP)) for address in self.sentinel_addresses()}
-        if len(said) != 1:
+        replies = {tuple(ask(address, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", GROUP)) for address in self.sentinel_addresses()}
+        if len(replies) != 1:
             return None
-        address, port = said.pop()
+        address, port = replies.pop()
         return self.host_of((address, int(port)))
 
     def settle(self, timeout=90):
@@ -262,9 +262,9 @@ class Cluster:
         """The set of the nodes' digests: only one if they have the same data."""
         end = time.monotonic() + timeout
         while True:
-            said = {str(ask(self.node(host), "DEBUG", "DIGEST", timeout=10)) for host in self.nodes}
-            if len(said) == 1 or time.monotonic() > end:
-                return said
+            replies = {str(ask(self.node(host), "DEBUG", "DIGEST", timeout=10)) for host in self.nodes}
+            if len(replies) == 1 or time.monotonic() > end:
+                return replies
             time.sleep(0.2)
 
     def stop(self, keep):
@@ -291,7 +291,7 @@ def end_on_signals():
     signal.signal(signal.SIGHUP, stop)
 
 
-class Stopping(threading.Event):
+class PauseGate(threading.Event):
     """Stops threads, or pauses them, between two operations."""
 
     def __init__(self):

@@ -9,7 +9,7 @@ Exits with 1 if anything is missing. Needs redis-server and redis-cli."""
 import argparse, os, random, subprocess, sys, threading, time
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
 from resp import Client, ReplyError, encode
-from servers import Servers, end_in_order, wait_until
+from servers import Servers, exit_on_sigterm, wait_until
 
 BATCH = 1000
 
@@ -173,7 +173,7 @@ def main():
     parser.add_argument("--keys", type=int, default=1_000_000)
     parser.add_argument("--slots", type=int, default=200, help="that move during the first copy")
     parser.add_argument("--writers", type=int, default=4)
-    end_in_order()
+    exit_on_sigterm()
     sys.exit(1 if Trial(parser.parse_args()).problems else 0)
 
 

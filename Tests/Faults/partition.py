@@ -52,7 +52,7 @@ class Client:
 def experiment(mode, options, network):
     program = shutil.which("redis-server") if mode == "redis" else options.tern
     cluster = lab.Cluster(network, mode, HOSTS, HOSTS, program, options.down_after, options.failover_timeout)
-    gate = lab.Stopping()
+    gate = lab.PauseGate()
     clients = [Client(network, cluster, host, gate) for host in HOSTS]
     keep = True
     try:
@@ -120,8 +120,8 @@ def main():
     network = lab.Network(HOSTS)
     results = {}
     try:
-        if network.obstacle:
-            raise SystemExit("no network namespaces here: %s" % network.obstacle)
+        if network.setup_error:
+            raise SystemExit("no network namespaces here: %s" % network.setup_error)
         network.enter("control")
         for number in range(options.rounds):
             for mode in modes:

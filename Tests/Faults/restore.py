@@ -9,7 +9,7 @@ cluster starts with that earlier server, and is upgraded one member at a time un
 import argparse, datetime, os, random, shutil, signal, subprocess, sys, tempfile, threading, time
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
 from resp import Client
-from servers import Server, end_in_order, free_port, spawn, wait_until
+from servers import Server, exit_on_sigterm, free_port, spawn, wait_until
 
 
 class Trio:
@@ -68,8 +68,8 @@ def main():
     for name, default in (("seconds", 60), ("moments", 100), ("seed", 1)):
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()
-    end_in_order()
-    dice, folder = random.Random(options.seed), tempfile.mkdtemp(prefix="tern-restore-")
+    exit_on_sigterm()
+    rng, folder = random.Random(options.seed), tempfile.mkdtemp(prefix="tern-restore-")
     options.place = options.place or os.path.join(folder, "backup")
     trio, history, stopping = Trio(folder), {}, threading.Event()
     new = (options.tern, "--tern-backup-dir", options.place)
@@ -86,15 +86,15 @@ def main():
     time.sleep(3)
     begin, failovers = time.time(), 0
     while time.time() < begin + options.seconds:
-        time.sleep(dice.uniform(0.5, 3))
-        port, fault = trio.leader(), dice.choice([signal.SIGKILL, signal.SIGTERM, signal.SIGSTOP])
+        time.sleep(rng.uniform(0.5, 3))
+        port, fault = trio.leader(), rng.choice([signal.SIGKILL, signal.SIGTERM, signal.SIGSTOP])
         if fault == signal.SIGSTOP:
             trio.processes[port].send_signal(fault)
             time.sleep(2.5)
             trio.processes[port].send_signal(signal.SIGCONT)
         else:
             trio.end(port, fault)
-            time.sleep(dice.uniform(0, 1))
+            time.sleep(rng.uniform(0, 1))
             trio.start(port, *new)
         failovers += 1
     leader = trio.leader()
@@ -110,7 +110,7 @@ def main():
     problems = ["the cluster has lost writes"] if acknowledged.keys() - set(final) else []
     if restored(options, None) != final:
         problems.append("the latest state differs")
-    for moment in sorted(round(dice.uniform(begin, end), 3) for _ in range(options.moments)):
+    for moment in sorted(round(rng.uniform(begin, end), 3) for _ in range(options.moments)):
         found = restored(options, moment)
         present = set(found)
         # The backup's times are whole milliseconds.

@@ -135,10 +135,10 @@ class Member:
         self.begun = {}  # id: (client, round, verb, value, time)
         threading.Thread(target=self.listen, daemon=True).start()
 
-    def orders(self, round):
+    def round_commands(self, round):
         return ["round %d %s %s" % (round.number, round.set_key, round.register_key)]
 
-    def tell(self, *lines):
+    def send(self, *lines):
         try:
             self.process.stdin.write("".join(line + "\n" for line in lines))
             self.process.stdin.flush()
@@ -162,7 +162,7 @@ class Member:
             elif words[0] == "paused":
                 self.paused.set()
             else:
-                self.load.complaints.append("%s: %s" % (self.host, line.rstrip()))
+                self.load.unexpected_lines.append("%s: %s" % (self.host, line.rstrip()))
         for entry in self.begun.values():
             self.enter(entry, UNKNOWN, float("inf"), "-")
         self.paused.set()
@@ -185,10 +185,10 @@ class Load:
         from redis.retry import Retry
         from redis.sentinel import Sentinel
         self.redis, self.network, self.cluster = redis, network, cluster
-        self.gate = lab.Stopping()
+        self.gate = lab.PauseGate()
         self.round = None
         self.rounds = {}  # by number
-        self.complaints = []
+        self.unexpected_lines = []
         self.direct = None  # the address of the present primary
         self.counter = 0
         self.lock = threading.Lock()
@@ -215,13 +215,13 @@ class Load:
         member = Member(self, host, process)
         self.members[host] = member
         if self.round is not None:
-            member.tell(*member.orders(self.round), "go" if self.gate.open.is_set() else "pause")
+            member.send(*member.round_commands(self.round), "go" if self.gate.open.is_set() else "pause")
 
     def begin(self, round):
         """Operations belong to this round from now on."""
         self.round = round
         for member in self.members.values():
-            member.tell(*member.orders(round), "go")
+            member.send(*member.round_commands(round), "go")
         self.gate.open.set()
 
     def pause(self):
@@ -229,7 +229,7 @@ class Load:
         members = list(self.members.values())
         for member in members:
             member.paused.clear()
-            member.tell("pause")
+            member.send("pause")
         return self.gate.pause() and all([member.paused.wait(30) for member in members])
 
     def stop(self):
@@ -303,7 +303,7 @@ class Load:
         return outcome == OK
 
 
-def inflict(fault, cluster, network, primary, random):
+def inject(fault, cluster, network, primary, random):
     """One fault and its end. Returns when all processes run and nothing is cut."""
     down = cluster.down_after / 1000
     others = [host for host in NODES + SENTINELS if host != primary]
@@ -441,7 +441,7 @@ class Mode:
     def __init__(self, mode, network, options):
         self.mode, self.network, self.options = mode, network, options
         self.results = []  # per round: fault, acknowledged, lost, stale, not linear, gap
-        self.trouble = []
+        self.problems = []
         self.is_complete = False
         self.mixed, self.latencies = None, None
         self.meters, self.holds = [], []  # one for each start of a data node
@@ -470,7 +470,7 @@ class Mode:
             cluster.start()
             primary = cluster.settle()
             if primary is None:
-                self.trouble.append("does not start: %s" % cluster.why)
+                self.problems.append("does not start: %s" % cluster.why)
                 return
             rounds, deck = [], []
             load.direct = cluster.node(primary)
@@ -489,14 +489,14 @@ class Mode:
                 primary = self.one_round(number, deck.pop(), now, load, primary)
                 if primary is None:
                     return
-            self.last_look(rounds, primary)
+            self.final_check(rounds, primary)
             self.is_complete = True
         finally:
             load.stop()
             self.latencies = self.mixed and self.mixed.stop()
             self.network.heal()
             self.holds = [holds for holds in (meter.end() for meter in self.meters) if holds]
-            cluster.stop(keep or bool(self.trouble))
+            cluster.stop(keep or bool(self.problems))
             for meter in self.meters:
                 meter.close()
 
@@ -514,18 +514,18 @@ class Mode:
         load.begin(now)
         begin = time.monotonic()
         time.sleep(1.0)
-        inflict(fault, cluster, self.network, primary, self.random)
+        inject(fault, cluster, self.network, primary, self.random)
         primary = cluster.settle()
         if primary is not None:
             time.sleep(0.7)
         end = time.monotonic()
         self.measure(False)
         if not load.pause():
-            self.trouble.append("round %d: clients hang" % number)
-        if load.complaints:
-            self.trouble.append("round %d: %s" % (number, load.complaints[:3]))
+            self.problems.append("round %d: clients hang" % number)
+        if load.unexpected_lines:
+            self.problems.append("round %d: %s" % (number, load.unexpected_lines[:3]))
         if primary is None:
-            self.trouble.append("round %d (%s): not recovered after 90 s: %s" % (number, fault, cluster.why))
+            self.problems.append("round %d (%s): not recovered after 90 s: %s" % (number, fault, cluster.why))
             self.save(now)
             return None
         held = members_on(cluster, primary, now.set_key)
@@ -540,15 +540,15 @@ class Mode:
             self.mode, number, fault, writes, reads, len(lost), len(acknowledged), len(stale), "not linear" if odd else "linear", gap * 1000,
             "" if len(digests) == 1 else ", DIFFERENT DATA"), flush=True)
         if len(digests) != 1:
-            self.trouble.append("round %d (%s): different data on the nodes" % (number, fault))
+            self.problems.append("round %d (%s): different data on the nodes" % (number, fault))
         self.results.append((fault, len(acknowledged), len(lost), len(stale), 1 if odd else 0, gap, writes, reads))
         if self.cluster.is_quorum and (lost or stale or odd):
-            self.trouble.append("round %d (%s): lost %s, stale %s, %s" % (number, fault, lost[:3], stale[:3], odd))
+            self.problems.append("round %d (%s): lost %s, stale %s, %s" % (number, fault, lost[:3], stale[:3], odd))
         if lost or stale or odd or self.options.histories:
             self.save(now, lost=lost, stale=stale, odd=odd)
         return primary
 
-    def last_look(self, rounds, primary):
+    def final_check(self, rounds, primary):
         """Finds members that were lost after their round."""
         later = 0
         for now, result in zip(rounds, self.results):
@@ -558,7 +558,7 @@ class Mode:
             print("%s: %d members that were there after their round are gone at the end" % (self.mode, later))
             self.results.append(("later", 0, later, 0, 0, None, 0, 0))
             if self.cluster.is_quorum:
-                self.trouble.append("%d members lost later" % later)
+                self.problems.append("%d members lost later" % later)
 
     def save(self, now, **found):
         with open(os.path.join(self.cluster.directory, "round-%d.json" % now.number), "w") as file:
@@ -616,15 +616,15 @@ def main():
     network = lab.Network(NODES + SENTINELS + CLIENTS)
     done = []
     try:
-        if network.obstacle:
-            print("No network namespaces here (%s): nothing is cut." % network.obstacle)
+        if network.setup_error:
+            print("No network namespaces here (%s): nothing is cut." % network.setup_error)
             options.faults = [fault for fault in options.faults if fault in ("kill", "sleep", "all", "planned", "wipe")] or ["kill"]
         network.enter("control")
         for name in modes:
             mode = Mode(name, network, options)
             done.append(mode)
             mode.run()
-            for line in mode.trouble:
+            for line in mode.problems:
                 print("%s: %s" % (name, line), flush=True)
     except KeyboardInterrupt:
         print("interrupted")
@@ -635,7 +635,7 @@ def main():
         print("\n".join(mode.table()))
     for line in [line for mode in done for line in mode.times()]:
         print(line)
-    sys.exit(1 if any(mode.mode in ("quorum", "swift") and (mode.trouble or not mode.is_complete) for mode in done) else 0)
+    sys.exit(1 if any(mode.mode in ("quorum", "swift") and (mode.problems or not mode.is_complete) for mode in done) else 0)
 
 
 if __name__ == "__main__":
