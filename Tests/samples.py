@@ -8,10 +8,12 @@ Nothing may be lost, and nothing done twice.
 
 As root, each instance has a network of its own, and the partition is one. Otherwise the leader is suspended (SIGSTOP).
 """
-import http.client, os, shutil, signal, socket, subprocess, sys, tempfile, threading, time, uuid
+import http.client, os, shutil, signal, socket, sys, tempfile, threading, time, uuid
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "Faults"))
-from lab import Connection, Network, ask, end_on_signals
+from lab import Network, end_on_signals  # Also puts Benchmarks on the import path.
+from resp import ask
+from servers import kill, spawn, wait_until
 
 PASSWORD = "secret"
 
@@ -21,9 +23,9 @@ class Instances:
         self.program, self.network = os.path.abspath(program), network
         self.names = ["a", "b", "c"]
         self.directory = tempfile.mkdtemp(prefix="tern-samples-")
-        alone = network.obstacle is not None
-        self.nodes = {name: (network.hosts[name].address, base + n if alone else 7000) for n, name in enumerate(self.names)}
-        self.web = {name: (network.hosts[name].address, base + 50 + n if alone else 8000) for n, name in enumerate(self.names)}
+        on_loopback = network.setup_error is not None
+        self.nodes = {name: (network.hosts[name].address, base + n if on_loopback else 7000) for n, name in enumerate(self.names)}
+        self.web = {name: (network.hosts[name].address, base + 50 + n if on_loopback else 8000) for n, name in enumerate(self.names)}
         self.processes = {}
 
     def settings(self, name):
@@ -34,37 +36,28 @@ class Instances:
 
     def start(self, name):
         environment = dict(os.environ, HTTP_HOST=self.web[name][0], HTTP_PORT=str(self.web[name][1]), **self.settings(name))
-        with open(os.path.join(self.directory, name + ".log"), "ab") as log:
-            self.processes[name] = subprocess.Popen(
-                self.network.command(name, [self.program]), env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        self.processes[name] = spawn(self.network.command(name, [self.program]), os.path.join(self.directory, name + ".log"), env=environment)
 
     def end(self, name, number):
         self.processes[name].send_signal(number)
         return self.processes[name].wait(timeout=90)
 
     def ask(self, name, *words, timeout=5):
-        connection = Connection(self.nodes[name], timeout)
+        return ask(self.nodes[name], *words, timeout=timeout, password=PASSWORD)
+
+    def leads(self, name):
         try:
-            connection.ask("AUTH", PASSWORD)
-            return connection.ask(*words)
-        finally:
-            connection.close()
+            info = str(self.ask(name, "INFO", "replication", timeout=1))
+            return "role:master" in info and "connected_slaves:2" in info and self.ask(name, "SET", "probe", "1") == "OK"
+        except OSError:
+            return False
 
-    def leader(self, limit=60):
+    def leader(self, timeout=60):
         """The name of the instance that takes writes, once both others are connected."""
-        end = time.monotonic() + limit
-        while time.monotonic() < end:
-            for name in self.names:
-                try:
-                    info = str(self.ask(name, "INFO", "replication", timeout=1))
-                    if "role:master" in info and "connected_slaves:2" in info and self.ask(name, "SET", "probe", "1") == "OK":
-                        return name
-                except (OSError, ConnectionError):
-                    pass
-            time.sleep(0.1)
-        raise SystemExit("no leader within %d s; logs in %s" % (limit, self.directory))
+        error = SystemExit("no leader within %d s; logs in %s" % (timeout, self.directory))
+        return wait_until(lambda: next(filter(self.leads, self.names), None), timeout, 0.1, error)
 
-    def trouble(self, seconds):
+    def inject_faults(self, seconds):
         def note(text):
             print("%s: %s" % (time.strftime("%H:%M:%S"), text), flush=True)
 
@@ -84,8 +77,8 @@ class Instances:
             self.leader()
         time.sleep(seconds)
         leader = self.leader()
-        if self.network.obstacle:
-            note("the leader, %s, is suspended: %s" % (leader, self.network.obstacle))
+        if self.network.setup_error:
+            note("the leader, %s, is suspended: %s" % (leader, self.network.setup_error))
             self.processes[leader].send_signal(signal.SIGSTOP)
             time.sleep(4 * seconds)
             self.processes[leader].send_signal(signal.SIGCONT)
@@ -99,17 +92,14 @@ class Instances:
         time.sleep(seconds)
 
     def stop(self, keep):
-        for process in self.processes.values():
-            if process.poll() is None:
-                process.kill()
-                process.wait()
+        kill(*self.processes.values())
         if keep:
             print("logs are in %s" % self.directory)
         else:
             shutil.rmtree(self.directory, ignore_errors=True)
 
 
-class Guests(Instances):
+class RedisClusterInstances(Instances):
     """Instances whose data are on a Redis Cluster."""
 
     def __init__(self, program, network, servers):
@@ -120,18 +110,11 @@ class Guests(Instances):
     def settings(self, name):
         return dict(SHOP_SERVERS=self.servers)
 
-    def leader(self, limit=60):
+    def leader(self, timeout=60):
         """Returns when all instances serve. An earlier signal would end them at once."""
-        end = time.monotonic() + limit
         for name in self.names:
-            while True:
-                try:
-                    socket.create_connection(self.web[name], timeout=1).close()
-                    break
-                except OSError:
-                    if time.monotonic() > end:
-                        raise SystemExit("%s does not serve; logs in %s" % (name, self.directory))
-                    time.sleep(0.02)
+            error = SystemExit("%s does not serve; logs in %s" % (name, self.directory))
+            wait_until(lambda: socket.create_connection(self.web[name], timeout=1), timeout, 0.02, error, OSError).close()
 
     def ask(self, name, *words, timeout=5):
         address = self.servers.split(",")[0]
@@ -142,7 +125,7 @@ class Guests(Instances):
                 return reply
             address = str(reply).split()[2]
 
-    def trouble(self, seconds):
+    def inject_faults(self, seconds):
         for name in self.names:
             time.sleep(seconds)
             print("restart of %s" % name, flush=True)
@@ -166,9 +149,9 @@ def shop(instances, seconds):
         finally:
             connection.close()
 
-    def insist(method, path, turn=0, limit=120):
+    def retry(method, path, turn=0, timeout=120):
         """The same request to one instance after the other, until one answers."""
-        end = time.monotonic() + limit
+        end = time.monotonic() + timeout
         while time.monotonic() < end:
             turn += 1
             try:
@@ -178,14 +161,14 @@ def shop(instances, seconds):
             except (OSError, http.client.HTTPException):
                 pass
             time.sleep(0.05)
-        raise SystemExit("no answer to %s %s within %d s" % (method, path, limit))
+        raise SystemExit("no answer to %s %s within %d s" % (method, path, timeout))
 
     def buy(number):
         instances.network.enter("control")
         turn = number
         while not stop.is_set():
             key, turn = str(uuid.uuid4()), turn + 1
-            order = insist("POST", "/buy/pen?key=" + key, turn)
+            order = retry("POST", "/buy/pen?key=" + key, turn)
             with lock:
                 orders[key] = order
             time.sleep(0.01)
@@ -195,7 +178,7 @@ def shop(instances, seconds):
     buyers = [threading.Thread(target=buy, args=(n,), daemon=True) for n in range(4)]
     for buyer in buyers:
         buyer.start()
-    instances.trouble(seconds)
+    instances.inject_faults(seconds)
     stop.set()
     for buyer in buyers:
         buyer.join(130)
@@ -205,8 +188,8 @@ def shop(instances, seconds):
     undelivered = set(orders.values())
     end = time.monotonic() + 90
     while undelivered and time.monotonic() < end:
-        undelivered = {order for order in undelivered if insist("GET", "/orders/" + order) != "pen, deliveries: 1"}
-    problems += ["order %s: %s" % (order, insist("GET", "/orders/" + order)) for order in sorted(undelivered)[:5]]
+        undelivered = {order for order in undelivered if retry("GET", "/orders/" + order) != "pen, deliveries: 1"}
+    problems += ["order %s: %s" % (order, retry("GET", "/orders/" + order)) for order in sorted(undelivered)[:5]]
     leader = instances.leader()
     made = int(instances.ask(leader, "GET", "{shop}orders"))
     left = int(instances.ask(leader, "GET", "{shop}stock:pen"))
@@ -217,7 +200,7 @@ def shop(instances, seconds):
 
 
 def trio(instances, seconds):
-    instances.trouble(seconds)
+    instances.inject_faults(seconds)
     # The last slots may not have been run yet.
     time.sleep(20)
     leader = instances.leader()
@@ -246,7 +229,7 @@ def main():
     seconds = float(sys.argv[3]) if len(sys.argv) > 3 else 5
     servers = sys.argv[4] if len(sys.argv) > 4 else None
     network = Network(["a", "b", "c"], namespaces=servers is None)
-    instances = Guests(sys.argv[2], network, servers) if servers else Instances(sys.argv[2], network)
+    instances = RedisClusterInstances(sys.argv[2], network, servers) if servers else Instances(sys.argv[2], network)
     problems = ["interrupted"]
     try:
         network.enter("control")

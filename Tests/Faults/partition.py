@@ -7,7 +7,9 @@ still there after the partition has healed?
 
 Needs redis-py, and root for network namespaces. Exits with 1 if quorum loses anything."""
 import argparse, os, shutil, statistics, sys, threading, time
-import lab
+import lab  # Also puts Benchmarks on the import path.
+from resp import ask
+from servers import RELEASE_SERVER
 
 MODES = ("quorum", "async", "redis")
 HOSTS = ["h1", "h2", "h3", "h4", "h5"]
@@ -50,7 +52,7 @@ class Client:
 def experiment(mode, options, network):
     program = shutil.which("redis-server") if mode == "redis" else options.tern
     cluster = lab.Cluster(network, mode, HOSTS, HOSTS, program, options.down_after, options.failover_timeout)
-    gate = lab.Stopping()
+    gate = lab.PauseGate()
     clients = [Client(network, cluster, host, gate) for host in HOSTS]
     keep = True
     try:
@@ -77,7 +79,7 @@ def experiment(mode, options, network):
             raise SystemExit("%s does not recover: %s" % (mode, cluster.why))
         if not gate.pause():
             raise SystemExit("%s: a client hangs" % mode)
-        held = lab.ask(cluster.node(primary), "SMEMBERS", "written", timeout=20)
+        held = ask(cluster.node(primary), "SMEMBERS", "written", timeout=20)
         if not isinstance(held, list):
             raise SystemExit("%s: SMEMBERS: %s" % (mode, held))
         held = set(held)
@@ -102,8 +104,7 @@ def experiment(mode, options, network):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
-    parser.add_argument("--tern", type=os.path.abspath, default=os.path.join(root, ".build/release/tern-server"))
+    parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
     parser.add_argument("--modes", default="quorum,async,redis")
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=30)
@@ -119,8 +120,8 @@ def main():
     network = lab.Network(HOSTS)
     results = {}
     try:
-        if network.obstacle:
-            raise SystemExit("no network namespaces here: %s" % network.obstacle)
+        if network.setup_error:
+            raise SystemExit("no network namespaces here: %s" % network.setup_error)
         network.enter("control")
         for number in range(options.rounds):
             for mode in modes:
