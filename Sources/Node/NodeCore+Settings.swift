@@ -1,43 +1,19 @@
-internal import TernEngine
+package import TernEngine
 internal import TernReplication
 
-/// Passes the configuration on to the parts of the node.
+/// Passes the configuration on to the parts of the node, and derives the engine's gates from it and from the node's state.
 extension NodeCore {
   /// Copies every setting to the place that uses it. Called at the start and after CONFIG SET.
   func applySettings() {
-    var settings = engine.settings
-    settings.secretDirectives = Directive.sensitiveNames
-    // Entries store the lengths of keys and values in 32 bits.
-    settings.bulkBytesMax = min(configuration.protoMaxBulkLen, Engine.valueBytesMax)
-    settings.slowlogMicroseconds = Int64(configuration.slowlogLogSlowerThan)
-    settings.slowlogLengthMax = configuration.slowlogMaxLen
-    settings.largeRequests = .init(
-      bytesMin: configuration.commandlogRequestLargerThan, lengthMax: configuration.commandlogLargeRequestMaxLen)
-    settings.largeReplies = .init(bytesMin: configuration.commandlogReplyLargerThan, lengthMax: configuration.commandlogLargeReplyMaxLen)
-    settings.idempotence = StreamIdempotence(seconds: configuration.streamIdmpDuration, messagesMax: configuration.streamIdmpMaxsize)
-    settings.notifications = KeyspaceNotifications(configuration.notifyKeyspaceEvents)
-    settings.debugCommand = ProtectedAction(configuration.enableDebugCommand)
-    settings.memory = memorySettings
-    settings.trackingKeysMax = configuration.trackingTableMaxKeys
-    settings.latencyPercentiles = configuration.latencyTrackingInfoPercentiles.values
-    settings.encodingLimits = configuration.encodingLimits
-    settings.flushesLazily = configuration.lazyfreeLazyUserFlush
-    settings.deletesLazily = configuration.lazyfreeLazyUserDel
-    settings.expiresLazily = configuration.lazyfreeLazyExpire
-    settings.offersQuorum = quorum != nil
-    engine.settings = settings
-    applyScriptSettings()
-    applyUserSettings()
-    engine.setNotifies(settings.notifications != nil)
-    engine.setTracksLatency(configuration.latencyTracking)
-    engine.latency.thresholdMilliseconds = Int64(configuration.latencyMonitorThreshold)
-    engine.commandLogs.slow.trim(to: settings.slowlogLengthMax)
-    engine.commandLogs.largeRequests.trim(to: settings.largeRequests.lengthMax)
-    engine.commandLogs.largeReplies.trim(to: settings.largeReplies.lengthMax)
+    configuration.apply(to: engine, isReplica: isReplica, offersQuorum: quorum != nil)
+    holding.limits = configuration.clientOutputBufferLimits
+    persistence.stopsWritesOnError = configuration.stopWritesOnBgsaveError
+    persistence.savePoints = configuration.savePoints
+    replicas.backpressure.limit = Int64(clamping: configuration.ternReplBackpressure)
+    replicas.backpressure.timeout = Int64(configuration.ternReplBackpressureTimeout)
     downstream.configuration = configuration.downstreamConfiguration
     upstream.configuration = replicaConfiguration
     quorum?.adopt(configuration)
-    adoptCoordinatorSettings()
     updateGates()
     updateHolding()
   }
@@ -47,28 +23,6 @@ extension NodeCore {
     machine.isMember = quorum != nil
     machine.acknowledgesAtOnce = quorum != nil
     return machine
-  }
-
-  /// The memory limits. They depend on the role, since a replica leaves eviction to its primary.
-  private var memorySettings: MemorySettings {
-    var memory = MemorySettings()
-    memory.bytesMax = Int(clamping: configuration.maxmemory)
-    memory.policy = EvictionPolicy(configuration.maxmemoryPolicy)
-    memory.samples = configuration.maxmemorySamples
-    memory.tenacity = configuration.maxmemoryEvictionTenacity
-    memory.lfuLogFactor = configuration.lfuLogFactor
-    memory.lfuDecayMinutes = configuration.lfuDecayTime
-    memory.evictsLazily = configuration.lazyfreeLazyEviction
-    memory.isIgnored = isReplica && configuration.replicaIgnoreMaxmemory
-    memory.clientsBytesMax = configuration.clientMemoryMax
-    memory.backlogBytes = configuration.replBacklogSize
-    return memory
-  }
-
-  /// Called after a change of the role.
-  func updateMemorySettings() {
-    let memory = memorySettings
-    if engine.settings.memory != memory { engine.settings.memory = memory }
   }
 
   /// Adopts a new configuration after CONFIG SET. `changed` has the names of the changed directives.
@@ -87,7 +41,7 @@ extension NodeCore {
     if new.appendonly != wasOn { effects.append(new.appendonly ? .startAOF : .stopAOF) }
     if changed.contains("repl-compression") {
       perform(downstream.renegotiateCompression(now: steadyTime))
-      perform(upstream.renegotiate(now: steadyTime), Self.noBytes)
+      perform(upstream.renegotiate(now: steadyTime))
     }
     if changed.contains("appendfsync") || changed.contains("aof-disable-auto-gc") { effects.append(.aofSettingsChanged) }
     effects.append(.configurationChanged(changed))
@@ -96,13 +50,9 @@ extension NodeCore {
   /// The result of `.listen`. If a port or address cannot be opened, the entire CONFIG SET is undone.
   package func listened(_ relisten: NodeEffect.Relisten, succeeded: Bool, now: Int64) {
     setTime(now)
-    if succeeded {
-      if let session = relisten.session { engine.unblock(session) { $0.ok() } }
-      return afterEvent()
-    }
-    adopt(relisten.old, changed: relisten.changed.filter { !Directive.concernsListeners($0) })
+    if !succeeded { adopt(relisten.old, changed: relisten.changed.filter { !Directive.concernsListeners($0) }) }
     if let session = relisten.session {
-      engine.unblock(session) { $0.error(Self.relistenError(relisten.changed).description) }
+      engine.unblock(session) { if succeeded { $0.ok() } else { $0.error(relisten.error.description) } }
     }
     afterEvent()
   }
@@ -110,90 +60,102 @@ extension NodeCore {
   /// Orders of the engine to the driver, in sequence with all others.
   package func order(_ effect: NodeEffect) { effects.append(effect) }
 
-  private static func relistenError(_ changed: [String]) -> ConfigurationSetError {
-    for name in ["port", "tls-port"] where changed.contains(name) {
-      return .failed(name, "Unable to listen on this port. Check server logs.")
-    }
-    if changed.contains("bind") { return .failed("bind", "Failed to bind to specified addresses.") }
-    let name = changed.first(where: Directive.concernsTLS) ?? "tls-cert-file"
-    return .failed(name, "Unable to update TLS configuration. Check server logs.")
-  }
-
   package func setListeningPorts(_ ports: ListeningPorts) {
     process.ports = ports
     upstream.configuration = replicaConfiguration
   }
-}
 
-extension ProtectedAction {
-  init(_ permitted: PermittedClients) {
-    switch permitted {
-    case .no: self = .no
-    case .yes: self = .yes
-    case .local: self = .local
+  /// Gates that follow from the node's state.
+  package func updateGates() {
+    let role = isReplica ? "slave" : "master"
+    if engine.settings.role != role {
+      engine.settings.role = role
+      let memory: MemorySettings = configuration.memorySettings(isReplica: isReplica)
+      if engine.settings.memory != memory { engine.settings.memory = memory }
+    }
+    let address = upstream.primary.map { PrimaryAddress(host: $0.host, port: $0.port) }
+    if engine.settings.primary != address { engine.settings.primary = address }
+    var gates = engine.gates
+    func set(_ gate: Engine.Gates, _ isShut: Bool) { if isShut { gates.insert(gate) } else { gates.remove(gate) } }
+    set(.readOnlyReplica, isReplica && safeStart.reclaim == nil && (configuration.replicaReadOnly || quorum != nil))
+    set(.localWrites, isReplica && !gates.contains(.readOnlyReplica))
+    set(.notLeader, isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false)
+    if gates.contains(.notLeader) { quorum?.updateNotLeaderText(leader: upstream.primary) }
+    relay?.follower.updateDeferralRules()
+    set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.configuration.graceMilliseconds ?? 0)))
+    set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart || safeStart.reclaim != nil)
+    if hasMadeRoom { set(.loading, isReceivingSync) }
+    // Without data there is nothing stale to serve. While new data arrive, clients get LOADING.
+    let servesStale = hasMadeRoom ? isReceivingSync : configuration.replicaServeStaleData
+    set(.stale, isReplica && !servesStale && !upstream.isConnected && !gates.contains(.notLeader))
+    set(.tooFewReplicas, !isReplica && !inPlace(&downstream) { $0.mayWrite(now: steadyTime) })
+    let saveFailed = persistence.refusesWrites
+    set(.diskError, saveFailed || (aof.isOn && !aof.lastWriteSucceeded))
+    if let failure = aof.writeFailure, aof.isOn {
+      engine.settings.diskErrorText = "MISCONF Errors writing to the AOF file: \(failure)"
+    } else if saveFailed {
+      engine.settings.diskErrorText =
+        "MISCONF Redis is configured to save RDB snapshots, but it's currently unable to persist to disk. Commands that may modify the data set are disabled, because this instance is configured to report errors during writes if RDB snapshotting fails (stop-writes-on-bgsave-error option). Please check the Redis logs for details about the RDB error."
+    }
+    let isSlowlogFine = configuration.slowlogLogSlowerThan >= 0 && configuration.slowlogLogSlowerThan < 1000
+    set(.timed, isSlowlogFine || configuration.latencyMonitorThreshold > 0)
+    if gates != engine.gates { engine.gates = gates }
+  }
+
+  // MARK: users
+
+  /// Called at the start. `requirepass` is the default user's password, unless a `user` line defines that user.
+  func adoptUsers() {
+    engine.access.setDefaultPassword(configuration.requirepass)
+    // All lines are valid, or `Configuration.userProblem` would have prevented the start.
+    _ = engine.access.adopt(lines: configuration.users, ignoresUnknown: true)
+    engine.access.onChange = { [unowned self] in effects.append(.configurationChanged(["user"])) }
+  }
+
+  /// Logs a client in without a password if its certificate names a user (`tls-auth-clients-user`).
+  func logIn(_ session: Session, with certificate: CertificateNames) {
+    switch configuration.tls.authClientsUser {
+    case .off: return
+    case .commonName: engine.logIn(session, asFirstOf: certificate.commonName.map { [$0] } ?? [])
+    case .uri: engine.logIn(session, asFirstOf: certificate.uris)
     }
   }
-}
 
-extension EvictionPolicy {
-  init(_ policy: MaxmemoryPolicy) {
-    switch policy {
-    case .noeviction: self.init()
-    case .allkeysLRU: self.init(.recency)
-    case .allkeysLFU: self.init(.frequency)
-    case .allkeysRandom: self.init(.random)
-    case .volatileLRU: self.init(.recency, onlyExpiring: true)
-    case .volatileLFU: self.init(.frequency, onlyExpiring: true)
-    case .volatileRandom: self.init(.random, onlyExpiring: true)
-    case .volatileTTL: self.init(.timeToLive, onlyExpiring: true)
-    }
-  }
-}
-
-extension KeyspaceNotifications {
-  init?(_ classes: KeyspaceEventClasses) {
-    self.init()
-    keyspace = classes.contains(.keyspaceChannel)
-    keyevent = classes.contains(.keyeventChannel)
-    guard keyspace || keyevent else { return nil }
-    let kinds: [(KeyspaceEventClasses, KeyEventKind)] = [
-      (.generic, .generic), (.string, .string), (.list, .list), (.set, .set), (.hash, .hash), (.sortedSet, .sortedSet),
-      (.expired, .expired), (.evicted, .evicted), (.stream, .stream), (.module, .module), (.newKey, .new), (.keyMiss, .miss),
-    ]
-    for (flag, kind) in kinds where classes.contains(flag) { insert(kind) }
-  }
-}
-
-extension Configuration {
-  var downstreamConfiguration: DownstreamConfiguration {
-    var machine = DownstreamConfiguration()
-    machine.disklessSync = replDisklessSync
-    machine.disklessSyncDelayMilliseconds = Int64(replDisklessSyncDelay) * 1000
-    machine.disklessSyncReplicasMax = replDisklessSyncMaxReplicas
-    machine.concurrentFullSyncsMax = ternReplFullSyncsMax
-    machine.compressesLinks = replCompression != .no
-    machine.backlogBytes = Int64(replBacklogSize)
-    // Any number of seconds is a valid setting, so the milliseconds and sums with them must not overflow.
-    machine.backlogTTLMilliseconds = Int64(min(max(0, replBacklogTtl), Int.max / 4000)) * 1000
-    machine.pingPeriodMilliseconds = Int64(replPingReplicaPeriod) * 1000
-    machine.timeoutMilliseconds = Int64(replTimeout) * 1000
-    machine.minReplicasToWrite = minReplicasToWrite
-    machine.minReplicasMaxLagSeconds = Int64(minReplicasMaxLag)
-    let limit = clientOutputBufferLimits.replica
-    machine.lagHardBytesMax = Int64(clamping: limit.hardBytes)
-    machine.lagSoftBytesMax = Int64(clamping: limit.softBytes)
-    machine.lagSoftSeconds = Int64(limit.softSeconds)
-    return machine
+  /// Who may use a node's port, and how.
+  package struct Admission: Sendable {
+    fileprivate let users: [[[UInt8]]]
+    fileprivate let group: GroupAccess
+    package let configuration: Configuration
   }
 
-  func upstreamConfiguration(port: Int) -> UpstreamConfiguration {
-    var machine = UpstreamConfiguration()
-    machine.masterUser = masteruser
-    machine.masterAuth = masterauth
-    machine.announcedPort = replicaAnnouncePort > 0 ? replicaAnnouncePort : port
-    machine.announcedAddress = replicaAnnounceIP
-    machine.understandsLZ4 = replCompression != .no
-    machine.timeoutMilliseconds = Int64(replTimeout) * 1000
-    return machine
+  package var admission: Admission {
+    Admission(users: engine.access.allLines, group: engine.access.groupOfSentinel, configuration: configuration)
+  }
+
+  /// For the port of a member's sentinel, which admits the users of its node.
+  package func adopt(_ admission: Admission) {
+    configuration.protectedMode = admission.configuration.protectedMode
+    configuration.tls = admission.configuration.tls
+    engine.access.group = admission.group
+    engine.copyUsers(admission.users)
+  }
+
+  /// CONFIG SET requirepass.
+  func changeDefaultPassword() {
+    engine.access.setDefaultPassword(configuration.requirepass)
+    engine.accessHasChanged()
+  }
+
+  /// Replaces all users by those of the file. If the file has an error, nothing changes.
+  package func adoptUsers(file contents: [UInt8], caller: Session?, now: Int64) throws(AccessFileError) {
+    setTime(now)
+    engine.adopt(try AccessFile(contents, name: configuration.aclfile, engine.access), caller: caller)
+  }
+
+  /// The configuration with the present users, for CONFIG REWRITE.
+  package var rewritableConfiguration: Configuration {
+    var rewritable = configuration
+    rewritable.users = configuration.aclfile.isEmpty ? engine.access.configurationLines(requirepass: configuration.requirepass) : []
+    return rewritable
   }
 }

@@ -15,28 +15,33 @@ extension NodeCore {
   /// Inlined into both callers, since `nextDeadline` is read after every event with effects.
   @inline(__always)
   private func forEachTimer(_ timer: (_ deadline: @autoclosure () -> Int64?, _ advance: @autoclosure () -> Void) -> Void) {
-    timer(backpressureDeadline, checkBackpressure())
+    timer(replicas.backpressure.deadline, checkBackpressure())
     timer(engine.gates.contains(.paused) ? engine.pause.nextEnd : nil, engine.endOverduePauses())
     timer(releasesStream ? now + 1 : nil, releaseStream())
     timer(waits.nextDeadline, advanceWaits())
-    timer(failoverDeadline, advanceFailover())
+    timer(failover?.nextDeadline(upstream.handover), advanceFailover())
     timer(engine.nextWaitDeadline, engine.endOverdueWaits())
     timer(failover == nil || shutdown.isUnderWay ? shutdown.nextDeadline : nil, advanceShutdown())
-    timer(quorumDeadline, advanceQuorum())
+    timer(quorum?.nextDeadline(oldestHeld: holding.queue.oldest, leads: leads).map(wallTime), advanceQuorum())
     timer(coordinationDeadline, advanceCoordination())
-    timer(relayDeadline, ())
+    timer(relay?.follower.nextDeadline.map(wallTime), ())
   }
 
   /// Links come first, as everything else depends on their news.
   private func advanceLinks() {
     perform(downstream.tick(now: steadyTime))
-    perform(upstream.tick(now: steadyTime), Self.noBytes)
+    perform(upstream.tick(now: steadyTime))
+  }
+
+  private func advanceWaits() {
+    checkWaits()
+    waits.wakeSleepers(now: now)
   }
 
   package func tick(now: Int64) {
     setTime(now)
     advanceLinks()
-    keepHouse()
+    runPeriodicTasks()
     forEachTimer { _, advance in advance() }
     afterEvent()
   }
@@ -45,7 +50,7 @@ extension NodeCore {
   package func meetDeadlines(now: Int64) {
     setTime(now)
     advanceLinks()
-    if housekeeping.isUnfinished { removeExpired() }
+    if housekeeping.isUnfinished { housekeeping.removeExpired(now: now) }
     if engine.isEvicting { _ = engine.relieveMemory() }
     updateGates()
     forEachTimer { _, advance in advance() }
@@ -62,5 +67,28 @@ extension NodeCore {
     if engine.isEvicting || housekeeping.isUnfinished { consider(now + 1) }
     forEachTimer { deadline, _ in consider(deadline()) }
     return next
+  }
+
+  /// Ten times a second.
+  private func runPeriodicTasks() {
+    updateSource()
+    housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, now: now)
+    checkDiskLag()
+    aof.noteBoundary(engine)
+    program.positions.checkDisk(durable: aof.durableOffset, now: now)
+    program.positions.checkLimits(now: now)
+    program.positions.wakeAll()
+    if loading == nil {
+      reviewRelocation()
+      saveIfDue()
+      rewriteAOFIfDue()
+      advanceChecks()
+    }
+    trimLog()
+    reviewSafeStart()
+    updateGates()
+    housekeeping.closeIdleClients(after: configuration.timeout, besides: replicas, now: now)
+    housekeeping.measure(process, configuration, now: now)
+    loadHostLibrariesIfLeading()
   }
 }

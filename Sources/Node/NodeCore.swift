@@ -1,5 +1,4 @@
 package import TernEngine
-internal import TernPersistence
 package import TernReplication
 
 /// A node: engine, replication and persistence as one state machine without I/O. Methods take events, and `NodeEffect`s are the results.
@@ -19,17 +18,16 @@ package final class NodeCore {
   /// Milliseconds since 1970, as of the current event.
   @exclusivity(unchecked) package internal(set) var now: Int64
   /// Orders to the driver since the last `takeEffects`.
-  @exclusivity(unchecked) var effects: [NodeEffect] = []
-  var housekeeping = Housekeeping()
+  let effects: EffectList = EffectList()
+  let housekeeping: Housekeeping
 
   // The place among other nodes.
   /// Only `enter` changes it.
-  package private(set) var role = Role.primary
+  package private(set) var role = NodeRole.primary
   package internal(set) var history: ReplicationHistory
   /// The links to this node's replicas. A replica can have replicas, too.
   @exclusivity(unchecked) package internal(set) var downstream: DownstreamMachine
-  /// The sessions of replicas, and of connections that have sent REPLCONF, by id.
-  var replicaSessions: [Int: Session] = [:]
+  let replicas: ReplicaConnections
   /// The link to this node's primary.
   package internal(set) var upstream: UpstreamMachine
   /// The live stream from the primary.
@@ -37,34 +35,30 @@ package final class NodeCore {
   package internal(set) var syncs = IncomingSyncs()
   /// Only with `tern-durability quorum`.
   @exclusivity(unchecked) package internal(set) var quorum: QuorumNode?
-
-  /// Only where the members hold their own elections.
-  @exclusivity(unchecked) var coordination: Coordination?
-  /// Only with a quorum.
-  @exclusivity(unchecked) var relay: Relay?
+  var coordination: Coordination? { quorum?.coordination }
+  var relay: Relay? { quorum?.relay }
 
   /// Nil: there is no mirror.
   package var mirror: MirrorStatus?
   /// Writes what comes back from the mirror's target.
   var mirrorSession: Session?
   // Files and snapshots.
-  package internal(set) var loading: LoadingState?
-  @exclusivity(unchecked) package internal(set) var persistence = PersistenceState()
+  package let persistence: PersistenceState
+  package internal(set) var loading: LoadingState? {
+    get { persistence.loading }
+    set { persistence.loading = newValue }
+  }
   package internal(set) var aof = AOFState()
-  var snapshots = SnapshotJobs()
-  var checks: Checks = Checks()
+  let checks: Checks
   @exclusivity(unchecked) package var backup: BackupState = BackupState()
-  /// For DUMP. Its buffers are large, so they are reused.
-  var payloadWriter = RDBWriter()
 
   // Reasons to wait, each with its deadline in NodeCore+Timers.swift.
-  @exclusivity(unchecked) var holding = Holding()
-  var waits = ClientWaits()
-  package var program = EmbeddingProgram()
-  var backpressure = Backpressure()
+  let holding: Holding
+  let waits: ClientWaits
+  @exclusivity(unchecked) package var program: EmbeddingProgram
   var failover: FailoverState?
   var shutdown = Shutdown()
-  var safeStart = SafeStart()
+  let safeStart: SafeStart
   /// Why the members of `tern-cluster` have not let this node lead yet.
   package var clusterWait: String?
 
@@ -108,38 +102,38 @@ package final class NodeCore {
     engine = Engine(
       databases: configuration.databases, commands: commands, renames: configuration.renamedCommands,
       random: SplitMix64(seed: random.next()), now: now, monotonicNanoseconds: monotonicNanoseconds)
+    (housekeeping, replicas, checks) = (Housekeeping(engine, effects), ReplicaConnections(engine, effects), Checks(engine, effects))
+    (waits, program, safeStart) = (ClientWaits(engine, effects), EmbeddingProgram(engine, effects), SafeStart(engine, effects))
+    (persistence, holding) = (PersistenceState(engine, effects, now: now), Holding(replicas))
     engine.delegate = self
     engine.table.isOpen = configuration.isEmbedded
     if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
-    if let quorumMachine = self.configuration.quorumMachine { quorum = QuorumNode(quorumMachine) }
-    // Save points count from the start, as if the data had just been saved.
-    persistence.last.time = now / 1000
+    if let quorumMachine = self.configuration.quorumMachine { quorum = QuorumNode(quorumMachine, engine, effects) }
     beginQuorum()
     applySettings()
     adoptUsers()
-    installDebugCommands()
+    engine.settings.debugSleep = DebugCommands.sleep
   }
 
   package func takeEffects() -> [NodeEffect] {
-    if persistence.owesFlush { saveFlushed() }
+    if persistence.needsFlush, !persistence.isSaving { beginSave(.flush) }
     // Work of the embedding program may have served a forwarded client.
-    if relay != nil { settleRelay() }
-    defer { effects.removeAll(keepingCapacity: true) }
-    return effects
+    if quorum != nil { settleRelay() }
+    return effects.take()
   }
   /// The driver has nothing to do.
-  package var isQuiet: Bool { effects.isEmpty && !engine.hasOutboxes }
+  package var isQuiet: Bool { effects.pending.isEmpty && !engine.hasOutboxes }
 
   /// The driver has more to do than sending the log to replicas.
-  package var hasEffectsBesidesStreams: Bool { effects.contains { if case .pump = $0 { false } else { true } } }
+  package var hasEffectsBesidesStreams: Bool { effects.pending.contains { if case .pump = $0 { false } else { true } } }
 
   func log(_ level: LogLevel, _ text: String) { effects.append(.log(level, text)) }
 
   /// Changes the role and everything that depends on the role alone. `Roles/NodeCore+Roles.swift` has the transitions.
-  func enter(_ role: Role) {
+  func enter(_ role: NodeRole) {
     self.role = role
     coordination?.nextStep = .min
-    (backup.turn, backup.cursor, backup.stamp) = (backup.turn + 1, nil, LogMark(offset: engine.log.endOffset, time: 0))
+    backup.roleChanged(logEnd: engine.log.endOffset)
     // Its data are the group's from now on.
     if !role.isReplica { syncs.divergence = nil }
     engine.expiresKeys = !role.isReplica
@@ -172,19 +166,19 @@ package final class NodeCore {
     }
     let session = engine.openSession(address: address, localAddress: localAddress)
     session.isUnixSocket = isUnixSocket
-    if relay != nil { session.deferral = Deferral() }
+    if quorum != nil { session.deferral = Deferral() }
     if let certificate { logIn(session, with: certificate) }
     return .success(session)
   }
 
   package func closeSession(_ session: Session, now: Int64) {
     setTime(now)
-    if replicaSessions.removeValue(forKey: Int(session.id)) != nil {
+    if replicas.remove(session) {
       perform(downstream.disconnected(Int(session.id), now: steadyTime))
     }
-    waits.forget(session)
-    forgetHeld(of: session)
-    forgetRelayed(session)
+    forgetWaits(of: session)
+    relay?.follower.forget(session)
+    relay?.leader.forget(session)
     quorum?.leadership.members[Int(session.id)] = nil
     engine.closeSession(session)
     afterEvent()
@@ -207,10 +201,10 @@ package final class NodeCore {
     engine.statistics.inputBytes &+= Int64(engine.consumedBytes)
     afterCommands()
     if engine.hasEmptyLines { takeEmptyLines(inputs) }
-    if relay != nil { blockArrivals() }
+    if quorum != nil { relay?.follower.blockArrivals() }
     // Clients that only read may have seen the writes of others.
     if holding.isOn { holdOutput(inputs) }
-    if quorum != nil { obeyQuorumRequests() }
+    if quorum != nil { handleQuorumRequests() }
   }
 
   /// A replica sends empty lines as a sign of life while it loads data.
@@ -247,7 +241,7 @@ package final class NodeCore {
   func logGrew() {
     perform(downstream.logAdvanced(to: engine.log.endOffset))
     if program.feeds.isUsed { program.feeds.wakeAll() }
-    if !program.positions.wakes.isEmpty { wakeMovement() }
+    if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
     checkBackpressure()
     if aof.isFollowing, engine.log.endOffset - aof.cursor > aof.lagBytesMax { checkDiskLag() }
     if backup.isOn { markForBackup() }
@@ -257,9 +251,9 @@ package final class NodeCore {
   func afterEvent() {
     engine.endUnit()
     if engine.log.endOffset != downstream.logEnd { logGrew() }
-    if relay != nil { holdReads() }
+    if quorum != nil { holdReads() }
     if holding.isOn { holdOutput(nil) }
-    if quorum != nil { obeyQuorumRequests() }
+    if quorum != nil { handleQuorumRequests() }
   }
 
   static let protectedModeText =

@@ -84,6 +84,16 @@ package enum NodeEffect {
     package let old: Configuration
     /// The names of all changed directives.
     package let changed: [String]
+
+    /// The reply if the new addresses cannot be opened.
+    var error: ConfigurationSetError {
+      for name in ["port", "tls-port"] where changed.contains(name) {
+        return .failed(name, "Unable to listen on this port. Check server logs.")
+      }
+      if changed.contains("bind") { return .failed("bind", "Failed to bind to specified addresses.") }
+      let name = changed.first(where: Directive.concernsTLS) ?? "tls-cert-file"
+      return .failed(name, "Unable to update TLS configuration. Check server logs.")
+    }
   }
 
   package enum DebugReload: Hashable, Sendable {

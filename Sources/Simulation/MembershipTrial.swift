@@ -139,7 +139,7 @@ package struct MembershipTrial: Sendable {
     let isComplete: Bool = world.run(for: 60_000) { world in
       if world.nodes.count(where: \.isUp) < wanted(world), let free = world.nodes.first(where: { !$0.isUp }) { start(free, world, size) }
       return world.workingLeader != nil && world.voters.count == wanted(world) && world.voters.allSatisfy { $0?.remembers == true }
-        && world.nodes.allSatisfy { !$0.isUp || $0.core?.unreadiness == nil }
+        && world.nodes.allSatisfy { !$0.isUp || $0.core?.status.unreadiness == nil }
     }
     guard isComplete, let leader = world.workingLeader else {
       return fail(.convergence, "\(world.voters.map { $0?.name ?? "absent" }) are not \(wanted(world)) voters: \(Self.waits(world))")
@@ -152,6 +152,6 @@ package struct MembershipTrial: Sendable {
   }
 
   private static func waits(_ world: World) -> [String] {
-    world.nodes.compactMap { node in node.core.map { "\(node.name): \($0.clusterWait ?? $0.unreadiness ?? "ready")" } }
+    world.nodes.compactMap { node in node.core.map { "\(node.name): \($0.clusterWait ?? $0.status.unreadiness ?? "ready")" } }
   }
 }

@@ -64,7 +64,7 @@ public final class Console: Service, Sendable {
         }
       }
     }
-    site = ConsoleSite(node.inProcess, settings)
+    site = ConsoleSite(node.host, settings)
   }
 
   /// The open port; nil if there is none.

@@ -148,7 +148,7 @@ struct FailoverTests {
       host.tick(600)
     }
     #expect(state(host) == "no-failover")
-    #expect(!host.core.isReplica && host.core.failoverDeadline == nil)
+    #expect(!host.core.isReplica && host.core.failover?.nextDeadline(host.core.upstream.handover) == nil)
     #expect(host.send(client, "SET", "a", "2") == "+OK\r\n")
     // And the next attempt starts from the beginning.
     _ = host.sentToPrimary()
@@ -172,7 +172,7 @@ struct FailoverTests {
     #expect(host.send(writer, "SET", "a", "3") == "")
     host.clock.milliseconds += 79
     host.core.meetDeadlines(now: host.now)
-    #expect(writer.reply.bytes.isEmpty && host.core.failoverDeadline == host.now + 1)
+    #expect(writer.reply.bytes.isEmpty && host.core.failover?.nextDeadline(host.core.upstream.handover) == host.now + 1)
     host.clock.milliseconds += 1
     host.core.meetDeadlines(now: host.now)
     #expect(String(decoding: writer.reply.bytes, as: UTF8.self) == "+OK\r\n")

@@ -9,7 +9,7 @@ import Testing
     return NodeCore(
       configuration: configuration, identity: .init(runID: String(repeating: "a", count: 40)), random: SplitMix64(seed: 1), now: 1,
       monotonicNanoseconds: { 0 }
-    ).openPortWarning
+    ).status.openPortWarning
   }
 
   @Test(arguments: [

@@ -33,7 +33,7 @@ import Testing
     func start(_ host: Int, size: Int) {
       world.deploy(size: size, on: world.nodes[host])
       world.restart(host)
-      #expect(world.run(for: 10_000) { $0.nodes[host].core?.unreadiness == nil })
+      #expect(world.run(for: 10_000) { $0.nodes[host].core?.status.unreadiness == nil })
     }
     func stop(_ host: Int) {
       world.stop(world.nodes[host])
@@ -72,7 +72,7 @@ import Testing
   @Test func `too few instances wait and say why, and are ready, so that an ordered start goes on`() throws {
     let world: World = .discovering(2)
     world.run(for: 5000)
-    #expect(wait(of: world.nodes[0]) == "2 of 3 instances are running" && world.nodes[0].core?.unreadiness == nil)
+    #expect(wait(of: world.nodes[0]) == "2 of 3 instances are running" && world.nodes[0].core?.status.unreadiness == nil)
     #expect(Terminal(world, to: world.nodes[1])("TERN DOCTOR").hasPrefix("[DOWN: the cluster takes no writes: 2 of 3 instances"))
     world.restart(2)
     try world.settle()

@@ -81,7 +81,7 @@ extension World {
   {
     let isSettled: Bool = run(for: 20_000) { world in
       world.workingLeader != nil && world.voters.count == count && world.voters.allSatisfy { $0?.remembers == true }
-        && world.nodes.allSatisfy { !$0.isUp || $0.core?.unreadiness == nil }
+        && world.nodes.allSatisfy { !$0.isUp || $0.core?.status.unreadiness == nil }
     }
     try #require(isSettled, "\(transcript.suffix(60).joined(separator: "\n"))", sourceLocation: place)
     // The lease that a member assumes after its start.

@@ -76,8 +76,8 @@ struct Answer {
 
 extension Node {
   /// Connections to the node, inside the process and others.
-  var clientCount: Int { inProcess.withCore { $0.engine.sessions.count } }
-  var isMonitored: Bool { inProcess.withCore { $0.engine.gates.contains(.monitors) } }
+  var clientCount: Int { host.withCore { $0.engine.sessions.count } }
+  var isMonitored: Bool { host.withCore { $0.engine.gates.contains(.monitors) } }
 }
 
 extension JSON {

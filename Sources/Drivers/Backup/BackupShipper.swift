@@ -47,7 +47,7 @@ final class BackupShipper {
   private func endRun() {
     guard let session = backup.session.withLock({ $0.take() }) else { return }
     core {
-      $0.backupReached(nil, turn: session.turn)
+      $0.backup.reached(nil, turn: session.turn)
       $0.backup.status.isWriting = false
     }
   }
@@ -77,7 +77,7 @@ final class BackupShipper {
       $0 = Backup.Session(run: run, turn: turn.number, hasSnapshot: hasSnapshot, cursor: run.fork)
     }
     core {
-      $0.backupReached(run.fork, turn: turn.number)
+      $0.backup.reached(run.fork, turn: turn.number)
       $0.backup.status.isWriting = true
     }
     core.log(.notice, "The backup \(hasSnapshot ? "continues" : "begins") the timeline \(run.timeline) at offset \(run.fork)")
@@ -112,7 +112,7 @@ final class BackupShipper {
   private func ship(_ session: Backup.Session, _ turn: BackupState.Turn, isUrgent: Bool) throws(BackupError) -> Bool {
     let (start, now): (Int64, Int64) = (session.cursor, Backup.steady)
     guard isUrgent || turn.end - start >= Self.segmentBytes || now - lookedAt >= Self.periodMilliseconds else { return false }
-    let marks: [LogMark] = core.get([]) { $0.backupMarks(after: start, upTo: turn.end, limit: Self.segmentBytes) }
+    let marks: [LogMark] = core.get([]) { $0.backup.marks(after: start, upTo: turn.end, limit: Self.segmentBytes) }
     guard let first = marks.first, let last = marks.last else { return false }
     guard last.offset - start <= Self.segmentBytesMax, let bytes = log(start..<last.offset, turn: turn.number) else {
       hasGap = core.get(false) { $0.backupTurn()?.number == turn.number }
@@ -132,7 +132,7 @@ final class BackupShipper {
     (writtenAt, fullSyncs) = (now, turn.fullSyncs)
     if !isBehind { lookedAt = now }
     backup.session.withLock { $0?.cursor = last.offset }
-    core { $0.backupReached(last.offset, turn: turn.number) }
+    core { $0.backup.reached(last.offset, turn: turn.number) }
     return isBehind
   }
 

@@ -15,7 +15,7 @@ extension NodeHost {
       throw ListenError(.certificates, SystemError(problem))
     }
     try listen(configuration)
-    if let warning = withCore(\.openPortWarning) { log(.warning, warning) }
+    if let warning = withCore(\.status.openPortWarning) { log(.warning, warning) }
     mainLoop.execute { self.scheduleTick(atLatest: self.clock.wallMilliseconds() + NodeHost.tickMilliseconds) }
   }
 

@@ -38,8 +38,7 @@ enum ClusterCommands {
         ("id", member.name), ("address", member.address?.description ?? ""), ("zone", member.zone), ("role", member.role.rawValue),
         ("up", member.isUp ? "1" : "0"),
       ]
-      call.reply.map(fields.count)
-      for word in fields.flatMap({ [$0, $1] }) { call.reply.bulk(word) }
+      call.reply.fields(fields)
     }
   }
 
@@ -48,14 +47,25 @@ enum ClusterCommands {
     try QuorumCommands.enqueue(call, .order(.handOver(to: call.count == 3 ? try QuorumCommands.memberText(call, 2) : nil)))
   }
 
-  private static func doctor(_ call: Call) throws(CommandError) {
-    let lines: [String] = call.node.diagnosis
-    call.reply.array(lines.count)
-    for line in lines { call.reply.bulk(line) }
-  }
+  private static func doctor(_ call: Call) throws(CommandError) { call.reply.lines(call.node.status.diagnosis) }
 
   private static func ready(_ call: Call) throws(CommandError) {
-    if let reason = call.node.unreadiness { throw CommandError("NOTREADY \(NodeCore.oneLine(reason))") }
+    if let reason = call.node.status.unreadiness { throw CommandError("NOTREADY \(oneLine(reason))") }
     call.reply.ok()
+  }
+
+  /// `REPLCONF TERN-PEER key=value …`. The reply comes after the next step.
+  static func takeStatus(_ call: Call) throws(CommandError) {
+    guard call.node.configuration.membersElect else { throw CommandError("ERR this node leaves its elections to sentinels") }
+    guard let coordination = call.node.coordination, call.node.quorum?.isReady == true else {
+      throw CommandError("LOADING this member is starting")
+    }
+    let ownHost: String = ServerAddress(call.session.localAddress)?.host ?? "127.0.0.1"
+    guard coordination.coordinator.received((2..<call.count).map { call.text($0) }, from: call.session.peerHost, at: ownHost) else {
+      throw CommandError("ERR this is not the status of a member")
+    }
+    call.session.isAsynchronous = true
+    coordination.nextStep = .min
+    try QuorumCommands.enqueue(call, .status)
   }
 }

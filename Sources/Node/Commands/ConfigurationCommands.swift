@@ -72,14 +72,11 @@ enum ConfigurationCommands {
   static func rewrite(_ call: Call) throws(CommandError) {
     let node = call.node
     if node.process.identity.configurationFile.isEmpty { throw CommandError("ERR The server is running without a config file") }
-    if call.engine.isExecutingTransaction {
-      // Sentinels send it within MULTI. The file is written after the transaction, and a failure is logged.
-      node.effects.append(.rewriteConfiguration(call.session))
-      return call.reply.ok()
-    }
+    node.effects.append(.rewriteConfiguration(call.session))
+    // Sentinels send it within MULTI. The file is written after the transaction, and a failure is logged.
+    if call.engine.isExecutingTransaction { return call.reply.ok() }
     call.session.gates.insert(.blocked)
     call.session.blocked = .host("config rewrite")
-    node.effects.append(.rewriteConfiguration(call.session))
   }
 
   static func resetStatistics(_ call: Call) throws(CommandError) {

@@ -5,11 +5,8 @@ internal import TernPersistence
 extension DumpCommands {
   static func dump(_ call: Call) throws(CommandError) {
     guard let entry = call.database.find(call.key(1)) else { return call.reply.null() }
-    call.reply.bulk(call.node.payload(of: entry))
+    call.reply.bulk(call.node.persistence.payload(of: entry, compresses: call.node.configuration.rdbcompression.compressesStrings))
   }
-
-  /// The same as RESTORE, as there are no cluster slots to import.
-  static func restoreAsking(_ call: Call) throws(CommandError) { try restore(call) }
 
   private struct Options {
     var replaces = false
@@ -112,13 +109,5 @@ extension DumpCommands {
       effects.argument("FREQ")
       effects.argument(frequency)
     }
-  }
-}
-
-extension NodeCore {
-  /// The reply of DUMP for this entry.
-  func payload(of entry: Entry) -> [UInt8] {
-    payloadWriter.options.compression = configuration.rdbcompression.compressesStrings
-    return ValuePayload.encode(entry, with: &payloadWriter)
   }
 }

@@ -32,23 +32,14 @@ enum DumpCommands {
     ],
     handler: restore)
 
+  /// The same as RESTORE, as there are no cluster slots to import.
   static let restoreAskingSpec = CommandSpec(
     "RESTORE-ASKING", arity: -4, flags: [.write, .denyOOM, .asking, .systemCommand],
     keys: [.one([.overwrite, .update])],
     categories: [.keyspace, .dangerous], group: .server, since: "3.0.0",
     summary: "Makes a key from a serialized value while its slot is being imported.",
     complexity: "O(N) in the size of the value; O(N log N) for a sorted set",
-    history: [.init("3.0.0", "Option `REPLACE`."), .init("5.0.0", "Option `ABSTTL`."), .init("5.0.0", "Options `IDLETIME` and `FREQ`.")],
-    arguments: [
-      .key,
-      CommandArgument("ttl", .integer),
-      CommandArgument("serialized-value", .string),
-      CommandArgument("replace", .pureToken, token: "REPLACE", since: "3.0.0", optional: true),
-      CommandArgument("absttl", .pureToken, token: "ABSTTL", since: "5.0.0", optional: true),
-      CommandArgument("seconds", .integer, token: "IDLETIME", since: "5.0.0", optional: true),
-      CommandArgument("frequency", .integer, token: "FREQ", since: "5.0.0", optional: true),
-    ],
-    handler: restoreAsking)
+    history: restoreSpec.history, arguments: restoreSpec.arguments, handler: restore)
 
   static let migrateSpec = CommandSpec(
     "MIGRATE", arity: -6, flags: [.write, .movableKeys],

@@ -46,8 +46,13 @@ extension DumpCommands {
     if call.engine.isExecutingTransaction {
       throw CommandError("ERR MIGRATE waits for another server, which a transaction cannot")
     }
-    node.beginMigration(
-      call, keys, host: call.text(1), port: Int(Decimal.parse(call[2].buffer) ?? 0), target: target,
-      timeoutMilliseconds: timeout <= 0 ? 1000 : min(timeout, 1 << 40), copies: copies, replaces: replaces, authentication: authentication)
+    let (snapshot, database): (Snapshot, Database) = (call.engine.takeSnapshot(), call.database)
+    let items = keys.compactMap { name in name.withUnsafeBytes { database.peek(database.key($0)) }.map { (name, $0) } }
+    call.engine.block(call.session, .host("migrate"))
+    let migration: Migration = Migration(
+      sessionID: call.session.id, snapshot: snapshot, databaseIndex: database.index, items: items, host: call.text(1),
+      port: Int(Decimal.parse(call[2].buffer) ?? 0), target: target, timeoutMilliseconds: timeout <= 0 ? 1000 : min(timeout, 1 << 40),
+      copies: copies, replaces: replaces, authentication: authentication, compression: node.configuration.rdbcompression.compressesStrings)
+    node.effects.append(.migrate(migration))
   }
 }

@@ -32,14 +32,7 @@ enum MirrorCommand {
   static func mirror(_ call: Call) throws(CommandError) {
     let node = call.node
     guard let status = node.mirrorStatus else { throw CommandError("ERR there is no mirror: CONFIG SET mirror-to host:port") }
-    guard call.count > 2 else {
-      call.reply.map(status.fields.count)
-      for (name, value) in status.fields {
-        call.reply.bulk(name)
-        call.reply.bulk(value)
-      }
-      return
-    }
+    guard call.count > 2 else { return call.reply.fields(status.fields) }
     let isSwitch = call.is(2, "SWITCH") && (call.count == 3 || call.count == 5 && call.is(3, "TIMEOUT"))
     let isReturn =
       call.is(2, "RETURN") && (call.count == 3 || call.count == 4 && call.is(3, "FORCE") || call.count == 5 && call.is(3, "HOLD"))

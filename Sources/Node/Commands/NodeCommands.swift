@@ -19,7 +19,14 @@ package enum NodeCommands {
   }
 }
 
-extension NodeCore {
-  /// Passes a command to the driver, which answers it.
-  package static func forward(_ call: Call) { call.node.forwardToHost(call) }
+extension ReplyBuffer {
+  func lines(_ lines: [String]) {
+    array(lines.count)
+    for line in lines { bulk(line) }
+  }
+
+  func fields(_ fields: [(String, String)]) {
+    map(fields.count)
+    for word in fields.flatMap({ [$0, $1] }) { bulk(word) }
+  }
 }

@@ -81,12 +81,7 @@ enum QuorumCommands {
 
   static func members(_ call: Call) throws(CommandError) {
     guard let quorum = call.node.quorum else { throw asynchronous }
-    if call.count == 2 {
-      let membership = quorum.machine?.membership ?? QuorumMembership(quorum.configuration)
-      call.reply.array(membership.names.count)
-      for name in membership.names { call.reply.bulk(name) }
-      return
-    }
+    if call.count == 2 { return call.reply.lines((quorum.machine?.membership ?? QuorumMembership(quorum.configuration)).names) }
     guard call.count == 4, call.is(2, "ADD") || call.is(2, "REMOVE") else { throw .syntax }
     let name: String = try memberText(call, 3)
     try enqueue(call, .order(call.is(2, "ADD") ? .add(name) : .remove(name)))
@@ -101,12 +96,7 @@ enum QuorumCommands {
 
   static func status(_ call: Call) throws(CommandError) {
     guard call.node.quorum != nil else { throw asynchronous }
-    let fields = call.node.quorumFields
-    call.reply.map(fields.count)
-    for (name, value) in fields {
-      call.reply.bulk(name)
-      call.reply.bulk(value)
-    }
+    call.reply.fields(call.node.status.quorumFields)
   }
 
   static func help(_ call: Call) throws(CommandError) {
@@ -182,50 +172,5 @@ enum QuorumCommands {
     let value = try call.integer(index, or: error)
     guard value >= min else { throw error }
     return UInt64(value)
-  }
-}
-
-extension NodeCore {
-  /// The fields of TERN STATUS, and of INFO (with the prefix `tern_`). Empty unless `tern-durability` is `quorum`.
-  var quorumFields: [(String, String)] {
-    guard let quorum else { return [] }
-    let machine = quorum.machine
-    let state =
-      switch machine?.role {
-      case _ where isMixed: "async"
-      case .leading?: "leader"
-      case .following?: "follower"
-      case .idle?, nil: "idle"
-      }
-    let membership = machine?.membership ?? QuorumMembership(quorum.configuration)
-    var fields: [(String, String)] = [
-      ("durability", "quorum"), ("state", state), ("epoch", "\(machine?.epoch ?? 0)"), ("promise", "\(machine?.promise.epoch ?? 0)"),
-      ("history_epoch", "\(quorum.historyEpoch)"), ("member", quorum.configuration.own),
-      ("members", membership.names.joined(separator: ",")), ("members_version", "\(membership.version)"),
-      ("copies", "\(membership.copies)"),
-      ("learner", machine?.promise.isLearner == true ? "1" : "0"),
-      ("trusted", machine?.isTrusted == true ? "1" : "0"), ("boots", "\(machine?.promise.boots ?? 0)"),
-    ]
-    if leads {
-      let lease = quorum.leadership.leaseEnd == .max ? Int64(quorum.configuration.leaseMilliseconds) : quorum.leadership.leaseEnd
-      let left = quorum.leadership.leaseEnd == .max || quorum.leadership.leaseEnd == .min ? max(0, lease) : max(0, lease - steadyTime)
-      fields.append(("commit_offset", "\(machine?.committed ?? -1)"))
-      fields.append(("lease_ms", "\(left)"))
-      if let learners = machine?.learners, !learners.isEmpty { fields.append(("learners", learners.joined(separator: ","))) }
-    }
-    fields.append(("elections", membersElect ? "members" : "sentinels"))
-    if let counts = relay?.counts { fields += [("follower_reads", "\(counts.reads)"), ("forwarded_commands", "\(counts.forwards)")] }
-    fields.append(("held_replies", "\(holding.queue.count)"))
-    fields.append(("unacknowledged_replies", "\(quorum.refusals.unacknowledgedReplies)"))
-    if let refusal = quorum.refusals.text { fields.append(("refusal", Self.oneLine(refusal))) }
-    if let cluster = quorum.ancestry.lineage?.cluster { fields.append(("cluster_id", cluster)) }
-    if let owed = machine?.promise.owed { fields.append(("owed", "epoch=\(owed.historyEpoch),offset=\(owed.offset)")) }
-    if let alarm = quorum.alarm { fields.append(("alarm", alarm)) }
-    if let mixedCompany { fields.append(("mixed_company", Self.oneLine(mixedCompany))) }
-    return fields
-  }
-
-  static func oneLine(_ text: String) -> String {
-    text.utf8.allSatisfy { (0x20..<0x7f).contains($0) } ? text : String(text.map { $0.isNewline ? " " : $0 })
   }
 }

@@ -63,15 +63,12 @@ enum ReplicationCommands {
     let port = try call.integer(2, or: invalidPort)
     guard (0...65535).contains(port) else { throw invalidPort }
     let host = call.text(1)
-    if node.replicaSessions[Int(call.session.id)] != nil, node.downstream.replica(Int(call.session.id)) != nil {
+    if node.replicas.contains(call.session), node.downstream.replica(Int(call.session.id)) != nil {
       throw CommandError("ERR Command is not valid when client is a replica.")
     }
-    if node.upstream.isReplica(of: host, Int(port)) {
-      node.replicate(host, Int(port), requestedBy: call.clientDescription, now: node.now)
-      return call.reply.simple("OK Already connected to specified master")
-    }
+    let isSame: Bool = node.upstream.isReplica(of: host, Int(port))
     node.replicate(host, Int(port), requestedBy: call.clientDescription, now: node.now)
-    call.reply.ok()
+    call.reply.simple(isSame ? "OK Already connected to specified master" : "OK")
   }
 
   static let notMember: CommandError = CommandError(
@@ -81,21 +78,21 @@ enum ReplicationCommands {
     let node = call.node
     if call.session.gates.contains(.primaryLink) {
       // GETACK follows the writes that it asks about in the stream. It is answered after the whole batch is counted.
-      if call.count >= 2, call.is(1, "GETACK") { node.stream.owesAcknowledgement = true }
+      if call.count >= 2, call.is(1, "GETACK") { node.stream.needsAcknowledgement = true }
       return
     }
     if call.session.gates.contains(.loader) { return }
     if node.quorum != nil, call.count == 4, call.is(1, "TERN-DIGEST") {
-      return node.noteDigest(UInt64(call.text(3)), id: Int64(call.text(2)), from: call.session)
+      return node.checks.note(UInt64(call.text(3)), id: Int64(call.text(2)), of: node.quorum?.leadership.members[Int(call.session.id)])
     }
     let id = Int(call.session.id)
     let isOwnOption: Bool = node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
-    if isOwnOption, try node.takeRelayed(call) { return }
+    if isOwnOption, try node.relay?.leader.take(call) == true { return }
     let isStatus: Bool = isOwnOption && call.is(1, "TERN-PEER")
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
     if speaksAsMember || isStatus, !call.engine.access.isMember(call.session) { throw notMember }
-    if isStatus { return try node.takeStatus(call) }
-    node.replicaSessions[id] = call.session
+    if isStatus { return try ClusterCommands.takeStatus(call) }
+    node.replicas.add(call.session)
     if speaksAsMember { return try QuorumCommands.member(call) }
     node.perform(node.downstream.replconf(id, (1..<call.count).map { call.bytes($0) }, now: node.steadyTime))
     if node.quorum != nil { node.noteAcknowledgement(id) }
@@ -109,18 +106,15 @@ enum ReplicationCommands {
     if call.count > 3, call.is(3, "FAILOVER"), call.node.offersQuorum {
       throw CommandError("ERR PSYNC FAILOVER changes the primary without a vote, which 'tern-durability quorum' does not allow")
     }
-    let actions = begin(call) { node, id, pending in
-      node.downstream.psync(
-        id, arguments, address: call.session.peerHost, hasPendingOutput: pending, history: &node.history, log: node.logBounds,
-        now: node.steadyTime)
+    func ask(_ words: [[UInt8]]) -> [DownstreamAction] {
+      begin(call) { node, id, pending in
+        node.downstream.psync(
+          id, words, address: call.session.peerHost, hasPendingOutput: pending, history: &node.history, log: node.logBounds,
+          now: node.steadyTime)
+      }
     }
-    // This node has just been promoted at the primary's request. The rest is an ordinary handshake.
-    guard actions.contains(where: { if case .promote = $0 { true } else { false } }) else { return }
-    begin(call) { node, id, pending in
-      node.downstream.psync(
-        id, Array(arguments.prefix(2)), address: call.session.peerHost, hasPendingOutput: pending, history: &node.history,
-        log: node.logBounds, now: node.steadyTime)
-    }
+    // After a promotion at the primary's request, the rest is an ordinary handshake.
+    if ask(arguments).contains(where: { if case .promote = $0 { true } else { false } }) { _ = ask(Array(arguments.prefix(2))) }
   }
 
   static func sync(_ call: Call) throws(CommandError) {
@@ -134,23 +128,23 @@ enum ReplicationCommands {
   private static func begin(_ call: Call, _ ask: (NodeCore, Int, Bool) -> [DownstreamAction]) -> [DownstreamAction] {
     let node = call.node
     let id = Int(call.session.id)
-    node.replicaSessions[id] = call.session
+    node.replicas.add(call.session)
     call.engine.effects.commit()
     // Other clients may have written in this turn. Notify everything that waits for the log to grow before the machine learns the new end.
     node.afterCommands()
     let actions = ask(node, id, call.reply.count > 0)
     if let replica = node.downstream.replica(id) {
-      node.noteServed(replica)
+      node.safeStart.noteServed(replica.name)
       call.session.gates.insert(.replica)
       call.reply.isMuted = true
-      if node.quorum != nil { node.noteReplica(id) }
+      if node.leads { node.quorum?.noteReplica(id, replica) }
     }
     node.perform(actions)
     return actions
   }
 
   static func role(_ call: Call) throws(CommandError) {
-    call.reply.value(call.node.replicationInfo.role(call.node.downstream, call.node.upstream))
+    call.reply.value(call.node.status.replicationInfo.role(call.node.downstream, call.node.upstream))
   }
 
   static func wait(_ call: Call) throws(CommandError) {
@@ -175,7 +169,7 @@ enum ReplicationCommands {
         "ERR WAITAOF cannot be used with replica instances. Please also note that writes to replicas are just local and are not propagated."
       )
     }
-    if local > 0, !call.node.configuration.appendonly { throw CommandError(NodeCore.waitsWithoutFile) }
+    if local > 0, !call.node.configuration.appendonly { throw CommandError(ClientWaits.waitsWithoutFile) }
     wait(call, local: Int(local), replicas: replicas, deadline: deadline)
   }
 
@@ -185,35 +179,14 @@ enum ReplicationCommands {
     if !call.engine.isExecutingTransaction { call.engine.effects.commit() }
     // Ignores a GETACK that an earlier call has appended, so that the answer to that call stays true.
     let offset = node.dataEnd
-    if node.hasReached(offset, local: local, replicas: replicas) || call.session.gates.contains(.inMulti) || !call.mayBlock {
-      return node.answerWait(call.reply, offset, isSynced: local != nil)
+    let copies: Copies = node.copies(upTo: offset, onDisk: local != nil)
+    if copies.reach(local: local, replicas: replicas) || call.session.gates.contains(.inMulti) || !call.mayBlock {
+      return copies.write(to: call.reply)
     }
     call.session.gates.insert(.blocked)
     call.session.blocked = .wait(offset: offset, local: local, replicas: replicas, deadline: deadline)
-    node.waits.clients.append(call.session)
+    node.waits.add(call.session)
     if replicas > 0 { node.perform(node.downstream.requestAcknowledgements()) }
-  }
-}
-
-extension NodeCore {
-  var logBounds: LogBounds? {
-    guard engine.log.isActive else { return nil }
-    var bounds = LogBounds(start: engine.log.startOffset, end: engine.log.endOffset)
-    // The files are usable only if they reach the part of the log that is in memory.
-    if let onDisk = downstream.onDisk, onDisk.end >= bounds.start { bounds.diskStart = onDisk.start }
-    return bounds
-  }
-
-  var replicationInfo: ReplicationInfo {
-    var info = ReplicationInfo(history: history, log: logBounds, now: steadyTime)
-    // 0 excludes the replica from promotion.
-    info.hasDiverged = syncs.divergence != nil
-    info.replicaPriority = hasMadeRoom || info.hasDiverged ? 0 : configuration.replicaPriority
-    info.isReadOnly = configuration.replicaReadOnly
-    info.isAnnounced = configuration.replicaAnnounced
-    info.failoverState = failoverStateName
-    info.isIdle = isIdle
-    return info
   }
 }
 

@@ -27,16 +27,13 @@ enum SafetyCommands {
   ]
 
   private static func check(_ call: Call) throws(CommandError) {
-    call.engine.block(call.session, .host("tern"))
-    call.node.checks.waiting.append(call.session.id)
+    call.node.checks.wait(call.session)
     call.node.beginCheck(bytesPerSecond: 0)
   }
 
   private static func recover(_ call: Call) throws(CommandError) {
     guard call.count == 2 || call.count == 3 && call.is(2, "FORCE") else { throw .syntax }
     guard call.count == 2 else { return try QuorumCommands.enqueue(call, .recover) }
-    let lines: [String] = try call.node.recoveryReport()
-    call.reply.array(lines.count)
-    for line in lines { call.reply.bulk(line) }
+    call.reply.lines(try call.node.status.recoveryReport())
   }
 }

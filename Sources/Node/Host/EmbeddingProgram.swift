@@ -2,10 +2,14 @@ internal import TernEngine
 
 /// Requests of the embedding program that outlive its transactions.
 package struct EmbeddingProgram {
-  package var feeds = ChangeFeeds()
-  var positions = PositionWaits()
+  package let feeds: ChangeFeeds
+  package let positions: PositionWaits
   var libraries = HostLibraries()
 
   /// The program may return to a place in the log, so the log must be written even if nothing else needs it.
   var needsLog: Bool { feeds.isUsed || positions.isUsed }
+
+  init(_ engine: Engine, _ effects: EffectList) {
+    (feeds, positions) = (ChangeFeeds(engine, effects), PositionWaits(engine, effects))
+  }
 }

@@ -1,7 +1,6 @@
 package import TernEngine
-internal import TernReplication
 
-/// Transactions of the embedding program.
+/// Work on behalf of the embedding program: transactions, function libraries, and commands that the driver answers.
 extension NodeCore {
   /// Runs one transaction of the embedding program on the caller's thread. Its effects are one unit, and no client sees a part of it. With
   /// `isUndoable`, an error thrown by `body` undoes it. Writes that a client could not make, on a read-only replica or with a failing disk,
@@ -72,23 +71,95 @@ extension NodeCore {
     now = engine.now
     afterEvent()
   }
-}
 
-extension NodeCore {
   /// Runs a command for a session without a connection.
   package func execute(_ session: Session, _ arguments: [[UInt8]], now: Int64) {
     setTime(now)
     engine.execute(session, arguments)
     afterEvent()
   }
-}
 
-/// Addresses of neighbours, for the embedding program.
-extension NodeCore {
-  package var primaryEndpoint: (host: String, port: Int)? { upstream.primary.map { ($0.host, $0.port) } }
-  package var isConnectedToPrimary: Bool { upstream.isConnected }
-  /// Replicas that receive the stream.
-  package var replicaEndpoints: [(host: String, port: Int)] {
-    downstream.replicas.filter(\.isOnline).map { ($0.shownAddress, $0.listeningPort) }
+  // MARK: libraries
+
+  /// Returns the first error in the libraries.
+  package func check(hostLibraries sources: [[UInt8]]) -> CommandError? {
+    do throws(CommandError) { try engine.check(libraries: sources) } catch { return error }
+    return nil
+  }
+
+  /// Call this when the data are loaded, as loading replaces all libraries. Returns an error if a library cannot be added.
+  package func use(hostLibraries sources: [[UInt8]]) -> CommandError? {
+    program.libraries.sources = sources
+    return loadHostLibraries()
+  }
+
+  /// Adds missing libraries to the data if this node leads and can write. Returns an error if one cannot be added, for example when another
+  /// library has a function with the same name.
+  private func loadHostLibraries() -> CommandError? {
+    guard !isReplica, loading == nil, engine.hostRefusal(writes: true) == nil else { return nil }
+    program.libraries.areLoaded = true
+    do throws(CommandError) { try engine.loadMissing(libraries: program.libraries.sources) } catch { return error }
+    afterEvent()
+    return nil
+  }
+
+  /// Called with each tick, so that role changes need not handle it.
+  func loadHostLibrariesIfLeading() {
+    guard !program.libraries.sources.isEmpty else { return }
+    if isReplica { program.libraries.areLoaded = false }
+    guard !program.libraries.areLoaded, let error = loadHostLibraries() else { return }
+    log(.warning, error.line)
+  }
+
+  // MARK: commands that the driver answers
+
+  /// Passes a command to the driver, which answers it. Later requests of the client wait for the reply. Not for use in transactions.
+  package static func forward(_ call: Call) {
+    call.session.gates.insert(.blocked)
+    call.session.blocked = .host("command")
+    call.node.effects.append(.command(sessionID: call.session.id, call.copiedArguments))
+  }
+
+  /// The reply to a `command`. The session may have closed.
+  package func completeHostWait(sessionID: Int64, now: Int64, _ body: (ReplyBuffer) -> Void) {
+    setTime(now)
+    if let session = engine.sessions[sessionID] { engine.unblock(session, body) }
+    afterEvent()
+  }
+
+  package func completeHostWait(_ session: Session, failure: String?, now: Int64) {
+    setTime(now)
+    // Within MULTI the client does not wait for this reply, and may be waiting for another one.
+    if case .host? = session.blocked { engine.unblock(session) { if let failure { $0.error(failure) } else { $0.ok() } } }
+    afterEvent()
+  }
+
+  /// A script on a snapshot has ended.
+  ///
+  /// - Parameter epoch: `readEpoch` when the script began. In a later epoch, another leader may have undone what the script
+  ///   has read.
+  package func complete(_ read: LongRead, _ outcome: LongRead.Outcome, epoch: UInt64?, now: Int64) {
+    setTime(now)
+    let isOutdated = readEpoch != epoch
+    engine.complete(
+      read, isOutdated ? .reply(Array("-NOLEADER the epoch changed while the script was running; run it again\r\n".utf8)) : outcome)
+    afterEvent()
+  }
+
+  package func migrationFinished(_ migration: Migration, _ outcome: Migration.Outcome, now: Int64) {
+    setTime(now)
+    migration.finish(outcome, in: engine, isReplica: isReplica)
+    afterEvent()
+  }
+
+  // MARK: reports
+
+  package var status: NodeStatus { NodeStatus(node: self) }
+
+  /// The text of INFO.
+  package func info(_ sections: InfoSections) -> String {
+    // Counts earlier commands of the same batch, since clients use the offset as the position after their own writes.
+    if !engine.isExecutingTransaction { afterCommands() }
+    return status.info(sections)
   }
 }

@@ -1,38 +1,7 @@
 package import TernEngine
 package import TernMembership
-package import TernQuorum
+import TernQuorum
 internal import TernReplication
-
-/// An order about connections to other instances. Coordinators number their links from 1 up, and relays from -1 down.
-package enum PeerEffect {
-  /// Connect, then call `peerOpened` or `peerEnded`.
-  case open(link: Int, ServerAddress)
-  case send(link: Int, [UInt8])
-  case close(link: Int)
-  /// Look up `tern-join`, then call `discovered`.
-  case discover
-  /// For the sentinel in this process.
-  case announce(GroupView)
-}
-
-/// The `Coordinator` of a node whose members elect, and what it needs between steps.
-final class Coordination {
-  var coordinator: Coordinator
-  /// By the steady clock.
-  var nextStep: Int64 = .min
-  var isStepping: Bool = false
-  /// The log must not grow, so that a successor can catch up.
-  var isDraining: Bool = false
-  /// The stream at the last step.
-  var seen: (movedAt: Int64?, commit: Int64) = (nil, -1)
-  /// Clients of this node have taken it for the leader.
-  var hasLed: Bool = false
-  /// The files are being closed, so the node must not follow again.
-  var hasResigned: Bool = false
-  var handedOver: ((String?) -> Void)?
-
-  init(_ coordinator: Coordinator) { self.coordinator = coordinator }
-}
 
 /// Passes events to the `Coordinator`, and carries out its actions.
 extension NodeCore {
@@ -42,48 +11,29 @@ extension NodeCore {
   /// Called when the node's promise is loaded.
   func beginCoordination() {
     guard configuration.membersElect, let local = localState() else { return }
-    coordination = Coordination(Coordinator(coordinatorSettings, run: String(process.identity.runID.prefix(16)), local))
+    quorum?.coordination = Coordination(
+      Coordinator(configuration.coordinatorSettings, run: String(process.identity.runID.prefix(16)), local))
   }
 
   package func plant(_ plants: CoordinatorPlants) { coordination?.coordinator.settings.plants = plants }
 
-  func adoptCoordinatorSettings() {
-    guard let coordination else { return }
-    var settings: CoordinatorSettings = coordinatorSettings
-    settings.plants = coordination.coordinator.settings.plants
-    coordination.coordinator.settings = settings
-  }
-
-  private var coordinatorSettings: CoordinatorSettings {
-    var instance: Instance = Instance(port: configuration.announcedPort)
-    (instance.group, instance.host, instance.zone) = (
-      configuration.ternCluster, configuration.announcedHost, configuration.availabilityZone
-    )
-    instance.sentinelPort = configuration.cluster.map { $0.own.port + $0.portDistance } ?? 0
-    (instance.size, instance.priority) = (configuration.discovers ? configuration.membership.size : 0, configuration.replicaPriority)
-    var settings: CoordinatorSettings = CoordinatorSettings(instance)
-    (settings.listed, settings.login, settings.keepsData) = (
-      configuration.ternMembers.names, configuration.memberLogin, configuration.keepsData
-    )
-    (settings.electionTimeout, settings.replaceAfter) = (Int64(configuration.electionTimeout), Int64(configuration.membership.replaceAfter))
-    return settings
-  }
-
   // MARK: events
 
   package func peerOpened(link: Int, now: Int64) {
-    peerEvent(now) { if link < 0 { relayOpened(link) } else { coordination?.coordinator.linkOpened(link) } }
+    peerEvent(now) { if link < 0 { relay?.follower.linkOpened(link) } else { coordination?.coordinator.linkOpened(link) } }
   }
 
   package func peerReceived(link: Int, _ bytes: UnsafeRawBufferPointer, now: Int64) {
     peerEvent(now, steps: link > 0) {
-      if link < 0 { relayReceived(link, bytes) } else { coordination?.coordinator.linkReceived(link, bytes) }
+      if link < 0 { relay?.follower.linkReceived(link, bytes) } else { coordination?.coordinator.linkReceived(link, bytes) }
     }
   }
 
   /// - Parameter isRefused: nothing listens at the address
   package func peerEnded(link: Int, isRefused: Bool, now: Int64) {
-    peerEvent(now) { if link < 0 { relayEnded(link) } else { coordination?.coordinator.linkEnded(link, isRefused: isRefused) } }
+    peerEvent(now) {
+      if link < 0 { relay?.follower.linkEnded(link) } else { coordination?.coordinator.linkEnded(link, isRefused: isRefused) }
+    }
   }
 
   /// - Parameter problem: why the answer may be incomplete
@@ -98,26 +48,10 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// `REPLCONF TERN-PEER key=value …`. The reply comes after the next step.
-  func takeStatus(_ call: Call) throws(CommandError) {
-    guard configuration.membersElect else { throw CommandError("ERR this node leaves its elections to sentinels") }
-    guard let coordination, quorum?.isReady == true else { throw CommandError("LOADING this member is starting") }
-    let ownHost: String = ServerAddress(call.session.localAddress)?.host ?? "127.0.0.1"
-    guard coordination.coordinator.received((2..<call.count).map { call.text($0) }, from: call.session.peerHost, at: ownHost) else {
-      throw CommandError("ERR this is not the status of a member")
-    }
-    call.session.isAsynchronous = true
-    coordination.nextStep = .min
-    try QuorumCommands.enqueue(call, .status)
-  }
-
   func answerStatus(_ session: Session) {
     coordinate()
     let words: [String] = coordination?.coordinator.reply() ?? []
-    engine.unblock(session) { reply in
-      reply.array(words.count)
-      for word in words { reply.bulk(word) }
-    }
+    engine.unblock(session) { $0.lines(words) }
   }
 
   // MARK: steps
@@ -145,7 +79,7 @@ extension NodeCore {
 
   private func localState() -> LocalState? {
     guard let quorum, let machine = quorum.machine else { return nil }
-    var state: MemberState = MemberState(name: quorum.configuration.own, report: completed(machine.report))
+    var state: MemberState = MemberState(name: quorum.configuration.own, report: quorum.completed(machine.report))
     (state.epoch, state.promise, state.stored, state.isLearner) = (
       machine.epoch, machine.promise.epoch, machine.storedEpoch, machine.promise.isLearner
     )
@@ -192,23 +126,23 @@ extension NodeCore {
     case .close(let link): effects.append(.peer(.close(link: link)))
     case .announce(let view): effects.append(.peer(.announce(view)))
     case .roster(let members): quorum.machine?.adopt(roster: members)
-    case .prepare(let epoch): obey { $0.prepare(epoch, request: 0) }
+    case .prepare(let epoch): stepQuorum { $0.prepare(epoch, request: 0) }
     case .fence(let epoch, let released):
       let request: QuorumRequest = quorum.requests.open(for: .coordinator(epoch: epoch))
       if leads { coordination.hasLed = true }
-      obey { $0.fence(epoch, released: released, now: steadyTime, request: request) }
+      stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let answer):
       let request: QuorumRequest = quorum.requests.open(for: .coordinator(epoch: epoch))
-      obey { $0.promote(epoch, answer.position, boots: answer.boots, request: request) }
+      stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, request: request) }
     case .follow(let epoch, let address):
       let hasLed: Bool = coordination.hasLed || leads
       coordination.hasLed = false
-      obey { $0.follow(epoch, host: address.host, port: address.port, request: nil) }
+      stepQuorum { $0.follow(epoch, host: address.host, port: address.port, request: nil) }
       if hasLed, !configuration.membership.forwards { dismissClients() }
     case .relink:
-      perform(upstream.relink(now: steadyTime), Self.noBytes)
+      perform(upstream.relink(now: steadyTime))
       updateSource()
-      abandonRelay()
+      relay?.follower.abandonLink()
     case .drain(let isOn):
       coordination.isDraining = isOn
       if isOn { engine.startPause(.election, until: .max, allCommands: false) } else { engine.endPause(.election) }
@@ -218,7 +152,7 @@ extension NodeCore {
     case .recordMembers: recordMembers()
     case .rename:
       quorum.configuration.own = Self.memberID(using: &engine.random)
-      obey { $0.rename(quorum.configuration.own) }
+      stepQuorum { $0.rename(quorum.configuration.own) }
     case .handedOver(let failure):
       coordination.handedOver?(failure.map { "ERR the handover has failed: \($0)" })
       coordination.handedOver = nil
@@ -229,7 +163,7 @@ extension NodeCore {
   private func dismissClients() {
     for session in engine.sessionsInOrder where session.deferral != nil && !session.isAsynchronous && session.held == nil {
       let isOwn: Bool = session.name.starts(with: "tern-".utf8) || session.libraryName.starts(with: "tern-".utf8)
-      guard !isOwn, session.blocked == nil, session.reply.count == 0, replicaSessions[Int(session.id)] == nil else { continue }
+      guard !isOwn, session.blocked == nil, session.reply.count == 0, !replicas.contains(session) else { continue }
       engine.kill(session)
     }
   }
@@ -237,4 +171,64 @@ extension NodeCore {
   static func memberID(using random: inout some RandomNumberGenerator) -> MemberName {
     String(String(random.next() | 1 << 63, radix: 16).suffix(MemberNames.idCount))
   }
+
+  // MARK: orders of operators
+
+  /// - Parameter completion: takes an error, or nil when the change is committed; called under the lock
+  package func perform(_ order: ClusterOrder, now: Int64, _ completion: @escaping (String?) -> Void) {
+    setTime(now)
+    perform(order, completion)
+    afterEvent()
+  }
+
+  func perform(_ order: ClusterOrder, _ completion: @escaping (String?) -> Void) {
+    guard let quorum else { return completion(QuorumCommands.asynchronous.line) }
+    guard leads else { return completion(engine.settings.notLeaderText) }
+    func id(_ text: String) -> MemberName { coordination?.coordinator.member(called: text) ?? text }
+    switch order {
+    case .add(let text): change(.add(id(text)), of: id(text), completion)
+    case .remove(let text) where id(text) == quorum.configuration.own && membersElect:
+      // Its successor removes it.
+      guard handOver(to: nil, completion) else { return }
+      coordination?.coordinator.setBarred(id(text), true)
+    case .remove(let text): change(.remove(id(text)), of: id(text), completion)
+    case .handOver(let text) where text.map(id) == quorum.configuration.own: completion(nil)
+    case .handOver(let text): handOver(to: text.map(id), completion)
+    }
+  }
+
+  private func change(_ change: QuorumMembership.Change, of name: MemberName, _ completion: @escaping (String?) -> Void) {
+    guard let machine = quorum?.machine else { return }
+    switch machine.membership(after: change, now: steadyTime) {
+    case .failure(let refusal): completion(refusal.text)
+    case .success(let membership):
+      coordination?.coordinator.setBarred(name, change == .remove(name))
+      append(membership, completion)
+      coordination?.nextStep = .min
+    }
+  }
+
+  @discardableResult
+  private func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool {
+    let refusal: String? =
+      if let coordination { coordination.coordinator.handOver(to: name) } else { "the sentinels hold the elections: use SENTINEL FAILOVER" }
+    if let refusal {
+      completion("ERR \(refusal)")
+      return false
+    }
+    coordination?.handedOver = completion
+    coordination?.nextStep = .min
+    return true
+  }
+
+  /// Writes the configured members, or the founders, to the log.
+  func recordMembers() {
+    guard let machine = quorum?.machine, machine.mayChangeMembers else { return }
+    var members: QuorumMembership = machine.membership
+    members.version = .init(epoch: machine.epoch, number: members.version.number + 1)
+    append(members) { _ in }
+  }
+
+  /// nil unless the members elect.
+  package var clusterReport: ClusterReport? { coordination?.coordinator.report }
 }

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// The node's view of its append-only files. A thread of the driver writes them and reports its progress.
 ///
 ///     off ── opened ──────────────────────────▶ on
@@ -26,7 +28,7 @@ package struct AOFState {
   /// The log is needed from this offset on.
   package var cursor: Int64 = 0
   /// Some offsets after the cursor at which a transaction ends, in order. A block of the file ends at one of them.
-  var boundaries: [Int64] = []
+  private var boundaries: [Int64] = []
   /// While files are being exchanged, they contain nothing that is logged after this offset.
   var heldFrom: Int64?
   /// If more of the log than this is not written yet, writers wait, too.
@@ -49,6 +51,49 @@ package struct AOFState {
     set { files = newValue ? .outdated : .current }
   }
   package var lastWriteSucceeded: Bool { writeFailure == nil }
+  /// The files on disk contain the log up to here; nil without files.
+  var durableOffset: Int64? { isOn ? syncedOffset : nil }
+
+  /// The percentage by which the files exceed their base; nil while no automatic rewrite may begin.
+  func growth(above bytesMin: Int, now: Int64) -> Int? {
+    guard isOn, now >= rewriting.nextAutomaticAt, files != .outdated, currentBytes > bytesMin else { return nil }
+    return currentBytes * 100 / max(1, baseBytes) - 100
+  }
+
+  // MARK: the cursor
+
+  mutating func moveCursor(to offset: Int64) { (cursor, boundaries) = (offset, []) }
+
+  /// See `NodeCore.takeAOFBytes`. Returns nil if the log does not have the bytes.
+  mutating func take(into buffer: inout [UInt8], limit: Int, _ engine: Engine) -> Bool? {
+    guard isFollowing else {
+      buffer.removeAll(keepingCapacity: true)
+      return true
+    }
+    noteBoundary(engine)
+    let isBegun: Bool = !buffer.isEmpty && limit < .max
+    let end: Int64 = (isBegun ? nil : boundaries.last { $0 - cursor <= Int64(limit) }) ?? boundaries.first ?? cursor
+    defer { boundaries.removeAll { [cursor] in $0 <= cursor } }
+    var left = min(limit, Int(end - cursor))
+    while left > 0 {
+      let taken = engine.log.withBytes(from: cursor, limit: left) { bytes in
+        buffer.append(contentsOf: bytes)
+        return bytes.count
+      }
+      guard let taken else { return nil }
+      if taken == 0 { break }
+      cursor += Int64(taken)
+      left -= taken
+    }
+    return cursor == end
+  }
+
+  /// Also at each tick, so that blocks stay small while the disk is slow.
+  mutating func noteBoundary(_ engine: Engine) {
+    guard isFollowing else { return }
+    engine.effects.commit()
+    if engine.log.endOffset > boundaries.last ?? cursor { boundaries.append(engine.log.endOffset) }
+  }
 
   // MARK: transitions
 
@@ -56,8 +101,7 @@ package struct AOFState {
   mutating func opened(at end: Int64) {
     phase = .on
     files = .current
-    cursor = end
-    boundaries = []
+    moveCursor(to: end)
     syncedOffset = end
   }
 

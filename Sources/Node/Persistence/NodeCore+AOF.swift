@@ -1,5 +1,4 @@
 internal import TernEngine
-internal import TernPersistence
 internal import TernReplication
 
 /// The interface of the thread that writes the append-only file.
@@ -33,39 +32,12 @@ extension NodeCore {
   /// Appends log bytes from the AOF's cursor on to `buffer`, and advances the cursor. Returns whether they end with a complete
   /// transaction. If not, the next call continues; should the files be given up meanwhile, it empties the buffer.
   package func takeAOFBytes(into buffer: inout [UInt8], limit: Int) -> Bool {
-    guard aof.isFollowing else {
-      buffer.removeAll(keepingCapacity: true)
-      return true
-    }
-    noteAOFBoundary()
-    let isBegun: Bool = !buffer.isEmpty && limit < .max
-    let end: Int64 = (isBegun ? nil : aof.boundaries.last { $0 - aof.cursor <= Int64(limit) }) ?? aof.boundaries.first ?? aof.cursor
-    defer { aof.boundaries.removeAll { [cursor = aof.cursor] in $0 <= cursor } }
-    var left = min(limit, Int(end - aof.cursor))
-    while left > 0 {
-      let taken = engine.log.withBytes(from: aof.cursor, limit: left) { bytes in
-        buffer.append(contentsOf: bytes)
-        return bytes.count
-      }
-      // The log keeps everything after the cursor. If bytes are missing nevertheless, start new files rather than leave a gap.
-      guard let taken else {
-        aofBroke("the log no longer reaches back to offset \(aof.cursor)")
-        effects.append(.startAOF)
-        buffer.removeAll()
-        return true
-      }
-      if taken == 0 { break }
-      aof.cursor += Int64(taken)
-      left -= taken
-    }
-    return aof.cursor == end
-  }
-
-  /// Also at each tick, so that blocks stay small while the disk is slow.
-  func noteAOFBoundary() {
-    guard aof.isFollowing else { return }
-    engine.effects.commit()
-    if engine.log.endOffset > aof.boundaries.last ?? aof.cursor { aof.boundaries.append(engine.log.endOffset) }
+    if let isComplete = aof.take(into: &buffer, limit: limit, engine) { return isComplete }
+    // The log keeps everything after the cursor. If bytes are missing nevertheless, start new files rather than leave a gap.
+    aofBroke("the log no longer reaches back to offset \(aof.cursor)")
+    effects.append(.startAOF)
+    buffer.removeAll()
+    return true
   }
 
   /// If the disk accepts no data, the log stays in memory. A primary then refuses writes, but published messages and a replica's stream
@@ -107,8 +79,7 @@ extension NodeCore {
   /// Returns the snapshot for the first base of a node that had no files.
   package func makeFirstBase(now: Int64) -> RDBJob {
     setTime(now)
-    snapshots.noteUnforked()
-    return makeJob(isAOFBase: true)
+    return makeJob(isAOFBase: true, isForked: false)
   }
 
   package func aofSyncBegan() { aof.pendingSyncs = 1 }
@@ -142,8 +113,7 @@ extension NodeCore {
     }
     aof.rewriting.begin(now: now)
     let job = makeJob(isAOFBase: true)
-    aof.cursor = job.snapshot.logOffset
-    aof.boundaries = []
+    aof.moveCursor(to: job.snapshot.logOffset)
     return (job, isFresh)
   }
 
@@ -171,7 +141,7 @@ extension NodeCore {
       log(.notice, "Background AOF rewrite finished successfully")
       aof.rewriting.noteSuccess()
       aof.rewritten(upTo: syncedOffset)
-      if aof.isOn, aof.files == .current { quorum?.awaitsDisk = false }
+      if aof.isOn, aof.files == .current { quorum?.following.awaitsDisk = false }
     }
     updateGates()
     updateHolding()
@@ -196,19 +166,12 @@ extension NodeCore {
     if writeFailure != aof.writeFailure {
       aof.writeFailure = writeFailure
       // With a quorum, other members may have the writes.
-      if writeFailure != nil, quorum == nil, configuration.appendfsync == .always { disconnectHeld() }
+      if writeFailure != nil, quorum == nil, configuration.appendfsync == .always { holding.disconnectAll() }
       updateGates()
     }
     updateHolding()
     syncedOffsetChanged()
     afterEvent()
-  }
-
-  /// With `appendfsync always`, acknowledged writes are on disk. While the disk fails, writes are refused at once, so replies are not held.
-  func updateHolding() {
-    if quorum != nil { return updateQuorumHolding() }
-    guard aof.isOn, aof.lastWriteSucceeded, !isReplica else { return release(upTo: .max) }
-    release(upTo: configuration.appendfsync == .always ? aof.syncedOffset : aof.heldFrom ?? .max)
   }
 
   func rewriteAOFIfDue() {
@@ -217,20 +180,38 @@ extension NodeCore {
       if !persistence.isSavingInBackground { startAOFRewrite() }
       return
     }
-    guard aof.isOn, configuration.autoAofRewritePercentage > 0, now >= aof.rewriting.nextAutomaticAt, aof.files != .outdated,
-      aof.currentBytes > configuration.autoAofRewriteMinSize
+    guard let growth = aof.growth(above: configuration.autoAofRewriteMinSize, now: now), configuration.autoAofRewritePercentage > 0,
+      growth >= configuration.autoAofRewritePercentage
     else { return }
-    let base = max(1, aof.baseBytes)
-    let growth = aof.currentBytes * 100 / base - 100
-    if growth >= configuration.autoAofRewritePercentage {
-      log(.notice, "Starting automatic rewriting of AOF on \(growth)% growth")
-      startAOFRewrite()
-    }
+    log(.notice, "Starting automatic rewriting of AOF on \(growth)% growth")
+    startAOFRewrite()
   }
 
   package func startAOFRewrite() {
     aof.rewriting.isRunning = true
     aof.rewriting.isScheduled = false
     effects.append(.rewriteAOF)
+  }
+
+  /// In Redis a slow disk slows down writers, since it writes to the file before it replies. Here a separate thread writes, and the rest of
+  /// the log stays in memory. Beyond a limit, writers wait for as long as it takes. They do not wait while writes are refused.
+  func checkDiskLag() {
+    let isBounded = aof.isFollowing && aof.writeFailure == nil && !isReplica
+    let lag = isBounded ? engine.log.endOffset - aof.cursor : 0
+    if engine.pause.isOn(.disk) {
+      if lag <= aof.lagBytesMax / 2 { engine.endPause(.disk) }
+    } else if lag > aof.lagBytesMax {
+      log(.warning, "The disk takes less than is written: \(lag) bytes wait for the append only file, and so do writers now.")
+      engine.startPause(.disk, until: .max, allCommands: false)
+    }
+  }
+
+  /// Called when more of the log is on disk, and when the append-only file is switched on or off. Answers waiting clients, and reports the
+  /// new offset to this node's primary if it asked for that.
+  func syncedOffsetChanged() {
+    let synced = aof.isOn && aof.syncedOffset >= 0 ? aof.syncedOffset : nil
+    if synced != upstream.fsyncedOffset { perform(upstream.fsynced(to: synced, now: steadyTime)) }
+    checkWaits()
+    program.positions.checkDisk(durable: aof.durableOffset, now: now)
   }
 }

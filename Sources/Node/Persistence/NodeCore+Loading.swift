@@ -1,21 +1,6 @@
 package import TernEngine
 internal import TernReplication
 
-package struct LoadingState {
-  package var startedAt: Int64
-  package var totalBytes: Int64
-  package var loadedBytes: Int64 = 0
-  package var keys = 0
-  package var movedAt: Int64 = 0
-  package var memoryBytes: Int64 = 0
-  /// A full sync is being loaded after the old data were removed to free memory.
-  package var isFullSync = false
-
-  package var progress: WorkProgress {
-    WorkProgress(done: loadedBytes, total: totalBytes, milliseconds: max(0, movedAt - startedAt))
-  }
-}
-
 /// Loading files, at the start and for DEBUG RELOAD. The driver reads them and passes on small batches.
 extension NodeCore {
   package func beginLoading(totalBytes: Int64, now: Int64) {
@@ -30,14 +15,13 @@ extension NodeCore {
   package func beginReload(now: Int64) -> RDBJob {
     if loading == nil { beginLoading(totalBytes: 0, now: now) }
     engine.effects.commit()
-    snapshots.noteUnforked()
-    return makeJob(isAOFBase: false)
+    return makeJob(isAOFBase: false, isForked: false)
   }
 
   /// The data no longer match the log, so the AOF starts over.
   package func dataReplaced() {
-    supersedeSave()
-    interruptBackup()
+    if !shutdown.isLastSave { persistence.supersedeSave() }
+    backup.interrupt(isReplica: isReplica)
     guard aof.phase != .off else { return }
     // The new data may have lower offsets than were synced before. A replica's offsets belong to another history.
     aof.syncedOffset = isReplica ? -1 : min(aof.syncedOffset, engine.log.endOffset)
@@ -83,41 +67,12 @@ extension NodeCore {
     return session
   }
 
-  /// Executes a command of an AOF. Returns an error that must prevent the start. A command that now fails, but succeeded when it was
-  /// logged, shows that the data differ. As in Redis, this is logged, and only prevents the start if `propagation-error-behavior` is
-  /// `panic`.
-  package func load(_ arguments: [[UInt8]], _ session: Session, file: String = "") -> String? {
-    if arguments.count == 2, String(decoding: arguments[0], as: UTF8.self).uppercased() == "SELECT" {
-      guard let index = Decimal.parse(arguments[1]), index >= 0, index < Int64(engine.databaseCount) else {
-        return "The append only file selects database '\(printable(arguments[1]))', this server has \(engine.databaseCount) databases"
-      }
-      session.databaseIndex = Int(index)
-      return nil
-    }
-    guard let name = arguments.first, let record = engine.table.find(declared: String(decoding: name, as: UTF8.self)) else {
-      return "Unknown command '\(printable(arguments.first ?? []))' reading the append only file \(file)"
-    }
-    // Versions before Redis 7 may log scripts instead of their effects, so scripts run again.
-    engine.effects.isSuspended = true
-    engine.execute(session, arguments)
-    engine.effects.isSuspended = false
-    let reply = session.reply.bytes
-    defer { session.reply.removeAll() }
-    guard reply.first == UInt8(ascii: "-") else { return nil }
-    let line = printable(Array(reply.dropFirst().prefix { $0 != 13 }), count: 1024)
-    let failure = "The command '\(record.pointee.fullName)' failed with '\(line)' reading the append only file \(file)"
-    if LoggedCommand.isMisunderstood(error: line) || configuration.propagationErrorBehavior == .panic { return failure }
-    log(
-      .warning,
-      "== CRITICAL == This server is sending an error to its AOF-loading-client: '\(Self.logged(line))' after processing the command '\(record.pointee.fullName.lowercased())'"
-    )
-    return nil
-  }
-
-  /// An error in the format of Redis's log.
-  static func logged(_ line: String) -> String { line.hasPrefix("ERR ") ? String(line.dropFirst(4)) : "-\(line)" }
-
   package func closeLoader(_ session: Session) { engine.closeSession(session) }
+
+  /// See `LoggedCommand.execute`.
+  package func load(_ arguments: [[UInt8]], _ session: Session, file: String = "") -> String? {
+    LoggedCommand.execute(arguments, session, engine, effects, file: file, panics: configuration.propagationErrorBehavior == .panic)
+  }
 
   /// A key in a loaded RDB has expired, and a primary skips it. Replicas that continue the saved history have it, so they need a DEL.
   package func dropExpired(_ name: [UInt8], database: Int) {
@@ -138,7 +93,7 @@ extension NodeCore {
   /// - Parameter streamDatabase: the database that a replica's stream had selected there
   package func adoptSavedHistory(id: String, offset: Int64, streamDatabase: Int = 0) {
     guard let saved = ReplicationID(Array(id.utf8)), offset >= 0 else { return }
-    var random = SplitMix64(seed: engine.random.next())
+    let newID: ReplicationID = newReplicationID()
     engine.log.reset(to: offset)
     downstream.logReset(to: offset)
     program.feeds.breakAll()
@@ -149,7 +104,7 @@ extension NodeCore {
       openStream()
       stream.session?.selectStreamed(max(0, streamDatabase), of: engine.databaseCount)
     } else {
-      history = .restarted(saved: saved, offset: offset, newID: .random(using: &random))
+      history = .restarted(saved: saved, offset: offset, newID: newID)
       downstream.activateBacklog(now: steadyTime)
       startLogging(isNamed: true)
     }

@@ -16,14 +16,14 @@ struct SnapshotJobs {
   private var unforked = 0
 
   /// The number of a new job.
-  mutating func next() -> Int {
+  mutating func next(isForked: Bool) -> Int {
+    if !isForked { unforked += 1 }
     created += 1
     return created
   }
 
   /// How often Redis would have forked: once for each background save, rewrite and full sync.
   var forkCount: Int { max(0, created - unforked) }
-  mutating func noteUnforked() { unforked += 1 }
   mutating func resetForkCount() { unforked = created }
 
   // MARK: full syncs

@@ -1,31 +1,20 @@
 internal import TernEngine
-import TernQuorum
+package import TernQuorum
 internal import TernReplication
 
 /// Communication between members of a quorum: handshake, acknowledgements and markers, which are also stored in files.
 extension NodeCore {
   // MARK: follower
 
-  func introduceToLeader(_ link: Int) {
-    guard let quorum, let machine = quorum.machine else { return }
-    var words = ["REPLCONF", "tern-member", quorum.configuration.own, "promise", "\(machine.promise.epoch)"]
-    // A configured list may differ between members, so the leader must compare it with its own.
-    let membership = machine.membership
-    if membership.version == .configured, !membership.names.isEmpty {
-      words += ["list", "\(membership.copies)", membership.names.joined(separator: ",")]
-    }
-    sendToPrimary(link, words)
-  }
-
   func welcomed(_ link: Int, _ epoch: UInt64, _ leaderEnd: Int64, _ lease: Int64, isLearner: Bool, _ lineage: Lineage?) {
     guard let quorum else { return }
     // The machine refuses a deposed leader.
-    if epoch >= quorum.machine?.promise.epoch ?? 0, let objection = objection(toLeaderWith: lineage) {
+    if epoch >= quorum.machine?.promise.epoch ?? 0, let objection = quorum.objection(toLeaderWith: lineage) {
       quorum.refusals.latest = objection
-      return perform(upstream.turnedAway(link: link, reason: objection, now: steadyTime), Self.noBytes)
+      return perform(upstream.turnedAway(link: link, reason: objection, now: steadyTime))
     }
     let request = quorum.requests.open(for: .handshake(link: link))
-    obey { $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request) }
+    stepQuorum { $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request) }
   }
 
   func metStranger(_ link: Int, _ reply: String) {
@@ -34,25 +23,11 @@ extension NodeCore {
     if case .follower(isElected: true) = role {
       // An elected leader supports epochs. Any other server at this address would replace our data.
       quorum.refusals.latest = "\(name) should lead but does not support epochs (\(reply)): it is not followed"
-      return perform(upstream.turnedAway(link: link, reason: quorum.refusals.latest ?? "", now: steadyTime), Self.noBytes)
+      return perform(upstream.turnedAway(link: link, reason: quorum.refusals.latest ?? "", now: steadyTime))
     }
     followInMixedCompany("the primary \(name) does not support epochs (\(reply))")
     updateGates()
-    perform(upstream.admitted(link: link, now: steadyTime), Self.noBytes)
-  }
-
-  /// Acknowledges to the primary what this node guarantees, which also grants a lease.
-  func acknowledge(_ link: Int, _ applied: Int64) {
-    guard let quorum, quorum.machine != nil else { return }
-    guard !isMixed else { return sendToPrimary(link, "REPLCONF", "ACK", "\(applied)") }
-    let clock = steadyTime
-    guard let vouched = quorum.machine?.acknowledgement(now: clock) else { return }
-    let offset = min(vouched, applied)
-    // Until the disk has finished, applying more data changes nothing.
-    let last = quorum.following.lastAcknowledgement
-    if quorum.configuration.acknowledgesDisk, offset == last.offset, clock - last.at < 300 { return }
-    quorum.following.lastAcknowledgement = (offset, clock)
-    sendToPrimary(link, "REPLCONF", "ACK", "\(offset)")
+    perform(upstream.admitted(link: link, now: steadyTime))
   }
 
   /// `appendfsync always`: more of the log is on the disk.
@@ -60,49 +35,28 @@ extension NodeCore {
     guard let quorum, quorum.configuration.acknowledgesDisk, upstream.isConnected, !isMixed,
       case .following? = quorum.machine?.role
     else { return }
-    perform(upstream.acknowledgeNow(now: steadyTime), Self.noBytes)
-  }
-
-  private func sendToPrimary(_ link: Int, _ words: String...) { sendToPrimary(link, words) }
-
-  private func sendToPrimary(_ link: Int, _ words: [String]) {
-    effects.append(.sendPrimary(link: link, RESPCommand.encode(words.map { Array($0.utf8) })))
+    perform(upstream.acknowledgeNow(now: steadyTime))
   }
 
   // MARK: leader
 
   /// `REPLCONF ACK` was taken.
   func noteAcknowledgement(_ id: Int) {
-    guard let name = memberName(id), let replica = downstream.replica(id), replica.isOnline else { return }
+    guard let name = quorum?.memberName(id), let replica = downstream.replica(id), replica.isOnline else { return }
     let offset = replica.acknowledged
-    obey { $0.acknowledged(name, offset, now: steadyTime) }
-  }
-
-  private func memberName(_ id: Int) -> MemberName? {
-    guard let quorum else { return nil }
-    if let name = quorum.leadership.members[id] { return name }
-    guard quorum.plants.has(.countsObservers) else { return nil }
-    return quorum.machine?.membership.names.last { $0 != quorum.configuration.own }
-  }
-
-  /// A connection has become a replica.
-  func noteReplica(_ id: Int) {
-    guard let quorum, leads, quorum.leadership.members[id] == nil, let replica = downstream.replica(id),
-      quorum.refusals.notedReplicas.insert(replica.shownAddress).inserted, quorum.refusals.notedReplicas.count < 64
-    else { return }
-    log(.warning, "Replica \(replica.name) has not introduced itself as a member of the quorum: it is served, and counts for nothing.")
+    stepQuorum { $0.acknowledged(name, offset, now: steadyTime) }
   }
 
   // MARK: commands, after their batch
 
-  func obeyQuorumRequests() {
+  func handleQuorumRequests() {
     guard let quorum, !quorum.requests.isExecuting, relay?.isSettling != true else { return }
     quorum.requests.isExecuting = true
     repeat {
       while !quorum.requests.commands.isEmpty {
         let (id, command, isAnswered) = quorum.requests.commands.removeFirst()
         guard let session = engine.sessions[id] else { continue }
-        obey(command, session, isAnswered)
+        perform(command, session, isAnswered)
       }
       coordinate()
       settleRelay()
@@ -110,7 +64,7 @@ extension NodeCore {
     quorum.requests.isExecuting = false
   }
 
-  private func obey(_ command: QuorumRequests.Command, _ session: Session, _ isAnswered: Bool) {
+  private func perform(_ command: QuorumRequests.Command, _ session: Session, _ isAnswered: Bool) {
     guard let quorum else { return }
     switch command {
     case .prepare, .fence, .promote, .follow:
@@ -121,17 +75,18 @@ extension NodeCore {
     switch command {
     case .prepare(let epoch):
       let request = quorum.requests.open(for: .session(session.id))
-      obey { $0.prepare(epoch, request: request) }
+      stepQuorum { $0.prepare(epoch, request: request) }
     case .fence(let epoch, let released):
-      if isMixed, epoch > quorum.machine?.promise.epoch ?? 0 { leaveStrangers() }
+      // A fence ends mixed company.
+      if isMixed, epoch > quorum.machine?.promise.epoch ?? 0 { stepQuorum { _ in [.standDown(reason: "fenced by a sentinel of Tern's")] } }
       let request = quorum.requests.open(for: .session(session.id))
-      obey { $0.fence(epoch, released: released, now: steadyTime, request: request) }
+      stepQuorum { $0.fence(epoch, released: released, now: steadyTime, request: request) }
     case .promote(let epoch, let position, let boots):
       let request = quorum.requests.open(for: .session(session.id))
-      obey { $0.promote(epoch, position, boots: boots, request: request) }
+      stepQuorum { $0.promote(epoch, position, boots: boots, request: request) }
     case .follow(let epoch, let host, let port):
       let request = quorum.requests.open(for: .session(session.id))
-      obey { $0.follow(epoch, host: host, port: port, request: request) }
+      stepQuorum { $0.follow(epoch, host: host, port: port, request: request) }
     case .memberArrived(let name, let promise, let list):
       // In mixed company this node behaves like a Redis primary, so others may follow it.
       if let mixedCompany {
@@ -139,7 +94,7 @@ extension NodeCore {
       }
       quorum.machine?.forgetLearners(besides: Set(quorum.leadership.members.values))
       var hello = QuorumMachine.Hello.refused("NOLEADER this member does not lead an epoch")
-      obey {
+      stepQuorum {
         let (answer, actions) = $0.memberArrived(name, promise: promise, list: list)
         hello = answer
         return actions
@@ -153,7 +108,7 @@ extension NodeCore {
         quorum.refusals.latest = "\(name): \(text)"
         engine.unblock(session) { $0.error(text) }
       }
-    case .order(let order): obey(order, answering(session))
+    case .order(let order): perform(order, answering(session))
     case .status: answerStatus(session)
     case .recover: recover(now: now, answering(session))
     case .discard: answering(session)(discardOwnData() ? nil : "ERR this member has no alarm, and nothing to discard")
@@ -172,56 +127,49 @@ extension NodeCore {
   /// - Parameter completion: takes an error, or nil when the entry is committed
   func append(_ membership: QuorumMembership, _ completion: @escaping (String?) -> Void) {
     engine.effects.commit()
-    if engine.log.endOffset != downstream.logEnd { logGrew() }
-    engine.log.append(RESPCommand.encode("PUBLISH", Self.membersChannel, membership.text))
+    afterCommands()
+    engine.log.append(RESPCommand.encode("PUBLISH", QuorumNode.membersChannel, membership.text))
     log(.warning, "Members are now \(membership.names.joined(separator: " ")) (\(membership.copies) copies), version \(membership.version)")
-    holding.queue.append(
-      .write { outcome in
-        switch outcome {
-        case .durable: completion(nil)
-        case .uncertain(let text): completion(text)
-        }
-      }, offset: engine.log.endOffset, since: steadyTime)
-    obey { $0.membershipAppended(membership, end: engine.log.endOffset, now: steadyTime) }
+    holding.wait(for: engine.log.endOffset, since: steadyTime) {
+      if case .uncertain(let text) = $0 { completion(text) } else { completion(nil) }
+    }
+    stepQuorum { $0.membershipAppended(membership, end: engine.log.endOffset, now: steadyTime) }
     logGrew()
   }
 
   /// Answers a waiting session with an error or OK, if it is still open then.
   private func answering(_ session: Session) -> (String?) -> Void {
-    { [unowned self, id = session.id] failure in
-      guard let session = engine.sessions[id] else { return }
-      engine.unblock(session) { if let failure { $0.error(failure) } else { $0.ok() } }
-    }
+    { [unowned self, id = session.id] failure in quorum?.answer(session: id) { if let failure { $0.error(failure) } else { $0.ok() } } }
   }
-
-  /// A fence ends mixed company.
-  private func leaveStrangers() { obey { _ in [.standDown(reason: "fenced by a sentinel of Tern's")] } }
 
   // MARK: markers
 
   /// A PUBLISH on a reserved channel, in the stream or in a file.
   func noteReserved(_ session: Session, _ channel: UnsafeRawBufferPointer, _ message: UnsafeRawBufferPointer) {
     guard let quorum else { return }
-    if channel.elementsEqual(Self.beatChannel.utf8) {
+    if channel.elementsEqual(QuorumNode.beatChannel.utf8) {
       guard let committed = Decimal.parse(message) else { return }
       if session.gates.contains(.primaryLink) { quorum.following.knownCommit = committed }
       quorum.ancestry.committed = max(quorum.ancestry.committed, committed)
       return
     }
-    if channel.elementsEqual(Self.timeChannel.utf8) { return noteStamp(message) }
-    if channel.elementsEqual(Self.checkChannel.utf8), session.gates.contains(.primaryLink) {
-      return noteCheckMessage(String(decoding: message, as: UTF8.self))
+    if channel.elementsEqual(Self.timeChannel.utf8) {
+      if !configuration.backup.directory.isEmpty { backup.noteStamp(message) }
+      return
     }
-    if channel.elementsEqual(Self.membersChannel.utf8) {
+    if channel.elementsEqual(Self.checkChannel.utf8), session.gates.contains(.primaryLink), !isMixed {
+      return checks.note(message: String(decoding: message, as: UTF8.self), as: quorum.configuration.own)
+    }
+    if channel.elementsEqual(QuorumNode.membersChannel.utf8) {
       guard let membership = QuorumMembership(text: String(decoding: message, as: UTF8.self)) else { return }
       if session.gates.contains(.loader) {
         quorum.loaded.membership = membership
       } else if !isMixed {
-        obey { $0.membershipApplied(membership) }
+        stepQuorum { $0.membershipApplied(membership) }
       }
       return
     }
-    guard channel.elementsEqual(Self.epochChannel.utf8) else { return }
+    guard channel.elementsEqual(QuorumNode.epochChannel.utf8) else { return }
     let words = String(decoding: message, as: UTF8.self).split(separator: " ").map(String.init)
     guard words.count >= 2, let epoch = UInt64(words[0]), epoch <= UInt64(Int64.max) else { return }
     quorum.ancestry.lineage = words.count > 2 && !isMixed ? Lineage(words[2]) : nil
@@ -230,24 +178,14 @@ extension NodeCore {
       quorum.loaded.replid = words[1]
     } else if !isMixed {
       quorum.markers.note(epochBefore: quorum.historyEpoch)
-      obey {
+      stepQuorum {
         $0.markerApplied(epoch)
         return []
       }
     }
   }
 
-  /// An auxiliary field of an RDB file that is being loaded.
-  package func noteQuorumField(_ name: String, _ value: [UInt8]) {
-    guard let quorum, quorum.machine == nil else { return }
-    let text: String = String(decoding: value, as: UTF8.self)
-    switch name {
-    case "tern-history-epoch": quorum.loaded.epoch = UInt64(text) ?? quorum.loaded.epoch
-    case "tern-members": quorum.loaded.membership = QuorumMembership(text: text)
-    case "tern-lineage": quorum.ancestry = Ancestry(text: text)
-    default: break
-    }
-  }
+  package func noteQuorumField(_ name: String, _ value: [UInt8]) { quorum?.noteField(name, value) }
 
   /// The append-only file was loaded and ends at `offset`.
   package func adoptLoggedHistory(epoch: UInt64, id: String, offset: Int64, streamDatabase: Int) {
@@ -258,5 +196,49 @@ extension NodeCore {
     // A marker in the file is at least as new as this line.
     if quorum.loaded.replid == nil { quorum.loaded.epoch = epoch }
     adoptSavedHistory(id: quorum.loaded.replid ?? id, offset: offset, streamDatabase: streamDatabase)
+  }
+
+  // MARK: lost data
+
+  /// The identity of the cluster that the data are from.
+  package var clusterID: String? { quorum?.ancestry.lineage?.cluster }
+
+  /// The log was once on disk up to here. If the loaded data end before that, they are from another time or another member.
+  package func noteSealed(_ position: QuorumPosition) { quorum?.loaded.sealed = position }
+
+  /// `TERN DISCARD`. Returns false if there is no alarm.
+  func discardOwnData() -> Bool {
+    guard let quorum, quorum.ancestry.alarm != nil else { return false }
+    log(.warning, "TERN DISCARD: this member's data will be replaced by its leader's")
+    quorum.ancestry = Ancestry()
+    stepQuorum { $0.leaveHistory("its data were discarded") }
+    return true
+  }
+
+  /// The other members may have held elections that this one has missed. Its epoch must be above them all.
+  private static let recoveryEpochs: UInt64 = 1_000_000
+
+  /// `TERN RECOVER`: one member continues the cluster alone, after the majority is lost for good.
+  ///
+  /// - Parameter completion: takes an error, or nil when this member leads; called under the lock
+  package func recover(now: Int64, _ completion: @escaping (String?) -> Void) {
+    setTime(now)
+    do throws(CommandError) { _ = try status.recoveryReport() } catch { return completion(error.line) }
+    guard let quorum, let machine = quorum.machine else { return }
+    let request: QuorumRequest = quorum.requests.open(for: .recovery(completion))
+    stepQuorum { $0.fence(min(machine.promise.epoch + Self.recoveryEpochs, UInt64(Int64.max)), now: steadyTime, request: request) }
+    afterEvent()
+  }
+
+  /// The fence of a recovery is on disk.
+  func leadAlone(_ answer: FenceAnswer, _ completion: @escaping (String?) -> Void) {
+    guard let quorum, let epoch = quorum.machine?.promise.epoch else { return }
+    // A stand-by may be all that is left.
+    if quorum.machine?.isMember == false { quorum.machine?.joinForRecovery() }
+    stepQuorum { $0.promote(epoch, answer.position, boots: answer.boots, request: 0) }
+    guard leads else { return completion("ERR this member could not be promoted; try again") }
+    log(.warning, "TERN RECOVER: this member continues the cluster alone. Writes that only the others had are lost.")
+    let version: QuorumMembership.Version = .init(epoch: epoch, number: answer.membership.version.number + 1)
+    append(QuorumMembership(version: version, names: [quorum.configuration.own], copies: 1), completion)
   }
 }

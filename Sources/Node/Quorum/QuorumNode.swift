@@ -1,17 +1,19 @@
 internal import TernEngine
+internal import TernMembership
 import TernQuorum
 package import TernReplication
 
 /// The state of a member of a quorum, around its `QuorumMachine`.
-package final class QuorumNode {
+package final class QuorumNode: NodePart {
   /// From the start; only the timeout can change later.
   package internal(set) var configuration: QuorumConfiguration
   /// nil until the data are loaded.
   package internal(set) var machine: QuorumMachine?
   /// This start is recorded on disk. Before that, the member does not participate.
   package internal(set) var isReady = false
-  /// The promise that the driver is storing.
-  var persisting: QuorumPromise?
+  @exclusivity(unchecked) var relay: Relay?
+  /// Only where the members hold their own elections.
+  @exclusivity(unchecked) var coordination: Coordination?
   var requests = QuorumRequests()
   var leadership = Leadership()
   var following = Following()
@@ -20,16 +22,11 @@ package final class QuorumNode {
   /// Why this member keeps its data instead of following its leader.
   package var alarm: String? { ancestry.alarm }
 
-  /// The current data are not in the append-only file yet.
-  var awaitsDisk = false
-  /// The leader that `notLeaderText` contains; nil before the text is created.
-  var namedLeader: (leader: UpstreamMachine.Endpoint?, epoch: UInt64)?
-
   var loaded = Loaded()
-  /// What was loaded at the start.
+  /// Facts from the files that were loaded at the start.
   struct Loaded {
     var epoch: UInt64 = 0
-    /// Of the newest marker in the log that was loaded.
+    /// The id in the newest marker of the log that was loaded.
     var replid: String?
     /// The newest change of the members in them.
     var membership: QuorumMembership?
@@ -46,7 +43,10 @@ package final class QuorumNode {
   /// The epoch that this node led when it crashed, for `resumesLeadership`.
   package var plantedEpoch: UInt64?
 
-  init(_ configuration: QuorumConfiguration) { self.configuration = configuration }
+  init(_ configuration: QuorumConfiguration, _ engine: Engine, _ effects: EffectList) {
+    self.configuration = configuration
+    super.init(engine, effects)
+  }
 
   /// The members for an RDB file; nil while those of redis.conf count.
   var membershipText: String? {
@@ -59,6 +59,12 @@ package final class QuorumNode {
   func adopt(_ new: Configuration) {
     configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     machine?.configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
+    relay?.follower.memberLogin = new.memberLogin
+    relay?.follower.forwardsWrites = new.membership.forwards
+    guard let coordination else { return }
+    var settings: CoordinatorSettings = new.coordinatorSettings
+    settings.plants = coordination.coordinator.settings.plants
+    coordination.coordinator.settings = settings
   }
 }
 
@@ -80,6 +86,10 @@ struct Following {
   /// The leader's latest reported commit offset.
   var knownCommit: Int64 = -1
   var lastAcknowledgement: (offset: Int64, at: Int64) = (-1, .min)
+  /// The current data are not in the append-only file yet.
+  var awaitsDisk = false
+  /// The leader that `notLeaderText` contains; nil before the text is created.
+  var namedLeader: (leader: UpstreamMachine.Endpoint?, epoch: UInt64)?
 }
 
 /// Why this node does not lead or follow, and what was not acknowledged.

@@ -11,7 +11,7 @@ struct QuorumRequests {
     case follow(UInt64, host: String, port: Int)
     case memberArrived(MemberName, promise: UInt64, list: QuorumMembership?)
     case order(ClusterOrder)
-    /// Of another coordinator, which gets this one's in return.
+    /// The status of another coordinator, which gets this one's in return.
     case status
     case replicaOf(host: String, port: Int)
     case replicaOfNobody
@@ -30,6 +30,8 @@ struct QuorumRequests {
   /// release some of them.
   var commands: [(sessionID: Int64, command: Command, isAnswered: Bool)] = []
   var isExecuting = false
+  /// The promise that the driver is storing.
+  var persisting: QuorumPromise?
   private var askers: [QuorumRequest: Asker] = [:]
   private var next = 1
 
@@ -39,29 +41,6 @@ struct QuorumRequests {
     return next
   }
 
-  /// The link whose handshake made the request. If a session made it, returns nil, and the request stays open.
-  mutating func closeHandshake(_ request: QuorumRequest) -> Int? {
-    guard case .handshake(let link)? = askers[request] else { return nil }
-    askers[request] = nil
-    return link
-  }
-
-  /// Like `closeHandshake`.
-  mutating func closeRecovery(_ request: QuorumRequest) -> ((String?) -> Void)? {
-    guard case .recovery(let completion)? = askers[request] else { return nil }
-    askers[request] = nil
-    return completion
-  }
-
-  /// Like `closeHandshake`. Returns the epoch.
-  mutating func closeVote(_ request: QuorumRequest) -> UInt64? {
-    guard case .coordinator(let epoch)? = askers[request] else { return nil }
-    askers[request] = nil
-    return epoch
-  }
-
-  mutating func closeSession(_ request: QuorumRequest) -> Int64? {
-    guard case .session(let id)? = askers.removeValue(forKey: request) else { return nil }
-    return id
-  }
+  /// Returns who made the request; nil if nobody waits for the answer.
+  mutating func close(_ request: QuorumRequest) -> Asker? { askers.removeValue(forKey: request) }
 }

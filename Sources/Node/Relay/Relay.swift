@@ -17,29 +17,15 @@ final class Relay {
     case lost
   }
 
-  // On a follower.
-  /// The present one comes last, if there is one. The others only wait for their last replies.
-  var links: [RelayLink] = []
-  var nextLink: Int = -1
-  var opensAt: Int64 = .min
-  /// The link of the stream whose leader does not relay: it is of an earlier release, or refuses this member.
-  var refusedStream: Int?
-  /// Blocked sessions for which nothing has been sent.
-  var waiting: [Session] = []
-  /// Replies that have seen more of the log than `confirmed`.
-  var held: HoldQueue = HoldQueue()
-  /// The present leader has committed all data up to here.
-  var confirmed: Int64 = -1
-  var counts: (reads: Int, forwards: Int) = (0, 0)
+  static let endlessWait: String = "relay-blocking"
+  /// How long a former leader may take to answer what it has got, in milliseconds. After a handover it answers at once.
+  static let closingTimeout: Int64 = 400
 
-  // On a leader.
-  var requests: [RelayRequest] = []
-  /// By the ids of their sessions, and by the ids of the relay's session and the follower's client.
-  var proxies: [Int64: Proxy] = [:]
-  var proxyIDs: [Int64: [Int64: Int64]] = [:]
-
+  let follower: RelayFollower<NodeCore>
+  let leader: RelayLeader<NodeCore>
   var isSettling: Bool = false
-  var current: RelayLink? { links.last.flatMap { $0.closesAt == nil ? $0 : nil } }
+
+  init(_ node: NodeCore) { (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding)) }
 }
 
 /// A follower's connection to one leader.
@@ -72,27 +58,26 @@ final class RelayLink {
   init(id: Int, stream: Int) { (self.id, self.stream) = (id, stream) }
 
   var isReady: Bool { greetings == 0 && closesAt == nil }
-}
 
-/// A request of a follower. It runs after the batch in which it has arrived.
-struct RelayRequest {
-  enum Kind {
-    case read
-    case run(client: Int64, database: Int, flags: [UInt8], user: [UInt8]?, address: String, bytes: [UInt8])
-    case end(client: Int64)
+  /// Below the lowest `proto-max-bulk-len`.
+  private static let pieceBytes: Int = 512 << 10
+
+  func forward(_ session: Session, _ deferral: Deferral, _ engine: Engine) {
+    let isTransaction: Bool = deferral.kind == .transaction
+    let bytes: [UInt8] = isTransaction ? engine.encodedTransaction(of: session) : deferral.run
+    var flags: [UInt8] = [session.reply.isRESP3 ? UInt8(ascii: "3") : UInt8(ascii: "2")]
+    if session.isAsynchronous { flags.append(UInt8(ascii: "a")) }
+    if deferral.watchesAtLeader { flags.append(UInt8(ascii: "w")) }
+    let pieces: Int = (bytes.count + Self.pieceBytes - 1) / Self.pieceBytes
+    RESPCommand.header("*", 7 + pieces, into: &output)
+    for var word in ["REPLCONF", "TERN-RUN", String(session.id), String(session.databaseIndex)] {
+      word.withUTF8 { RESPCommand.bulk(UnsafeRawBufferPointer($0), into: &output) }
+    }
+    let address: [UInt8] = clients.insert(session.id).inserted ? Array(session.address.utf8) : []
+    for word in [flags, session.user?.name ?? [], address] { word.withUnsafeBytes { RESPCommand.bulk($0, into: &output) } }
+    for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) {
+      bytes[start...].prefix(Self.pieceBytes).withUnsafeBytes { RESPCommand.bulk($0, into: &output) }
+    }
+    runs[session.id] = .init(session: session, skips: isTransaction ? 1 + session.transaction.count : 0, missing: deferral.count)
   }
-
-  let carrier: Session
-  let kind: Kind
-}
-
-/// The session on the leader for a client of a follower.
-final class Proxy {
-  let session: Session
-  let carrier: Session
-  let client: Int64
-  /// Commands behind one that waits.
-  var rest: [UInt8] = []
-
-  init(_ session: Session, carrier: Session, client: Int64) { (self.session, self.carrier, self.client) = (session, carrier, client) }
 }

@@ -1,11 +1,8 @@
-internal import TernEngine
-internal import TernPersistence
-internal import TernQuorum
 internal import TernReplication
 
 /// The full syncs that this node receives, one after the other.
 package struct IncomingSyncs {
-  /// Why the data differ from the primary's until the next full sync; see NodeCore+Divergence.swift.
+  /// Why the data differ from the primary's until the next full sync; see `NodeCore.streamCommandFailed`.
   package internal(set) var divergence: String?
   /// The data of the present one, until they are complete.
   var staged: StagedLoad?
@@ -22,23 +19,6 @@ package struct IncomingSyncs {
     staged = nil
     latest?.ended = now
   }
-}
-
-/// A full sync that is loaded next to the data in use.
-struct StagedLoad {
-  let keyspace: StagedKeyspace
-  let expander = LinkExpander(.rdb)
-  var reader: RDBReader
-  /// The entries that the reader found in the latest bytes.
-  let batch: RDBBatch
-  var databaseIndex = 0
-  var streamDatabase = 0
-  let replid: ReplicationID?
-  let offset: Int64
-  var functions: [[UInt8]] = []
-  var historyEpoch: UInt64 = 0
-  var membership: QuorumMembership?
-  var ancestry: Ancestry = Ancestry()
 }
 
 /// A full sync as traces show it.

@@ -12,15 +12,8 @@ extension NodeCore {
   private func perform(_ action: DownstreamAction) {
     switch action {
     case .log(let level, let text): log(level, text)
-    case .send(let id, let bytes):
-      guard let session = replicaSessions[id] else { return }
-      // The replies to a replica's own commands are muted, as they would corrupt the stream.
-      session.reply.unmuted { session.reply.raw(bytes) }
-      engine.touch(session)
-    case .close(let id):
-      guard let session = replicaSessions.removeValue(forKey: id) else { return }
-      session.gates.insert(.closing)
-      engine.killed.append(session)
+    case .send(let id, let bytes): replicas.send(bytes, to: id)
+    case .close(let id): replicas.close(id)
     // The machine has already given the log a new name.
     case .startLogging: startLogging(isNamed: true)
     case .releaseBacklog:
@@ -28,10 +21,10 @@ extension NodeCore {
       trimLog()
     case .takeSnapshot(let group, let framing, let filter): takeSnapshot(for: group, framing, filter)
     case .transfer(let id, let group, let preamble, let trailer):
-      guard let session = replicaSessions[id], let job = snapshots.use(group) else { return }
+      guard let session = replicas[id], let job = persistence.snapshots.use(group) else { return }
       effects.append(.transfer(.init(session: session, group: group, job: job, preamble: preamble, trailer: trailer)))
-    case .releaseSnapshot(let group): release(snapshots.end(group))
-    case .logAvailable(let id): if let session = replicaSessions[id] { effects.append(.pump(session)) }
+    case .releaseSnapshot(let group): release(persistence.snapshots.end(group))
+    case .logAvailable(let id): if let session = replicas[id] { effects.append(.pump(session)) }
     case .append(let bytes):
       engine.effects.commit()
       let start = engine.log.endOffset
@@ -39,7 +32,7 @@ extension NodeCore {
       holding.ownTail = (holding.ownTail.upperBound == start ? holding.ownTail.lowerBound : start)..<engine.log.endOffset
       logGrew()
     case .promote(let id):
-      becomePrimary(requestedBy: replicaSessions[id].map { $0.address } ?? "failover")
+      becomePrimary(requestedBy: replicas[id].map { $0.address } ?? "failover")
     }
   }
 
@@ -58,9 +51,11 @@ extension NodeCore {
     if aof.phase == .off, !downstream.backlogIsActive, quorum == nil, !program.needsLog, !backup.isOn { engine.log.isActive = false }
   }
 
-  func renewHistory() {
+  func renewHistory() { history.renew(newReplicationID()) }
+
+  func newReplicationID() -> ReplicationID {
     var random = SplitMix64(seed: engine.random.next())
-    history.renew(.random(using: &random))
+    return .random(using: &random)
   }
 
   private func takeSnapshot(for group: Int, _ framing: SnapshotFraming, _ filter: SnapshotFilter) {
@@ -75,21 +70,23 @@ extension NodeCore {
     var job = makeJob(isAOFBase: false, excludesData: filter.excludesData)
     job.isCompressed = filter.isCompressed
     job.fieldExpiries = .init(filter.fieldExpiries)
-    snapshots.open(group, job)
+    persistence.snapshots.open(group, job)
     perform(
       downstream.snapshotTaken(
         group: group, offset: job.snapshot.logOffset, holdsFieldExpiries: job.snapshot.holdsFieldExpiries, history: history, now: steadyTime
       ))
-    if framing == .length, snapshots.use(group) != nil { effects.append(.measure(group: group, job)) }
+    if framing == .length, persistence.snapshots.use(group) != nil { effects.append(.measure(group: group, job)) }
   }
 
   /// Takes a snapshot for a job. The next effect in the log selects its database, since replicas and loaders do not know the present one.
-  func makeJob(isAOFBase: Bool, excludesData: Bool = false) -> RDBJob {
+  /// `isForked`: Redis would fork for it, so INFO counts it.
+  func makeJob(isAOFBase: Bool, excludesData: Bool = false, isForked: Bool = true) -> RDBJob {
     let streamDatabase = engine.effects.selectedDatabase
     if !isReplica { engine.effects.forgetDatabase() }
     let isUnderOffset = engine.log.isActive || isReplica || quorum != nil
     return RDBJob(
-      id: snapshots.next(), snapshot: engine.takeSnapshot(), replicationID: isUnderOffset ? "\(history.replid)" : nil,
+      id: persistence.snapshots.next(isForked: isForked), snapshot: engine.takeSnapshot(),
+      replicationID: isUnderOffset ? "\(history.replid)" : nil,
       streamDatabase: isReplica ? stream.databaseIndex : max(0, streamDatabase), usedMemoryBytes: Int64(engine.usedBytes),
       isAOFBase: isAOFBase, checksum: configuration.rdbchecksum, compression: configuration.rdbcompression.compressesStrings,
       excludesData: excludesData,
@@ -100,13 +97,13 @@ extension NodeCore {
   private func release(_ snapshot: Snapshot?) { if let snapshot { engine.release(snapshot) } }
 
   /// Whether a replica still needs the snapshot of this group.
-  package func isSnapshotWanted(group: Int) -> Bool { snapshots.isWanted(group) }
+  package func isSnapshotWanted(group: Int) -> Bool { persistence.snapshots.isWanted(group) }
 
   /// Replicas only send acknowledgements. Any other command is a mistake, or the client is not a replica.
   func replicaSent(_ session: Session, _ command: String, _ error: CommandError?) {
     perform(downstream.replyGenerated(Int(session.id), command: command, now: steadyTime))
     guard let error else { return }
-    let reason = Self.logged(error.line)
+    let reason = LoggedCommand.logText(error.line)
     log(
       .warning,
       "== CRITICAL == This master is sending an error to its replica: '\(reason)' after processing the command '\(command)'")
@@ -116,7 +113,7 @@ extension NodeCore {
 
   package func snapshotSized(group: Int, bytes: Int64?, reason: String = "", now: Int64) {
     setTime(now)
-    release(snapshots.endUse(group))
+    release(persistence.snapshots.endUse(group))
     if let bytes {
       perform(downstream.snapshotSized(group: group, bytes: bytes, now: steadyTime))
     } else {
@@ -146,12 +143,11 @@ extension NodeCore {
         "\(omittedFieldExpiries) hashes have expiring fields, which the replica \(session.address) is too old to support: it received them without expiry times. Each field is deleted there when it expires here, but would remain after a promotion of that replica."
       )
     }
-    release(snapshots.endUse(group))
+    release(persistence.snapshots.endUse(group))
     if let failure {
       log(.warning, "Diskless rdb transfer to \(session.address) failed: \(failure)")
-      if replicaSessions.removeValue(forKey: Int(session.id)) != nil {
-        session.gates.insert(.closing)
-        engine.killed.append(session)
+      if replicas.remove(session) {
+        replicas.disconnect(session)
         perform(downstream.disconnected(Int(session.id), now: steadyTime))
       }
     } else {
@@ -166,8 +162,7 @@ extension NodeCore {
     guard let bytes = engine.log.bytes(from: range.lowerBound, limit: Int(range.upperBound - range.lowerBound)) else {
       // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a stream with a gap.
       log(.warning, "Replica \(session.address): the log no longer has offset \(range.lowerBound); the connection is closed")
-      session.gates.insert(.closing)
-      engine.killed.append(session)
+      replicas.disconnect(session)
       return nil
     }
     return (bytes, range.upperBound)
@@ -203,8 +198,7 @@ extension NodeCore {
     log(
       .warning,
       "Replica \(session.address): offset \(position) cannot be read from the append only file (\(reason)); the connection is closed")
-    session.gates.insert(.closing)
-    engine.killed.append(session)
+    replicas.disconnect(session)
     afterEvent()
   }
 
@@ -226,10 +220,25 @@ extension NodeCore {
 
   package func streamSent(_ session: Session, upTo offset: Int64, now: Int64) {
     downstream.sent(Int(session.id), upTo: offset)
-    if backpressure.since != nil {
+    if replicas.backpressure.since != nil {
       setTime(now)
       checkBackpressure()
     }
+  }
+
+  /// Called when the log grows or a replica has read.
+  @inline(__always)
+  func checkBackpressure() {
+    guard replicas.backpressure.limit > 0 || replicas.backpressure.since != nil else { return }
+    replicas.backpressure.review(lag: replicas.backpressure.limit > 0 && !isReplica ? downstream.onlineLagBytesMax : 0, now: now)
+  }
+
+  var logBounds: LogBounds? {
+    guard engine.log.isActive else { return nil }
+    var bounds = LogBounds(start: engine.log.startOffset, end: engine.log.endOffset)
+    // The files are usable only if they reach the part of the log that is in memory.
+    if let onDisk = downstream.onDisk, onDisk.end >= bounds.start { bounds.diskStart = onDisk.start }
+    return bounds
   }
 
   /// Frees the part of the log that no cursor needs.
@@ -237,9 +246,18 @@ extension NodeCore {
     var keep = downstream.retainFrom
     if aof.isFollowing { keep = min(keep, aof.cursor) }
     if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
-    if backup.isOn { keep = min(keep, trimForBackup()) }
+    if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset, now: now)) }
     engine.log.trim(to: keep)
   }
+
+  // MARK: WAIT
+
+  func copies(upTo offset: Int64, onDisk: Bool) -> Copies {
+    let count: Int = inPlace(&downstream) { onDisk ? $0.replicasSynced(offset) : $0.replicasAcknowledged(offset) }
+    return Copies(isOnDisk: onDisk ? offset <= aof.durableOffset ?? .min : nil, replicas: count)
+  }
+
+  func checkWaits() { waits.check(now: now, hasFile: configuration.appendonly, copies: copies) }
 }
 
 extension RDBWriter.FieldExpiries {

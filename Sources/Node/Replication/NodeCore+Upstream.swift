@@ -3,27 +3,6 @@ internal import TernPersistence
 import TernQuorum
 internal import TernReplication
 
-/// Reads the primary's live stream with a session of its own.
-struct PrimaryStream {
-  var session: Session?
-  var pending: [UInt8] = []
-  /// Commands of a MULTI without EXEC so far. They are logged with the EXEC, so that after a broken link the stream resumes before the
-  /// transaction.
-  var unlogged: [UInt8] = []
-  /// A REPLCONF GETACK is answered after the batch that contains it.
-  var owesAcknowledgement = false
-  /// Input during a pause.
-  var held = HeldStream()
-  var databaseIndex: Int { session.map { $0.missingDatabase ?? $0.databaseIndex } ?? 0 }
-  /// Of the present link; the stream may come compressed.
-  var expander = LinkExpander(.stream)
-  /// Bytes of the link that may be the beginning of a compressed envelope.
-  var heldWireBytes = 0
-  /// Errors that were not logged, since another one was logged shortly before.
-  var unloggedErrors = 0
-  var errorLoggedAt: Int64 = .min / 2
-}
-
 /// The link to this node's primary.
 extension NodeCore {
   func closeStream() {
@@ -31,25 +10,29 @@ extension NodeCore {
     stream = PrimaryStream()
   }
 
-  // MARK: reports from the driver
+  /// Also ends the link. After a divergence, the next one begins with a full sync.
+  private func closeStream(because reason: String) {
+    closeStream()
+    perform(upstream.streamFailed(link: upstream.link, reason: reason, now: steadyTime))
+  }
 
-  static var noBytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: nil, count: 0) }
+  // MARK: reports from the driver
 
   package func primaryConnected(link: Int, now: Int64) {
     setTime(now)
-    perform(upstream.connected(link: link, now: steadyTime), Self.noBytes)
+    perform(upstream.connected(link: link, now: steadyTime))
     afterLinkEvent()
   }
 
   package func primaryFailed(link: Int, reason: String, now: Int64) {
     setTime(now)
-    perform(upstream.connectFailed(link: link, reason: reason, now: steadyTime), Self.noBytes)
+    perform(upstream.connectFailed(link: link, reason: reason, now: steadyTime))
     afterLinkEvent()
   }
 
   package func primaryDisconnected(link: Int, reason: String?, now: Int64) {
     setTime(now)
-    perform(upstream.disconnected(link: link, reason: reason, now: steadyTime), Self.noBytes)
+    perform(upstream.disconnected(link: link, reason: reason, now: steadyTime))
     afterLinkEvent()
   }
 
@@ -71,7 +54,7 @@ extension NodeCore {
     afterEvent()
   }
 
-  func perform(_ actions: [UpstreamAction], _ bytes: UnsafeRawBufferPointer) {
+  func perform(_ actions: [UpstreamAction], _ bytes: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)) {
     for action in actions { perform(action, bytes) }
   }
 
@@ -83,178 +66,28 @@ extension NodeCore {
     case .send(let link, let bytes): effects.append(.sendPrimary(link: link, bytes))
     case .pauseReading(let link): effects.append(.pausePrimary(link: link))
     case .resumeReading(let link): effects.append(.resumePrimary(link: link))
-    case .beginLoad(_, _, let replid, let offset):
-      abandonLoad()
-      let load = StagedLoad(
-        keyspace: engine.stageKeyspace(),
-        reader: RDBReader(options: .init(stringBytesMax: Engine.valueBytesMax, verifiesChecksum: configuration.rdbchecksum)),
-        batch: RDBBatch(engine), replid: replid, offset: offset)
-      syncs.begin(load, from: upstream.primary, now: now)
-      showLoading(isSameHistory: replid == history.replid)
+    case .beginLoad(_, _, let replid, let offset): beginLoad(replid, offset)
     case .loadBytes(let range): load(UnsafeRawBufferPointer(rebasing: bytes[range]))
     case .loadHeldBytes(let held): held.withUnsafeBytes { load($0) }
     case .endLoad(let link): finishLoad(link: link)
     case .abortLoad: abandonLoad()
     case .continued(let replid):
-      if let divergence = syncs.divergence { return syncAgain(after: divergence) }
+      if let divergence = syncs.divergence { return closeStream(because: divergence) }
       openStream()
-      beginStream()
+      stream.begin()
       // Nothing was logged since a restart. This node's own replicas continue from here.
       startLogging()
       if !downstream.backlogIsActive { downstream.activateBacklog(now: steadyTime) }
       if history.adoptContinue(replid, at: engine.log.endOffset) { perform(downstream.disconnectAll(now: steadyTime)) }
     case .stream(let range): apply(UnsafeRawBufferPointer(rebasing: bytes[range]))
     case .streamBytes(let bytes): bytes.withUnsafeBytes { apply($0) }
-    case .introduceMember(let link): introduceToLeader(link)
+    case .introduceMember(let link): quorum?.introduce(on: link)
     case .welcomed(let link, let epoch, let end, let lease, let isLearner, let lineage):
       welcomed(link, epoch, end, lease, isLearner: isLearner, Lineage(lineage))
     case .metStranger(let link, let reply): metStranger(link, reply)
-    case .acknowledge(let link, let offset): acknowledge(link, offset)
-    case .discardPartialCommand:
-      stream.held = HeldStream()
-      stream.pending = []
-      stream.unlogged = []
-      if let session = stream.session {
-        session.discardPartialRequest()
-        engine.abandonTransaction(session)
-      }
+    case .acknowledge(let link, let offset): quorum?.acknowledge(offset, on: link, isMixed: isMixed)
+    case .discardPartialCommand: stream.discardPartialCommand(engine)
     }
-  }
-
-  // MARK: full sync
-
-  private func load(_ bytes: UnsafeRawBufferPointer) {
-    guard var load = syncs.staged else { return }
-    // Prevents a copy of the load.
-    syncs.staged = nil
-    var failure: String?
-    do throws(LinkExpander.Malformed) {
-      try load.expander.expand(bytes) { piece in
-        load.reader.append(piece)
-        failure = drain(&load)
-        return failure == nil
-      }
-    } catch {
-      failure = "the compressed RDB is malformed: \(error)"
-    }
-    syncs.staged = load
-    if hasMadeRoom { engine.reclaim(steps: 20_000) }
-    // Gives up at once, as such an RDB may never end.
-    if let failure { giveUpLoad(failure) }
-  }
-
-  func giveUpLoad(_ reason: String) {
-    abandonLoad()
-    let rest = hasMadeRoom ? "The previous data were removed" : "The previous data are kept"
-    log(.warning, "Failed trying to load the MASTER synchronization DB: \(reason). \(rest).")
-    perform(upstream.loadFailed(link: upstream.link, reason: reason, now: steadyTime), Self.noBytes)
-  }
-
-  /// The number of keys that are looked up and inserted together.
-  private static let loadGroup = 32
-
-  /// Moves all entries of the reader to the staged keyspace. Returns an error.
-  private func drain(_ load: inout StagedLoad) -> String? {
-    do throws(RDBError) {
-      var hasMore = true
-      while hasMore {
-        load.batch.removeAll()
-        hasMore = try load.reader.fill(load.batch)
-        if let failure = takeBatch(of: &load) { return failure }
-      }
-      return nil
-    } catch {
-      return error.description
-    }
-  }
-
-  private func takeBatch(of load: inout StagedLoad) -> String? {
-    let batch = load.batch
-    let rules = StagedKeyspace.BatchRules(dropsUpTo: nil, replaces: true)
-    var progress = StagedKeyspace.BatchProgress()
-    while progress.index < batch.count {
-      if let event = batch.event(at: progress.index) {
-        if let failure = take(event, &load) { return failure }
-        progress.index += 1
-      } else {
-        _ = load.keyspace.insert(batch.keys, &progress, count: Self.loadGroup, rules) { _, _ in }
-      }
-    }
-    return nil
-  }
-
-  private func take(_ event: RDBEvent, _ load: inout StagedLoad) -> String? {
-    switch event {
-    case .aux(let name, let value):
-      if name == Array("repl-stream-db".utf8) { load.streamDatabase = Int(Decimal.parse(value) ?? 0) }
-      if name == Array("tern-members".utf8) { load.membership = QuorumMembership(text: String(decoding: value, as: UTF8.self)) }
-      if name == Array("tern-history-epoch".utf8) { load.historyEpoch = UInt64(String(decoding: value, as: UTF8.self)) ?? 0 }
-      if name == Array("tern-lineage".utf8) { load.ancestry = Ancestry(text: String(decoding: value, as: UTF8.self)) }
-    case .selectDB(let index):
-      guard index < engine.databaseCount else { return "the RDB holds database \(index), this node has \(engine.databaseCount)" }
-      load.databaseIndex = index
-    case .key(let key):
-      switch load.keyspace.insert(key, into: load.databaseIndex) {
-      case .inserted, .begun: break
-      case .skippedEmpty: log(.warning, "rdbLoadObject skipping empty key: \(printable(key.name))")
-      case .corrupt(let reason): return reason
-      }
-    case .function(let source): load.functions.append(source)
-    case .resizeDB, .moduleAux, .end: break
-    }
-    return nil
-  }
-
-  private func abandonLoad() {
-    guard let load = syncs.staged else { return }
-    engine.discard(load.keyspace)
-    syncs.end(now: now)
-    endShownLoading()
-  }
-
-  private func finishLoad(link: Int) {
-    guard var load = syncs.staged else { return }
-    var failure: String?
-    do throws(LinkExpander.Malformed) {
-      try load.expander.finish {
-        load.reader.append($0); return true
-      }
-    } catch {
-      failure = "the compressed RDB is malformed: \(error)"
-    }
-    if failure == nil {
-      do throws(RDBError) { try load.reader.finish() } catch { failure = error.description }
-    }
-    if failure == nil { failure = drain(&load) }
-    if let failure { return giveUpLoad(failure) }
-    syncs.end(now: now)
-    endShownLoading()
-    perform(downstream.disconnectAll(now: steadyTime))
-    keepDataThatMayBeUnique()
-    engine.install(load.keyspace)
-    syncs.divergence = nil
-    roomIsFilled()
-    keepFunctions(load.functions)
-    if let replid = load.replid {
-      history.adoptFullResync(replid)
-    } else {
-      renewHistory()
-    }
-    engine.log.reset(to: load.offset)
-    engine.log.isActive = true
-    engine.effects.forgetDatabase()
-    downstream.logReset(to: load.offset)
-    program.feeds.breakAll()
-    downstream.activateBacklog(now: steadyTime)
-    dataReplaced()
-    quorum?.ancestry = isMixed ? Ancestry() : load.ancestry
-    quorumDataReplaced(load.historyEpoch, load.membership)
-    openStream()
-    beginStream()
-    stream.session?.selectStreamed(max(0, load.streamDatabase), of: engine.databaseCount)
-    // The RDB file has other data, or is missing. With an append-only file, `dataReplaced` has already ordered new files.
-    if !configuration.appendonly, !configuration.savePoints.points.isEmpty { persistence.isScheduled = true }
-    perform(upstream.loadFinished(link: link, now: steadyTime), Self.noBytes)
   }
 
   // MARK: live stream
@@ -268,17 +101,14 @@ extension NodeCore {
     stream.session = session
   }
 
-  /// The live stream of a link begins.
-  private func beginStream() {
-    stream.expander = LinkExpander(.stream)
-    stream.heldWireBytes = 0
-  }
-
   /// Takes input from the link, compressed or not.
   func apply(_ bytes: UnsafeRawBufferPointer) {
     // Input that arrived together with the answer to PSYNC, for a link that was given up.
     if syncs.divergence != nil, !upstream.isConnected { return }
-    if holdBack(bytes) { return }
+    if isStreamPaused || !stream.held.pieces.isEmpty {
+      if stream.held.add(bytes) { effects.append(.pausePrimary(link: upstream.link)) }
+      return
+    }
     let expander = stream.expander
     var wire = bytes.count + stream.heldWireBytes
     var hasBegun = false
@@ -294,11 +124,7 @@ extension NodeCore {
         return stream.expander === expander && stream.session != nil
       }
     } catch {
-      closeStream()
-      perform(
-        upstream.streamFailed(link: upstream.link, reason: "malformed compressed stream from the primary: \(error)", now: steadyTime),
-        Self.noBytes)
-      return
+      return closeStream(because: "malformed compressed stream from the primary: \(error)")
     }
     guard stream.expander === expander else { return }
     if expander.isCompressed {
@@ -326,12 +152,10 @@ extension NodeCore {
       stream.pending = pending
     }
     if quorum != nil, let divergence = syncs.divergence {
-      syncAgain(after: divergence)
+      closeStream(because: divergence)
     } else if session.gates.contains(.closing) {
       let said = String(decoding: session.reply.bytes, as: UTF8.self).split(separator: "\r\n").last ?? "the stream's session was closed"
-      closeStream()
-      let reason = String(said).replacing("-ERR ", with: "", maxReplacements: 1)
-      perform(upstream.streamFailed(link: upstream.link, reason: reason, now: steadyTime), Self.noBytes)
+      closeStream(because: String(said).replacing("-ERR ", with: "", maxReplacements: 1))
     }
   }
 
@@ -356,11 +180,81 @@ extension NodeCore {
     engine.effects.setSelectedDatabase(session.databaseIndex)
     afterCommands()
     if quorum != nil { holdMessages() }
-    perform(upstream.applied(to: engine.log.endOffset, link: upstream.link, now: steadyTime), Self.noBytes)
-    if stream.owesAcknowledgement {
-      stream.owesAcknowledgement = false
-      perform(upstream.acknowledgementRequested(link: upstream.link, now: steadyTime), Self.noBytes)
+    perform(upstream.applied(to: engine.log.endOffset, link: upstream.link, now: steadyTime))
+    if stream.needsAcknowledgement {
+      stream.needsAcknowledgement = false
+      perform(upstream.acknowledgementRequested(link: upstream.link, now: steadyTime))
     }
     return consumed
+  }
+
+  // MARK: CLIENT PAUSE
+
+  private var isStreamPaused: Bool { engine.gates.contains(.paused) && engine.pause.isOn(.client) }
+
+  /// Executes the held input when the pause is over.
+  func releaseStream() {
+    guard !stream.held.pieces.isEmpty else { return }
+    guard !isStreamPaused else {
+      // Reading has stopped, so a silent link is not an error.
+      if stream.held.isFull { upstream.isHeldBack(now: steadyTime) }
+      return
+    }
+    let link = upstream.link
+    let held = stream.held
+    stream.held = HeldStream()
+    var bytes = 0
+    var next = 0
+    while next < held.pieces.count, bytes < HeldStream.stepBytes, upstream.link == link, upstream.isConnected {
+      bytes += held.pieces[next].count
+      held.pieces[next].withUnsafeBytes { apply($0) }
+      next += 1
+    }
+    // The held input may have closed the link.
+    guard upstream.link == link, upstream.isConnected else { return }
+    stream.held.pieces = Array(held.pieces[next...])
+    stream.held.byteCount = held.byteCount - bytes
+    stream.held.isFull = held.isFull && next < held.pieces.count
+    if held.isFull, !stream.held.isFull { effects.append(.resumePrimary(link: link)) }
+  }
+
+  /// More input can be executed at once.
+  var releasesStream: Bool { !stream.held.pieces.isEmpty && !isStreamPaused }
+
+  // MARK: divergence
+
+  /// A command of the stream has failed, so the data differ from the primary's. As in Redis, this is logged, and
+  /// `propagation-error-behavior` decides whether the node continues.
+  ///
+  /// The replica says so everywhere and is not promoted, until a full sync has replaced its data.
+  ///
+  /// It goes on following, as the same command may come again, and the primary's snapshot may be unreadable, too. But it never
+  /// continues over a new link. A member of a quorum must not acknowledge what it lacks, so it asks for a full sync at once.
+  func streamCommandFailed(_ command: String, _ error: String) {
+    noteDivergence(command, error)
+    let panics = configuration.propagationErrorBehavior != .ignore && configuration.replicaReadOnly
+    if let more = stream.noteError(now: now, isLogged: panics) {
+      log(
+        .warning,
+        "== CRITICAL == This replica is sending an error to its master: '\(LoggedCommand.logText(error))' after processing the command '\(command)'\(more)"
+      )
+    }
+    guard panics else { return }
+    effects.append(
+      .crash(
+        "This replica panicked sending an error to its master after processing the command '\(command)' ('propagation-error-behavior' is '\(configuration.propagationErrorBehavior.rawValue)')"
+      ))
+  }
+
+  private func noteDivergence(_ command: String, _ error: String) {
+    // Redis before 7.0 sends the script itself, even if it has failed there.
+    guard syncs.divergence == nil, !command.hasPrefix("eval") || error.hasPrefix("NOSCRIPT") else { return }
+    // The error about an unknown command also quotes its arguments.
+    let name: String = command.isEmpty ? String(error.split(separator: "'").dropFirst().first ?? "") : command
+    let reason: String = "the command '\(printable(name.utf8.prefix(64)))' of the primary could not be applied"
+    syncs.divergence = reason
+    log(.warning, "This replica has diverged: \(reason). It is not promoted before a full sync has replaced its data.")
+    // Its files must not claim the primary's history: after a restart it would continue from them.
+    renewHistory()
   }
 }

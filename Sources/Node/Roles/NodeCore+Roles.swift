@@ -11,27 +11,6 @@ internal import TernReplication
 ///
 /// `enter` sets everything that depends on the role alone. Only the functions below call it. There is one for each way into a role.
 extension NodeCore {
-  package enum Role: Hashable, Sendable {
-    case primary
-    case replica
-    /// A member of a quorum that neither leads nor follows: it takes no writes and answers no reads.
-    case idle
-    case leader(epoch: UInt64)
-    /// - Parameter isElected: the primary has won an election. Otherwise REPLICAOF has named it, and it may not support epochs
-    case follower(isElected: Bool)
-    /// A member of a quorum in mixed company (rule 11 of quorum durability). It guarantees no more than Redis does, until the next fence.
-    case mixed(reason: String, isReplica: Bool)
-
-    /// Accepts no writes from clients, except with `replica-read-only no`.
-    var isReplica: Bool {
-      switch self {
-      case .primary, .leader: false
-      case .replica, .idle, .follower: true
-      case .mixed(_, let isReplica): isReplica
-      }
-    }
-  }
-
   package var isReplica: Bool { role.isReplica }
   var isIdle: Bool { if case .idle = role { true } else { false } }
   /// The epoch that this node leads; nil if it does not.
@@ -43,8 +22,11 @@ extension NodeCore {
 
   // MARK: replica, follower
 
-  /// REPLICAOF host port. `isElected`: a sentinel has ordered this node to follow the leader of an epoch.
-  package func replicate(_ host: String, _ port: Int, isElected: Bool = false, requestedBy client: String?, now: Int64) {
+  /// REPLICAOF host port. `isElected`: a sentinel has ordered this node to follow the leader of an epoch. `reclaims`: see
+  /// `SafeStart`.
+  package func replicate(
+    _ host: String, _ port: Int, isElected: Bool = false, reclaims: Bool = false, requestedBy client: String?, now: Int64
+  ) {
     setTime(now)
     engine.effects.commit()
     let wasPrimary = !isReplica
@@ -56,7 +38,7 @@ extension NodeCore {
     persistence.loaded.resumePoint = nil
     // Data without a log must not be saved under the present name of the history, as other nodes may know it.
     if resume == nil, wasPrimary { renewHistory() }
-    perform(upstream.replicate(host, port, resume: upstream.isReplica ? nil : resume, requestedBy: client, now: steadyTime), Self.noBytes)
+    perform(upstream.replicate(host, port, resume: upstream.isReplica ? nil : resume, requestedBy: client, now: steadyTime))
     switch role {
     case .mixed(let reason, _): enter(.mixed(reason: reason, isReplica: true))
     default: enter(quorum == nil ? .replica : .follower(isElected: isElected))
@@ -64,9 +46,7 @@ extension NodeCore {
     guard !isSame else { return afterEvent() }
     configuration.replicaof = ReplicationSource(.init(host: host, port: port))
     holding.ownTail = -1 ..< -1
-    // The new primary has more data than were lost here.
-    safeStart.reason = nil
-    safeStart.emptySince = nil
+    safeStart.noteNewPrimary(keepsWaiters: reclaims)
     updateGates()
     updateHolding()
     // This node's replicas stay connected until the new primary's data arrive.
@@ -78,10 +58,10 @@ extension NodeCore {
   }
 
   private func disconnectBlocked() {
-    returnBlockedProxies()
+    relay?.leader.returnBlockedProxies()
     engine.disconnectBlocked(
       CommandError("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"))
-    waits.clients = []
+    waits.forgetAll()
   }
 
   // MARK: primary, leader
@@ -90,8 +70,7 @@ extension NodeCore {
   package func becomePrimary(requestedBy client: String) {
     guard isReplica, !offersQuorum else { return }
     engine.effects.commit()
-    perform(
-      upstream.becomePrimary(&history, offset: engine.log.endOffset, requestedBy: client, now: steadyTime), Self.noBytes)
+    perform(upstream.becomePrimary(&history, offset: engine.log.endOffset, requestedBy: client, now: steadyTime))
     takeWrites(as: mixedCompany.map { .mixed(reason: $0, isReplica: false) } ?? .primary)
     updateGates()
     updateHolding()
@@ -108,7 +87,7 @@ extension NodeCore {
     // Replies wait until a quorum has the marker.
     holding.releasedOffset = -1
     appendMarker(epoch)
-    obey { $0.markerAppended(end: engine.log.endOffset, now: steadyTime) }
+    stepQuorum { $0.markerAppended(end: engine.log.endOffset, now: steadyTime) }
     updateGates()
     updateHolding()
   }
@@ -116,10 +95,9 @@ extension NodeCore {
   /// Gives the log a new name from here on.
   private func nameOwnHistory() {
     engine.effects.commit()
-    perform(upstream.stopFollowing(now: steadyTime), Self.noBytes)
-    var random = SplitMix64(seed: engine.random.next())
+    perform(upstream.stopFollowing(now: steadyTime))
     let forksAt = quorum?.plants.has(.continuesForked) == true ? .max / 8 : engine.log.endOffset
-    history.becomePrimary(at: forksAt, newID: .random(using: &random))
+    history.becomePrimary(at: forksAt, newID: newReplicationID())
     log(
       .warning,
       "Setting secondary replication ID to \(history.replid2), valid up to offset: \(history.secondReplidOffset). "
@@ -127,7 +105,7 @@ extension NodeCore {
   }
 
   /// The log continues with this node's own writes, under a new name.
-  private func takeWrites(as role: Role) {
+  private func takeWrites(as role: NodeRole) {
     configuration.replicaof = ReplicationSource()
     closeStream()
     enter(role)
@@ -140,6 +118,64 @@ extension NodeCore {
     downstream.activateBacklog(now: steadyTime)
   }
 
+  // MARK: FAILOVER
+
+  func beginFailover(to target: UpstreamMachine.Endpoint?, timeout: Int64?, isForced: Bool) {
+    log(.notice, target.map { "FAILOVER requested to \($0.host):\($0.port)." } ?? "FAILOVER requested.")
+    failover = FailoverState(target: target, timeout: timeout, isForced: isForced)
+    // A forced failover does not need an answer from the replica, and members of a quorum have another handshake.
+    guard let target, !isForced, quorum == nil else { return holdWritesBack() }
+    failover?.enter(.approaching, now: now)
+    perform(upstream.prepareHandover(target.host, target.port, now: steadyTime))
+  }
+
+  /// Stops writes, so that the replica can reach the end of the log.
+  private func holdWritesBack() {
+    failover?.enter(.waitingForSync, now: now)
+    engine.startPause(.failover, until: .max, allCommands: false)
+    askHowFar()
+    advanceFailover()
+  }
+
+  private func askHowFar() {
+    engine.effects.commit()
+    let end = engine.log.endOffset
+    if failover?.synced(downstream.replicas, upTo: end) == nil { perform(downstream.requestAcknowledgements()) }
+    failover?.question = end..<engine.log.endOffset
+  }
+
+  /// Called with every acknowledgement, every event of the link and every tick.
+  func advanceFailover() {
+    switch failover?.step(upstream.handover, downstream.replicas, logEnd: engine.log.endOffset, now: now) {
+    case nil: break
+    case .ask:
+      askHowFar()
+      advanceFailover()
+    case .pauseWrites: holdWritesBack()
+    case .handOver(let target, let text):
+      log(.notice, text)
+      if upstream.handover != .ready { upstream.handover = .asking }
+      replicate(target.host, target.port, requestedBy: nil, now: now)
+    case .abort(let reason): abortFailover(reason)
+    case .complete:
+      (failover, upstream.handover) = (nil, .none)
+      if let successor = upstream.primary { nameSuccessor(successor) }
+      // Waiting writes now get the error of a replica.
+      engine.endPause(.failover)
+    }
+  }
+
+  func abortFailover(_ reason: String) {
+    guard let state = failover else { return }
+    log(.notice, "Aborting failover: \(reason)")
+    failover = nil
+    perform(upstream.dropPreparation(now: steadyTime))
+    upstream.handover = .none
+    if state.phase == .handingOver { becomePrimary(requestedBy: "failover") }
+    engine.endPause(.failover)
+    shutdown.prolongResignation(now: now)
+  }
+
   // MARK: idle
 
   /// Stops following and refuses writes. The data stay.
@@ -150,7 +186,7 @@ extension NodeCore {
     let database = engine.effects.selectedDatabase
     quorum.leadership = Leadership()
     quorum.following.knownCommit = -1
-    perform(upstream.stopFollowing(now: steadyTime), Self.noBytes)
+    perform(upstream.stopFollowing(now: steadyTime))
     configuration.replicaof = ReplicationSource()
     perform(downstream.disconnectAll(now: steadyTime))
     enter(.idle)
@@ -184,7 +220,7 @@ extension NodeCore {
   /// REPLICAOF host port. The handshake shows whether that server supports epochs.
   func followWithoutEpoch(_ host: String, _ port: Int, _ client: String) {
     if !upstream.isReplica(of: host, port) {
-      obey { $0.resign("REPLICAOF \(host):\(port) of \(client)") }
+      stepQuorum { $0.resign("REPLICAOF \(host):\(port) of \(client)") }
       if isMixed { becomeIdle() }
     }
     replicate(host, port, requestedBy: client, now: now)
@@ -201,7 +237,7 @@ extension NodeCore {
 
   /// Leaves all epochs, as a replica at first. This is logged once, and INFO shows it.
   private func joinMixedCompany(_ reason: String) {
-    obey { $0.leaveHistory(reason) }
+    stepQuorum { $0.leaveHistory(reason) }
     enter(.mixed(reason: reason, isReplica: true))
     log(
       .warning,
@@ -212,5 +248,52 @@ extension NodeCore {
   /// The primary supports epochs after all, so this node follows an epoch again.
   func leaveMixedCompany() {
     if isMixed { enter(.follower(isElected: false)) }
+  }
+
+  /// Changes when the data that a long read has seen may have been undone.
+  package var readEpoch: UInt64? { leadingEpoch ?? quorum.map { $0.historyEpoch | 1 << 63 } }
+
+  // MARK: neighbours
+
+  package enum LeaderPlace: Hashable, Sendable {
+    case here
+    case at(host: String, port: Int)
+    /// The reason why the leader is unknown.
+    case unknown(String)
+  }
+
+  package var leaderPlace: LeaderPlace {
+    if !isReplica { return .here }
+    if let primary = upstream.primary { return .at(host: primary.host, port: primary.port) }
+    return .unknown(clusterWait ?? "this member waits to be fenced into an epoch")
+  }
+
+  /// Whether writes of this node wait for a quorum by default.
+  package var offersQuorum: Bool { quorum != nil && !isMixed }
+
+  /// The credentials for links to this node's primary.
+  package var primaryLogin: (user: [UInt8]?, password: [UInt8])? {
+    configuration.masterauth.map { (configuration.masteruser, $0) }
+  }
+
+  package var primaryEndpoint: (host: String, port: Int)? { upstream.primary.map { ($0.host, $0.port) } }
+  package var isConnectedToPrimary: Bool { upstream.isConnected }
+  /// Replicas that receive the stream.
+  package var replicaEndpoints: [(host: String, port: Int)] {
+    downstream.replicas.filter(\.isOnline).map { ($0.shownAddress, $0.listeningPort) }
+  }
+
+  // MARK: tern-cluster
+
+  /// The node has keys, or its history once had some.
+  package var hasData: Bool {
+    !holdsNothing || engine.log.endOffset > 0 || (persistence.loaded.resumePoint?.offset ?? 0) > 0
+  }
+
+  /// The other members have agreed that this node leads.
+  package func leadCluster(now: Int64) {
+    setTime(now)
+    clusterWait = nil
+    becomePrimary(requestedBy: "the cluster's members")
   }
 }

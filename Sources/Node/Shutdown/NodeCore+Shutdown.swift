@@ -61,23 +61,6 @@ extension NodeCore {
     downstream.replicas.count { $0.isOnline && $0.acknowledged < engine.log.endOffset }
   }
 
-  /// Replicas in a full sync count as lagging, although the shutdown does not wait for them.
-  private func logReplicasInSync() {
-    let replicas = downstream.replicas.filter { $0.infoState != nil }
-    guard !replicas.isEmpty else { return }
-    let lagging = replicas.filter { !$0.isOnline || $0.acknowledged < engine.log.endOffset }
-    for replica in lagging {
-      let behind = engine.log.endOffset - replica.acknowledged
-      log(
-        .notice,
-        "Lagging replica \(replica.name) reported offset \(behind) behind master, lag=\(replica.lagSeconds(now: steadyTime)), "
-          + "state=\(replica.infoState ?? "").")
-    }
-    log(
-      lagging.isEmpty ? .notice : .warning,
-      "\(replicas.count - lagging.count) of \(replicas.count) replicas are in sync when shutting down.")
-  }
-
   func advanceShutdown() {
     switch shutdown.phase {
     case .none, .saving, .over: return
@@ -95,7 +78,7 @@ extension NodeCore {
       return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
     case .waitingForReplicas(let until):
       guard laggingReplicas == 0 || now >= until else { return }
-      logReplicasInSync()
+      for line in Shutdown.report(downstream.replicas, logEnd: engine.log.endOffset, now: steadyTime) { effects.append(line) }
       shutdown.phase = .waitingForSave
     case .waitingForSave: break
     }
@@ -137,5 +120,40 @@ extension NodeCore {
     for session in sessions {
       engine.unblock(session) { $0.error("ERR Errors trying to SHUTDOWN. Check logs.") }
     }
+  }
+
+  // MARK: resignation
+
+  /// Before a primary shuts down, it asks for a successor. Otherwise the others would first have to detect that it is gone. Where the
+  /// members elect, a voter also waits until a stand-by has its seat.
+  ///
+  /// Returns false if there are no sentinels to ask, or no replicas that could take over.
+  private func beginResignation(save: Bool?, force: Bool) -> Bool {
+    guard failover == nil, loading == nil, configuration.shutdownTimeout > 0 else { return false }
+    if membersElect {
+      guard let coordinator = coordination?.coordinator, coordinator.awaitsRelief || coordinator.expectsSuccessor else { return false }
+      log(.notice, "Handing over to other members before shutting down.")
+      coordination?.nextStep = .min
+    } else {
+      guard !isReplica, downstream.replicas.contains(where: \.isOnline), askForSuccessor() > 0 else { return false }
+      log(.notice, "Asking the sentinels for a successor before shutting down.")
+    }
+    shutdown.resign(saves: save, isForced: force, latest: now + Int64(configuration.shutdownTimeout) * 1000, now: now)
+    return true
+  }
+
+  /// Publishes `tern-handover,<run id>` to the subscribed sentinels; each one subscribes to every node. The message is not replicated.
+  /// Returns the number of sentinels.
+  private func askForSuccessor() -> Int { notifySentinels("tern-handover,\(process.identity.runID)") }
+
+  /// This node was the primary, and now follows its successor. Sentinels tell clients the new address at once. Otherwise clients would wait
+  /// until the sentinels have saved and exchanged their agreement.
+  func nameSuccessor(_ successor: UpstreamMachine.Endpoint) {
+    _ = notifySentinels("tern-successor,\(process.identity.runID),\(successor.host),\(successor.port)")
+  }
+
+  private func notifySentinels(_ text: String) -> Int {
+    let message = Array(text.utf8)
+    return message.withUnsafeBytes { message in Array("__sentinel__:hello".utf8).withUnsafeBytes { engine.publish(message, to: $0) } }
   }
 }

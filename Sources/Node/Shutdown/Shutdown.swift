@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernReplication
 
 /// The progress of a shutdown.
 ///
@@ -43,5 +44,30 @@ struct Shutdown {
     case .resigning(let until, _), .waitingForReplicas(let until): until
     case .none, .waitingForSave, .saving, .over: nil
     }
+  }
+
+  /// How long sentinels have to answer with a FAILOVER or a fence (those of Redis never do), and voters to catch up.
+  private static let resignationTimeout: Int64 = 1000
+
+  mutating func resign(saves: Bool?, isForced: Bool, latest: Int64, now: Int64) {
+    (self.saves, self.isForced, phase) = (saves, isForced, .resigning(until: now + Self.resignationTimeout, latest: latest))
+  }
+
+  /// A failover has failed because the replica was not ready in time. Gives the sentinel time for another attempt.
+  mutating func prolongResignation(now: Int64) {
+    guard case .resigning(let until, let latest) = phase else { return }
+    phase = .resigning(until: max(until, min(now + Self.resignationTimeout, latest)), latest: latest)
+  }
+
+  /// Lines for the log. Replicas in a full sync count as lagging, although the shutdown does not wait for them.
+  static func report(_ all: [DownstreamMachine.Replica], logEnd: Int64, now: Int64) -> [NodeEffect] {
+    let replicas = all.filter { $0.infoState != nil }
+    guard !replicas.isEmpty else { return [] }
+    let lagging: [NodeEffect] = replicas.filter { !$0.isOnline || $0.acknowledged < logEnd }.map {
+      let behind: String = "reported offset \(logEnd - $0.acknowledged) behind master"
+      return .log(.notice, "Lagging replica \($0.name) \(behind), lag=\($0.lagSeconds(now: now)), state=\($0.infoState ?? "").")
+    }
+    let summary: String = "\(replicas.count - lagging.count) of \(replicas.count) replicas are in sync when shutting down."
+    return lagging + [.log(lagging.isEmpty ? .notice : .warning, summary)]
   }
 }

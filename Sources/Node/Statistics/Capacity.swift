@@ -72,7 +72,7 @@ struct Capacity {
     others.note(requests.others, now: now)
   }
 
-  /// What to log.
+  /// Returns lines for the log.
   ///
   /// - Parameter isCache: keys are evicted, so that full memory is normal
   mutating func warnings(isCache: Bool) -> [String] {
@@ -92,19 +92,5 @@ struct Capacity {
     info.field("instantaneous_reads_per_sec", reads.perSecond)
     info.field("instantaneous_writes_per_sec", writes.perSecond)
     info.field("instantaneous_other_commands_per_sec", others.perSecond)
-  }
-}
-
-extension NodeCore {
-  /// Ten times a second.
-  func reviewCapacity() {
-    let limit = Int(clamping: configuration.maxmemory)
-    housekeeping.capacity.memory = limit > 0 ? (engine.usedMemory, limit) : (process.memory.residentBytes, process.memory.systemBytes)
-    // The average of the event loops, which have equal numbers of clients.
-    housekeeping.capacity.load.note(busyNanoseconds: process.cpu.eventLoop.busyNanoseconds / Int64(configuration.ioThreads), now: now)
-    housekeeping.capacity.note(.init(engine.table), now: now)
-    for warning in housekeeping.capacity.warnings(isCache: limit > 0 && configuration.maxmemoryPolicy != .noeviction) {
-      log(.warning, warning)
-    }
   }
 }

@@ -149,7 +149,7 @@ extension Node {
       let feed = core.openFeed(from: start, now: core.now)?.id
       let mayCome = feed == nil && core.mayComeTo(start)
       let isNamed = core.position.replid == start.replid
-      if mayCome, isNamed { _ = core.awaitMovement { signal.set() } }
+      if mayCome, isNamed { core.program.positions.awaitMovement { signal.set() } }
       host.exitCore()
       if let feed { return feed }
       guard mayCome else { throw Self.tooOld(start) }

@@ -182,7 +182,7 @@ extension Node {
       return try host.withCore { core in
         guard condition(core) else {
           let signal = WakeSignal()
-          _ = core.awaitMovement { signal.set() }
+          core.program.positions.awaitMovement { signal.set() }
           return .behind(core.position, signal)
         }
         host.holder.store(thread, ordering: .relaxed)

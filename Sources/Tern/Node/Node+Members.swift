@@ -50,8 +50,8 @@ extension Node {
     get throws(TernError) {
       try enterCoreTyped(refuses: false) { core in
         Health(
-          tolerance: core.clusterReport.flatMap { $0.tolerance < 0 ? nil : $0.tolerance }, isReady: core.unreadiness == nil,
-          lines: core.diagnosis)
+          tolerance: core.clusterReport.flatMap { $0.tolerance < 0 ? nil : $0.tolerance }, isReady: core.status.unreadiness == nil,
+          lines: core.status.diagnosis)
       }
     }
   }
@@ -89,7 +89,7 @@ extension Leader {
       let failure: String? = try await withCheckedThrowingContinuation { continuation in
         do throws(TernError) {
           try node.enterCoreTyped(refuses: false) { core in
-            core.obey(order, now: node.host.clock.wallMilliseconds()) { continuation.resume(returning: $0) }
+            core.perform(order, now: node.host.clock.wallMilliseconds()) { continuation.resume(returning: $0) }
           }
         } catch {
           continuation.resume(throwing: error)

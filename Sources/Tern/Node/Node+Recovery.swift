@@ -8,7 +8,9 @@ extension Node {
   /// - Throws: ``TernError/Code/refused`` if this node is not a member of a quorum, or if it leads one or follows a leader.
   public func recoveryReport() throws(TernError) -> String {
     try enterCoreTyped(refuses: false) { core throws(TernError) in
-      do throws(CommandError) { return try core.recoveryReport().joined(separator: "\n") } catch { throw TernError(.refused, error.line) }
+      do throws(CommandError) { return try core.status.recoveryReport().joined(separator: "\n") } catch {
+        throw TernError(.refused, error.line)
+      }
     }
   }
 

@@ -26,7 +26,8 @@ internal import TernTLS
 public final class Node: Service, Sendable {
   private enum Phase { case idle, running, stopped }
 
-  let host: NodeHost
+  /// Other modules of this package use it as clients of the node, without a port.
+  package let host: NodeHost
   package var clock: TaskClock { TaskClock(host.clock) }
   private let phase = Mutex(Phase.idle)
   private let ending: NodeEnding

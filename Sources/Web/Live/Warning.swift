@@ -22,7 +22,7 @@ struct Warning: Sendable {
 
   private static func port(_ host: NodeHost) -> Warning? {
     let (warning, isOpen, isProtected) = host.withCore {
-      ($0.openPortWarning, !$0.engine.access.requiresLogin, $0.configuration.protectedMode)
+      ($0.status.openPortWarning, !$0.engine.access.requiresLogin, $0.configuration.protectedMode)
     }
     guard let warning else { return nil }
     if isOpen { return isProtected ? nil : Warning(id: "open-port", text: warning, remedy: "CONFIG SET requirepass …") }

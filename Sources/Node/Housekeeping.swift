@@ -1,0 +1,82 @@
+internal import TernEngine
+
+/// Periodic work without a deadline.
+final class Housekeeping: NodePart {
+  private var ticks = 0
+  /// The time limit of `removeExpired` ended it early.
+  private(set) var isUnfinished = false
+  /// The segments that this tick still has to search for expired keys.
+  private var segmentsLeft = 0
+  /// When the next HTTP request may be logged, since they often come in series.
+  private var nextHTTPWarning: Int64 = 0
+  private(set) var rates = ActivityRates()
+  private(set) var capacity = Capacity()
+
+  /// Called at each tick.
+  func tidyKeyspace(effort: Int, now: Int64) {
+    ticks += 1
+    engine.expireLocalKeys(limit: 2_000)
+    segmentsLeft = 6_000 * effort
+    removeExpired(now: now)
+    engine.renewEpochsIfNeeded()
+    engine.measureMemory(inParts: true)
+    if engine.isEvicting { _ = engine.relieveMemory() }
+  }
+
+  /// Removes expired keys and frees removed data. Both take time in proportion to the data, and clients wait for the lock meanwhile. So the
+  /// work stops after a time limit, and continues a millisecond later.
+  func removeExpired(now: Int64) {
+    let started = engine.monotonicNanoseconds()
+    let end = started + Self.removalNanosecondsMax
+    let (expiring, expiredBefore): (Int, Int64) = (engine.expiringKeyCount, engine.expiredKeys)
+    segmentsLeft = engine.expireCycle(segments: segmentsLeft, until: end)
+    isUnfinished = segmentsLeft > 0
+    let elapsed: Int64 = engine.monotonicNanoseconds() - started
+    engine.latency.note("expire-cycle", nanoseconds: elapsed, now: now)
+    engine.statistics.expiry.noteCycle(
+      nanoseconds: elapsed, removed: engine.expiredKeys - expiredBefore, expiring: expiring, isCutShort: isUnfinished)
+    var steps = 20_000
+    while steps > 0, engine.reclaim(steps: 500) {
+      steps -= 500
+      if engine.monotonicNanoseconds() >= end {
+        isUnfinished = true
+        return
+      }
+    }
+  }
+
+  private static let removalNanosecondsMax: Int64 = 300_000
+
+  /// Acts at every tenth tick.
+  func closeIdleClients(after seconds: Int, besides replicas: ReplicaConnections, now: Int64) {
+    guard ticks % 10 == 0, seconds > 0 else { return }
+    let limit = Int64(seconds) * 1000
+    let idle = engine.sessions.values.filter { session in
+      now - session.lastInteraction > limit && session.gates.isDisjoint(with: [.replica, .primaryLink, .monitor, .blocked, .loader])
+        && session.subscriptions.count == 0 && !replicas.contains(session)
+    }
+    for session in idle.sorted(by: { $0.id < $1.id }) { disconnect(session) }
+  }
+
+  func warnOfHTTP(_ session: Session, now: Int64) {
+    guard now >= nextHTTPWarning else { return }
+    nextHTTPWarning = now + 60_000
+    log(
+      .warning,
+      "Possible SECURITY ATTACK detected: an HTTP request was sent to this port. A web page may be trying to run commands. "
+        + "Connection from \(session.address) aborted.")
+  }
+
+  /// Ten times a second.
+  func measure(_ process: NodeProcess, _ configuration: Configuration, now: Int64) {
+    rates.note(engine.statistics, commands: engine.commandsProcessed, now: now)
+    let limit = Int(clamping: configuration.maxmemory)
+    capacity.memory = limit > 0 ? (engine.usedMemory, limit) : (process.memory.residentBytes, process.memory.systemBytes)
+    // The average of the event loops, which have equal numbers of clients.
+    capacity.load.note(busyNanoseconds: process.cpu.eventLoop.busyNanoseconds / Int64(configuration.ioThreads), now: now)
+    capacity.note(.init(engine.table), now: now)
+    for warning in capacity.warnings(isCache: limit > 0 && configuration.maxmemoryPolicy != .noeviction) {
+      log(.warning, warning)
+    }
+  }
+}

@@ -1,0 +1,200 @@
+internal import TernEngine
+import TernQuorum
+internal import TernReplication
+
+/// The work of a member that needs no other part of its node.
+extension QuorumNode {
+  static let epochChannel = "__tern:epoch"
+  static let beatChannel = "__tern:beat"
+  static let membersChannel = "__tern:members"
+
+  // MARK: start
+
+  /// Returns the stored promise as far as the loaded data support it.
+  ///
+  /// - Parameter formerMembers: the configured list of a node that has changed to discovery
+  func reconcile(_ stored: QuorumPromise?, as name: MemberName?, formerMembers: [MemberName]) -> QuorumPromise? {
+    var stored = stored
+    if let name { configuration.own = name }
+    // The former list counts until the log has the members.
+    if stored?.roster == nil, formerMembers.contains(configuration.own) {
+      stored?.roster = QuorumMembership(names: formerMembers, copies: 0)
+    }
+    // A promise is stored before any data of its epoch, so this file is from another time.
+    if stored?.epoch ?? .max < loaded.epoch { stored = nil }
+    if let sealed = loaded.sealed, sealed > QuorumPosition(historyEpoch: loaded.epoch, offset: engine.log.endOffset) {
+      log(.warning, "This member has lost data: its log once reached offset \(sealed.offset) of epoch \(sealed.historyEpoch).")
+      stored?.owe(sealed)
+    }
+    // Files without an offset may be from another time.
+    if !loaded.isPositionKnown { stored?.acknowledgesDisk = false }
+    return stored
+  }
+
+  func start(_ stored: QuorumPromise?, replid: ReplicationID) {
+    let machine = QuorumMachine(
+      configuration: configuration, stored: stored, replid: replid,
+      position: .init(historyEpoch: loaded.epoch, offset: engine.log.endOffset), membership: loaded.membership,
+      plants: plants)
+    self.machine = machine
+    let doubt: String = stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
+    let trust: String = machine.isTrusted ? "trusted" : "not trusted: \(doubt)"
+    log(
+      .notice,
+      "Member \(configuration.own) of \(machine.membership.names.count) (a write is acknowledged when \(machine.membership.copies) hold it) "
+        + "has promised epoch \(machine.promise.epoch); its data are of epoch \(machine.historyEpoch), offset \(machine.logEnd), \(trust). "
+        + "It waits to be fenced into a new epoch.")
+  }
+
+  /// An auxiliary field of an RDB file that is being loaded.
+  func noteField(_ name: String, _ value: [UInt8]) {
+    guard machine == nil else { return }
+    let text: String = String(decoding: value, as: UTF8.self)
+    switch name {
+    case "tern-history-epoch": loaded.epoch = UInt64(text) ?? loaded.epoch
+    case "tern-members": loaded.membership = QuorumMembership(text: text)
+    case "tern-lineage": ancestry = Ancestry(text: text)
+    default: break
+    }
+  }
+
+  // MARK: leader
+
+  /// Begins an epoch, and returns its marker. The id is needed when the log is loaded from a file.
+  func marker(_ epoch: UInt64, _ replid: ReplicationID) -> String {
+    markers.note(epochBefore: historyEpoch)
+    let data: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: engine.log.endOffset)
+    var random: SplitMix64 = SplitMix64(seed: engine.random.next())
+    // A cluster begins with its second member: empty ones that join a single node have lost nothing.
+    let isAlone: Bool = machine.map { $0.membership.names.count == 1 && $0.membership.version == .configured } ?? false
+    let lineage: Lineage? =
+      epoch == 0 || isAlone
+      ? nil : Lineage(continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
+    (ancestry.lineage, ancestry.alarm) = (lineage, nil)
+    return "\(epoch) \(replid)" + (lineage.map { " " + $0.text } ?? "")
+  }
+
+  func appendBeat() {
+    let start = engine.log.endOffset
+    let committed = machine?.committed ?? -1
+    ancestry.committed = max(ancestry.committed, committed)
+    engine.log.append(RESPCommand.encode("PUBLISH", Self.beatChannel, "\(committed)"))
+    leadership.beats =
+      (leadership.beats.upperBound == start ? leadership.beats.lowerBound : start)..<engine.log.endOffset
+    leadership.needsBarrier = false
+  }
+
+  func refreshLease() {
+    guard let machine, machine.isLeading else { return }
+    // Each read compares the time with the end of the lease.
+    leadership.leaseEnd = machine.committed == nil ? .min : machine.leaseEnd()
+  }
+
+  func memberName(_ id: Int) -> MemberName? {
+    if let name = leadership.members[id] { return name }
+    guard plants.has(.countsObservers) else { return nil }
+    return machine?.membership.names.last { $0 != configuration.own }
+  }
+
+  /// A connection has become a replica.
+  func noteReplica(_ id: Int, _ replica: DownstreamMachine.Replica) {
+    guard leadership.members[id] == nil,
+      refusals.notedReplicas.insert(replica.shownAddress).inserted, refusals.notedReplicas.count < 64
+    else { return }
+    log(.warning, "Replica \(replica.name) has not introduced itself as a member of the quorum: it is served, and counts for nothing.")
+  }
+
+  /// By the steady clock.
+  func nextDeadline(oldestHeld: Int64?, leads: Bool) -> Int64? {
+    guard let machine else { return nil }
+    var next = machine.nextDeadline
+    if let oldest = oldestHeld, leads { next = min(next ?? .max, oldest + configuration.timeoutMilliseconds) }
+    let clock = steadyTime
+    if leadership.needsBarrier { next = min(next ?? .max, clock + 1) }
+    // The gate for the program's writes shuts then.
+    let leaseEnd = leadership.leaseEnd
+    if leads, leaseEnd != .max, !engine.gates.contains(.noLease) {
+      next = min(next ?? .max, max(leaseEnd + configuration.graceMilliseconds, clock))
+    }
+    return next
+  }
+
+  /// This node stops leading. Clients that wait for an acknowledgement will get an error.
+  func noteUnacknowledged(_ count: Int, atEnd reason: String) {
+    guard count > 0 else { return }
+    let text =
+      "\(count) held replies were not acknowledged when this node stopped leading (\(reason)): their writes may or may not survive"
+    refusals.unacknowledgedAtEnd = text
+    refusals.unacknowledgedReplies += count
+    log(.warning, text)
+  }
+
+  func noteUnacknowledged(_ count: Int) {
+    guard count > 0, let machine else { return }
+    let text =
+      "\(count) replies were not acknowledged by \(machine.membership.copies) of \(machine.membership.names.count) members within "
+      + "\(configuration.timeoutMilliseconds) ms: the log ends at \(machine.logEnd), committed up to \(machine.committed ?? -1), "
+      + "the others have \(machine.progressText)"
+    refusals.latest = text
+    refusals.unacknowledgedReplies += count
+    guard refusals.unacknowledgedLoggedAt == .min || steadyTime - refusals.unacknowledgedLoggedAt >= 5000 else { return }
+    refusals.unacknowledgedLoggedAt = steadyTime
+    log(.warning, text)
+  }
+
+  // MARK: follower
+
+  func introduce(on link: Int) {
+    guard let machine else { return }
+    var words = ["REPLCONF", "tern-member", configuration.own, "promise", "\(machine.promise.epoch)"]
+    // A configured list may differ between members, so the leader must compare it with its own.
+    let membership = machine.membership
+    if membership.version == .configured, !membership.names.isEmpty {
+      words += ["list", "\(membership.copies)", membership.names.joined(separator: ",")]
+    }
+    sendToPrimary(link, words)
+  }
+
+  /// Acknowledges to the primary what this node guarantees, which also grants a lease.
+  func acknowledge(_ applied: Int64, on link: Int, isMixed: Bool) {
+    guard machine != nil else { return }
+    guard !isMixed else { return sendToPrimary(link, "REPLCONF", "ACK", "\(applied)") }
+    let clock = steadyTime
+    guard let vouched = machine?.acknowledgement(now: clock) else { return }
+    let offset = min(vouched, applied)
+    // Until the disk has finished, applying more data changes nothing.
+    let last = following.lastAcknowledgement
+    if configuration.acknowledgesDisk, offset == last.offset, clock - last.at < 300 { return }
+    following.lastAcknowledgement = (offset, clock)
+    sendToPrimary(link, "REPLCONF", "ACK", "\(offset)")
+  }
+
+  private func sendToPrimary(_ link: Int, _ words: String...) { sendToPrimary(link, words) }
+
+  private func sendToPrimary(_ link: Int, _ words: [String]) {
+    effects.append(.sendPrimary(link: link, RESPCommand.encode(words.map { Array($0.utf8) })))
+  }
+
+  /// The reply of a node that does not lead.
+  func updateNotLeaderText(leader: UpstreamMachine.Endpoint?) {
+    let epoch = leader == nil ? 0 : machine?.epoch ?? 0
+    // Everything that the leader sends can change it.
+    if let named = following.namedLeader, named.leader == leader, named.epoch == epoch { return }
+    following.namedLeader = (leader, epoch)
+    let place = leader.map { "it follows \($0.host):\($0.port) in epoch \(epoch)" } ?? "it waits to be fenced into an epoch"
+    engine.settings.notLeaderText =
+      "NOLEADER this member is not the leader (\(place)), and a failover may revert its data. Ask the leader, or use CLIENT DURABILITY async"
+  }
+
+  // MARK: answers
+
+  /// Adds what the machine does not know.
+  func completed(_ answer: FenceAnswer) -> FenceAnswer {
+    var answer: FenceAnswer = answer
+    answer.keys = Int64(keyCount)
+    answer.cluster = answer.position.historyEpoch > 0 ? ancestry.lineage?.cluster : nil
+    return answer
+  }
+
+  func answer(session id: Int64, _ body: (ReplyBuffer) -> Void) { if let session = engine.sessions[id] { engine.unblock(session, body) } }
+}

@@ -1,0 +1,364 @@
+internal import TernEngine
+internal import TernReplication
+
+/// The facts that the follower's end of the relay reads. A replayed command can change them, so they are not passed as values.
+protocol FollowerContext: AnyObject {
+  var now: Int64 { get }
+  var leads: Bool { get }
+  var isMixed: Bool { get }
+  var quorum: QuorumNode? { get }
+  var primaryEndpoint: (host: String, port: Int)? { get }
+  var isConnectedToPrimary: Bool { get }
+  /// `UpstreamMachine.link`
+  var streamLink: Int { get }
+}
+
+/// The follower's end of the relay. It blocks sessions whose commands wait for the leader, and forwards their writes.
+///
+/// Reads are linearizable (rule 14). A read runs when the log has reached a position that the leader has named after its arrival. A
+/// follower applies writes before they are committed, so the reply may have to wait for a later position.
+final class RelayFollower<Member: FollowerContext>: NodePart {
+  private unowned(unsafe) let member: Member
+  private let holding: Holding
+  var memberLogin: [[UInt8]]?
+  var forwardsWrites: Bool = false
+  /// The present one comes last, if there is one. The others only wait for their last replies.
+  private var links: [RelayLink] = []
+  private var nextLink: Int = -1
+  private var opensAt: Int64 = .min
+  /// The link of the stream whose leader does not relay: it is of an earlier release, or refuses this member.
+  private var refusedStream: Int?
+  /// Blocked sessions for which nothing has been sent.
+  private var waiting: [Session] = []
+  /// Replies that have seen more of the log than `confirmed`.
+  private var held: HoldQueue = HoldQueue()
+  /// The present leader has committed all data up to here.
+  private var confirmed: Int64 = -1
+  private(set) var counts: (reads: Int, forwards: Int) = (0, 0)
+
+  init(_ member: Member, _ holding: Holding) {
+    (self.member, self.holding) = (member, holding)
+    super.init(holding.engine, holding.effects)
+  }
+
+  private var current: RelayLink? { links.last.flatMap { $0.closesAt == nil ? $0 : nil } }
+  var holdsReads: Bool { !held.isEmpty }
+  var isBusy: Bool { !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || !links.isEmpty || !held.isEmpty }
+  /// By the steady clock.
+  var nextDeadline: Int64? { current == nil && !waiting.isEmpty && member.isConnectedToPrimary ? max(opensAt, steadyTime + 1) : nil }
+
+  private func plants(_ plant: QuorumPlants) -> Bool { member.quorum?.plants.has(plant) ?? false }
+
+  func updateDeferralRules() {
+    let isRefused: Bool = refusedStream == member.streamLink
+    engine.deferring.writes = forwardsWrites && (!isRefused || member.leads)
+    engine.deferring.reads = !isRefused && (engine.deferring.writes || member.isConnectedToPrimary)
+  }
+
+  func forget(_ session: Session) {
+    if session.deferral != nil { session.onWake = nil }
+    for link in links where link.clients.remove(session.id) != nil {
+      link.runs[session.id] = nil
+      link.output += RESPCommand.encode("REPLCONF", "TERN-END", "\(session.id)")
+    }
+  }
+
+  // MARK: deferred commands
+
+  func serveDeferred() {
+    reviewLinks()
+    if let link = current {
+      while let batch = link.catchingUp.first, batch.offset <= engine.log.endOffset || plants(.readsBehindLeader) {
+        link.catchingUp.removeFirst()
+        for session in batch.readers { replay(session, with: .confirmed) }
+        counts.reads += batch.readers.count
+      }
+    }
+    var sessions: [Session] = waiting
+    waiting = []
+    let clock: Int64 = steadyTime
+    repeat {
+      for session in sessions { advance(session, clock) }
+      blockArrivals()
+      (sessions, engine.deferring.arrivals) = (engine.deferring.arrivals, [])
+    } while !sessions.isEmpty
+    if current == nil, !waiting.isEmpty || !held.isEmpty { openLink() }
+  }
+
+  private func advance(_ session: Session, _ clock: Int64) {
+    guard let deferral = session.deferral, !session.gates.contains(.closing) else { return }
+    let since: Int64 = deferral.since ?? clock
+    deferral.since = since
+    let isOutdated: Bool = deferral.kind == .transaction && session.gates.contains(.watchBroken)
+    if deferral.kind == .rest || isOutdated || !engine.gates.contains(.notLeader) { return replay(session, with: []) }
+    if !engine.deferring.reads || clock - since > member.quorum?.configuration.timeoutMilliseconds ?? 0 {
+      return replay(session, with: .undeferred)
+    }
+    guard deferral.kind != .read, let link = current, link.isReady else { return waiting.append(session) }
+    link.forward(session, deferral, engine)
+    counts.forwards += deferral.count
+  }
+
+  /// The input of these sessions has ended, so they wait from here on.
+  func blockArrivals() {
+    for session in engine.deferring.arrivals where session.gates.contains(.deferring) {
+      session.gates.remove(.deferring)
+      engine.block(session, .host(session.deferral?.blocks == true && session.deferral?.kind == .forward ? Relay.endlessWait : "relay"))
+    }
+  }
+
+  /// Executes the session's deferred commands, until one of them must wait.
+  private func replay(_ session: Session, with gates: Session.Gates) {
+    guard let deferral = session.deferral, !session.gates.contains(.closing) else { return }
+    let bytes: [UInt8] = deferral.take()
+    if !gates.isEmpty { deferral.since = nil }
+    deferral.hasRead = deferral.hasRead || gates == .confirmed
+    session.blocked = nil
+    session.gates = session.gates.subtracting(.blocked).union(gates)
+    let consumed: Int = bytes.isEmpty ? 0 : bytes.withUnsafeBytes { engine.execute(session, $0, now: member.now) }
+    session.gates.subtract(gates)
+    engine.touch(session)
+    deferral.later += bytes[consumed...]
+    if session.gates.contains(.closing) { return engine.killed.append(session) }
+    guard !session.gates.contains(.deferring) else { return }
+    deferral.since = nil
+    let goOn: () -> Void = { [unowned self, unowned session] in
+      session.gates.insert(.deferring)
+      engine.deferring.arrivals.append(session)
+      engine.touch(session)
+    }
+    if session.gates.contains(.blocked) {
+      // The driver must not pass on newer commands before these.
+      if !deferral.later.isEmpty { session.onWake = goOn }
+    } else if deferral.later.isEmpty {
+      engine.resumed.append(session)
+    } else {
+      goOn()
+    }
+  }
+
+  // MARK: reads
+
+  /// One question is open at a time. All reads that arrive meanwhile share the next.
+  private func askPosition(_ link: RelayLink) {
+    guard link.question == nil else { return }
+    let readers: [Session] = waiting.filter { $0.deferral?.kind == .read }
+    guard !readers.isEmpty || !held.isEmpty else { return }
+    waiting.removeAll { $0.deferral?.kind == .read }
+    link.question = (readers, steadyTime)
+    link.output += RESPCommand.encode("REPLCONF", "TERN-READ")
+  }
+
+  /// - Parameters:
+  ///   - dataEnd: the log is committed up to here
+  ///   - logEnd: and has only beats from there to here
+  private func takePosition(epoch: UInt64, dataEnd: Int64, logEnd: Int64, _ link: RelayLink) {
+    guard let question = link.question else { return }
+    link.question = nil
+    guard member.quorum?.machine?.role == .following(epoch: epoch), member.isConnectedToPrimary, member.streamLink == link.stream else {
+      return waiting += question.readers
+    }
+    confirmed = max(confirmed, logEnd)
+    releaseReads(upTo: logEnd)
+    if !question.readers.isEmpty { link.catchingUp.append((dataEnd, question.readers)) }
+  }
+
+  /// Holds the replies of reads that have seen more than is known to be committed.
+  func holdReads() {
+    guard !engine.touched.isEmpty else { return }
+    let offset: Int64 = engine.log.endOffset
+    let isCommitted: Bool = member.leads || offset <= max(confirmed, knownCommit) || plants(.showsUncommitted)
+    for session in engine.touched {
+      guard let deferral = session.deferral, deferral.hasRead else { continue }
+      // A read that waits, such as XREAD or KEYS, has its reply later.
+      deferral.hasRead = session.gates.contains(.blocked) && deferral.kind == .rest
+      guard !isCommitted, session.reply.count > 0 else { continue }
+      let part: HeldOutput.Part = holding.heldOutput(of: session).add(session.reply.bytes, offset: offset, isPush: false)
+      session.reply.removeAll()
+      held.append(.output(session, part), offset: offset, since: steadyTime)
+      holding.keepOpenWhileHeld(session)
+    }
+  }
+
+  /// Where two copies are a quorum, a voter need not ask: it has the second, unless copies count only on disk.
+  private var knownCommit: Int64 {
+    guard let quorum = member.quorum else { return -1 }
+    let isSecondCopy: Bool = quorum.machine?.isSecondCopy ?? false
+    return max(quorum.following.knownCommit, isSecondCopy ? quorum.following.lastAcknowledgement.offset : -1)
+  }
+
+  /// The log is committed up to `offset`. That may be under a later leader, if it has continued this node's log.
+  func releaseReads(upTo offset: Int64) {
+    while case .output(let session, _)? = held.next(upTo: offset) { holding.release(session, upTo: offset) }
+  }
+
+  /// Replaces the replies that have waited since `time` by errors.
+  private func expireReads(since time: Int64) {
+    while held.oldest ?? .max <= time, case .output(let session, let part)? = held.next(upTo: .max) {
+      holding.fail(part, of: session, "NOLEADER no leader has confirmed the data that were read; try again")
+    }
+  }
+
+  /// The data were replaced, or belong to no epoch any more.
+  func failReads() {
+    confirmed = -1
+    expireReads(since: .max - 1)
+  }
+
+  // MARK: the link
+
+  private func openLink() {
+    guard member.isConnectedToPrimary, !member.isMixed, let leader = member.primaryEndpoint, steadyTime >= opensAt,
+      refusedStream != member.streamLink
+    else { return }
+    links.append(RelayLink(id: nextLink, stream: member.streamLink))
+    effects.append(.peer(.open(link: nextLink, ServerAddress(host: leader.host, port: leader.port))))
+    nextLink -= 1
+  }
+
+  /// Gives up links to former leaders, and one that has gone silent.
+  private func reviewLinks() {
+    let clock: Int64 = steadyTime
+    let timeout: Int64 = member.quorum?.configuration.timeoutMilliseconds ?? 0
+    if let link = current,
+      !member.isConnectedToPrimary || link.stream != member.streamLink || clock - (link.question?.at ?? clock) > timeout
+    {
+      retire(link)
+    }
+    for link in links where link.closesAt.map({ clock >= $0 || link.runs.isEmpty }) == true {
+      effects.append(.peer(.close(link: link.id)))
+      linkEnded(link.id)
+    }
+    expireReads(since: clock - timeout)
+  }
+
+  /// The leader has been silent for long, so its replies are not worth any more waiting.
+  func abandonLink() {
+    guard let link = current else { return }
+    retire(link)
+    link.closesAt = steadyTime
+  }
+
+  private func retire(_ link: RelayLink) {
+    guard link.closesAt == nil else { return }
+    (link.closesAt, opensAt, confirmed) = (steadyTime + Relay.closingTimeout, steadyTime + 10, -1)
+    waiting += (link.question?.readers ?? []) + link.catchingUp.flatMap(\.readers)
+    (link.question, link.catchingUp) = (nil, [])
+    for id in link.clients { if let session = engine.sessions[id] { loseWatches(of: session) } }
+  }
+
+  private func loseWatches(of session: Session) {
+    if session.deferral?.watchesAtLeader == true { session.gates.insert(.watchBroken) }
+  }
+
+  func flush() {
+    guard let link = current, link.isReady else { return }
+    askPosition(link)
+    guard !link.output.isEmpty else { return }
+    effects.append(.peer(.send(link: link.id, link.output)))
+    link.output = []
+  }
+
+  // MARK: events
+
+  func linkOpened(_ id: Int) {
+    guard let link = links.first(where: { $0.id == id }) else { return }
+    let login: [UInt8] = memberLogin.map { RESPCommand.encode([Array("AUTH".utf8)] + $0) } ?? []
+    link.greetings = login.isEmpty ? 1 : 2
+    effects.append(.peer(.send(link: id, login + RESPCommand.encode("REPLCONF", "TERN-RELAY"))))
+  }
+
+  func linkEnded(_ id: Int) {
+    guard let link = links.first(where: { $0.id == id }) else { return }
+    retire(link)
+    links.removeAll { $0 === link }
+    for client in link.runs.keys.sorted() { lose(client, on: link) }
+  }
+
+  func linkReceived(_ id: Int, _ bytes: UnsafeRawBufferPointer) {
+    guard let link = links.first(where: { $0.id == id }) else { return }
+    link.parser.append(bytes)
+    do throws(RESPReplyParser.Malformed) {
+      while let frame = try link.parser.next() { try take(frame, link) }
+    } catch {
+      log(.notice, "The leader does not relay the commands of this member's clients: \(error)")
+      effects.append(.peer(.close(link: id)))
+      linkEnded(id)
+      opensAt = steadyTime + 50
+    }
+  }
+
+  private func take(_ frame: RESPValue, _ link: RelayLink) throws(RESPReplyParser.Malformed) {
+    if frame.isError {
+      let text: String = printable((frame.text ?? "").utf8, count: 120)
+      // Other errors will not end before the stream does.
+      if link.greetings != 0, !["NOLEADER", "LOADING", "BUSY", "ERR max number"].contains(where: { text.hasPrefix($0) }) {
+        refusedStream = link.stream
+        updateDeferralRules()
+      }
+      throw .init(text)
+    }
+    if let greetings = link.greetings, greetings > 0 { return link.greetings = greetings - 1 }
+    guard let fields = frame.elements, let kind = fields.first?.integerValue.flatMap({ Relay.Frame(rawValue: $0) }) else {
+      throw .init("a malformed reply")
+    }
+    func number(_ index: Int) throws(RESPReplyParser.Malformed) -> Int64 {
+      guard index < fields.count, case .integer(let value) = fields[index], value >= 0 else { throw .init("a malformed reply") }
+      return value
+    }
+    switch kind {
+    case .position: takePosition(epoch: UInt64(try number(1)), dataEnd: try number(2), logEnd: try number(3), link)
+    case .noPosition: retire(link)
+    case .output: takeOutput(fields.last?.bytes ?? [], of: try number(1), database: Int(try number(2)), link)
+    case .lost: lose(try number(1), on: link)
+    case .retry:
+      retire(link)
+      guard let session = link.runs.removeValue(forKey: try number(1))?.session else { return }
+      session.deferral?.since = nil
+      waiting.append(session)
+    }
+  }
+
+  // MARK: forwarded commands
+
+  private func takeOutput(_ bytes: [UInt8], of client: Int64, database: Int, _ link: RelayLink) {
+    guard var run = link.runs[client], let deferral = run.session.deferral else { return }
+    bytes.withUnsafeBytes { bytes in
+      var at: Int = 0
+      while run.missing > 0, let end = ReplyScan.end(of: bytes, from: at) {
+        if run.skips == 0, !deferral.isMuted { run.session.reply.raw(UnsafeRawBufferPointer(rebasing: bytes[at..<end])) }
+        if run.skips > 0 { run.skips -= 1 } else { run.missing -= 1 }
+        at = end
+      }
+    }
+    engine.touch(run.session)
+    guard run.missing == 0 else { return link.runs[client] = run }
+    link.runs[client] = nil
+    // The transaction may have had a SELECT.
+    if database < engine.databaseCount { run.session.databaseIndex = database }
+    if deferral.kind == .forward, deferral.watches, bytes.first == UInt8(ascii: "+") {
+      deferral.watchesAtLeader = true
+      if link.closesAt != nil { loseWatches(of: run.session) }
+    }
+    endRun(of: run.session, deferral)
+  }
+
+  /// The outcome of the client's commands will not become known. Writes are never sent again.
+  private func lose(_ client: Int64, on link: RelayLink) {
+    link.clients.remove(client)
+    if let session = engine.sessions[client] { loseWatches(of: session) }
+    guard let run = link.runs.removeValue(forKey: client), let deferral = run.session.deferral else { return }
+    guard deferral.writes || run.missing < deferral.count, !plants(.repeatsForwarded) else { return waiting.append(run.session) }
+    for _ in 0..<run.missing where !deferral.isMuted {
+      run.session.reply.error("UNCERTAIN the leader did not answer; the command may or may not have been applied")
+      engine.statistics.noteError("UNCERTAIN")
+    }
+    endRun(of: run.session, deferral)
+  }
+
+  private func endRun(of session: Session, _ deferral: Deferral) {
+    if deferral.kind == .transaction { engine.abandonTransaction(session) }
+    (deferral.run, deferral.isMuted, deferral.since) = ([], false, nil)
+    replay(session, with: [])
+  }
+}

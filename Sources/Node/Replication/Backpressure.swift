@@ -1,0 +1,53 @@
+internal import TernEngine
+
+/// `tern-repl-backpressure`: while the slowest replica lags by more than this, writers wait. Otherwise it might be disconnected and need a
+/// full sync. Off by default, as Redis does not have it.
+///
+/// After `tern-repl-backpressure-timeout` milliseconds, writers continue. They do not wait for that replica again before it has caught up
+/// once, so a stuck replica costs them that time only once.
+final class Backpressure: NodePart {
+  /// In bytes; 0 is off.
+  @exclusivity(unchecked) var limit: Int64 = 0
+  var timeout: Int64 = 0
+  /// When writers began to wait; nil while they do not.
+  @exclusivity(unchecked) private(set) var since: Int64?
+  /// The wait did not help. There is no further one before the lag has fallen below half of the limit.
+  private var isExhausted = false
+  private(set) var pauses: Int64 = 0
+  private(set) var milliseconds: Int64 = 0
+
+  var deadline: Int64? { since.map { $0 + timeout } }
+
+  /// - Parameter lag: the bytes that the slowest replica has not read
+  func review(lag: Int64, now: Int64) {
+    if let since {
+      let isOver = lag <= limit / 2
+      let isLate = now - since >= timeout
+      guard isOver || isLate || limit == 0 else { return }
+      end(now: now)
+      guard isLate, !isOver else { return }
+      isExhausted = true
+      log(
+        .warning,
+        "A replica is still \(lag) bytes behind after writers have waited for \(now - since) ms ('tern-repl-backpressure-timeout'); they no longer wait for it. It is disconnected at 'client-output-buffer-limit replica'."
+      )
+      return
+    }
+    if isExhausted {
+      if lag <= limit / 2 { isExhausted = false }
+      return
+    }
+    // Other pauses have priority: those of CLIENT PAUSE, FAILOVER and SHUTDOWN.
+    guard lag > limit, limit > 0, !engine.gates.contains(.paused) else { return }
+    since = now
+    pauses += 1
+    log(.notice, "The slowest replica is \(lag) bytes behind, more than 'tern-repl-backpressure' (\(limit)): writers wait for it.")
+    engine.startPause(.backpressure, until: deadline ?? now, allCommands: false)
+  }
+
+  private func end(now: Int64) {
+    milliseconds += now - (since ?? now)
+    since = nil
+    engine.endPause(.backpressure)
+  }
+}
