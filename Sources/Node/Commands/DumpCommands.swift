@@ -5,14 +5,13 @@ internal import TernPersistence
 extension DumpCommands {
   static func dump(_ call: Call) throws(CommandError) {
     guard let entry = call.database.find(call.key(1)) else { return call.reply.null() }
-    guard call.engine.delegate == nil else { return call.reply.bulk(call.node.payload(of: entry)) }
-    // The engine of a snapshot has no node.
-    var writer: RDBWriter = RDBWriter()
-    call.reply.bulk(ValuePayload.encode(entry, with: &writer))
+    guard call.engine.delegate != nil else {
+      // The engine of a snapshot has no node.
+      var writer: RDBWriter = RDBWriter()
+      return call.reply.bulk(ValuePayload.encode(entry, with: &writer))
+    }
+    call.reply.bulk(call.node.persistence.payload(of: entry, compresses: call.node.configuration.rdbcompression.compressesStrings))
   }
-
-  /// The same as RESTORE, as there are no cluster slots to import.
-  static func restoreAsking(_ call: Call) throws(CommandError) { try restore(call) }
 
   private struct Options {
     var replaces = false
@@ -115,13 +114,5 @@ extension DumpCommands {
       effects.argument("FREQ")
       effects.argument(frequency)
     }
-  }
-}
-
-extension NodeCore {
-  /// The reply of DUMP for this entry.
-  func payload(of entry: Entry) -> [UInt8] {
-    payloadWriter.options.compression = configuration.rdbcompression.compressesStrings
-    return ValuePayload.encode(entry, with: &payloadWriter)
   }
 }
