@@ -43,6 +43,8 @@ import Testing
         SizeRules.types(in: source).filter { $0.properties > SizeRules.propertiesMax }.map { "\(source.path) \($0.name)" }
       })
     #expect(Set(SizeRules.reasons.keys).subtracting(large) == [])
+    #expect(SizeRules.reasons.count == SizeRules.reasonsMax)
+    #expect(TypeExtent.violations(sources) == [])
   }
 
   @Test func `every folder of Sources has a rule`() throws {
@@ -185,6 +187,18 @@ import Testing
       """
     let types = SizeRules.types(in: SourceText(path: "Sources/A/A.swift", text: text))
     #expect(types.map { "\($0.name) \($0.properties)" } == ["E 1", "A 3"])
+  }
+
+  @Test func `a type is measured with its extensions, and its ceiling must follow it down`() {
+    func sources(_ files: Int, lines: Int) -> [SourceText] {
+      let body: String = String(repeating: "  // line\n", count: lines)
+      return (0..<files).map { SourceText(path: "Sources/A/\($0).swift", text: "extension A: B {\n\(body)}\nfunc f() {\n\(body)}\n") }
+    }
+    #expect(TypeExtent.violations(sources(25, lines: 58), ceilings: [:]).isEmpty)
+    #expect(TypeExtent.violations(sources(26, lines: 1), ceilings: [:]).count == 1)
+    for (ceiling, count) in [(1600, 1), (1650, 0), (1800, 1)] {
+      #expect(TypeExtent.violations(sources(4, lines: 400), ceilings: ["A": ceiling]).count == count)
+    }
   }
 
   @Test func `a long file and a large type are found`() {

@@ -4,6 +4,9 @@ enum SizeRules {
   /// Enough for a value with one subject.
   static let propertiesMax = 15
 
+  /// The number of `reasons`. It may only fall.
+  static let reasonsMax: Int = 31
+
   /// Types with more stored properties, each with its reason.
   static let reasons: [String: String] = [
     "Sources/Settings/Configuration.swift Configuration": "one for each directive of redis.conf",

@@ -253,21 +253,19 @@ extension GeoCommands {
       set?.forEach(match.rank..<match.rank + 1, withScores: false) { member, _ in builder.append(member, score) }
     }
     let existed = database.peek(key) != nil
-    database.replaceSortedSet(key, builder.finish(), event: event) { database.recordWhole(key, replacing: existed) }
+    database.replaceSortedSet(key, builder.finish(), event: event) { recordWhole(key, in: database, replacing: existed) }
     if found.count > 1 { call.engine.dirty &+= Int64(found.count - 1) }
     call.reply.integer(found.count)
   }
-}
 
-extension Database {
   /// Logs the new sorted set with ZADD commands. Searches could have other results elsewhere, as the sines of machines differ.
-  fileprivate func recordWhole(_ key: KeyView, replacing: Bool) {
-    let effects = engine.effects
+  private static func recordWhole(_ key: KeyView, in database: Database, replacing: Bool) {
+    let (effects, index): (Effects, Int) = (database.effects, database.index)
     if replacing {
       effects.begin(index, 2, "DEL")
       effects.argument(key)
     }
-    guard let entry = peek(key) else { return }
+    guard let entry = database.peek(key) else { return }
     let set = SortedSetView(entry)
     let partMax = 1024
     for start in stride(from: 0, to: set.count, by: partMax) {

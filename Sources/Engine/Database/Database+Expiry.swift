@@ -69,4 +69,23 @@ extension Database {
     changed(key, .generic, "persist")
     return true
   }
+
+  /// The average time in milliseconds until keys expire, estimated from a few segments; 0 if none expires.
+  func averageTTL() -> Int64 {
+    guard expiryCount > 0 else { return 0 }
+    var total: Int64 = 0
+    var count: Int64 = 0
+    let tree = table.tree
+    var position: UInt64? = 0
+    for _ in 0..<16 {
+      guard let at = position else { break }
+      position = tree.visit(at: at) { entry in
+        guard let expiry = entry.expiry, expiry > now else { return }
+        // Limited to about 300 years, so that the sum cannot overflow.
+        total += min(expiry - now, 1 << 43)
+        count += 1
+      }
+    }
+    return count > 0 ? total / count : 0
+  }
 }
