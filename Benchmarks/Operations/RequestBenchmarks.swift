@@ -68,7 +68,7 @@ enum RequestBenchmarks {
     var setup: [UInt8] = RESPCommand.encode("DEL", "seen")
     if command == "BF.ADD" { setup += RESPCommand.encode("BF.RESERVE", "seen", "0.01", "10000") }
     let items: [UInt8] = (0..<1000).flatMap { RESPCommand.encode([Array(command.utf8), Array("seen".utf8), Array(keyspace.name($0))]) }
-    keyspace.execute(setup + items)
+    _ = keyspace.execute(setup + items)
     let pipeline: [UInt8] = areNew ? setup + items : items
     return MicroRun { keyspace.execute(pipeline) }
   }

@@ -89,6 +89,6 @@ import Testing
     let other = server.connect()
     other.send("CLIENT", "PAUSE", "1000", "WRITE")
     _ = waiting("SET k v")
-    #expect(server.engine.presentClientSums().blocked == 1)
+    #expect(server.engine.clientMemory.presentSums(now: server.now).blocked == 1)
   }
 }

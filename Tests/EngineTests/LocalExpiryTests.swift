@@ -59,7 +59,7 @@ import Testing
     advance(10_000)
     #expect(count == 3)
     #expect(test.ask("GET ours") == "(nil)")
-    #expect(test.engine.localExpiries.keys.isEmpty && test.engine.localExpiries.times.isEmpty)
+    #expect(test.engine.expiry.localCount == 0)
   }
 
   @Test func `the list holds each key once, and nothing when the node is a primary`() {
@@ -69,6 +69,6 @@ import Testing
     #expect(count == 1)
     test.engine.expiresKeys = true
     advance(1)
-    #expect(test.engine.localExpiries.keys.isEmpty)
+    #expect(test.engine.expiry.localCount == 0)
   }
 }

@@ -15,7 +15,8 @@ struct ScriptUndoTests {
       ["SET", "fleeting", "soon", "PX", "50000"], ["SET", "count", "7", "PX", "60000"], ["HSET", "hash", "a", "1", "b", "two"],
       ["HSET", "large hash"] + many, ["RPUSH", "list", "a", "b", "c"], ["RPUSH", "large list"] + many + [long, long, long, long, long],
       ["SADD", "integers", "1", "2", "3"], ["SADD", "set", "a", "b"], ["SADD", "large set"] + many, ["ZADD", "scores", "1", "a", "2", "b"],
-      ["XADD", "stream", "1-1", "f", "v"], ["PFADD", "sketch", "a", "b"], ["HSET", "timed", "a", "1", "b", "2"],
+      ["XADD", "stream", "1-1", "f", "v"], ["PFADD", "sketch", "a", "b"], ["BF.INSERT", "filter", "CAPACITY", "2", "ITEMS", "a"],
+      ["HSET", "timed", "a", "1", "b", "2"],
       ["HPEXPIRE", "timed", "70000", "FIELDS", "1", "a"],
     ] { _ = server.send(command.map { Array($0.utf8) }) }
     _ = server.effects()
@@ -41,7 +42,8 @@ struct ScriptUndoTests {
     "'SPOP', 'set'", "'SREM', 'large set', 'm1'", "'ZADD', 'scores', 5, 'a'", "'ZINCRBY', 'new', 5, 'a'", "'XADD', 'stream', '*', 'f', 'w'",
     "'XADD', 'new', '*', 'f', 'w'", "'PFADD', 'sketch', 'c'", "'RENAME', 'text', 'number'", "'RENAME', 'hash', 'new'",
     "'COPY', 'list', 'new'", "'MOVE', 'number', 3", "'MSET', 'text', 1, 'new', 2", "'MSET', 'text', 1", "'SWAPDB', 0, 1", "'FLUSHALL'",
-    "'LMOVE', 'list', 'new', 'LEFT', 'RIGHT'", "'SETBIT', 'text', 9, 1", "'GET', 'text'",
+    "'LMOVE', 'list', 'new', 'LEFT', 'RIGHT'", "'SETBIT', 'text', 9, 1", "'GET', 'text'", "'BF.ADD', 'filter', 'b'",
+    "'BF.MADD', 'filter', 'c', 'd', 'e'", "'BF.ADD', 'new', 'b'", "'DEL', 'filter'",
   ]
 
   private func run(_ changes: [String]) -> RESPValue {

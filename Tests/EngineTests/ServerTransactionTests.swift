@@ -100,9 +100,9 @@ struct ServerTransactionTests {
   @Test func `a closed session leaves no watched keys`() {
     let client = server.connect()
     client.send("WATCH", "a", "b")
-    #expect(server.engine.watched.sessions.count == 2)
+    #expect(server.engine.watches.keyCount == 2)
     server.engine.closeSession(client.session)
-    #expect(server.engine.watched.sessions.isEmpty)
+    #expect(server.engine.watches.keyCount == 0)
     #expect(server.engine.hot.pointee.watchers == 0)
   }
 

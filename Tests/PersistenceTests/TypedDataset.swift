@@ -145,13 +145,14 @@ struct DecodedDigest {
       case .set: 2
       case .sortedSet: 3
       case .hash: 4
+      case .module: 5
       case .stream: 6
       }
     var value = databases[database]?[key.name] ?? Self.begun(key.name, type)
     value.expires = key.expireAt != nil
     switch key.value {
     case .string(let bytes): Self.mix(&value.digest, bytes)
-    case .stringPart: preconditionFailure("the datasets of the tests have no strings so long")
+    case .stringPart, .module: preconditionFailure("the datasets of the tests have no such values")
     case .integer(let integer): Self.mix(&value.digest, Array(String(integer).utf8))
     case .list(let elements): elements.forEachString { Self.mix(&value.digest, Array($0)) }
     case .set(let elements): elements.forEachString { Self.xor(&value.digest, Array($0)) }

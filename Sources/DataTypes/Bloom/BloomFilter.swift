@@ -117,7 +117,7 @@ extension BloomFilter.Layer {
   init?(capacity: UInt64, errorRate: Double) {
     let bitsPerItem: Double = -tern_log(errorRate) / 0.480453013918201
     let bits: Double = Double(capacity) * bitsPerItem
-    guard bits >= 0, bits <= Double(BloomFilter.bytesMax) * 8 else { return nil }
+    guard bitsPerItem > 0, bits <= Double(BloomFilter.bytesMax) * 8 else { return nil }
     let bitCount: UInt64 = (max(1, UInt64(bits)) + 63) & ~63
     self.init(
       capacity: capacity, errorRate: errorRate, hashCount: UInt64((0.693147180559945 * bitsPerItem).rounded(.up)), bitsPerItem: bitsPerItem,
@@ -138,8 +138,12 @@ extension BloomFilter.Layer {
 
   @inline(__always)
   fileprivate func contains(_ hash: BloomFilter.Hash) -> Bool {
-    for i in 0..<hashCount where !bits.contains(Int(truncatingIfNeeded: (hash.a &+ i &* hash.b) % bitCount)) { return false }
-    return true
+    var (position, left): (UInt64, UInt64) = (hash.a, hashCount)
+    while bits.contains(Int(truncatingIfNeeded: position % bitCount)) {
+      (position, left) = (position &+ hash.b, left &- 1)
+      if left == 0 { return true }
+    }
+    return false
   }
 
   @inline(__always)

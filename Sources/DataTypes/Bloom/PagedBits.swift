@@ -19,14 +19,16 @@ struct PagedBits {
   let byteCount: Int
   /// The size of the blocks that exist.
   private(set) var allocatedBytes: Int = 0
-  private let depth: Int
+  /// The root covers `1 << rootShift` bytes.
+  private let rootShift: Int
+  private var depth: Int { (rootShift - Self.pageShift) / Self.fanoutShift }
   private var root: ValueBlock?
 
   /// `byteCount` is positive.
   init(byteCount: Int) {
     self.byteCount = byteCount
     let pageBits: Int = Int.bitWidth - ((byteCount - 1) >> Self.pageShift).leadingZeroBitCount
-    depth = (pageBits + Self.fanoutShift - 1) / Self.fanoutShift
+    rootShift = Self.pageShift + (pageBits + Self.fanoutShift - 1) / Self.fanoutShift * Self.fanoutShift
   }
 
   @inline(__always)
@@ -38,7 +40,7 @@ struct PagedBits {
   @inline(__always)
   private func find(_ offset: Int) -> UnsafeMutablePointer<UInt8>? {
     guard var block: ValueBlock = root else { return nil }
-    var shift: Int = Self.pageShift &+ depth &* Self.fanoutShift
+    var shift: Int = rootShift
     while shift > Self.pageShift {
       shift &-= Self.fanoutShift
       guard let child: ValueBlock = Self.children(block)[(offset &>> shift) & (Self.fanout &- 1)] else { return nil }
@@ -50,9 +52,9 @@ struct PagedBits {
   /// The place of the byte at `offset`, in a page that may be changed.
   @inline(__always)
   private mutating func editable(_ offset: Int, in heap: ValueHeap) -> UnsafeMutablePointer<UInt8> {
-    var block: ValueBlock = root.map(heap.editable) ?? newBlock(depth == 0 ? byteCount : Self.pageBytes, in: heap)
+    var block: ValueBlock = root.map(heap.editable) ?? newBlock(rootShift == Self.pageShift ? byteCount : Self.pageBytes, in: heap)
     root = block
-    var shift: Int = Self.pageShift &+ depth &* Self.fanoutShift
+    var shift: Int = rootShift
     while shift > Self.pageShift {
       shift &-= Self.fanoutShift
       let slot: UnsafeMutablePointer<ValueBlock?> = Self.children(block) + ((offset &>> shift) & (Self.fanout &- 1))
@@ -72,7 +74,10 @@ struct PagedBits {
 
   /// `bit` is below eight times `byteCount`.
   @inline(__always)
-  func contains(_ bit: Int) -> Bool { (find(bit &>> 3)?.pointee ?? 0) & (1 &<< UInt8(truncatingIfNeeded: bit & 7)) != 0 }
+  func contains(_ bit: Int) -> Bool {
+    guard let byte: UnsafeMutablePointer<UInt8> = find(bit &>> 3) else { return false }
+    return Int(byte.pointee) &>> (bit & 7) & 1 != 0
+  }
 
   @inline(__always)
   mutating func insert(_ bit: Int, in heap: ValueHeap) { editable(bit &>> 3, in: heap).pointee |= 1 &<< UInt8(truncatingIfNeeded: bit & 7) }

@@ -25,7 +25,8 @@ package struct RDBEntryWriter {
     case pending(PendingWalk, StreamGroupView, StreamGroupWalk)
     case consumers(ConsumerWalk, StreamGroupWalk)
     case owned(ConsumerPendingWalk, ConsumerWalk, StreamGroupWalk)
-    case module(any IteratorProtocol<ValueItem>)
+    /// Boxed, as an existential would make every writer expensive to copy and to destroy.
+    indirect case module(any IteratorProtocol<ValueItem>)
     case end
   }
 
@@ -83,10 +84,9 @@ package struct RDBEntryWriter {
       writer.bits(UInt64(bitPattern: earliest))
       begin(entry.collectionCount, .hash(walk, earliest: earliest), &writer)
     case .stream: begin(entry.streamView.nodeCount, .nodes(StreamNodeWalk(entry.streamView), entry.streamView), &writer)
-    case .module(let type, let root):
+    case .module:
       drainItems(&writer)
-      writer.moduleID(type.id)
-      stage = .module(type.items(root))
+      stage = writer.beginModuleValue(entry).map(Stage.module) ?? .end
     }
   }
 

@@ -71,15 +71,18 @@ extension RDBWriter {
       string(bytes)
     case .expiringHash(let earliest): expiringHash(entry, earliest, flush)
     case .stream: stream(entry.streamView, flush)
-    case .module(let type, let root):
-      moduleID(type.id)
-      var items: any IteratorProtocol<ValueItem> = type.items(root)
-      while let item: ValueItem = items.next() {
-        moduleItem(item)
-        flush(&self)
-      }
-      moduleItem(nil)
+    case .module: module(entry, flush)
     }
+  }
+
+  @inline(never)
+  private mutating func module(_ entry: Entry, _ flush: Flush) {
+    guard var items: any IteratorProtocol<ValueItem> = beginModuleValue(entry) else { return }
+    while let item: ValueItem = items.next() {
+      moduleItem(item)
+      flush(&self)
+    }
+    moduleItem(nil)
   }
 
   /// As Redis 7.4: the least expiry, then each field's as its distance from that plus one, 0 for none.
@@ -212,7 +215,7 @@ enum ValueForm {
   /// The same as one string, in Redis 7.4's form.
   case timedBytes(Int64, UnsafeRawBufferPointer)
   case stream
-  case module(any DataType.Type, ValueBlock)
+  case module
 
   init(_ entry: Entry, fieldExpiries: RDBWriter.FieldExpiries = .redis) {
     switch entry.type {
@@ -238,7 +241,7 @@ enum ValueForm {
         self = earliest == .max ? .hash : .expiringHash(earliest)
       }
     case .stream: self = .stream
-    case .module: self = entry.moduleValue.map { .module($0.type, $0.root) } ?? .string
+    case .module: self = .module
     }
   }
 

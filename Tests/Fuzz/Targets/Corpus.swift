@@ -44,6 +44,7 @@ package enum Corpus {
     send("XREADGROUP", "GROUP", "group", "alice", "COUNT", "2", "STREAMS", "stream", ">")
     send("XREADGROUP", "GROUP", "group", "bob", "COUNT", "2", "STREAMS", "stream", ">")
     send("XDEL", "stream", "3-2")
+    send("BF.INSERT", "filter", "CAPACITY", "2", "ITEMS", "a", "b", "c")
     var records: [[UInt8]] = []
     for compression in [true, false] {
       var writer = RDBWriter(options: .init(compression: compression))

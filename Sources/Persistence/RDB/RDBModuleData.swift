@@ -87,7 +87,12 @@ struct RDBModuleDecoder {
 }
 
 extension RDBWriter {
-  mutating func moduleID(_ id: UInt64) { write(atMost: RDBOutput.lengthBytesMax) { $0.length(id) } }
+  /// Writes the id of a module's value, and returns the items that follow it.
+  mutating func beginModuleValue(_ entry: Entry) -> (any IteratorProtocol<ValueItem>)? {
+    guard let (type, root) = entry.moduleValue else { return nil }
+    write(atMost: RDBOutput.lengthBytesMax) { $0.length(type.id) }
+    return type.items(root)
+  }
 
   /// Writes an item of a module's value, or for nil the end.
   mutating func moduleItem(_ item: ValueItem?) {
