@@ -26,6 +26,7 @@ let otherFolders = [
   "CTern", "CLua", "CLZ4", "Wire", "Lua", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding", "Settings",
   "Storage", "Membership", "Node",
   "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole", "tern-server",
+  "Generator",
 ]
 
 func tern(_ folder: String, _ dependencies: [Target.Dependency], _ swiftSettings: [SwiftSetting], exclude: [String] = []) -> Target {
@@ -134,6 +135,9 @@ let package = Package(
     // The same for Swift programs, also in a Hummingbird application.
     tern("TernConsole", ["TernServices", "TernWeb", "TernDrivers", "TernNode", hummingbird, lifecycle], settings),
     tern("TernHummingbird", ["TernServices", hummingbird, logging], settings),
+
+    // Writes the typed commands and the reference pages.
+    program("tern-generate", "Sources/Generator", ["TernEngine", "TernNode"]),
 
     // In this package, as they measure what has `package` access; the rest of Benchmarks/ is a package of its own.
     .target(name: "TernMicro", dependencies: ["TernEngine", "TernPersistence"], path: "Benchmarks/Operations", swiftSettings: hot),

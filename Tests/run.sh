@@ -90,6 +90,7 @@ second='TernTests|TernServicesTests|TernTestingTests|ClusterTests|ArchitectureTe
 beside "modules, part 1" tests --no-parallel --filter "^($first)\\."
 beside "modules, part 2" tests --no-parallel --filter "^($second)\\."
 phase "modules, part 3" tests --no-parallel --skip "^($first|$second|InteropTests)\\."
+phase "generated files" "$products/tern-generate" --check
 phase "documentation and public API" bash Tests/documentation.sh "$products"
 join
 

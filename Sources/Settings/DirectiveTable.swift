@@ -157,7 +157,8 @@ extension Directive {
     .special("notify-keyspace-events", \.notifyKeyspaceEvents),
   ]
 
-  private static let ownDirectives: [Directive] = [
+  /// Those that Redis does not have.
+  package static let ownDirectives: [Directive] = [
     .choice("tern-durability", \.ternDurability, .immutable),
     .choice("tern-sentinel-state", \.ternSentinelState, .immutable),
     .integer("save-rate-limit", \.saveRateLimit, natural64, in: .memory),

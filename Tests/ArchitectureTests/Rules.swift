@@ -45,6 +45,7 @@ enum ImportRules {
     "Web": ["Tern", "TernTLS", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
     "TernConsole": ["TernHummingbird", "TernTesting", "TernSimulation", "SampleSupport"],
     "TernTesting": ["TernServices", "SampleSupport"],
+    "Generator": ["Tern", "TernDrivers", "TernSimulation", "SampleSupport"],
     "tern-server": ["Tern", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
   ]
 

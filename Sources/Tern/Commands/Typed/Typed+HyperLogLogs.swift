@@ -1,4 +1,4 @@
-// Generated from the command table. To update it, run `TERN_WRITE_DOCUMENTS=1 swift test --filter TypedCommandTests`.
+// Generated from the command table. To update it, run `swift run tern-generate`.
 
 extension KeyspaceReading where Self: ~Copyable {
   /// Estimates how many different elements HyperLogLogs have seen.

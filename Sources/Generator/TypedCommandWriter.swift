@@ -1,5 +1,4 @@
 import TernEngine
-import TernNode
 
 /// Chooses and names the commands in Sources/Tern/Commands/Typed. The names and labels are those of valkey-swift, so that code can move between
 /// a client and an embedded node. `TypedCommandSource` writes the files.
@@ -8,7 +7,7 @@ enum TypedCommandWriter {
   static let waiting: Set<String> = ["blpop", "brpop", "blmove", "blmpop", "brpoplpush", "bzpopmin", "bzpopmax", "bzmpop"]
   static let optionallyWaiting: Set<String> = ["xread", "xreadgroup"]
   /// Each subject has a file. A command belongs to the first subject of its group that has no words, or has one that is part of the command's
-  /// name. The commands of other groups are about connections and clusters.
+  /// name. The commands of other groups are about connections and Redis Cluster, or have hand-written methods.
   static let subjects: [(file: String, group: CommandGroup, words: [String])] = [
     ("KeyExpiry", .generic, ["expire", "persist", "ttl"]), ("Keys", .generic, []), ("StringSetters", .string, ["set"]),
     ("Strings", .string, []), ("Bitmaps", .bitmap, []), ("Lists", .list, []), ("HashExpiry", .hash, ["expire", "persist", "ttl"]),
@@ -35,7 +34,7 @@ enum TypedCommandWriter {
   /// All commands that have methods, with their full names, by file.
   static var commands: [(file: String, commands: [(fullName: String, spec: CommandSpec)])] {
     var found: [String: [(fullName: String, spec: CommandSpec)]] = [:]
-    for parent in NodeCommands.all {
+    for parent in Inputs.commands {
       let name = parent.name.lowercased
       for (fullName, spec) in [(name, parent)] + parent.subcommands.map({ (name + "|" + $0.name.lowercased, $0) }) {
         let subject = subjects.first { $0.group == parent.group && ($0.words.isEmpty || $0.words.contains { fullName.contains($0) }) }
@@ -53,6 +52,31 @@ enum TypedCommandWriter {
 
   /// All methods with their labels, `zcount(_:min:max:)`.
   static var signatures: [String] { commands.flatMap { TypedCommandSource($0.commands).signatures } }
+
+  /// Where the methods and their article disagree.
+  static func problems(article: String) -> [String] {
+    func name(_ signature: String) -> Substring { signature.prefix { $0 != "(" } }
+    func problem(_ what: String, _ names: some Collection<some StringProtocol>) -> [String] {
+      names.isEmpty ? [] : ["\(what): \(names.map { String($0) }.sorted().joined(separator: ", "))"]
+    }
+    let section = article.split(separator: "\n").drop { $0 != "## Differences from valkey-swift" }.dropFirst().prefix {
+      !$0.hasPrefix("## ")
+    }
+    let documented: [String] = section.filter { $0.hasPrefix("| `") }.compactMap {
+      $0.split(separator: "`").dropFirst().first.map(String.init)
+    }
+    let (ours, theirs): (Set<String>, [String]) = (Set(signatures), TypedCommandSignatures.all)
+    let exposed: Set<String> = Set(commands.flatMap { $0.commands.map(\.fullName) })
+    let unexplained: [String] = Inputs.commands.map(\.name.lowercased).filter { name in
+      !exposed.contains { $0 == name || $0.hasPrefix(name + "|") } && !article.contains("`\(name.uppercased())`")
+        && !Inputs.hasOwnMethods(name)
+    }
+    return problem(
+      "the article's table of differences from valkey-swift is wrong about", ours.subtracting(theirs).symmetricDifference(documented))
+      + problem("methods of valkey-swift are missing", Set(theirs.map(name)).subtracting(ours.map(name)))
+      + problem("TypedCommandResult is wrong about", exposed.symmetricDifference(TypedCommandResult.names))
+      + problem("commands without a method, which the article does not mention", unexplained)
+  }
 
   // MARK: arguments
 

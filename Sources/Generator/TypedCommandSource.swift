@@ -1,5 +1,4 @@
 import TernEngine
-import TernNode
 
 /// The Swift source of one group of typed commands. Each command is encoded once, as a `KeyspaceCommand`. The methods of a keyspace, a node
 /// and the leader run that value.
@@ -47,7 +46,7 @@ struct TypedCommandSource {
 
       """
     return """
-      // Generated from the command table. To update it, run `TERN_WRITE_DOCUMENTS=1 swift test --filter TypedCommandTests`.
+      // Generated from the command table. To update it, run `swift run tern-generate`.
 
       """ + (body.contains("Date") ? foundation : "") + body
   }

@@ -1,30 +1,22 @@
 import TernEngine
-import TernNode
 
 /// The list of commands in the documentation: every command of Redis 7.2, supported or not, and newer ones that are supported.
-struct CommandDocument {
-  /// The first version of each command, by full name, from a real server; it covers commands that our table lacks.
-  var elsewhere: [String: (since: String, group: String)]
-  var specs: [CommandSpec] = NodeCommands.all
-
-  /// The commands of 7.2 that redis-server 7.0 does not know.
-  static let of72: [String: (since: String, group: String)] = [
-    "waitaof": ("7.2.0", "generic"), "client|no-touch": ("7.2.0", "connection"), "client|setinfo": ("7.2.0", "connection"),
-    "cluster|myshardid": ("7.2.0", "cluster"),
-  ]
+/// `CommandDocumentTests` checks that the command table has all commands of a real server.
+enum CommandDocument {
+  static let heading: String = "## Commands\n"
 
   /// Why a command is not supported, by its name or its container's.
   static let reasons: [String: String] = [
     "module": "there are no modules", "cluster": noSlots, "asking": noSlots, "readonly": noSlots, "readwrite": noSlots,
     "restore-asking": noSlots,
   ]
-  private static let noSlots = "there are no cluster slots; Tern answers like a Redis without cluster mode"
+  private static let noSlots = "there are no slots; Tern answers like a Redis that is not part of a Redis Cluster"
 
   private static let groups: [(group: String, title: String)] = [
     ("generic", "Keys"), ("string", "Strings"), ("bitmap", "Bitmaps"), ("list", "Lists"), ("hash", "Hashes"), ("set", "Sets"),
     ("sorted-set", "Sorted sets"), ("geo", "Geo"), ("stream", "Streams"), ("hyperloglog", "HyperLogLog"), ("pubsub", "Pub/sub"),
     ("transactions", "Transactions"), ("scripting", "Scripts and functions"), ("connection", "Connections"), ("server", "Server"),
-    ("cluster", "Cluster slots"),
+    ("cluster", "Redis Cluster"),
   ]
 
   private struct Row {
@@ -44,20 +36,21 @@ struct CommandDocument {
     }
   }
 
-  var text: String {
-    var rows: [String: Row] = [:]
-    for (name, facts) in elsewhere.merging(Self.of72, uniquingKeysWith: { first, _ in first }) {
-      let parent = name.split(separator: "|").first.map(String.init) ?? name
-      let reason = Self.reasons[name] ?? Self.reasons[parent]
-      rows[name] = Row(name: name, group: facts.group, since: facts.since, reason: reason ?? "not implemented")
+  /// Some commands are in the table only to be refused in Redis's way.
+  private static let rows: [Row] = Inputs.commands.flatMap { spec in
+    let name: String = spec.name.lowercased
+    return ([(name, spec)] + spec.subcommands.map { ("\(name)|\($0.name.lowercased)", $0) }).map {
+      Row(name: $0, group: spec.group.rawValue, since: "\($1.since)", reason: reasons[$0] ?? reasons[name])
     }
-    for spec in specs {
-      add(spec, spec.name.lowercased, spec.group.rawValue, to: &rows)
-      for child in spec.subcommands { add(child, spec.name.lowercased + "|" + child.name.lowercased, spec.group.rawValue, to: &rows) }
-    }
-    var out = """
-      ## Commands
+  }
 
+  static var problems: [String] {
+    Set(rows.map(\.group)).subtracting(groups.map(\.group)).sorted().map { "CommandDocument has no title for the group \($0)" }
+  }
+
+  static var text: String {
+    var out = """
+      \(heading)
       Tern supports these commands of Redis 7.2, and newer ones that are marked with their origin. `COMMAND DOCS` describes
       arguments and cost.
 
@@ -66,12 +59,12 @@ struct CommandDocument {
 
       """
     for (group, title) in Self.groups {
-      let members = rows.values.filter { $0.group == group && $0.reason == nil && !$0.name.contains("|") }
+      let members = rows.filter { $0.group == group && $0.reason == nil && !$0.name.contains("|") }
       guard !members.isEmpty else { continue }
       out += "| \(title) | \(members.sorted { $0.name < $1.name }.map(\.entry).joined(separator: ", ")) |\n"
     }
     out += "\nThese commands are not supported:\n\n| commands | reason |\n|---|---|\n"
-    let missing = rows.values.filter { $0.reason != nil }.sorted { $0.name < $1.name }
+    let missing = rows.filter { $0.reason != nil }.sorted { $0.name < $1.name }
     for reason in Set(missing.compactMap(\.reason)).sorted() {
       // A container stands for its subcommands.
       let names = missing.filter { row in row.reason == reason && !missing.contains { row.name.hasPrefix($0.name + "|") } }
@@ -79,15 +72,4 @@ struct CommandDocument {
     }
     return out
   }
-
-  private func add(_ spec: CommandSpec, _ name: String, _ group: String, to rows: inout [String: Row]) {
-    let parent = name.split(separator: "|").first.map(String.init) ?? name
-    // Some are in the table only to be refused in Redis's way.
-    let reason = Self.reasons[name] ?? Self.reasons[parent]
-    rows[name] = Row(name: name, group: rows[name]?.group ?? group, since: rows[name]?.since ?? "\(spec.since)", reason: reason)
-  }
-}
-
-extension StaticString {
-  var lowercased: String { "\(self)".lowercased() }
 }
