@@ -131,7 +131,7 @@ let package = Package(
         "TernDrivers", "TernPersistence", "TernNode", "TernSentinel", "TernEngine", "CTernPage", nio("NIOCore"), nio("NIOPosix"),
         nio("NIOHTTP1"),
       ], cold, exclude: ["Page"]),
-    tern("TernServices", ["Tern", logging, metrics, lifecycle], hot),
+    tern("TernServices", ["Tern", "TernWire", logging, metrics, lifecycle], hot),
     // The same for Swift programs, also in a Hummingbird application.
     tern("TernConsole", ["TernServices", "TernWeb", "TernDrivers", "TernNode", hummingbird, lifecycle], settings),
     tern("TernHummingbird", ["TernServices", hummingbird, logging], settings),
@@ -145,7 +145,7 @@ let package = Package(
     program("tern-budget", "Benchmarks/Budget", ["TernMicro", "Tern"], hot),
 
     .target(
-      name: "SampleSupport", dependencies: [nio("NIOCore"), nio("NIOPosix"), "TernWire"], path: "Samples/Support", swiftSettings: cold),
+      name: "SampleSupport", dependencies: ["TernDrivers", "TernWire"], path: "Samples/Support", swiftSettings: cold),
     .executableTarget(
       name: "tern-server",
       dependencies: ["CTern", "TernDrivers", "TernEngine", "TernNode", "TernPersistence", "TernSentinel", "TernTLS", "TernWeb"],
@@ -153,7 +153,7 @@ let package = Package(
       // It runs where Swift is not installed. --static-swift-stdlib would compile all modules again, with options that tests cannot use.
       linkerSettings: [.unsafeFlags(["-static-stdlib"], .when(platforms: [.linux], configuration: .release))]),
     program("ThreeNodeCluster", "Samples/ThreeNodeCluster", ["SampleSupport", "TernWire", arguments, signals]),
-    program("Counter", "Samples/Counter", ["SampleSupport", arguments, signals]),
+    program("Counter", "Samples/Counter", ["SampleSupport", "TernWire", arguments, signals]),
     program("Embedding", "Samples/Embedding", ["Tern", logging, lifecycle, signals]),
     program("Shop", "Samples/Shop", ["Tern", "TernServices", "TernHummingbird", hummingbird, logging, lifecycle], settings),
     program("Trio", "Samples/Trio", ["Tern", "TernServices", logging, lifecycle, signals]),
@@ -184,7 +184,7 @@ let package = Package(
     program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials"]),
     tests("SimulationTests", ["TernSimulation", "TernNode", "SimulationTrials"]),
     tests("DriversTests", ["TernDrivers", "CTern", "TestSupport", nio("NIOConcurrencyHelpers")]),
-    tests("TernTests", ["Tern", "TernTesting", "VirtualClock"] + traitTools),
+    tests("TernTests", ["Tern", "TernTesting", "TestSupport", "VirtualClock"] + traitTools),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),
     // The slots, and clusters of real redis-servers.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import SampleSupport
+import TernWire
 import UnixSignals
 
 /// A client application: finds the master through the sentinels, increments a counter across failovers, and reports what happened.
@@ -37,9 +38,9 @@ struct Counter: AsyncParsableCommand {
     if let duration, !(duration > 0 && duration < 1e9) { throw ValidationError("--duration is a number of seconds above 0") }
   }
 
-  private func endpoints() throws -> [Endpoint] {
+  private func endpoints() throws -> [ServerAddress] {
     let list = try sentinels.split(separator: ",").map { text in
-      guard let endpoint = Endpoint(text) else { throw ValidationError("'\(text)' in --sentinels is not host:port") }
+      guard let endpoint = ServerAddress(text) else { throw ValidationError("'\(text)' in --sentinels is not host:port") }
       return endpoint
     }
     guard !list.isEmpty else { throw ValidationError("--sentinels names no sentinel") }

@@ -1,4 +1,4 @@
-import TernWire
+package import TernWire
 
 /// A client that increments a counter at a steady rate, across failovers.
 ///
@@ -7,9 +7,9 @@ import TernWire
 /// - After an error, or when a sentinel announces a new master, the client closes its connection and asks the sentinels for the master.
 package actor CounterWorkload {
   package enum Event: Sendable {
-    case connected(Endpoint, value: Int64)
+    case connected(ServerAddress, value: Int64)
     case trouble(String)
-    case recovered(CounterLedger.Outage, master: Endpoint)
+    case recovered(CounterLedger.Outage, master: ServerAddress)
     case lost(Int, value: Int64)
   }
 
@@ -26,7 +26,7 @@ package actor CounterWorkload {
 
   package private(set) var ledger = CounterLedger()
   /// Where the last increment went.
-  package private(set) var master: Endpoint?
+  package private(set) var master: ServerAddress?
 
   /// - Parameters:
   ///   - rate: increments a second, 1 or more.
@@ -53,7 +53,7 @@ package actor CounterWorkload {
   }
 
   /// Makes the next increment ask the sentinels again. An increment in progress keeps its connection until it has its reply.
-  private func masterSwitched(to endpoint: Endpoint) {
+  private func masterSwitched(to endpoint: ServerAddress) {
     if let connection, connection.endpoint != endpoint { self.connection = nil }
   }
 
@@ -89,7 +89,8 @@ package actor CounterWorkload {
     do throws(RedisClientError) {
       let reply = try await connection.command("INCR", key)
       guard case .integer(let value) = reply else {
-        throw RedisClientError(.protocolViolation, "\(connection.endpoint) answered INCR without a number", mayHaveBeenApplied: true)
+        throw RedisClientError(
+          .protocolViolation, "\(connection.endpoint.bracketed) answered INCR without a number", mayHaveBeenApplied: true)
       }
       let lostBefore = ledger.lost
       if let outage = ledger.acknowledged(value, now: clock.now) { onEvent(.recovered(outage, master: connection.endpoint)) }
@@ -97,7 +98,7 @@ package actor CounterWorkload {
       master = connection.endpoint
     } catch {
       self.connection = nil
-      await connection.close()
+      connection.close()
       if isHopeless(error) { throw error }
       if error.mayHaveBeenApplied {
         // Cancellation only stops waiting for the reply, so the increment is in doubt.
@@ -125,7 +126,8 @@ package actor CounterWorkload {
     let value = reply == .null ? 0 : reply.integerValue
     guard let value else {
       throw RedisClientError(
-        .refused, "the key '\(key)' holds no number at \(connection.endpoint)", reply: "WRONGTYPE the counter's key holds no number")
+        .refused, "the key '\(key)' holds no number at \(connection.endpoint.bracketed)",
+        reply: "WRONGTYPE the counter's key holds no number")
     }
     if ledger.first == nil { ledger.started(at: value, now: clock.now) }
     self.connection = connection
@@ -191,9 +193,9 @@ extension CounterLedger {
 extension CounterWorkload.Event: CustomStringConvertible {
   package var description: String {
     switch self {
-    case .connected(let endpoint, let value): "connected to the master \(endpoint), counter is \(value)"
+    case .connected(let endpoint, let value): "connected to the master \(endpoint.bracketed), counter is \(value)"
     case .trouble(let reason): "writes fail: \(reason)"
-    case .recovered(let outage, let master): "writes succeed again at \(master), after \(outage.duration.seconds(2)) without"
+    case .recovered(let outage, let master): "writes succeed again at \(master.bracketed), after \(outage.duration.seconds(2)) without"
     case .lost(let count, let value): "LOST: at least \(count) acknowledged increments, the counter is \(value)"
     }
   }

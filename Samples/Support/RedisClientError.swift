@@ -1,3 +1,5 @@
+package import TernWire
+
 /// Why a command got no reply, or a refusal where a value was wanted.
 package struct RedisClientError: Error, Sendable, CustomStringConvertible {
   /// Open-ended: a caller that switches over it needs a default.
@@ -38,10 +40,10 @@ package struct RedisClientError: Error, Sendable, CustomStringConvertible {
 
   /// The server refused the command. Only error codes that servers are known to return before executing anything count as "not applied". An
   /// unknown code (for example for a missing quorum) leaves the outcome open.
-  package init(reply line: String, from endpoint: Endpoint) {
+  package init(reply line: String, from endpoint: ServerAddress) {
     let word = String(line.prefix { $0 != " " })
     self.init(
-      .refused, "\(endpoint) answered: \(line)", mayHaveBeenApplied: !Self.refusalsBeforeExecution.contains(word), reply: line)
+      .refused, "\(endpoint.bracketed) answered: \(line)", mayHaveBeenApplied: !Self.refusalsBeforeExecution.contains(word), reply: line)
   }
 
   private static let refusalsBeforeExecution: Set<String> = [

@@ -1,60 +1,52 @@
-import NIOCore
-import NIOPosix
+import TernDrivers
 package import TernWire
 
-/// A small RESP2 client: one connection, commands pipelined in the order of the calls, every wait bounded.
+/// One connection, with commands pipelined in the order of the calls and every wait bounded.
 ///
 /// Safe to use from several tasks at once. The connection closes when the object goes away.
 package final class RedisConnection: Sendable {
-  package let endpoint: Endpoint
-  private let channel: any Channel
-  private let handler: NIOLoopBound<RESPClientHandler>
-  private let commandTimeout: TimeAmount
+  package typealias Message = (channel: String, payload: String)
+  package typealias Messages = AsyncThrowingStream<Message, any Error>
 
-  private init(endpoint: Endpoint, channel: any Channel, handler: NIOLoopBound<RESPClientHandler>, commandTimeout: TimeAmount) {
+  package let endpoint: ServerAddress
+  private let connection: ServerConnection
+  private let commandTimeout: Duration
+  private let messages: Messages
+  private let inbox: Messages.Continuation
+
+  private init(endpoint: ServerAddress, commandTimeout: Duration) {
     self.endpoint = endpoint
-    self.channel = channel
-    self.handler = handler
     self.commandTimeout = commandTimeout
+    // Old messages are dropped for a slow reader, as the server would disconnect it.
+    (messages, inbox) = Messages.makeStream(bufferingPolicy: .bufferingNewest(4096))
+    connection = ServerConnection(endpoint) { [inbox] parts in
+      let words: [String] = parts.compactMap(\.text)
+      if words.count > 2, ["message", "pmessage"].contains(words[0]) { inbox.yield((words[words.count - 2], words[words.count - 1])) }
+    } onEnd: { [inbox] in
+      inbox.finish(throwing: RedisClientError(.connectionClosed, $0))
+    }
   }
-
-  deinit { channel.close(promise: nil) }
 
   /// Connects and, when there is a password, authenticates as the default user.
   /// - Parameters:
   ///   - timeout: for the TCP connection, name lookup included.
   ///   - commandTimeout: for each reply, AUTH's included. A reply that is late closes the connection.
   package static func connect(
-    to endpoint: Endpoint, password: String? = nil, timeout: Duration = .seconds(2), commandTimeout: Duration = .seconds(2)
+    to endpoint: ServerAddress, password: String? = nil, timeout: Duration = .seconds(2), commandTimeout: Duration = .seconds(2)
   ) async throws(RedisClientError) -> RedisConnection {
-    let channel: any Channel
-    let handler: NIOLoopBound<RESPClientHandler>
-    do {
-      channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
-        .connectTimeout(TimeAmount(timeout))
-        .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-        .channelInitializer { channel in
-          channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(RESPClientHandler(endpoint: endpoint))
-          }
-        }
-        .connect(host: endpoint.host, port: endpoint.port).get()
-      handler = try await channel.pipeline.handler(type: RESPClientHandler.self).map {
-        NIOLoopBound($0, eventLoop: channel.eventLoop)
-      }.get()
+    let connection = RedisConnection(endpoint: endpoint, commandTimeout: commandTimeout)
+    do throws(RedisClientError) {
+      _ = try await connection.exchange([], within: timeout)
     } catch {
-      throw RedisClientError(.cannotConnect, "cannot connect to \(endpoint): \(RedisClientError.reason(error))")
+      throw RedisClientError(error.code == .cancelled ? .cancelled : .cannotConnect, error.message)
     }
-    let connection = RedisConnection(endpoint: endpoint, channel: channel, handler: handler, commandTimeout: TimeAmount(commandTimeout))
     if let password { _ = try await connection.command("AUTH", password) }
     return connection
   }
 
   /// Returns the server's reply, even if it is an error. Throws only if there is no reply.
   package func send(_ arguments: [[UInt8]]) async throws(RedisClientError) -> RESPValue {
-    let replies = try await sendAll([arguments])
-    guard let reply = replies.first else { throw RedisClientError(.protocolViolation, "no reply from \(endpoint)") }
-    return reply
+    try await exchange([RESPCommand.encode(arguments)], within: commandTimeout).first ?? .null
   }
 
   package func send(_ arguments: String...) async throws(RedisClientError) -> RESPValue { try await send(arguments.map { Array($0.utf8) }) }
@@ -68,56 +60,45 @@ package final class RedisConnection: Sendable {
 
   /// Sends all commands at once and gives their replies in order, errors of the server among them.
   package func pipeline(_ commands: [[String]]) async throws(RedisClientError) -> [RESPValue] {
-    try await sendAll(commands.map { $0.map { Array($0.utf8) } })
+    try await exchange(commands.map { RESPCommand.encode(words: $0) }, within: commandTimeout)
   }
 
-  private func sendAll(_ commands: [[[UInt8]]]) async throws(RedisClientError) -> [RESPValue] {
-    if Task.isCancelled { throw RedisClientError(.cancelled, "cancelled before a command was sent to \(endpoint)") }
-    guard !commands.isEmpty else { return [] }
-    var bytes: [UInt8] = []
-    for command in commands { RESPCommand.encode(command, into: &bytes) }
-    let promises = commands.map { _ in channel.eventLoop.makePromise(of: RESPValue.self) }
-    submit(.commands(bytes: bytes, replies: promises, timeout: commandTimeout))
-    let all = EventLoopFuture.whenAllSucceed(promises.map(\.futureResult), on: channel.eventLoop)
-    do {
-      return try await withTaskCancellationHandler {
-        try await all.get()
-      } onCancel: {
-        // The replies still come, and are dropped: a promise keeps its first result.
-        let error = RedisClientError(.cancelled, "cancelled while waiting for \(endpoint)", mayHaveBeenApplied: true)
-        for promise in promises { promise.fail(error) }
+  /// Makes this connection a subscriber, for good. Returns when the server has confirmed every channel and pattern. The messages end with
+  /// a `RedisClientError` when the connection does, and the connection ends when they and this object are dropped.
+  package func subscribe(channels: [String] = [], patterns: [String] = []) async throws(RedisClientError) -> Messages {
+    _ = try await command("HELLO", "3")
+    // In RESP3 the confirmations are push messages, so the first reply is a refusal, or that of PING.
+    let commands: [[String]] = [["SUBSCRIBE"] + channels, ["PSUBSCRIBE"] + patterns].filter { $0.count > 1 } + [["PING"]]
+    let replies: [RESPValue] = try await exchange([commands.flatMap { RESPCommand.encode(words: $0) }], within: commandTimeout)
+    if let refusal: RESPValue = replies.first, refusal.isError { throw RedisClientError(reply: refusal.text ?? "", from: endpoint) }
+    // A server that has vanished closes no connection, but it misses a PING.
+    let pings = Task { [connection] in
+      while true {
+        try await Task.sleep(for: .seconds(5))
+        connection.send(RESPCommand.encode("PING"), replies: 1, withinMilliseconds: 10_000) { _, _ in }
       }
-    } catch let error as RedisClientError {
-      throw error
-    } catch {
-      throw RedisClientError(.connectionClosed, "\(endpoint): \(error)", mayHaveBeenApplied: true)
     }
+    inbox.onTermination = { [connection] _ in
+      pings.cancel()
+      connection.close()
+    }
+    return messages
   }
 
-  /// Makes this connection a subscriber, for good. Returns when the server has confirmed every channel and pattern.
-  package func subscribe(channels: [String] = [], patterns: [String] = []) async throws(RedisClientError) -> RedisSubscription {
-    var bytes: [UInt8] = []
-    if !channels.isEmpty { RESPCommand.encode((["SUBSCRIBE"] + channels).map { Array($0.utf8) }, into: &bytes) }
-    if !patterns.isEmpty { RESPCommand.encode((["PSUBSCRIBE"] + patterns).map { Array($0.utf8) }, into: &bytes) }
-    let confirmations = channels.count + patterns.count
-    guard confirmations > 0 else { throw RedisClientError(.protocolViolation, "nothing to subscribe to") }
-    let (stream, continuation) = RedisSubscription.Stream.makeStream(
-      bufferingPolicy: .bufferingNewest(RedisSubscription.bufferedMessagesMax))
-    continuation.onTermination = { [channel] _ in channel.close(promise: nil) }
-    let started = channel.eventLoop.makePromise(of: Void.self)
-    submit(
-      .subscribe(bytes: bytes, confirmations: confirmations, started: started, timeout: commandTimeout, messages: continuation))
-    do {
-      try await started.futureResult.get()
-    } catch let error as RedisClientError {
-      throw error
-    } catch {
-      throw RedisClientError(.connectionClosed, "\(endpoint): \(error)")
+  /// - Parameter requests: encoded, with one reply each
+  private func exchange(_ requests: [[UInt8]], within limit: Duration) async throws(RedisClientError) -> [RESPValue] {
+    if Task.isCancelled { throw RedisClientError(.cancelled, "cancelled before a command was sent to \(endpoint.bracketed)") }
+    // Unlike a continuation, a stream ends when the task is cancelled. The replies still come, and are dropped.
+    let (outcomes, outcome) = AsyncStream<Result<[RESPValue], RedisClientError>>.makeStream()
+    connection.send(Array(requests.joined()), replies: requests.count, withinMilliseconds: Int64(limit / .milliseconds(1))) {
+      result, isLate in
+      outcome.yield(
+        result.mapError { RedisClientError(isLate ? .timeout : .connectionClosed, $0.reason, mayHaveBeenApplied: $0 == .lost($0.reason)) })
     }
-    return RedisSubscription(stream: stream, connection: self)
+    defer { withExtendedLifetime(self) {} }
+    for await result in outcomes { return try result.get() }
+    throw RedisClientError(.cancelled, "cancelled while waiting for \(endpoint.bracketed)", mayHaveBeenApplied: true)
   }
 
-  private func submit(_ request: RESPClientRequest) { channel.eventLoop.execute { [handler] in handler.value.submit(request) } }
-
-  package func close() async { try? await channel.close() }
+  package func close() { connection.close() }
 }

@@ -1,11 +1,11 @@
-import TernWire
+package import TernWire
 
 /// Finds the master of a group through its sentinels, like other Redis clients: it asks any sentinel for the address, connects, and asks
 /// the server for its role, because the sentinel's information may be outdated.
 ///
 /// Source: https://redis.io/docs/latest/develop/reference/sentinel-clients/
 package struct SentinelDirectory: Sendable {
-  package var sentinels: [Endpoint]
+  package var sentinels: [ServerAddress]
   package var masterName: String
   /// The data servers' password.
   package var password: String?
@@ -14,7 +14,7 @@ package struct SentinelDirectory: Sendable {
   package var timeout: Duration
 
   package init(
-    sentinels: [Endpoint], masterName: String = "mymaster", password: String? = nil, sentinelPassword: String? = nil,
+    sentinels: [ServerAddress], masterName: String = "mymaster", password: String? = nil, sentinelPassword: String? = nil,
     timeout: Duration = .seconds(1)
   ) {
     self.sentinels = sentinels
@@ -25,18 +25,18 @@ package struct SentinelDirectory: Sendable {
   }
 
   /// The master according to one sentinel.
-  package func masterAddress(from sentinel: Endpoint) async throws(RedisClientError) -> Endpoint {
+  package func masterAddress(from sentinel: ServerAddress) async throws(RedisClientError) -> ServerAddress {
     let connection = try await RedisConnection.connect(to: sentinel, password: sentinelPassword, timeout: timeout, commandTimeout: timeout)
     let reply = try await connection.command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", masterName)
-    if reply == .null { throw RedisClientError(.noMaster, "sentinel \(sentinel) does not know a master named '\(masterName)'") }
+    if reply == .null { throw RedisClientError(.noMaster, "sentinel \(sentinel.bracketed) does not know a master named '\(masterName)'") }
     guard let elements = reply.elements, elements.count == 2, let host = elements[0].text, let port = elements[1].integerValue,
       (1...65535).contains(port)
-    else { throw RedisClientError(.protocolViolation, "sentinel \(sentinel) gave no address for '\(masterName)'") }
-    return Endpoint(host: host, port: Int(port))
+    else { throw RedisClientError(.protocolViolation, "sentinel \(sentinel.bracketed) gave no address for '\(masterName)'") }
+    return ServerAddress(host: host, port: Int(port))
   }
 
   /// The master according to the first sentinel that answers.
-  package func masterAddress() async throws(RedisClientError) -> Endpoint {
+  package func masterAddress() async throws(RedisClientError) -> ServerAddress {
     var failures: [String] = []
     for sentinel in sentinels {
       do throws(RedisClientError) {
@@ -53,7 +53,7 @@ package struct SentinelDirectory: Sendable {
   /// know the answer, so the caller retries until its own deadline.
   package func connectToMaster() async throws(RedisClientError) -> RedisConnection {
     var failures: [String] = []
-    var tried: Set<Endpoint> = []
+    var tried: Set<ServerAddress> = []
     for sentinel in sentinels {
       do throws(RedisClientError) {
         let address = try await masterAddress(from: sentinel)
@@ -62,7 +62,8 @@ package struct SentinelDirectory: Sendable {
         let connection = try await RedisConnection.connect(to: address, password: password, timeout: timeout, commandTimeout: timeout)
         let role = try await connection.command("ROLE").elements?.first?.text
         if role == "master" { return connection }
-        failures.append("\(address), named by sentinel \(sentinel), reports that it is a \(role ?? "server without a role")")
+        failures.append(
+          "\(address.bracketed), named by sentinel \(sentinel.bracketed), reports that it is a \(role ?? "server without a role")")
       } catch {
         // With a wrong password no other sentinel's answer helps, and the caller must not take it for an election.
         if error.code == .cancelled || error.isWrongPassword { throw error }
@@ -74,7 +75,7 @@ package struct SentinelDirectory: Sendable {
 
   /// The addresses of new masters, as announced by all sentinels, until the task is cancelled. Clients need these events because a demoted
   /// master may continue to serve its existing clients until it learns of its demotion.
-  package func followSwitches(_ onSwitch: @escaping @Sendable (Endpoint) async -> Void) async {
+  package func followSwitches(_ onSwitch: @escaping @Sendable (ServerAddress) async -> Void) async {
     await withTaskGroup(of: Void.self) { group in
       for sentinel in sentinels {
         group.addTask {
@@ -92,12 +93,12 @@ package struct SentinelDirectory: Sendable {
   }
 
   /// A message reads `name old-host old-port new-host new-port`.
-  private func deliver(_ messages: RedisSubscription, _ onSwitch: @Sendable (Endpoint) async -> Void) async {
+  private func deliver(_ messages: RedisConnection.Messages, _ onSwitch: @Sendable (ServerAddress) async -> Void) async {
     do {
       for try await message in messages {
         let words = message.payload.split(separator: " ")
         guard words.count == 5, words[0] == masterName, let port = Int(words[4]) else { continue }
-        await onSwitch(Endpoint(host: String(words[3]), port: port))
+        await onSwitch(ServerAddress(host: String(words[3]), port: port))
       }
     } catch {
       // The sentinel is not available; the caller tries it again.

@@ -10,10 +10,10 @@ struct ClusterConsoles: Sendable {
   /// Leaves out members whose port is taken, as the sample does not need it.
   ///
   /// - Parameter basePort: of the first sentinel's console. The other sentinels and the servers follow.
-  init(_ programs: [ClusterLayout.Member: String], _ layout: ClusterLayout, basePort: Int) async {
+  init(_ programs: [ClusterLayout.Member: String], _ layout: ClusterLayout, basePort: Int) {
     for (i, member) in (layout.sentinels + layout.redis).enumerated() {
       guard programs[member]?.split(separator: "/").last?.contains("tern") == true else { continue }
-      if await LoopbackPort.trouble(with: basePort + i) == nil { ports[member] = basePort + i }
+      if LoopbackPort.trouble(with: basePort + i) == nil { ports[member] = basePort + i }
     }
   }
 

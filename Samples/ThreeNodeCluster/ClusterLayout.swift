@@ -1,5 +1,6 @@
 import Foundation
 import SampleSupport
+import TernWire
 
 /// The names, ports and files of the set-up: three data servers and three sentinels on loopback, after Redis's documentation.
 struct ClusterLayout: Sendable {
@@ -10,7 +11,7 @@ struct ClusterLayout: Sendable {
     var index: Int
     var port: Int
     var name: String { (kind == .redis ? "redis-" : "sentinel-") + String(index) }
-    var endpoint: Endpoint { .loopback(port) }
+    var endpoint: ServerAddress { .loopback(port) }
   }
 
   static let masterName = "mymaster"
@@ -39,7 +40,7 @@ struct ClusterLayout: Sendable {
   func dataDirectory(of member: Member) -> String { path(member.name) }
 
   /// The data server at an address that a sentinel gave.
-  func redis(at endpoint: Endpoint) -> Member? { redis.first { $0.port == endpoint.port } }
+  func redis(at endpoint: ServerAddress) -> Member? { redis.first { $0.port == endpoint.port } }
 
   var sentinelDirectory: SentinelDirectory {
     SentinelDirectory(

@@ -1,5 +1,6 @@
 import ArgumentParser
 import SampleSupport
+import TernWire
 import UnixSignals
 
 /// One run of the sample: start, story, end. Whatever happens in between, `run` returns with no process left.

@@ -1,4 +1,5 @@
 import SampleSupport
+import TernWire
 
 /// The status of all six members at (about) the same time.
 struct ClusterSnapshot: Sendable {
@@ -13,7 +14,7 @@ struct ClusterSnapshot: Sendable {
   var sentinels: [Row<SentinelStatus>] = []
 
   /// The master that all three sentinels name; nil when they differ, or when one does not answer.
-  var agreedMaster: Endpoint? {
+  var agreedMaster: ServerAddress? {
     let named = Set(sentinels.map { $0.status?.master })
     return named.count == 1 ? named.first ?? nil : nil
   }

@@ -1,4 +1,5 @@
 import SampleSupport
+import TernWire
 
 /// The view of the cluster as lines of text.
 struct ClusterView {

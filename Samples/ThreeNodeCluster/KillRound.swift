@@ -1,4 +1,5 @@
 import SampleSupport
+import TernWire
 
 /// One round of `--kill-master`: the master is killed by `kill -9` while the counter runs, the sentinels elect another, and the old master
 /// returns as a replica. At the end, all three servers must hold the same data.

@@ -10,7 +10,7 @@ enum LoopbackPorts {
       _ = try await waitUntil("free ports", within: patience) { () -> Attempt<Bool> in
         var taken: [String] = []
         for member in members {
-          if let trouble = await LoopbackPort.trouble(with: member.port) { taken.append("\(member.port) (\(member.name)): \(trouble)") }
+          if let trouble = LoopbackPort.trouble(with: member.port) { taken.append("\(member.port) (\(member.name)): \(trouble)") }
         }
         return taken.isEmpty ? .done(true) : .missing(taken.joined(separator: "\n  port "))
       }

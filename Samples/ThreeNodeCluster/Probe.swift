@@ -20,41 +20,25 @@ struct RedisStatus: Sendable {
   var isLoading = false
   var counter: Int64?
 
-  /// Parses the `field:value` lines of `INFO`, and ignores unknown fields.
-  init(info: String, counter: Int64?) {
+  init(info text: String, counter: Int64?) {
+    let info: InfoText = InfoText(text)
     self.counter = counter
-    for line in info.split(whereSeparator: \.isNewline) {
-      guard let colon = line.firstIndex(of: ":") else { continue }
-      let value = line[line.index(after: colon)...]
-      switch line[..<colon] {
-      case "role": role = String(value)
-      case "master_repl_offset": offset = Int64(value) ?? 0
-      case "master_port": masterPort = Int(value)
-      case "master_link_status": masterLinkIsUp = value == "up"
-      case "master_sync_in_progress": syncInProgress = value == "1"
-      case "loading": isLoading = value == "1"
-      case let field where field.hasPrefix("slave") && field.dropFirst(5).allSatisfy(\.isNumber):
-        var replica = Replica(port: 0, state: "", offset: 0)
-        for pair in value.split(separator: ",") {
-          let parts = pair.split(separator: "=", maxSplits: 1)
-          guard parts.count == 2 else { continue }
-          switch parts[0] {
-          case "port": replica.port = Int(parts[1]) ?? 0
-          case "state": replica.state = String(parts[1])
-          case "offset": replica.offset = Int64(parts[1]) ?? 0
-          default: break
-          }
-        }
-        replicas.append(replica)
-      default: break
-      }
+    role = info["role"] ?? ""
+    offset = info.integer("master_repl_offset") ?? 0
+    masterPort = info["master_port"].flatMap { Int($0) }
+    masterLinkIsUp = info["master_link_status"] == "up"
+    syncInProgress = info["master_sync_in_progress"] == "1"
+    isLoading = info["loading"] == "1"
+    replicas = info.fields.filter { $0.name.hasPrefix("slave") && $0.name.dropFirst(5).allSatisfy(\.isNumber) }.map {
+      let parts: [String: String] = InfoText.parts($0.value)
+      return Replica(port: Int(parts["port"] ?? "") ?? 0, state: parts["state"] ?? "", offset: Int64(parts["offset"] ?? "") ?? 0)
     }
   }
 }
 
 /// A sentinel's view of the master.
 struct SentinelStatus: Sendable {
-  var master: Endpoint
+  var master: ServerAddress
   var flags: Set<String>
   var configEpoch: Int
   var replicaCount: Int
@@ -67,7 +51,7 @@ struct SentinelStatus: Sendable {
       if let name = elements[index].text { fields[name] = elements[index + 1].text }
     }
     guard let host = fields["ip"], let port = fields["port"].flatMap({ Int($0) }) else { return nil }
-    master = Endpoint(host: host, port: port)
+    master = ServerAddress(host: host, port: port)
     flags = Set((fields["flags"] ?? "").split(separator: ",").map(String.init))
     configEpoch = fields["config-epoch"].flatMap { Int($0) } ?? 0
     replicaCount = fields["num-slaves"].flatMap { Int($0) } ?? 0

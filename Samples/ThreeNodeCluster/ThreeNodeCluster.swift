@@ -94,7 +94,7 @@ struct ThreeNodeCluster: AsyncParsableCommand {
       let console = Console(isLive: StandardOutput.isTerminal && !plain)
       console.event(
         "files in \(layout.directory): \(preparation.written.count) written, \(preparation.kept.count) kept from an earlier run")
-      let consoles = consoleBasePort == 0 ? ClusterConsoles() : await ClusterConsoles(programs, layout, basePort: consoleBasePort)
+      let consoles = consoleBasePort == 0 ? ClusterConsoles() : ClusterConsoles(programs, layout, basePort: consoleBasePort)
       let session = ClusterSession(
         layout: layout, programs: programs, consoles: consoles, console: console, rate: rate, roundCount: roundCount,
         stay: stay || roundCount == 0,

@@ -14,7 +14,7 @@ package struct EngineSettings: Sendable {
   package var lazyExpireEnabled = true
   package var diskErrorText = ""
   /// The address of this node's primary; nil if it is a primary.
-  package var primary: PrimaryAddress?
+  package var primary: ServerAddress?
   /// The error for commands while `gates` contains `emptyStart`.
   package var emptyStartText = ""
   package var emptyStartPings = AnsweredPings.none

@@ -14,7 +14,7 @@ package struct CoordinatorSettings: Sendable {
   package var login: [[UInt8]]?
   /// Without persistence, a restart of all instances founds the cluster again.
   package var keepsData: Bool = true
-  package var plants: CoordinatorPlants = []
+  package var plants: QuorumPlants = []
 
   package init(_ instance: Instance) { self.instance = instance }
 }
@@ -71,23 +71,4 @@ package enum CoordinatorAction: Hashable, Sendable {
   case rename
   /// The end of `handOver`.
   case handedOver(failure: String?)
-}
-
-/// Planted bugs: each breaks a single rule, and the simulator must find it. They exist only in builds with `TERN_PLANTED_BUGS`.
-package struct CoordinatorPlants: OptionSet, Hashable, Sendable {
-  package let rawValue: UInt32
-  package init(rawValue: UInt32) { self.rawValue = rawValue }
-
-  #if TERN_PLANTED_BUGS
-    func has(_ plant: Self) -> Bool { contains(plant) }
-  #else
-    func has(_ plant: Self) -> Bool { false }
-  #endif
-
-  /// Any `tern-size` instances found a cluster, however many others discovery names.
-  package static let foundsInMinority: Self = Self(rawValue: 1 << 0)
-  /// Only a leader that has ended is replaced.
-  package static let keepsSilentLeader: Self = Self(rawValue: 1 << 1)
-  /// Absent voters are never replaced.
-  package static let keepsAbsentVoters: Self = Self(rawValue: 1 << 2)
 }

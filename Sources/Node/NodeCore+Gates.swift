@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 extension NodeCore {
@@ -9,7 +10,7 @@ extension NodeCore {
       engine.settings.role = role
       updateMemorySettings()
     }
-    let address = upstream.primary.map { PrimaryAddress(host: $0.host, port: $0.port) }
+    let address = upstream.primary
     if engine.settings.primary != address { engine.settings.primary = address }
     var gates = engine.gates
     func set(_ gate: Engine.Gates, _ isShut: Bool) { if isShut { gates.insert(gate) } else { gates.remove(gate) } }

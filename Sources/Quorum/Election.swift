@@ -62,7 +62,7 @@ package enum Election<ID: Hashable & Sendable> {
   ///   - latestEpoch: of the latest leader that the sentinel knows
   package static func choose(
     _ all: [Candidate], members: Int, copies: Int, version: QuorumMembership.Version = .configured, isRequested: Bool = false,
-    isForced: Bool = false, keepsPrimary: Bool = false, latestEpoch: UInt64 = 0, plants: FencePlants = []
+    isForced: Bool = false, keepsPrimary: Bool = false, latestEpoch: UInt64 = 0, plants: QuorumPlants = []
   ) -> Choice {
     let needed =
       QuorumMembership.answersNeeded(members: members, copies: copies, version: version) - (plants.has(.choosesFromMinority) ? 1 : 0)
@@ -158,30 +158,4 @@ package enum Election<ID: Hashable & Sendable> {
     return "\(trusted) of \(members) members answered and are trusted, \(needed) needed" + (reasons.isEmpty ? "" : ": ")
       + reasons.prefix(16).joined(separator: "; ")
   }
-}
-
-/// Planted bugs: each breaks a single rule, and the simulator must find it. They exist only in builds with `TERN_PLANTED_BUGS`.
-package struct FencePlants: OptionSet, Hashable, Sendable {
-  package let rawValue: UInt32
-  package init(rawValue: UInt32) { self.rawValue = rawValue }
-
-  #if TERN_PLANTED_BUGS
-    package static let areCompiledIn = true
-    package func has(_ plant: Self) -> Bool { contains(plant) }
-  #else
-    package static let areCompiledIn = false
-    /// The optimizer removes what depends on it.
-    @inlinable package func has(_ plant: Self) -> Bool { false }
-  #endif
-
-  /// The most bytes win, whatever epoch they belong to.
-  package static let choosesByOffset = Self(rawValue: 1 << 0)
-  /// Accepts one answer less than the number that must intersect every set of acknowledging members.
-  package static let choosesFromMinority = Self(rawValue: 1 << 1)
-  /// Counts untrusted answers.
-  package static let choosesUntrusted = Self(rawValue: 1 << 2)
-  /// Claims that the leader has stood down, although it has not said so.
-  package static let claimsRelease = Self(rawValue: 1 << 3)
-  /// Elects from members with empty or cut files as soon as all have answered.
-  package static let ignoresLostDisks = Self(rawValue: 1 << 4)
 }

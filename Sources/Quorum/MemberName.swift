@@ -1,3 +1,5 @@
+internal import TernWire
+
 /// A member's name in its group: an id from its directory, or `host:port` as in `tern-members`, in lower case, with brackets around an
 /// IPv6 address.
 package typealias MemberName = String
@@ -25,12 +27,6 @@ package enum MemberNames {
 
   /// nil if the name is not `host:port`.
   package static func endpoint(_ name: MemberName) -> (host: String, port: Int)? {
-    guard let colon = name.lastIndex(of: ":"), let port = Int(name[name.index(after: colon)...]), (1...65535).contains(port) else {
-      return nil
-    }
-    var host = name[..<colon]
-    if host.hasPrefix("["), host.hasSuffix("]") { host = host.dropFirst().dropLast() }
-    guard !host.isEmpty, host.utf8.count <= 255 else { return nil }
-    return (String(host), port)
+    ServerAddress(splitting: name).flatMap { $0.host.utf8.count <= 255 ? ($0.host, $0.port) : nil }
   }
 }

@@ -96,9 +96,9 @@ package struct ReplicationInfo {
     ])
   }
 
-  private static let nobody = UpstreamMachine.Endpoint(host: "none", port: 0)
+  private static let nobody = ServerAddress(host: "none", port: 0)
 
-  private func writeLink(_ replica: UpstreamMachine, _ endpoint: UpstreamMachine.Endpoint, into info: inout InfoBuilder) {
+  private func writeLink(_ replica: UpstreamMachine, _ endpoint: ServerAddress, into info: inout InfoBuilder) {
     info.field("master_host", endpoint.host)
     info.field("master_port", endpoint.port)
     info.field("master_link_status", replica.isConnected && !hasDiverged ? "up" : "down")

@@ -1,17 +1,12 @@
-internal import TernWire
+package import TernWire
 
 /// `tern-cluster`: a sentinel runs in the process of each member, and these sentinels monitor the members.
 package struct ClusterSettings: Equatable, Sendable {
-  package struct Member: Equatable, Sendable {
-    package var host: String
-    package var port: Int
-  }
-
   /// The name of the group for sentinels and clients.
   package var name: String
-  package var own: Member
+  package var own: ServerAddress
   /// In order: the first one is the primary until the first failover.
-  package var members: [Member]
+  package var members: [ServerAddress]
   /// The number of sentinels that must agree that the primary is down.
   package var quorum: Int
   /// The difference between the ports of a member's sentinel and of its node.
@@ -42,9 +37,9 @@ extension Configuration {
 
   /// nil without `tern-cluster`, or if its settings are invalid.
   package var cluster: ClusterSettings? {
-    guard !ternCluster.isEmpty, let name = ownMember, let own = Self.member(name) else { return nil }
+    guard !ternCluster.isEmpty, let name = ownMember, let own = ServerAddress(name) else { return nil }
     let names: [String] = discovers ? [name] : ternMembers.names
-    let members = names.compactMap(Self.member)
+    let members = names.compactMap { ServerAddress($0) }
     let distance = ternSentinelPort == 0 ? 20_000 : ternSentinelPort - own.port
     guard members.count == names.count, members.allSatisfy({ (1...65535).contains($0.port + distance) }) else { return nil }
     return ClusterSettings(
@@ -94,12 +89,5 @@ extension Configuration {
       ternLease = max(Int(clamping: Directive.leaseRange.lowerBound), min(ternLease, leaseLongest))
     }
     return warning
-  }
-
-  private static func member(_ name: String) -> ClusterSettings.Member? {
-    guard let colon = name.lastIndex(of: ":"), let port = Int(name[name.index(after: colon)...]) else { return nil }
-    var host = String(name[..<colon])
-    if host.hasPrefix("["), host.hasSuffix("]") { host = String(host.dropFirst().dropLast()) }
-    return .init(host: host, port: port)
   }
 }

@@ -1,4 +1,4 @@
-import TernWire
+package import TernWire
 
 /// A setting with a syntax of its own.
 protocol SpecialSetting: Sendable {
@@ -163,19 +163,9 @@ package struct BindAddresses: SpecialSetting, Equatable {
 
 /// `replicaof host port`, or none.
 package struct ReplicationSource: SpecialSetting, Equatable {
-  package struct Address: Equatable, Sendable {
-    package var host: String
-    package var port: Int
+  package var address: ServerAddress?
 
-    package init(host: String, port: Int) {
-      self.host = host
-      self.port = port
-    }
-  }
-
-  package var address: Address?
-
-  package init(_ address: Address? = nil) { self.address = address }
+  package init(_ address: ServerAddress? = nil) { self.address = address }
 
   mutating func assign(_ arguments: [[UInt8]], _ context: AssignmentContext) throws(ConfigurationReason) {
     guard arguments.count == 2 else { throw .wrongNumberOfArguments }
@@ -188,7 +178,7 @@ package struct ReplicationSource: SpecialSetting, Equatable {
       throw ConfigurationReason("Invalid master port")
     }
     guard let host = String(validating: host, as: UTF8.self) else { throw ConfigurationReason("argument must be valid UTF-8") }
-    address = Address(host: host, port: Int(port))
+    address = ServerAddress(host: host, port: Int(port))
   }
 
   var text: String { address.map { "\($0.host) \($0.port)" } ?? "" }

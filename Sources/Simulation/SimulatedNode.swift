@@ -2,8 +2,8 @@ package import TernEngine
 internal import TernMembership
 package import TernNode
 internal import TernPersistence
-import TernQuorum
-package import TernReplication
+package import TernQuorum
+internal import TernReplication
 
 /// A data node: the real `NodeCore`, with the simulated network, clock and disk instead of the drivers in Sources/Drivers. The disk keeps
 /// synced data after a crash: RDB files, the file of promises, and the log with `appendonly yes`.
@@ -28,7 +28,6 @@ package final class SimulatedNode: SimulatedProcess {
   private var ledBeforeCrash: UInt64?
   /// Rules that this node breaks.
   package var plants: QuorumPlants = []
-  var coordinatorPlants: CoordinatorPlants = []
   /// Which committed data of this run of the node were checked.
   var watched = QuorumWatch()
   /// `fences`: epochs that it was asked to promise, and has not answered.
@@ -151,7 +150,7 @@ package final class SimulatedNode: SimulatedProcess {
         quorum.plantedEpoch = ledBeforeCrash
         if let sealed = repair.sealed { core.noteSealed(sealed) }
         core.startQuorum(try repair.promiseAtStart(), as: repair.own, now: now)
-        core.plant(coordinatorPlants)
+        core.plant(plants)
         if remembered, quorum.machine?.trust != .trusted {
           world.ledger.note("\(name) is not trusted, though its disk has everything that it acknowledged")
         }

@@ -14,7 +14,7 @@ package final class SimulatedSentinel: SimulatedProcess {
   private unowned let world: World
   private let directives: [String]
   /// Rules that this sentinel breaks.
-  package var plants: FencePlants = []
+  package var plants: QuorumPlants = []
   /// The last saved state; initially empty.
   private var disk: [SentinelDirectiveLine] = []
   private var links: [SentinelConnectionID: (connection: Int, parser: RESPReplyParser)] = [:]

@@ -1,8 +1,8 @@
 internal import TernEngine
-package import TernMembership
+internal import TernMembership
 internal import TernNode
-import TernQuorum
-package import TernReplication
+package import TernQuorum
+internal import TernReplication
 
 /// The settings of instances that find each other by `tern-join`. Times are milliseconds.
 package struct DiscoverySetup: Sendable {
@@ -15,7 +15,6 @@ package struct DiscoverySetup: Sendable {
   /// The number of availability zones; 0 for none.
   package var zones: Int = 0
   package var plants: QuorumPlants = []
-  package var coordinatorPlants: CoordinatorPlants = []
 
   package init() {}
 }
@@ -42,7 +41,7 @@ extension World {
         return note("the configuration is refused: \(text)")
       }
       let node: SimulatedNode = SimulatedNode(self, host: processes.count, name: "machine-\(index)", configuration: configuration)
-      (node.plants, node.coordinatorPlants) = (setup.plants, setup.coordinatorPlants)
+      node.plants = setup.plants
       processes.append(node)
     }
   }

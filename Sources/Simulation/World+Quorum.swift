@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernNode
 package import TernQuorum
-package import TernReplication
+internal import TernReplication
 internal import TernSentinel
 
 /// A cluster with a quorum.
@@ -34,10 +34,8 @@ package struct QuorumSetup: Sendable {
   /// `tern-forward`
   package var forwards: Bool = false
   package var backlogBytes = 1 << 20
-  /// Rules that all nodes break.
+  /// Rules that all nodes and sentinels break.
   package var plants: QuorumPlants = []
-  /// And all sentinels.
-  package var fencePlants: FencePlants = []
 
   package init() {}
 }
@@ -98,7 +96,7 @@ extension World {
           "sentinel monitor mymaster \(World.address(0)) 6379 \(setup.sentinels / 2 + 1)",
           "sentinel down-after-milliseconds mymaster \(setup.downAfter)", "sentinel failover-timeout mymaster 6000",
         ])
-      sentinel.plants = setup.fencePlants
+      sentinel.plants = setup.plants
       processes.append(sentinel)
     }
     for process in processes { process.start() }

@@ -1,4 +1,4 @@
-/// A date and a time of day in the proleptic Gregorian calendar, for log lines. The modules below `Drivers` cannot use Foundation.
+/// A date and a time of day in the proleptic Gregorian calendar. The modules below `Drivers` cannot use Foundation.
 package struct CivilTime: Hashable, Sendable {
   package let year: Int64
   /// 1 to 12.
@@ -11,6 +11,11 @@ package struct CivilTime: Hashable, Sendable {
   /// - Parameter milliseconds: since 1970, already shifted to the wanted time zone
   package init(milliseconds: Int64) {
     let (days, inDay) = Self.floorDivide(milliseconds, 86_400_000)
+    self.init(days: days, millisecondOfDay: inDay)
+  }
+
+  /// - Parameter days: since 1970
+  package init(days: Int64, millisecondOfDay: Int64 = 0) {
     // Years begin in March, so that a leap day is the last day of its year. An era has 400 years (146,097 days), after which the calendar
     // repeats.
     let (era, dayOfEra) = Self.floorDivide(days + 719_468, 146_097)
@@ -22,12 +27,17 @@ package struct CivilTime: Hashable, Sendable {
     day = dayOfYear - (153 * monthFromMarch + 2) / 5 + 1
     // The first day of 1970 was a Thursday.
     weekday = Self.floorDivide(days + 4, 7).remainder
-    millisecondOfDay = inDay
+    self.millisecondOfDay = millisecondOfDay
   }
 
   /// The format of log lines: `22 Nov 2026 18:49:29.123`.
   package var logText: String {
     "\(Self.padded(day, 2)) \(monthName) \(Self.padded(year, 4)) \(clock).\(Self.padded(millisecondOfDay % 1000, 3))"
+  }
+
+  /// The format of RFC 3339, for a time in UTC: `2026-11-22T18:49:29.123Z`.
+  package var utcText: String {
+    "\(Self.padded(year, 4))-\(Self.padded(month, 2))-\(Self.padded(day, 2))T\(clock).\(Self.padded(millisecondOfDay % 1000, 3))Z"
   }
 
   /// The format of C's `ctime`: `Sun Nov 22 18:49:29 2026`.

@@ -22,11 +22,7 @@ package struct RESPReplyParser: Sendable {
     }()
   }
 
-  /// The error, for a log line.
-  package struct Malformed: Error, Hashable, CustomStringConvertible {
-    package var description: String
-    package init(_ description: String) { self.description = description }
-  }
+  package typealias Malformed = TernWire.Malformed
 
   private struct Aggregate: Sendable {
     let type: UInt8

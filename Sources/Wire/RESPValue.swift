@@ -58,6 +58,12 @@ extension RESPValue {
     }
   }
 
+  /// The value for a name in a map, or in the flat array that RESP2 sends instead.
+  package subscript(name: String) -> RESPValue? {
+    let elements: [RESPValue] = elements ?? []
+    return stride(from: 1, to: elements.count, by: 2).first { elements[$0 - 1].text == name }.map { elements[$0] }
+  }
+
   package var isError: Bool {
     if case .error = self { true } else { false }
   }

@@ -138,8 +138,7 @@ final class ServerRun: @unchecked Sendable {
     } catch {
       fail("\(error)")
     }
-    let name = address.host.contains(":") ? "[\(address.host)]" : address.host
-    say(.notice, role, "Web console: http://\(name):\(address.port)/")
+    say(.notice, role, "Web console: http://\(ServerAddress(host: address.host, port: address.port).bracketed)/")
   }
 
   /// The file given on the command line, absolute.

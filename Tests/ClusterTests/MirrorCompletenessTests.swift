@@ -13,17 +13,9 @@ import Testing
     for i in 0..<3000 { try node.set("other:\(i)", "x", expiresIn: .seconds(3600)) }
   }
 
-  private func wait(_ what: String, _ condition: () throws -> Bool) async throws {
-    for _ in 0..<6000 {
-      if try condition() { return }
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    throw RedisServer.Failure(description: "timed out waiting until \(what)")
-  }
-
   private func mirror(to target: RedisServer) async throws -> Node.Mirror {
     let mirror: Node.Mirror = try await node.mirror(to: ["127.0.0.1:\(target.port)"])
-    try await wait("the mirror is in step") { try mirror.status.isInStep }
+    try await waitUntil("the mirror is in step") { try mirror.status.isInStep }
     return mirror
   }
 
@@ -39,7 +31,7 @@ import Testing
     _ = try node.command("PERSIST", "order")
     _ = try node.command("HSET", "cart", "b", "2")
     _ = try node.command("EXPIRE", "cart", "5000")
-    try await wait("they are back") {
+    try await waitUntil("they are back") {
       try target.call("EXISTS", "session", "order").integerValue == 2 && target.call("HLEN", "cart").integerValue == 2
     }
   }
@@ -50,7 +42,7 @@ import Testing
     let mirror: Node.Mirror = try await mirror(to: target)
     try target.call("DEL", "other:7")
     await #expect(throws: TernError.self) { try await mirror.switchOver() }
-    try await wait("it is back") { try target.call("EXISTS", "other:7").integerValue == 1 && mirror.status.isInStep }
+    try await waitUntil("it is back") { try target.call("EXISTS", "other:7").integerValue == 1 && mirror.status.isInStep }
     #expect(try await mirror.switchOver().keys == 3000)
   }
 

@@ -14,16 +14,8 @@ import Testing
     return node
   }
 
-  private func wait(_ what: String, _ condition: () throws -> Bool) async throws {
-    for _ in 0..<3000 {
-      if try condition() { return }
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    throw RedisServer.Failure(description: "it did not come to pass that \(what)")
-  }
-
   private func waitUntilInStep(_ mirror: Node.Mirror) async throws {
-    try await wait("the mirror is in step") { try mirror.status.isInStep }
+    try await waitUntil("the mirror is in step") { try mirror.status.isInStep }
   }
 
   private func fill(_ node: Node) throws {
@@ -76,9 +68,9 @@ import Testing
       try node.set("a", "2")
       Issue.record("a write stays here")
     } catch { #expect(error.code == .moved) }
-    let client = try RedisSocket(path: directory.file("s"))
-    #expect(try client.value("SET", "foo", "bar").text?.hasPrefix("MOVED 12182 127.0.0.1:") == true)
-    #expect(try client.value("PING").text == "PONG")
+    let client = try TestClient(path: directory.file("s"))
+    #expect(try client.command("SET", "foo", "bar").text?.hasPrefix("MOVED 12182 127.0.0.1:") == true)
+    #expect(try client.command("PING").text == "PONG")
 
     _ = try cluster.ask("SET", "foo", "there")
     _ = try cluster.ask("RPUSH", "list:7", "more")
@@ -136,7 +128,7 @@ import Testing
   }
 
   private func waitUntilInStepWithWriters(_ mirror: Node.Mirror) async throws {
-    try await wait("the mirror follows") { try mirror.status.state == .following }
+    try await waitUntil("the mirror follows") { try mirror.status.state == .following }
   }
 
   @Test func `a target that cannot hold the data is refused by name`() async throws {
@@ -146,7 +138,7 @@ import Testing
     let node = try started(in: directory)
     defer { node.stop() }
     let mirror = try await node.mirror(to: ["127.0.0.1:\(target.port)"])
-    try await wait("the target is refused") { try mirror.status.state == .refused }
+    try await waitUntil("the target is refused") { try mirror.status.state == .refused }
     #expect(try mirror.status.problem == "the target has 1 keys already: empty it with FLUSHALL, or choose another")
     await #expect(throws: TernError.self) { try await mirror.switchOver(within: .seconds(1)) }
     await #expect(throws: TernError.self) { try await node.mirror(to: ["nonsense"]) }
@@ -165,7 +157,7 @@ import Testing
     #expect(try mirror.status.canReturn)
     target.stop()
     let successor = try RedisServer(port: port)
-    try await wait("the loss is seen") { try mirror.status.problem == "127.0.0.1:\(port) came back without its keys; they stay here" }
+    try await waitUntil("the loss is seen") { try mirror.status.problem == "127.0.0.1:\(port) came back without its keys; they stay here" }
     await #expect(throws: TernError.self) { try await mirror.returnHere(within: .milliseconds(100)) }
     try await mirror.returnWithoutTarget()
     #expect(try node.get("k", as: String.self) == "1")
@@ -182,15 +174,15 @@ import Testing
     try await waitUntilInStep(mirror)
     try target.call("CONFIG", "SET", "maxmemory", "1")
     try node.set("k", "1")
-    try await wait("the problem is shown") { try mirror.status.problem?.hasSuffix("is out of memory") == true }
+    try await waitUntil("the problem is shown") { try mirror.status.problem?.hasSuffix("is out of memory") == true }
     try target.call("CONFIG", "SET", "requirepass", "new")
     let admin = try target.connect()
-    _ = try admin.value("AUTH", "new")
-    _ = try admin.value("CLIENT", "KILL", "TYPE", "normal")
-    _ = try admin.value("CONFIG", "SET", "maxmemory", "0")
-    try await wait("the login fails") { try mirror.status.problem?.contains("refuses the connection: NOAUTH") == true }
+    _ = try admin.command("AUTH", "new")
+    _ = try admin.command("CLIENT", "KILL", "TYPE", "normal")
+    _ = try admin.command("CONFIG", "SET", "maxmemory", "0")
+    try await waitUntil("the login fails") { try mirror.status.problem?.contains("refuses the connection: NOAUTH") == true }
     let next = try await node.mirror(to: ["127.0.0.1:\(target.port)"], password: "new")
     try await waitUntilInStep(next)
-    #expect(try admin.value("GET", "k").text == "1")
+    #expect(try admin.command("GET", "k").text == "1")
   }
 }

@@ -41,16 +41,16 @@ struct CommandTableTests {
   @Test func `COMMAND differs from redis-server only where the document lists it`() throws {
     let real = try RealServer()
     let node = try NodeUnderTest(seed: 1)
-    let names = Set((try real.control.value("COMMAND", "LIST").elements ?? []).compactMap(\.text))
+    let names = Set((try real.control.command("COMMAND", "LIST").elements ?? []).compactMap(\.text))
     var differences: [Difference] = []
     for record in node.core.engine.table.records where names.contains(record.fullName) {
       let name = record.fullName
       let info = ["COMMAND", "INFO", name].map { Array($0.utf8) }
       let docs = ["COMMAND", "DOCS", name].map { Array($0.utf8) }
       differences += compareInfo(
-        name, try real.control.value(info).elements?.first?.elements ?? [], node.value(info).elements?.first?.elements ?? [])
+        name, try real.control.command(info).elements?.first?.elements ?? [], node.value(info).elements?.first?.elements ?? [])
       if !name.contains("|") {
-        differences += compareDocs(name, try real.control.value(docs).elements?.last ?? .null, node.value(docs).elements?.last ?? .null)
+        differences += compareDocs(name, try real.control.command(docs).elements?.last ?? .null, node.value(docs).elements?.last ?? .null)
       }
     }
     differences += try compareKeys(real, node, names)
@@ -168,7 +168,7 @@ struct CommandTableTests {
 
   /// Keys without flags: Redis guesses them if the number of keys is not a positive integer (`1.5`, `+1`), by reading the leading digits.
   private static func isGuess(_ real: RealServer, _ call: [[UInt8]]) throws -> Bool {
-    let keys = try real.control.value([Array("COMMAND".utf8), Array("GETKEYSANDFLAGS".utf8)] + call).elements ?? []
+    let keys = try real.control.command([Array("COMMAND".utf8), Array("GETKEYSANDFLAGS".utf8)] + call).elements ?? []
     return keys.contains { $0.elements?.last?.elements?.isEmpty ?? false }
   }
 

@@ -48,7 +48,7 @@ struct DatasetComparison {
   private func compareDatabase(_ database: Int) throws -> Difference? {
     let place = "in the end, database \(database)"
     if let difference = try compare(["KEYS", "*"].map { Array($0.utf8) }, place) { return difference }
-    let keys = (try real.control.value("KEYS", "*").elements ?? []).compactMap(\.bytes).sorted { $0.lexicographicallyPrecedes($1) }
+    let keys = (try real.control.command("KEYS", "*").elements ?? []).compactMap(\.bytes).sorted { $0.lexicographicallyPrecedes($1) }
     for key in keys {
       for question in [["TYPE"], ["PEXPIRETIME"], ["DEBUG", "DIGEST-VALUE"], ["OBJECT", "ENCODING"]] {
         guard var difference = try compare(question.map { Array($0.utf8) } + [key], place) else { continue }
@@ -70,7 +70,7 @@ struct DatasetComparison {
       "zset": ["ZRANGE", "0", "-1", "WITHSCORES"],
       "stream": ["XRANGE", "-", "+"],
     ]
-    guard let type = try real.control.value([Array("TYPE".utf8), key]).text, let command = commands[type] else { return nil }
+    guard let type = try real.control.command([Array("TYPE".utf8), key]).text, let command = commands[type] else { return nil }
     let words = [Array(command[0].utf8), key] + command.dropFirst().map { Array($0.utf8) }
     return (printable(try real.control.ask(words)), printable(node.ask(words)))
   }
@@ -80,9 +80,9 @@ struct DatasetComparison {
     guard node.core.engine.table.find("DUMP") != nil else { return nil }
     func words(_ words: [String], _ last: [[UInt8]]) -> [[UInt8]] { words.map { Array($0.utf8) } + last }
     let digest = try real.control.ask(words(["DEBUG", "DIGEST-VALUE"], [key]))
-    let hasExpiry = try real.control.value(words(["PTTL"], [key])).integerValue ?? -1 >= 0
+    let hasExpiry = try real.control.command(words(["PTTL"], [key])).integerValue ?? -1 >= 0
     let ttl = Array((hasExpiry ? "100000000" : "0").utf8)
-    guard let ours = node.value(words(["DUMP"], [key])).bytes, let theirs = try real.control.value(words(["DUMP"], [key])).bytes else {
+    guard let ours = node.value(words(["DUMP"], [key])).bytes, let theirs = try real.control.command(words(["DUMP"], [key])).bytes else {
       return Difference(what: "\(place): no dump of \(printable(key))", theirs: "", ours: printable(node.ask(words(["DUMP"], [key]))))
     }
     let restored = try real.control.ask(words(["RESTORE"], [Self.scratch, ttl, ours]))

@@ -16,7 +16,7 @@ struct RandomScriptTests {
   private static let stepsPerScript = 200
 
   private func targets(_ real: RealServer) throws -> [CommandWriter.Target] {
-    let known = Set((try real.control.value("COMMAND", "LIST").elements ?? []).compactMap(\.text))
+    let known = Set((try real.control.command("COMMAND", "LIST").elements ?? []).compactMap(\.text))
     let only = Self.environment["TERN_COMMANDS"].map { Set($0.split(separator: ",").map(String.init)) }
     let without = Set((Self.environment["TERN_WITHOUT"] ?? "").split(separator: ",").map(String.init))
     let node = try NodeUnderTest(seed: 1)
@@ -46,7 +46,7 @@ struct RandomScriptTests {
     for sample in samples {
       _ = try real.control.ask("DEL", "k")
       _ = try real.control.ask(sample.map { Array($0.utf8) })
-      if let payload = try real.control.value("DUMP", "k").bytes { payloads.append(payload) }
+      if let payload = try real.control.command("DUMP", "k").bytes { payloads.append(payload) }
     }
     _ = try real.control.ask("DEL", "k")
     return payloads

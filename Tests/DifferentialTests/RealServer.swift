@@ -5,7 +5,7 @@ import TestSupport
 /// A redis-server that runs one script after the other, with numbered clients.
 final class RealServer {
   private let server: RedisServer
-  private var clients: [Int: RedisSocket] = [:]
+  private var clients: [Int: TestClient] = [:]
   private var defaults: [String: String] = [:]
 
   init() throws {
@@ -14,16 +14,16 @@ final class RealServer {
   }
 
   /// Never in a transaction, never blocked, always RESP2.
-  let control: RedisSocket
+  let control: TestClient
 
-  func client(_ number: Int) throws -> RedisSocket {
+  func client(_ number: Int) throws -> TestClient {
     if let client = clients[number] { return client }
     let client = try server.connect()
     clients[number] = client
     return client
   }
 
-  var connected: [(number: Int, client: RedisSocket)] { clients.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } }
+  var connected: [(number: Int, client: TestClient)] { clients.sorted { $0.key < $1.key }.map { ($0.key, $0.value) } }
 
   /// No data, no clients, and the settings as they were at the start.
   func reset() throws {
@@ -46,7 +46,7 @@ final class RealServer {
   /// A setting that a script is about to change is put back by `reset`.
   func remember(setting name: String) throws {
     guard defaults[name] == nil else { return }
-    let pair = try control.value("CONFIG", "GET", name).elements ?? []
+    let pair = try control.command("CONFIG", "GET", name).elements ?? []
     if pair.count == 2, let value = pair[1].text { defaults[name] = value }
   }
 

@@ -85,8 +85,8 @@ final class Runner {
     }
     guard step.words.count > at else { return false }
     if node.isInTransaction(step.client) { return true }
-    _ = try real.control.value("SELECT", "\(session.databaseIndex)")
-    defer { _ = try? real.control.value("SELECT", "0") }
+    _ = try real.control.command("SELECT", "\(session.databaseIndex)")
+    defer { _ = try? real.control.command("SELECT", "0") }
     return try depends(step.words[at])
   }
 
@@ -164,13 +164,8 @@ final class Runner {
 
   private func counters() throws -> [(theirs: Int64, ours: Int64)] {
     let ask = ["INFO", "everything"].map { Array($0.utf8) }
-    let texts = [try real.control.ask(ask), node.ask(ask)].map { String(decoding: $0, as: UTF8.self).split(whereSeparator: \.isNewline) }
-    return Self.counterNames.map { name in
-      let values = texts.map { lines in
-        lines.first { $0.hasPrefix(name + ":") }.flatMap { Int64($0.dropFirst(name.count + 1)) } ?? -1
-      }
-      return (values[0], values[1])
-    }
+    let (theirs, ours) = (InfoText(try real.control.ask(ask)), InfoText(node.ask(ask)))
+    return Self.counterNames.map { (theirs.integer($0) ?? -1, ours.integer($0) ?? -1) }
   }
 
   private func compareCounters(_ before: [(theirs: Int64, ours: Int64)]) throws -> Mismatch? {
@@ -308,7 +303,7 @@ final class Runner {
       if event.suffix(7) == Array("<end>\r\n".utf8) { return events }
       events.append(event)
     }
-    throw RedisServer.Failure(description: "the listener hears nothing")
+    throw TestFailure("the listener hears nothing")
   }
 
   // MARK: chance, time and order

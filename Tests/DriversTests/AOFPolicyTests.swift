@@ -35,8 +35,7 @@ import Testing
   static func info(_ node: SteppedNode, _ field: String) throws -> String? {
     let client = try SteppedNode.Client(node)
     client.send([["INFO", "persistence"]])
-    let lines = (client.reply() ?? "").split(separator: "\r\n")
-    return lines.first { $0.hasPrefix(field + ":") }.map { String($0.dropFirst(field.count + 1)) }
+    return InfoText(client.reply() ?? "")[field]
   }
 
   @Test func `with always, writes that wait together share one fsync`() throws {

@@ -1,5 +1,6 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernDrivers
@@ -41,7 +42,7 @@ import Testing
     let server = try TestHost()
     let control = try TestClient(port: server.port)
     let client = try TestClient(port: server.port)
-    guard case .integer(let id) = try client.command("CLIENT", "ID") else { throw TestClient.Failure(description: "no id") }
+    guard case .integer(let id) = try client.command("CLIENT", "ID") else { throw TestFailure("no id") }
     #expect(try client.command("BLPOP", "none", "0.02") == .null)
     try client.send("BRPOPLPUSH", "none", "other", "0")
     try expectBlocked(1, control)

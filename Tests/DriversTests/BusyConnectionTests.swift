@@ -1,4 +1,5 @@
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import TernDrivers

@@ -1,5 +1,6 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernDrivers

@@ -16,8 +16,7 @@ import Testing
   }
 
   private func field(_ name: String, of client: TestClient) throws -> Int? {
-    let lines: [Substring] = try client.command("INFO").text?.split(whereSeparator: \.isNewline) ?? []
-    return lines.first { $0.hasPrefix(name + ":") }.flatMap { Int($0.dropFirst(name.count + 1)) }
+    try client.info().integer(name).map(Int.init)
   }
 
   @Test func `clients are divided evenly, and get their ids in the order of arrival`() throws {
@@ -101,7 +100,7 @@ import Testing
     let extra = try TestClient(port: server.port)
     #expect(try extra.receive().text == "ERR max number of clients reached")
     #expect(try extra.receiveOrEnd() == nil)
-    guard case .integer(let id) = try clients[1].command("CLIENT", "ID") else { throw TestClient.Failure(description: "no id") }
+    guard case .integer(let id) = try clients[1].command("CLIENT", "ID") else { throw TestFailure("no id") }
     #expect(try clients[2].command("CLIENT", "KILL", "ID", "\(id)") == .integer(1))
     #expect(try clients[1].receiveOrEnd() == nil)
     server.host.stop()

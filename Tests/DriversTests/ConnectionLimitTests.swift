@@ -1,5 +1,6 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernDrivers
@@ -12,14 +13,6 @@ import Testing
 
 /// Connections that take too much are closed, and the others do not notice.
 @Suite struct ConnectionLimitTests {
-  private func wait(_ what: Comment, _ condition: () throws -> Bool) rethrows {
-    for _ in 0..<2000 {
-      if try condition() { return }
-      usleep(5000)
-    }
-    Issue.record(what)
-  }
-
   private let payload = String(repeating: "x", count: 100_000)
 
   @Test(arguments: [false, true]) func `a subscriber that does not read is closed at the hard limit`(endsSending: Bool) throws {
@@ -29,13 +22,13 @@ import Testing
     _ = try subscriber.command("SUBSCRIBE", "c")
     if endsSending {
       // Unsent output keeps the connection open.
-      try wait("nothing waits") {
+      try blockUntil("nothing waits") {
         _ = try publisher.command("PUBLISH", "c", payload)
         return try publisher.command("CLIENT", "LIST", "TYPE", "pubsub").text?.contains(" omem=0 ") == false
       }
       subscriber.endSending()
     }
-    try wait("not closed") { try publisher.command("PUBLISH", "c", payload) == .integer(0) }
+    try blockUntil("not closed") { try publisher.command("PUBLISH", "c", payload) == .integer(0) }
     #expect(try publisher.command("PING").text == "PONG")
   }
 
@@ -46,7 +39,7 @@ import Testing
     _ = try subscriber.command("SUBSCRIBE", "c")
     for _ in 0..<100 { _ = try publisher.command("PUBLISH", "c", payload) }
     #expect(try publisher.command("PUBSUB", "NUMSUB", "c") == .array([.bulkString(Array("c".utf8)), .integer(1)]))
-    try wait("not closed") { try publisher.command("PUBSUB", "NUMSUB", "c") == .array([.bulkString(Array("c".utf8)), .integer(0)]) }
+    try blockUntil("not closed") { try publisher.command("PUBSUB", "NUMSUB", "c") == .array([.bulkString(Array("c".utf8)), .integer(0)]) }
   }
 
   @Test func `maxmemory-clients closes the connection that takes most`() throws {
@@ -56,7 +49,7 @@ import Testing
     let greedy = try TestClient(port: server.port)
     // It may be closed while it is still sending.
     for _ in 0..<300 { guard (try? greedy.send("GET", "big")) != nil else { break } }
-    try wait("not evicted") { (try client.command("INFO", "stats").text ?? "").contains("evicted_clients:1\r\n") }
+    try blockUntil("not evicted") { (try client.command("INFO", "stats").text ?? "").contains("evicted_clients:1\r\n") }
     #expect(try client.command("PING").text == "PONG")
   }
 
@@ -68,8 +61,7 @@ import Testing
   }
 
   private func info(_ field: String, _ client: TestClient) throws -> Int {
-    let lines = try client.command("INFO", "everything").text?.split(separator: "\r\n") ?? []
-    return lines.first { $0.hasPrefix(field + ":") }.flatMap { Int($0.dropFirst(field.count + 1)) } ?? -1
+    Int(try client.info().integer(field) ?? -1)
   }
 
   @Test func `an argument that is still arriving counts as the client's memory`() throws {
@@ -79,12 +71,12 @@ import Testing
     let before = try info("used_memory", client)
     _ = try slow.command("CLIENT", "SETNAME", "slow")
     try slow.send(Array("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$9000000\r\n".utf8) + [UInt8](repeating: 118, count: 5_000_000))
-    try wait("not counted") { try field("tot-mem", of: "slow", client) ?? 0 >= 5_000_000 }
+    try blockUntil("not counted") { try field("tot-mem", of: "slow", client) ?? 0 >= 5_000_000 }
     #expect(try info("used_memory", client) - before >= 5_000_000)
     #expect(try info("mem_clients_normal", client) >= 5_000_000)
     _ = try client.command("CONFIG", "SET", "maxmemory-clients", "4mb")
     #expect(try slow.receiveOrEnd() == nil)
-    try wait("still counted") { try info("used_memory", client) - before < 100_000 }
+    try blockUntil("still counted") { try info("used_memory", client) - before < 100_000 }
     #expect(try info("evicted_clients", client) == 1)
   }
 
@@ -96,7 +88,7 @@ import Testing
     let half =
       Array("*250\r\n".utf8) + Array(repeatElement(Array("$1000\r\n\(String(repeating: "x", count: 1000))\r\n".utf8), count: 249).joined())
     for other in others { try? other.send(half) }
-    try wait("no client was closed") { try info("evicted_clients", client) > 5 }
+    try blockUntil("no client was closed") { try info("evicted_clients", client) > 5 }
     #expect(try info("mem_clients_normal", client) <= 2 << 20)
     #expect(try info("evicted_keys", client) == 0)
     #expect(try client.command("DBSIZE") == .integer(60))
@@ -135,11 +127,11 @@ import Testing
     _ = try sleeper.command("CLIENT", "SETNAME", "sleeper")
     for _ in 0..<30 { try sleeper.send("GET", "big") }
     try sleeper.send("SET", "last", "1")
-    try wait("not all was executed") { try client.command("GET", "last").text == "1" }
+    try blockUntil("not all was executed") { try client.command("GET", "last").text == "1" }
     #expect(try field("omem", of: "sleeper", client) ?? 0 > 10_000_000)
     #expect(try info("used_memory", client) > 10_000_000)
     _ = try client.command("CONFIG", "SET", "maxmemory-clients", "1mb")
-    try wait("not closed") { try field("omem", of: "sleeper", client) == nil }
+    try blockUntil("not closed") { try field("omem", of: "sleeper", client) == nil }
   }
 
   @Test func `a request beyond the query buffer limit ends its connection only`() throws {

@@ -1,5 +1,6 @@
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernDrivers
@@ -334,14 +335,6 @@ final class TestHost {
 }
 
 @Suite struct ReplicationOverSocketsTests {
-  private func wait(_ what: Comment, _ condition: () throws -> Bool) rethrows {
-    for _ in 0..<2000 {
-      if try condition() { return }
-      usleep(5000)
-    }
-    Issue.record(what)
-  }
-
   @Test(arguments: ["yes", "no"]) func `a replica gets the data, the stream, and the rest after a cut`(diskless: String) throws {
     let primary = try TestHost("repl-diskless-sync \(diskless)\nrepl-diskless-sync-delay 0")
     let writer = try TestClient(port: primary.port)
@@ -349,12 +342,12 @@ final class TestHost {
     let replica = try TestHost()
     let reader = try TestClient(port: replica.port)
     #expect(try reader.command("REPLICAOF", "127.0.0.1", "\(primary.port)").text == "OK")
-    try wait("no full sync") { try reader.command("DBSIZE") == .integer(500) }
+    try blockUntil("no full sync") { try reader.command("DBSIZE") == .integer(500) }
     _ = try writer.command("SET", "later", "1")
-    try wait("no stream") { try reader.command("GET", "later").text == "1" }
+    try blockUntil("no stream") { try reader.command("GET", "later").text == "1" }
     #expect(try writer.command("CLIENT", "KILL", "TYPE", "replica") == .integer(1))
     _ = try writer.command("SET", "last", "2")
-    try wait("not again connected") { try reader.command("GET", "last").text == "2" }
+    try blockUntil("not again connected") { try reader.command("GET", "last").text == "2" }
     let info = try writer.command("INFO", "stats").text ?? ""
     #expect(info.contains("sync_full:1\r\n"))
     #expect(info.contains("sync_partial_ok:1\r\n"))
@@ -372,8 +365,7 @@ final class TestHost {
   }
 
   private func figure(_ name: String, _ client: TestClient) throws -> Int {
-    let lines = (try client.command("INFO", "stats").text ?? "").split(separator: "\r\n")
-    return try #require(lines.first { $0.hasPrefix(name + ":") }.flatMap { Int($0.dropFirst(name.count + 1)) })
+    Int(try #require(try client.info("stats").integer(name)))
   }
 
   private struct Socket {
@@ -419,7 +411,7 @@ final class TestHost {
     let reader = try TestClient(port: replica.port)
     #expect(try reader.command("REPLICAOF", "127.0.0.1", "\(primary.port)").text == "OK")
     _ = try writer.command("SET", "a", "1")
-    try wait("no stream") { try reader.command("GET", "a").text == "1" }
+    try blockUntil("no stream") { try reader.command("GET", "a").text == "1" }
     let all = sockets()
     let accepted = all.filter { $0.localPort == primary.port }
     #expect(accepted.count { clients.contains($0.peerPort) && $0.sendsAtOnce } == clients.count)

@@ -124,7 +124,7 @@ import Testing
         digest = try server.call("DEBUG", "DIGEST").text
         lines = server.log.split(separator: "\n")
         server.stop()
-      } catch let failure as RedisServer.Failure {
+      } catch let failure as TestFailure {
         lines = failure.description.split(separator: "\n")
       }
       let log = lines.map { String($0.drop { $0 != "*" && $0 != "#" }.dropFirst(2)) }

@@ -1,4 +1,5 @@
 import TernEngine
+import TestSupport
 import Testing
 
 /// Replies that cannot be sent at once: their client has closed its sending side, or they are too large.

@@ -11,8 +11,8 @@ import Testing
     PersistenceNode(disk) { $0.savePoints = SavePoints([.init(seconds: 3600, changes: 1)]) }
   }
 
-  static func info(_ client: PersistenceNode.Client) throws -> [String: String] {
-    PersistenceLoadingTests.fields(try client.call("INFO", "persistence"))
+  static func info(_ client: PersistenceNode.Client) throws -> InfoText {
+    InfoText(try client.call("INFO", "persistence"))
   }
 
   /// Keys enough for a save that lasts until it is stopped.

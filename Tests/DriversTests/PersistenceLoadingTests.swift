@@ -92,15 +92,6 @@ private final class GatedDisk: FileSystem {
     return disk
   }
 
-  static func fields(_ reply: String) -> [String: String] {
-    var fields: [String: String] = [:]
-    for line in reply.split(whereSeparator: \.isNewline) {
-      let parts = line.split(separator: ":", maxSplits: 1).map(String.init)
-      if parts.count == 2 { fields[parts[0]] = parts[1] }
-    }
-    return fields
-  }
-
   @Test func `during loading, clients get LOADING, and INFO shows the progress`() throws {
     let file = Self.file(40_000)
     let gate = Gate()
@@ -114,7 +105,7 @@ private final class GatedDisk: FileSystem {
     try node.wait("the first half") { node.get { ($0.loading?.loadedBytes ?? 0) > 0 } }
     let client = try node.connect()
     #expect(try client.call("GET", "n:0").hasPrefix("-LOADING"))
-    let info = Self.fields(try client.call("INFO", "persistence"))
+    let info = InfoText(try client.call("INFO", "persistence"))
     #expect(info["loading"] == "1")
     #expect(info["loading_total_bytes"] == "\(file.count)")
     #expect(info["loading_rdb_used_mem"] == "12345678")
@@ -206,9 +197,9 @@ private final class GatedDisk: FileSystem {
     #expect(try client.call("CONFIG", "SET", "save-rate-limit", "20kb") == "+OK\r\n")
     #expect(try client.call("CONFIG", "GET", "save-rate-limit").contains("20480"))
     _ = try client.call("BGSAVE")
-    var info: [String: String] = [:]
+    var info = InfoText("")
     try node.wait("some progress") {
-      info = Self.fields((try? client.call("INFO", "persistence")) ?? "")
+      info = InfoText((try? client.call("INFO", "persistence")) ?? "")
       return (Double(info["current_save_perc"] ?? "") ?? 0) > 0
     }
     // At that speed it would take half a minute.
@@ -222,7 +213,7 @@ private final class GatedDisk: FileSystem {
     _ = try client.call("CONFIG", "SET", "save-rate-limit", "0")
     try node.wait("the end of the save") { !node.get { $0.persistence.isSaving } }
     #expect(node.hasLogged("RDB: 20001 keys, "))
-    let after = Self.fields(try client.call("INFO", "persistence"))
+    let after = InfoText(try client.call("INFO", "persistence"))
     #expect(after["current_save_perc"] == nil)
     #expect(after["rdb_last_save_bytes"] == "\(try #require(try disk.status(of: "/data/dump.rdb")).byteCount)")
     node.stop()
@@ -243,9 +234,9 @@ private final class GatedDisk: FileSystem {
     for i in 0..<200 { _ = try client.call("SET", "k\(i)", String(repeating: "\(i * 7919) ", count: 400)) }
     _ = try client.call("CONFIG", "SET", "rdbcompression", "no")
     _ = try client.call("BGREWRITEAOF")
-    var info: [String: String] = [:]
+    var info = InfoText("")
     try node.wait("some progress") {
-      info = Self.fields((try? client.call("INFO", "persistence")) ?? "")
+      info = InfoText((try? client.call("INFO", "persistence")) ?? "")
       return (Int(info["current_save_bytes"] ?? "") ?? 0) > 0
     }
     #expect(info["current_save_type"] == "aof")

@@ -2,6 +2,7 @@ import NIOConcurrencyHelpers
 import TernDrivers
 import TernEngine
 import TernPersistence
+import TestSupport
 
 @testable import TernNode
 
@@ -15,8 +16,6 @@ import TernPersistence
 
 /// A node with files and without sockets: its clients are sessions that the test feeds. Ends with its last reference.
 final class PersistenceNode: @unchecked Sendable {
-  struct Failure: Error, CustomStringConvertible { var description: String }
-
   /// State that the driver's threads use; they briefly outlive the last reference to the node.
   private final class Shared: @unchecked Sendable {
     let lock = NIOLock()
@@ -120,7 +119,7 @@ final class PersistenceNode: @unchecked Sendable {
 
   func connect(database: Int = 0) throws -> Client {
     let session = get { core in core.openSession(address: "test:1", localAddress: "", now: self.now) }
-    guard case .success(let session) = session else { throw Failure(description: "no session") }
+    guard case .success(let session) = session else { throw TestFailure("no session") }
     session.databaseIndex = database
     return Client(node: self, session: session)
   }
@@ -167,11 +166,7 @@ final class PersistenceNode: @unchecked Sendable {
 
   /// Waits until `condition` holds, for at most half a minute.
   func wait(_ what: String, _ condition: () -> Bool) throws {
-    for _ in 0..<60_000 {
-      if condition() { return }
-      usleep(500)
-    }
-    throw Failure(description: "\(what) did not come; log: \(log.joined(separator: "\n"))")
+    try blockUntil("\(what); log: \(log.joined(separator: "\n"))", condition)
   }
 
   func rewriteAOF() throws {

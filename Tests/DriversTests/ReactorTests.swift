@@ -1,5 +1,6 @@
 import CTern
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import TernDrivers

@@ -1,14 +1,13 @@
 import TernDrivers
 import TernEngine
 import TernPersistence
+import TestSupport
 import Testing
 
 @testable import TernNode
 
 /// A node with files whose threads and clock the test controls: the same steps always cause the same file operations in the same order.
 final class SteppedNode: @unchecked Sendable {
-  struct Failure: Error, CustomStringConvertible { var description: String }
-
   private final class Shared: @unchecked Sendable {
     let core: NodeCore
     weak var driver: PersistenceDriver?
@@ -56,7 +55,7 @@ final class SteppedNode: @unchecked Sendable {
       isStepped: true)
     shared.driver = driver
     guard case .success(let observer) = core.openSession(address: "observer:1", localAddress: "", now: now) else {
-      throw Failure(description: "no session")
+      throw TestFailure("no session")
     }
     // It looks without waiting for the disk.
     observer.isAsynchronous = true
@@ -111,7 +110,7 @@ final class SteppedNode: @unchecked Sendable {
     init(_ node: SteppedNode) throws {
       self.node = node
       guard case .success(let session) = node.core.openSession(address: "test:1", localAddress: "", now: node.now) else {
-        throw Failure(description: "no session")
+        throw TestFailure("no session")
       }
       self.session = session
     }

@@ -1,4 +1,3 @@
-import Foundation
 import TestSupport
 import Testing
 
@@ -8,7 +7,7 @@ import Testing
 @Suite struct BlockingDifferentialTests {
   /// A client of both.
   private final class Pair {
-    let redis: RedisSocket
+    let redis: TestClient
     let session: Session
     let redisID: String
     var isBlocked = false
@@ -22,19 +21,11 @@ import Testing
     }
   }
 
-  private static func encode(_ command: [String]) -> [UInt8] { RESPCommand.encode(command.map { Array($0.utf8) }) }
-
   @Test(arguments: ListDifferentialTests.seeds)
   func `clients that wait for lists are served as by redis-server`(seed: UInt64) throws {
-    let server = try RedisServer()
-    let control = try server.connect()
-    _ = try control.ask("CONFIG", "SET", "notify-keyspace-events", "AKEnm")
-    let listener = try server.connect()
-    _ = try listener.ask("PSUBSCRIBE", "__key*__:*")
-    let ours = TestEngine(seed: seed)
-    let ourListener = ListDifferentialTests.notifying(ours)
-    let clients = try (0..<7).map { _ in try Pair(server, ours) }
-    _ = try control.ask("CONFIG", "RESETSTAT")
+    let both = try EngineAndRedis(seed: seed)
+    let (control, ours) = (both.redis, both.ours)
+    let clients = try (0..<7).map { _ in try Pair(both.server, ours) }
     var generator = ListGenerator(seed: seed, blocks: true)
     var random = SplitMix64(seed: seed &* 77)
     var history: [String] = []
@@ -91,22 +82,22 @@ import Testing
       }
       if command == ["MULTI"] { client.inMulti = true }
       if command.first == "EXEC" { client.inMulti = false }
-      let bytes = Self.encode(command)
+      let bytes = RESPCommand.encode(words: command)
       client.redis.write(bytes)
       let mine = ours.feed(bytes, on: client.session)
-      history.append("\(i): \(ListDifferentialTests.line(command))")
+      history.append("\(i): \(EngineAndRedis.line(words(command)))")
       if client.session.gates.contains(.blocked) {
         client.isBlocked = true
         client.command = command[0]
         // Until it is blocked there too, or else the next command might overtake it.
         var state = ""
         for _ in 0..<2000 where !state.contains("flags=b") {
-          state = String(decoding: try control.ask("CLIENT", "LIST", "ID", client.redisID), as: UTF8.self)
+          state = try control.command("CLIENT", "LIST", "ID", client.redisID).text ?? ""
         }
         guard state.contains("flags=b"), mine.isEmpty else { return fail("client \(i) waits here, not in redis-server: \(state)") }
       } else {
         let theirs = try client.redis.reply()
-        guard theirs == mine || ListDifferentialTests.isKnownDifference(command, theirs, mine) else {
+        guard theirs == mine || ListDifferentialTests.isKnownDifference(mine) else {
           return fail("redis-server: \(printable(theirs.prefix(500)))\nours:         \(printable(mine.prefix(500)))")
         }
       }
@@ -114,33 +105,12 @@ import Testing
     }
     #expect(served > 20)
     // The same clients must wait on both sides.
-    let info = String(decoding: try control.ask("INFO", "everything"), as: UTF8.self)
-    func field(_ name: String) -> Int64? {
-      info.split(whereSeparator: \.isNewline).first { $0.hasPrefix(name + ":") }.flatMap { Int64($0.dropFirst(name.count + 1)) }
-    }
-    #expect(field("blocked_clients") == Int64(clients.count { $0.isBlocked }))
+    let info: InfoText = try control.info()
+    #expect(info.integer("blocked_clients") == Int64(clients.count { $0.isBlocked }))
     #expect(ours.engine.blocking.waitCount == clients.count { $0.isBlocked })
-    #expect(field("clients_in_timeout_table") == Int64(ours.engine.blocking.timedCount))
-    #expect(field("rdb_changes_since_last_save") == ours.engine.dirty - uncounted)
-
-    listener.write(Self.encode(["PING", "<end>"]))
-    var events: [[UInt8]] = []
-    while true {
-      let event = try listener.reply()
-      if event.suffix(7) == Array("<end>\r\n".utf8) { break }
-      events.append(event)
-    }
-    let ourEvents = Frame.split(ours.takeReplies(of: ourListener))
-    if let i = zip(events, ourEvents).enumerated().first(where: { $0.element.0 != $0.element.1 })?.offset {
-      Issue.record(
-        """
-        seed \(seed), event \(i)
-        redis-server: \(events.dropFirst(max(0, i - 4)).prefix(8).map { printable($0.suffix(50)) })
-        ours:         \(ourEvents.dropFirst(max(0, i - 4)).prefix(8).map { printable($0.suffix(50)) })
-        """)
-    }
-    #expect(events.count == ourEvents.count)
-    try ListDifferentialTests.compareContents(control, ours)
-    ListDifferentialTests.replay(ours, seed)
+    #expect(info.integer("clients_in_timeout_table") == Int64(ours.engine.blocking.timedCount))
+    try both.compareChanges(extraChanges: -uncounted)
+    try both.compareEvents()
+    try ListDifferentialTests.compareContents(both)
   }
 }

@@ -4,16 +4,11 @@ import Testing
 
 /// The counters of INFO, LATENCY and CLIENT LIST.
 struct CountingTests {
-  private func info(_ engine: Engine) -> [String: String] {
+  private func info(_ engine: Engine) -> InfoText {
     var info = InfoBuilder()
     EngineInfo.memory(engine, EngineInfo.Process(), into: &info)
     EngineInfo.keyspace(engine, engine.keyCounts, into: &info)
-    var fields: [String: String] = [:]
-    for line in info.text.split(separator: "\r\n") {
-      let parts = line.split(separator: ":", maxSplits: 1)
-      if parts.count == 2 { fields[String(parts[0])] = String(parts[1]) }
-    }
-    return fields
+    return InfoText(info.text)
   }
 
   private func calls(_ test: TestEngine, _ command: String) -> Int64? {

@@ -1,4 +1,3 @@
-import Foundation
 import TestSupport
 import Testing
 
@@ -6,85 +5,19 @@ import Testing
 
 /// The same random geo commands for the engine and for a real redis-server: every digit of every reply must agree.
 @Suite struct GeoDifferentialTests {
-  private static let seeds: [UInt64] = {
-    let range = (ProcessInfo.processInfo.environment["TERN_SEEDS"] ?? "1-4").split(separator: "-").compactMap { UInt64($0) }
-    return range.count == 2 && range[0] <= range[1] ? Array(range[0]...range[1]) : [1]
-  }()
-
-  @Test(arguments: seeds)
+  @Test(arguments: testSeeds(1...4))
   func `random geo commands get the replies and make the events of redis-server`(seed: UInt64) throws {
-    let redis = try RedisServer()
-    let connection = try redis.connect()
-    let listener = try redis.connect()
-    _ = try connection.ask("CONFIG", "SET", "notify-keyspace-events", "AKEnm")
-    if seed % 2 == 0 { _ = try connection.ask("HELLO", "3") }
-    _ = try listener.ask("PSUBSCRIBE", "__key*__:*")
-    _ = try connection.ask("CONFIG", "RESETSTAT")
-    let ours = TestEngine(seed: seed)
-    ours.session.reply.isRESP3 = seed % 2 == 0
-    var notifications = KeyspaceNotifications()
-    notifications.keyspace = true
-    notifications.keyevent = true
-    for kind in [KeyEventKind.generic, .string, .sortedSet, .miss, .new] { notifications.insert(kind) }
-    ours.engine.settings.notifications = notifications
-    let ourListener = ours.open()
-    _ = ours.engine.pubsub.subscribe(ourListener, .pattern, Array("__key*__:*".utf8))
-
+    let both = try EngineAndRedis(seed: seed)
     var generator = GeoGenerator(seed: seed)
-    for batch in 0..<40 {
-      let commands = (0..<50).map { _ in generator.next() }
-      let bytes = commands.flatMap { RESPCommand.encode($0) }
-      connection.write(bytes)
-      ours.now = Int64(Date().timeIntervalSince1970 * 1000)
-      let mine = Frame.split(ours.feed(bytes))
-      #expect(mine.count == commands.count)
-      for (i, command) in commands.enumerated() {
-        let theirs = try connection.reply()
-        guard ScoreSpelling.agree(theirs, mine[i]) else {
-          Issue.record(
-            """
-            seed \(seed), batch \(batch), command \(i): \(line(command))
-            redis-server: \(printable(theirs.prefix(2000)))
-            ours:         \(printable(mine[i].prefix(2000)))
-            """)
-          return
-        }
-      }
-      listener.write(RESPCommand.encode("PING", "<end>"))
-      var events: [[UInt8]] = []
-      while true {
-        let event = try listener.reply()
-        if event.suffix(7) == Array("<end>\r\n".utf8) { break }
-        events.append(event)
-      }
-      guard events == Frame.split(ours.takeReplies(of: ourListener)) else {
-        Issue.record("seed \(seed), batch \(batch): other events\n\(commands.map(line).joined(separator: "\n"))")
-        return
-      }
-      let digest = try connection.ask("DEBUG", "DIGEST")
-      let ourDigest = ours.engine.datasetDigest().map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
-      guard digest == Array("+\(ourDigest)\r\n".utf8) else {
-        Issue.record("seed \(seed), batch \(batch): the datasets differ\n\(commands.map(line).joined(separator: "\n"))")
-        return
-      }
+    for _ in 0..<40 {
+      try both.run((0..<50).map { _ in generator.next() }) { ScoreSpelling.agree($1, $2) }
+      try both.compareEvents()
+      try both.compareDigests()
     }
-    let info = String(decoding: try connection.ask("INFO", "everything"), as: UTF8.self)
-    func field(_ name: String) -> Int64? {
-      info.split(whereSeparator: \.isNewline).first { $0.hasPrefix(name + ":") }.flatMap { Int64($0.dropFirst(name.count + 1)) }
-    }
-    #expect(field("keyspace_hits") == ours.engine.keyspaceHits)
-    #expect(field("keyspace_misses") == ours.engine.keyspaceMisses)
-    #expect(field("rdb_changes_since_last_save") == ours.engine.dirty)
-
-    let copy = TestEngine(seed: seed + 1000, logging: false)
-    copy.now = ours.now
-    copy.session.gates.insert(.loader)
-    let replies = Frame.split(copy.feed(ours.engine.log.bytes(from: 0) ?? []))
-    #expect(!replies.contains { $0.first == UInt8(ascii: "-") }, "an effect failed")
-    #expect(copy.engine.datasetDigest() == ours.engine.datasetDigest())
+    try both.compareHitsAndMisses()
+    try both.compareChanges()
+    both.compareWithReplay()
   }
-
-  private func line(_ command: [[UInt8]]) -> String { command.map { QuotedArguments.quote($0.prefix(80)) }.joined(separator: " ") }
 }
 
 private struct GeoGenerator {

@@ -48,11 +48,11 @@ import Testing
     #expect(test.ask("SELECT 2") == "OK")
     #expect(test.ask("GET a") == "1")
     // A transaction, too, may go to and fro.
-    told = []
+    delegate.lines = []
     execute(
       command("MULTI") + command("SET", "b", "wrong") + command("SELECT", "3") + command("SET", "b", "1") + command("SELECT", "x")
         + command("SET", "b", "wrong") + command("EXEC"))
-    #expect(told.count == 3)
+    #expect(delegate.lines.count == 3)
     #expect(test.ask("EXISTS b") == "0")
     #expect(test.ask("SELECT 3") == "OK")
     #expect(test.ask("GET b") == "1")

@@ -39,7 +39,7 @@ struct ServerCommandTableTests {
     let link = try RedisServer().connect()
     let client = ServerTestEngine().connect()
     for name in Self.names {
-      let real = try link.value(["COMMAND", "LIST", "FILTERBY", "PATTERN", name + "|*"]).elements ?? []
+      let real = try link.command(["COMMAND", "LIST", "FILTERBY", "PATTERN", name + "|*"]).elements ?? []
       let own = client.send("COMMAND", "LIST", "FILTERBY", "PATTERN", name + "|*").elements ?? []
       let missing = Set(real.compactMap(\.text)).subtracting(own.compactMap(\.text))
       #expect(missing.isSubset(of: ["latency|histogram"]), "\(name): \(missing)")
@@ -64,12 +64,12 @@ struct ServerCommandTableTests {
     for line in lines {
       let words = line.split(separator: " ").map(String.init)
       let own = client.sendAll(words.map { Array($0.utf8) }).first
-      let real = try link.value(words)
+      let real = try link.command(words)
       if line.hasPrefix("HELLO") { continue }
       #expect(own == real, "\(line)")
     }
     let transactions = client.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "transaction")
-    #expect(sorted(transactions) == sorted(try link.value(["COMMAND", "LIST", "FILTERBY", "ACLCAT", "transaction"])))
+    #expect(sorted(transactions) == sorted(try link.command(["COMMAND", "LIST", "FILTERBY", "ACLCAT", "transaction"])))
   }
 
   @Test func `keys are found by keyword, by count and in steps`() {

@@ -76,7 +76,7 @@ extension ServerDifferentialTests {
     ours.engine.settings.debugCommand = .yes
     let client = ours.connect()
     func check(_ what: Comment) throws {
-      #expect(client.send("DEBUG", "DIGEST") == (try link.value(["DEBUG", "DIGEST"])), what)
+      #expect(client.send("DEBUG", "DIGEST") == (try link.command(["DEBUG", "DIGEST"])), what)
     }
     try check("no keys")
     let values = [
@@ -84,20 +84,21 @@ extension ServerDifferentialTests {
       String(repeating: "x", count: 44), String(repeating: "y", count: 5000),
     ]
     for (i, value) in values.enumerated() {
-      try link.value(["SET", "key:\(i)", value])
+      try link.command(["SET", "key:\(i)", value])
       ours.set("key:\(i)", value)
       try check("after \(i + 1) keys")
     }
-    try link.value(["PEXPIREAT", "key:3", "99999999999999"])
+    try link.command(["PEXPIREAT", "key:3", "99999999999999"])
     ours.set("key:3", values[3], expiry: 99_999_999_999_999)
     try check("with an expiry")
-    try link.value(["SELECT", "7"])
-    try link.value(["SET", "key:1", "other"])
+    try link.command(["SELECT", "7"])
+    try link.command(["SET", "key:1", "other"])
     ours.set("key:1", "other", in: 7)
     try check("in two databases")
-    try link.value(["SELECT", "0"])
+    try link.command(["SELECT", "0"])
     let keys = values.indices.map { "key:\($0)" } + ["missing"]
     #expect(
-      client.sendAll((["DEBUG", "DIGEST-VALUE"] + keys).map { Array($0.utf8) }).first == (try link.value(["DEBUG", "DIGEST-VALUE"] + keys)))
+      client.sendAll((["DEBUG", "DIGEST-VALUE"] + keys).map { Array($0.utf8) }).first
+        == (try link.command(["DEBUG", "DIGEST-VALUE"] + keys)))
   }
 }

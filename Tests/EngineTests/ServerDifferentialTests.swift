@@ -8,13 +8,14 @@ import Testing
 struct ServerDifferentialTests {
   /// `script`: a line is a command, words apart by blanks; `2>` in front names the client, 1 without. Lines are sent one by one.
   func compare(
-    _ script: String, options: [String] = [], sourceLocation: SourceLocation = #_sourceLocation, configure: (Engine) -> Void = { _ in }
+    _ script: String, options: [String] = [], sourceLocation: SourceLocation = #_sourceLocation, configure: (Engine) -> Void = { _ in },
+    agree: (_ theirs: RESPValue, _ ours: RESPValue) -> Bool = { $0 == $1 }
   ) throws {
     let real = try RedisServer(options)
     let ours = ServerTestEngine()
     ours.engine.settings.debugCommand = .yes
     configure(ours.engine)
-    var clients: [(ours: ServerTestClient, real: RedisSocket)] = []
+    var clients: [(ours: ServerTestClient, real: TestClient)] = []
     for line in script.split(separator: "\n") {
       var words = QuotedArguments.split(line.utf8) ?? []
       guard !words.isEmpty else { continue }
@@ -34,7 +35,8 @@ struct ServerDifferentialTests {
             Issue.record("no reply from redis-server at client \(i + 1) after: \(line)", sourceLocation: sourceLocation)
             return
           }
-          #expect(normal(expected) == normal(actual), "client \(i + 1) after: \(line)", sourceLocation: sourceLocation)
+          let (theirs, mine) = (normal(actual), normal(expected))
+          #expect(agree(theirs, mine), "\(theirs) and \(mine), client \(i + 1) after: \(line)", sourceLocation: sourceLocation)
         }
       }
     }

@@ -30,7 +30,7 @@ struct ServerInfoTests {
     let link = try RedisServer().connect()
     let server = ServerTestEngine()
     server.set("a", "1")
-    try link.value(["SET", "a", "1"])
+    try link.command(["SET", "a", "1"])
     let engine = server.engine
     let process = EngineInfo.Process()
     let sections: [(String, (inout InfoBuilder) -> Void)] = [
@@ -50,11 +50,11 @@ struct ServerInfoTests {
       var info = InfoBuilder()
       fill(&info)
       fill(&whole)
-      let real = try link.value(["INFO", name]).text ?? ""
+      let real = try link.command(["INFO", name]).text ?? ""
       #expect(names(info.text).filter { !newer.contains($0) } == names(real), "\(name)")
     }
     #expect(newer.isSubset(of: names(whole.text)))
-    let parts = try link.value(["INFO", "modules", "cluster"]).text
+    let parts = try link.command(["INFO", "modules", "cluster"]).text
     var two = InfoBuilder()
     EngineInfo.modules(into: &two)
     EngineInfo.cluster(into: &two)

@@ -1,4 +1,3 @@
-import Foundation
 import TestSupport
 import Testing
 
@@ -6,104 +5,26 @@ import Testing
 
 /// The same random commands on sorted sets for the engine and for a real redis-server.
 @Suite struct SortedSetDifferentialTests {
-  private static let seeds: [UInt64] = {
-    let range = (ProcessInfo.processInfo.environment["TERN_SEEDS"] ?? "1-4").split(separator: "-").compactMap { UInt64($0) }
-    return range.count == 2 && range[0] <= range[1] ? Array(range[0]...range[1]) : [1]
-  }()
-
   /// Odd seeds speak RESP2, even ones RESP3; of four seeds two stay in the small form, two pass to the large one early.
-  @Test(arguments: seeds)
+  @Test(arguments: testSeeds(1...4))
   func `random commands on sorted sets get the replies and make the events of redis-server`(seed: UInt64) throws {
     let staysSmall = seed % 4 < 2
-    let redis = try RedisServer()
-    let connection = try redis.connect()
-    let listener = try redis.connect()
-    _ = try connection.ask("DEBUG", "SET-ACTIVE-EXPIRE", "0")
-    _ = try connection.ask("CONFIG", "SET", "notify-keyspace-events", "AKEnm")
-    _ = try connection.ask("CONFIG", "SET", "zset-max-listpack-entries", staysSmall ? "1000" : "6")
-    if seed % 2 == 0 { _ = try connection.ask("HELLO", "3") }
-    _ = try listener.ask("PSUBSCRIBE", "__key*__:*")
-    _ = try connection.ask("CONFIG", "RESETSTAT")
-
-    let ours = TestEngine(seed: seed)
-    ours.session.reply.isRESP3 = seed % 2 == 0
-    var notifications = KeyspaceNotifications()
-    notifications.keyspace = true
-    notifications.keyevent = true
-    for kind in [KeyEventKind.generic, .string, .sortedSet, .set, .expired, .miss, .new] { notifications.insert(kind) }
-    ours.engine.settings.notifications = notifications
-    ours.engine.settings.encodingLimits.sortedSetEntries = staysSmall ? 1000 : 6
-    let ourListener = ours.open()
-    _ = ours.engine.pubsub.subscribe(ourListener, .pattern, Array("__key*__:*".utf8))
-
+    var limits = EncodingLimits()
+    limits.sortedSetEntries = staysSmall ? 1000 : 6
+    let both = try EngineAndRedis(seed: seed, options: ["--zset-max-listpack-entries", "\(limits.sortedSetEntries)"], limits: limits)
     var generator = SortedSetGenerator(seed: seed, staysSmall: staysSmall)
-    var history: [[[UInt8]]] = []
-    func context() -> String { history.suffix(30).map(line).joined(separator: "\n") }
-    for batch in 0..<60 {
-      let commands = (0..<60).map { _ in generator.next() }
-      let bytes = commands.flatMap { RESPCommand.encode($0) }
-      connection.write(bytes)
-      ours.now = Int64(Date().timeIntervalSince1970 * 1000)
-      let mine = Frame.split(ours.feed(bytes))
-      #expect(mine.count == commands.count)
-      for (i, command) in commands.enumerated() {
-        let theirs = try connection.reply()
-        history.append(command)
-        guard agree(command, theirs, mine[i]) else {
-          Issue.record(
-            """
-            seed \(seed), batch \(batch), command \(i): \(line(command))
-            redis-server: \(printable(theirs))
-            ours:         \(printable(mine[i]))
-            before it:
-            \(context())
-            """)
-          return
-        }
-      }
-      listener.write(RESPCommand.encode("PING", "<end>"))
-      var events: [[UInt8]] = []
-      while true {
-        let event = try listener.reply()
-        if event.suffix(7) == Array("<end>\r\n".utf8) { break }
-        events.append(event)
-      }
-      let ourEvents = Frame.split(ours.takeReplies(of: ourListener))
-      if events != ourEvents {
-        let i = zip(events, ourEvents).enumerated().first { $0.element.0 != $0.element.1 }?.offset ?? min(events.count, ourEvents.count)
-        Issue.record(
-          """
-          seed \(seed), batch \(batch), event \(i) of \(events.count) and \(ourEvents.count)
-          redis-server: \(events.dropFirst(max(0, i - 2)).prefix(5).map { printable($0) })
-          ours:         \(ourEvents.dropFirst(max(0, i - 2)).prefix(5).map { printable($0) })
-          \(history.suffix(commands.count).map(line).joined(separator: "\n"))
-          """)
-        return
-      }
-      let digest = try connection.ask("DEBUG", "DIGEST")
-      let ourDigest = ours.engine.datasetDigest().map { String($0 >> 4, radix: 16) + String($0 & 15, radix: 16) }.joined()
-      guard digest == Array("+\(ourDigest)\r\n".utf8) else {
-        Issue.record("seed \(seed), batch \(batch): the datasets differ\n\(history.suffix(60).map(line).joined(separator: "\n"))")
-        return
-      }
-      ours.engine.reclaim(steps: 10_000)
+    for _ in 0..<60 {
+      try both.run((0..<60).map { _ in generator.next() }, agree: agree)
+      try both.compareEvents()
+      try both.compareDigests()
+      both.ours.engine.reclaim(steps: 10_000)
     }
-    let info = String(decoding: try connection.ask("INFO", "everything"), as: UTF8.self)
-    func field(_ name: String) -> Int64? {
-      info.split(whereSeparator: \.isNewline).first { $0.hasPrefix(name + ":") }.flatMap { Int64($0.dropFirst(name.count + 1)) }
-    }
-    #expect(field("keyspace_hits") == ours.engine.keyspaceHits, "seed \(seed)")
-    #expect(field("keyspace_misses") == ours.engine.keyspaceMisses, "seed \(seed)")
-    #expect(field("rdb_changes_since_last_save") == ours.engine.dirty, "seed \(seed)")
-
-    // The log alone, applied to an empty engine of other limits, makes the same dataset.
-    let copy = TestEngine(seed: seed + 1000, logging: false)
-    copy.now = ours.now
-    copy.engine.settings.encodingLimits.sortedSetEntries = 20
-    copy.session.gates.insert(.loader)
-    let replies = Frame.split(copy.feed(ours.engine.log.bytes(from: 0) ?? []))
-    #expect(!replies.contains { $0.first == UInt8(ascii: "-") }, "seed \(seed): an effect failed")
-    #expect(contents(copy.engine) == contents(ours.engine), "seed \(seed)")
+    try both.compareHitsAndMisses()
+    try both.compareChanges()
+    // The log also makes the same dataset in an engine with other limits.
+    limits.sortedSetEntries = 20
+    let copy: TestEngine = both.replayed(limits: limits)
+    #expect(contents(copy.engine) == contents(both.ours.engine), "seed \(seed)")
   }
 
   /// All keys; scores as numbers, since `-0` is 0 in a small set and not in a large one.
@@ -121,15 +42,9 @@ import Testing
     return contents
   }
 
-  private func line(_ command: [[UInt8]]) -> String { command.map { QuotedArguments.quote($0.prefix(80)) }.joined(separator: " ") }
-
   private func agree(_ command: [[UInt8]], _ theirs: [UInt8], _ ours: [UInt8]) -> Bool {
     if theirs == ours { return true }
-    if theirs.first == UInt8(ascii: "-") || ours.first == UInt8(ascii: "-") { return false }
-    var parsers = [RESPReplyParser(), RESPReplyParser()]
-    parsers[0].append(theirs)
-    parsers[1].append(ours)
-    guard let a = try? parsers[0].next(), let b = try? parsers[1].next() else { return false }
+    guard let (a, b) = EngineAndRedis.values(theirs, ours) else { return false }
     switch String(decoding: command[0], as: UTF8.self) {
     case "ZRANDMEMBER": return (a == .null) == (b == .null) && a.elements?.count == b.elements?.count
     case "ZSCAN":

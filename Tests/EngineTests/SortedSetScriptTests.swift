@@ -5,41 +5,8 @@ import Testing
 
 /// Scripts on sorted sets and waiting clients, compared with redis-server; and features of 7.2 that 7.0 lacks.
 @Suite(.serialized) struct SortedSetScriptTests {
-  /// A line is a command, words apart by blanks; `2>` in front names the client, 1 without.
   private func compare(_ script: String, sourceLocation: SourceLocation = #_sourceLocation) throws {
-    let real = try RedisServer()
-    let ours = ServerTestEngine()
-    var clients: [(ours: ServerTestClient, real: RedisSocket)] = []
-    for line in script.split(separator: "\n") {
-      var words = QuotedArguments.split(line.utf8) ?? []
-      guard !words.isEmpty else { continue }
-      var client = 0
-      if words[0].last == UInt8(ascii: ">"), let number = Int(String(decoding: words[0].dropLast(), as: UTF8.self)) {
-        client = number - 1
-        words.removeFirst()
-      }
-      while clients.count <= client { clients.append((ours.connect(), try real.connect())) }
-      clients[client].ours.write(RESPCommand.encode(words))
-      clients[client].real.write(RESPCommand.encode(words))
-      for i in clients.indices {
-        for expected in clients[i].ours.received() {
-          guard let actual = try clients[i].real.nextValue() else {
-            Issue.record("no reply from redis-server at client \(i + 1) after: \(line)", sourceLocation: sourceLocation)
-            return
-          }
-          // HELLO returns the connection's id, which differs.
-          if case .map = expected { continue }
-          #expect(
-            ScoreSpelling.agree(actual, expected), "\(expected) and \(actual), client \(i + 1) after: \(line)",
-            sourceLocation: sourceLocation)
-        }
-      }
-    }
-    for i in clients.indices {
-      #expect(
-        try clients[i].real.nextValue(milliseconds: 30) == nil, "client \(i + 1) got more from redis-server", sourceLocation: sourceLocation
-      )
-    }
+    try ServerDifferentialTests().compare(script, sourceLocation: sourceLocation, agree: ScoreSpelling.agree)
   }
 
   @Test func `clients that wait for a sorted set are served in order, from the available members`() throws {
@@ -211,10 +178,10 @@ import Testing
     for start in stride(from: 0, to: 30_000, by: 100) {
       let words =
         ["ZADD", "z"] + (start..<start + 100).flatMap { ["\(Double.random(in: 0..<1e6, using: &random))", "member:\($0)"] }
-      try client.value(words)
+      try client.command(words)
       _ = ours.send(words.map { Array($0.utf8) })
     }
-    guard case .integer(let theirs) = try client.value(["MEMORY", "USAGE", "z", "SAMPLES", "0"]) else {
+    guard case .integer(let theirs) = try client.command(["MEMORY", "USAGE", "z", "SAMPLES", "0"]) else {
       Issue.record("no answer")
       return
     }

@@ -1,4 +1,3 @@
-import Foundation
 import TestSupport
 import Testing
 
@@ -6,80 +5,29 @@ import Testing
 
 /// Random commands on streams for the engine and for a real redis-server: replies, events, counters and the nodes' bytes must agree.
 @Suite struct StreamDifferentialTests {
-  private static func clock() -> Int64 { Int64(Date().timeIntervalSince1970 * 1000) }
-
-  /// Other seeds for a longer hunt: `TERN_SEEDS=100-199`.
-  private static let seeds: [UInt64] = {
-    let range = (ProcessInfo.processInfo.environment["TERN_SEEDS"] ?? "1-4").split(separator: "-").compactMap { UInt64($0) }
-    return range.count == 2 && range[0] <= range[1] ? Array(range[0]...range[1]) : [1]
-  }()
-
-  @Test(arguments: seeds)
+  @Test(arguments: testSeeds(1...4))
   func `random stream commands get the replies and make the events of redis-server`(seed: UInt64) throws {
-    let resp3 = seed % 2 == 0
     // Small nodes, so that there are many of them.
-    let redis = try RedisServer(
-      seed % 4 < 2
-        ? ["--stream-node-max-entries", "4", "--rdbcompression", "no"] : ["--stream-node-max-bytes", "600", "--rdbcompression", "no"])
-    let connection = try redis.connect()
-    let listener = try redis.connect()
-    #expect(try connection.ask("CONFIG", "SET", "notify-keyspace-events", "AKEnm") == Array("+OK\r\n".utf8))
-    if resp3 { _ = try connection.ask("HELLO", "3") }
-    _ = try listener.ask("PSUBSCRIBE", "__key*__:*")
-    _ = try connection.ask("CONFIG", "RESETSTAT")
-
-    let ours = TestEngine(seed: seed)
-    ours.session.reply.isRESP3 = resp3
-    if seed % 4 < 2 {
-      ours.engine.settings.encodingLimits.streamNodeEntries = 4
-    } else {
-      ours.engine.settings.encodingLimits.streamNodeBytes = 600
-    }
-    var notifications = KeyspaceNotifications()
-    notifications.keyspace = true
-    notifications.keyevent = true
-    for kind in [KeyEventKind.generic, .string, .stream, .expired, .miss, .new] { notifications.insert(kind) }
-    ours.engine.settings.notifications = notifications
-    let ourListener = ours.open()
-    _ = ours.engine.pubsub.subscribe(ourListener, .pattern, Array("__key*__:*".utf8))
-
+    var limits = EncodingLimits()
+    if seed % 4 < 2 { limits.streamNodeEntries = 4 } else { limits.streamNodeBytes = 600 }
+    let options: [String] = seed % 4 < 2 ? ["--stream-node-max-entries", "4"] : ["--stream-node-max-bytes", "600"]
+    let both = try EngineAndRedis(seed: seed, options: options + ["--rdbcompression", "no"], limits: limits)
+    let ours: TestEngine = both.ours
     var generator = StreamGenerator(seed: seed)
-    var history: [[[UInt8]]] = []
     var historyReads: Int64 = 0
     var snapshots: [(snapshot: Snapshot, digest: [String])] = []
     for batch in 0..<60 {
-      var commands = (0..<60).map { _ in generator.next() }
-      let bytes = commands.flatMap { RESPCommand.encode($0) }
-      ours.now = Self.clock()
       if batch % 5 == 2 {
         let snapshot = ours.engine.takeSnapshot()
         snapshots.append((snapshot, Self.description(of: snapshot.databases[0])))
       }
-      var mine = Frame.split(ours.feed(bytes))
-      #expect(mine.count == commands.count)
       // redis-server 7.0 would set an id below those of deleted entries.
-      let refused = Set(mine.indices.filter { mine[$0].starts(with: Self.refusedID) })
-      mine = mine.indices.filter { !refused.contains($0) }.map { mine[$0] }
-      commands = commands.indices.filter { !refused.contains($0) }.map { commands[$0] }
-      connection.write(commands.flatMap { RESPCommand.encode($0) })
-      for (i, command) in commands.enumerated() {
-        let theirs = try connection.reply()
-        history.append(command)
+      try both.run((0..<60).map { _ in generator.next() }, skipping: Self.refusedID) { command, theirs, mine in
         if theirs.first != UInt8(ascii: "-") { historyReads += Self.historyReads(in: command) }
-        if i < mine.count, agree(theirs, mine[i]) { continue }
-        Issue.record(
-          """
-          seed \(seed), batch \(batch), command \(i): \(line(command))
-          redis-server: \(plain(theirs))
-          ours:         \(i < mine.count ? plain(mine[i]) : "nothing")
-          before it:
-          \(history.suffix(40).map(line).joined(separator: "\n"))
-          """)
-        return
+        return agree(theirs, mine)
       }
-      try compareNodes(connection, ours, "seed \(seed), batch \(batch)")
-      try compareEvents(
-        listener, ours.takeReplies(of: ourListener), "seed \(seed), batch \(batch)", history.suffix(commands.count).map(line))
+      try compareNodes(both.redis, ours, "seed \(seed), batch \(batch)")
+      try both.compareEvents()
       if snapshots.count > 2 {
         let (snapshot, digest) = snapshots.removeFirst()
         #expect(Self.description(of: snapshot.databases[0]) == digest, "a snapshot stays as it was")
@@ -87,16 +35,10 @@ import Testing
       }
       _ = ours.engine.heap.reclaim(steps: 200)
     }
-    let counters = String(decoding: try connection.ask("INFO"), as: UTF8.self).split(separator: "\r\n").filter {
-      ["keyspace_hits", "keyspace_misses", "rdb_changes_since_last_save"].contains($0.prefix { $0 != ":" })
-    }
-    #expect(
-      counters == [
-        "rdb_changes_since_last_save:\(ours.engine.dirty + historyReads)", "keyspace_hits:\(ours.engine.keyspaceHits)",
-        "keyspace_misses:\(ours.engine.keyspaceMisses)",
-      ])
-    #expect(String(decoding: try connection.ask("DEBUG", "DIGEST"), as: UTF8.self).contains(hex(ours.engine.datasetDigest())))
-    replay(ours, seed)
+    try both.compareHitsAndMisses()
+    try both.compareChanges(extraChanges: historyReads)
+    try both.compareDigests()
+    replay(both)
     for (snapshot, digest) in snapshots {
       #expect(Self.description(of: snapshot.databases[0]) == digest, "a snapshot stays as it was")
       ours.engine.release(snapshot)
@@ -116,38 +58,14 @@ import Testing
     return Int64(rest.suffix(rest.count / 2).count { $0 != ">" && $0 != "\(UInt64.max)-\(UInt64.max)" })
   }
 
-  private func hex(_ bytes: [UInt8]) -> String { bytes.map { String(UInt16($0) + 256, radix: 16).dropFirst() }.joined() }
-  private func line(_ command: [[UInt8]]) -> String { command.map { QuotedArguments.quote($0.prefix(60)) }.joined(separator: " ") }
-
   // MARK: replies
-
-  private func plain(_ reply: [UInt8]) -> String {
-    var parser = RESPReplyParser()
-    parser.append(reply)
-    guard let value = try? parser.next() else { return printable(reply) }
-    if case .map(let pairs) = value {
-      return plain(.array(pairs.flatMap { [$0.key, $0.value] }))
-    }
-    return plain(value)
-  }
-  private func plain(_ value: RESPValue) -> String {
-    switch value {
-    case .map(let pairs): "{" + pairs.map { plain($0.key) + ": " + plain($0.value) }.joined(separator: ", ") + "}"
-    case .array(let elements): "[" + elements.map { plain($0) }.joined(separator: ", ") + "]"
-    default: value.plain
-    }
-  }
 
   private func agree(_ theirs: [UInt8], _ ours: [UInt8]) -> Bool {
     if theirs == ours { return true }
     // In 7.2's words.
     let unbalanced = Array("-ERR Unbalanced ".utf8)
     if theirs.starts(with: unbalanced), ours.starts(with: unbalanced) { return true }
-    if theirs.first == UInt8(ascii: "-") || ours.first == UInt8(ascii: "-") { return false }
-    var parsers = [RESPReplyParser(), RESPReplyParser()]
-    parsers[0].append(theirs)
-    parsers[1].append(ours)
-    guard let a = try? parsers[0].next(), let b = try? parsers[1].next() else { return false }
+    guard let (a, b) = EngineAndRedis.values(theirs, ours) else { return false }
     return agree(a, withoutNewFields(b))
   }
 
@@ -199,32 +117,10 @@ import Testing
     }
   }
 
-  // MARK: events
-
-  private func compareEvents(_ listener: RedisSocket, _ ours: [UInt8], _ place: String, _ history: [String]) throws {
-    listener.write(RESPCommand.encode("PING", "<end>"))
-    var events: [[UInt8]] = []
-    while true {
-      let event = try listener.reply()
-      if event.suffix(7) == Array("<end>\r\n".utf8) { break }
-      events.append(event)
-    }
-    let ours = Frame.split(ours)
-    guard events != ours else { return }
-    let i = zip(events, ours).enumerated().first { $0.element.0 != $0.element.1 }?.offset ?? min(events.count, ours.count)
-    Issue.record(
-      """
-      \(place), event \(i) of \(events.count) and \(ours.count)
-      redis-server: \(events.dropFirst(max(0, i - 2)).prefix(5).map { plain($0) })
-      ours:         \(ours.dropFirst(max(0, i - 2)).prefix(5).map { plain($0) })
-      \(history.joined(separator: "\n"))
-      """)
-  }
-
   // MARK: nodes
 
   /// DUMP's payload begins with the nodes and the counters: they must be the same bytes.
-  private func compareNodes(_ connection: RedisSocket, _ ours: TestEngine, _ place: String) throws {
+  private func compareNodes(_ connection: TestClient, _ ours: TestEngine, _ place: String) throws {
     for name in ["s1", "s2", "s3"] {
       let reply = try connection.ask("DUMP", name)
       let mine = Array(name.utf8).withUnsafeBytes { bytes -> [UInt8]? in
@@ -254,12 +150,8 @@ import Testing
   }
 
   /// Applying the log to an empty engine must give the same data.
-  private func replay(_ ours: TestEngine, _ seed: UInt64) {
-    let log = ours.engine.log.bytes(from: 0) ?? []
-    let copy = TestEngine(seed: seed + 1000)
-    copy.engine.settings.encodingLimits = ours.engine.settings.encodingLimits
-    copy.now = ours.now
-    _ = copy.feed(log)
+  private func replay(_ both: EngineAndRedis) {
+    let (ours, copy): (TestEngine, TestEngine) = (both.ours, both.replayed())
     #expect(copy.engine.datasetDigest() == ours.engine.datasetDigest())
     let (a, b) = (Self.groups(of: ours), Self.groups(of: copy))
     #expect(a == b, "groups, from the effects")

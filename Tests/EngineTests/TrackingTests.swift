@@ -169,13 +169,13 @@ extension ServerDifferentialTests {
   private func compare(_ prelude: String, sameIDs: Bool, _ script: ([Int64]) -> String) throws {
     let real = try RedisServer()
     let ours = ServerTestEngine()
-    var clients: [(ours: ServerTestClient, real: RedisSocket)] = []
+    var clients: [(ours: ServerTestClient, real: TestClient)] = []
     var realIDs: [Int64] = []
     for _ in 0..<4 {
       let link = try real.connect()
       let client = ours.connect()
       clients.append((client, link))
-      realIDs.append(try #require(link.value(["CLIENT", "ID"]).integerValue))
+      realIDs.append(try #require(link.command(["CLIENT", "ID"]).integerValue))
     }
     func run(_ script: (ours: String, real: String)) throws {
       for (line, realLine) in zip(script.ours.split(separator: "\n"), script.real.split(separator: "\n")) {

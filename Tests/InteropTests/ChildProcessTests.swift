@@ -21,7 +21,7 @@ import Testing
       (try? String(contentsOfFile: log, encoding: .utf8)) == "started\n" ? .done(true) : .missing("no output")
     }
     try await listener.close()
-    #expect(await LoopbackPort.trouble(with: port) == nil)
+    #expect(LoopbackPort.trouble(with: port) == nil)
     #expect(child.isRunning)
   }
 

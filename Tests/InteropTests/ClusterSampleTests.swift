@@ -1,5 +1,6 @@
 import Foundation
 import SampleSupport
+import TernWire
 import TestSupport
 import Testing
 
@@ -63,7 +64,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   private func expectNobodyListens(on port: Int, within limit: Duration) async throws {
     _ = try await waitUntil("six free ports", within: limit) { () -> Attempt<Bool> in
       for port in port..<port + 6 {
-        if let trouble = await LoopbackPort.trouble(with: port) { return .missing("port \(port): \(trouble)") }
+        if let trouble = LoopbackPort.trouble(with: port) { return .missing("port \(port): \(trouble)") }
       }
       return .done(true)
     }

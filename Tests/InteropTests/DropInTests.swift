@@ -104,15 +104,7 @@ import Testing
         executable: try program.path(),
         arguments: [first.configurationFile, "--key-load-delay", "10000", "--loading-process-events-interval-bytes", "1024"],
         log: directory.file("log"))
-      let connection = try await waitUntil("a server that loads", within: .seconds(20)) { () -> Attempt<RedisConnection> in
-        do {
-          let connection = try await RedisConnection.connect(to: .loopback(port))
-          let info = InfoFields(try await connection.command("INFO", "persistence").text ?? "")
-          return info["loading"] == "1" ? .done(connection) : .missing(info.text)
-        } catch let error as RedisClientError {
-          return .missing(error.message)
-        }
-      }
+      let connection = try await connectWhenUp(port, isReady: { InfoText(try await $0.command("INFO", "persistence"))["loading"] == "1" })
       if !isSignalled {
         #expect(try await connection.send("DBSIZE").text?.hasPrefix("LOADING") == true)
         // Test suites end the delay once they have seen enough.
@@ -212,13 +204,7 @@ import Testing
         """
       let start = try await Invocation.run(.tern, ["-"], input: text, in: directory)
       #expect(start.status == .exited(0))
-      let connection = try await waitUntil("a connection", within: .seconds(20)) { () -> Attempt<RedisConnection> in
-        do {
-          return .done(try await RedisConnection.connect(to: .loopback(port), password: "secret"))
-        } catch let error as RedisClientError {
-          return .missing(error.message)
-        }
-      }
+      let connection = try await connectWhenUp(port, password: "secret")
       let pid = try String(contentsOfFile: directory.file("pid"), encoding: .utf8)
       #expect(pid == "\(InfoFields(try await connection.command("INFO", "server").text ?? "")["process_id"])\n")
       _ = try? await connection.command("SHUTDOWN", "NOSAVE")
@@ -236,13 +222,7 @@ import Testing
           "--save", "",
         ], log: directory.file("log"))
       #expect(try await child.waitForExit() == .exited(0))
-      let connection = try await waitUntil("a connection", within: .seconds(20)) { () -> Attempt<RedisConnection> in
-        do {
-          return .done(try await RedisConnection.connect(to: .loopback(port)))
-        } catch let error as RedisClientError {
-          return .missing(error.message)
-        }
-      }
+      let connection = try await connectWhenUp(port)
       let pid = InfoFields(try await connection.command("INFO", "server").text ?? "")["process_id"]
       let name = try? String(contentsOfFile: "/proc/\(pid)/comm", encoding: .utf8)
       _ = try? await connection.command("SHUTDOWN", "NOSAVE")

@@ -2,6 +2,7 @@ import Foundation
 import SampleSupport
 import Synchronization
 import Tern
+import TestSupport
 import Testing
 
 /// The Swift API during elections by sentinels. A busy machine may have more elections than a test requests.

@@ -32,7 +32,7 @@ final class EmbeddedCluster {
 
   static func name(_ port: Int) -> String { "127.0.0.1:\(port)" }
 
-  func sentinel(_ n: Int) -> Endpoint { .loopback(ports[n] + ports.count) }
+  func sentinel(_ n: Int) -> ServerAddress { .loopback(ports[n] + ports.count) }
 
   func askSentinel(_ n: Int, _ words: String...) async throws -> RESPValue {
     try await RedisConnection.connect(to: sentinel(n), password: password).send(words.map { Array($0.utf8) })

@@ -1,5 +1,6 @@
 import SampleSupport
 import TernEngine
+import TestSupport
 import Testing
 
 /// The samples' client, tested with a real redis-server.
@@ -67,7 +68,7 @@ import Testing
       #expect(error.mayHaveBeenApplied)
       #expect(error.code == .connectionClosed)
     }
-    // Fails immediately, and not after the timeout of 60 seconds: the channel no longer has any handlers.
+    // Fails immediately, and not after the timeout of 60 seconds.
     let later = await #expect(throws: RedisClientError.self) { _ = try await connection.send("INCR", "counter") }
     #expect(later?.code == .connectionClosed)
     #expect(later?.mayHaveBeenApplied == false)

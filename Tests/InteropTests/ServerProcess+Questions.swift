@@ -1,6 +1,7 @@
 import Foundation
 import SampleSupport
 import TernEngine
+import TestSupport
 
 extension ServerProcess {
   /// Sends one command on a new connection. Errors of the server are replies.
@@ -142,19 +143,12 @@ extension ServerProcess {
 /// One section of INFO, in the order of its lines.
 struct InfoFields: Sendable {
   let text: String
-  let names: [String]
-  private let values: [String: String]
+  private let info: InfoText
 
-  init(_ text: String) {
-    self.text = text
-    let pairs = text.split(whereSeparator: \.isNewline).filter { !$0.hasPrefix("#") }.compactMap { line -> (String, String)? in
-      guard let colon = line.firstIndex(of: ":") else { return nil }
-      return (String(line[..<colon]), String(line[line.index(after: colon)...]))
-    }
-    names = pairs.map(\.0)
-    values = Dictionary(pairs) { first, _ in first }
-  }
+  init(_ text: String) { (self.text, info) = (text, InfoText(text)) }
+
+  var names: [String] { info.fields.map(\.name) }
 
   /// Empty if there is no such field.
-  subscript(name: String) -> String { values[name] ?? "" }
+  subscript(name: String) -> String { info[name] ?? "" }
 }

@@ -3,6 +3,23 @@ import SampleSupport
 import TernEngine
 import TestSupport
 
+/// Connects to a server that is starting, when `isReady` accepts it.
+///
+/// - Parameter check: throws if waiting is pointless
+func connectWhenUp(
+  _ port: Int, password: String? = nil, check: () throws -> Void = {}, isReady: (RedisConnection) async throws -> Bool = { _ in true }
+) async throws -> RedisConnection {
+  try await waitUntil("a connection", within: .seconds(20)) { () -> Attempt<RedisConnection> in
+    try check()
+    do {
+      let connection = try await RedisConnection.connect(to: .loopback(port), password: password)
+      return try await isReady(connection) ? .done(connection) : .missing("the server is not in the expected state")
+    } catch let error as RedisClientError {
+      return .missing(error.message)
+    }
+  }
+}
+
 /// A server that a test started, on its own port and in its own folder. It ends with `stop`, with the object, and in any case with the test
 /// process.
 final class ServerProcess: Sendable {
@@ -16,7 +33,7 @@ final class ServerProcess: Sendable {
   let directory: TemporaryDirectory
   private let child: ChildProcess
 
-  var endpoint: Endpoint { .loopback(port) }
+  var endpoint: ServerAddress { .loopback(port) }
   var pid: Int32 { child.pid }
   var isRunning: Bool { child.isRunning }
   var configurationFile: String { directory.file("server.conf") }
@@ -48,9 +65,7 @@ final class ServerProcess: Sendable {
     in directory: TemporaryDirectory? = nil, environment: [String] = [], within limit: Duration = .seconds(30)
   ) async throws -> ServerProcess {
     let directory = try directory ?? TemporaryDirectory()
-    var chosen = port
-    if chosen == nil { chosen = try FreePorts.one() }
-    guard let chosen else { throw TestFailure("no port") }
+    let chosen: Int = try port ?? FreePorts.one()
     let file = directory.file("server.conf")
     var lines: [String]
     if let kept = try? String(contentsOfFile: file, encoding: .utf8) {

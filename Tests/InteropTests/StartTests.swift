@@ -80,15 +80,8 @@ import Testing
     ]
     let child = try ChildProcess(
       executable: "/bin/sh", arguments: ["-c", "exec \"$0\" \"$@\" < \(directory.file("input"))", try program.path()] + arguments, log: log)
-    let connection = try await waitUntil("a connection", within: .seconds(20)) { () -> Attempt<RedisConnection> in
-      if let status = child.exitStatus {
-        throw TestFailure("\(status): \((try? String(contentsOfFile: log, encoding: .utf8)) ?? "")")
-      }
-      do {
-        return .done(try await RedisConnection.connect(to: .loopback(port)))
-      } catch let error as RedisClientError {
-        return .missing(error.message)
-      }
+    let connection = try await connectWhenUp(port) {
+      if let status = child.exitStatus { throw TestFailure("\(status): \((try? String(contentsOfFile: log, encoding: .utf8)) ?? "")") }
     }
     func setting(_ name: String) async throws -> String? { try await connection.command("CONFIG", "GET", name).elements?.last?.text }
     #expect(try await setting("maxclients") == "200")
@@ -214,13 +207,8 @@ import Testing
     // Started by hand: `start` would add to the file.
     let child = try ChildProcess(
       executable: try reader.path(), arguments: [server.configurationFile], log: server.directory.file("log2"))
-    let after = try await waitUntil("a connection", within: .seconds(20)) { () -> Attempt<RedisConnection> in
+    let after = try await connectWhenUp(server.port, password: "quote\" and \\ and \n") {
       if let status = child.exitStatus { throw TestFailure("\(status) with the file\n\(file)") }
-      do {
-        return .done(try await RedisConnection.connect(to: server.endpoint, password: "quote\" and \\ and \n"))
-      } catch let error as RedisClientError {
-        return .missing(error.message)
-      }
     }
     #expect(try await settings(after) == expected)
     await child.terminate(grace: .seconds(10))
@@ -243,15 +231,10 @@ import Testing
         executable: try #require(ChildProcess.locate("setpriv")),
         arguments: ["--bounding-set=-all", "--inh-caps=-all", "--no-new-privs", program, directory.file("server.conf")] + arguments,
         log: directory.file("log"))
-      let connection = try await waitUntil("a connection", within: .seconds(20)) { () -> Attempt<RedisConnection> in
+      let connection = try await connectWhenUp(port) {
         if let status = child.exitStatus { throw TestFailure("\(status)") }
-        do {
-          let connection = try await RedisConnection.connect(to: .loopback(port))
-          _ = try await connection.command("PING")
-          return .done(connection)
-        } catch let error as RedisClientError {
-          return .missing(error.message)
-        }
+      } isReady: {
+        try await $0.command("PING").text == "PONG"
       }
       return (child, connection)
     }

@@ -1,6 +1,7 @@
 import SampleSupport
 import Synchronization
 import TernEngine
+import TestSupport
 
 /// Clients that write to a server until they are stopped.
 final class WriteLoad: Sendable {

@@ -44,7 +44,7 @@ import Testing
     environment.product = "Tern"
     var ours = try LaunchArguments(["redis-server"] + reachable + ["--enable-protected-configs", "yes"], environment: environment)
       .configuration
-    #expect(try server.control.value("CLIENT", "NO-EVICT", "ON").text == "OK")
+    #expect(try server.control.command("CLIENT", "NO-EVICT", "ON").text == "OK")
     // Their effect on a running server fails for reasons outside the value: addresses, certificates, descriptors, the system's jemalloc.
     let withEffects: Set<String> = ["port", "bind", "maxclients", "activedefrag", "oom-score-adj-values", "oom-score-adj", "appendonly"]
     var commands: [(name: String, value: String)] = []
@@ -144,7 +144,7 @@ import Testing
     ]
     for command in commands {
       let words = command.split(separator: " ").map { Array($0.utf8) }
-      let reply = try server.control.value([Array("CONFIG".utf8), Array("SET".utf8)] + words)
+      let reply = try server.control.command([Array("CONFIG".utf8), Array("SET".utf8)] + words)
       #expect(ours.set(words, environment: environment) == reply.text, "CONFIG SET \(command)")
       #expect(
         ours.texts("*").filter { !Directive.isNewerThanRedis70($0.key) } == (try server.parameters("*")), "after CONFIG SET \(command)")
@@ -161,13 +161,13 @@ import Testing
       ["MaxMemory"], ["maxmemory", "MAXMEMORY"], ["MAXMEMORY*", "maxmemory"], ["MAXMEMORY", "maxmem*y"], ["key-load-delay", "*load-delay"],
       ["slaveof", "replica?f"], ["[m]asterauth"], ["maxmemory\\*"], ["a", "maxmemory", "b"], ["*-[a-c]*"], ["[^a-y]*"], ["SAVE", "s*e"],
     ] {
-      let words = try server.control.value((["CONFIG", "GET"] + patterns).map { Array($0.utf8) }).elements ?? []
+      let words = try server.control.command((["CONFIG", "GET"] + patterns).map { Array($0.utf8) }).elements ?? []
       let names = stride(from: 0, to: words.count, by: 2).map { words[$0].text ?? "" }
       let found = ours.parameters(matching: patterns.map { Array($0.utf8) }).map { String(decoding: $0.name, as: UTF8.self) }
         .filter { !Directive.isNewerThanRedis70($0) }
       #expect(found.sorted() == names.sorted(), "\(patterns)")
     }
-    let help = try server.control.value("CONFIG", "HELP").elements?.compactMap(\.text) ?? []
+    let help = try server.control.command("CONFIG", "HELP").elements?.compactMap(\.text) ?? []
     #expect(Array(help.dropFirst().dropLast(2)) == Configuration.help)
   }
 
@@ -179,7 +179,7 @@ import Testing
       (0..<Int.random(in: 1...lengthMax, using: &random)).map { _ in alphabet.utf8.randomElement(using: &random) ?? 0 }
     }
     let texts = Array(Set((0..<200).map { _ in word("aAbc]^-\\*", 5) }))
-    for text in texts { _ = try server.control.value([Array("SET".utf8), text, Array("1".utf8)]) }
+    for text in texts { _ = try server.control.command([Array("SET".utf8), text, Array("1".utf8)]) }
     let patterns = (0..<2000).map { _ in word("aabcA*?[]^-\\", 7) }
     let replies = try server.control.values(patterns.map { [Array("KEYS".utf8), $0] })
     for (pattern, reply) in zip(patterns, replies) {

@@ -67,10 +67,10 @@ import Testing
       var ours = try LaunchArguments(["redis-server", "c.conf"], environment: environment).configuration
       for change in sample.changes {
         #expect(
-          try server?.control.value(["CONFIG", "SET"].map { Array($0.utf8) } + change.map { Array($0.utf8) }).text == "OK", "\(change)")
+          try server?.control.command(["CONFIG", "SET"].map { Array($0.utf8) } + change.map { Array($0.utf8) }).text == "OK", "\(change)")
         #expect(ours.set(change.map { Array($0.utf8) }, environment: environment) == "OK", "\(change)")
       }
-      #expect(try server?.control.value("CONFIG", "REWRITE").text == "OK")
+      #expect(try server?.control.command("CONFIG", "REWRITE").text == "OK")
       let real = String(decoding: FileManager.default.contents(atPath: path) ?? Data(), as: UTF8.self)
       let text = ConfigurationRewrite.text(of: ours, old: old.utf8)
       // redis-server appends lines in no particular order, and also writes its users.

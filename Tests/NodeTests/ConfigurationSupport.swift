@@ -12,7 +12,7 @@ import TestSupport
 extension RedisServer {
   /// CONFIG GET; values as text, since every default is.
   func parameters(_ patterns: String...) throws -> [String: String] {
-    let words = try control.value(["CONFIG", "GET"] + patterns).elements ?? []
+    let words = try control.command(["CONFIG", "GET"] + patterns).elements ?? []
     return Dictionary(
       uniqueKeysWithValues: stride(from: 0, to: words.count - 1, by: 2).map { (words[$0].text ?? "", words[$0 + 1].text ?? "") })
   }

@@ -92,8 +92,7 @@ struct FailoverTests {
   }
 
   private func state(_ host: Host) -> String {
-    let lines = host.core.info(InfoSections(["replication"])).split(separator: "\r\n")
-    return lines.first { $0.hasPrefix("master_failover_state:") }.map { String($0.dropFirst(22)) } ?? ""
+    InfoText(host.core.info(InfoSections(["replication"])))["master_failover_state"] ?? ""
   }
 
   @Test func `writes wait only when the link to the replica is ready and it is almost up to date`() throws {

@@ -38,8 +38,7 @@ struct ReplicaLinkTests {
   }
 
   private func field(_ host: FailoverTests.Host, _ name: String) -> String? {
-    let lines = host.core.info(InfoSections(["everything"])).split(separator: "\r\n")
-    return lines.first { $0.hasPrefix(name + ":") }.map { String($0.dropFirst(name.count + 1)) }
+    InfoText(host.core.info(InfoSections(["everything"])))[name]
   }
 
   @Test func `a node's own replicas stay until its new primary's data are here`() throws {

@@ -22,7 +22,7 @@ import Testing
     record += [1, 98, 0xC0, 2]
     record += never
     let key = try #require(try Self.keys(record, version: "VALKEY080").first)
-    guard case .hash(let elements) = key.value else { throw RedisServer.Failure(description: "\(key)") }
+    guard case .hash(let elements) = key.value else { throw TestFailure("\(key)") }
     var fields: [String: Int64?] = [:]
     elements.forEachField { field, value, expiry in fields[String(decoding: Array(field) + Array(value), as: UTF8.self)] = expiry }
     #expect(fields == ["a1": 9_999_999_999_999, "b2": Int64?.none])
@@ -66,7 +66,7 @@ import Testing
     let messages = try Self.keys(Self.stream(type: 26, group: [], end: producers), version: "REDIS0013")
     let defaults: [UInt8] = [0x40, 100, 0x40, 100, 0, 0, 0]
     let same = try Self.keys(Self.stream(type: 27, group: [0], end: defaults), version: "REDIS0014")
-    guard case .stream(let items) = plain.first?.value else { throw RedisServer.Failure(description: "\(plain)") }
+    guard case .stream(let items) = plain.first?.value else { throw TestFailure("\(plain)") }
     #expect(items.count == 6)
     #expect(same.map(\.value) == [.stream(items)])
     let record: [UInt8] = StreamRecords.record(producer: "p1".utf8, message: "i1".utf8, id: StreamID(9, 1))

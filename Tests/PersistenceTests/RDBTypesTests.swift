@@ -120,7 +120,7 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
     let time: [UInt8] = [1, 0, 0, 0, 0, 0, 0, 0]
     stream += time + [3, 1, 1, 99] + time + [2, 0, 0, 0, 0, 0, 0, 0] + [1] + id
     let key = try #require(try Self.keys(stream).first)
-    guard case .stream(let items) = key.value else { throw RedisServer.Failure(description: "\(key)") }
+    guard case .stream(let items) = key.value else { throw TestFailure("\(key)") }
     #expect(items.contains(.consumer(name: [99], seenAt: 1, activeAt: 2)))
     #expect(items.contains(.pending(id: .init(9, 1), deliveredAt: 1, deliveries: 3)))
     #expect(items.last == .owned(id: .init(9, 1)))

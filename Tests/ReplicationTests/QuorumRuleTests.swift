@@ -8,14 +8,15 @@ import Testing
 /// handshake.
 @Suite struct QuorumRuleTests {
   static let id = ReplicationID(Array(String(repeating: "a", count: 40).utf8)) ?? .none
+  private static let planted: [Bool] = QuorumPlants.areCompiledIn ? [false, true] : [false]
 
   /// Member `a` of three, idle, with `offset` bytes of epoch 1 and epoch 1 promised.
-  private static func member(_ plants: QuorumPlants = [], offset: Int64 = 100) -> QuorumMachine {
+  private static func member(_ plants: QuorumPlants = [], offset: Int64 = 100, hasCrashed: Bool = false) -> QuorumMachine {
     var configuration = QuorumConfiguration(members: ["a", "b", "c"], own: "a")
     configuration.leaseMilliseconds = 500
     var stored = QuorumPromise()
     stored.epoch = 1
-    stored.cleanEnd = .init(replid: id, offset: offset)
+    if !hasCrashed { stored.cleanEnd = .init(replid: id, offset: offset) }
     var machine = QuorumMachine(
       configuration: configuration, stored: stored, replid: id, position: .init(historyEpoch: 1, offset: offset))
     machine.plants = plants
@@ -34,18 +35,18 @@ import Testing
 
   /// Figure 8 of the Raft paper: an entry of an earlier epoch that a majority holds can still be lost to a leader of an epoch between, unless
   /// an entry of the present epoch is with the majority as well.
-  @Test(arguments: QuorumPlants.areCompiledIn ? [false, true] : [false])
+  @Test(arguments: planted)
   func `bytes of earlier epochs are not committed before this epoch's marker is`(isPlanted: Bool) {
-    var machine = Self.member(isPlanted ? .commitsBeforeMarker : [])
+    var machine = Self.member(isPlanted ? [.commitsBeforeMarker] : [])
     Self.lead(&machine, epoch: 2, markerEnd: 150, now: 10)
     let early = machine.acknowledged("b", 100, now: 20)
     #expect((machine.committed == 100) == isPlanted && early.contains(.release(upTo: 100)) == isPlanted)
     #expect(machine.acknowledged("b", 150, now: 30) == [.release(upTo: 150)])
   }
 
-  @Test(arguments: QuorumPlants.areCompiledIn ? [false, true] : [false])
+  @Test(arguments: planted)
   func `a fence is answered only after the granted lease has expired`(isPlanted: Bool) {
-    var machine = Self.member(isPlanted ? .answersWithinLease : [])
+    var machine = Self.member(isPlanted ? [.answersWithinLease] : [])
     #expect(machine.welcomed(epoch: 1, leaderEnd: 100, request: 1) == [.accept(1)])
     #expect(machine.acknowledgement(now: 1000) == 100)
     _ = machine.fence(2, now: 0, request: 7)
@@ -55,6 +56,42 @@ import Testing
     guard !isPlanted else { return }
     #expect(machine.nextDeadline == 1551)
     #expect(!answered(machine.tick(now: 1550)) && answered(machine.tick(now: 1551)))
+  }
+
+  /// A deposed leader could form a quorum with it.
+  @Test(arguments: planted) func `a member follows no leader of an epoch below its promise`(isPlanted: Bool) {
+    var machine = Self.member(isPlanted ? [.followsLower] : [])
+    _ = machine.fence(3, now: 0, request: 1)
+    _ = machine.persisted(machine.promise, now: 1000)
+    #expect(machine.follow(2, host: "b", port: 1, request: 2).contains(.accept(2)) == isPlanted)
+    #expect(machine.welcomed(epoch: 2, leaderEnd: 100, request: 3).contains(.accept(3)) == isPlanted)
+  }
+
+  @Test(arguments: planted) func `a leader stands down when a member has promised a later epoch`(isPlanted: Bool) {
+    var machine = Self.member(isPlanted ? [.followsLower] : [])
+    Self.lead(&machine, epoch: 2, markerEnd: 150, now: 10)
+    #expect(machine.isLeading)
+    _ = machine.memberArrived("b", promise: 3)
+    #expect(machine.isLeading == isPlanted)
+  }
+
+  /// Otherwise it could win an election without the writes that were committed before the marker.
+  @Test(arguments: planted) func `a follower counts for an epoch only when it has the epoch's marker`(isPlanted: Bool) {
+    var machine = Self.member(isPlanted ? [.raisesHistoryEarly] : [])
+    _ = machine.welcomed(epoch: 2, leaderEnd: 150, request: 1)
+    #expect(machine.persisted(machine.promise, now: 10).contains(.accept(1)))
+    #expect(machine.position.historyEpoch == (isPlanted ? 2 : 1))
+    machine.markerApplied(2)
+    #expect(machine.position.historyEpoch == 2)
+  }
+
+  @Test(arguments: planted) func `a member that has crashed is not trusted until it has caught up`(isPlanted: Bool) {
+    var machine = Self.member(isPlanted ? [.trustsAmnesiac] : [], hasCrashed: true)
+    _ = machine.welcomed(epoch: 1, leaderEnd: 150, request: 1)
+    _ = machine.logAdvanced(to: 149, now: 10)
+    #expect(machine.isTrusted == isPlanted)
+    _ = machine.logAdvanced(to: 150, now: 20)
+    #expect(machine.isTrusted)
   }
 
   @Test(arguments: [(UInt64(1), true), (2, false), (3, false)])

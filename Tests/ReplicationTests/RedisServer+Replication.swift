@@ -10,9 +10,7 @@ extension RedisServer {
 
   /// A field of INFO replication; empty if it is missing.
   func info(_ field: String) throws -> String {
-    let text = try call("INFO", "replication").text ?? ""
-    let line = text.split(separator: "\r\n").first { $0.hasPrefix(field + ":") }
-    return line.map { String($0.dropFirst(field.count + 1)) } ?? ""
+    try control.info("replication")[field] ?? ""
   }
 }
 

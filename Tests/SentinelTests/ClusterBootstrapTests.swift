@@ -1,9 +1,10 @@
+import TernWire
 import Testing
 
 @testable import TernSentinel
 
 struct ClusterBootstrapTests {
-  private let members = (0..<3).map { InfoReport.Endpoint(host: "10.0.1.\($0)", port: 6379) }
+  private let members = (0..<3).map { ServerAddress(host: "10.0.1.\($0)", port: 6379) }
   private typealias Answer = ClusterBootstrap.Answer
 
   private func node(_ n: Int, saved: (Int, UInt64)? = nil, hasData: Bool = false) -> ClusterBootstrap {

@@ -56,14 +56,16 @@ import Testing
     let article = try String(contentsOf: root.appending(path: "Tests/Simulation.md"), encoding: .utf8)
     let lines = article.split(separator: "\n")
     for plant in Plant.allCases {
-      let row = lines.first { $0.hasPrefix("| `\(plant.rawValue)`") }
-      if let reach = plant.reach {
-        #expect(row?.contains("| \(reach) |") == true, "\(plant.rawValue) \(reach): \(row ?? "no row")")
+      let row = lines.first { $0.hasPrefix("| `\(plant.name)`") }
+      if plant.needsDiscovery {
+        #expect(row != nil, "\(plant.name)")
+      } else if let reach = plant.reach {
+        #expect(row?.contains("| \(reach) |") == true, "\(plant.name) \(reach): \(row ?? "no row")")
       } else {
-        #expect(row == nil && article.contains("`\(plant.rawValue)`"), "\(plant.rawValue)")
+        #expect(row == nil && article.contains("`\(plant.name)`"), "\(plant.name)")
       }
     }
-    #expect(Plant.allCases.count { $0.reach != nil } >= 15)
+    #expect(Plant.allCases.count { $0.reach != nil && !$0.needsDiscovery } >= 15)
   }
 
   /// A member that vouches for its data again is trusted only once this is on its disk.

@@ -2,6 +2,7 @@ import SimulationTrials
 import TernEngine
 import TernNode
 import TernPersistence
+import TernQuorum
 import Testing
 
 @testable import TernSimulation

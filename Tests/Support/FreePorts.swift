@@ -1,4 +1,3 @@
-import Foundation
 import Synchronization
 
 /// Ports for servers that a test starts.
@@ -20,38 +19,18 @@ package enum FreePorts {
         if unused.count < count { unused = try claimBlock() }
         let ports: Range<Int> = unused.prefix(count)
         unused = unused.dropFirst(count)
-        if ports.allSatisfy({ bound(to: $0, isExclusive: false).map(close) != nil }) { return ports.lowerBound }
+        if ports.allSatisfy({ (try? LoopbackSocket(boundTo: $0, isExclusive: false)) != nil }) { return ports.lowerBound }
       }
     }
   }
 
   private static func claimBlock() throws -> Range<Int> {
-    // The socket stays open until the process ends.
-    for first in stride(from: 20_000, to: 32_000, by: blockSize) where bound(to: first, isExclusive: true) != nil {
+    for first in stride(from: 20_000, to: 32_000, by: blockSize) {
+      guard let claim = try? LoopbackSocket(boundTo: first, isExclusive: true) else { continue }
+      // The socket stays open until the process ends.
+      _ = Unmanaged.passRetained(claim)
       return first + 1..<first + blockSize
     }
-    throw RedisServer.Failure(description: "all ports for tests are taken")
-  }
-
-  /// A socket that does not listen. Unless it is exclusive, a copy in a process that is just being started keeps no server from the port.
-  private static func bound(to port: Int, isExclusive: Bool) -> Int32? {
-    #if canImport(Glibc)
-      let descriptor: Int32 = socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
-    #else
-      let descriptor: Int32 = socket(AF_INET, SOCK_STREAM, 0)
-    #endif
-    guard descriptor >= 0 else { return nil }
-    var isShared: Int32 = isExclusive ? 0 : 1
-    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isShared, 4)
-    var address: sockaddr_in = sockaddr_in()
-    address.sin_family = sa_family_t(AF_INET)
-    address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-    address.sin_port = UInt16(port).bigEndian
-    let outcome: Int32 = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { bind(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) }
-    }
-    if outcome == 0 { return descriptor }
-    close(descriptor)
-    return nil
+    throw TestFailure("all ports for tests are taken")
   }
 }

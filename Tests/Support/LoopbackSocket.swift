@@ -1,57 +1,64 @@
 import Foundation
 
-/// A TCP socket on the loopback interface.
+/// A socket on the loopback interface, or a Unix socket.
 package final class LoopbackSocket {
-  private let descriptor: Int32
+  let descriptor: Int32
 
   private init(descriptor: Int32) { self.descriptor = descriptor }
 
+  private convenience init(family: Int32) throws {
+    #if canImport(Glibc)
+      self.init(descriptor: socket(family, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0))
+    #else
+      self.init(descriptor: socket(family, SOCK_STREAM, 0))
+    #endif
+    guard descriptor >= 0 else { throw Self.failure("socket") }
+  }
+
+  package convenience init(port: Int) throws {
+    try self.init(family: AF_INET)
+    guard call(connect, Self.address(port)) else { throw Self.failure("connect to port \(port)") }
+  }
+
+  package convenience init(path: String) throws {
+    try self.init(family: AF_UNIX)
+    var address = sockaddr_un()
+    address.sun_family = sa_family_t(AF_UNIX)
+    guard path.utf8.count < MemoryLayout.size(ofValue: address.sun_path) else { throw TestFailure("the path is too long: \(path)") }
+    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8) }
+    guard call(connect, address) else { throw Self.failure("connect to \(path)") }
+  }
+
+  /// A socket that does not listen. Unless it is exclusive, a copy in a process that is just being started keeps no server from the port.
+  convenience init(boundTo port: Int, isExclusive: Bool) throws {
+    try self.init(family: AF_INET)
+    var isShared: Int32 = isExclusive ? 0 : 1
+    setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &isShared, 4)
+    guard call(bind, Self.address(port)) else { throw Self.failure("bind") }
+  }
+
   deinit { close(descriptor) }
+
+  static func failure(_ call: String) -> TestFailure { TestFailure("\(call): \(String(cString: strerror(errno)))") }
 
   private static func address(_ port: Int) -> sockaddr_in {
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
-    address.sin_port = in_port_t(UInt16(port)).bigEndian
+    address.sin_port = UInt16(port).bigEndian
     address.sin_addr.s_addr = inet_addr("127.0.0.1")
     return address
   }
 
-  private static func open() throws -> Int32 {
-    #if canImport(Glibc)
-      let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-    #else
-      let descriptor = socket(AF_INET, SOCK_STREAM, 0)
-    #endif
-    guard descriptor >= 0 else { throw RedisServer.Failure(description: "no socket") }
-    return descriptor
+  private func call<Address>(_ function: (Int32, UnsafePointer<sockaddr>?, socklen_t) -> Int32, _ address: Address) -> Bool {
+    withUnsafeBytes(of: address) { function(descriptor, $0.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count)) } == 0
   }
 
-  package convenience init(port: Int) throws {
-    let descriptor = try Self.open()
-    var address = Self.address(port)
-    let result = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) }
-    }
-    guard result == 0 else {
-      close(descriptor)
-      throw RedisServer.Failure(description: "refused")
-    }
-    self.init(descriptor: descriptor)
-  }
-
-  /// Listens on a port that the system chooses.
+  /// Listens on a free port.
   package static func listen() throws -> (LoopbackSocket, port: Int) {
-    let descriptor = try open()
-    var address = address(0)
-    var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-    let result = withUnsafeMutablePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { pointer in
-        guard bind(descriptor, pointer, length) == 0, Foundation.listen(descriptor, 16) == 0 else { return Int32(-1) }
-        return getsockname(descriptor, pointer, &length)
-      }
-    }
-    guard result == 0 else { throw RedisServer.Failure(description: "cannot listen") }
-    return (LoopbackSocket(descriptor: descriptor), Int(in_port_t(bigEndian: address.sin_port)))
+    let port: Int = try FreePorts.one()
+    let socket = try LoopbackSocket(boundTo: port, isExclusive: false)
+    guard Foundation.listen(socket.descriptor, 16) == 0 else { throw failure("listen") }
+    return (socket, port)
   }
 
   private func isReadable(waitMilliseconds: Int32) -> Bool {
@@ -68,21 +75,19 @@ package final class LoopbackSocket {
   /// nil when the peer has closed; empty when nothing came.
   package func read(waitMilliseconds: Int32) -> [UInt8]? {
     guard isReadable(waitMilliseconds: waitMilliseconds) else { return [] }
-    var buffer = [UInt8](repeating: 0, count: 16_384)
-    let count = recv(descriptor, &buffer, buffer.count, 0)
-    return count > 0 ? Array(buffer[..<count]) : nil
+    let bytes = [UInt8](unsafeUninitializedCapacity: 64 << 10) { $1 = max(0, recv(descriptor, $0.baseAddress, $0.count, 0)) }
+    return bytes.isEmpty ? nil : bytes
   }
 
-  package func write(_ bytes: [UInt8]) {
+  /// Returns false if the peer has closed the connection. Its last bytes can still be read.
+  @discardableResult
+  package func write(_ bytes: [UInt8]) -> Bool {
     var rest = bytes[...]
     while !rest.isEmpty {
-      #if canImport(Glibc)
-        let count = rest.withUnsafeBytes { send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
-      #else
-        let count = rest.withUnsafeBytes { send(descriptor, $0.baseAddress, $0.count, 0) }
-      #endif
-      guard count > 0 else { return }
+      let count = rest.withUnsafeBytes { send(descriptor, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
+      guard count > 0 else { return false }
       rest = rest.dropFirst(count)
     }
+    return true
   }
 }

@@ -51,21 +51,10 @@ package final class RedisCluster {
 
   package func id(of server: RedisServer) throws -> String { try server.call("CLUSTER", "MYID").text ?? "" }
 
-  package func info(_ server: RedisServer) throws -> [String: String] {
-    var fields: [String: String] = [:]
-    for line in (try server.call("CLUSTER", "INFO").text ?? "").split(whereSeparator: \.isNewline) {
-      let parts = line.split(separator: ":", maxSplits: 1)
-      if parts.count == 2 { fields[String(parts[0])] = String(parts[1]) }
-    }
-    return fields
-  }
+  package func info(_ server: RedisServer) throws -> InfoText { InfoText(try server.call("CLUSTER", "INFO")) }
 
   package func wait(_ what: String, _ condition: () throws -> Bool) throws {
-    for _ in 0..<3000 {
-      if (try? condition()) == true { return }
-      usleep(10_000)
-    }
-    throw RedisServer.Failure(description: "it did not come to pass that \(what): \(all.map(\.log).joined(separator: "\n"))")
+    try blockUntil("\(what): \(all.map(\.log).joined(separator: "\n"))") { (try? condition()) == true }
   }
 
   /// Kills a primary without warning. Returns when its replica serves the slots.
@@ -82,7 +71,7 @@ package final class RedisCluster {
   /// Moves the slot of a key to another primary, as an operator's tools do. `whileMoving` runs when new keys of the slot already belong there.
   package func move(slotOf key: String, to index: Int, whileMoving: () async throws -> Void = {}) async throws {
     let slot = "\(HashSlot.of(Array(key.utf8)))"
-    guard let source = try server(of: key) else { throw RedisServer.Failure(description: "no server has the slot \(slot)") }
+    guard let source = try server(of: key) else { throw TestFailure("no server has the slot \(slot)") }
     let target = primaries[index]
     guard source !== target else { return }
     try target.call("CLUSTER", "SETSLOT", slot, "IMPORTING", id(of: source))
@@ -102,7 +91,7 @@ package final class RedisCluster {
       id(of: primaries[to]), "--cluster-slots", "\(count)", "--cluster-yes", "--cluster-pipeline", "100",
     ])
     guard !output.contains("[ERR]"), !output.contains("Node 127.0.0.1") || output.contains("Moving slot") else {
-      throw RedisServer.Failure(description: "redis-cli does not reshard: \(output.suffix(1000))")
+      throw TestFailure("redis-cli does not reshard: \(output.suffix(1000))")
     }
   }
 
@@ -113,7 +102,7 @@ package final class RedisCluster {
 
   /// Sends a command to the primary that has the key's slot, as a client of a cluster would.
   package func ask(_ words: String...) throws -> RESPValue {
-    guard let server = try server(of: words[1]) else { throw RedisServer.Failure(description: "no server has the slot of '\(words[1])'") }
+    guard let server = try server(of: words[1]) else { throw TestFailure("no server has the slot of '\(words[1])'") }
     return try server.call(bytes: words.map { Array($0.utf8) })
   }
 

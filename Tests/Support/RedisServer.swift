@@ -4,15 +4,10 @@ package import TernEngine
 
 /// A real redis-server in a directory of its own, on a Unix socket. It ends with this object.
 package final class RedisServer {
-  package struct Failure: Error, CustomStringConvertible {
-    package var description: String
-    package init(description: String) { self.description = description }
-  }
-
   package let directory: TemporaryDirectory
   /// 0 without TCP.
   package let port: Int
-  private var controlSocket: RedisSocket?
+  private var controlSocket: TestClient?
   private let process: Process
 
   /// The arguments with which a server can be reached without a port.
@@ -35,7 +30,7 @@ package final class RedisServer {
     process = try Self.run(arguments, in: directory, output: .nullDevice, input: input)
     for _ in 0..<2000 {
       // A server that asks for a password is ready. One that is loading its data is not.
-      if let reply = try? RedisSocket(path: directory.file("s")).ask("PING"),
+      if let reply = try? TestClient(path: directory.file("s")).ask("PING"),
         ["+PONG", "-NOAUTH"].contains(where: { reply.starts(with: $0.utf8) })
       {
         return
@@ -45,7 +40,7 @@ package final class RedisServer {
     }
     let log = (try? String(contentsOfFile: directory.file("redis.log"), encoding: .utf8)) ?? ""
     Self.kill(process)
-    throw Failure(description: "redis-server \(arguments) does not start: \(log)")
+    throw TestFailure("redis-server \(arguments) does not start: \(log)")
   }
 
   deinit { stop() }
@@ -89,19 +84,19 @@ package final class RedisServer {
     let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     limit.cancel()
     process.waitUntilExit()
-    guard process.terminationReason == .exit else { throw Failure(description: "redis-server \(arguments) starts: \(text)") }
+    guard process.terminationReason == .exit else { throw TestFailure("redis-server \(arguments) starts: \(text)") }
     return text
   }
 
   // MARK: clients
 
-  package func connect() throws -> RedisSocket { try RedisSocket(path: directory.file("s"), server: self) }
+  package func connect() throws -> TestClient { try TestClient(path: directory.file("s"), server: self) }
 
   /// A connection that stays open from its first use on.
-  package var control: RedisSocket {
+  package var control: TestClient {
     get throws {
       if let controlSocket { return controlSocket }
-      let socket = try RedisSocket(path: directory.file("s"))
+      let socket = try TestClient(path: directory.file("s"))
       controlSocket = socket
       return socket
     }
@@ -119,7 +114,7 @@ package final class RedisServer {
   @discardableResult
   package func pipeline(_ commands: [[[UInt8]]]) throws -> [RESPValue] {
     let replies = try control.values(commands)
-    if let error = replies.first(where: \.isError) { throw Failure(description: error.text ?? "") }
+    if let error = replies.first(where: \.isError) { throw TestFailure(error.text ?? "") }
     return replies
   }
 
@@ -139,11 +134,9 @@ package final class RedisServer {
   }
 
   package func waitForRewrite() throws {
-    for _ in 0..<1000 {
-      let info = try call("INFO", "persistence").text ?? ""
-      if info.contains("aof_rewrite_in_progress:0"), info.contains("aof_rewrite_scheduled:0") { return }
-      usleep(10_000)
+    try blockUntil("the rewrite does not end: " + log) {
+      let info: InfoText = try control.info("persistence")
+      return info["aof_rewrite_in_progress"] == "0" && info["aof_rewrite_scheduled"] == "0"
     }
-    throw Failure(description: "the rewrite does not end: " + log)
   }
 }

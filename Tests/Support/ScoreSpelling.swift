@@ -16,12 +16,7 @@ package enum ScoreSpelling {
 
   package static func agree(_ theirs: [UInt8], _ ours: [UInt8]) -> Bool {
     if theirs == ours { return true }
-    func value(_ reply: [UInt8]) -> RESPValue? {
-      var parser = RESPReplyParser()
-      parser.append(reply)
-      return try? parser.next()
-    }
-    guard let theirs = value(theirs), let ours = value(ours) else { return false }
+    guard let theirs = try? RESPValue(frame: theirs), let ours = try? RESPValue(frame: ours) else { return false }
     return agree(theirs, ours)
   }
 

@@ -2,8 +2,6 @@ import Foundation
 
 /// Certificates made by the openssl program, in a folder that is removed with the object. `ca.crt` is the authority's.
 package final class TestCertificates: Sendable {
-  package struct Failure: Error, CustomStringConvertible { package let description: String }
-
   package let folder: String
   package var authority: String { folder + "/ca.crt" }
 
@@ -45,7 +43,7 @@ package final class TestCertificates: Sendable {
     arguments += ["-extfile", "extensions", "-days", isExpired ? "-1" : "2"]
     try run(arguments)
     for suffix in [".key", ".crt"] {
-      guard rename(folder + "/" + new + suffix, folder + "/" + name + suffix) == 0 else { throw Failure(description: "rename \(name)") }
+      guard rename(folder + "/" + new + suffix, folder + "/" + name + suffix) == 0 else { throw TestFailure("rename \(name)") }
     }
   }
 
@@ -65,7 +63,7 @@ package final class TestCertificates: Sendable {
     try inputPipe.fileHandleForWriting.close()
     let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     process.waitUntilExit()
-    guard process.terminationStatus == 0 else { throw Failure(description: "openssl \(arguments.joined(separator: " ")): \(text)") }
+    guard process.terminationStatus == 0 else { throw TestFailure("openssl \(arguments.joined(separator: " ")): \(text)") }
     return text
   }
 }

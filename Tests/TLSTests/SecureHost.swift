@@ -20,11 +20,8 @@ final class CollectedLog: LogSink {
 
   /// The first line that contains `text`. Waits for it for up to ten seconds.
   func waitForLine(_ text: String) -> String? {
-    for _ in 0..<1000 {
-      if let line = lines.first(where: { $0.contains(text) }) { return line }
-      usleep(10_000)
-    }
-    return nil
+    try? blockUntil(text, within: .seconds(10)) { lines.contains { $0.contains(text) } }
+    return lines.first { $0.contains(text) }
   }
 }
 
@@ -66,8 +63,6 @@ final class SecureHost {
 
 /// A client that uses the same connections as links between nodes. Its calls block for up to ten seconds.
 final class LinkClient: @unchecked Sendable {
-  struct Failure: Error, CustomStringConvertible { let description: String }
-
   private let reactor = Reactor()
   private let replies = Mailbox<RESPValue?>()
   private var waiting: [RESPValue?] = []
@@ -92,7 +87,7 @@ final class LinkClient: @unchecked Sendable {
     }
     if let failure = outcome.wait() {
       reactor.stop()
-      throw Failure(description: failure)
+      throw TestFailure(failure)
     }
   }
 
@@ -122,13 +117,13 @@ final class LinkClient: @unchecked Sendable {
   /// Nil when the server has closed the connection.
   func receive() throws -> RESPValue? {
     if waiting.isEmpty { waiting = replies.wait(milliseconds: 10_000) }
-    guard !waiting.isEmpty else { throw Failure(description: "no reply in ten seconds") }
+    guard !waiting.isEmpty else { throw TestFailure("no reply in ten seconds") }
     return waiting.removeFirst()
   }
 
   func ask(_ words: String...) throws -> RESPValue {
     send(RESPCommand.encode(words.map { Array($0.utf8) }))
-    guard let reply = try receive() else { throw Failure(description: "the connection is closed") }
+    guard let reply = try receive() else { throw TestFailure("the connection is closed") }
     return reply
   }
 }

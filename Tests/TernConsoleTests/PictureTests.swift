@@ -1,3 +1,4 @@
+import TernEngine
 import TernNode
 import Testing
 

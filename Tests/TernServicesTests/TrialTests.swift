@@ -1,14 +1,10 @@
-import Foundation
 import ServiceTrials
+import TestSupport
 import Testing
 
 /// Each module's guarantee, on clusters with random faults. `Tests/services.sh` runs many more seeds.
 @Suite struct TrialTests {
-  /// `TERN_SEEDS=1-100` runs others.
-  private static var seeds: ClosedRange<UInt64> {
-    let ends = (ProcessInfo.processInfo.environment["TERN_SEEDS"] ?? "1-3").split(separator: "-").compactMap { UInt64($0) }
-    return ends.count == 2 && ends[0] <= ends[1] ? ends[0]...ends[1] : 1...3
-  }
+  private static let seeds: [UInt64] = testSeeds(1...3)
 
   @Test(arguments: ServiceTrial.allCases)
   func `a module keeps its promise, whatever happens`(trial: ServiceTrial) {

@@ -9,7 +9,7 @@ private struct Visit: Codable, Equatable, Sendable {
 
 private struct Refusal: Error {}
 
-private func code(_ body: () throws -> Void) -> TernError.Code? {
+func code(_ body: () throws -> Void) -> TernError.Code? {
   do {
     try body()
     return nil

@@ -35,15 +35,6 @@ import Testing
 }
 
 @Suite struct SimulatedCommandTests {
-  private func code(_ body: () throws -> Void) -> TernError.Code? {
-    do {
-      try body()
-      return nil
-    } catch {
-      return (error as? TernError)?.code
-    }
-  }
-
   @Test func `commands of a test have their types and errors, and keys expire when time passes`() throws {
     let cluster = SimulatedCluster(seed: 21, clients: 0)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))

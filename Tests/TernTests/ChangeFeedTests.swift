@@ -2,6 +2,7 @@ import Foundation
 import TernDrivers
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import Tern
@@ -10,9 +11,7 @@ import Testing
   private func makeNode(_ configure: (inout Node.Configuration) -> Void = { _ in }) throws -> Node {
     var configuration = Node.Configuration(port: 0)
     configure(&configuration)
-    let node = try Node(configuration: configuration)
-    try node.start()
-    return node
+    return try started(configuration)
   }
 
   private func take(_ count: Int, _ changes: Changes) async throws -> [Change] {

@@ -77,8 +77,7 @@ import Testing
 
   @Test func `a redis.conf decides the port unless the program does`() throws {
     // A free port.
-    let first = try Node(configuration: .init(port: 0))
-    try first.start()
+    let first = try started(.init(port: 0))
     let port = try #require(first.port)
     first.stop()
     let folder = TemporaryFolder()
@@ -87,14 +86,12 @@ import Testing
     try Data("port \(port)\nbind 127.0.0.1 -::1\nsave \"\"\ndir \"\(folder.path)\"\n".utf8).write(to: URL(filePath: file))
     var configuration = Node.Configuration()
     configuration.file = file
-    let second = try Node(configuration: configuration)
-    try second.start()
+    let second = try started(configuration)
     #expect(second.port == port)
     second.stop()
     configuration.port = 0
     configuration.addresses = ["127.0.0.1"]
-    let third = try Node(configuration: configuration)
-    try third.start()
+    let third = try started(configuration)
     #expect(third.port != port && third.port != nil)
     third.stop()
   }

@@ -1,28 +1,18 @@
 import TernDrivers
 import TernEngine
 import TernNode
+import TestSupport
 import Testing
 
 @testable import Tern
 
 /// The errors that a program sees.
 @Suite(.serialized, .timeLimit(.minutes(3))) struct ErrorTests {
-  private func failure(_ body: () async throws -> Void) async -> TernError? {
-    do {
-      try await body()
-      return nil
-    } catch {
-      return error as? TernError
-    }
-  }
-
   private func withPair(_ body: (_ primary: Node, _ replica: Node) async throws -> Void) async throws {
-    let primary = try Node(configuration: .init(port: 0, text: "repl-diskless-sync-delay 0"))
-    try primary.start()
+    let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
     defer { primary.stop() }
     let port = try #require(primary.port)
-    let replica = try Node(configuration: .init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port)))
-    try replica.start()
+    let replica = try started(.init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port)))
     defer { replica.stop() }
     try await waitUntil("no replica") { try primary.topology.replicas.count == 1 }
     try await body(primary, replica)
@@ -31,8 +21,7 @@ import Testing
   // MARK: the server's words
 
   @Test func `an error from a command contains the server's code word`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try node.xgroupCreate("jobs", group: "workers", idSelector: .newId, mkstream: true)
     let again = await failure { try node.xgroupCreate("jobs", group: "workers", idSelector: .newId) }

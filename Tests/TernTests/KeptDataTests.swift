@@ -9,9 +9,7 @@ import Testing
 /// The data that a program finds again, with and without settings for persistence.
 @Suite struct KeptDataTests {
   private func reopened(_ path: String, _ text: String = "") throws -> Node {
-    let node = try Node(configuration: .init(directory: path, text: text))
-    try node.start()
-    return node
+    return try started(.init(directory: path, text: text))
   }
 
   @Test func `a node with a directory keeps its data, and one that wants no persistence does not`() throws {
@@ -24,8 +22,7 @@ import Testing
     second.stop()
     let other = TemporaryFolder()
     for _ in 0..<2 {
-      let node = try Node(configuration: .init(directory: other.path, persistence: .none))
-      try node.start()
+      let node = try started(.init(directory: other.path, persistence: .none))
       #expect(try !node.exists("a"))
       try node.set("a", 1)
       node.stop()
@@ -47,8 +44,7 @@ import Testing
 
   @Test func `a directory with only a snapshot file is loaded, and its data go into the log`() throws {
     let folder = TemporaryFolder()
-    let old = try Node(configuration: .init(directory: folder.path, persistence: .snapshots))
-    try old.start()
+    let old = try started(.init(directory: folder.path, persistence: .snapshots))
     try old.set("a", 1)
     old.stop()
     let node = try reopened(folder.path)
@@ -64,8 +60,7 @@ import Testing
 
   @Test func `with always, a write is on the disk when the call returns`() throws {
     let folder = TemporaryFolder()
-    let node = try Node(configuration: .init(directory: folder.path, persistence: .appendOnly(.always)))
-    try node.start()
+    let node = try started(.init(directory: folder.path, persistence: .appendOnly(.always)))
     defer { node.stop() }
     for i in 1...10 {
       switch i % 3 {
@@ -96,8 +91,7 @@ import Testing
         var configuration = Node.Configuration(directory: path)
         if ["snapshots", "stopping"].contains(wish) { configuration.persistence = .snapshots }
         if let sync = Node.Configuration.Persistence.Sync(rawValue: wish) { configuration.persistence = .appendOnly(sync) }
-        let node = try Node(configuration: configuration)
-        try node.start()
+        let node = try started(configuration)
         for _ in 0..<100 { try node.increment("n") }
         return node
       }
@@ -116,8 +110,7 @@ import Testing
     }
     var configuration = Node.Configuration(directory: path)
     if ["snapshots", "stopping"].contains(persistence) { configuration.persistence = .snapshots }
-    let node = try Node(configuration: configuration)
-    try node.start()
+    let node = try started(configuration)
     #expect(try node.get("n") == 100)
     node.stop()
   }

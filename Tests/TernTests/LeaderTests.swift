@@ -1,27 +1,8 @@
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 import VirtualClock
-
-func waitUntil(_ what: Comment, within limit: Duration = .seconds(20), _ condition: () async throws -> Bool) async throws {
-  let end = ContinuousClock.now + limit
-  while try await !condition() {
-    guard ContinuousClock.now < end else {
-      Issue.record(what)
-      throw CancellationError()
-    }
-    try await Task.sleep(for: .milliseconds(5))
-  }
-}
-
-func code(_ body: () async throws -> Void) async -> TernError.Code? {
-  do {
-    try await body()
-    return nil
-  } catch {
-    return (error as? TernError)?.code
-  }
-}
 
 @Suite struct LeaderTests {
   private let clock: VirtualClock = VirtualClock()

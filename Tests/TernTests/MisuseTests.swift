@@ -3,6 +3,7 @@ import Logging
 import Synchronization
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 
 /// Strings from several threads.
@@ -158,8 +159,7 @@ struct CollectingHandler: LogHandler {
   }
 
   @Test func `every synchronous call within a closure of its node is refused, and the closure continues`() throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     for (i, (name, call)) in Self.synchronousCalls.enumerated() {
       let inRead = try node.read { _ in code { try call(node) } }
@@ -173,8 +173,7 @@ struct CollectingHandler: LogHandler {
     let count = try node.count
     #expect(count == 1)
     // Another node is another matter.
-    let other = try Node()
-    try other.start()
+    let other = try started()
     defer { other.stop() }
     for (name, call) in Self.synchronousCalls {
       let inRead = try node.read { _ in code { try call(other) } }
@@ -185,16 +184,14 @@ struct CollectingHandler: LogHandler {
   @Test func `several may wait for the end of a node, and none cuts it short`() async throws {
     let folder = TemporaryFolder()
     let configuration = Node.Configuration(directory: folder.path, persistence: .snapshots)
-    let node = try Node(configuration: configuration)
-    try node.start()
+    let node = try started(configuration)
     for i in 0..<5000 { try node.set("k\(i)", i) }
     await withTaskGroup(of: Void.self) { group in
       for _ in 0..<3 { group.addTask { try? await node.run() } }
       for _ in 0..<2 { group.addTask { await self.onThread { node.stop() } } }
     }
     #expect(code { try node.set("a", 1) } == .notRunning)
-    let again = try Node(configuration: configuration)
-    try again.start()
+    let again = try started(configuration)
     defer { again.stop() }
     #expect(try again.count == 5000)
   }
@@ -209,8 +206,7 @@ struct CollectingHandler: LogHandler {
   }
 
   @Test func `a closure that stops its node, or cancels its service, ends first`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     let sum = try node.write { db in
       node.stop()
       return try db.increment("a")
@@ -219,8 +215,7 @@ struct CollectingHandler: LogHandler {
     node.stop()
     #expect(code { try node.set("a", 1) } == .notRunning)
 
-    let service = try Node()
-    try service.start()
+    let service = try started()
     let running = Task { try await service.run() }
     for _ in 0..<100 { await Task.yield() }
     try service.write { db in
@@ -234,8 +229,7 @@ struct CollectingHandler: LogHandler {
   @Test func `a directory that cannot be made, or that a node of any persistence holds, is a storage error`() throws {
     let folder = TemporaryFolder()
     #expect(code { _ = try Node(configuration: .init(directory: "/dev/null/data", persistence: .snapshots)) } == .storage)
-    let first = try Node(configuration: .init(directory: folder.path, persistence: .appendOnly(.everySecond)))
-    try first.start()
+    let first = try started(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
     for persistence in [Node.Configuration.Persistence.snapshots, .appendOnly(.always)] {
       let second = try Node(configuration: .init(directory: folder.path, persistence: persistence))
       #expect(code { try second.start() } == .storage)
@@ -245,15 +239,13 @@ struct CollectingHandler: LogHandler {
     try first.set("a", 1)
     first.stop()
     // The directory is free again, and nothing was lost.
-    let third = try Node(configuration: .init(directory: folder.path, persistence: .appendOnly(.everySecond)))
-    try third.start()
+    let third = try started(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
     defer { third.stop() }
     #expect(try third.get("a") == 1)
   }
 
   @Test func `a port or a socket that cannot be had is an address error, and the node that has it lives on`() throws {
-    let first = try Node(configuration: .init(port: 0))
-    try first.start()
+    let first = try started(.init(port: 0))
     defer { first.stop() }
     let folder = TemporaryFolder()
     var configuration = Node.Configuration(port: first.port, directory: folder.path, persistence: .appendOnly(.everySecond))
@@ -266,16 +258,14 @@ struct CollectingHandler: LogHandler {
     #expect(code { try Node(configuration: configuration).start() } == .addressUnavailable)
     configuration.unixSocket = folder.path + "/socket"
     // The directory was left free.
-    let third = try Node(configuration: configuration)
-    try third.start()
+    let third = try started(configuration)
     defer { third.stop() }
     #expect(third.port == nil)
     try TestClient(port: try #require(first.port)).send("PING")
   }
 
   @Test func `keys and values of any bytes come back everywhere`() async throws {
-    let node = try Node(configuration: .init(port: 0))
-    try node.start()
+    let node = try started(.init(port: 0))
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))
     let all: [[UInt8]] = [
@@ -313,8 +303,7 @@ struct CollectingHandler: LogHandler {
   }
 
   @Test func `a task that is cancelled in the middle of a write has written all of it`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     let task = Task {
       try node.write { db in
@@ -330,8 +319,7 @@ struct CollectingHandler: LogHandler {
 
   @Test func `a task that is cancelled while its write waits for the disk gets the outcome`() async throws {
     let folder = TemporaryFolder()
-    let node = try Node(configuration: .init(directory: folder.path, persistence: .appendOnly(.everySecond)))
-    try node.start()
+    let node = try started(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
     defer { node.stop() }
     let task = Task {
       let sum = try await node.write(durability: .disk) { db in
@@ -350,8 +338,7 @@ struct CollectingHandler: LogHandler {
   }
 
   @Test func `topology and roles are sequences`() async throws {
-    let primary = try Node(configuration: .init(port: 0, text: "repl-diskless-sync-delay 0"))
-    try primary.start()
+    let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
     defer { primary.stop() }
     let port = try #require(primary.port)
     let replica = try Node(configuration: .init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port)))

@@ -2,6 +2,7 @@ import Logging
 import ServiceLifecycle
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 
 #if canImport(Glibc)
@@ -32,8 +33,7 @@ final class TemporaryFolder: Sendable {
 
 @Suite struct NodeTests {
   @Test func `what Swift writes is seen on the port, and the other way round`() throws {
-    let node = try Node(configuration: .init(port: 0))
-    try node.start()
+    let node = try started(.init(port: 0))
     defer { node.stop() }
     try node.write { db in
       try db.set("name", "Ada")
@@ -50,8 +50,7 @@ final class TemporaryFolder: Sendable {
   }
 
   @Test func `keys expire after their lifetime`() throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try node.set("a", 1, expiresIn: .seconds(100))
     try node.set("b", 2.5)
@@ -71,19 +70,17 @@ final class TemporaryFolder: Sendable {
   }
 
   @Test func `a write is one transaction on a replica, and a replica refuses writes`() throws {
-    let primary = try Node(configuration: .init(port: 0, text: "repl-diskless-sync-delay 0"))
-    try primary.start()
+    let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
     defer { primary.stop() }
     try primary.set("before", "1")
     let port = try #require(primary.port)
-    let replica = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: port)))
-    try replica.start()
+    let replica = try started(.init(replicaOf: .init(host: "127.0.0.1", port: port)))
     defer { replica.stop() }
-    try wait("no full sync") { try replica.exists("before") }
+    try blockUntil("no full sync") { try replica.exists("before") }
     try primary.write { db in
       for i in 0..<100 { try db.set("x\(i)", i) }
     }
-    try wait("no stream") {
+    try blockUntil("no stream") {
       let count = try replica.count
       #expect(count == 1 || count == 101)
       return count == 101
@@ -93,27 +90,24 @@ final class TemporaryFolder: Sendable {
 
   @Test(arguments: ["no", "yes"]) func `writes of the program reach a replica in order`(compression: String) throws {
     let text = "repl-diskless-sync-delay 0\nrepl-compression \(compression)"
-    let primary = try Node(configuration: .init(port: 0, text: text))
-    try primary.start()
+    let primary = try started(.init(port: 0, text: text))
     defer { primary.stop() }
     try primary.set("before", "1")
-    let replica = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: try #require(primary.port)), text: text))
-    try replica.start()
+    let replica = try started(.init(replicaOf: .init(host: "127.0.0.1", port: try #require(primary.port)), text: text))
     defer { replica.stop() }
-    try wait("no full sync") { try replica.exists("before") }
+    try blockUntil("no full sync") { try replica.exists("before") }
     // Pauses, so that the link catches up, and more is written while it is about to.
     let padding = String(repeating: "v", count: 400)
     for i in 0..<20_000 {
       try primary.rpush("list", elements: ["\(i) \(padding)"])
       if i % 2000 == 0 { usleep(5000) }
     }
-    try wait("the replica does not have all") { try replica.llen("list") == 20_000 }
+    try blockUntil("the replica does not have all") { try replica.llen("list") == 20_000 }
     #expect(try replica.lrange("list", start: 0, stop: -1) == primary.lrange("list", start: 0, stop: -1))
   }
 
   @Test func `errors have a code for their cause`() throws {
-    let node = try Node(configuration: .init(port: 0))
-    try node.start()
+    let node = try started(.init(port: 0))
     defer { node.stop() }
     try node.set("text", "abc")
     #expect { try node.increment("text") } throws: { ($0 as? TernError)?.code == .notAnInteger }
@@ -132,21 +126,18 @@ final class TemporaryFolder: Sendable {
     let folder = TemporaryFolder()
     let configuration = Node.Configuration(directory: folder.path, persistence: persistence)
     do {
-      let node = try Node(configuration: configuration)
-      try node.start()
+      let node = try started(configuration)
       try node.set("kept", "yes")
       node.stop()
     }
-    let node = try Node(configuration: configuration)
-    try node.start()
+    let node = try started(configuration)
     defer { node.stop() }
     #expect(try node.get("kept", as: String.self) == "yes")
   }
 
   @Test func `two nodes do not share a directory`() throws {
     let folder = TemporaryFolder()
-    let first = try Node(configuration: .init(directory: folder.path, persistence: .snapshots))
-    try first.start()
+    let first = try started(.init(directory: folder.path, persistence: .snapshots))
     defer { first.stop() }
     let second = try Node(configuration: .init(directory: folder.path, persistence: .snapshots))
     #expect { try second.start() } throws: { ($0 as? TernError)?.code == .storage }
@@ -165,8 +156,7 @@ final class TemporaryFolder: Sendable {
   }
 
   @Test func `SHUTDOWN of a client ends the node and not the program`() async throws {
-    let node = try Node(configuration: .init(port: 0))
-    try node.start()
+    let node = try started(.init(port: 0))
     let port = try #require(node.port)
     async let running: Void = node.run()
     let client = try TestClient(port: port)
@@ -176,8 +166,7 @@ final class TemporaryFolder: Sendable {
   }
 
   @Test func `threads write side by side, and no increment is lost`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try await withThrowingTaskGroup(of: Void.self) { group in
       for _ in 0..<4 {
@@ -186,13 +175,5 @@ final class TemporaryFolder: Sendable {
       try await group.waitForAll()
     }
     #expect(try node.get("n", as: Int.self) == 20_000)
-  }
-
-  private func wait(_ what: Comment, _ condition: () throws -> Bool) rethrows {
-    for _ in 0..<2000 {
-      if try condition() { return }
-      usleep(5000)
-    }
-    Issue.record(what)
   }
 }

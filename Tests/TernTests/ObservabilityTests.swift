@@ -1,5 +1,6 @@
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 
 #if Metrics
@@ -15,8 +16,7 @@ import Testing
 /// The metrics and spans of a node, with the package traits that enable them. Both are set once for the process.
 @Suite(.serialized, .timeLimit(.minutes(5))) struct ObservabilityTests {
   @Test func `the figures are those of INFO`() throws {
-    let node = try Node(configuration: .init(port: 0))
-    try node.start()
+    let node = try started(.init(port: 0))
     defer { node.stop() }
     try node.set("a", 1)
     _ = try node.get("a", as: Int.self)
@@ -41,8 +41,7 @@ import Testing
       configuration.metricsInterval = .milliseconds(20)
       configuration.metricsLabel = "observed"
       let metrics = Self.metrics
-      let node = try Node(configuration: configuration)
-      try node.start()
+      let node = try started(configuration)
       defer { node.stop() }
       for i in 0..<5 { try node.set("key \(i)", i) }
       for i in 0..<5 { _ = try node.get("key \(i)", as: Int.self) }
@@ -62,13 +61,11 @@ import Testing
 
     @Test func `a forwarded write and a full sync are spans, without keys or values`() async throws {
       let tracer = Self.tracer
-      let primary = try Node(configuration: .init(port: 0, text: "repl-diskless-sync-delay 0"))
-      try primary.start()
+      let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
       defer { primary.stop() }
       try primary.set("before", 1)
       let port = try #require(primary.port)
-      let replica = try Node(configuration: .init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port)))
-      try replica.start()
+      let replica = try started(.init(port: 0, replicaOf: .init(host: "127.0.0.1", port: port)))
       defer { replica.stop() }
       func span(_ name: String) -> FinishedInMemorySpan? {
         tracer.finishedSpans.first { $0.operationName == name && $0.attributes.get("server.port") == .int64(Int64(port)) }

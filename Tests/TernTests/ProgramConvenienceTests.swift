@@ -8,8 +8,7 @@ import Testing
 @Suite struct ProgramConvenienceTests {
   @Test func `calls of the leader wait while the node loads its data`() async throws {
     let folder = TemporaryFolder()
-    let first = try Node(configuration: .init(directory: folder.path))
-    try first.start()
+    let first = try started(.init(directory: folder.path))
     for i in 0..<50_000 { try first.set("key:\(i)", i) }
     first.stop()
     let node = try Node(configuration: .init(directory: folder.path))
@@ -27,10 +26,8 @@ import Testing
   }
 
   @Test func `values are updated on the leader from any node, and none is lost`() async throws {
-    let primary = try Node(configuration: .init(port: 0, text: "repl-diskless-sync-delay 0"))
-    try primary.start()
-    let replica = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: try #require(primary.port))))
-    try replica.start()
+    let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
+    let replica = try started(.init(replicaOf: .init(host: "127.0.0.1", port: try #require(primary.port))))
     defer {
       replica.stop()
       primary.stop()
@@ -74,8 +71,7 @@ import Testing
     #expect(try plain.decode(Date.self, from: plain.encode(day)) == day)
     var configuration = Node.Configuration()
     configuration.coder = .plain
-    let node = try Node(configuration: configuration)
-    try node.start()
+    let node = try started(configuration)
     defer { node.stop() }
     let name: Key<String> = "name"
     try node.set(name, "Ada")
@@ -97,8 +93,7 @@ import Testing
     }
     #expect(try String(decoding: JSONEncoder().encode([Bytes("ä")]), as: UTF8.self) == "[\"ä\"]")
     #expect(throws: DecodingError.self) { try JSONDecoder().decode([Bytes].self, from: Data("[\"base64:?\"]".utf8)) }
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     let key: Key<Bytes> = "raw"
     try node.set(key, "x")
@@ -122,8 +117,7 @@ import Testing
   }
 
   @Test func `calls of the program are counted`() throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     let before = try #require(node.figures["tern.program.calls"])
     for i in 0..<5 { try node.set("a", i) }

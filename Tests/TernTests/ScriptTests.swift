@@ -1,23 +1,8 @@
 import Tern
+import TestSupport
 import Testing
 
 private struct Refusal: Error {}
-
-private func withNode(_ configuration: Node.Configuration = .init(), _ body: (Node) throws -> Void) throws {
-  let node = try Node(configuration: configuration)
-  try node.start()
-  defer { node.stop() }
-  try body(node)
-}
-
-private func error(_ body: () async throws -> Void) async -> TernError? {
-  do {
-    try await body()
-    return nil
-  } catch {
-    return error as? TernError
-  }
-}
 
 private func library(_ name: String = "counts", adding amount: Int) -> String {
   "#!lua name=\(name)\nredis.register_function('\(name)_add', function(keys) return redis.call('INCRBY', keys[1], \(amount)) end)"
@@ -39,19 +24,18 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
   }
 
   @Test func `what goes wrong in a script is an error that says whether something was written`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try node.set("text", "x")
-    let wrong = await error { try node.eval("return redis.call('LPUSH', KEYS[1], 1)", keys: ["text"]) }
+    let wrong = await failure { try node.eval("return redis.call('LPUSH', KEYS[1], 1)", keys: ["text"]) }
     #expect(wrong?.code == .wrongType && wrong?.isOutcomeUnknown == false)
-    let late = await error { try node.eval("redis.call('SET', 'a', 1) error('too late')") }
+    let late = await failure { try node.eval("redis.call('SET', 'a', 1) error('too late')") }
     #expect(late?.code == .other && late?.message.contains("too late") == true && late?.isOutcomeUnknown == true)
     #expect(try node.get("a") == 1)
-    let unconverted = await error { _ = try node.eval("return 'x'", as: Int.self) }
+    let unconverted = await failure { _ = try node.eval("return 'x'", as: Int.self) }
     #expect(unconverted?.code == .notConvertible)
-    #expect(await error { try node.evalsha(sha1: String(repeating: "0", count: 40)) }?.serverCode == "NOSCRIPT")
-    #expect(await error { _ = try node.read { db in try db.eval("return redis.call('SET', 'a', 2)") } } != nil)
+    #expect(await failure { try node.evalsha(sha1: String(repeating: "0", count: 40)) }?.serverCode == "NOSCRIPT")
+    #expect(await failure { _ = try node.read { db in try db.eval("return redis.call('SET', 'a', 2)") } } != nil)
     #expect(try node.get("a") == 1)
   }
 
@@ -100,17 +84,15 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
   }
 
   @Test func `on a follower, too, the error of a script says whether something was written`() async throws {
-    let primary = try Node(configuration: .init(port: 0, text: "repl-diskless-sync-delay 0"))
-    try primary.start()
+    let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
     defer { primary.stop() }
-    let replica = try Node(configuration: .init(port: 0, replicaOf: .init(host: "127.0.0.1", port: try #require(primary.port))))
-    try replica.start()
+    let replica = try started(.init(port: 0, replicaOf: .init(host: "127.0.0.1", port: try #require(primary.port))))
     defer { replica.stop() }
-    let early = await error { try await replica.leader.eval("error('early')") }
+    let early = await failure { try await replica.leader.eval("error('early')") }
     #expect(early?.message.contains("early") == true && early?.isOutcomeUnknown == false)
-    let late = await error { try await replica.leader.eval("redis.call('SET', 'a', 1) error('late')") }
+    let late = await failure { try await replica.leader.eval("redis.call('SET', 'a', 1) error('late')") }
     #expect(late?.message.hasSuffix("on @user_script:1.") == true && late?.isOutcomeUnknown == true)
-    #expect(await error { try await replica.leader.call(function: "none") }?.isOutcomeUnknown == false)
+    #expect(await failure { try await replica.leader.call(function: "none") }?.isOutcomeUnknown == false)
     #expect(try await replica.leader.eval("return redis.call('GET', 'a')", as: Int.self) == 1)
   }
 
@@ -139,8 +121,7 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
   }
 
   @Test func `scripts and libraries have the typed commands of valkey-swift`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     let sha1 = try node.scriptLoad(script: "return #KEYS + #ARGV")
     #expect(try node.evalsha(sha1: sha1, keys: ["a"], args: ["b", "c"]).as(Int.self) == 3)
@@ -196,22 +177,20 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
       var configuration = Node.Configuration()
       configuration.functionLibraries = [library(adding: 1), source]
       let node = try Node(configuration: configuration)
-      let found = await error { try node.start() }
+      let found = await failure { try node.start() }
       #expect(found?.code == .configuration && found?.message.contains(reason) == true, "\(String(describing: found))")
       node.stop()
     }
   }
 
   @Test func `a follower that begins to lead brings its program's libraries`() async throws {
-    let primary = try Node(configuration: .init(port: 0, text: "repl-diskless-sync-delay 0"))
-    try primary.start()
+    let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
     defer { primary.stop() }
     try primary.functionLoad(functionCode: library(adding: 1))
     let port = try #require(primary.port)
     var configuration = Node.Configuration(port: 0, replicaOf: .init(host: "127.0.0.1", port: port))
     configuration.functionLibraries = [library(adding: 2)]
-    let replica = try Node(configuration: configuration)
-    try replica.start()
+    let replica = try started(configuration)
     defer { replica.stop() }
     let (_, token) = try await replica.leader.runWithToken(.incr("n"))
     let code = try await replica.read(.after(token)) { db in try db.functionList(withcode: true).first?.code }

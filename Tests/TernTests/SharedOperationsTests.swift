@@ -63,8 +63,7 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
 
 @Suite struct SharedOperationsTests {
   @Test func `code that is written for a protocol behaves the same in a transaction, on a node, and on a simulated cluster`() throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     let alone = try use(node)
     #expect(
@@ -85,8 +84,7 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
   }
 
   @Test func `operations with a faster overload behave the same as those of the protocol`() throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try node.write { db in
       _ = try use(db)
@@ -126,8 +124,7 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
   }
 
   @Test func `a program runs on whatever closures run on`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     let here = try await Counter(store: node).count()
     #expect(here == [1, 2, 3, 3, 4, 100])

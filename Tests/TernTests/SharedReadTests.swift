@@ -1,5 +1,6 @@
 import TernDrivers
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import Tern
@@ -33,11 +34,6 @@ import Testing
   private func shared<Value>(_ body: () throws -> Value) throws -> Value {
     try #require(open())
     return try body()
-  }
-
-  private func code(_ body: () throws -> Void) -> TernError.Code? {
-    do { try body() } catch { return (error as? TernError)?.code }
-    return nil
   }
 
   @Test(arguments: [3, 1000]) func `all kinds of reads find their values`(size: Int) throws {

@@ -7,8 +7,7 @@ import Testing
 
 @Suite struct SnapshotTests {
   @Test func `a snapshot stays as it was while everything changes`() throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try node.set("s", "old", expiresIn: .milliseconds(30))
     try node.hset("h", field: "f", value: 1)
@@ -50,8 +49,7 @@ import Testing
   }
 
   @Test func `snapshots are read by threads while others write, and memory comes back`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try await withThrowingTaskGroup(of: Void.self) { group in
       for i in 0..<400 { try node.hset("h\(i % 20)", field: "f\(i)", value: i) }

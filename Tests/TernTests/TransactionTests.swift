@@ -1,25 +1,15 @@
 import Foundation
 import Tern
 import TernEngine
+import TestSupport
 import Testing
-
-/// The code of an error.
-func code(_ body: () throws -> Void) -> TernError.Code? {
-  do {
-    try body()
-    return nil
-  } catch {
-    return (error as? TernError)?.code
-  }
-}
 
 @Suite struct TransactionTests {
   struct Refusal: Error, Equatable {}
 
   @Test func `a closure that throws changes nothing`() throws {
     let folder = TemporaryFolder()
-    let node = try Node(configuration: .init(port: 0, directory: folder.path, persistence: .appendOnly(.everySecond)))
-    try node.start()
+    let node = try started(.init(port: 0, directory: folder.path, persistence: .appendOnly(.everySecond)))
     defer { node.stop() }
     try node.set("balance:a", 100)
     try node.rpush("list", elements: ["x", "y"])
@@ -51,8 +41,7 @@ func code(_ body: () throws -> Void) -> TernError.Code? {
   }
 
   @Test func `calling the node inside of its closure is an error, and the node lives on`() throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try node.read { _ in
       #expect(code { _ = try node.get("a", as: String.self) } == .reentrant)
@@ -79,8 +68,7 @@ func code(_ body: () throws -> Void) -> TernError.Code? {
   }
 
   @Test func `an optimistic transaction restarts when a watched key has changed`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try node.set("n", 1)
     var attempts = 0
@@ -116,8 +104,7 @@ func code(_ body: () throws -> Void) -> TernError.Code? {
   }
 
   @Test func `threads that transfer money never lose any, whether they throw or not`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     for account in 0..<8 { try node.set("account:\(account)", 1000) }
     await withTaskGroup(of: Void.self) { group in

@@ -8,13 +8,6 @@ import Testing
     var hits: Int
   }
 
-  private func withNode(_ body: (Node) throws -> Void) throws {
-    let node = try Node()
-    try node.start()
-    defer { node.stop() }
-    try body(node)
-  }
-
   @Test func `commands have the names and labels of valkey-swift, in closures and as one-liners`() throws {
     try withNode { node in
       try node.set("s", value: "1", condition: .nx, expiration: .seconds(100))
@@ -125,8 +118,7 @@ import Testing
   }
 
   @Test func `blocking commands wait asynchronously, end in time, and can be cancelled`() async throws {
-    let node = try Node(configuration: .init(port: 0))
-    try node.start()
+    let node = try started(.init(port: 0))
     let waiting = Task { try await node.blpop(keys: ["jobs"], timeout: 20) }
     while try node.command("INFO", "clients").string?.contains("blocked_clients:1") == false { await Task.yield() }
     try node.rpush("jobs", elements: ["a"])

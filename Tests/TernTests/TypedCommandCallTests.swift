@@ -3,13 +3,6 @@ import Testing
 
 /// Uses each option whose name and shape come from valkey-swift instead of Redis's own table.
 @Suite struct TypedCommandCallTests {
-  private func withNode(_ body: (Node) throws -> Void) throws {
-    let node = try Node()
-    try node.start()
-    defer { node.stop() }
-    try body(node)
-  }
-
   @Test func `bits`() throws {
     try withNode { node in
       try node.mset(data: [.init(key: "a", value: "foobar"), .init(key: "b", value: "abcdef")])

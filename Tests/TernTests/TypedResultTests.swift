@@ -1,5 +1,6 @@
 import Foundation
 import TernEngine
+import TestSupport
 import Testing
 
 @testable import Tern
@@ -28,8 +29,7 @@ import Testing
 
   /// The same in process and over connections, each time on a keyspace that is empty.
   private func withEach(_ body: (Runner) throws -> Void) throws {
-    let node = try Node(configuration: .init(port: 0))
-    try node.start()
+    let node = try started(.init(port: 0))
     defer { node.stop() }
     let port = try #require(node.port)
     try body(Runner(place: "in process") { request in try node.execute(request) })
@@ -41,7 +41,7 @@ import Testing
         Runner(place: "RESP\(version)") { request in
           try client.send(RESPCommand.encode(request.words))
           let value = try client.receive()
-          if case .error(let line) = value { throw TestClient.Failure(description: String(decoding: line, as: UTF8.self)) }
+          if case .error(let line) = value { throw TestFailure(String(decoding: line, as: UTF8.self)) }
           return Reply(value)
         })
     }
@@ -343,8 +343,7 @@ import Testing
   }
 
   @Test func `what commands that wait return`() async throws {
-    let node = try Node()
-    try node.start()
+    let node = try started()
     defer { node.stop() }
     try node.rpush("l", elements: ["a", "b", "c", "d"])
     try node.zadd("z", data: [.init(score: 1, member: "a"), .init(score: 2, member: "b"), .init(score: 3, member: "c")])

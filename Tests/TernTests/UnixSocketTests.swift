@@ -1,5 +1,6 @@
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(2))) struct UnixSocketTests {
@@ -8,8 +9,7 @@ import Testing
     defer { withExtendedLifetime(folder) {} }
     var configuration = Node.Configuration(directory: folder.path, password: "secret")
     configuration.unixSocket = folder.path + "/socket"
-    let node = try Node(configuration: configuration)
-    try node.start()
+    let node = try started(configuration)
     #expect(node.port == nil)
     let before = try node.snapshot()
     let client = try TestClient(path: folder.path + "/socket")

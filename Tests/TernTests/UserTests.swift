@@ -1,6 +1,7 @@
 import Foundation
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 
 struct UserTests {
@@ -8,8 +9,7 @@ struct UserTests {
     var configuration = Node.Configuration(port: 0)
     configuration.users = [Node.User("shop", password: "a secret", .keys("shop:*"), .allow(.all), .refuse(.dangerous))]
     configuration.text = "user default off"
-    let node = try Node(configuration: configuration)
-    try node.start()
+    let node = try started(configuration)
     defer { node.stop() }
     try node.set("other", "1")
     let client = try TestClient(port: try #require(node.port))
@@ -37,8 +37,7 @@ struct UserTests {
     defer { try? FileManager.default.removeItem(at: directory) }
     let file = directory.appending(path: "users.acl")
     try Data("user ada on >p ~a* +get\n".utf8).write(to: file)
-    let node = try Node(configuration: .init(port: 0, directory: directory.path, text: "aclfile users.acl"))
-    try node.start()
+    let node = try started(.init(port: 0, directory: directory.path, text: "aclfile users.acl"))
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))
     #expect(try client.command("ACL", "USERS").elements?.compactMap(\.text) == ["ada", "default"])

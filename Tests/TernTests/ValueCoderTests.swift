@@ -24,9 +24,7 @@ private struct BackwardCoder: ValueCoder {
   private func makeNode(_ coder: (any ValueCoder)? = nil) throws -> Node {
     var configuration = Node.Configuration()
     if let coder { configuration.coder = coder }
-    let node = try Node(configuration: configuration)
-    try node.start()
-    return node
+    return try started(configuration)
   }
 
   @Test func `a coder of one's own is asked for every value of a type of one's own, and for nothing else`() async throws {

@@ -1,15 +1,14 @@
 import Foundation
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 
 /// Commands that wait, and a feed that two wait for.
 @Suite(.serialized, .timeLimit(.minutes(5))) struct WaitingTests {
   private func node(replicaOf port: Int? = nil) throws -> Node {
     let primary = port.map { Node.Configuration.Endpoint(host: "127.0.0.1", port: $0) }
-    let node = try Node(configuration: .init(port: 0, replicaOf: primary, text: "repl-diskless-sync-delay 0"))
-    try node.start()
-    return node
+    return try started(.init(port: 0, replicaOf: primary, text: "repl-diskless-sync-delay 0"))
   }
 
   private func waitForWaiters(_ count: Int, of node: Node) async throws {
@@ -21,15 +20,6 @@ import Testing
   private func sessions(of node: Node) throws -> Int? {
     let lines = try node.command("INFO", "clients").string?.split(whereSeparator: \.isNewline) ?? []
     return lines.first { $0.hasPrefix("connected_clients:") }.flatMap { Int($0.dropFirst(18)) }
-  }
-
-  private func failure(_ body: () async throws -> Void) async -> TernError? {
-    do {
-      try await body()
-      return nil
-    } catch {
-      return error as? TernError
-    }
   }
 
   // MARK: the end of a wait
@@ -144,9 +134,7 @@ import Testing
       tern-quorum-timeout 500
       repl-diskless-sync-delay 0
       """
-    let node = try Node(configuration: .init(port: 0, directory: folder.path, text: text))
-    try node.start()
-    return node
+    return try started(.init(port: 0, directory: folder.path, text: text))
   }
 
   /// Does a sentinel's work by hand.

@@ -33,7 +33,7 @@ struct ConnectionAddress {
   /// `ip:port`.
   private static func text(_ address: SocketAddress) -> String {
     let ip = ip(address)
-    return "\(ip.contains(":") ? "[\(ip)]" : ip):\(address.port ?? 0)"
+    return ServerAddress(host: ip, port: address.port ?? 0).bracketed
   }
 
   /// IPv4 addresses on an IPv6 socket are shown as IPv4, as Redis shows them.

@@ -13,82 +13,70 @@ package enum LeaderLinkKind: Hashable, Sendable {
   case disk
 }
 
-/// How a forwarded request ended without its replies.
-package enum LeaderLinkFailure: Error, Hashable, Sendable {
-  /// The request was not sent.
-  case notSent(String)
-  /// The leader refused before the request was sent. The connection cannot serve this kind of request.
-  case refused(String)
-  /// The request was sent, and its result is unknown.
-  case lost(String)
-}
-
-/// A request that is under way. Used on the main loop.
-package final class ForwardedRequest: @unchecked Sendable {
-  fileprivate let bytes: [UInt8]
-  fileprivate let replyCount: Int
-  fileprivate var replies: [RESPValue] = []
-  fileprivate var isSent = false
-  fileprivate var timeout: ReactorTimer?
-  private var completion: (@Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void)?
-
-  fileprivate init(
-    _ bytes: [UInt8], _ replyCount: Int, _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
-  ) {
-    self.bytes = bytes
-    self.replyCount = replyCount
-    self.completion = completion
-  }
-
-  fileprivate var isOver: Bool { completion == nil }
-
-  /// Reports the result once. Later calls do nothing.
-  fileprivate func finish(_ outcome: Result<[RESPValue], LeaderLinkFailure>) {
-    timeout?.cancel()
-    timeout = nil
-    defer { completion = nil }
-    completion?(outcome)
-  }
-
-  /// The caller has stopped waiting.
-  fileprivate func giveUp(_ reason: String) { finish(.failure(isSent ? .lost(reason) : .notSent(reason))) }
-}
-
-/// The purpose of a connection to a leader. Requests with the same target share a connection.
-private struct LeaderLinkTarget: Hashable, CustomStringConvertible {
-  let host: String
-  let port: Int
-  let kind: LeaderLinkKind
-  let database: Int
-
-  var description: String { "\(host):\(port)" }
-}
-
 /// The connections to the present leader and to former ones. Used on the main loop.
 final class LeaderLinks: @unchecked Sendable {
-  private var links: [LeaderLinkTarget: LeaderLink] = [:]
-  /// Links that take no new requests, and end after their last reply.
-  private var leaving: [LeaderLink] = []
+  /// Requests with the same target share a connection.
+  private struct Target: Hashable {
+    let address: ServerAddress
+    let kind: LeaderLinkKind
+    let database: Int
+  }
+
+  /// How long a former leader may take to answer requests that were already sent. During a handover it answers at once.
+  private static let lastRepliesMilliseconds: Int64 = 500
+
+  private var links: [Target: ServerLink] = [:]
+  /// Links that take no new requests, and end after their last reply. An abandoned one also ends after `lastRepliesMilliseconds`.
+  private var leaving: [(link: ServerLink, isAbandoned: Bool)] = []
   private var isClosed = false
 
   var isEmpty: Bool { links.isEmpty && leaving.isEmpty }
 
-  func link(_ host: NodeHost, _ name: String, _ port: Int, _ kind: LeaderLinkKind, _ database: Int) -> LeaderLink? {
+  func link(_ host: NodeHost, _ address: ServerAddress, _ kind: LeaderLinkKind, _ database: Int) -> ServerLink? {
     guard !isClosed else { return nil }
-    let target = LeaderLinkTarget(host: name, port: port, kind: kind, database: database)
+    let target = Target(address: address, kind: kind, database: database)
     if kind != .disk, let link = links[target], !link.isOver { return link }
-    leaving.removeAll(where: \.isOver)
+    leaving.removeAll(where: \.link.isOver)
     // Links to former leaders.
-    for (old, link) in links where old.host != name || old.port != port || link.isOver { retire(link, at: old) }
-    let link = LeaderLink(host, target)
+    for (old, link) in links where old.address != address || link.isOver { retire(link, at: old) }
+    let (login, source) = host.withCore { ($0.primaryLogin, $0.configuration.bindSourceAddress) }
+    var access = ServerAccess(name: "tern-forward", user: login?.user, password: login?.password, identity: host.security.linkIdentity)
+    access.source = source
+    let link = ServerLink(host.mainLoop, address, access, greetings: Self.greetings(target, access))
     links[target] = link
     if kind == .disk { retire(link, at: target) }
     return link
   }
 
-  private func retire(_ link: LeaderLink, at target: LeaderLinkTarget) {
+  private static func greetings(_ target: Target, _ access: ServerAccess) -> [ServerLink.Greeting] {
+    let hello: ServerLink.Greeting = .hello(access)
+    var greetings: [ServerLink.Greeting] = [
+      ServerLink.Greeting(words: hello.words) { reply in
+        guard let role: String = reply["role"]?.text, role != "master" else { return hello.check(reply) }
+        return .notSent("\(target.address) is not the leader: its role is \(role)")
+      }
+    ]
+    // Sent once per connection. If it were sent with each request and refused, the following commands would run on database 0.
+    if target.database != 0 { greetings.append(.required("SELECT", "\(target.database)")) }
+    switch target.kind {
+    case .plain: break
+    case .asynchronous: greetings.append(.optional("CLIENT", "DURABILITY", "ASYNC"))
+    case .quorum: greetings.append(.required("CLIENT", "DURABILITY", "QUORUM"))
+    case .disk:
+      // This connection has written nothing, so the command returns at once, and shows whether there is an append-only file.
+      greetings.append(.required("WAITAOF", "1", "0", "1"))
+      // An error is accepted, since the user may lack the permission to read the setting.
+      greetings.append(
+        ServerLink.Greeting(words: ["CONFIG", "GET", "appendfsync"].map { Array($0.utf8) }) {
+          $0["appendfsync"]?.text == "no" ? .refused(NodeCore.neverSyncs.line) : nil
+        })
+    }
+    return greetings
+  }
+
+  private func retire(_ link: ServerLink, at target: Target) {
     links[target] = nil
-    leaving.append(link)
+    leaving.append((link, false))
     link.retire()
   }
 
@@ -97,224 +85,25 @@ final class LeaderLinks: @unchecked Sendable {
   func follow(_ leader: NodeCore.LeaderPlace) {
     // The leader may turn out to be the same.
     if case .unknown = leader { return }
-    for (target, link) in links where link.place != leader { retire(link, at: target) }
-    leaving.removeAll(where: \.isOver)
-    for link in leaving where link.place != leader { link.abandon() }
-  }
-
-  func closeAll() {
-    isClosed = true
-    for link in Array(links.values) + leaving { link.close("the node is stopping") }
-    links = [:]
-    leaving = []
-  }
-}
-
-/// A connection to the leader, which sends requests in order.
-final class LeaderLink: @unchecked Sendable {
-  private let host: NodeHost
-  private let target: LeaderLinkTarget
-  private var socket: LinkSocket?
-  private var parser = RESPReplyParser(limits: .trusted)
-  /// The expected replies of the prologue.
-  private var prologue: [Prologue] = []
-  private var isReady = false
-  private var isStarted = false
-  private var isRetired = false
-  private var isAbandoned = false
-  private(set) var isOver = false
-  /// Requests that wait for the end of the prologue, and requests that were sent.
-  private var waiting: [ForwardedRequest] = []
-  private var sent: [ForwardedRequest] = []
-  private var firstSent = 0
-  private var isSendScheduled = false
-
-  private enum Prologue {
-    case hello
-    /// An error means that the leader refuses.
-    case needed
-    /// A real Redis does not support this command.
-    case optional
-    /// `appendfsync`. Optional, since the user may lack the permission to read it.
-    case syncPolicy
-  }
-
-  /// How long a former leader may take to answer requests that were already sent. During a handover it answers at once.
-  private static let patienceMilliseconds: Int64 = 500
-
-  fileprivate init(_ host: NodeHost, _ target: LeaderLinkTarget) {
-    self.host = host
-    self.target = target
-  }
-
-  var place: NodeCore.LeaderPlace { .at(host: target.host, port: target.port) }
-
-  /// Another node leads. Unsent requests can go there, and sent ones get a little more time.
-  func abandon() {
-    guard !isAbandoned, !isOver else { return }
-    isAbandoned = true
-    let reason = "\(target) is no longer the leader"
-    let unsent = waiting
-    waiting = []
-    for request in unsent { request.finish(.failure(.notSent(reason))) }
-    endIfIdle()
-    if !isOver { host.mainLoop.schedule(inMilliseconds: Self.patienceMilliseconds) { self.close("\(reason), and did not answer") } }
-  }
-
-  /// Ends after the last reply.
-  func retire() {
-    isRetired = true
-    endIfIdle()
-  }
-
-  private func endIfIdle() {
-    if isRetired, isStarted, waiting.isEmpty, firstSent == sent.count { close("it is no longer needed") }
-  }
-
-  func send(_ request: ForwardedRequest, withinMilliseconds limit: Int64) {
-    guard !isOver else { return request.finish(.failure(.notSent("the connection to the leader is closed"))) }
-    request.timeout = host.mainLoop.schedule(inMilliseconds: limit) {
-      request.giveUp("the leader at \(self.target) did not answer in time")
-    }
-    waiting.append(request)
-    if !isStarted { start(limit) } else if isReady { sendWaiting() }
-  }
-
-  // MARK: the connection
-
-  private func start(_ limit: Int64) {
-    isStarted = true
-    guard (1...65535).contains(target.port) else { return close("\(target) is not a valid address") }
-    let source = host.withCore { $0.configuration.bindSourceAddress }
-    Connector.connect(
-      host.mainLoop, to: target.host, port: target.port, from: source, as: host.security.linkIdentity, withinMilliseconds: min(limit, 5000)
-    ) { [self] in
-      switch $0 {
-      case .failure(let error): close("\(target) cannot be reached: \(error)")
-      case .success(let socket):
-        guard !isOver else { return }
-        SocketOptions.setNoDelay(socket.descriptor, true)
-        SocketOptions.setKeepalive(socket.descriptor)
-        self.socket = socket
-        socket.start(received: { [self] in received($0) }, ended: { [self] _ in close("\(target) has closed the connection") })
-        begin(socket)
+    func isFormer(_ link: ServerLink) -> Bool { leader != .at(host: link.address.host, port: link.address.port) }
+    for (target, link) in links where isFormer(link) { retire(link, at: target) }
+    leaving.removeAll(where: \.link.isOver)
+    for (i, (link, isAbandoned)) in leaving.enumerated() where !isAbandoned && isFormer(link) {
+      leaving[i].isAbandoned = true
+      // Unsent requests can go to the new leader, and sent ones get a little more time.
+      let reason = "\(link.address) is no longer the leader"
+      link.dropUnsent(reason)
+      if !link.isOver {
+        link.reactor.schedule(inMilliseconds: Self.lastRepliesMilliseconds) { link.close("\(reason), and did not answer") }
       }
     }
   }
 
-  private func begin(_ socket: LinkSocket) {
-    var bytes: [UInt8] = []
-    func add(_ expected: Prologue, _ words: [[UInt8]]) {
-      prologue.append(expected)
-      RESPCommand.encode(words, into: &bytes)
-    }
-    func words(_ texts: String...) -> [[UInt8]] { texts.map { Array($0.utf8) } }
-    var hello = words("HELLO", "3")
-    if let login = host.withCore({ $0.primaryLogin }) {
-      hello += [Array("AUTH".utf8), login.user ?? Array("default".utf8), login.password]
-    }
-    add(.hello, hello + words("SETNAME", "tern-forward"))
-    // Sent once per connection. If it were sent with each request and refused, the following commands would run on database 0.
-    if target.database != 0 { add(.needed, words("SELECT", "\(target.database)")) }
-    switch target.kind {
-    case .plain: break
-    case .asynchronous: add(.optional, words("CLIENT", "DURABILITY", "ASYNC"))
-    case .quorum: add(.needed, words("CLIENT", "DURABILITY", "QUORUM"))
-    // This connection has written nothing, so the command returns at once, and shows whether there is an append-only file.
-    case .disk:
-      add(.needed, words("WAITAOF", "1", "0", "1"))
-      add(.syncPolicy, words("CONFIG", "GET", "appendfsync"))
-    }
-    socket.send(bytes)
-  }
-
-  private func sendWaiting() {
-    guard isReady, !isSendScheduled else { return }
-    isSendScheduled = true
-    // Also sends what other tasks forward in the same turn of the loop.
-    host.mainLoop.execute { self.sendAll() }
-  }
-
-  private func sendAll() {
-    isSendScheduled = false
-    guard isReady, let socket else { return }
-    var bytes: [UInt8] = []
-    for request in waiting where !request.isOver {
-      if bytes.isEmpty { bytes = request.bytes } else { bytes += request.bytes }
-      request.isSent = true
-      sent.append(request)
-    }
-    waiting.removeAll(keepingCapacity: true)
-    if !bytes.isEmpty { socket.send(bytes) }
-    endIfIdle()
-  }
-
-  private func received(_ bytes: UnsafeRawBufferPointer) {
-    guard !isOver else { return }
-    parser.append(bytes)
-    do throws(RESPReplyParser.Malformed) {
-      while !isOver, let reply = try parser.next() { take(reply) }
-    } catch {
-      close("\(target) does not speak RESP: \(error)")
-    }
-  }
-
-  private func take(_ reply: RESPValue) {
-    if case .push = reply { return }
-    guard prologue.isEmpty else { return takePrologue(reply) }
-    guard firstSent < sent.count else { return close("\(target) sent an unexpected reply") }
-    let request = sent[firstSent]
-    request.replies.append(reply)
-    guard request.replies.count == request.replyCount else { return }
-    firstSent += 1
-    if firstSent == sent.count || firstSent > 1024 {
-      sent.removeFirst(firstSent)
-      firstSent = 0
-    }
-    let replies = request.replies
-    request.replies = []
-    request.finish(.success(replies))
-    endIfIdle()
-  }
-
-  private func takePrologue(_ reply: RESPValue) {
-    let expected = prologue.removeFirst()
-    if case .error = reply, expected == .hello || expected == .needed {
-      let line = reply.text ?? ""
-      // The node may only be loading, so the next attempt can succeed.
-      return close(refusal: .refused(line))
-    }
-    if expected == .hello, let role = Self.field("role", of: reply), role != "master" {
-      return close("\(target) is not the leader: its role is \(role)")
-    }
-    if expected == .syncPolicy, Self.field("appendfsync", of: reply) == "no" {
-      return close(refusal: .refused(NodeCore.neverSyncs.line))
-    }
-    guard prologue.isEmpty else { return }
-    isReady = true
-    sendWaiting()
-  }
-
-  private static func field(_ name: String, of reply: RESPValue) -> String? {
-    guard let elements = reply.elements else { return nil }
-    for i in stride(from: 0, to: elements.count - 1, by: 2) where elements[i].text == name { return elements[i + 1].text }
-    return nil
-  }
-
-  func close(_ reason: String) { close(refusal: .notSent(reason), reason) }
-
-  private func close(refusal: LeaderLinkFailure, _ reason: String = "") {
-    guard !isOver else { return }
-    isOver = true
-    isReady = false
-    socket?.close()
-    socket = nil
-    let (unanswered, unsent) = (sent[firstSent...], waiting)
-    sent = []
-    firstSent = 0
-    waiting = []
-    for request in unanswered { request.finish(.failure(.lost(reason))) }
-    for request in unsent { request.finish(.failure(refusal)) }
+  func closeAll() {
+    isClosed = true
+    for link in Array(links.values) + leaving.map(\.link) { link.close("the node is stopping") }
+    links = [:]
+    leaving = []
   }
 }
 
@@ -328,8 +117,8 @@ extension NodeHost {
   package func forward(
     _ bytes: [UInt8], replies: Int, to name: String, _ port: Int, _ kind: LeaderLinkKind, database: Int, withinMilliseconds limit: Int64,
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
-  ) -> ForwardedRequest {
-    let request = ForwardedRequest(bytes, replies, completion)
+  ) -> LinkRequest {
+    let request = LinkRequest(bytes, replies: replies, completion)
     let stopped = listenLock.withLock { hasStopped }
     guard !stopped else {
       request.finish(.failure(.notSent("the node is stopping")))
@@ -337,16 +126,16 @@ extension NodeHost {
     }
     mainLoop.execute { [self] in
       guard !request.isOver else { return }
-      guard let link = leaderLinks.link(self, name, port, kind, database) else {
+      guard let link = leaderLinks.link(self, ServerAddress(host: name, port: port), kind, database) else {
         return request.finish(.failure(.notSent("the node is stopping")))
       }
-      link.send(request, withinMilliseconds: limit)
+      link.send(request, withinMilliseconds: limit, else: "the leader at \(link.address) did not answer in time")
     }
     return request
   }
 
   /// The caller has stopped waiting. The request ends as not sent or as lost.
-  package func giveUp(_ request: ForwardedRequest, _ reason: String) {
+  package func giveUp(_ request: LinkRequest, _ reason: String) {
     guard !listenLock.withLock({ hasStopped }) else { return }
     mainLoop.execute { request.giveUp(reason) }
   }

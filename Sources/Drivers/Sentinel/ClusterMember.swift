@@ -35,8 +35,8 @@ final class ClusterMember: @unchecked Sendable {
     self.settings = settings
     decidesItself = configuration.ternDurability == .async
     let distance = settings.portDistance
-    let own = Self.endpoint(settings.own)
-    let members = settings.members.map(Self.endpoint)
+    let own = settings.own
+    let members = settings.members
 
     var port = Configuration()
     // Encrypted if other members connect to the node by TLS.
@@ -69,7 +69,7 @@ final class ClusterMember: @unchecked Sendable {
     // SENTINEL REMOVE lasts until the process ends: a member without a sentinel would lead without asking.
     if watched.masters.isEmpty { watched.masters = declared }
     guard let master = watched.masters.first else { return nil }
-    let primary = InfoReport.Endpoint(host: master.host, port: master.port)
+    let primary = ServerAddress(host: master.host, port: master.port)
     saved = watched.myID == nil ? nil : members.contains(primary) ? .init(primary: primary, configEpoch: master.configEpoch) : nil
     if !members.contains(primary), let first = members.first {
       // The saved primary is no longer in the list.
@@ -95,8 +95,6 @@ final class ClusterMember: @unchecked Sendable {
     for notice in notices { node.log(.warning, notice.text) }
     return (try? node.fileSystem.remove(path)) != nil
   }
-
-  private static func endpoint(_ member: ClusterSettings.Member) -> InfoReport.Endpoint { .init(host: member.host, port: member.port) }
 
   /// Opens the sentinel's port, starts monitoring, and begins to ask which node leads. Blocks.
   func start() throws(ListenError) {
@@ -138,7 +136,7 @@ final class ClusterMember: @unchecked Sendable {
   private func ask() {
     guard !isOver else { return }
     let bootstrap = ClusterBootstrap(
-      own: Self.endpoint(settings.own), members: settings.members.map(Self.endpoint), saved: saved, hasData: hasData)
+      own: settings.own, members: settings.members, saved: saved, hasData: hasData)
     let others = bootstrap.others
     var answers = others.map { _ in ClusterBootstrap.Answer(view: nil, hasData: nil) }
     var left = 2 * others.count
@@ -164,7 +162,7 @@ final class ClusterMember: @unchecked Sendable {
   }
 
   private func ask(
-    _ other: InfoReport.Endpoint, port: Int, logins: [[[UInt8]]?], _ commands: [[String]], _ completion: @escaping ([RESPValue]?) -> Void
+    _ other: ServerAddress, port: Int, logins: [[[UInt8]]?], _ commands: [[String]], _ completion: @escaping ([RESPValue]?) -> Void
   ) {
     PeerQuestion.ask(
       commands, logins: logins.compactMap(\.self), host: other.host, port: port, source: sentinel.sourceAddress,

@@ -24,40 +24,47 @@ package struct ServerAccess: Sendable {
   }
 }
 
-/// A connection to another server, which all requests share: they go out as they come, and replies come in their order. On the reactor's
-/// thread.
+/// A connection to another server, which all requests share: they go out as they come, and replies come in their order. Every client in
+/// this project that waits for replies is built on it, except MIGRATE's. Used on the reactor's thread.
 final class ServerLink: @unchecked Sendable {
   typealias Completion = @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
 
-  private struct Request {
-    let bytes: [UInt8]
-    let count: Int
-    /// By the monotonic clock, in nanoseconds.
-    let deadline: Int64
-    /// Nil after the caller has given up.
-    var completion: Completion?
-    var replies: [RESPValue] = []
+  /// A command that prepares the connection. No request is sent before its reply.
+  struct Greeting {
+    let words: [[UInt8]]
+    /// Returns why the connection is useless, if the reply shows that.
+    let check: (RESPValue) -> LeaderLinkFailure?
+
+    static func required(_ words: [[UInt8]]) -> Greeting { Greeting(words: words) { $0.isError ? .refused($0.text ?? "") : nil } }
+    static func required(_ words: String...) -> Greeting { required(words.map { Array($0.utf8) }) }
+
+    /// For a command that some servers do not support.
+    static func optional(_ words: String...) -> Greeting { Greeting(words: words.map { Array($0.utf8) }) { _ in nil } }
+
+    /// Switches to RESP3, logs in, and names the connection.
+    static func hello(_ access: ServerAccess) -> Greeting {
+      let login: [[UInt8]] = access.password.map { [Array("AUTH".utf8), access.user ?? Array("default".utf8), $0] } ?? []
+      return required([Array("HELLO".utf8), Array("3".utf8)] + login + [Array("SETNAME".utf8), Array(access.name.utf8)])
+    }
   }
 
   /// Requests up to this size are joined with others.
   private static let joinedBytesMax = 16 << 10
 
   let address: ServerAddress
-  private let reactor: Reactor
+  let reactor: Reactor
   private let access: ServerAccess
-  /// Reads are welcome on a replica.
-  private let readsReplica: Bool
   private var socket: LinkSocket?
-  private var parser = RESPReplyParser(limits: .trusted)
-  private enum Prologue { case hello, login, optional }
-  private var prologue: [Prologue] = []
+  private var parser: RESPReplyParser
+  /// Those without a reply.
+  private var greetings: [Greeting] = []
   private var isStarted = false
-  private var isReady = false
+  private var isRetired = false
   private var isSendScheduled = false
   private var heardAt: Int64 = 0
   private var unsentBytes = 0
-  private var waiting: [Request] = []
-  private var sent: [Request] = []
+  private var waiting: [LinkRequest] = []
+  private var sent: [LinkRequest] = []
   private var firstSent = 0
   private(set) var isOver = false
   /// The server's id for this connection, if it is known.
@@ -69,22 +76,80 @@ final class ServerLink: @unchecked Sendable {
   /// Called once, after the requests that were under way have failed.
   var onEnd: ((String) -> Void)?
 
-  init(_ reactor: Reactor, _ address: ServerAddress, _ access: ServerAccess, readsReplica: Bool = false) {
+  /// Connects at the first request.
+  init(
+    _ reactor: Reactor, _ address: ServerAddress, _ access: ServerAccess, greetings: [Greeting], limits: RESPReplyParser.Limits = .trusted
+  ) {
     self.reactor = reactor
     self.address = address
     self.access = access
-    self.readsReplica = readsReplica
+    self.greetings = greetings
+    parser = RESPReplyParser(limits: limits)
+  }
+
+  /// A link that speaks RESP3 if the server can.
+  ///
+  /// - Parameter readsReplica: allows reads on a replica in a Redis Cluster
+  convenience init(_ reactor: Reactor, _ address: ServerAddress, _ access: ServerAccess, readsReplica: Bool = false) {
+    let rest: [Greeting] = readsReplica ? [.optional("READONLY")] : []
+    self.init(reactor, address, access, greetings: [])
+    let hello: Greeting = .hello(access)
+    let first = Greeting(words: hello.words) { [unowned self] reply in
+      clientID = reply["id"]?.integerValue
+      guard reply.isError, reply.text?.hasPrefix("ERR unknown command") == true else { return hello.check(reply) }
+      let login: [[UInt8]]? = access.password.map { [Array("AUTH".utf8)] + (access.user.map { [$0] } ?? []) + [$0] }
+      let fallback: [Greeting] = [login.map { .required($0) } ?? .optional("CLIENT", "SETNAME", access.name)] + rest
+      greetings += fallback
+      greet(fallback)
+      return nil
+    }
+    greetings = [first] + rest
   }
 
   var isIdle: Bool { waiting.isEmpty && firstSent == sent.count }
+  private var isReady: Bool { socket != nil && greetings.isEmpty }
 
+  /// The limit relies on `checkTime`.
+  ///
   /// - Parameter completion: called once, later or within this call.
   func send(_ bytes: [UInt8], replies count: Int, withinMilliseconds limit: Int64, _ completion: @escaping Completion) {
-    guard !isOver else { return completion(.failure(.notSent("the connection to \(address) is closed"))) }
-    let deadline = reactor.clock.monotonicNanoseconds() + min(max(1, limit), 1 << 40) * 1_000_000
-    waiting.append(Request(bytes: bytes, count: count, deadline: deadline, completion: completion))
-    openBytes += bytes.count
-    if !isStarted { start(limit) } else if isReady { scheduleSend() }
+    let request: LinkRequest = LinkRequest(bytes, replies: count, completion)
+    request.deadline = reactor.clock.monotonicNanoseconds() + min(max(1, limit), 1 << 40) * 1_000_000
+    enqueue(request, limit)
+  }
+
+  /// Sets a timer for the request, so the link needs no `checkTime`.
+  ///
+  /// - Parameter reason: why the request has failed if the limit is reached
+  func send(_ request: LinkRequest, withinMilliseconds limit: Int64, else reason: @escaping @autoclosure @Sendable () -> String) {
+    request.timer = reactor.schedule(inMilliseconds: limit) { request.giveUp(reason()) }
+    enqueue(request, limit)
+  }
+
+  private func enqueue(_ request: LinkRequest, _ limit: Int64) {
+    guard !isOver else { return request.giveUp("the connection to \(address) is closed") }
+    waiting.append(request)
+    openBytes += request.bytes.count
+    if !isStarted { start(limit) } else { scheduleSend() }
+  }
+
+  /// Closes the connection after the last reply.
+  func retire() {
+    isRetired = true
+    endIfRetired()
+  }
+
+  private func endIfRetired() {
+    if isRetired, isStarted, isIdle { close("it is no longer needed") }
+  }
+
+  /// Fails the requests that have not been sent.
+  func dropUnsent(_ reason: String, where isDropped: (LinkRequest) -> Bool = { _ in true }) {
+    let dropped: [LinkRequest] = waiting.filter(isDropped)
+    if !dropped.isEmpty { waiting.removeAll(where: isDropped) }
+    openBytes -= dropped.reduce(0) { $0 + $1.bytes.count }
+    for request in dropped { request.giveUp(reason) }
+    endIfRetired()
   }
 
   /// Ends requests whose time is over, and the connection if the server is silent. Called several times a second.
@@ -99,22 +164,15 @@ final class ServerLink: @unchecked Sendable {
       return close("\(address) has not answered for \(access.silenceMilliseconds / 1000) s")
     }
     // What the callers do then may end this connection.
-    var late: [Completion] = []
-    for i in sent.indices[firstSent...] where now >= sent[i].deadline {
-      if let completion = sent[i].completion { late.append(completion) }
-      sent[i].completion = nil
-    }
-    let unsent = waiting.filter { now >= $0.deadline }
-    if !unsent.isEmpty { waiting.removeAll { now >= $0.deadline } }
-    openBytes -= unsent.reduce(0) { $0 + $1.bytes.count }
-    for completion in late { completion(.failure(.lost("\(address) did not answer in time"))) }
-    for request in unsent { request.completion?(.failure(.notSent("\(address) did not answer in time"))) }
+    for request in sent[firstSent...].filter({ now >= $0.deadline && !$0.isOver }) { request.giveUp("\(address) did not answer in time") }
+    dropUnsent("\(address) did not answer in time") { now >= $0.deadline }
   }
 
   // MARK: the connection
 
   private func start(_ limit: Int64) {
     isStarted = true
+    guard (1...65535).contains(address.port) else { return close("\(address) is not a valid address") }
     Connector.connect(
       reactor, to: address.host, port: address.port, from: access.source, as: access.identity(),
       withinMilliseconds: min(limit, access.connectMilliseconds)
@@ -128,43 +186,12 @@ final class ServerLink: @unchecked Sendable {
         self.socket = socket
         heardAt = reactor.clock.monotonicNanoseconds()
         socket.start(received: { [self] in received($0) }, ended: { [self] _ in close("\(address) has closed the connection") })
-        greet(socket, with: .hello)
+        if greetings.isEmpty { scheduleSend() } else { greet(greetings) }
       }
     }
   }
 
-  /// - Parameter first: `login` for servers that do not know HELLO
-  private func greet(_ socket: LinkSocket, with first: Prologue) {
-    var bytes: [UInt8] = []
-    func add(_ expected: Prologue, _ words: [[UInt8]]) {
-      prologue.append(expected)
-      RESPCommand.encode(words, into: &bytes)
-    }
-    func words(_ texts: String...) -> [[UInt8]] { texts.map { Array($0.utf8) } }
-    if first == .hello {
-      let login = access.password.map { words("AUTH") + [access.user ?? Array("default".utf8), $0] } ?? []
-      add(.hello, words("HELLO", "3") + login + words("SETNAME", access.name))
-    } else if let password = access.password {
-      add(.login, words("AUTH") + (access.user.map { [$0] } ?? []) + [password])
-    } else {
-      add(.optional, words("CLIENT", "SETNAME", access.name))
-    }
-    if readsReplica { add(.optional, words("READONLY")) }
-    socket.send(bytes)
-  }
-
-  private func takePrologue(_ reply: RESPValue) {
-    let expected = prologue.removeFirst()
-    if case .error = reply, expected != .optional {
-      let line = reply.text ?? ""
-      if expected == .hello, line.hasPrefix("ERR unknown command"), let socket { return greet(socket, with: .login) }
-      return close(refusal: .refused(line), line)
-    }
-    if expected == .hello, case .map(let facts) = reply { clientID = facts.first { $0.key.text == "id" }?.value.integerValue }
-    guard prologue.isEmpty else { return }
-    isReady = true
-    scheduleSend()
-  }
+  private func greet(_ greetings: [Greeting]) { socket?.send(greetings.flatMap { RESPCommand.encode($0.words) }) }
 
   private func scheduleSend() {
     guard isReady, !isSendScheduled else { return }
@@ -179,6 +206,11 @@ final class ServerLink: @unchecked Sendable {
     if firstSent == sent.count { heardAt = reactor.clock.monotonicNanoseconds() }
     var joined: [UInt8] = []
     for request in waiting {
+      guard !request.isOver else {
+        openBytes -= request.bytes.count
+        continue
+      }
+      request.isSent = true
       sent.append(request)
       if request.bytes.count <= Self.joinedBytesMax {
         joined += request.bytes
@@ -190,6 +222,7 @@ final class ServerLink: @unchecked Sendable {
     }
     waiting.removeAll(keepingCapacity: true)
     if !joined.isEmpty { socket.send(joined) }
+    finishAnswered()
   }
 
   private func received(_ bytes: UnsafeRawBufferPointer) {
@@ -208,18 +241,28 @@ final class ServerLink: @unchecked Sendable {
       onPush?(parts)
       return
     }
-    guard prologue.isEmpty else { return takePrologue(reply) }
+    guard greetings.isEmpty else {
+      if let failure: LeaderLinkFailure = greetings.removeFirst().check(reply) { return close(refusal: failure, failure.reason) }
+      return scheduleSend()
+    }
     guard firstSent < sent.count else { return close("\(address) sent an unexpected reply") }
     sent[firstSent].replies.append(reply)
-    guard sent[firstSent].replies.count == sent[firstSent].count else { return }
-    let request = sent[firstSent]
-    firstSent += 1
-    if firstSent == sent.count || firstSent > 1024 {
-      sent.removeFirst(firstSent)
-      firstSent = 0
+    finishAnswered()
+  }
+
+  /// A request without replies only waits for the connection.
+  private func finishAnswered() {
+    while firstSent < sent.count, sent[firstSent].replies.count == sent[firstSent].replyCount {
+      let request: LinkRequest = sent[firstSent]
+      firstSent += 1
+      if firstSent == sent.count || firstSent > 1024 {
+        sent.removeFirst(firstSent)
+        firstSent = 0
+      }
+      openBytes -= request.bytes.count
+      request.finish(.success(exchange(&request.replies, with: [])))
     }
-    openBytes -= request.bytes.count
-    request.completion?(.success(request.replies))
+    endIfRetired()
   }
 
   func close(_ reason: String) { close(refusal: .notSent(reason), reason) }
@@ -227,7 +270,6 @@ final class ServerLink: @unchecked Sendable {
   private func close(refusal: LeaderLinkFailure, _ reason: String) {
     guard !isOver else { return }
     isOver = true
-    isReady = false
     socket?.close()
     socket = nil
     let (unanswered, unsent) = (sent[firstSent...], waiting)
@@ -235,8 +277,8 @@ final class ServerLink: @unchecked Sendable {
     firstSent = 0
     waiting = []
     openBytes = 0
-    for request in unanswered { request.completion?(.failure(.lost(reason))) }
-    for request in unsent { request.completion?(.failure(refusal)) }
+    for request in unanswered { request.finish(.failure(.lost(reason))) }
+    for request in unsent { request.finish(.failure(refusal)) }
     let tell = onEnd
     onEnd = nil
     onPush = nil

@@ -1,14 +1,3 @@
-/// The address of a replica's primary, as given to REPLICAOF.
-package struct PrimaryAddress: Equatable, Sendable, CustomStringConvertible {
-  package var host: String
-  package var port: Int
-  package init(host: String, port: Int) {
-    self.host = host
-    self.port = port
-  }
-  package var description: String { "\(host):\(port)" }
-}
-
 /// `CLIENT CAPA redirect`, as in Valkey 8. On a replica, such a client gets the primary's address (`-REDIRECT host:port`) instead of
 /// possibly old data or an error for a write. After READONLY, it can read here.
 package struct ReplicaReferral: Sendable {

@@ -49,7 +49,7 @@ struct PeerLink: Sendable {
   var isOwedNews: Bool = false
 
   /// The address as an entry of `tern-members`.
-  var memberName: MemberName { address.host.contains(":") ? "[\(address.host)]:\(address.port)" : "\(address)" }
+  var memberName: MemberName { address.bracketed }
 
   private static var limits: RESPReplyParser.Limits {
     var limits: RESPReplyParser.Limits = RESPReplyParser.Limits()

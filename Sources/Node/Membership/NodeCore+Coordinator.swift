@@ -1,5 +1,5 @@
 package import TernEngine
-package import TernMembership
+internal import TernMembership
 package import TernQuorum
 internal import TernReplication
 
@@ -45,7 +45,7 @@ extension NodeCore {
     coordination = Coordination(Coordinator(coordinatorSettings, run: String(process.identity.runID.prefix(16)), local))
   }
 
-  package func plant(_ plants: CoordinatorPlants) { coordination?.coordinator.settings.plants = plants }
+  package func plant(_ plants: QuorumPlants) { coordination?.coordinator.settings.plants = plants }
 
   func adoptCoordinatorSettings() {
     guard let coordination else { return }

@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Replies, messages and writes of the embedding program that wait until the log is durable: on disk (`appendfsync always`) or held by a

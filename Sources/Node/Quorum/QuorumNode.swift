@@ -1,5 +1,5 @@
 internal import TernEngine
-import TernQuorum
+package import TernQuorum
 package import TernReplication
 
 /// The state of a member of a quorum, around its `QuorumMachine`.
@@ -23,7 +23,7 @@ package final class QuorumNode {
   /// The current data are not in the append-only file yet.
   var awaitsDisk = false
   /// The leader that `notLeaderText` contains; nil before the text is created.
-  var namedLeader: (leader: UpstreamMachine.Endpoint?, epoch: UInt64)?
+  var namedLeader: (leader: ServerAddress?, epoch: UInt64)?
 
   var loaded = Loaded()
   /// What was loaded at the start.

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Sessions on a follower whose commands wait for the leader: blocks them, and runs their commands when the wait is over.
@@ -101,7 +102,7 @@ extension NodeCore {
     }
   }
 
-  func plants(_ plant: QuorumPlants) -> Bool { quorum?.plants.has(plant) ?? false }
+  func plants(_ plant: Plant) -> Bool { quorum?.plants.has(plant) ?? false }
 
   /// In wall time.
   var relayDeadline: Int64? {

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Linearizable reads on a follower (rule 14). A read runs when the log has reached a position that the leader has named after its arrival.

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// The follower's end of the relay: its connection, and forwarded commands.

@@ -12,7 +12,7 @@ package struct IncomingSyncs {
   /// The present or last one.
   package private(set) var latest: ReceivedSync?
 
-  mutating func begin(_ load: StagedLoad, from primary: UpstreamMachine.Endpoint?, now: Int64) {
+  mutating func begin(_ load: StagedLoad, from primary: ServerAddress?, now: Int64) {
     staged = load
     latest = ReceivedSync(number: (latest?.number ?? 0) + 1, host: primary?.host ?? "", port: primary?.port ?? 0, began: now)
   }

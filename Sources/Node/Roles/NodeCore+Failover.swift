@@ -22,7 +22,7 @@ struct FailoverState {
   /// The end of the log before and after the latest GETACK. The answer of a redis-server does not count the GETACK itself.
   var question: Range<Int64> = 0..<0
   /// nil: the first replica that has everything.
-  var target: UpstreamMachine.Endpoint?
+  var target: ServerAddress?
   /// How long writes may wait before the replica is asked to take over. With `isForced`, it is then asked even if it has not caught up.
   /// Connecting and catching up have the same limit. nil is no limit.
   var timeout: Int64?
@@ -41,7 +41,7 @@ extension NodeCore {
     }
   }
 
-  func beginFailover(to target: UpstreamMachine.Endpoint?, timeout: Int64?, isForced: Bool) {
+  func beginFailover(to target: ServerAddress?, timeout: Int64?, isForced: Bool) {
     log(.notice, target.map { "FAILOVER requested to \($0.host):\($0.port)." } ?? "FAILOVER requested.")
     failover = FailoverState(target: target, timeout: timeout, isForced: isForced)
     // A forced failover does not need an answer from the replica, and members of a quorum have another handshake.
@@ -125,15 +125,15 @@ extension NodeCore {
     return failover.phase != .handingOver || (upstream.handover == .asking && !failover.isForced) ? failover.deadline : nil
   }
 
-  private func syncedReplica(_ target: UpstreamMachine.Endpoint?, upTo offset: Int64) -> UpstreamMachine.Endpoint? {
+  private func syncedReplica(_ target: ServerAddress?, upTo offset: Int64) -> ServerAddress? {
     for replica in downstream.replicas where replica.isOnline && replica.acknowledged >= offset {
-      let endpoint = UpstreamMachine.Endpoint(host: replica.shownAddress, port: replica.listeningPort)
+      let endpoint = ServerAddress(host: replica.shownAddress, port: replica.listeningPort)
       if target == nil || target == endpoint { return endpoint }
     }
     return nil
   }
 
-  private func handOver(to target: UpstreamMachine.Endpoint) {
+  private func handOver(to target: ServerAddress) {
     failover?.phase = .handingOver
     if upstream.handover != .ready { upstream.handover = .asking }
     replicate(target.host, target.port, requestedBy: nil, now: now)
@@ -175,7 +175,7 @@ extension ReplicationCommands {
       return call.reply.ok()
     }
     var timeout: Int64?
-    var target: UpstreamMachine.Endpoint?
+    var target: ServerAddress?
     var isForced = false
     var i = 1
     while i < call.count {

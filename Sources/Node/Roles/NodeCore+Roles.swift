@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// The role of a node among others, and the transitions between roles.

@@ -38,7 +38,7 @@ extension NodeCore {
 
   /// This node was the primary, and now follows its successor. Sentinels tell clients the new address at once. Otherwise clients would wait
   /// until the sentinels have saved and exchanged their agreement.
-  func nameSuccessor(_ successor: UpstreamMachine.Endpoint) {
+  func nameSuccessor(_ successor: ServerAddress) {
     _ = notifySentinels("tern-successor,\(process.identity.runID),\(successor.host),\(successor.port)")
   }
 

@@ -398,10 +398,6 @@ package struct QuorumMachine {
       trust = .trusted
       return [.lead(epoch: epoch)]
     }
-    mutating func resumeLeadership(_ epoch: UInt64, end: Int64) {
-      role = .leading(epoch: epoch, markerEnd: min(end, logEnd))
-      trust = .trusted
-    }
   #endif
 
   // MARK: answers

@@ -34,7 +34,7 @@ extension UpstreamMachine {
     } else {
       actions += tearDown(now: now)
     }
-    primary = Endpoint(host: host, port: port)
+    primary = ServerAddress(host: host, port: port)
     failures = 0
     refusal = nil
     if var prepared {

@@ -1,3 +1,5 @@
+package import TernWire
+
 /// The replica's side: one link to a primary.
 ///
 ///     none ── replicate ──▶ waiting ── tick ──▶ connecting ── connected ──▶ handshake ─── +CONTINUE ───▶ connected
@@ -13,7 +15,7 @@
 /// Every length and line from the peer is bounded, and whatever breaks the protocol closes the link with a line in the log.
 package struct UpstreamMachine {
   package var configuration: UpstreamConfiguration
-  package internal(set) var primary: Endpoint?
+  package internal(set) var primary: ServerAddress?
   /// Where the data are: what PSYNC asks to continue. nil when nothing can be continued.
   package internal(set) var resume: ResumePoint?
   /// The offset up to which the append-only file is on disk; each ACK includes it as FACK. nil without a file.
@@ -50,15 +52,6 @@ package struct UpstreamMachine {
     case asked(isRepeated: Bool)
     /// The answers stay here until the node has seen them.
     case accepted, refused(String)
-  }
-
-  package struct Endpoint: Hashable, Sendable {
-    package var host: String
-    package var port: Int
-    package init(host: String, port: Int) {
-      self.host = host
-      self.port = port
-    }
   }
 
   package struct ResumePoint: Hashable, Sendable {

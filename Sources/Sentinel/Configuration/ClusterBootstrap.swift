@@ -1,3 +1,5 @@
+package import TernWire
+
 /// Decides whether a starting node leads, in a cluster with sentinels in the nodes' own processes and without `tern-durability quorum`.
 ///
 /// A Redis node that was a primary starts as a primary again. That can lose data in two ways: a primary that missed its own replacement accepts
@@ -11,9 +13,9 @@
 package struct ClusterBootstrap: Hashable, Sendable {
   /// The primary's address as a sentinel knows it.
   package struct View: Hashable, Sendable {
-    package var primary: InfoReport.Endpoint
+    package var primary: ServerAddress
     package var configEpoch: UInt64
-    package init(primary: InfoReport.Endpoint, configEpoch: UInt64) {
+    package init(primary: ServerAddress, configEpoch: UInt64) {
       self.primary = primary
       self.configEpoch = configEpoch
     }
@@ -34,25 +36,25 @@ package struct ClusterBootstrap: Hashable, Sendable {
 
   package enum Decision: Hashable, Sendable {
     case lead(String)
-    case follow(InfoReport.Endpoint)
+    case follow(ServerAddress)
     /// Neither lead nor follow; ask again soon.
     case wait(String)
   }
 
-  package let own: InfoReport.Endpoint
-  package let members: [InfoReport.Endpoint]
+  package let own: ServerAddress
+  package let members: [ServerAddress]
   /// What this node's own sentinel had saved.
   package let saved: View?
   package let hasData: Bool
 
-  package init(own: InfoReport.Endpoint, members: [InfoReport.Endpoint], saved: View?, hasData: Bool) {
+  package init(own: ServerAddress, members: [ServerAddress], saved: View?, hasData: Bool) {
     self.own = own
     self.members = members
     self.saved = saved
     self.hasData = hasData
   }
 
-  package var others: [InfoReport.Endpoint] { members.filter { $0 != own } }
+  package var others: [ServerAddress] { members.filter { $0 != own } }
 
   /// - Parameter answers: in the order of `others`
   package func decide(_ answers: [Answer]) -> Decision {
@@ -63,10 +65,10 @@ package struct ClusterBootstrap: Hashable, Sendable {
     }
     guard let named = newest?.primary ?? members.first else { return .lead("it is alone") }
     guard named == own else { return .follow(named) }
-    let missing = zip(others, answers).filter { $0.1.hasData == nil }.map { Self.text($0.0) }
+    let missing = zip(others, answers).filter { $0.1.hasData == nil }.map(\.0.bracketed)
     guard hasData || others.isEmpty else {
       if let holder = zip(others, answers).first(where: { $0.1.hasData == true })?.0 {
-        return .wait("this node is empty and \(Self.text(holder)) is not; a failover must pass it by")
+        return .wait("this node is empty and \(holder.bracketed) is not; a failover must pass it by")
       }
       guard missing.isEmpty else { return .wait("this node is empty, and has no answer from \(missing.joined(separator: ", "))") }
       return .lead("first start, no member has data")
@@ -74,13 +76,9 @@ package struct ClusterBootstrap: Hashable, Sendable {
     let count = 1 + answers.filter { $0.view != nil }.count
     let needed = members.count / 2 + 1
     guard count >= needed else {
-      let silent = zip(others, answers).filter { $0.1.view == nil }.map { Self.text($0.0) }
+      let silent = zip(others, answers).filter { $0.1.view == nil }.map(\.0.bracketed)
       return .wait("\(count) of \(members.count) members known, \(needed) needed; no answer from \(silent.joined(separator: ", "))")
     }
     return .lead(newest == nil ? "it is the first of the members" : "it was the primary, and no member reports a newer one")
-  }
-
-  private static func text(_ endpoint: InfoReport.Endpoint) -> String {
-    endpoint.host.contains(":") ? "[\(endpoint.host)]:\(endpoint.port)" : "\(endpoint.host):\(endpoint.port)"
   }
 }

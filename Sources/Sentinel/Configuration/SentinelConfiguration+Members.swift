@@ -1,10 +1,12 @@
+package import TernWire
+
 /// Creates the configuration of an embedded sentinel from the list of members.
 extension SentinelConfiguration {
   /// - Parameters:
   ///   - members: the data nodes; the first one counts as the primary until a newer configuration is known
   ///   - sentinelPort: maps a member's port to its sentinel's
   package init(
-    name: String, members: [InfoReport.Endpoint], own: InfoReport.Endpoint, quorum: Int, downAfter: Int64, failoverTimeout: Int64,
+    name: String, members: [ServerAddress], own: ServerAddress, quorum: Int, downAfter: Int64, failoverTimeout: Int64,
     sentinelPort: (Int) -> Int
   ) {
     self.init()
@@ -25,18 +27,18 @@ extension SentinelConfiguration {
 
   /// Enters all members, with whatever an earlier run knew about them: a sentinel that had yet to discover the others would be a majority of one.
   /// Instances that are no longer in the list are removed.
-  package mutating func meet(_ members: [InfoReport.Endpoint], own: InfoReport.Endpoint, sentinelPort: (Int) -> Int) {
+  package mutating func meet(_ members: [ServerAddress], own: ServerAddress, sentinelPort: (Int) -> Int) {
     guard !masters.isEmpty else { return }
-    func isSame(_ a: InfoReport.Endpoint, _ b: InfoReport.Endpoint) -> Bool {
+    func isSame(_ a: ServerAddress, _ b: ServerAddress) -> Bool {
       a.port == b.port && a.host.lowercased() == b.host.lowercased()
     }
-    let sentinels = members.filter { !isSame($0, own) }.map { InfoReport.Endpoint(host: $0.host, port: sentinelPort($0.port)) }
+    let sentinels = members.filter { !isSame($0, own) }.map { ServerAddress(host: $0.host, port: sentinelPort($0.port)) }
     masters[0].knownSentinels.removeAll { known in !sentinels.contains { isSame($0, .init(host: known.host, port: known.port)) } }
     for (n, sentinel) in sentinels.enumerated()
     where !masters[0].knownSentinels.contains(where: { isSame(.init(host: $0.host, port: $0.port), sentinel) }) {
       masters[0].knownSentinels.append(.init(host: sentinel.host, port: sentinel.port, runID: SentinelSeed.runID(n)))
     }
-    let primary = InfoReport.Endpoint(host: masters[0].host, port: masters[0].port)
+    let primary = ServerAddress(host: masters[0].host, port: masters[0].port)
     masters[0].knownReplicas = members.filter { !isSame($0, primary) }
   }
 }

@@ -1,4 +1,4 @@
-import TernWire
+package import TernWire
 
 /// One `sentinel …` line of a configuration file, already split into words.
 package struct SentinelConfigurationLine: Hashable, Sendable {
@@ -32,7 +32,7 @@ package struct SentinelConfiguration: Hashable, Sendable {
     package var settings: GroupSettings
     package var configEpoch: UInt64 = 0
     package var leaderEpoch: UInt64 = 0
-    package var knownReplicas: [InfoReport.Endpoint] = []
+    package var knownReplicas: [ServerAddress] = []
     package var knownSentinels: [KnownSentinel] = []
     /// The last known members of the quorum.
     package var membership: ReportedMembership?
@@ -76,7 +76,7 @@ package struct SentinelConfiguration: Hashable, Sendable {
   package var requirePass: [UInt8]?
 
   /// The node in this sentinel's process.
-  package var ownNode: InfoReport.Endpoint?
+  package var ownNode: ServerAddress?
 
   package init() {}
 
@@ -233,7 +233,7 @@ package struct SentinelConfiguration: Hashable, Sendable {
   private mutating func takeKnownReplica(_ words: [String], of at: Int, mayRepeat: Bool) -> String? {
     guard let port = Int(words[3]), (0...65535).contains(port) else { return "Invalid port number." }
     guard canUse(host: words[2]) else { return "Can't resolve instance hostname." }
-    let endpoint = InfoReport.Endpoint(host: words[2], port: port)
+    let endpoint = ServerAddress(host: words[2], port: port)
     guard !masters[at].knownReplicas.contains(endpoint) else { return mayRepeat ? nil : "Duplicate hostname and port for replica." }
     masters[at].knownReplicas.append(endpoint)
     return nil

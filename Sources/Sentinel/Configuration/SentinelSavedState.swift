@@ -117,7 +117,7 @@ extension SentinelConfiguration.Master {
     // If a sentinel were forgotten, a smaller number would be a majority. It is only omitted if the saved state is certainly newer, as
     // after SENTINEL RESET.
     if isLater, isCertain { return }
-    let primary = InfoReport.Endpoint(host: host, port: port)
+    let primary = ServerAddress(host: host, port: port)
     for replica in earlier.knownReplicas where replica != primary && !knownReplicas.contains(replica) { knownReplicas.append(replica) }
     for sentinel in earlier.knownSentinels
     where !knownSentinels.contains(where: { $0.runID == sentinel.runID || ($0.host == sentinel.host && $0.port == sentinel.port) }) {

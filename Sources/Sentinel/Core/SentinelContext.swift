@@ -18,7 +18,7 @@ struct SentinelContext: Sendable {
   var outbox: SentinelOutbox
   var scripts = ScriptQueue()
   var simulatedFailures = SimulatedFailures()
-  var plants: FencePlants = []
+  var plants: QuorumPlants = []
   private var nextID: UInt64 = 1
 
   init(_ configuration: SentinelConfiguration, seed: UInt64) {

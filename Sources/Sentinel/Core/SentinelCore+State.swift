@@ -1,3 +1,5 @@
+internal import TernWire
+
 /// State that survives a restart.
 extension SentinelCore {
   /// The whole state as configuration lines, in redis-sentinel's order. It consists of the user's settings and of learned facts.
@@ -32,7 +34,7 @@ extension MonitoredGroup {
     // A promoted replica is already saved as the primary. The old primary takes its place in the list of replicas.
     for replica in replicas {
       let address = replica.address.isSame(as: current) ? primary.address : replica.address
-      let endpoint = InfoReport.Endpoint(host: written(address), port: address.port)
+      let endpoint = ServerAddress(host: written(address), port: address.port)
       if !address.isSame(as: current), !master.knownReplicas.contains(endpoint) { master.knownReplicas.append(endpoint) }
     }
     master.knownSentinels = sentinels.compactMap { sentinel in

@@ -33,7 +33,7 @@ package struct SentinelCore: Sendable {
     initial = configuration.masters
   }
 
-  package var plants: FencePlants {
+  package var plants: QuorumPlants {
     get { context.plants }
     set { context.plants = newValue }
   }

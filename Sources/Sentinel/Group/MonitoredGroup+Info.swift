@@ -42,7 +42,7 @@ extension MonitoredGroup {
     }
   }
 
-  mutating func discoverReplica(_ endpoint: InfoReport.Endpoint, _ context: inout SentinelContext) {
+  mutating func discoverReplica(_ endpoint: ServerAddress, _ context: inout SentinelContext) {
     guard let address = context.resolvedAddress(host: endpoint.host, port: endpoint.port), let added = addReplica(address, &context) else {
       return
     }

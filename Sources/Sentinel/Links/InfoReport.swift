@@ -1,10 +1,12 @@
+package import TernWire
+
 /// The parts of an INFO reply that a sentinel needs. Malformed and unknown lines are skipped: INFO differs between versions.
 package struct InfoReport: Hashable, Sendable {
   package var runID: String?
   /// `primary`, `replica`, or nil if the reply does not contain it.
   package var role: InstanceRole?
   /// The replicas that a primary lists, at most `replicasMax`.
-  package var replicas: [Endpoint] = []
+  package var replicas: [ServerAddress] = []
   package var primaryLink = PrimaryLink()
   /// `master_replid` and `master_replid2`: the histories of its data.
   package var histories: [String] = []
@@ -30,30 +32,16 @@ package struct InfoReport: Hashable, Sendable {
     package var downTime: Int64 = 0
   }
 
-  package struct Endpoint: Hashable, Sendable {
-    package let host: String
-    package let port: Int
-    package init(host: String, port: Int) {
-      self.host = host
-      self.port = port
-    }
-  }
-
   /// Limits the memory that a wrong INFO can use.
   package static let replicasMax = 1024
 
   package init(_ bytes: [UInt8]) {
     var quorumLines = QuorumReportLines()
-    for line in bytes.split(omittingEmptySubsequences: true, whereSeparator: { $0 == 10 || $0 == 13 }) {
-      guard Self.mayMatter(line) else { continue }
-      guard let colon = line.firstIndex(of: UInt8(ascii: ":")) else {
-        if line.elementsEqual("# Keyspace".utf8), hasKeys == nil { hasKeys = false }
-        continue
-      }
-      let name = String(decoding: line[..<colon], as: UTF8.self)
-      let value = String(decoding: line[(colon + 1)...], as: UTF8.self)
-      if name == "tern_version" { isTern = true }
-      if name.hasPrefix("tern_") { quorumLines.take(name, value) } else { take(name, value) }
+    let info: InfoText = InfoText(bytes, where: Self.mayMatter)
+    if info.sections.contains(where: { $0.name == "keyspace" }) { hasKeys = false }
+    isTern = info["tern_version"] != nil
+    for field in info.fields {
+      if field.name.hasPrefix("tern_") { quorumLines.take(field.name, field.value) } else { take(field.name, field.value) }
     }
     if quorumLines.isQuorum { quorum = quorumLines.report }
   }
@@ -101,7 +89,7 @@ package struct InfoReport: Hashable, Sendable {
   }
 
   /// `ip=127.0.0.1,port=6380,…`, or `127.0.0.1,6380,online` as before Redis 2.8.
-  private static func endpoint(_ value: String) -> Endpoint? {
+  private static func endpoint(_ value: String) -> ServerAddress? {
     let fields = value.split(separator: ",", omittingEmptySubsequences: false)
     var host: Substring?
     var port: Int?
@@ -116,6 +104,6 @@ package struct InfoReport: Hashable, Sendable {
     guard let host, !host.isEmpty, host.utf8.count <= 255, host.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7f }), let port,
       (1...65535).contains(port)
     else { return nil }
-    return Endpoint(host: String(host), port: port)
+    return ServerAddress(host: String(host), port: port)
   }
 }

@@ -94,9 +94,8 @@ extension SentinelCore {
 
   /// Handles what another sentinel knows about common groups.
   mutating func takeMemberships(_ information: String, _ id: LinkID) {
-    for line in information.split(whereSeparator: \.isNewline) where line.hasPrefix(Self.membersField) {
-      guard let value = line.split(separator: ":", maxSplits: 1).dropFirst().first else { continue }
-      let words = value.split(separator: " ").map(String.init)
+    for field in InfoText(information).fields where field.name.hasPrefix(Self.membersField) {
+      let words = field.value.split(separator: " ").map(String.init)
       guard let name = words.first, context.links[id]?.users.contains(name) == true, let g = groupIndex(name),
         let membership = ReportedMembership(words: Array(words.dropFirst()))
       else { continue }

@@ -15,7 +15,7 @@ struct ResolvedNames: Sendable {
   enum Matter: Sendable, Equatable {
     case command([[UInt8]], from: SentinelClientID)
     /// A replica in the INFO of a group's primary.
-    case replica(InfoReport.Endpoint, group: String)
+    case replica(ServerAddress, group: String)
     case hello([UInt8])
   }
 

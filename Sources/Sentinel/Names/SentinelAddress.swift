@@ -1,3 +1,5 @@
+internal import TernWire
+
 /// The host of an instance, as a name and as an IP address, with its port.
 package struct SentinelAddress: Hashable, Sendable {
   /// The configured or announced host: an IP address or, with `resolve-hostnames yes`, a name.
@@ -24,8 +26,7 @@ package struct SentinelAddress: Hashable, Sendable {
 
   /// `host:port`, with brackets around an IPv6 address.
   package func announcedWithPort(asHostname: Bool) -> String {
-    let host = announced(asHostname: asHostname)
-    return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+    ServerAddress(host: announced(asHostname: asHostname), port: port).bracketed
   }
 }
 

@@ -3,15 +3,7 @@ import TernWire
 /// Times in the format of RFC 3339, as milliseconds since 1970.
 package enum Moment {
   /// `2026-12-26T10:00:00.000Z`
-  package static func text(_ milliseconds: Int64) -> String {
-    let time: CivilTime = CivilTime(milliseconds: milliseconds)
-    let seconds: Int64 = time.millisecondOfDay / 1000
-    func padded(_ number: Int64, _ width: Int = 2) -> String {
-      String(repeating: "0", count: max(0, width - "\(number)".count)) + "\(number)"
-    }
-    return "\(padded(time.year, 4))-\(padded(time.month))-\(padded(time.day))T\(padded(seconds / 3600)):\(padded(seconds / 60 % 60)):"
-      + "\(padded(seconds % 60)).\(padded(time.millisecondOfDay % 1000, 3))Z"
-  }
+  package static func text(_ milliseconds: Int64) -> String { CivilTime(milliseconds: milliseconds).utcText }
 
   /// Fractions of a second are optional. The zone is not: `Z`, or an offset such as `+01:00`.
   package static func parse(_ given: String) -> Int64? {

@@ -173,11 +173,11 @@ final class ForwardedCall: Sendable {
   private struct State {
     var continuation: CheckedContinuation<Result<[RESPValue], LeaderLinkFailure>, Never>?
     var outcome: Result<[RESPValue], LeaderLinkFailure>?
-    var request: ForwardedRequest?
+    var request: LinkRequest?
   }
   private let state = Mutex(State())
 
-  var request: ForwardedRequest? {
+  var request: LinkRequest? {
     get { state.withLock { $0.request } }
     set { state.withLock { $0.request = newValue } }
   }

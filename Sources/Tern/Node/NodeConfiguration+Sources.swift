@@ -1,3 +1,5 @@
+internal import TernEngine
+
 #if Configuration
   public import Configuration
 #endif
@@ -63,8 +65,10 @@ extension Node.Configuration {
     if let value = source.text(["backup"]) { backup = Backup(to: .folder(value)) }
     if let value = source.text(["restore"]) { restore = Restore(from: .folder(value)) }
     if let value = source.text(["replicaOf"]) {
-      guard let endpoint = Endpoint(setting: value) else { throw EnvironmentSettings.invalid(["replicaOf"], value, "host:port") }
-      replicaOf = endpoint
+      guard let endpoint = ServerAddress(splitting: value.trimmed) else {
+        throw EnvironmentSettings.invalid(["replicaOf"], value, "host:port")
+      }
+      replicaOf = Endpoint(host: endpoint.host, port: endpoint.port)
     }
     if let value = source.text(["password"]) { password = value }
     if let value = source.text(["file"]) { file = value }
@@ -133,20 +137,6 @@ extension Node.Configuration.Persistence {
       guard let sync = Sync(rawValue: name) else { return nil }
       self = .appendOnly(sync)
     }
-  }
-}
-
-extension Node.Configuration.Endpoint {
-  /// `host:port`, `[2001:db8::1]:6379`.
-  fileprivate init?(setting: String) {
-    let text = setting.trimmed
-    guard let colon = text.lastIndex(of: ":"), let port = Int(text[text.index(after: colon)...]), (1...65535).contains(port) else {
-      return nil
-    }
-    var host = String(text[..<colon])
-    if host.hasPrefix("["), host.hasSuffix("]") { host = String(host.dropFirst().dropLast()) }
-    guard !host.isEmpty else { return nil }
-    self.init(host: host, port: port)
   }
 }
 

@@ -34,16 +34,6 @@ enum NodeMetrics {
 
   static let sections = ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "tern"]
 
-  /// The numbers of an INFO text, by field.
-  static func values(of info: String) -> [String: Double] {
-    var values: [String: Double] = [:]
-    for line in info.split(whereSeparator: \.isNewline) {
-      guard let colon = line.firstIndex(of: ":"), let value = Double(line[line.index(after: colon)...]) else { continue }
-      values[String(line[..<colon])] = value
-    }
-    return values
-  }
-
   static func figures(of core: NodeCore) -> [String: Double] {
     var figures: [String: Double] = [:]
     for record in core.engine.table.ownRecords where record.calls > 0 {
@@ -51,8 +41,8 @@ enum NodeMetrics {
       figures["tern.command.\(record.fullName).failed"] = Double(record.failed)
       figures["tern.command.\(record.fullName).seconds"] = Double(record.nanoseconds) / 1e9
     }
-    let values = values(of: core.info(InfoSections(sections)))
-    for (name, field) in list { figures[name] = values[field] }
+    let info: InfoText = InfoText(core.info(InfoSections(sections)))
+    for (name, field) in list { figures[name] = info.number(field) }
     return figures
   }
 }

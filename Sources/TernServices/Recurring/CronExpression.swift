@@ -1,4 +1,5 @@
 public import Tern
+internal import TernWire
 
 #if canImport(FoundationEssentials)
   public import FoundationEssentials
@@ -151,24 +152,11 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
   }
 
   private func matches(_ day: Int64) -> Bool {
-    let (month, dayOfMonth) = Self.date(day)
-    guard months >> UInt64(month) & 1 == 1 else { return false }
-    // 1 January 1970 was a Thursday.
-    let weekday = ((day + 4) % 7 + 7) % 7
-    let isDay = days >> UInt64(dayOfMonth) & 1 == 1
-    let isWeekday = weekdays >> UInt64(weekday) & 1 == 1
+    let date: CivilTime = CivilTime(days: day)
+    guard months >> UInt64(date.month) & 1 == 1 else { return false }
+    let isDay = days >> UInt64(date.day) & 1 == 1
+    let isWeekday = weekdays >> UInt64(date.weekday) & 1 == 1
     return isEitherDay ? isDay || isWeekday : isDay && isWeekday
-  }
-
-  /// Months and days of the Gregorian calendar. The years begin in March, so that a leap day is the last.
-  private static func date(_ day: Int64) -> (month: Int, day: Int) {
-    let shifted = day + 719_468
-    let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
-    let dayOfEra = shifted - era * 146_097
-    let year = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-    let dayOfYear = dayOfEra - (365 * year + year / 4 - year / 100)
-    let month = (5 * dayOfYear + 2) / 153
-    return (Int(month < 10 ? month + 3 : month - 9), Int(dayOfYear - (153 * month + 2) / 5 + 1))
   }
 
   private func timeOfDay(from second: Int) -> Int? {

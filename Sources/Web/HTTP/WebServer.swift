@@ -3,6 +3,7 @@ internal import NIOHTTP1
 internal import NIOPosix
 internal import Synchronization
 internal import TernDrivers
+internal import TernEngine
 package import TernNode
 
 /// The console's own port.
@@ -65,7 +66,7 @@ package final class WebServer: Sendable {
 
   private static func text(_ address: SocketAddress) -> String {
     guard let ip = address.ipAddress else { return "?" }
-    return "\(ip.contains(":") ? "[\(ip)]" : ip):\(address.port ?? 0)"
+    return ServerAddress(host: ip, port: address.port ?? 0).bracketed
   }
 
   /// Tells viewers that the node stops, and takes no more connections.

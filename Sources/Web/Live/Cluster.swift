@@ -235,6 +235,6 @@ extension ConsoleAddress {
     let node = ConsoleSite.hostName(address)
     let host = isLoopback || host == "0.0.0.0" || host == "::" ? node : host
     guard !isLoopback || ConsoleAddress.isLoopback(node) else { return nil }
-    return "http://\(host.contains(":") ? "[\(host)]" : host):\(port)/"
+    return "http://\(ServerAddress(host: host, port: port).bracketed)/"
   }
 }

@@ -262,7 +262,13 @@ extension NodeHost {
       let bound = configuration.bind.addresses.first.map { $0.hasPrefix("-") ? String($0.dropFirst()) : $0 }
       let isAny = bound == nil || ["*", "0.0.0.0", "::", "::*"].contains(bound)
       let host = configuration.replicaAnnounceIP ?? configuration.cluster?.own.host ?? (isAny ? "127.0.0.1" : bound ?? "127.0.0.1")
-      return "\(host.contains(":") ? "[\(host)]" : host):\(core.process.ports.main)"
+      return ServerAddress(host: host, port: core.process.ports.main).bracketed
     }
+  }
+}
+
+extension InfoText {
+  var json: JSON {
+    .object(sections.map { .init(name: $0.name, value: .object($0.fields.map { .init(name: $0.name, value: .string($0.value)) })) })
   }
 }

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// The figures of the last hour, for charts: a point every ten seconds.
 struct History: Sendable {
   static let stepMilliseconds: Int64 = 10_000

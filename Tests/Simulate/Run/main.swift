@@ -1,5 +1,5 @@
 import SimulationTrials
-import TernReplication
+import TernQuorum
 import TernSimulation
 
 // Runs seeds of mixed faults until one breaks a promise, or until the time is over.
@@ -26,8 +26,7 @@ var goesOn = false
 var ambush: Double?
 var isReplication = false
 var isMembership: Bool = false
-var membershipPlant: MembershipPlant?
-let plantNames: [String] = Plant.allCases.map(\.rawValue) + MembershipPlant.allCases.map(\.rawValue)
+let plantNames: [String] = Plant.allCases.map(\.name)
 
 func usage() -> Never {
   print("usage: tern-simulate [--seeds COUNT] [--from SEED] [--minutes COUNT] [--seed SEED] [--plant NAME [--kept]] [--all] [--each]")
@@ -44,8 +43,7 @@ while let word = arguments.popFirst() {
     exit(0)
   }
   if word == "--recorded" {
-    for plant in Plant.allCases { if let reach = plant.reach { print("\(plant.rawValue):\(reach)") } }
-    for plant in MembershipPlant.allCases { print("\(plant.rawValue):\(plant.reach)") }
+    for plant in Plant.allCases { if let reach = plant.reach { print("\(plant.name):\(reach)") } }
     exit(0)
   }
   if word == "--kept" {
@@ -81,15 +79,15 @@ while let word = arguments.popFirst() {
       print("this build has no planted bugs: set TERN_PLANTED_BUGS=1 for 'swift build'")
       exit(2)
     }
-    (plant, membershipPlant) = (Plant(rawValue: value), MembershipPlant(rawValue: value))
+    plant = Plant.allCases.first { $0.name == value }
   default: usage()
   }
 }
 
 @MainActor
 func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
-  if isMembership || membershipPlant != nil {
-    return MembershipTrial(seed: seed, plant: membershipPlant, isKept: keepsRule).run(keepsTranscript: keepsTranscript)
+  if isMembership || plant?.needsDiscovery == true {
+    return MembershipTrial(seed: seed, plant: plant, isKept: keepsRule).run(keepsTranscript: keepsTranscript)
   }
   var trial = Trial(seed: seed, plant: plant, isKept: keepsRule)
   if let ambush { trial.faults.ambushShare = ambush }
@@ -123,14 +121,16 @@ if isReplication {
 var totals = Totals()
 var shownAt = begin
 // A broken rule must cost more than time.
-let plantName: String? = plant?.rawValue ?? membershipPlant?.rawValue
+let plantName: String? = plant?.name
 let isBroken = plantName != nil && !keepsRule
 for seed in first..<(first + seeds) {
   if minutes > 0, clock.now - begin > .seconds(minutes * 60) { break }
   let report = run(seed)
   totals.add(report)
   if showsEach { print("\(seed): \(report.summary)") }
-  if isBroken && plant != nil ? report.violations.contains(where: { $0.kind != .convergence }) : !report.violations.isEmpty {
+  if isBroken && plant?.needsDiscovery == false
+    ? report.violations.contains(where: { $0.kind != .convergence }) : !report.violations.isEmpty
+  {
     broken += 1
     if !isBroken, !goesOn { for line in run(seed, keepsTranscript: true).transcript.suffix(400) { print(line) } }
     print(report.summary)

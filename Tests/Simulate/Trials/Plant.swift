@@ -1,88 +1,13 @@
-import TernQuorum
-import TernReplication
+package import TernQuorum
 package import TernSimulation
 
-/// A rule that is broken on purpose: the simulator must find each.
-package enum Plant: String, CaseIterable, Sendable {
-  case acknowledgesBeforeQuorum = "acknowledges-before-quorum"
-  case skipsFence = "skips-fence"
-  case followsLower = "follows-lower"
-  case raisesHistoryEarly = "raises-history-early"
-  case forgetsPromise = "forgets-promise"
-  case answersBeforeDisk = "answers-before-disk"
-  case trustsAmnesiac = "trusts-amnesiac"
-  case trustsBlank = "trusts-blank"
-  case regainsTrustEarly = "regains-trust-early"
-  case resumesLeadership = "resumes-leadership"
-  case promotesRestarted = "promotes-restarted"
-  case commitsBeforeMarker = "commits-before-marker"
-  case keepsProgress = "keeps-progress"
-  case countsObservers = "counts-observers"
-  case acknowledgesUnsynced = "acknowledges-unsynced"
-  case keepsHeldReplies = "keeps-held-replies"
-  case releasesAtTimeout = "releases-at-timeout"
-  case answersReadsAtOnce = "answers-reads-at-once"
-  case servesWithoutLease = "serves-without-lease"
-  case countsLeaseFromAnswer = "counts-lease-from-answer"
-  case answersWithinLease = "answers-within-lease"
-  case servesWithoutLeading = "serves-without-leading"
-  case followsUnfenced = "follows-unfenced"
-  case forgetsDistrust = "forgets-distrust"
-  case continuesForked = "continues-forked"
-  case choosesByOffset = "chooses-by-offset"
-  case choosesFromMinority = "chooses-from-minority"
-  case choosesUntrusted = "chooses-untrusted"
-  case claimsRelease = "claims-release"
-  case countsByOldMembership = "counts-by-old-membership"
-  case trustsRepaired = "trusts-repaired"
-  case ignoresLostDisks = "ignores-lost-disks"
-
-  var member: QuorumPlants {
-    switch self {
-    case .acknowledgesBeforeQuorum: .acknowledgesBeforeQuorum
-    case .skipsFence: .skipsFence
-    case .followsLower: .followsLower
-    case .raisesHistoryEarly: .raisesHistoryEarly
-    case .forgetsPromise: .forgetsPromise
-    case .answersBeforeDisk: .answersBeforeDisk
-    case .trustsAmnesiac: .trustsAmnesiac
-    case .trustsBlank: .trustsBlank
-    case .regainsTrustEarly: .regainsTrustEarly
-    case .resumesLeadership: .resumesLeadership
-    case .promotesRestarted: .promotesRestarted
-    case .commitsBeforeMarker: .commitsBeforeMarker
-    case .keepsProgress: .keepsProgress
-    case .countsObservers: .countsObservers
-    case .acknowledgesUnsynced: .acknowledgesUnsynced
-    case .keepsHeldReplies: .keepsHeldReplies
-    case .releasesAtTimeout: .releasesAtTimeout
-    case .answersReadsAtOnce: .answersReadsAtOnce
-    case .servesWithoutLease: .servesWithoutLease
-    case .countsLeaseFromAnswer: .countsLeaseFromAnswer
-    case .answersWithinLease: .answersWithinLease
-    case .servesWithoutLeading: .servesWithoutLeading
-    case .followsUnfenced: .followsUnfenced
-    case .forgetsDistrust: .forgetsDistrust
-    case .continuesForked: .continuesForked
-    case .countsByOldMembership: .countsByOldMembership
-    case .trustsRepaired: .trustsRepaired
-    case .choosesByOffset, .choosesFromMinority, .choosesUntrusted, .claimsRelease, .ignoresLostDisks: []
-    }
-  }
-
-  var sentinel: FencePlants {
-    switch self {
-    case .choosesByOffset: .choosesByOffset
-    case .choosesFromMinority: .choosesFromMinority
-    case .choosesUntrusted: .choosesUntrusted
-    case .claimsRelease: .claimsRelease
-    case .ignoresLostDisks: .ignoresLostDisks
-    default: []
-    }
-  }
-}
-
 extension Plant {
+  /// For the command line and the article: `skips-fence`.
+  package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
+
+  /// Whether it breaks a rule of discovery, elections, upkeep or the relay, which only a `MembershipTrial` can find.
+  package var needsDiscovery: Bool { rawValue >= Plant.foundsInMinority.rawValue }
+
   /// The average number of seeds needed to find the bug, rounded up generously, since it changes with the protocol. Nil: whole clusters
   /// find it less often, or never.
   package var seedsToFind: UInt64? {
@@ -96,6 +21,7 @@ extension Plant {
       .trustsBlank, .choosesUntrusted, .raisesHistoryEarly, .regainsTrustEarly:
       nil
     case .followsLower, .commitsBeforeMarker, .keepsProgress, .followsUnfenced, .continuesForked: nil
+    case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
     }
   }
 
@@ -108,10 +34,7 @@ extension Trial {
   package init(seed: UInt64, plant: Plant?, isKept: Bool = false) {
     self.init(seed: seed)
     guard let plant else { return }
-    if !isKept {
-      setup.plants = plant.member
-      setup.fencePlants = plant.sentinel
-    }
+    if !isKept { setup.plants = [plant] }
     setup.members = 3
     setup.sentinels = 3
     setup.observers = 0
@@ -227,6 +150,26 @@ extension Trial {
       faults.restartDelay = 50...600
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
+    case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
     }
+  }
+}
+
+extension MembershipTrial {
+  /// A mixture that leans to where the rule matters, with the rule broken, or kept; nil: the mixture of `seed`.
+  package init(seed: UInt64, plant: Plant?, isKept: Bool = false) {
+    self.init(seed: seed)
+    guard let plant else { return }
+    if !isKept { setup.plants = [plant] }
+    switch plant {
+    case .foundsInMinority: (setup.size, startsPartitioned, duration) = (1, true, 2000)
+    case .keepsSilentLeader: (setup.size, setup.machines, period, events) = (3, 3, 1000, [.cut, .suspend])
+    case .keepsAbsentVoters: (setup.size, period) = (3, 400)
+    case .readsBehindLeader: (setup.size, workload.period, workload.kinds) = (3, 2, [.register])
+    case .showsUncommitted: (setup.size, workload.period, workload.kinds, period, events) = (5, 2, [.counter], 200, [.split])
+    case .repeatsForwarded: (setup.forwards, workload.period, workload.kinds) = (true, 5, [.counter])
+    default: break
+    }
+    if plant == .readsBehindLeader || plant == .showsUncommitted { (losesPackets, duration) = (true, 4000) }
   }
 }

@@ -1,9 +1,10 @@
 import Foundation
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 
-private func withNode<Value>(_ configuration: Node.Configuration = .init(port: 0), _ body: (Node) async throws -> Value) async throws
+private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0), _ body: (Node) async throws -> Value) async throws
   -> Value
 {
   let node = try Node(configuration: configuration)
@@ -13,18 +14,9 @@ private func withNode<Value>(_ configuration: Node.Configuration = .init(port: 0
   return try await body(node)
 }
 
-private func error(_ body: () async throws -> Void) async -> TernError? {
-  do {
-    try await body()
-    return nil
-  } catch {
-    return error as? TernError
-  }
-}
-
 @Suite struct CustomCommandTests {
   @Test func `a command is the same from Swift, by the leader, by name and from a client`() async throws {
-    try await withNode { node in
+    try await withShop { node in
       let client = try TestClient(port: try #require(node.port))
       for token in 1...4 { try node.set("lock:\(token)", token) }
       #expect(try node.run(Release(lock: "1", token: 1)))
@@ -38,22 +30,22 @@ private func error(_ body: () async throws -> Void) async -> TernError? {
   }
 
   @Test func `a command that throws changes nothing, and its error has its text`() async throws {
-    try await withNode { node in
+    try await withShop { node in
       let client = try TestClient(port: try #require(node.port))
       try node.set("stock:pen", 3)
       #expect(throws: SoldOut.self) { try node.run(Take(item: "pen", count: 4)) }
-      let failure = await error { try await node.leader.run(Take(item: "pen", count: 4)) }
-      #expect(failure?.message == "ERR SoldOut()" && failure?.isOutcomeUnknown == false)
+      let soldOut = await failure { try await node.leader.run(Take(item: "pen", count: 4)) }
+      #expect(soldOut?.message == "ERR SoldOut()" && soldOut?.isOutcomeUnknown == false)
       #expect(try client.command("SHOP.TAKE", "pen", "4") == .error(Array("ERR SoldOut()".utf8)))
       #expect(try node.get("stock:pen") == 3)
       try node.set("stock:ink", "many")
-      let wrong = await error { try await node.leader.run(Take(item: "ink", count: 1)) }
+      let wrong = await failure { try await node.leader.run(Take(item: "ink", count: 1)) }
       #expect(wrong?.code == .notAnInteger)
     }
   }
 
   @Test func `within a transaction a command that throws undoes itself, or all if others have written before`() async throws {
-    try await withNode { node in
+    try await withShop { node in
       let client = try TestClient(port: try #require(node.port))
       try node.set("stock:pen", 3)
       #expect(try client.command("MULTI").text == "OK")
@@ -85,7 +77,7 @@ private func error(_ body: () async throws -> Void) async -> TernError? {
   }
 
   @Test func `arguments and results of all kinds arrive as they were`() async throws {
-    try await withNode { node in
+    try await withShop { node in
       let calls = [
         Echo(text: "ä \"b\"\r\n", day: Date(timeIntervalSince1970: 1_766_440_800.5)), Echo(text: "", note: "", tags: ["a", "b c"]),
         Echo(text: "x", number: 1, note: "\\n", ratio: -1e300, isOn: false, mode: .plain),
@@ -101,7 +93,7 @@ private func error(_ body: () async throws -> Void) async -> TernError? {
   }
 
   @Test func `wrong arguments are refused with a reason`() async throws {
-    try await withNode { node in
+    try await withShop { node in
       let client = try TestClient(port: try #require(node.port))
       #expect(try client.command("SHOP.RELEASE", "a").text == "ERR wrong number of arguments for 'shop.release' command")
       #expect(try client.command("SHOP.RELEASE", "a", "b").text == "ERR SHOP.RELEASE cannot read 'b' as token (Int)")
@@ -113,7 +105,7 @@ private func error(_ body: () async throws -> Void) async -> TernError? {
   }
 
   @Test func `a call with an id runs once, whichever client repeats it`() async throws {
-    try await withNode { node in
+    try await withShop { node in
       let client = try TestClient(port: try #require(node.port))
       try node.set("stock:pen", 5)
       #expect(try await node.leader.run(Take(item: "pen", count: 1), once: "order:1") == 4)
@@ -121,9 +113,9 @@ private func error(_ body: () async throws -> Void) async -> TernError? {
       #expect(try client.command("TERN.ONCE", "order:1", "1000", "shop.take", "pen", "1") == .integer(4))
       #expect(try client.command("TERN.ONCE", "order:2", "1000", "SHOP.TAKE", "pen", "1") == .integer(3))
       #expect(try await node.leader.run(Take(item: "pen", count: 1), once: "order:2") == 3)
-      let other = await error { try await node.leader.run(Take(item: "pen", count: 2), once: "order:1") }
+      let other = await failure { try await node.leader.run(Take(item: "pen", count: 2), once: "order:1") }
       #expect(other?.message == "ERR the id 'order:1' was used for another call")
-      #expect(await error { try await node.leader.run(Take(item: "pen", count: 9), once: "order:3") } != nil)
+      #expect(await failure { try await node.leader.run(Take(item: "pen", count: 9), once: "order:3") } != nil)
       #expect(try await node.leader.run(Take(item: "pen", count: 3), once: "order:4") == 0)
       #expect(
         try client.command("TERN.ONCE", "x", "1000", "INCR", "n").text?.hasPrefix("ERR 'INCR' is not a command that the program") == true)
@@ -136,8 +128,8 @@ private func error(_ body: () async throws -> Void) async -> TernError? {
     struct Other: CustomCommand {
       func run(_ db: borrowing Writer) -> Bool { true }
     }
-    try await withNode { node in
-      for failure in [await error { try node.run(Other()) }, await error { try await node.leader.run(Other()) }] {
+    try await withShop { node in
+      for failure in [await failure { try node.run(Other()) }, await failure { try await node.leader.run(Other()) }] {
         #expect(failure?.code == .unknownCommand)
         #expect(failure?.message == "TERNTESTS.CUSTOMCOMMANDTESTS.OTHER is not registered: call register(Other.self) on every instance")
       }
@@ -178,7 +170,7 @@ private func error(_ body: () async throws -> Void) async -> TernError? {
       static let name = "SHOP.REENTER"
       func run(_ db: borrowing Writer) throws -> Int? { try Reenter.box?.node.get("a") }
     }
-    try await withNode { node in
+    try await withShop { node in
       node.register(Reenter.self)
       Reenter.$box.withValue(Box(node)) {
         #expect {

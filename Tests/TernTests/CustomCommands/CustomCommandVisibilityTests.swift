@@ -2,6 +2,7 @@ import Foundation
 import Logging
 import Tern
 import TernEngine
+import TestSupport
 import Testing
 
 /// What operators and clients see of the program's own commands.

@@ -1,0 +1,46 @@
+internal import TernEngine
+
+/// How a request to another server ended without its replies.
+package enum LeaderLinkFailure: Error, Hashable, Sendable {
+  /// The request was not sent.
+  case notSent(String)
+  /// The server refused before the request was sent. The connection cannot serve this kind of request.
+  case refused(String)
+  /// The request was sent, and its result is unknown.
+  case lost(String)
+
+  package var reason: String {
+    switch self {
+    case .notSent(let reason), .refused(let reason), .lost(let reason): reason
+    }
+  }
+}
+
+/// Commands that are under way on a `ServerLink`. Used on its reactor's thread.
+package final class LinkRequest: @unchecked Sendable {
+  let bytes: [UInt8]
+  let replyCount: Int
+  var replies: [RESPValue] = []
+  var isSent: Bool = false
+  /// By the monotonic clock, in nanoseconds.
+  var deadline: Int64 = .max
+  var timer: ReactorTimer?
+  private var completion: ServerLink.Completion?
+
+  init(_ bytes: [UInt8], replies count: Int, _ completion: @escaping ServerLink.Completion) {
+    self.bytes = bytes
+    replyCount = count
+    self.completion = completion
+  }
+
+  var isOver: Bool { completion == nil }
+
+  /// Reports the result once. Later calls do nothing.
+  func finish(_ outcome: Result<[RESPValue], LeaderLinkFailure>) {
+    exchange(&timer, with: nil)?.cancel()
+    exchange(&completion, with: nil)?(outcome)
+  }
+
+  /// The caller has stopped waiting. A request that has not been sent never will be.
+  func giveUp(_ reason: String) { finish(.failure(isSent ? .lost(reason) : .notSent(reason))) }
+}

@@ -1,0 +1,87 @@
+/// A planted bug: it breaks a single rule, and the simulator or a test must find it. See Tests/Simulation.md.
+package enum Plant: UInt64, CaseIterable, Sendable {
+  case acknowledgesBeforeQuorum
+  case skipsFence
+  case followsLower
+  case raisesHistoryEarly
+  case forgetsPromise
+  /// A fence is answered before the promise is on the disk.
+  case answersBeforeDisk
+  case trustsAmnesiac
+  /// A member without a past vouches for its emptiness.
+  case trustsBlank
+  /// A member that may have lost data counts as trusted as soon as it follows a leader.
+  case regainsTrustEarly
+  case resumesLeadership
+  case promotesRestarted
+  case commitsBeforeMarker
+  /// What members acknowledged to an earlier leadership counts in the next.
+  case keepsProgress
+  /// Any connection that acknowledges counts as a member.
+  case countsObservers
+  /// With `appendfsync always`, received data are acknowledged before they are on disk.
+  case acknowledgesUnsynced
+  /// Replies that were held when the leadership ended are released, as if their writes had been acknowledged.
+  case keepsHeldReplies
+  /// A reply that no quorum has acknowledged in time is let go.
+  case releasesAtTimeout
+  /// Replies to reads are not held, whatever they may have seen.
+  case answersReadsAtOnce
+  case servesWithoutLease
+  /// The lease is counted from when the acknowledgement came, and without a margin.
+  case countsLeaseFromAnswer
+  case answersWithinLease
+  /// Reads are answered by members that do not lead.
+  case servesWithoutLeading
+  /// A member without a promise obeys any order to follow.
+  case followsUnfenced
+  /// A member that was not trusted is, after another restart.
+  case forgetsDistrust
+  /// A new leader continues logs that went on beyond its own beginning.
+  case continuesForked
+  /// The most bytes win, whatever epoch they belong to.
+  case choosesByOffset
+  /// Accepts one answer less than the number that must intersect every set of acknowledging members.
+  case choosesFromMinority
+  /// Counts untrusted answers.
+  case choosesUntrusted
+  /// Claims that the leader has stood down, although it has not said so.
+  case claimsRelease
+  /// Commits are counted by redis.conf's members, whatever changes of them the log holds.
+  case countsByOldMembership
+  /// A member that has cut its damaged log is as trusted as before.
+  case trustsRepaired
+  /// Elects from members with empty or cut files as soon as all have answered.
+  case ignoresLostDisks
+
+  // Those from here on need a cluster with discovery.
+
+  /// Any `tern-size` instances found a cluster, however many others discovery names.
+  case foundsInMinority
+  /// Only a leader that has ended is replaced.
+  case keepsSilentLeader
+  /// Absent voters are never replaced.
+  case keepsAbsentVoters
+  /// A follower reads without waiting for its leader's position.
+  case readsBehindLeader
+  /// A follower's replies do not wait until what they have seen is committed.
+  case showsUncommitted
+  /// A forwarded write without a reply is sent again.
+  case repeatsForwarded
+}
+
+/// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with `TERN_PLANTED_BUGS`.
+package struct QuorumPlants: ExpressibleByArrayLiteral, Hashable, Sendable {
+  private let bits: UInt64
+
+  package init(arrayLiteral plants: Plant...) { bits = plants.reduce(0) { $0 | 1 << $1.rawValue } }
+
+  #if TERN_PLANTED_BUGS
+    package static let areCompiledIn = true
+    package func has(_ plant: Plant) -> Bool { bits & 1 << plant.rawValue != 0 }
+  #else
+    package static let areCompiledIn = false
+    /// The optimizer removes what depends on it.
+    @inlinable package func has(_ plant: Plant) -> Bool { false }
+  #endif
+}

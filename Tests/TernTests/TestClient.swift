@@ -1,1 +1,0 @@
-../DriversTests/TestClient.swift
