@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Passes the configuration on to the parts of the node, and derives the engine's gates from it and from the node's state.
@@ -73,7 +74,7 @@ extension NodeCore {
       let memory: MemorySettings = configuration.memorySettings(isReplica: isReplica)
       if engine.settings.memory != memory { engine.settings.memory = memory }
     }
-    let address = upstream.primary.map { PrimaryAddress(host: $0.host, port: $0.port) }
+    let address = upstream.primary
     if engine.settings.primary != address { engine.settings.primary = address }
     var gates = engine.gates
     func set(_ gate: Engine.Gates, _ isShut: Bool) { if isShut { gates.insert(gate) } else { gates.remove(gate) } }

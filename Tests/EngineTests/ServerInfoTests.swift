@@ -30,7 +30,7 @@ struct ServerInfoTests {
     let link = try RedisServer().connect()
     let server = ServerTestEngine()
     server.set("a", "1")
-    try link.value(["SET", "a", "1"])
+    try link.command(["SET", "a", "1"])
     let engine = server.engine
     let process = EngineInfo.Process()
     let sections: [(String, (inout InfoBuilder) -> Void)] = [
@@ -43,22 +43,22 @@ struct ServerInfoTests {
     let newer: Set = [
       "total_blocking_keys", "total_blocking_keys_on_nokey", "pubsub_clients", "watching_clients", "total_watched_keys", "expired_subkeys",
       "client_query_buffer_limit_disconnections", "client_output_buffer_limit_disconnections", "acl_access_denied_auth",
-      "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel", "evicted_scripts",
+      "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel", "evicted_scripts", "module",
     ]
     var whole = InfoBuilder()
     for (name, fill) in sections {
       var info = InfoBuilder()
       fill(&info)
       fill(&whole)
-      let real = try link.value(["INFO", name]).text ?? ""
+      let real = try link.command(["INFO", name]).text ?? ""
       #expect(names(info.text).filter { !newer.contains($0) } == names(real), "\(name)")
     }
     #expect(newer.isSubset(of: names(whole.text)))
-    let parts = try link.value(["INFO", "modules", "cluster"]).text
+    let parts = try link.command(["INFO", "modules", "cluster"]).text
     var two = InfoBuilder()
     EngineInfo.modules(engine, into: &two)
     EngineInfo.cluster(into: &two)
-    #expect(two.text == parts)
+    #expect(two.text.replacing("module:name=bf,ver=20802,api=1,filters=0,usedby=[],using=[],options=[]\r\n", with: "") == parts)
     #expect(whole.text.contains("db0:keys=1,expires=0,avg_ttl=0\r\n"))
   }
 

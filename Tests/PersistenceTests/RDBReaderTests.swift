@@ -120,7 +120,8 @@ import Testing
       #expect(error.code == .unsupportedType)
       #expect(error.message.contains(type == .module2 || type == .modulePreGA ? "module" : type.name))
       #expect(error.message.contains("'mine'"))
-      #expect(error.offset == 16)
+      // The type of a module follows the key.
+      #expect(error.offset == (type == .module2 ? 22 : 16))
     }
     #expect(Self.error(Self.file([200, 1, 65]))?.code == .unknownOpcode)
     #expect(Self.error(Self.file([200, 1, 65]))?.offset == 9)

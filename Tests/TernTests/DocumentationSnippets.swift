@@ -15,6 +15,15 @@ struct Shop {
   func price(inStock: Int) async throws -> Double { inStock > 0 ? 9.5 : 12 }
 }
 
+enum BloomFilterSnippets {
+  static func seen(_ node: Node) throws -> (Bool, [Bool]) {
+    try node.bfReserve("seen", errorRate: 0.01, capacity: 1_000_000)
+    let isNew = try node.bfAdd("seen", item: "order:17")
+    let mayExist = try node.bfMexists("seen", items: ["order:17", "order:18"])
+    return (isNew, mayExist)
+  }
+}
+
 enum OwnCommandSnippets {
   struct Release: CustomCommand {
     static let name = "SHOP.RELEASE"

@@ -25,7 +25,7 @@ extension ReplicationCommands {
       return call.reply.ok()
     }
     var timeout: Int64?
-    var target: UpstreamMachine.Endpoint?
+    var target: ServerAddress?
     var isForced = false
     var i = 1
     while i < call.count {

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Output, and writes of the embedding program, that wait until the log is as durable as promised.

@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Decides how long replies wait: for the disk (`appendfsync always`), for a quorum, or on a follower for the leader.

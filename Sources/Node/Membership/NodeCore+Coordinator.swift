@@ -1,6 +1,6 @@
 package import TernEngine
 package import TernMembership
-import TernQuorum
+package import TernQuorum
 internal import TernReplication
 
 /// Passes events to the `Coordinator`, and carries out its actions.
@@ -15,7 +15,7 @@ extension NodeCore {
       Coordinator(configuration.coordinatorSettings, run: String(process.identity.runID.prefix(16)), local))
   }
 
-  package func plant(_ plants: CoordinatorPlants) { coordination?.coordinator.settings.plants = plants }
+  package func plant(_ plants: QuorumPlants) { coordination?.coordinator.settings.plants = plants }
 
   // MARK: events
 

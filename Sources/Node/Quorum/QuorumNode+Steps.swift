@@ -176,7 +176,7 @@ extension QuorumNode {
   }
 
   /// The reply of a node that does not lead.
-  func updateNotLeaderText(leader: UpstreamMachine.Endpoint?) {
+  func updateNotLeaderText(leader: ServerAddress?) {
     let epoch = leader == nil ? 0 : machine?.epoch ?? 0
     // Everything that the leader sends can change it.
     if let named = following.namedLeader, named.leader == leader, named.epoch == epoch { return }

@@ -1,6 +1,6 @@
 internal import TernEngine
 internal import TernMembership
-import TernQuorum
+package import TernQuorum
 package import TernReplication
 
 /// The state of a member of a quorum, around its `QuorumMachine`.
@@ -89,7 +89,7 @@ struct Following {
   /// The current data are not in the append-only file yet.
   var awaitsDisk = false
   /// The leader that `notLeaderText` contains; nil before the text is created.
-  var namedLeader: (leader: UpstreamMachine.Endpoint?, epoch: UInt64)?
+  var namedLeader: (leader: ServerAddress?, epoch: UInt64)?
 }
 
 /// Why this node does not lead or follow, and what was not acknowledged.

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// The facts that the follower's end of the relay reads. A replayed command can change them, so they are not passed as values.
@@ -47,7 +48,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// By the steady clock.
   var nextDeadline: Int64? { current == nil && !waiting.isEmpty && member.isConnectedToPrimary ? max(opensAt, steadyTime + 1) : nil }
 
-  private func plants(_ plant: QuorumPlants) -> Bool { member.quorum?.plants.has(plant) ?? false }
+  private func plants(_ plant: Plant) -> Bool { member.quorum?.plants.has(plant) ?? false }
 
   func updateDeferralRules() {
     let isRefused: Bool = refusedStream == member.streamLink

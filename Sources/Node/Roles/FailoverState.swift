@@ -1,3 +1,4 @@
+internal import TernEngine
 internal import TernReplication
 
 /// FAILOVER: a primary hands over its role to a replica without losing writes. Writes wait until a replica has everything. Then this node
@@ -23,7 +24,7 @@ struct FailoverState {
     /// Ask the replicas for their offsets.
     case ask
     case pauseWrites
-    case handOver(to: UpstreamMachine.Endpoint, logText: String)
+    case handOver(to: ServerAddress, logText: String)
     case abort(String)
     case complete
   }
@@ -32,7 +33,7 @@ struct FailoverState {
   /// The end of the log before and after the latest GETACK. The answer of a redis-server does not count the GETACK itself.
   var question: Range<Int64> = 0..<0
   /// nil: the first replica that has everything.
-  private let target: UpstreamMachine.Endpoint?
+  private let target: ServerAddress?
   /// How long writes may wait before the replica is asked to take over. With `isForced`, it is then asked even if it has not caught up.
   /// Connecting and catching up have the same limit. nil is no limit.
   private let timeout: Int64?
@@ -40,7 +41,7 @@ struct FailoverState {
   private var deadline: Int64?
   private let isForced: Bool
 
-  init(target: UpstreamMachine.Endpoint?, timeout: Int64?, isForced: Bool) {
+  init(target: ServerAddress?, timeout: Int64?, isForced: Bool) {
     (self.target, self.timeout, self.isForced) = (target, timeout, isForced)
   }
 
@@ -91,8 +92,8 @@ struct FailoverState {
   }
 
   /// The target, or the first replica, if it has the log up to `offset`.
-  func synced(_ replicas: [DownstreamMachine.Replica], upTo offset: Int64) -> UpstreamMachine.Endpoint? {
+  func synced(_ replicas: [DownstreamMachine.Replica], upTo offset: Int64) -> ServerAddress? {
     replicas.lazy.filter { $0.isOnline && $0.acknowledged >= offset }
-      .map { UpstreamMachine.Endpoint(host: $0.shownAddress, port: $0.listeningPort) }.first { target == nil || target == $0 }
+      .map { ServerAddress(host: $0.shownAddress, port: $0.listeningPort) }.first { target == nil || target == $0 }
   }
 }

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// The role of a node among others, and the transitions between roles.
@@ -120,7 +121,7 @@ extension NodeCore {
 
   // MARK: FAILOVER
 
-  func beginFailover(to target: UpstreamMachine.Endpoint?, timeout: Int64?, isForced: Bool) {
+  func beginFailover(to target: ServerAddress?, timeout: Int64?, isForced: Bool) {
     log(.notice, target.map { "FAILOVER requested to \($0.host):\($0.port)." } ?? "FAILOVER requested.")
     failover = FailoverState(target: target, timeout: timeout, isForced: isForced)
     // A forced failover does not need an answer from the replica, and members of a quorum have another handshake.

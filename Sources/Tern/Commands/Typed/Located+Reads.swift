@@ -1,4 +1,4 @@
-// Generated from the command table. To update it, run `TERN_WRITE_DOCUMENTS=1 swift test --filter TypedCommandTests`.
+// Generated from the command table. To update it, run `swift run tern-generate`.
 
 extension KeyspaceCommand {
   @_documentation(visibility: internal) public static func expiretime(
@@ -309,6 +309,24 @@ extension KeyspaceCommand {
   @_documentation(visibility: internal) public static func pfcount(
     keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Int { Self.pfcount(keys:)(keys).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfCard(
+    _ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == Int { Self.bfCard(_:)(key).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfDebug(
+    _ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == [Bytes] { Self.bfDebug(_:)(key).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfExists(
+    _ key: some KeyspaceBytes, item: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == Bool { Self.bfExists(_:item:)(key, item).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfInfo(
+    _ key: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == BloomFilterInfo { Self.bfInfo(_:)(key).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfMexists(
+    _ key: some KeyspaceBytes, items: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == [Bool] { Self.bfMexists(_:items:)(key, items).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfScandump(
+    _ key: some KeyspaceBytes, iterator: Int, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == BloomFilterChunk? { Self.bfScandump(_:iterator:)(key, iterator).at(fileID, line) }
   @_documentation(visibility: internal) public static func evalRo(
     script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Reply { Self.evalRo(script:keys:args:)(script, keys, args).at(fileID, line) }

@@ -1,4 +1,4 @@
-// Generated from the command table. To update it, run `TERN_WRITE_DOCUMENTS=1 swift test --filter TypedCommandTests`.
+// Generated from the command table. To update it, run `swift run tern-generate`.
 
 #if canImport(FoundationEssentials)
   public import FoundationEssentials
@@ -419,6 +419,28 @@ extension KeyspaceCommand {
   @_documentation(visibility: internal) public static func pfmerge(
     destkey: some KeyspaceBytes, sourcekeys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Void { Self.pfmerge(destkey:sourcekeys:)(destkey, sourcekeys).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfAdd(
+    _ key: some KeyspaceBytes, item: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == Bool { Self.bfAdd(_:item:)(key, item).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfInsert(
+    _ key: some KeyspaceBytes, capacity: Int? = nil, error: Double? = nil, expansion: Int? = nil, nocreate: Bool = false,
+    nonscaling: Bool = false, items: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == [Bool] {
+    Self.bfInsert(_:capacity:error:expansion:nocreate:nonscaling:items:)(key, capacity, error, expansion, nocreate, nonscaling, items).at(
+      fileID, line)
+  }
+  @_documentation(visibility: internal) public static func bfLoadchunk(
+    _ key: some KeyspaceBytes, iterator: Int, data: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == Void { Self.bfLoadchunk(_:iterator:data:)(key, iterator, data).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfMadd(
+    _ key: some KeyspaceBytes, items: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == [Bool] { Self.bfMadd(_:items:)(key, items).at(fileID, line) }
+  @_documentation(visibility: internal) public static func bfReserve(
+    _ key: some KeyspaceBytes, errorRate: Double, capacity: Int, expansion: Int? = nil, nonscaling: Bool = false,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) -> Self where Value == Void {
+    Self.bfReserve(_:errorRate:capacity:expansion:nonscaling:)(key, errorRate, capacity, expansion, nonscaling).at(fileID, line)
+  }
   @_documentation(visibility: internal) public static func eval(
     script: some KeyspaceBytes, keys: [Bytes] = [], args: [Bytes] = [], fileID: StaticString = #fileID, line: UInt = #line
   ) -> Self where Value == Reply { Self.eval(script:keys:args:)(script, keys, args).at(fileID, line) }

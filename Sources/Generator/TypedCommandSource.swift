@@ -1,5 +1,4 @@
 import TernEngine
-import TernNode
 
 /// The Swift source of one group of typed commands. Each command is encoded once, as a `KeyspaceCommand`. The methods of a keyspace, a node
 /// and the leader run that value.
@@ -47,7 +46,7 @@ struct TypedCommandSource {
 
       """
     return """
-      // Generated from the command table. To update it, run `TERN_WRITE_DOCUMENTS=1 swift test --filter TypedCommandTests`.
+      // Generated from the command table. To update it, run `swift run tern-generate`.
 
       """ + (body.contains("Date") ? foundation : "") + body
   }
@@ -55,7 +54,7 @@ struct TypedCommandSource {
   private mutating func add(_ fullName: String, _ spec: CommandSpec) {
     let parts = fullName.split(separator: "|").map { $0.uppercased() }
     options.begin(parts)
-    let function = fullName.split { "|_".contains($0) }.map(String.init).enumerated()
+    let function = fullName.split { "|_.".contains($0) }.map(String.init).enumerated()
       .map { $0 == 0 ? $1 : TypedCommandWriter.capitalized($1) }.joined()
     let result = TypedCommandResult.of(fullName)
     let isWrite = spec.flags.isHostWrite
@@ -120,7 +119,7 @@ struct TypedCommandSource {
 
   private static func documentation(_ spec: CommandSpec, _ fullName: String, waits: Bool) -> [String] {
     var lines = ["/// \(spec.summary)", "///"]
-    let origin = fullName == "delifeq" ? "Valkey" : "Redis"
+    let origin = fullName == "delifeq" ? "Valkey" : spec.module.map { "Redis's module \($0.name)" } ?? "Redis"
     lines.append("/// `\(fullName.uppercased().replacing("|", with: " "))`, since \(origin) \(spec.since). Complexity: \(spec.complexity).")
     if let deprecated = spec.deprecated { lines.append("/// Deprecated since \(deprecated.since): \(deprecated.replacedBy).") }
     var own = errors[fullName] ?? (isOfType(spec) ? "``TernError/Code/wrongType`` if a key holds another kind of value" : "")
@@ -132,7 +131,7 @@ struct TypedCommandSource {
   /// Whether the command needs a key to hold one type: not if it only replaces the value.
   private static func isOfType(_ spec: CommandSpec) -> Bool {
     let types: ACLCategories = [.string, .list, .hash, .set, .sortedSet, .stream, .bitmap, .geo, .hyperLogLog]
-    return !spec.categories.isDisjoint(with: types) && spec.keys.contains { $0.flags.isDisjoint(with: [.overwrite, .notKey]) }
+    return (spec.group == .module || !spec.categories.isDisjoint(with: types)) && spec.keys.contains { $0.flags.isDisjoint(with: [.overwrite, .notKey]) }
   }
 
   /// Errors that the command table does not mention.
@@ -140,7 +139,7 @@ struct TypedCommandSource {
     var errors = [
       "set": "``TernError/Code/wrongType`` with `get`, if the key holds another kind of value",
       // A value of another type counts as missing.
-      "mget": "",
+      "mget": "", "bf.exists": "", "bf.mexists": "",
       // Has its own error for another type.
       "lcs": "",
     ]

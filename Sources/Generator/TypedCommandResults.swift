@@ -17,7 +17,7 @@ struct TypedCommandResult: Equatable {
       nil, "",
       """
       flushall flushdb hmset ltrim mset pfmerge psetex rename restore setex swapdb xsetid xgroup|setid lset xgroup|create function|delete
-      function|flush function|restore script|flush xcfgset
+      function|flush function|restore script|flush xcfgset bf.reserve bf.loadchunk
       """
     ),
     ("Reply", "", "eval eval_ro evalsha evalsha_ro fcall fcall_ro"),
@@ -29,7 +29,7 @@ struct TypedCommandResult: Equatable {
       pfcount pttl publish renamenx rpush rpushx sadd scard sdiffstore setbit setnx setrange sinterstore sintercard sismember smove
       spublish srem strlen sunionstore touch ttl unlink xack xdel xlen xtrim zcard zcount zdiffstore zintercard zinterstore
       zlexcount zrangestore zrem zremrangebylex zremrangebyrank zremrangebyscore zunionstore hsetex pubsub|numpat xgroup|createconsumer
-      xgroup|delconsumer xgroup|destroy delifeq delex msetex xnack
+      xgroup|delconsumer xgroup|destroy delifeq delex msetex xnack bf.card
       """
     ),
     ("Int?", ".asOptionalInteger()", "memory|usage object|refcount object|idletime object|freq"),
@@ -42,11 +42,13 @@ struct TypedCommandResult: Equatable {
     ),
     ("Double", ".asDouble()", "zincrby"),
     ("Double?", ".asOptionalDouble()", "zscore geodist"),
+    ("Bool", ".asBool()", "bf.add bf.exists"),
+    ("[Bool]", ".asBoolArray()", "bf.madd bf.mexists bf.insert"),
     ("Date", ".asDate()", "time"),
     ("[Double?]", ".asOptionalDoubleArray()", "zmscore"),
     (
       "[Bytes]", ".asBytesArray()",
-      "hkeys hvals keys lrange sdiff sinter smembers sunion zrangebylex zrevrangebylex pubsub|channels pubsub|shardchannels"
+      "hkeys hvals keys lrange sdiff sinter smembers sunion zrangebylex zrevrangebylex pubsub|channels pubsub|shardchannels bf.debug"
     ),
     ("[Bytes]", ".asElements()", "lpop rpop spop srandmember"),
     ("[Bytes?]", ".asOptionalBytesArray()", "mget hmget geohash hgetdel hgetex sort_ro"),
@@ -73,6 +75,8 @@ struct TypedCommandResult: Equatable {
 
     ("[FunctionLibraryInfo]", ".asFunctionLibraries()", "function|list"),
 
+    ("BloomFilterInfo", ".asBloomFilterInfo()", "bf.info"),
+    ("BloomFilterChunk?", ".asBloomFilterChunk()", "bf.scandump"),
     ("BoundedIncrement", ".asBoundedIncrement()", "increx"),
 
     ("ScoreChange", ".asScoreChange()", "zadd"),

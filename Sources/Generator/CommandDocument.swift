@@ -1,0 +1,76 @@
+import TernEngine
+
+/// The list of commands in the documentation: every command of Redis 7.2, supported or not, and newer ones that are supported.
+/// `CommandDocumentTests` checks that the command table has all commands of a real server.
+enum CommandDocument {
+  static let heading: String = "## Commands\n"
+
+  /// Why a command is not supported, by its name or its container's.
+  static let reasons: [String: String] = [
+    "module|load": noModules, "module|loadex": noModules, "module|unload": noModules, "cluster": noSlots, "asking": noSlots, "readonly": noSlots, "readwrite": noSlots,
+    "restore-asking": noSlots,
+  ]
+  private static let noModules: String = "modules are machine code for Redis's own interface"
+  private static let noSlots = "there are no slots; Tern answers like a Redis that is not part of a Redis Cluster"
+
+  private static let groups: [(group: String, title: String)] = [
+    ("generic", "Keys"), ("string", "Strings"), ("bitmap", "Bitmaps"), ("list", "Lists"), ("hash", "Hashes"), ("set", "Sets"),
+    ("sorted-set", "Sorted sets"), ("geo", "Geo"), ("stream", "Streams"), ("hyperloglog", "HyperLogLog"), ("bf", "Bloom filters, as in Redis 8"), ("pubsub", "Pub/sub"),
+    ("transactions", "Transactions"), ("scripting", "Scripts and functions"), ("connection", "Connections"), ("server", "Server"),
+    ("cluster", "Redis Cluster"),
+  ]
+
+  private struct Row {
+    var name: String
+    var group: String
+    var since: String
+    /// Why it is missing; nil if it is supported.
+    var reason: String?
+
+    var title: String { "`\(name.uppercased().replacing("|", with: " "))`" }
+
+    /// With the server that introduced it, if Redis 7.2 does not have it.
+    var entry: String {
+      let version = since.split(separator: ".").compactMap { Int($0) }
+      guard version.count > 1, (version[0], version[1]) > (7, 2) else { return title }
+      return "\(title) (\(version[0] >= 9 ? "Valkey" : "Redis") \(version[0]).\(version[1]))"
+    }
+  }
+
+  /// Some commands are in the table only to be refused in Redis's way.
+  private static let rows: [Row] = Inputs.commands.flatMap { spec in
+    let name: String = spec.name.lowercased
+    return ([(name, spec)] + spec.subcommands.map { ("\(name)|\($0.name.lowercased)", $0) }).map {
+      Row(name: $0, group: spec.module?.name ?? spec.group.rawValue, since: "\($1.since)", reason: reasons[$0] ?? reasons[name])
+    }
+  }
+
+  static var problems: [String] {
+    Set(rows.map(\.group)).subtracting(groups.map(\.group)).sorted().map { "CommandDocument has no title for the group \($0)" }
+  }
+
+  static var text: String {
+    var out = """
+      \(heading)
+      Tern supports these commands of Redis 7.2, and newer ones that are marked with their origin. `COMMAND DOCS` describes
+      arguments and cost.
+
+      | for | commands |
+      |---|---|
+
+      """
+    for (group, title) in Self.groups {
+      let members = rows.filter { $0.group == group && $0.reason == nil && !$0.name.contains("|") }
+      guard !members.isEmpty else { continue }
+      out += "| \(title) | \(members.sorted { $0.name < $1.name }.map(\.entry).joined(separator: ", ")) |\n"
+    }
+    out += "\nThese commands are not supported:\n\n| commands | reason |\n|---|---|\n"
+    let missing = rows.filter { $0.reason != nil }.sorted { $0.name < $1.name }
+    for reason in Set(missing.compactMap(\.reason)).sorted() {
+      // A container stands for its subcommands.
+      let names = missing.filter { row in row.reason == reason && !missing.contains { row.name.hasPrefix($0.name + "|") } }
+      out += "| \(names.map(\.title).joined(separator: ", ")) | \(reason) |\n"
+    }
+    return out
+  }
+}
