@@ -13,7 +13,7 @@ let settings: [SwiftSetting] = [
 // SwiftPM puts that option after a target's own, so hot targets pass -O, and what the driver would derive from it, to the frontend.
 let optimized: [String] = ["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"]
 let hot: [SwiftSetting] = settings + (Context.environment["TERN_OPTIMIZE_HOT_ONLY"] == nil ? [] : [.unsafeFlags(optimized)])
-// Of helpers that several modules contain, the linker keeps the first in the alphabet. So the names of cold modules come after TernPersistence.
+// If several modules contain a helper, the linker keeps the first in the alphabet. So the names of cold modules come after TernPersistence.
 let cold: [SwiftSetting] = settings + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
 
 /// `TERN_PLANTED_BUGS=1 swift build …` compiles in the bugs that the simulator must find. No other build contains them.
@@ -51,7 +51,7 @@ let tracing: Target.Dependency = .product(
   name: "Tracing", package: "swift-distributed-tracing", condition: .when(traits: ["Tracing"]))
 let configuration: Target.Dependency = .product(
   name: "Configuration", package: "swift-configuration", condition: .when(traits: ["Configuration"]))
-/// What the tests of the traits look with.
+/// The packages that the tests of the traits use.
 let traitTools: [Target.Dependency] = [
   metrics, .product(name: "MetricsTestKit", package: "swift-metrics", condition: .when(traits: ["Metrics"])),
   tracing, .product(name: "InMemoryTracing", package: "swift-distributed-tracing", condition: .when(traits: ["Tracing"])),
@@ -100,7 +100,7 @@ let package = Package(
     .systemLibrary(name: "CLua", path: "Sources/CLua"),
     .systemLibrary(name: "CLZ4", path: "Sources/CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
     .target(name: "CTernOpenSSL", path: "Sources/TLS/Loader"),
-    // What a browser loads.
+    // The files that a browser loads.
     .target(name: "CTernPage", path: "Sources/Web/Page", exclude: ["assets"]),
     tern("Wire", [], hot),
     tern("Lua", ["CLua"], hot),

@@ -322,7 +322,7 @@ private final class Names {
   @inline(__always)
   subscript(i: Int) -> UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: bytes + 16 * i, count: 16) }
 
-  /// Of one of these names, wherever it lies.
+  /// The number in one of these names, wherever it lies.
   static func number(of name: UnsafeRawBufferPointer) -> Int {
     name.count == 16 ? Int(name.loadUnaligned(fromByteOffset: 4, as: UInt32.self)) : 0
   }

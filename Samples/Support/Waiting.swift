@@ -27,7 +27,7 @@ package enum Attempt<Answer: Sendable>: Sendable {
 package struct DeadlineExceeded: Error, Sendable, CustomStringConvertible {
   package var what: String
   package var limit: Duration
-  /// What was missing in the last attempt.
+  /// The condition that was missing in the last attempt.
   package var missing: String
 
   package var description: String { "waited \(limit.seconds(1)) for \(what) in vain: \(missing)" }

@@ -48,7 +48,7 @@ struct ClusterLayout: Sendable {
   }
 }
 
-/// What ends the sample with status 1 and a message for the user.
+/// An error that ends the sample with status 1 and a message for the user.
 struct ClusterFailure: Error, CustomStringConvertible {
   var description: String
   init(_ description: String) { self.description = description }

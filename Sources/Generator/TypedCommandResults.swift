@@ -1,4 +1,4 @@
-/// What the typed commands return, by their full names. A conversion may name parameters of the command, where the shape of the reply depends
+/// The results of the typed commands, by their full names. A conversion may name parameters of the command, where the shape of the reply depends
 /// on them.
 struct TypedCommandResult: Equatable {
   /// Nil: nothing.

@@ -14,7 +14,7 @@ package struct Coordinator: Sendable {
   package internal(set) var wait: String?
   var clock: RunningClock = RunningClock()
   var local: LocalState
-  /// What this instance tells the others.
+  /// The status that this instance sends to the others.
   var own: PeerStatus
   var table: PeerTable = PeerTable()
   /// The instances of this cluster that answer, without this one.

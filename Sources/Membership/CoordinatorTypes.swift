@@ -42,7 +42,7 @@ package struct LocalState: Sendable {
   package init(_ state: MemberState) { self.state = state }
 }
 
-/// What the owner of a `Coordinator` must do, in this order.
+/// Orders to the owner of a `Coordinator`, to be carried out in sequence.
 package enum CoordinatorAction: Hashable, Sendable {
   case log(LogLevel, String)
   /// Look up the instances, and call `discovered`.

@@ -1,6 +1,6 @@
 package import TernWire
 
-/// What a member tells the sentinel in its process.
+/// A member's report to the sentinel in its process.
 package struct GroupView: Hashable, Sendable {
   /// The members hold the elections, so the sentinel only reports their results.
   package var membersElect: Bool = false

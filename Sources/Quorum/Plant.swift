@@ -15,7 +15,7 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case resumesLeadership
   case promotesRestarted
   case commitsBeforeMarker
-  /// What members acknowledged to an earlier leadership counts in the next.
+  /// Acknowledgements to an earlier leadership count in the next.
   case keepsProgress
   /// Any connection that acknowledges counts as a member.
   case countsObservers

@@ -100,7 +100,7 @@ struct PartialRequest {
   }
 
   private(set) var arguments: [(offset: Int, count: Int)] = []
-  /// Of the arguments that are whole.
+  /// The size of the complete arguments.
   private(set) var argumentBytes = 0
   /// From here on the bytes belong to no whole argument.
   private(set) var parsedBytes = 0

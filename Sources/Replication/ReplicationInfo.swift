@@ -1,6 +1,6 @@
 package import TernWire
 
-/// What INFO replication and ROLE print, with the names and in the order of Redis 7.0.
+/// The output of INFO replication and ROLE, with the names and in the order of Redis 7.0.
 package struct ReplicationInfo {
   package var history: ReplicationHistory
   /// The available part of the log; nil while nothing is logged.

@@ -284,7 +284,7 @@ package enum DisklessLoad: String, CaseIterable, Sendable {
 /// `repl-compression` as in Valkey 9.2: `yes` means `lz4`.
 package enum LinkCompression: String, CaseIterable, Sendable { case no, yes, lz4 }
 
-/// What happens when a command from the primary fails on a replica. For a command in the append-only file, only `panic` prevents the start.
+/// A replica's reaction to a failed command from the primary. For a command in the append-only file, only `panic` prevents the start.
 package enum PropagationErrorBehavior: String, CaseIterable, Sendable {
   case ignore, panic
   case panicOnReplicas = "panic-on-replicas"

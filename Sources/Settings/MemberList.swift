@@ -29,7 +29,7 @@ package struct MemberList: SpecialSetting, Equatable {
     return name
   }
 
-  /// What is wrong with addresses that are separated by spaces or commas; nil: nothing.
+  /// Checks addresses that are separated by spaces or commas. Returns the error, or nil.
   static func complaint(about text: String) -> String? {
     for word in text.split(whereSeparator: { $0 == " " || $0 == "," }) where (try? checked(word.utf8)) == nil {
       return "'\(word)' is not host:port"

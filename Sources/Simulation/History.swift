@@ -1,4 +1,4 @@
-/// What clients did and which replies they got: the input of the checks.
+/// The clients' requests and replies: the input of the checks.
 ///
 /// Times are numbers of a sequence, not milliseconds: two events of one virtual millisecond have an order as well.
 package struct History: Sendable {

@@ -36,7 +36,7 @@ package struct Linearizability {
     var steps = 0
     func isTaken(_ i: Int) -> Bool { taken[i >> 6] >> UInt64(i & 63) & 1 == 1 }
     func flip(_ i: Int) { taken[i >> 6] ^= 1 << UInt64(i & 63) }
-    // Of equal operations with unknown outcomes, the earlier can replace the later in any order, so one order is enough.
+    // Among equal operations with unknown outcomes, the earlier can replace the later in any order, so one order is enough.
     var sameBefore = [Int?](repeating: nil, count: operations.count)
     var last: [KeyAction: Int] = [:]
     for i in operations.indices where operations[i].returned == nil {

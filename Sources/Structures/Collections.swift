@@ -56,7 +56,7 @@ extension Heap {
     return 0
   }
 
-  /// Of a hash or a set: the table is all there is.
+  /// Frees a hash or a set, which consists only of its table.
   func dismantleFieldTable(_ grave: inout Grave, steps: Int) -> Int {
     let table = FieldTable(grave.root).table
     let tree = table.tree

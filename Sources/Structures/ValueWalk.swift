@@ -15,7 +15,7 @@ package struct ListWalk {
 
   private let reader: ListReader
   private var place: Place
-  /// Of listpacks.
+  /// The number of listpacks.
   package let count: Int
 
   package init(_ entry: Entry) {
@@ -67,7 +67,7 @@ package struct TableWalk {
     position = tree.root == nil ? nil : 0
   }
 
-  /// Of a set or a hash in the form of a table; nil for any other.
+  /// Walks a set or a hash in the form of a table; nil for any other.
   package init?(tableOf entry: Entry) {
     switch entry.type {
     case .set where entry.layout == .tree: self.init(SetView(entry).table.tree)

@@ -51,7 +51,7 @@ public final class SimulatedCluster: @unchecked Sendable {
     set { turn.withLock { slotRule = newValue } }
   }
   var slotRule = SlotCheck.off
-  /// What ``slotCheck`` has found with `.warn`.
+  /// The findings of ``slotCheck`` with `.warn`.
   public var slotWarnings: [String] { turn.withLock { warnings } }
   var warnings: [String] = []
   /// The program's own commands.

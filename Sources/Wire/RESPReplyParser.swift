@@ -45,7 +45,7 @@ package struct RESPReplyParser: Sendable {
 
   package init(limits: Limits = Limits()) { self.limits = limits }
 
-  /// Of values that have not been taken.
+  /// The size of the values that have not been taken.
   package var bufferedByteCount: Int { parsedBytes + buffer.count - start }
 
   package mutating func append(_ bytes: some Sequence<UInt8>) {

@@ -46,7 +46,7 @@ package struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
   }
 }
 
-/// What is wrong with a text or a reply.
+/// An error in a text or a reply.
 package struct Malformed: Error, Hashable, Sendable, CustomStringConvertible {
   package let description: String
   package init(_ description: String) { self.description = description }

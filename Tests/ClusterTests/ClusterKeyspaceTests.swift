@@ -36,7 +36,7 @@ import Testing
     }
   }
 
-  /// What a program does with the leader of its cluster.
+  /// A program's typical use of the leader of its cluster.
   private func use(_ store: any KeyspaceLeading) async throws {
     try await store.set("name", "Ada", expiresIn: .seconds(100))
     #expect(try await store.get("name", as: String.self) == "Ada")

@@ -33,7 +33,7 @@ struct KeyReferenceTests {
     return Set((names.elements ?? []).compactMap(\.bytes))
   }
 
-  /// What SORT reads by its patterns is checked by `mayAccessEveryKey`, and COPY may name another database.
+  /// The keys that SORT reads by its patterns are checked by `mayAccessEveryKey`, and COPY may name another database.
   private func namesMore(_ step: Step) -> Bool {
     let options = (1..<step.words.count).map { step.word($0) }
     return step.name.hasPrefix("sort") ? options.contains("by") || options.contains("get") : step.name == "copy" && options.contains("db")

@@ -104,7 +104,7 @@ import Testing
     let (moments, states) = try Self.moments(mode, seed: 7)
     #expect(moments.count > (mode == .rdbOnly ? 40 : 60))
     #expect(states.count > 40)
-    // Of equal disks one is started.
+    // Only one of several equal disks is started.
     var digests: [[String: [UInt8]]: String] = [:]
     for (number, moment) in moments.enumerated() {
       for loss in Loss.allCases {

@@ -9,7 +9,7 @@ import Testing
 /// were promised.
 final class CrashWorkload {
   enum Turn {
-    /// Of one client, which does not wait for the answers in between.
+    /// Commands of one client, which does not wait for the answers in between.
     case commands([[String]])
     case tick(Int64)
     case step(PersistenceDriver.Part)
@@ -25,7 +25,7 @@ final class CrashWorkload {
   let node: SteppedNode
   /// All states that the data went through, in order.
   private(set) var states: [State] = []
-  /// Of a client's write that was answered with something else than an error; a log offset.
+  /// The log offset of the last write that was answered without an error.
   private var acknowledgedOffset: Int64 = 0
   /// A SAVE that was answered.
   private var savedOffset: Int64 = 0

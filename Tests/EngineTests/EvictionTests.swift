@@ -55,7 +55,7 @@ struct EvictionTests {
     #expect(engine.eviction.evictedKeys == 1)
   }
 
-  /// Of n keys used one after the other half go; an exact order would take the oldest. redis-server 7.0 gets to 0.87-0.93 here.
+  /// Half of n keys that were used in sequence are evicted; an exact order would take the oldest. redis-server 7.0 gets to 0.87-0.93 here.
   private func shareOfOlderHalf(_ policy: EvictionPolicy, use: (Int) -> Void) -> Double {
     let count = 4000
     for i in 0..<count {

@@ -10,7 +10,7 @@ struct LongScriptTests {
   private let wait = "for i = 1, 3000 do redis.call('GET', 'none') end "
   private var forever: String { "redis.call('SET', 'k', 'half') \(wait) while true do end" }
 
-  /// What another client is answered while a script runs.
+  /// The replies to another client while a script runs.
   private final class Witness {
     var phases: [String] = []
     var replies: [String] = []

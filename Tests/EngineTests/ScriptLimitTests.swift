@@ -2,7 +2,7 @@ import Testing
 
 @testable import TernEngine
 
-/// What scripts and libraries cost, and what they leave behind.
+/// The memory and time that scripts and libraries use.
 @Suite struct ScriptLimitTests {
   private let server: ServerTestEngine = ServerTestEngine()
   private let client: ServerTestClient

@@ -11,7 +11,7 @@ import Testing
   private static let wrongDigest = "ERR must be exactly 16 hexadecimal characters"
 
   @Test func `digests are XXH3's`() {
-    // Of count bytes, each 7 more than the one before; from the reference implementation.
+    // Hashes of `count` bytes, each 7 more than the one before, from the reference implementation.
     let hashes: [(count: Int, hash: UInt64)] = [
       (0, 0x2d06_8005_38d3_94c2), (1, 0xe12e_f9d2_eb86_ceeb), (3, 0xa908_8dda_485b_481c), (4, 0x5764_8c31_8a7a_307e),
       (8, 0xb0fb_3e3c_3f94_990a), (9, 0x8aca_5cb3_0943_7c2e), (16, 0x2bd9_26d8_8792_965a), (17, 0x621f_018a_ad19_b14a),

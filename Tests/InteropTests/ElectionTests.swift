@@ -7,7 +7,7 @@ import Testing
 
 /// The Swift API during elections by sentinels. A busy machine may have more elections than a test requests.
 @Suite(.serialized, .timeLimit(.minutes(15))) struct ElectionTests {
-  /// Of a list that only grows.
+  /// The key of a list that only grows.
   private static let key = "values"
 
   /// The changes that a feed has delivered.

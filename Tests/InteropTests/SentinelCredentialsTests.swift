@@ -82,7 +82,7 @@ import Testing
       }
     }
 
-    /// Of the master, its replicas or its other sentinels, as one sentinel sees them.
+    /// The flags of the master, its replicas or its other sentinels, as one sentinel sees them.
     func flags(_ sentinel: ServerProcess, _ kind: String) async throws -> [String] {
       let reply = try await ask(sentinel, "SENTINEL", kind, "mymaster")
       let descriptions = kind == "MASTER" ? [reply] : reply.elements ?? []

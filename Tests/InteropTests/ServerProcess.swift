@@ -77,7 +77,7 @@ final class ServerProcess: Sendable {
     }
     try (lines + configuration).joined(separator: "\n").appending("\n").write(toFile: file, atomically: true, encoding: .utf8)
 
-    // Of an earlier start in this directory.
+    // The log of an earlier start in this directory.
     let logged = (try? String(contentsOfFile: directory.file("log"), encoding: .utf8))?.count ?? 0
     let server = try ServerProcess(
       program: program, role: role, port: chosen, password: password, directory: directory, environment: environment)

@@ -4,7 +4,7 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// What TLS takes from the system: the library and the authorities. The environment selects both, so each server is a process.
+/// TLS takes two things from the system: the library and the authorities. The environment selects both, so each server is a process.
 @Suite(.timeLimit(.minutes(3))) struct SystemTLSTests {
   private let certificates: TestCertificates
 

@@ -4,7 +4,7 @@ import Testing
 
 @testable import TernNode
 
-/// What the log says when a primary ends.
+/// The log's messages when a primary ends.
 @Suite struct ShutdownTests {
   @Test func `a replica that is behind is named when the time limit has passed`() {
     let host = FailoverTests.Host { $0.shutdownTimeout = 3 }

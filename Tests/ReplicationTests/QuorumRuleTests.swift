@@ -392,7 +392,7 @@ extension UpstreamMachine {
     // Long after the last message from both.
     #expect(Self.refusal(machine, .remove("c"), now: 5000).contains("only 1 of the 2 members would acknowledge (a), 2 are needed"))
     #expect(Self.refusal(machine, .remove("c")) == "accepted")
-    // Of four with three copies, two answers are enough for an election; they need not meet three of five.
+    // With four members and three copies, two answers are enough for an election; they need not meet three of five.
     #expect(Self.refusal(Self.leader(["a", "b", "c", "d"]), .remove("d")).contains("members cannot be changed while 3 copies of 4"))
     #expect(Self.refusal(Self.leader(copies: 3), .remove("c")).contains("members cannot be changed while 3 copies of 3"))
     #expect(Self.refusal(Self.leader(["a"]), .add("d")).contains("does not follow"))

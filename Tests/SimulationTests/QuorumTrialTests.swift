@@ -132,7 +132,7 @@ import Testing
     "seed \(world.seed): \(world.divergences())\n\(world.transcript.suffix(60).joined(separator: "\n"))"
   }
 
-  /// What `an asynchronous failover loses is found by both checkers` shows of Redis's way, with a quorum.
+  /// The counterpart, with a quorum, of the test that finds an asynchronous failover's lost writes.
   @Test(arguments: 0..<2 as Range<UInt64>)
   func `a leader that is cut off acknowledges nothing that is lost`(seed: UInt64) throws {
     let world = cluster(300 + seed)

@@ -10,7 +10,7 @@ import Testing
   private let leader: SimulatedNode
   private let follower: SimulatedNode
   private let other: SimulatedNode
-  /// Of the follower, and of the leader.
+  /// Clients of the follower, and of the leader.
   private let client: Terminal
   private let direct: Terminal
 

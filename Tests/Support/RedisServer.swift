@@ -73,7 +73,7 @@ package final class RedisServer {
     return process
   }
 
-  /// What redis-server prints when it refuses to start.
+  /// The output of redis-server when it refuses to start.
   package static func refusal(_ arguments: [String], in directory: TemporaryDirectory, input: String? = nil) throws -> String {
     let output = Pipe()
     let process = try run(arguments, in: directory, output: output.fileHandleForWriting, input: input)

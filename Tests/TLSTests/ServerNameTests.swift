@@ -5,7 +5,7 @@ import Testing
 
 @testable import TernDrivers
 
-/// What a client says and checks about the server's name.
+/// The server's name, as a client sends and checks it.
 @Suite struct ServerNameTests {
   private let certificates: TestCertificates
   private let settings: TLSSettings

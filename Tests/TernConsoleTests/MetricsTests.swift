@@ -25,7 +25,7 @@ import Testing
       "redis_up 1", "redis_db_keys{db=\"db0\"} 1", "redis_commands_total{cmd=\"get\"} 5", "redis_connected_slaves 0",
       "redis_config_maxclients 10000",
     ] { #expect(page.text.contains("\n\(line)\n"), "\(line)") }
-    // What the dashboards of redis_exporter show.
+    // The metrics on the dashboards of redis_exporter.
     for name in [
       "redis_uptime_in_seconds", "redis_start_time_seconds", "redis_connected_clients", "redis_blocked_clients",
       "redis_memory_used_bytes",

@@ -70,7 +70,7 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
       }
       #expect(caught)
       #expect(try node.exists(keys: ["half", "after"]) == 1)
-      // What the closure wrote before cannot be kept without the script's writes.
+      // The closure's earlier writes cannot be kept without the script's writes.
       #expect(throws: TernError.self) {
         try node.write { db in
           try db.set("before", 1)

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Tern
 
-/// What the typed commands return, from the node itself and from replies in both protocols.
+/// The results of typed commands, from the node itself and from replies in both protocols.
 @Suite(.timeLimit(.minutes(3))) struct TypedResultTests {
   private typealias Scored = KeyspaceContent.Scored
   private typealias Field = KeyspaceContent.Field

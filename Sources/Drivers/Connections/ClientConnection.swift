@@ -36,7 +36,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   private var pace = ReadingPace()
   /// Execution waits until the client has read. A copy of the state in `pace`, for frequent checks.
   @exclusivity(unchecked) private var isOutputFull = false
-  /// What was last reported to the node's memory account.
+  /// The sizes that were last reported to the node's memory account.
   var noted = NotedBuffers()
   /// Frees unused space of `pending`.
   var agingTask: ReactorTimer?

@@ -1,7 +1,7 @@
 package import TernEngine
 internal import TernNode
 
-/// What a forwarded request needs from its connection.
+/// The kind of connection that a forwarded request needs.
 package enum LeaderLinkKind: Hashable, Sendable {
   /// The leader's own default.
   case plain

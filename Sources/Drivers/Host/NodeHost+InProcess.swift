@@ -62,7 +62,7 @@ extension NodeHost {
   }
 }
 
-/// What a user's line, as in ACL LIST, says about logging in.
+/// The login rules in a user's line of ACL LIST.
 private struct LoginRules {
   private let words: [ArraySlice<UInt8>]
   init(_ user: User) { words = user.line.split(separator: UInt8(ascii: " ")).dropFirst(2).map { $0 } }

@@ -70,7 +70,7 @@ package struct ControlGroupMemory: Hashable, Sendable {
     return ControlGroupMemory(limit: limit, left: max(0, limit - max(0, used - spare)))
   }
 
-  /// What an administrator should set, as a line for the log; nil if all is well.
+  /// Advice for an administrator, as a line for the log; nil if all is well.
   ///
   /// - Parameters:
   ///   - maxmemory: in bytes; 0: no limit

@@ -95,7 +95,7 @@ final class HostSecurity: Sendable {
     let seconds: Int
     let nanoseconds: Int
 
-    /// Of the file that a link names, since mounted secrets are renewed by changing a link.
+    /// Describes the file that a link names, since mounted secrets are renewed by changing a link.
     init?(_ path: String) {
       var information = stat()
       guard stat(path, &information) == 0 else { return nil }

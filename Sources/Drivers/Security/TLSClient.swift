@@ -22,7 +22,7 @@ package struct TLSClient: Sendable {
   private static func isAddress(_ host: String) -> Bool { SocketAddress.numeric(host, port: 0) != nil }
 }
 
-/// What a client expects of a server.
+/// A client's expectations of a server.
 package struct TLSServer: Sendable {
   /// Sent as SNI, which does not allow addresses (RFC 6066, 3).
   package var name: String?

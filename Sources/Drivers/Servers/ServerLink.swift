@@ -69,7 +69,7 @@ final class ServerLink: @unchecked Sendable {
   private(set) var isOver = false
   /// The server's id for this connection, if it is known.
   private(set) var clientID: Int64?
-  /// Of requests without a reply.
+  /// The size of requests without a reply.
   private(set) var openBytes = 0
   /// Receives push messages.
   var onPush: (([RESPValue]) -> Void)?
@@ -163,7 +163,7 @@ final class ServerLink: @unchecked Sendable {
     if isReady, firstSent < sent.count, now - heardAt > access.silenceMilliseconds * 1_000_000 {
       return close("\(address) has not answered for \(access.silenceMilliseconds / 1000) s")
     }
-    // What the callers do then may end this connection.
+    // The callers' reactions may end this connection.
     for request in sent[firstSent...].filter({ now >= $0.deadline && !$0.isOver }) { request.giveUp("\(address) did not answer in time") }
     dropUnsent("\(address) did not answer in time") { now >= $0.deadline }
   }

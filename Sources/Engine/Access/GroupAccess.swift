@@ -1,4 +1,4 @@
-/// What the rights of a user mean in the group of a node.
+/// The meaning of a user's rights in the group of a node.
 package struct GroupAccess: Sendable, Equatable {
   /// `masteruser`, as which the members log in to each other.
   package var memberUser: [UInt8] = AccessControl.defaultName
@@ -13,7 +13,7 @@ package struct GroupAccess: Sendable, Equatable {
 /// Rights that follow from a user's part in the group. Redis's documented rules for replicas and sentinels cannot name Tern's commands, and
 /// must be enough. A user whose rules forbid any command gets nothing beyond them.
 extension AccessControl {
-  /// What Tern's sentinels send in addition to Redis's. None of it is more powerful than SLAVEOF.
+  /// Commands that Tern's sentinels send in addition to Redis's. None is more powerful than SLAVEOF.
   private static let failoverCommands: Set<String> = [
     "tern|prepare", "tern|fence", "tern|promote", "tern|follow", "failover", "client|pause", "client|unpause", "client|durability",
   ]
@@ -21,7 +21,7 @@ extension AccessControl {
     "ping", "info", "role", "multi", "exec", "slaveof", "config|rewrite", "client|setname", "client|kill", "script|kill",
     "sentinel|is-master-down-by-addr",
   ])
-  /// What a client asks a sentinel to find the primary.
+  /// Commands with which a client asks a sentinel for the primary.
   private static let discoveryCommands: Set<String> = Set(
     ["get-master-addr-by-name", "get-primary-addr-by-name", "master", "masters", "primary", "primaries", "replicas", "slaves", "sentinels"]
       .map { "sentinel|" + $0 })

@@ -28,7 +28,7 @@ package struct LongRead: Sendable {
   package let stopRequest = ScriptStopRequest()
   let tally: Tally
 
-  /// What the read has done, for the node's statistics and for eviction. Only `run` writes it.
+  /// The read's accesses, for the node's statistics and for eviction. Only `run` writes it.
   final class Tally: @unchecked Sendable {
     /// More keys are not marked as used, since that happens under the node's lock.
     static let keysMax: Int = 1000

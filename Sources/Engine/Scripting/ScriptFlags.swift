@@ -38,7 +38,7 @@ package struct ScriptFlags: OptionSet, Sendable {
 /// The first line of a script, `#!lua flags=no-writes`, or of a function library, `#!lua name=mylib`.
 struct ScriptHeader {
   var flags: ScriptFlags = []
-  /// Of a library.
+  /// The name of a library.
   var name: [UInt8]?
   /// The end of the first line. Its line break belongs to the Lua code, so that errors have the right line numbers.
   var bodyStart = 0

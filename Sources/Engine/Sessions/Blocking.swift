@@ -19,7 +19,7 @@ package final class KeyWait: @unchecked Sendable {
   unowned let session: Session
   /// The blocked command; nil for the typed API.
   let command: UnsafeMutablePointer<CommandRecord>?
-  /// Of that command.
+  /// That command's arguments.
   let arguments: OwnedArguments?
   let type: ValueType
   /// Also tries again when a key is removed or gets another type, for which XREADGROUP has errors.

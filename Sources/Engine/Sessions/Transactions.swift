@@ -19,7 +19,7 @@ package struct Transaction {
   var accountedBytes = 0
   /// Smaller growth waits for the next periodic count, as updating the account takes as long as a small command.
   static let accountedStep = 4 << 10
-  /// Of the watched keys.
+  /// The size of the watched keys.
   var watchedBytes = 0
   /// The size of a queued command's entry, and of the headers of its two arrays.
   static let queuedOverhead = MemoryLayout<Queued>.stride + 2 * 32

@@ -1,7 +1,7 @@
 import TernQuorum
 import TernWire
 
-/// What a candidate keeps to itself.
+/// A candidate's private state.
 struct Candidacy: Sendable {
   /// Since when an election is needed and could succeed.
   var dueSince: Int64?
@@ -11,7 +11,7 @@ struct Candidacy: Sendable {
   var failures: Int = 0
   var latestEpoch: UInt64 = 0
   var preparedEpoch: UInt64 = 0
-  /// Of the present campaign: when its phase began, and when it had enough votes.
+  /// When the present campaign's phase began, and when it had enough votes.
   var phaseSince: Int64 = 0
   var sufficientSince: Int64?
   /// It wins among equals.

@@ -1,7 +1,7 @@
 import TernQuorum
 import TernWire
 
-/// What an instance knows about the health of its leader.
+/// An instance's view of its leader's health.
 struct LeaderWatch: Sendable {
   /// The latest leader, which may be this instance.
   var leader: MemberName?

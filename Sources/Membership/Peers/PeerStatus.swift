@@ -30,7 +30,7 @@ package struct MemberState: Hashable, Sendable {
   package var promise: UInt64 = 0
   /// The highest epoch on its disk.
   package var stored: UInt64 = 0
-  /// What it would answer to a fence now.
+  /// Its present answer to a fence.
   package var report: FenceAnswer
   package var isLearner: Bool = false
   /// A leader that its quorum answers, or a follower with a working link.

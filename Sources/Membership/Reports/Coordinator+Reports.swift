@@ -1,7 +1,7 @@
 import TernQuorum
 import TernWire
 
-/// What the coordinator tells people, probes and the sentinel.
+/// The coordinator's reports to people, probes and the sentinel.
 extension Coordinator {
   /// The voters, and then the other instances that answer.
   private var everyone: [MemberName] {

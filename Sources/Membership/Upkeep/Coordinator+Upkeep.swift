@@ -1,7 +1,7 @@
 package import TernQuorum
 import TernWire
 
-/// What a leader remembers about the others. It starts over with each leadership.
+/// A leader's record of the others. It starts over with each leadership.
 struct Upkeep: Sendable {
   /// Whether each instance follows closely, and since when.
   var closeness: [MemberName: (isClose: Bool, since: Int64)] = [:]

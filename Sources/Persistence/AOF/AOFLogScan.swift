@@ -25,7 +25,7 @@ package struct AOFLogScan: Sendable {
   private var runStart = 0
   /// The line just before the present run, if it announces a block; where it begins; and the sum of the block before it.
   private var block: (line: LogBlock, start: Int, previous: UInt32)?
-  /// Of the last complete block.
+  /// The checksum of the last complete block.
   private var sum: UInt32 = 0
 
   package init() {}

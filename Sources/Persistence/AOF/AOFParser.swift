@@ -14,7 +14,7 @@ package struct AOFParser: Sendable {
   private static let lineBytesMax = 1024
 
   package enum Event: Hashable, Sendable {
-    /// Of the RDB that the file begins with. After `.end` the commands begin.
+    /// An event of the RDB that the file begins with. After `.end` the commands begin.
     case rdb(RDBEvent)
     /// The batch that was given is full.
     case keys

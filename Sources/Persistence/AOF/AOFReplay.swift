@@ -6,7 +6,7 @@ package struct AOFReplay: Sendable {
   package enum Event: Hashable, Sendable {
     /// The next file begins.
     case file(AOFLoadPlan.File)
-    /// Of the RDB at the beginning of a file.
+    /// An event of the RDB at the beginning of a file.
     case rdb(RDBEvent)
     /// The batch is full and must be emptied.
     case keys

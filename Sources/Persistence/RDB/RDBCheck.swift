@@ -10,7 +10,7 @@ package struct RDBCheck {
   private var functions = 0
   /// Collections without elements, which an old bug could leave in a file.
   private var empty = 0
-  /// Of the values, as they are in memory.
+  /// The size of the values in memory.
   private var valueBytes = 0
   private var partsTaken = 0
   private(set) var isAnnounced = false

@@ -44,7 +44,7 @@ package struct RDBReader: Sendable {
 
   let options: Options
   var state = State.magic
-  /// What has been read of a key before its type.
+  /// The parts of a key that precede its type.
   var pending = KeyHeader()
   /// The position of its first opcode.
   var pendingOffset: Int?

@@ -18,7 +18,7 @@ struct RDBValueDecoder {
     case module(RDBModuleDecoder)
   }
 
-  /// Of a string or a stream, whose parts are only copied.
+  /// The size of a part of a string, a stream or a module's value, which is only copied.
   static let partBytes = 256 << 10
   /// Elements are inserted one by one, under the lock.
   static let elementBytesMax: Int = 8 << 10
@@ -28,7 +28,7 @@ struct RDBValueDecoder {
   private let dividesStrings: Bool
   private var stage = Stage.start
   private var elements = RDBElements()
-  /// Of a hash: expiries are counted from here. Milliseconds since 1970.
+  /// The expiries of a hash's fields are counted from here. Milliseconds since 1970.
   private var expiryBase: UInt64 = 0
 
   init(_ type: RDBType, dividesStrings: Bool = false) {

@@ -68,7 +68,7 @@ package enum FieldExpiryForm: Hashable, Sendable {
   case valkey
 }
 
-/// What the owner of a `DownstreamMachine` must do, in this order.
+/// Orders to the owner of a `DownstreamMachine`, to be carried out in sequence.
 package enum DownstreamAction: Hashable, Sendable {
   case log(LogLevel, String)
   /// Write these bytes to the connection.

@@ -1,6 +1,6 @@
 import TernWire
 
-// What time brings: keepalives, replicas that are too slow or silent, waiting full syncs, and the end of an unused backlog.
+// Timers: keepalives, replicas that are too slow or silent, waiting full syncs, and the end of an unused backlog.
 extension DownstreamMachine {
   /// Call a few times a second, and at `nextDeadline`.
   package mutating func tick(now: Int64) -> [DownstreamAction] {

@@ -37,7 +37,7 @@ package struct DownstreamMachine {
   package var refusal: String?
   /// Replicas that gave up an RDB with the expiries of hashes' fields, by name, and when: see `fieldExpiries(for:now:)`.
   var oldReplicas: [String: Int64] = [:]
-  /// What went out over compressed links so far.
+  /// The totals of output over compressed links so far.
   package internal(set) var compression = LinkCompressionCounts()
 
   /// Connections that have sent REPLCONF and are not replicas yet.
@@ -96,7 +96,7 @@ package struct DownstreamMachine {
     package internal(set) var acknowledged: Int64 = 0
     /// The offset up to which its append-only file is on disk (REPLCONF ACK … FACK); -1 without a file.
     package internal(set) var synced: Int64 = -1
-    /// Of the last REPLCONF ACK or newline. A sync counts as one, or a new replica would be late before it could answer.
+    /// The time of the last REPLCONF ACK or newline. A sync counts as one, or a new replica would be late before it could answer.
     var acknowledgedAt: Int64
     /// When it began to wait, or when the transfer last moved.
     var movedAt: Int64
@@ -136,11 +136,11 @@ package struct DownstreamMachine {
       }
     }
     var framing: SnapshotFraming = .length
-    /// What its RDB is like.
+    /// The contents that its RDB should have.
     var filter = SnapshotFilter.everything
     /// Its RDB has hashes with expiring fields, and it may be too old to read them. Its first ACK will show.
     var isOnTrial = false
-    /// Of its RDB.
+    /// The number of pieces of its RDB that were sent.
     var piecesSent = 0
     /// The RDB that it is being sent has been produced to the end.
     var isEncoded = false

@@ -36,7 +36,7 @@ package struct QuorumMachine {
 
   /// The state of a leader. It starts over with each leadership.
   struct Leadership {
-    /// What members have acknowledged, and when they were last known to follow.
+    /// The members' acknowledged offsets, and when they were last known to follow.
     var progress: [MemberName: Progress] = [:]
     /// When the log reached which offset, newest last. This tells how old the state is that an acknowledgement proves. Bounded.
     var timeline: [(offset: Int64, at: Int64)] = []

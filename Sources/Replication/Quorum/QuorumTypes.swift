@@ -83,7 +83,7 @@ package struct QuorumPromise: Hashable, Sendable {
 /// The driver's number for a request that is answered later.
 package typealias QuorumRequest = Int
 
-/// What the owner of a `QuorumMachine` must do, in this order.
+/// Orders to the owner of a `QuorumMachine`, to be carried out in sequence.
 package enum QuorumAction: Hashable, Sendable {
   case log(LogLevel, String)
   /// Write and sync; answer with `persisted` or `persistFailed`.

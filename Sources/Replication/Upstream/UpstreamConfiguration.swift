@@ -31,7 +31,7 @@ package struct UpstreamConfiguration: Hashable, Sendable {
   package init() {}
 }
 
-/// What the owner of an `UpstreamMachine` must do, in this order. `link` numbers the connection and is part of every event about it, so
+/// Orders to the owner of an `UpstreamMachine`, in sequence. `link` numbers the connection and is part of every event about it, so
 /// that late events of an earlier connection can be recognized.
 package enum UpstreamAction: Hashable, Sendable {
   case log(LogLevel, String)
@@ -66,7 +66,7 @@ package enum UpstreamAction: Hashable, Sendable {
   /// The stream was interrupted or starts again. Discard an incomplete command.
   case discardPartialCommand
 
-  // Of members only (`UpstreamConfiguration.isMember`).
+  // For members only (`UpstreamConfiguration.isMember`).
   /// Send `REPLCONF tern-member <name> promise <epoch>`.
   case introduceMember(link: Int)
   /// The primary leads that epoch; its log ended there when it answered. Answer with `admitted` or `turnedAway`.

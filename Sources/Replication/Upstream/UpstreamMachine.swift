@@ -80,7 +80,7 @@ package struct UpstreamMachine {
     var expected: [Step]
     var line = ReplyLine()
     var movedAt: Int64
-    /// What PSYNC asked to continue.
+    /// The position that PSYNC has asked for.
     var requested: ResumePoint?
   }
 

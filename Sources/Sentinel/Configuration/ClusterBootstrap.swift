@@ -43,7 +43,7 @@ package struct ClusterBootstrap: Hashable, Sendable {
 
   package let own: ServerAddress
   package let members: [ServerAddress]
-  /// What this node's own sentinel had saved.
+  /// The view that this node's own sentinel had saved.
   package let saved: View?
   package let hasData: Bool
 
@@ -58,7 +58,7 @@ package struct ClusterBootstrap: Hashable, Sendable {
 
   /// - Parameter answers: in the order of `others`
   package func decide(_ answers: [Answer]) -> Decision {
-    // Of two views with the same epoch, another member's is newer than the one that was saved here.
+    // If two views have the same epoch, another member's is newer than the one that was saved here.
     let newest = (answers.map(\.view) + [saved]).compactMap(\.self).reduce(nil as View?) { best, view in
       best.map { view.configEpoch > $0.configEpoch || view.configEpoch == $0.configEpoch && $0.primary == own && view != saved } ?? true
         ? view : best

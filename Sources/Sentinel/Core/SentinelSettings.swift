@@ -6,11 +6,11 @@ struct SentinelSettings: Sendable {
   let myID: String
   let port: Int
   var requirePass: [UInt8]?
-  /// Of the node in this sentinel's process: the words after AUTH with which it logs in to other members. They are not saved.
+  /// The words after AUTH with which the node in this process logs in to other members. They are not saved.
   var memberLogin: [[UInt8]]?
   /// The node in this sentinel's process.
   let ownNode: SentinelAddress?
-  /// What that node has last reported.
+  /// That node's last report.
   var ownGroup: GroupView = GroupView()
   var announceIP: String?
   /// 0: `port`.

@@ -63,7 +63,7 @@ package struct MonitoredGroup: Sendable {
       if context.simulatedFailures.isExiting || !Failover.hasMoved(from: before, to: failover?.phase) { break }
     }
     if !context.isTilted { next = min(next, nextFailoverStep(context)) }
-    // What is due but was not done depends on an event. Checking again soon costs little, and cannot spin.
+    // Work that is due but was not done depends on an event. Checking again soon costs little, and cannot spin.
     nextRun = next <= context.now ? context.now + 100 : next
     context.touchedGroups.remove(name)
   }

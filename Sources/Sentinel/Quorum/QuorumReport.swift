@@ -1,6 +1,6 @@
 package import TernQuorum
 
-/// What a node with `tern-durability quorum` reports in INFO.
+/// The INFO fields of a node with `tern-durability quorum`.
 package struct QuorumReport: Hashable, Sendable {
   package enum State: String, Hashable, Sendable {
     /// It neither leads nor follows, and waits to be fenced into an epoch.

@@ -10,11 +10,11 @@ extension AOFStore {
     var hasFailed: Bool = false
     var latest: LogSeal?
 
-    /// What the latest seal says about a file, if anything.
+    /// The latest seal's entry for a file, if it has one.
     func synced(_ file: AOFManifest.File) -> [LogSeal.File] { latest?.files.filter { $0.names(file) } ?? [] }
   }
 
-  /// What an fsync that begins now will prove.
+  /// The seal for an fsync that begins now.
   var presentSeal: LogSeal {
     LogSeal(
       historyEpoch: historyEpoch, offset: writtenOffset,

@@ -75,7 +75,7 @@ package struct AOFStore: Sendable {
   var rewrite: AOFRewrite?
   var isSyncing = false
   var sealing: Sealing = Sealing()
-  /// Of the data that are being appended, for the seal.
+  /// The history epoch of the appended data, for the seal.
   package var historyEpoch: UInt64 = 0
   /// Where in the files the log's bytes are.
   package var index: AOFLogIndex?

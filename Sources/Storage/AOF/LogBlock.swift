@@ -91,11 +91,11 @@ package struct LogBlock: Hashable, Sendable {
 /// A checksum of a file of the log so far, which can be continued.
 struct FileDigest: Sendable {
   var byteCount: Int = 0
-  /// Of everything outside of blocks: a base, or what another server has written.
+  /// The checksum of everything outside of blocks: a base, or what another server has written.
   private var loose: XXHash32 = XXHash32()
-  /// Of the last block.
+  /// The checksum of the last block.
   private(set) var sum: UInt32 = 0
-  /// Of the first block, which names a random replication id. It tells a shortened file from a foreign one.
+  /// The checksum of the first block, which names a random replication id. It tells a shortened file from a foreign one.
   private(set) var head: UInt32 = 0
 
   var value: UInt32 { loose.value ^ sum }

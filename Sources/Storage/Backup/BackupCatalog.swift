@@ -1,4 +1,4 @@
-/// What a store contains, judged by the names of its objects.
+/// The contents of a store, judged by the names of its objects.
 package struct BackupCatalog: Sendable {
   /// The sizes. Other files in the store are left alone.
   package private(set) var objects: [BackupObject: Int] = [:]

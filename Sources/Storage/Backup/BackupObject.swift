@@ -14,7 +14,7 @@ package struct BackupObject: Hashable, Sendable {
     package var timeline: String
     /// One more than the highest in the store when the run began.
     package var generation: Int64
-    /// Of the leader. It decides if a deposed leader has chosen the same generation.
+    /// The leader's epoch. It decides if a deposed leader has chosen the same generation.
     package var epoch: Int64
     /// The offset at which the run began.
     package var fork: Int64

@@ -62,7 +62,7 @@ struct XXHash32: Sendable {
     return index
   }
 
-  /// Of everything so far.
+  /// The hash of all input so far.
   var value: UInt32 {
     var hash: UInt32 = seed &+ Self.prime5
     if byteCount >= Self.stripeBytes {

@@ -144,7 +144,7 @@ package struct HashView {
     return live
   }
 
-  /// Of a table. Only segments that can hold fields that are due are looked into; under the lock, as their bounds are the writer's.
+  /// Counts a table's due fields. Only segments that can hold any are visited, under the lock, as their bounds are the writer's.
   private func dueCount(horizon: Int64) -> Int {
     let tree = table.tree
     var due = 0
@@ -163,7 +163,7 @@ package struct HashView {
   /// Some field; nil if none is left.
   func random(horizon: Int64, using random: inout some RandomNumberGenerator) -> (field: ListpackElement, value: ListpackElement)? {
     if let next = nextExpiry, next <= horizon {
-      // Of a table that is mostly live, a draw or two is enough; every live field has the same chance.
+      // In a table that is mostly live, a draw or two is enough; every live field has the same chance.
       for _ in 0..<(isTree ? 64 : 0) {
         guard let entry = table.randomEntry(using: &random) else { return nil }
         if !entry.isExpired(at: horizon) { return (.bytes(entry.keyBytes), Self.value(entry)) }

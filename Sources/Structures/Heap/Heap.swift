@@ -36,7 +36,7 @@ struct Heap {
     /// The newest live snapshot's epoch, 0 without one.
     var frozen: UInt32 = 0
     var usedBytes = 0
-    /// Of `usedBytes`: dead blocks that only snapshots still reach.
+    /// The part of `usedBytes` in dead blocks that only snapshots still reach.
     var buriedBytes = 0
     var free: UnsafeMutablePointer<Block?>
     var bump: Block? = nil

@@ -39,12 +39,12 @@ package final class LoadBatch: @unchecked Sendable {
     /// Milliseconds since 1970; `.max`: none.
     let expiry: Int64
     let access: Access
-    /// Of the key in the file.
+    /// The position of the key in the file.
     let offset: Int
   }
 
   private let hash: ByteHash
-  /// Of the thread that decodes.
+  /// Used by the thread that decodes.
   @exclusivity(unchecked) package var packed: PackedValues
   @exclusivity(unchecked) var records: [Record] = []
   @exclusivity(unchecked) private(set) var storage: UnsafeMutableRawPointer

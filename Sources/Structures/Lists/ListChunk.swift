@@ -39,7 +39,7 @@ struct ListChunk {
     return new
   }
 
-  /// Of some of the elements of a listpack: the bytes between two offsets.
+  /// Copies some elements of a listpack: the bytes between two offsets.
   static func create(_ heap: Heap, copying pack: Listpack, from: Int, to end: Int, count: Int) -> ListChunk {
     let new = create(heap, capacity: emptyBytes + end - from, growing: .right)
     let bytes = end - from

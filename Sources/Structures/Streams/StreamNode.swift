@@ -113,7 +113,7 @@ package struct StreamEntry {
   package let id: StreamID
   package let fieldCount: Int
   let pack: Listpack
-  /// Of the flags: the entry's first element.
+  /// The offset of the flags, the entry's first element.
   let offset: Int
   let flags: Int64
   let fieldsStart: Int

@@ -104,7 +104,7 @@ extension ClusterKeyspace {
     }
   }
 
-  /// What the servers say about the slot, if any of the replies is about that.
+  /// The redirection in these replies, if there is one.
   private static func redirection(in values: [RESPValue], from server: ServerAddress) -> Redirection? {
     for value in values {
       guard case .error(let line) = value, let found = Redirection(error: String(decoding: line, as: UTF8.self), from: server) else {

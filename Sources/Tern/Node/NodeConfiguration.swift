@@ -56,7 +56,7 @@ extension Node {
       public var own: String?
       /// nil: the node's port plus 20000. The ports of all members' sentinels have the same distance from their nodes' ports.
       public var sentinelPort: Int?
-      /// What an acknowledged write survives. With nil or `configured` it survives any failover if there are at least three members, which
+      /// The failures that a write survives. With nil or `configured` it survives any failover if there are at least three members, which
       /// requires a directory. `disk` is not allowed here, only in `persistence` and in single calls.
       public var durability: Node.Durability?
       /// A node that is silent for this long is considered down. In whole milliseconds. With a quorum, any value from 1.4 seconds to the

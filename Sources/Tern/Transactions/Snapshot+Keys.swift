@@ -71,7 +71,7 @@ public enum KeyspaceContent: Hashable, Sendable {
     }
   }
 
-  /// What kind of value it is.
+  /// The kind of this value.
   public var kind: ValueKind {
     switch self {
     case .string: .string

@@ -1,7 +1,7 @@
 internal import TernEngine
 
 extension Bytes {
-  /// What stands in braces and decides about a key's slot in a Valkey or Redis Cluster; nil if the whole key does.
+  /// The part in braces that decides about a key's slot in a Valkey or Redis Cluster; nil if the whole key does.
   package var hashTag: Bytes? {
     array.withUnsafeBytes { key in
       let tag = HashSlot.tag(of: key)

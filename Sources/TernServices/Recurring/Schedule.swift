@@ -49,7 +49,7 @@ public struct Schedule: Hashable, Sendable {
   }
 }
 
-/// What happens to slots that were missed, because all instances were down or none led.
+/// The treatment of slots that were missed, because all instances were down or none led.
 public enum MissedSlots: Hashable, Sendable {
   /// Only the last one is run, unless it is older than this.
   case skip(after: Duration)

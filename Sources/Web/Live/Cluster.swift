@@ -155,7 +155,7 @@ extension Cluster {
     waiting = master["failover-refusal"]
     let runID = info?["run_id"]
     var primary = Node(report: master, role: .primary, runID: runID)
-    // Of the replicas. The sentinel does not report the primary's own.
+    // The replicas' offsets. The sentinel does not report the primary's own.
     let offsets = replicas.compactMap { $0["slave-repl-offset"].flatMap { Int64($0) } }
     primary.offset = offsets.max()
     nodes = [primary]

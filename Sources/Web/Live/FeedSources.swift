@@ -8,7 +8,7 @@ internal import TernSentinel
 
 /// Where the feed's data come from: connections to the node, and to the sentinel in its process, that stay open.
 final class FeedSources: Sendable {
-  /// What one look at the node has found.
+  /// One sample of the node's state.
   struct Look: Sendable {
     var time: Int64
     var info: InfoText

@@ -85,7 +85,7 @@ struct History: Sendable {
     info.section("keyspace").reduce(0) { $0 + (InfoText.parts($1.value)["keys"].flatMap { Float($0) } ?? 0) }
   }
 
-  /// Of the replica that is furthest behind, or this replica's own time without its primary is not a lag: it is unknown.
+  /// The lag of the replica that is furthest behind. The time that a replica is without its primary does not count.
   private static func lag(_ info: InfoText) -> Float {
     guard info["role"] == "master", let end = info.number("master_repl_offset") else { return .nan }
     let offsets = info.section("replication").filter { $0.name.isReplicaField }.compactMap {

@@ -12,7 +12,7 @@ package struct WatchedQueue: Sendable {
   }
 }
 
-/// What a queue of jobs, or a recurring task, is doing.
+/// The state of a queue of jobs, or of a recurring task.
 struct JobFigures: Sendable {
   var name: String
   var isRecurring = false

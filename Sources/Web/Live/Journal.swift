@@ -1,4 +1,4 @@
-/// What has happened lately.
+/// Recent events.
 struct Journal: Sendable {
   struct Event: Sendable {
     enum Kind: String { case role, failover, sentinel, slow, log }

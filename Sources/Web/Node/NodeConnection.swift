@@ -172,7 +172,7 @@ private final class NodeHandler: ChannelInboundHandler {
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard let exchange else { return }
-    // What follows the last reply is an error without a request: the connection is being closed.
+    // Input after the last reply is an error without a request: the connection is being closed.
     if unwrapInboundIn(data).withUnsafeReadableBytes({ exchange.take($0) }) { end { _ in } }
   }
 

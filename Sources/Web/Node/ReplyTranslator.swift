@@ -11,7 +11,7 @@ struct ReplyTranslator: ReplyReader {
     var depthMax = 128
   }
 
-  /// What becomes an element of the result.
+  /// An element of the result.
   enum Element: Sendable {
     case reply
     /// No command was sent for it.

@@ -2,7 +2,7 @@ import Testing
 
 @testable import TernEngine
 
-/// What rules make of a user, as ACL LIST writes it.
+/// The effect of rules on a user, as ACL LIST writes it.
 struct AccessRuleTests {
   private let server = ServerTestEngine()
 

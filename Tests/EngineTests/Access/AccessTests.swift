@@ -2,7 +2,7 @@ import Testing
 
 @testable import TernEngine
 
-/// What users may do, and which errors they get otherwise.
+/// The rights of users, and the errors for what they may not do.
 struct AccessTests {
   private let server = ServerTestEngine()
   private let admin: ServerTestClient

@@ -6,7 +6,7 @@ import TernReplication
 /// a copy of it, so every lost or duplicated byte is found.
 final class VirtualNodes {
   struct Faults {
-    /// Of 1000 steps, how many cut a connection, at any byte.
+    /// How many in 1000 steps cut a connection, at any byte.
     var cutsPerMille = 0
     var refusalsPerMille = 0
     var failoversPerMille = 0

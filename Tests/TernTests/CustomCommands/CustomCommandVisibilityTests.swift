@@ -5,7 +5,7 @@ import TernEngine
 import TestSupport
 import Testing
 
-/// What operators and clients see of the program's own commands.
+/// Custom commands as operators and clients see them.
 @Suite struct CustomCommandVisibilityTests {
   private func start(_ configuration: Node.Configuration = .init(port: 0)) throws -> (Node, TestClient) {
     let node = try Node(configuration: configuration)

@@ -84,7 +84,7 @@ extension Call {
 }
 
 extension CommandError {
-  /// What clients get for an error that the program has thrown.
+  /// The reply for an error that the program has thrown.
   package init(thrownBy error: any Error) {
     if let error = error as? CommandError {
       self = error

@@ -5,7 +5,7 @@ package struct OnceRecord: Sendable {
   package static let command = "TERN.ONCE"
   let id: Bytes
   let lifetime: Duration
-  /// Of the call's words: an id belongs to one call.
+  /// A hash of the call's words: an id belongs to one call.
   let fingerprint: UInt64
 
   package init(_ id: some KeyspaceBytes, lifetime: Duration, words: [Bytes]) throws(TernError) {
