@@ -24,7 +24,7 @@ let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
   "CTern", "CLua", "CLZ4", "Wire", "Lua", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding", "Settings",
-  "Storage", "Membership", "Node",
+  "Storage", "Membership", "Node", "Mirror",
   "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole", "tern-server",
 ]
 
@@ -117,9 +117,10 @@ let package = Package(
     tern(
       "Node", ["TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership"],
       hot + plants),
+    tern("Mirror", ["TernEngine", "TernPersistence", "TernNode", "TernSharding"], hot),
     tern(
       "Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernNode", "TernSentinel"], hot),
-    tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "CTern"], hot),
+    tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "TernMirror", "CTern"], hot),
     tern("TLS", ["TernDrivers", "CTernOpenSSL"], hot, exclude: ["Loader"]),
     tern("Tern", ["TernDrivers", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot),
     tern("TernTesting", ["Tern", "TernNode", "TernSimulation"], cold),
@@ -177,8 +178,10 @@ let package = Package(
     tests("SentinelTests", ["TernQuorum", "TernSentinel"]),
     tests("NodeTests", ["TernNode", "TestSupport"]),
     tests("DifferentialTests", ["TernNode", "TestSupport"]),
-    program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials"]),
+    .target(name: "MirrorTrials", dependencies: ["TernMirror", "TernSimulation"], path: "Tests/Simulate/Mirror", swiftSettings: settings),
+    program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials", "MirrorTrials"]),
     tests("SimulationTests", ["TernSimulation", "TernNode", "SimulationTrials"]),
+    tests("MirrorTests", ["TernMirror", "MirrorTrials"]),
     tests("DriversTests", ["TernDrivers", "CTern", "TestSupport", nio("NIOConcurrencyHelpers")]),
     tests("TernTests", ["Tern", "TernTesting", "VirtualClock"] + traitTools),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),

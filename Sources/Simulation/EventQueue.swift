@@ -1,12 +1,14 @@
 /// Events by time; events of one time in the order in which they were scheduled. A binary heap.
-struct EventQueue<Event> {
+package struct EventQueue<Event> {
   private var heap: [(time: Int64, sequence: UInt64, event: Event)] = []
   private var sequence: UInt64 = 0
 
-  var isEmpty: Bool { heap.isEmpty }
-  var nextTime: Int64? { heap.first?.time }
+  package init() {}
 
-  mutating func schedule(_ event: Event, at time: Int64) {
+  var isEmpty: Bool { heap.isEmpty }
+  package var nextTime: Int64? { heap.first?.time }
+
+  package mutating func schedule(_ event: Event, at time: Int64) {
     heap.append((time, sequence, event))
     sequence += 1
     var i = heap.count - 1
@@ -16,7 +18,7 @@ struct EventQueue<Event> {
     }
   }
 
-  mutating func next() -> (time: Int64, event: Event)? {
+  package mutating func next() -> (time: Int64, event: Event)? {
     guard let first = heap.first else { return nil }
     let last = heap.removeLast()
     if !heap.isEmpty {

@@ -30,6 +30,7 @@ enum ImportRules {
       "TernEngine", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership",
       "Synchronization",
     ],
+    "Mirror": ["TernEngine", "TernPersistence", "TernNode", "TernSharding"],
     "Simulation": [
       "TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernSentinel", "TernNode", "Synchronization",
     ],

@@ -31,8 +31,6 @@ enum SizeRules {
     "Sources/Simulation/World.swift World": "everything that a seed determines",
     "Sources/Simulation/WorkloadClient.swift WorkloadClient": "a client with its connection and its open operation",
     "Sources/Drivers/Host/NodeHost.swift NodeHost": "a driver: the machine, its lock, its files, its listeners and its threads",
-    "Sources/Drivers/Mirror/Mirror.swift Mirror": "a driver: the target's servers, the place in the log, and what is being copied",
-    "Sources/Drivers/Mirror/MirrorLine.swift MirrorLine": "a driver: a connection with its next batch and its debts",
     "Sources/Drivers/Servers/ServerLink.swift ServerLink": "a driver: the socket, its prologue, and the requests without an answer",
     "Sources/Drivers/Persistence/AOFWriter.swift AOFWriter": "a driver: the open files, and the states of writing, syncing and rewriting",
     "Sources/Drivers/Reactor/Reactor.swift Reactor": "a driver: the event loop with its connections and buffers",

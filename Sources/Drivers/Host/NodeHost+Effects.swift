@@ -40,7 +40,7 @@ extension NodeHost {
     case .command(let sessionID, let arguments): onCommand?(sessionID, arguments)
 
     case .migrate(let migration): migrate(migration)
-    case .mirror(let sessionID, let words): obeyMirrorCommand(sessionID, words)
+    case .mirror(let sessionID, let words): mirror.perform(words, for: sessionID, self)
     case .searchKeys(let search): enqueue(search)
     case .shutdown(let status): options.onShutdown(status)
     case .sleep(let milliseconds): sleep(milliseconds)
@@ -136,7 +136,7 @@ extension NodeHost {
     }
     // The next command may be the one that takes too long.
     if names.contains("watchdog-period") { options.restartWatchdog(configuration.watchdogPeriod) }
-    if names.contains(where: { $0.hasPrefix("mirror-") }) { elsewhere { self.updateMirror() } }
+    if names.contains(where: { $0.hasPrefix("mirror-") }) { elsewhere { self.mirror.update(self) } }
     if names.contains("maxclients") { DescriptorLimit.raise(for: configuration.maxclients, loops: loops.count) }
   }
 }

@@ -27,7 +27,7 @@ extension NodeHost {
     try startQuorum()
     try enterCluster()
     try startBackup(configuration, restored: restored)
-    updateMirror()
+    mirror.update(self)
   }
 
   /// Handles SIGTERM and similar signals. If `save` is nil, the save points decide. A second signal changes nothing, unless it `insists`.
@@ -48,7 +48,7 @@ extension NodeHost {
   package func stop() {
     guard stopOnce() else { return }
     withoutLongScripts { $0.engine.scripting.stopLongReads() }
-    stopMirror()
+    mirror.stop()
     leaveCluster()
     closeListeners()
     for client in connections { client.onLoop { $0.close() } }

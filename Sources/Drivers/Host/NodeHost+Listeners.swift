@@ -152,7 +152,7 @@ extension NodeHost {
       let succeeded = relistenLock.withLock { adopt(configuration, instead: change.value.old, changed: change.value.changed) }
       let now = clock.wallMilliseconds()
       // Before the reply: from then on, no password may travel as it did before.
-      if change.value.changed.contains("tls-cluster") { updateMirror() }
+      if change.value.changed.contains("tls-cluster") { mirror.update(self) }
       withCore { $0.listened(change.value, succeeded: succeeded, now: now) }
     }
   }

@@ -72,9 +72,7 @@ package final class NodeHost: @unchecked Sendable {
   var backup: Backup?
   /// For backups that are not in a folder. Set it before `load`.
   package var findStore: StoreFinder = { _ in nil }
-  /// Held while the mirror is replaced.
-  let mirrorLock = HostLock()
-  var mirrorSettings: MirrorSettings?
+  package let mirror: MirrorDriver = MirrorDriver()
 
   /// The thread that is running a closure of the embedding program; 0 for none. Only that thread looks for its own number, so no memory
   /// ordering is needed.
@@ -83,8 +81,6 @@ package final class NodeHost: @unchecked Sendable {
   package let isServing = Atomic(false)
 
   // Guarded by the lock.
-  /// The copy of the data on another server or a cluster.
-  var mirror: Mirror?
   /// The first one is running.
   var keySearches: [KeySearch] = []
   /// Scripts that wait for a thread, with the epochs in which they arrived, and the number of threads that run one.

@@ -19,7 +19,7 @@ package final class ServerClient: Sendable {
   package init(_ seeds: [ServerAddress], _ access: ServerAccess) {
     let reactor = Reactor()
     self.reactor = reactor
-    pool = ServerPool(reactor, seeds, access)
+    pool = ServerPool(SocketNetwork(reactor, seeds, access), seeds)
   }
 
   deinit {

@@ -28,7 +28,7 @@ package struct MirrorStatus: Hashable, Sendable {
   /// The log was read up to here.
   package var readOffset: Int64?
   /// Bytes of the log that were not read yet.
-  package fileprivate(set) var lagBytes: Int64 = 0
+  package internal(set) var lagBytes: Int64 = 0
   /// Keys that are to be copied again.
   package var keysWaiting = 0
   /// Commands without a reply, or without the confirmation of the target's replicas.
@@ -62,14 +62,5 @@ package struct MirrorStatus: Hashable, Sendable {
     if let pauseMilliseconds { fields.append(("last_pause_milliseconds", "\(pauseMilliseconds)")) }
     if let problem { fields.append(("problem", String(problem.map { $0.isNewline ? " " : $0 }))) }
     return fields.map { (name: $0.0, value: $0.1) }
-  }
-}
-
-extension NodeCore {
-  /// nil without a mirror. The lag is computed from the present end of the log, so that a mirror without the last write never looks complete.
-  package var mirrorStatus: MirrorStatus? {
-    guard var status = mirror, let read = status.readOffset else { return mirror }
-    status.lagBytes = max(0, engine.log.endOffset - read)
-    return status
   }
 }

@@ -8,6 +8,13 @@ extension NodeCore {
   /// Its value after clients were taken back without the target, which may have newer data.
   private static let abandonment = "-"
 
+  /// nil without a mirror. The lag is computed from the present end of the log, so that a mirror without the last write never looks complete.
+  package var mirrorStatus: MirrorStatus? {
+    guard var status = mirror, let read = status.readOffset else { return mirror }
+    status.lagBytes = max(0, engine.log.endOffset - read)
+    return status
+  }
+
   /// As `CONFIG SET`; the driver looks at it then.
   package func setMirror(to targets: String, user: String?, password: [UInt8]?) {
     configuration.mirrorTo = targets

@@ -1,3 +1,4 @@
+import MirrorTrials
 import SimulationTrials
 import TernReplication
 import TernSimulation
@@ -8,6 +9,7 @@ import TernSimulation
 //   tern-simulate --seed SEED [--plant NAME]                                                one, with its transcript
 //
 //   tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT]             replication without a quorum
+//   tern-simulate --mirror, with the same options or --seed                                 a mirror to a modelled Redis Cluster
 //
 // --membership runs clusters with discovery, whose instances come and go. The plants of those imply it.
 // --ambush SHARE hits members shortly after their role has changed; no mixture does so by itself.
@@ -25,6 +27,7 @@ var keepsRule = false
 var goesOn = false
 var ambush: Double?
 var isReplication = false
+var isMirror: Bool = false
 var isMembership: Bool = false
 var membershipPlant: MembershipPlant?
 let plantNames: [String] = Plant.allCases.map(\.rawValue) + MembershipPlant.allCases.map(\.rawValue)
@@ -32,6 +35,7 @@ let plantNames: [String] = Plant.allCases.map(\.rawValue) + MembershipPlant.allC
 func usage() -> Never {
   print("usage: tern-simulate [--seeds COUNT] [--from SEED] [--minutes COUNT] [--seed SEED] [--plant NAME [--kept]] [--all] [--each]")
   print("       tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT] [--all]")
+  print("       tern-simulate --mirror, with the same options or --seed")
   print("       tern-simulate --membership, with the options of the first line")
   print("plants: \(plantNames.joined(separator: " "))")
   exit(2)
@@ -52,8 +56,8 @@ while let word = arguments.popFirst() {
     keepsRule = true
     continue
   }
-  if word == "--replication" {
-    isReplication = true
+  if word == "--replication" || word == "--mirror" {
+    (isReplication, isMirror) = (word == "--replication", word == "--mirror")
     continue
   }
   if word == "--membership" {
@@ -96,6 +100,11 @@ func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
   return trial.run(keepsTranscript: keepsTranscript)
 }
 
+if let single, isMirror {
+  let report: MirrorTrial.Report = MirrorTrial.run(seed: single)
+  for line in report.transcript { print(line) }
+  exit(report.violation == nil ? 0 : 1)
+}
 if let single {
   let report = run(single, keepsTranscript: true)
   for line in report.transcript { print(line) }
@@ -106,18 +115,24 @@ if let single {
 var broken = 0
 let clock = ContinuousClock()
 let begin = clock.now
-if isReplication {
+if isReplication || isMirror {
   var run = 0
   for seed in first..<(first + seeds) {
     if minutes > 0, clock.now - begin > .seconds(minutes * 60) { break }
-    if let problem = ReplicationTrial.machines(seed) ?? ReplicationTrial.nodes(seed) {
+    let problem: String? =
+      isMirror
+      ? MirrorTrial.run(seed: seed).violation.map { "seed \(seed): \($0)" }
+      : ReplicationTrial.machines(seed) ?? ReplicationTrial.nodes(seed)
+    if let problem {
       print(problem)
       broken += 1
       if !goesOn { break }
     }
     run += 1
   }
-  print("\(run) seeds of replication in \((clock.now - begin).components.seconds) s, \(broken) with a broken promise")
+  print(
+    "\(run) seeds of \(isMirror ? "the mirror" : "replication") in \((clock.now - begin).components.seconds) s, \(broken) with a broken promise"
+  )
   exit(broken > 0 ? 1 : 0)
 }
 var totals = Totals()

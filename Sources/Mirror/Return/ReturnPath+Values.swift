@@ -20,7 +20,7 @@ struct ReturnReading {
 }
 
 extension ReturnPath {
-  private struct Destination: Hashable {
+  private struct Destination: Equatable {
     let address: ServerAddress
     let isAsking: Bool
   }
@@ -30,17 +30,21 @@ extension ReturnPath {
   private static let retryNanoseconds: Int64 = 200_000_000
 
   func read() {
-    let now = mirror.now
+    let now = context.now
     guard reading.open == 0, !changed.isEmpty, now >= reading.next else { return }
-    var groups: [Destination: [MirrorKey]] = [:]
+    var groups: [(destination: Destination, keys: [MirrorKey])] = []
     var count = 0
-    for key in changed where count < reading.keysMax {
-      if let server = reading.asked[key] {
-        groups[Destination(address: server, isAsking: true), default: []].append(key)
-      } else if let server = mirror.pool.map?.primary(of: key.slot), watches[server]?.isOn == true {
-        groups[Destination(address: server, isAsking: false), default: []].append(key)
-      } else {
+    // A key that changes after it has left the queue is reported again, and read again.
+    for _ in 0..<changed.count {
+      guard count < reading.keysMax, let key = changed.popFirst() else { break }
+      guard let destination = destination(of: key) else {
+        changed.insert(key)
         continue
+      }
+      if let i = groups.firstIndex(where: { $0.destination == destination }) {
+        groups[i].keys.append(key)
+      } else {
+        groups.append((destination, [key]))
       }
       count += 1
     }
@@ -52,15 +56,20 @@ extension ReturnPath {
     for (destination, keys) in groups { request(keys, from: destination) }
   }
 
+  /// Nil while the key's server does not report changes.
+  private func destination(of key: MirrorKey) -> Destination? {
+    if let server = reading.asked[key] { return Destination(address: server, isAsking: true) }
+    guard let server = context.pool.map?.primary(of: key.slot), watches[server]?.isOn == true else { return nil }
+    return Destination(address: server, isAsking: false)
+  }
+
   private func request(_ keys: [MirrorKey], from destination: Destination) {
-    // A key that changes from now on is reported again, and read again.
-    changed.subtract(keys)
-    let isCluster = mirror.pool.map?.isCluster == true
+    let isCluster = context.isCluster
     let expiryCommand = Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8)
     var commands = KeyCopier.Commands(isAsking: destination.isAsking)
     var places: [(key: MirrorKey, expiry: Int, payload: Int)] = []
     var selected = -1
-    for key in isCluster ? keys : keys.sorted(by: { $0.database < $1.database }) {
+    for key in isCluster ? keys : keys.sorted() {
       if !isCluster, key.database != selected {
         selected = key.database
         commands.add([Array("SELECT".utf8), Array("\(selected)".utf8)])
@@ -76,7 +85,7 @@ extension ReturnPath {
       case .success(let replies):
         for (key, expiry, payload) in places { take(key, expiry: replies[expiry], replies[payload], from: destination.address) }
       case .failure(let failure):
-        changed.formUnion(keys)
+        for key in keys { changed.insert(key) }
         fail(failure.description)
       }
       endRequest()
@@ -85,12 +94,8 @@ extension ReturnPath {
       watch.send(commands.bytes, replies: commands.count, completion)
     } else {
       // A server that takes its first slots.
-      mirror.pool.link(to: destination.address).send(commands.bytes, replies: commands.count, withinMilliseconds: 60_000) {
-        if case .success(let replies) = $0 {
-          completion(.success(replies))
-        } else {
-          completion(.failure(ServerFailure(description: "\($0)")))
-        }
+      context.pool.link(to: destination.address).send(commands.bytes, replies: commands.count, withinMilliseconds: 60_000) {
+        completion($0.mapError { ServerFailure(description: "\($0)") })
       }
     }
   }
@@ -99,24 +104,24 @@ extension ReturnPath {
     reading.asked[key] = nil
     if let error = [expiry, payload].first(where: \.isError)?.text {
       changed.insert(key)
-      return hear(error, of: key, from: server)
+      return handle(error, of: key, from: server)
     }
-    let now = mirror.host.clock.wallMilliseconds()
+    let now = context.wallMilliseconds
     var time = max(0, min(expiry.integerValue ?? 0, 1 << 60))
     if reading.usesRemainingTime, time > 0 { time += now }
     reading.bytes += payload.bytes?.count ?? 0
     do {
-      try mirror.host.withCore { try $0.restore(key.name, in: key.database, payload.bytes, expiry: time, now: now) }
+      try context.withCore { try $0.restore(key.name, in: key.database, payload.bytes, expiry: time, now: now) }
     } catch {
       changed.insert(key)
       fail("\(key) cannot be taken from \(server): \(error)")
     }
   }
 
-  private func hear(_ error: String, of key: MirrorKey, from server: ServerAddress) {
+  private func handle(_ error: String, of key: MirrorKey, from server: ServerAddress) {
     switch Redirection(error: error, from: server) {
     case .moved(let slot, let address)?:
-      mirror.pool.note(slot, movedTo: address)
+      context.pool.note(slot, movedTo: address)
       lookSoon()
     case .ask(_, let address)?: reading.asked[key] = address
     case nil where error.hasPrefix("ERR unknown command") && !reading.usesRemainingTime: reading.usesRemainingTime = true
@@ -126,16 +131,16 @@ extension ReturnPath {
 
   private func fail(_ reason: String) {
     reading.hasFailed = true
-    mirror.note(reason)
+    context.note(reason)
   }
 
   private func endRequest() {
     reading.open -= 1
     guard reading.open == 0 else { return }
     reading.keysMax = reading.bytes > Self.roundBytesMax ? max(1, reading.keysMax / 4) : min(Self.roundKeysMax, reading.keysMax * 2)
-    let now = mirror.now
+    let now = context.now
     let isHurried = attempt != nil || changed.count > Self.roundKeysMax || watches.values.contains { $0.search != nil }
     reading.next = reading.hasFailed ? now + Self.retryNanoseconds : isHurried ? 0 : now + 4 * (now - reading.began)
-    mirror.reactor.execute { self.advance() }
+    context.environment.soon { self.advance() }
   }
 }

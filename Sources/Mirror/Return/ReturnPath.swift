@@ -8,16 +8,16 @@ internal import TernSharding
 /// one here, so a report may be late, repeated, or come from the former server of a slot. If a connection ends, reports are missing, and
 /// all keys of that server are read again.
 ///
-/// On the mirror's thread. `ReturnPath+Values.swift` reads values, and `ReturnPath+Attempt.swift` takes the clients back.
+/// `ReturnPath+Values.swift` reads the values, and a `ReturnAttempt` takes the clients back.
 final class ReturnPath: @unchecked Sendable {
   /// Names are searched for while fewer keys than this wait.
   private static let waitingMax = 5000
   private static let lookNanoseconds: Int64 = 1_000_000_000
 
-  let mirror: Mirror
+  let context: MirrorContext
   private(set) var watches: [ServerAddress: TargetWatch] = [:]
   /// Their values over there are to be read.
-  var changed: Set<MirrorKey> = []
+  var changed: KeyQueue = KeyQueue()
   /// Databases with keys on either side. A cluster has one.
   private(set) var databases: Set<Int> = [0]
   var reading = ReturnReading()
@@ -26,46 +26,50 @@ final class ReturnPath: @unchecked Sendable {
   private var searches = 0
   private(set) var isOver = false
 
-  init(_ mirror: Mirror) {
-    self.mirror = mirror
-    databases.formUnion(mirror.host.withCore { core in (0..<core.engine.databaseCount).filter { core.engine.database($0).count > 0 } })
+  init(_ context: MirrorContext) {
+    self.context = context
+    databases.formUnion(context.withCore { core in (0..<core.engine.databaseCount).filter { core.engine.database($0).count > 0 } })
   }
 
   /// Begins while both sides are equal and nothing is written.
   ///
   /// - Parameter completion: called when all servers report changes, or one does not
   func open(_ completion: @escaping @Sendable () -> Void) {
-    let servers = mirror.pool.map?.shards.map(\.primary) ?? []
+    let servers = context.primaries
     let open = Countdown(servers.count, completion)
     for server in servers { watch(server, searches: false) { open.step() } }
   }
 
   func close() {
     isOver = true
-    for watch in watches.values { watch.close() }
+    for watch in allWatches { watch.close() }
     watches = [:]
-    abandon("the mirror has ended")
+    attempt?.abandon("the mirror has ended")
+    (context.status.canReturn, context.status.keysWaiting) = (false, 0)
   }
 
   /// Called often.
-  func tick(_ now: Int64) {
-    for watch in Array(watches.values) { watch.checkTime(now) }
+  func tick() {
+    let now: Int64 = context.now
+    for watch in allWatches { watch.checkTime(now) }
     if now >= nextLook { look(now) }
     advance()
-    mirror.status.canReturn = isComplete
-    mirror.status.keysWaiting = changed.count
+    guard !isOver else { return }
+    context.forgetOldProblem()
+    context.status.canReturn = isComplete
+    context.status.keysWaiting = changed.count
   }
 
   func advance() {
     guard !isOver else { return }
-    for watch in watches.values { search(watch) }
+    for watch in allWatches { search(watch) }
     read()
-    advanceAttempt()
+    attempt?.advance()
   }
 
   /// What was written to the target is here, but for the last moments.
   var isComplete: Bool {
-    guard let map = mirror.pool.map, !map.shards.isEmpty, mirror.returnObstacle == nil else { return false }
+    guard let map = context.pool.map, !map.shards.isEmpty, context.returnObstacle == nil else { return false }
     return changed.count < 1000
       && map.shards.allSatisfy { shard in
         watches[shard.primary].map { $0.isOn && $0.search == nil && !$0.hasLostData } ?? false
@@ -74,29 +78,38 @@ final class ReturnPath: @unchecked Sendable {
 
   // MARK: servers
 
+  var allWatches: [TargetWatch] { watches.byAddress.map(\.value) }
+
+  /// Stores the mark of the switch again.
+  func markSwitched() {
+    guard let server = context.pool.map?.primary(of: Checkpoint.slot) else { return }
+    let request: [UInt8] = RESPCommand.encode(Checkpoint.command(context.withCore { $0.switchMark }))
+    context.pool.link(to: server).send(request, replies: 1, withinMilliseconds: 10_000) { _ in }
+  }
+
   func lookSoon() { nextLook = 0 }
 
   /// Finds servers that have come or gone, and databases that are new.
   private func look(_ now: Int64) {
     nextLook = now + Self.lookNanoseconds
-    mirror.pool.refresh { [self] in
+    context.pool.refresh { [self] in
       guard !isOver else { return }
       switch $0 {
-      case .failure(let failure): mirror.note(failure.description)
+      case .failure(let failure): context.note(failure.description)
       case .success(let map):
-        let primaries = Set(map.shards.map(\.primary))
-        for (address, watch) in watches where !primaries.contains(address) {
+        let primaries = map.shards.map(\.primary)
+        for (address, watch) in watches.byAddress where !primaries.contains(address) {
           watches[address] = nil
           watch.close()
         }
         let new = primaries.filter { watches[$0] == nil }
         for address in new { watch(address, searches: true) {} }
         // The one that had the mark may be gone.
-        if !new.isEmpty { mirror.markSwitched { _ in } }
-        for watch in watches.values where watch.isOn {
+        if !new.isEmpty { markSwitched() }
+        for watch in allWatches where watch.isOn {
           // Also shows that the connection works, over which nothing may have come for long.
           watch.ask([["INFO", "keyspace"]]) { [self] in if !map.isCluster { note(watch, $0) } }
-          if watch.hasLostData { mirror.note("\(watch.address) came back without its keys; they stay here") }
+          if watch.hasLostData { context.note("\(watch.address) came back without its keys; they stay here") }
         }
       }
     }
@@ -105,8 +118,7 @@ final class ReturnPath: @unchecked Sendable {
   /// A report does not say which database has changed. One that is new is searched as a whole.
   func note(_ watch: TargetWatch, _ reply: Result<[RESPValue], ServerFailure>) {
     guard case .success(let replies) = reply else { return }
-    for name in Mirror.fields(replies.first?.text ?? "").keys where name.hasPrefix("db") {
-      guard let database = Int(name.dropFirst(2)), (0..<(1 << 20)).contains(database), databases.insert(database).inserted else { continue }
+    for database in TargetInfo.databases(TargetInfo.fields(replies.first?.text ?? "")) where databases.insert(database).inserted {
       if watch.search == nil {
         begin(watch, [database])
       } else {
@@ -117,20 +129,20 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   private func watch(_ address: ServerAddress, searches: Bool, _ completion: @escaping @Sendable () -> Void) {
-    let watch = TargetWatch(address, mirror.pool) { [weak self] in
+    let watch = TargetWatch(address, context.pool.network) { [weak self] in
       self?.noteChange(of: $0, at: address)
     } ended: { [weak self] reason in
       guard let self, !isOver else { return }
       watches[address] = nil
-      mirror.note(reason)
-      if attempt?.isPaused == true { abandon(reason) }
+      context.note(reason)
+      if attempt?.isPaused == true { attempt?.abandon(reason) }
     }
     watches[address] = watch
     watch.start { [weak self, weak watch] problem in
       defer { completion() }
       guard let self, let watch, !isOver else { return }
       if let problem {
-        mirror.note("\(address) does not report changes, so that clients cannot return: \(problem)")
+        context.note("\(address) does not report changes, so that clients cannot return: \(problem)")
         if watches[address] === watch { watches[address] = nil }
         return watch.close()
       }
@@ -140,8 +152,8 @@ final class ReturnPath: @unchecked Sendable {
 
   private func noteChange(of name: [UInt8]?, at address: ServerAddress) {
     if let name {
-      guard name != Mirror.placeKey else { return }
-      for database in databases { changed.insert(MirrorKey(name, database: database)) }
+      guard name != Checkpoint.key else { return }
+      for database in databases.sorted() { changed.insert(MirrorKey(name, database: database)) }
     } else if let watch = watches[address] {
       begin(watch, databases, followsRemoval: true)
     }
@@ -150,7 +162,7 @@ final class ReturnPath: @unchecked Sendable {
   // MARK: names
 
   /// All keys are looked at again, as both sides differ.
-  func searchEverything() { for watch in watches.values { begin(watch, databases) } }
+  func searchEverything() { for watch in allWatches { begin(watch, databases) } }
 
   private func begin(_ watch: TargetWatch, _ databases: some Collection<Int>, followsRemoval: Bool = false) {
     searches += 1
@@ -161,14 +173,14 @@ final class ReturnPath: @unchecked Sendable {
     guard let search = watch.search, !search.isAsking, changed.count < Self.waitingMax else { return }
     guard let database = search.databases.last else { return endSearch(watch, search) }
     watch.search?.isAsking = true
-    let select = mirror.pool.map?.isCluster == true ? [] : [["SELECT", "\(database)"]]
+    let select = context.isCluster ? [] : [["SELECT", "\(database)"]]
     watch.ask(select + [["SCAN", search.cursor, "COUNT", "1000"]]) { [self] in
       guard !isOver, watch.search?.number == search.number else { return }
       watch.search?.isAsking = false
       guard case .success(let replies) = $0, let parts = replies.last?.elements, parts.count == 2, let next = parts[0].text else {
-        return mirror.note("\(watch.address) does not list its keys")
+        return context.note("\(watch.address) does not list its keys")
       }
-      for name in (parts[1].elements ?? []).compactMap(\.bytes) where name != Mirror.placeKey {
+      for name in (parts[1].elements ?? []).compactMap(\.bytes) where name != Checkpoint.key {
         watch.search?.seen.insert(name.withUnsafeBytes { TargetWatch.Search.hash($0, database) })
         changed.insert(MirrorKey(name, database: database))
       }
@@ -181,34 +193,17 @@ final class ReturnPath: @unchecked Sendable {
   /// What is only here may have been removed there.
   private func endSearch(_ watch: TargetWatch, _ search: TargetWatch.Search) {
     watch.search = nil
-    let snapshot = mirror.host.withCore { $0.engine.takeSnapshot() }
-    defer { mirror.host.withCore { $0.engine.release(snapshot) } }
-    var walk = MirrorWalk(snapshot)
+    let snapshot = context.withCore { $0.engine.takeSnapshot() }
+    defer { context.withCore { $0.engine.release(snapshot) } }
+    var walk = SnapshotWalk(snapshot)
     var missing: [MirrorKey] = []
     while let (entry, database) = walk.next() {
       guard search.searched.contains(database), !search.seen.contains(TargetWatch.Search.hash(entry.keyBytes, database)) else { continue }
       let key = MirrorKey(Array(entry.keyBytes), database: database)
-      if key.name != NodeCore.relocationKey, mirror.pool.map?.primary(of: key.slot) == watch.address { missing.append(key) }
+      if key.name != NodeCore.relocationKey, context.pool.map?.primary(of: key.slot) == watch.address { missing.append(key) }
     }
     // A server that has lost its data in a restart must not take them from here, too.
     watch.hasLostData = search.seen.isEmpty && !search.followsRemoval && !missing.isEmpty
-    if !watch.hasLostData { changed.formUnion(missing) }
-  }
-}
-
-/// Calls its body after this number of steps, or at once if that is 0. On one thread.
-final class Countdown: @unchecked Sendable {
-  private var left: Int
-  private let body: @Sendable () -> Void
-
-  init(_ count: Int, _ body: @escaping @Sendable () -> Void) {
-    left = count
-    self.body = body
-    if count == 0 { body() }
-  }
-
-  func step() {
-    left -= 1
-    if left == 0 { body() }
+    if !watch.hasLostData { for key in missing { changed.insert(key) } }
   }
 }

@@ -1,25 +1,29 @@
-internal import TernEngine
-internal import TernSharding
+package import TernEngine
 
 /// Why a server or a cluster cannot be used.
 package struct ServerFailure: Error, Hashable, Sendable, CustomStringConvertible {
   package let description: String
   /// A server has answered, and refuses: another attempt would not help.
-  package var isFinal = false
+  package var isFinal: Bool
+
+  package init(description: String, isFinal: Bool = false) {
+    self.description = description
+    self.isFinal = isFinal
+  }
 }
 
-/// The connections to the servers of a cluster, or to a single server, and what is known of its slots. On the reactor's thread.
-final class ServerPool: @unchecked Sendable {
+/// The connections to the servers of a cluster, or to a single server, and what is known of its slots. On the network's thread.
+package final class ServerPool: @unchecked Sendable {
   private struct Place: Hashable {
     let address: ServerAddress
     let readsReplica: Bool
+    var order: (String, Int, Int) { (address.host, address.port, readsReplica ? 1 : 0) }
   }
 
-  let reactor: Reactor
-  let seeds: [ServerAddress]
-  let access: ServerAccess
-  private(set) var map: SlotMap?
-  private var links: [Place: ServerLink] = [:]
+  package let network: any ServerNetwork
+  private let seeds: [ServerAddress]
+  package private(set) var map: SlotMap?
+  private var links: [Place: any ServerConnection] = [:]
   private var waiting: [@Sendable (Result<SlotMap, ServerFailure>) -> Void] = []
   /// Where the next question about slots begins, so that one node with outdated knowledge does not decide alone.
   private var turn = 0
@@ -27,50 +31,45 @@ final class ServerPool: @unchecked Sendable {
   private static let questionMilliseconds: Int64 = 2000
   private static let checkMilliseconds: Int64 = 100
 
-  init(_ reactor: Reactor, _ seeds: [ServerAddress], _ access: ServerAccess) {
-    self.reactor = reactor
+  package init(_ network: any ServerNetwork, _ seeds: [ServerAddress]) {
+    self.network = network
     self.seeds = seeds
-    var access: ServerAccess = access
-    access.identity = { [identity = access.identity] in
-      var client: TLSClient? = identity()
-      client?.aliases = seeds.map(\.host)
-      return client
-    }
-    self.access = access
     checkTime()
   }
 
-  func link(to address: ServerAddress, readsReplica: Bool = false) -> ServerLink {
+  package func link(to address: ServerAddress, readsReplica: Bool = false) -> any ServerConnection {
     let place = Place(address: address, readsReplica: readsReplica)
     if let link = links[place], !link.isOver { return link }
-    let link = ServerLink(reactor, address, access, readsReplica: readsReplica)
+    let link = network.connection(to: address, readsReplica: readsReplica)
     if isClosed { link.close("the client is closed") } else { links[place] = link }
     return link
   }
 
+  private var orderedLinks: [any ServerConnection] { links.sorted { $0.key.order < $1.key.order }.map(\.value) }
+
   private func checkTime() {
-    reactor.schedule(inMilliseconds: Self.checkMilliseconds) { [weak self] in
+    network.schedule(inMilliseconds: Self.checkMilliseconds) { [weak self] in
       guard let self, !isClosed else { return }
-      let now = reactor.clock.monotonicNanoseconds()
-      for link in Array(links.values) { link.checkTime(now) }
+      let now = network.monotonicNanoseconds
+      for link in orderedLinks { link.checkTime(now) }
       links = links.filter { !$0.value.isOver }
       checkTime()
     }
   }
 
-  func close(_ reason: String) {
+  package func close(_ reason: String) {
     isClosed = true
-    let open = Array(links.values)
+    let open = orderedLinks
     links = [:]
     for link in open { link.close(reason) }
   }
 
   // MARK: slots
 
-  func note(_ slot: Int, movedTo address: ServerAddress) { map?.move(slot, to: address) }
+  package func note(_ slot: Int, movedTo address: ServerAddress) { map?.move(slot, to: address) }
 
   /// Asks which server has which slots. Questions at the same time share one answer.
-  func refresh(_ completion: @escaping @Sendable (Result<SlotMap, ServerFailure>) -> Void) {
+  package func refresh(_ completion: @escaping @Sendable (Result<SlotMap, ServerFailure>) -> Void) {
     waiting.append(completion)
     guard waiting.count == 1 else { return }
     var known: [ServerAddress] = []

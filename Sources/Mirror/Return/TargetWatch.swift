@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernSharding
 
-/// A connection to one server of the target after a switch, which reports the names of keys that change. On the mirror's thread.
+/// A connection to one server of the target after a switch, which reports the names of keys that change.
 final class TargetWatch: @unchecked Sendable {
   /// A search for all names, as some changes were not reported.
   struct Search {
@@ -30,7 +30,7 @@ final class TargetWatch: @unchecked Sendable {
   }
 
   let address: ServerAddress
-  private let link: ServerLink
+  private let link: any ServerConnection
   /// It reports every change from now on.
   private(set) var isOn = false
   var search: Search?
@@ -41,11 +41,11 @@ final class TargetWatch: @unchecked Sendable {
   ///   - changed: the name of a changed key; nil: everything was removed
   ///   - ended: called once
   init(
-    _ address: ServerAddress, _ pool: ServerPool, changed: @escaping @Sendable ([UInt8]?) -> Void,
+    _ address: ServerAddress, _ network: any ServerNetwork, changed: @escaping @Sendable ([UInt8]?) -> Void,
     ended: @escaping @Sendable (String) -> Void
   ) {
     self.address = address
-    link = ServerLink(pool.reactor, address, pool.access)
+    link = network.connection(to: address, readsReplica: false)
     link.onPush = { parts in
       guard parts.count > 1, parts[0].text == "invalidate" else { return }
       guard let names = parts[1].elements else { return changed(nil) }

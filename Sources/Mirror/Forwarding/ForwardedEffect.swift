@@ -1,13 +1,13 @@
-package import TernEngine
+internal import TernEngine
 
 /// An effect as the mirror sends it.
 ///
 /// The target removes expired keys by its own clock. An effect that arrives late may find its key gone, although the key was alive here,
 /// and most commands take that for no error. If the key then expires here, its deletion follows and repairs the target. So the harm lasts
 /// only if the key's life is extended, or if its value goes into another key. The first is checked, and the second is never forwarded.
-package struct ForwardedEffect: Sendable {
+struct ForwardedEffect: Sendable {
   /// What the reply must show.
-  package enum Check: Sendable {
+  enum Check: Sendable {
     case none
     /// Not 0 and not null: the key was there.
     case found
@@ -15,7 +15,7 @@ package struct ForwardedEffect: Sendable {
     case fieldsFound
 
     /// False: the target's value is uncertain, and must be copied.
-    package func passes(_ reply: RESPValue) -> Bool {
+    func passes(_ reply: RESPValue) -> Bool {
       switch self {
       case .none: true
       case .found: reply != .null && reply.integerValue != 0
@@ -24,13 +24,13 @@ package struct ForwardedEffect: Sendable {
     }
   }
 
-  package private(set) var words: [[UInt8]]
-  package private(set) var check: Check = .none
+  private(set) var words: [[UInt8]]
+  private(set) var check: Check = .none
 
   /// nil if the keys that it changes must be copied instead.
   ///
   /// - Parameter mayExpire: whether the key has an expiry here
-  package init?(_ effect: LoggedEffect, mayExpire: (MirrorKey) -> Bool) {
+  init?(_ effect: LoggedEffect, mayExpire: (MirrorKey) -> Bool) {
     words = effect.words
     switch String(decoding: words.first ?? [], as: UTF8.self).uppercased() {
     case "PEXPIREAT":

@@ -1,0 +1,57 @@
+internal import TernEngine
+internal import TernNode
+internal import TernSharding
+
+/// The mirror's own key in the target, which tells a later mirror where to continue. Its value is one of
+///
+///     0                           the keys are those of a mirror, which cannot be continued
+///     1 REPLID OFFSET DATABASE    the target has everything up to this position of the log
+///     2 REPLID OFFSET             clients were sent here (`NodeCore.switchMark`)
+final class Checkpoint: @unchecked Sendable {
+  static let key: [UInt8] = Array("__tern:mirror".utf8)
+  static let slot: Int = HashSlot.of(key)
+  static let none: String = "0"
+
+  static func text(_ position: LogPosition) -> String { "1 \(position.replid) \(position.offset) \(position.database)" }
+
+  static func position(_ text: String) -> LogPosition? {
+    let parts: [Substring] = text.split(separator: " ")
+    guard parts.count == 4, parts[0] == "1", let offset = Int64(parts[2]), let database = Int(parts[3]), database >= 0 else { return nil }
+    return LogPosition(replid: String(parts[1]), offset: offset, database: database)
+  }
+
+  static func command(_ text: String) -> [[UInt8]] { [Array("SET".utf8), key, Array(text.utf8)] }
+
+  private let ledger: MirrorLedger
+  private let servers: TargetServers
+  /// The value in the target; nil if it is not known.
+  var stored: String?
+  /// A mirror must not continue from the stored position.
+  private var isOutdated: Bool = false
+  private var nextWrite: Int64 = 0
+
+  init(_ ledger: MirrorLedger, _ servers: TargetServers, stored: String?) {
+    self.ledger = ledger
+    self.servers = servers
+    self.stored = stored
+  }
+
+  func invalidate() { (stored, isOutdated) = (nil, true) }
+
+  /// Once a second, stores the position up to which no write is pending.
+  func tick(_ now: Int64, _ log: borrowing LogCursor) {
+    guard now >= nextWrite else { return }
+    nextWrite = now + 1_000_000_000
+    if isOutdated { return write(Self.none) { [self] in if $0 { isOutdated = false } } }
+    guard log.reader.bufferedByteCount == 0 else { return }
+    ledger.close(at: .init(offset: log.reader.boundary, database: log.reader.database))
+    guard let place = ledger.settledPlace() else { return }
+    let text: String = Self.text(LogPosition(replid: log.replid, offset: place.offset, database: place.database))
+    if text != stored { write(text) { [self] in if $0 { stored = text } } }
+  }
+
+  func write(_ text: String, _ completion: @escaping @Sendable (_ isStored: Bool) -> Void) {
+    guard let pipeline = servers.pipeline(for: Self.slot) else { return completion(false) }
+    pipeline.ask(Self.command(text), in: 0) { completion($0?.text == "OK") }
+  }
+}

@@ -1,0 +1,150 @@
+internal import TernEngine
+internal import TernNode
+internal import TernSharding
+
+/// Commands that belong together, and the keys that they change.
+struct PendingWrite: Sendable {
+  var keys: [MirrorKey]
+  var generation: Int
+  /// It sets whole values.
+  var isCopy: Bool
+  var check: ForwardedEffect.Check = .none
+}
+
+/// What the mirror sends to one server, in order.
+///
+/// A write is settled when the server has answered and its replicas have it (`WAIT`): a failover would lose it otherwise. When the
+/// connection ends, all other writes have failed.
+final class Pipeline: @unchecked Sendable {
+  enum Event {
+    case settled(PendingWrite)
+    /// The server has answered with an error.
+    case refused(PendingWrite, String)
+    case failed(PendingWrite)
+    /// A replica is missing, or behind.
+    case unconfirmed
+    case ended(String)
+  }
+
+  /// Commands that are sent together.
+  private struct Batch {
+    var bytes: [UInt8] = []
+    /// Each write with the indices of its replies.
+    var writes: [(write: PendingWrite, replies: Range<Int>)] = []
+    var replyCount: Int = 0
+  }
+
+  /// Writes that the server has answered, and its replicas have not confirmed.
+  private struct Unconfirmed {
+    var writes: [PendingWrite] = []
+    /// The number of further ones, for which `WAIT` was sent.
+    var askedCount: Int = 0
+    var nextQuestion: Int64 = 0
+  }
+
+  /// A replica may need an hour for its first copy of the data.
+  private static let unconfirmedMax: Int = 200_000
+  private static let batchBytes: Int = 64 << 10
+
+  let connection: any ServerConnection
+  /// The number of replicas that must confirm a write.
+  var replicas: Int = 0
+  /// Nothing is sent before this time.
+  var backoffEnd: Int64 = 0
+  /// The version of the functions that the server has, and why it lacks some.
+  var functions: (version: Int, problem: String?) = (0, nil)
+  /// These tell when everything has been answered that was sent before a moment.
+  private(set) var batches: (sent: Int, answered: Int) = (0, 0)
+  private let context: MirrorContext
+  private let report: (Pipeline, Event) -> Void
+  private var batch: Batch = Batch()
+  private var unconfirmed: Unconfirmed = Unconfirmed()
+  private var database: Int = 0
+
+  init(_ connection: any ServerConnection, _ context: MirrorContext, _ report: @escaping (Pipeline, Event) -> Void) {
+    self.connection = connection
+    self.context = context
+    self.report = report
+    connection.onEnd = { [weak self] in self?.ended($0) }
+  }
+
+  var address: ServerAddress { connection.address }
+  var hasRoom: Bool { connection.openBytes + batch.bytes.count < context.limits.openBytes }
+
+  var isReady: Bool {
+    !connection.isOver && hasRoom && context.now >= backoffEnd && unconfirmed.writes.count + unconfirmed.askedCount < Self.unconfirmedMax
+  }
+
+  func add(_ commands: KeyCopier.Commands, _ write: PendingWrite, database: Int) {
+    guard !connection.isOver else { return report(self, .failed(write)) }
+    // A large value goes out as it is, without another copy in memory.
+    if commands.bytes.count >= Self.batchBytes { flush() }
+    select(database)
+    if batch.bytes.isEmpty { batch.bytes = commands.bytes } else { batch.bytes += commands.bytes }
+    batch.writes.append((write, batch.replyCount..<batch.replyCount + commands.count))
+    batch.replyCount += commands.count
+    context.status.commandsSent += commands.count
+    if batch.bytes.count >= Self.batchBytes { flush() }
+  }
+
+  private func select(_ database: Int) {
+    guard database != self.database else { return }
+    self.database = database
+    batch.bytes += RESPCommand.encode("SELECT", "\(database)")
+    batch.replyCount += 1
+  }
+
+  func flush() {
+    guard batch.replyCount > 0 else { return }
+    let sent: Batch = batch
+    batch = Batch()
+    batches.sent += 1
+    connection.send(sent.bytes, replies: sent.replyCount, withinMilliseconds: 1 << 40) { [self, writes = sent.writes] outcome in
+      batches.answered += 1
+      let replies: [RESPValue]? = try? outcome.get()
+      for (write, indices) in writes { take(replies?[indices], for: write) }
+      if unconfirmed.writes.count >= Self.unconfirmedMax / 4 { confirm(isUrgent: false) }
+    }
+  }
+
+  private func take(_ replies: ArraySlice<RESPValue>?, for write: PendingWrite) {
+    if let error = replies?.first(where: \.isError) { return report(self, .refused(write, error.text ?? "")) }
+    guard let reply = replies?.first, write.check.passes(reply) else { return report(self, .failed(write)) }
+    if replicas > 0 { unconfirmed.writes.append(write) } else { report(self, .settled(write)) }
+  }
+
+  /// Asks whether the replicas have everything. Commands that follow wait for the answer, which takes as long as a ping.
+  ///
+  /// - Parameter isUrgent: asks again at once after a replica was late
+  func confirm(isUrgent: Bool) {
+    guard unconfirmed.askedCount == 0, !unconfirmed.writes.isEmpty, isUrgent || context.now >= unconfirmed.nextQuestion else { return }
+    let (asked, needed): ([PendingWrite], Int) = (unconfirmed.writes, replicas)
+    (unconfirmed.writes, unconfirmed.askedCount) = ([], asked.count)
+    flush()
+    connection.send(RESPCommand.encode("WAIT", "\(needed)", "100"), replies: 1, withinMilliseconds: 1 << 40) { [self] in
+      unconfirmed.askedCount = 0
+      guard let reply = try? $0.get().first else { return asked.forEach { report(self, .failed($0)) } }
+      // Some services do not have the command, and keep their promises in another way.
+      guard reply.isError || reply.integerValue ?? 0 >= Int64(min(needed, replicas)) else {
+        unconfirmed.writes = asked + unconfirmed.writes
+        unconfirmed.nextQuestion = context.now + 1_000_000_000
+        return report(self, .unconfirmed)
+      }
+      for write in asked { report(self, .settled(write)) }
+    }
+  }
+
+  /// Sends a command of the mirror's own. The reply is nil if the connection is lost.
+  func ask(_ words: [[UInt8]], in database: Int? = nil, _ completion: @escaping @Sendable (RESPValue?) -> Void) {
+    if let database { select(database) }
+    flush()
+    connection.send(RESPCommand.encode(words), replies: 1, withinMilliseconds: 10_000) { completion(try? $0.get().first) }
+  }
+
+  private func ended(_ reason: String) {
+    let lost: [PendingWrite] = unconfirmed.writes + batch.writes.map(\.write)
+    (unconfirmed, batch) = (Unconfirmed(), Batch())
+    for write in lost { report(self, .failed(write)) }
+    report(self, .ended(reason))
+  }
+}

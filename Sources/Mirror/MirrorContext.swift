@@ -1,0 +1,105 @@
+internal import TernEngine
+internal import TernNode
+internal import TernSharding
+
+/// What all phases of a mirror share: the node, the connections to the target, and the status that INFO shows.
+final class MirrorContext: @unchecked Sendable {
+  let environment: any MirrorEnvironment
+  let limits: MirrorLimits
+  let pool: ServerPool
+  var status: MirrorStatus = MirrorStatus()
+  /// The number of keys that each server had evicted when a full copy began.
+  var evictions: [ServerAddress: Int] = [:]
+  private var notedAt: Int64 = 0
+  private var loggedProblem: String?
+  private var nextLog: Int64 = 0
+  private var copyBegan: Int64?
+
+  init(_ environment: any MirrorEnvironment, _ targets: [ServerAddress], _ limits: MirrorLimits) {
+    self.environment = environment
+    self.limits = limits
+    pool = ServerPool(environment.network, targets)
+    status.target = targets.map(\.description).joined(separator: " ")
+  }
+
+  /// Monotonic, in nanoseconds.
+  var now: Int64 { pool.network.monotonicNanoseconds }
+  var wallMilliseconds: Int64 { environment.wallMilliseconds }
+  var isCluster: Bool { pool.map?.isCluster == true }
+  var primaries: [ServerAddress] { pool.map?.shards.map(\.primary) ?? [] }
+
+  func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try environment.withCore(body) }
+
+  func log(_ level: LogLevel, _ text: String) { environment.log(level, "Mirror to \(status.target): \(text)") }
+
+  /// Why clients could not come back after a switch.
+  var returnObstacle: String? {
+    status.forbidden.first { $0.hasPrefix("CLIENT") }.map { "the target forbids \($0), so after a switch only RETURN FORCE leads back" }
+  }
+
+  /// Something is wrong, but the mirror continues.
+  func note(_ problem: String) {
+    status.problem = problem
+    notedAt = now
+  }
+
+  func forgetOldProblem() { if now - notedAt > 3_000_000_000 { status.problem = nil } }
+
+  /// Hands the status to the node.
+  func publish() {
+    let now: Int64 = self.now
+    copyBegan = status.phase == .copying ? copyBegan ?? now : nil
+    status.secondsLeft = copyBegan.map {
+      Int(Double(now - $0) / 1e9 / Double(max(1, status.keysCopied)) * Double(max(0, status.keysTotal - status.keysCopied)))
+    }
+    withCore { $0.mirror = status }
+    // Problems that take turns must not fill the log.
+    guard let problem = status.problem, problem != loggedProblem, now >= nextLog else { return }
+    log(.warning, problem)
+    loggedProblem = problem
+    nextLog = now + 5_000_000_000
+  }
+}
+
+/// The replies of the target's servers to INFO.
+enum TargetInfo {
+  static func fields(_ text: String) -> [String: String] {
+    var fields: [String: String] = [:]
+    for line in text.split(whereSeparator: \.isNewline) {
+      let parts = line.split(separator: ":", maxSplits: 1)
+      if parts.count == 2 { fields[String(parts[0])] = String(parts[1]) }
+    }
+    return fields
+  }
+
+  /// The databases that have keys, in ascending order.
+  static func databases(_ fields: [String: String]) -> [Int] {
+    fields.keys.compactMap { $0.hasPrefix("db") ? Int($0.dropFirst(2)) : nil }.filter { (0..<(1 << 20)).contains($0) }.sorted()
+  }
+
+  /// The sum over lines such as `db0:keys=3,expires=0,avg_ttl=0`.
+  static func keyCount(_ fields: [String: String]) -> Int {
+    databases(fields).reduce(0) { sum, database in
+      let count: Int? = fields["db\(database)"]?.split(separator: ",").first { $0.hasPrefix("keys=") }.flatMap { Int($0.dropFirst(5)) }
+      // Whatever a server claims, the sum must not overflow.
+      return sum + max(0, min(count ?? 0, 1 << 30))
+    }
+  }
+}
+
+/// Calls its body after this number of steps, or at once if that is 0.
+final class Countdown: @unchecked Sendable {
+  private var left: Int
+  private let body: @Sendable () -> Void
+
+  init(_ count: Int, _ body: @escaping @Sendable () -> Void) {
+    left = count
+    self.body = body
+    if count == 0 { body() }
+  }
+
+  func step() {
+    left -= 1
+    if left == 0 { body() }
+  }
+}

@@ -1,0 +1,194 @@
+internal import TernEngine
+internal import TernNode
+internal import TernSharding
+
+/// Finds the target, checks what it can hold, and decides where to begin.
+final class MirrorStart: @unchecked Sendable {
+  enum Outcome {
+    case retry(String)
+    /// The target cannot take the data as they are.
+    case refused(String)
+    /// Clients are sent to the target already.
+    case switched
+    /// With a cursor, an earlier mirror is continued. Otherwise all keys must be copied.
+    case ready(Target, LogCursor?)
+  }
+
+  struct Target: Sendable {
+    var map: SlotMap
+    var version = ""
+    var isValkey = false
+    var keys = 0
+    var runIDs: [ServerAddress: String] = [:]
+    /// The value that an earlier mirror has left.
+    var checkpoint: String?
+    var takesPayloads = false
+
+    /// Values as Redis 7.0 writes them.
+    var knowsPayloads: Bool { version.compareVersion(with: [7, 0]) }
+    var knowsFieldExpiries: Bool { isValkey ? version.compareVersion(with: [9, 0]) : version.compareVersion(with: [7, 4]) }
+  }
+
+  private let context: MirrorContext
+  /// Nil after `cancel`.
+  private var completion: ((Outcome) -> Void)?
+
+  init(_ context: MirrorContext, _ completion: @escaping (Outcome) -> Void) {
+    self.context = context
+    self.completion = completion
+  }
+
+  func cancel() { completion = nil }
+
+  private func finish(_ outcome: Outcome) { completion.take()?(outcome) }
+
+  /// Calls `next` only if the server answers and the start is still wanted.
+  private func ask(_ server: ServerAddress, _ commands: [[[UInt8]]], _ next: @escaping @Sendable ([RESPValue]) -> Void) {
+    guard completion != nil else { return }
+    context.pool.link(to: server).send(commands.flatMap { RESPCommand.encode($0) }, replies: commands.count, withinMilliseconds: 5000) {
+      [self] in
+      switch $0 {
+      case .failure(.refused(let line)): finish(.refused("\(server) refuses the connection: \(line)"))
+      case .failure(.notSent(let reason)), .failure(.lost(let reason)): finish(.retry(reason))
+      case .success(let replies): if completion != nil { next(replies) }
+      }
+    }
+  }
+
+  func run() {
+    context.pool.refresh { [self] in
+      switch $0 {
+      case .failure(let failure): finish(failure.isFinal ? .refused(failure.description) : .retry(failure.description))
+      case .success(let map):
+        if let gap = map.gap { return finish(.retry("no server has the slots \(gap.lowerBound) to \(gap.upperBound)")) }
+        examine(Target(map: map), map.shards.map(\.primary))
+      }
+    }
+  }
+
+  /// Asks one server after the other.
+  private func examine(_ target: Target, _ servers: [ServerAddress]) {
+    guard let server = servers.first else { return readCheckpoint(target) }
+    ask(server, ["server", "keyspace", "stats"].map { [Array("INFO".utf8), Array($0.utf8)] }) { [self] replies in
+      if let error = replies.first(where: \.isError)?.text { return finish(.refused("\(server): \(error)")) }
+      let facts = TargetInfo.fields(replies.compactMap(\.text).joined(separator: "\n"))
+      var target = target
+      // The oldest decides.
+      let version = facts["valkey_version"] ?? facts["redis_version"] ?? ""
+      target.isValkey = facts["valkey_version"] != nil
+      if target.version.isEmpty || !version.compareVersion(with: target.version.versionNumbers) { target.version = version }
+      target.keys += TargetInfo.keyCount(facts)
+      // Evictions from a server that has keys of an earlier mirror may have hit those.
+      if target.keys == 0 { context.evictions[server] = facts["evicted_keys"].flatMap { Int($0) } }
+      let id = facts["run_id"] ?? ""
+      if id == context.withCore({ $0.process.identity.runID }) { return finish(.refused("\(server) is this node itself")) }
+      target.runIDs[server] = id
+      examine(target, Array(servers.dropFirst()))
+    }
+  }
+
+  private func readCheckpoint(_ target: Target) {
+    guard let server = target.map.primary(of: Checkpoint.slot) else { return finish(.retry("the cluster has no slots")) }
+    ask(server, [[Array("GET".utf8), Checkpoint.key]]) { [self] replies in
+      if let error = replies.first(where: \.isError)?.text { return finish(.retry("\(server): \(error)")) }
+      var target = target
+      target.checkpoint = replies.first?.text
+      probe(target, at: server)
+    }
+  }
+
+  /// Commands that managed services remove or forbid, each in a form that changes nothing.
+  private static let probes: [(name: String, words: [String])] = [
+    ("RESTORE", ["RESTORE", String(decoding: Checkpoint.key, as: UTF8.self), "0", ""]),
+    ("DUMP", ["DUMP", String(decoding: Checkpoint.key, as: UTF8.self)]),
+    ("SCAN", ["SCAN", "0", "COUNT", "1"]), ("CLIENT PAUSE", ["CLIENT", "PAUSE", "0", "WRITE"]),
+    ("CLIENT TRACKING", ["CLIENT", "TRACKING", "OFF"]),
+  ]
+
+  private func probe(_ target: Target, at server: ServerAddress) {
+    ask(server, Self.probes.map { $0.words.map { Array($0.utf8) } }) { [self] replies in
+      let errors: [(name: String, line: String)] = zip(Self.probes, replies).filter(\.1.isError).map { ($0.name, $1.text ?? "") }
+      if let passing = errors.first(where: { Redirection(error: $0.line, from: server) != nil || $0.line.hasPrefix("OOM") }) {
+        return finish(.retry("\(server): \(passing.line)"))
+      }
+      // RESTORE that is allowed complains about its arguments.
+      context.status.forbidden = errors.filter { !$0.line.hasPrefix("BUSYKEY") && !$0.line.contains("payload") }.map(\.name)
+      if let needed = context.status.forbidden.first(where: { $0 == "DUMP" || $0 == "SCAN" }) {
+        return finish(.refused("\(server) forbids \(needed), without which the two sides cannot be compared"))
+      }
+      if let obstacle = context.returnObstacle { context.log(.warning, "\(obstacle).") }
+      var target = target
+      target.takesPayloads = target.knowsPayloads && !context.status.forbidden.contains("RESTORE")
+      begin(target, checkpointAt: server)
+    }
+  }
+
+  private func begin(_ target: Target, checkpointAt server: ServerAddress) {
+    if context.withCore({ $0.engine.relocation }) != nil { return finish(.switched) }
+    if let mark = target.checkpoint, mark.hasPrefix("2 ") { return resumeSwitch(target, mark) }
+    if let problem = refusal(target) { return finish(.refused(problem)) }
+    context.status.problem = nil
+    if let position = target.checkpoint.flatMap(Checkpoint.position),
+      let cursor = context.withCore({ LogCursor($0, from: position, now: context.wallMilliseconds) })
+    {
+      return finish(.ready(target, cursor))
+    }
+    // This comes first, so that the keys which follow are known as those of a mirror.
+    ask(server, [Checkpoint.command(Checkpoint.none)]) { [self] replies in
+      if let error = replies.first(where: \.isError)?.text { return finish(.retry("\(server): \(error)")) }
+      context.withCore { if $0.hasAbandonedTarget { $0.relocate(to: nil, now: context.wallMilliseconds) } }
+      finish(.ready(target, nil))
+    }
+  }
+
+  /// The target has the clients of a node already. If it was this one and nothing was written here since, a crash has come before the disk
+  /// knew of the switch.
+  private func resumeSwitch(_ target: Target, _ mark: String) {
+    guard context.withCore({ $0.hasJustMade(switchMark: mark) && !$0.hasAbandonedTarget }) else {
+      return finish(.refused("clients were sent to this target, which may have newer data: empty it with FLUSHALL, or choose another"))
+    }
+    context.environment.log(
+      .warning, "Clients had been sent to \(context.status.target) before this node restarted, and are sent there again.")
+    context.withCore { $0.relocate(to: target.map.relocation, now: context.wallMilliseconds) }
+    finish(.switched)
+  }
+
+  /// Why the target cannot hold these data.
+  private func refusal(_ target: Target) -> String? {
+    guard target.checkpoint != nil || target.keys == 0 else {
+      return "the target has \(target.keys) keys already: empty it with FLUSHALL, or choose another"
+    }
+    let (snapshot, functions) = context.withCore { ($0.engine.takeSnapshot(), $0.functions.count) }
+    defer { context.withCore { $0.engine.release(snapshot) } }
+    let name = "\(target.isValkey ? "Valkey" : "Redis") \(target.version)"
+    if target.map.isCluster, let index = snapshot.databases.indices.dropFirst().first(where: { snapshot.databases[$0].count > 0 }) {
+      return "database \(index) has \(snapshot.databases[index].count) keys, and a cluster has only database 0"
+    }
+    if functions > 0, !target.knowsPayloads { return "there are functions, which need Redis 7.0 or later; the target is \(name)" }
+    let timed = snapshot.holdsFieldExpiries && !target.knowsFieldExpiries
+    guard timed || !target.takesPayloads else { return nil }
+    for tree in snapshot.databases {
+      var walk = TableWalk(tree)
+      while let entry = walk.next() {
+        if timed, entry.nextFieldExpiry != nil {
+          return "the hash '\(printable(entry.keyBytes))' has fields that expire, which need Redis 7.4 or Valkey 9; the target is \(name)"
+        }
+        if !target.takesPayloads, entry.type == .stream {
+          let need: String = target.knowsPayloads ? "RESTORE, which the target forbids" : "Redis 7.0 or later; the target is \(name)"
+          return "the stream '\(printable(entry.keyBytes))' needs \(need)"
+        }
+      }
+    }
+    return nil
+  }
+}
+
+extension String {
+  /// The numbers in `7.0.15` or `9.0.0-rc1`.
+  fileprivate var versionNumbers: [Int] {
+    split(separator: ".").map { Int($0.prefix { $0.isNumber }) ?? 0 }
+  }
+
+  /// Whether this version is at least that one.
+  fileprivate func compareVersion(with other: [Int]) -> Bool { !versionNumbers.lexicographicallyPrecedes(other) }
+}

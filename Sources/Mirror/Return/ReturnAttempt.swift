@@ -1,0 +1,183 @@
+internal import TernEngine
+internal import TernNode
+internal import TernSharding
+
+/// The way back of the clients: writes pause on the target, the rest comes here, both sides are compared, and clients are served here.
+final class ReturnAttempt: @unchecked Sendable {
+  private enum Stage {
+    /// Writes continue there until little is left to read.
+    case approaching
+    case pausing
+    /// No server of the target takes writes, and all changes were reported.
+    case draining
+    case finishing
+  }
+
+  /// The target ends its pause by itself, if this node should not come to it.
+  private static let pause = ["CLIENT", "PAUSE", "15000", "WRITE"]
+  private static let pauseNanosecondsMax: Int64 = 5_000_000_000
+
+  private let path: ReturnPath
+  private let context: MirrorContext
+  private let deadline: Int64
+  /// For this long after the return, clients that still write to the target wait.
+  private let holdMilliseconds: Int64
+  /// Takes for how many milliseconds writes were paused.
+  private let completion: (Result<Int64, ServerFailure>) -> Void
+  private var stage: Stage = .approaching
+  private var pausedAt: Int64?
+  /// The replies of each server to the present question.
+  private var answers: [[RESPValue]] = []
+
+  init(_ path: ReturnPath, deadline: Int64, holdMilliseconds: Int64, _ completion: @escaping (Result<Int64, ServerFailure>) -> Void) {
+    self.path = path
+    context = path.context
+    self.deadline = deadline
+    self.holdMilliseconds = holdMilliseconds
+    self.completion = completion
+  }
+
+  var isPaused: Bool { pausedAt != nil }
+  private var isOver: Bool { path.attempt !== self }
+
+  func advance() {
+    let now = context.now
+    if now >= deadline || now - (pausedAt ?? now) > Self.pauseNanosecondsMax {
+      return abandon("it took too long: \(context.status.problem ?? "\(path.changed.count) keys are still to be read")")
+    }
+    switch stage {
+    case .approaching:
+      guard path.isComplete else { return }
+      stage = .pausing
+      pausedAt = now
+      askAll([Self.pause]) { [self] _ in storeCheckpoint() }
+    case .draining:
+      guard path.changed.isEmpty, path.reading.open == 0 else { return }
+      stage = .finishing
+      compare()
+    case .pausing, .finishing: break
+    }
+  }
+
+  /// Asks all servers. If one does not answer, clients stay there.
+  private func askAll(_ commands: [[String]], _ next: @escaping @Sendable ([[RESPValue]]) -> Void) {
+    answers = []
+    let open = Countdown(path.watches.count) { [self] in next(answers) }
+    for watch in path.allWatches {
+      watch.ask(commands) { [self] in
+        guard !isOver else { return }
+        switch $0 {
+        case .success(let replies):
+          answers.append(replies)
+          open.step()
+        case .failure(let failure): abandon("\(watch.address): \(failure)")
+        }
+      }
+    }
+  }
+
+  /// From this place in the log, the mirror continues after the return. It is written between two pauses; the reports of what else comes then
+  /// are awaited afterwards.
+  private func storeCheckpoint() {
+    let place = context.withCore { core -> LogPosition? in
+      guard let (feed, start) = core.openFeed(from: nil, now: context.wallMilliseconds) else { return nil }
+      core.closeFeed(feed)
+      return start
+    }
+    guard let place, let server = context.pool.map?.primary(of: Checkpoint.slot), let watch = path.watches[server] else {
+      return abandon("the target is gone")
+    }
+    let text = Checkpoint.text(place)
+    let select = context.isCluster ? [] : [["SELECT", "0"]]
+    let store = [["CLIENT", "UNPAUSE"], ["SET", String(decoding: Checkpoint.key, as: UTF8.self), text], Self.pause]
+    watch.ask(select + store) { [self] in
+      guard !isOver else { return }
+      if case .failure(let failure) = $0 { return abandon("\(server): \(failure)") }
+      awaitReports()
+    }
+  }
+
+  private func awaitReports() {
+    let isCluster = context.isCluster
+    askAll([isCluster ? ["CLUSTER", "NODES"] : ["INFO", "keyspace"]]) { [self] answers in
+      if isCluster {
+        // Keys on their way may be on a server that has no slots yet, and reports nothing.
+        let lines = answers.flatMap { ($0.first?.text ?? "").split(separator: "\n") }
+        if lines.contains(where: { $0.contains("myself") && $0.contains(" [") }) {
+          return abandon("slots are being moved there; try again when that is over")
+        }
+      } else if let watch = path.allWatches.first {
+        path.note(watch, .success(answers.first ?? []))
+      }
+      path.reading.next = 0
+      stage = .draining
+      path.advance()
+    }
+  }
+
+  private func compare() {
+    guard path.allWatches.allSatisfy({ $0.search == nil }) else { return stage = .draining }
+    askAll([["INFO", "keyspace"]]) { [self] answers in
+      // Without the mirror's mark, there as here.
+      let there = answers.reduce(0) { $0 + TargetInfo.keyCount(TargetInfo.fields($1.first?.text ?? "")) } - 1
+      let (here, expiring) = context.withCore { core in
+        (0..<core.engine.databaseCount).reduce((-1, 0)) {
+          ($0.0 + core.engine.database($1).count, $0.1 + core.engine.database($1).expiryCount)
+        }
+      }
+      // Either side may have keys whose time is over.
+      guard abs(there - here) <= expiring else {
+        path.searchEverything()
+        return abandon("there are \(here) keys here and \(there) there")
+      }
+      takeFunctions()
+    }
+  }
+
+  private func takeFunctions() {
+    guard let watch = path.allWatches.first else { return abandon("the target is gone") }
+    watch.ask([["FUNCTION", "DUMP"]]) { [self] in
+      guard !isOver else { return }
+      // Before Redis 7.0 there are none.
+      if case .success(let replies) = $0, let functions = replies.first?.bytes {
+        do {
+          let words = [Array("FUNCTION".utf8), Array("RESTORE".utf8), functions, Array("FLUSH".utf8)]
+          try context.withCore { try $0.execute(forMirror: words, now: context.wallMilliseconds) }
+        } catch {
+          return abandon("the functions cannot be read: \(error)")
+        }
+      }
+      complete()
+    }
+  }
+
+  private func complete() {
+    path.attempt = nil
+    context.withCore { $0.relocate(to: nil, now: context.wallMilliseconds) }
+    let pause = (context.now - (pausedAt ?? context.now)) / 1_000_000
+    let hold = holdMilliseconds
+    tellServers([["CLIENT", "UNPAUSE"]] + (hold > 0 ? [["CLIENT", "PAUSE", "\(hold)", "WRITE"]] : []))
+    context.environment.log(.notice, "Clients are served here again. Writes to \(context.status.target) were paused for \(pause) ms.")
+    completion(.success(pause))
+  }
+
+  /// Clients stay where they are.
+  func abandon(_ reason: String) {
+    guard !isOver else { return }
+    path.attempt = nil
+    if isPaused {
+      tellServers([["CLIENT", "UNPAUSE"]])
+      path.markSwitched()
+    }
+    context.environment.log(.warning, "Clients stay with \(context.status.target): \(reason).")
+    completion(.failure(ServerFailure(description: "clients stay with \(context.status.target): \(reason)")))
+  }
+
+  /// Uses connections that outlive the path.
+  private func tellServers(_ commands: [[String]]) {
+    let request = commands.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }
+    for shard in context.pool.map?.shards ?? [] {
+      context.pool.link(to: shard.primary).send(request, replies: commands.count, withinMilliseconds: 5000) { _ in }
+    }
+  }
+}

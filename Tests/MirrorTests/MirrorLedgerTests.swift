@@ -1,0 +1,71 @@
+import TernEngine
+import Testing
+
+@testable import TernMirror
+
+/// What the trials are too short and too small for.
+@Suite struct MirrorLedgerTests {
+  private let ledger = MirrorLedger()
+
+  private func key(_ name: String) -> MirrorKey { MirrorKey(Array(name.utf8)) }
+  private func effect(_ names: String...) -> LoggedEffect {
+    LoggedEffect(words: [Array("SET".utf8)], database: 0, changed: names.map(key), keys: names.map(key))
+  }
+  private func place(_ offset: Int64) -> MirrorLedger.Place { .init(offset: offset, database: 0) }
+
+  @Test func `a write that stays pending for days keeps the ledger small`() {
+    _ = ledger.takesEffect(effect("a"))
+    for second in 1...3000 {
+      _ = ledger.takesEffect(effect("b"))
+      let generation = ledger.generation
+      ledger.close(at: place(Int64(second)))
+      ledger.settle(generation)
+    }
+    let before = ledger.settledPlace()
+    #expect(before == nil && ledger.generation == 999 && ledger.openCount == 1)
+    ledger.settle(0)
+    var after = [ledger.settledPlace()]
+    ledger.close(at: place(3000))
+    after.append(ledger.settledPlace())
+    #expect(after == [place(999), place(3000)])
+  }
+
+  @Test func `uncertain keys are taken slot by slot until none is left`() {
+    let keys = Set((0..<300).map { key("key:\($0)") })
+    for key in keys { ledger.doubt(key) }
+    let parts = (0..<4).map { _ in ledger.take(atMost: 100) { _ in true } }
+    #expect(parts.map(\.count) == [100, 100, 100, 0])
+    #expect(Set(parts.joined()) == keys)
+  }
+}
+
+@Suite struct EffectReaderTests {
+  private let table = CommandTable(EngineCommands.all)
+
+  private func effects(_ commands: [String], split: Int = .max) throws -> (effects: [LoggedEffect], boundary: Int64) {
+    var reader = EffectReader(table, from: 100, database: 0)
+    let bytes = commands.flatMap { RESPCommand.encode($0.split(separator: " ").map { Array($0.utf8) }) }
+    var effects: [LoggedEffect] = []
+    for start in stride(from: 0, to: bytes.count, by: min(split, bytes.count)) {
+      reader.append(Array(bytes[start..<min(bytes.count, start + min(split, bytes.count))]))
+      while let effect = try reader.next() { effects.append(effect) }
+    }
+    #expect(reader.boundary == 100 + Int64(bytes.count))
+    return (effects, reader.boundary)
+  }
+
+  @Test(arguments: [1, 7, .max])
+  func `commands have their keys and databases`(split: Int) throws {
+    let found = try effects(
+      ["SELECT 2", "MULTI", "SET a 1", "RENAME a b", "EXEC", "PUBLISH a b", "SUNIONSTORE d x y", "MOVE d 5", "FLUSHDB"], split: split
+    ).effects
+    #expect(found.map { $0.changed.map { String(decoding: $0.name, as: UTF8.self) } } == [["a"], ["a", "b"], ["d"], ["d", "d"], []])
+    #expect(found[2].keys.count == 3)
+    #expect(found[3].changed.map(\.database) == [2, 5])
+    #expect(found.map(\.isWhole) == [false, false, false, false, true])
+  }
+
+  @Test func `changes of functions are seen`() throws {
+    #expect(try effects(["FUNCTION FLUSH"]).effects.map(\.changesFunctions) == [true])
+  }
+}
