@@ -83,6 +83,8 @@ final class Forwarder: @unchecked Sendable {
   private func copyAgain(_ reason: String) {
     context.log(.notice, "begins anew, as \(reason).")
     checkpoint.invalidate()
+    // The part of the log that is skipped may have changed them.
+    servers.functionsChanged()
     copyAll(sweeps: true)
   }
 
