@@ -85,7 +85,11 @@ extension ReturnPath {
       case .success(let replies):
         for (key, expiry, payload) in places { take(key, expiry: replies[expiry], replies[payload], from: destination.address) }
       case .failure(let failure):
-        for key in keys { changed.insert(key) }
+        for key in keys {
+          changed.insert(key)
+          // The server that `ASK` has named may be gone for good.
+          reading.asked[key] = nil
+        }
         fail(failure.description)
       }
       endRequest()
