@@ -109,9 +109,15 @@ final class ReturnAttempt: @unchecked Sendable {
       } else if let watch = path.allWatches.first {
         path.note(watch, .success(answers.first ?? []))
       }
-      path.reading.next = 0
-      stage = .draining
-      path.advance()
+      let paused: [ServerAddress] = path.allWatches.map(\.address)
+      // Slots may have moved since the last look, also to a server that is not paused.
+      path.look { [self] in
+        guard !isOver else { return }
+        guard Set(context.primaries) == Set(paused) else { return abandon("the servers have changed; try again") }
+        path.reading.next = 0
+        stage = .draining
+        path.advance()
+      }
     }
   }
 

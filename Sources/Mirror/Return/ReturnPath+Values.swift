@@ -126,6 +126,7 @@ extension ReturnPath {
     switch Redirection(error: error, from: server) {
     case .moved(let slot, let address)?:
       context.pool.note(slot, movedTo: address)
+      movedSlots.insert(slot)
       lookSoon()
     case .ask(_, let address)?: reading.asked[key] = address
     case nil where error.hasPrefix("ERR unknown command") && !reading.usesRemainingTime: reading.usesRemainingTime = true

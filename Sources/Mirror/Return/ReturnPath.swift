@@ -22,12 +22,16 @@ final class ReturnPath: @unchecked Sendable {
   private(set) var databases: Set<Int> = [0]
   var reading = ReturnReading()
   var attempt: ReturnAttempt?
+  /// The slots as of the last look, and those that `MOVED` has named since.
+  private var knownMap: SlotMap?
+  var movedSlots: Set<Int> = []
   private var nextLook: Int64 = 0
   private var searches = 0
   private(set) var isOver = false
 
   init(_ context: MirrorContext) {
     self.context = context
+    knownMap = context.pool.map
     databases.formUnion(context.withCore { core in (0..<core.engine.databaseCount).filter { core.engine.database($0).count > 0 } })
   }
 
@@ -52,7 +56,7 @@ final class ReturnPath: @unchecked Sendable {
   func tick() {
     let now: Int64 = context.now
     for watch in allWatches { watch.checkTime(now) }
-    if now >= nextLook { look(now) }
+    if now >= nextLook { look {} }
     advance()
     guard !isOver else { return }
     context.forgetOldProblem()
@@ -90,10 +94,11 @@ final class ReturnPath: @unchecked Sendable {
   func lookSoon() { nextLook = 0 }
 
   /// Finds servers that have come or gone, and databases that are new.
-  private func look(_ now: Int64) {
-    nextLook = now + Self.lookNanoseconds
+  func look(_ completion: @escaping @Sendable () -> Void) {
+    nextLook = context.now + Self.lookNanoseconds
     context.pool.refresh { [self] in
       guard !isOver else { return }
+      defer { completion() }
       switch $0 {
       case .failure(let failure): context.note(failure.description)
       case .success(let map):
@@ -103,6 +108,7 @@ final class ReturnPath: @unchecked Sendable {
           watch.close()
         }
         let new = primaries.filter { watches[$0] == nil }
+        rereadMovedSlots(map, searched: new)
         for address in new { watch(address, searches: true) {} }
         // The one that had the mark may be gone.
         if !new.isEmpty { markSwitched() }
@@ -113,6 +119,20 @@ final class ReturnPath: @unchecked Sendable {
         }
       }
     }
+  }
+
+  /// A search finds the removed keys only of slots that its server has at that moment. So a removal that was not reported would be lost with
+  /// a slot that moves.
+  ///
+  /// - Parameter searched: servers whose search has yet to begin
+  private func rereadMovedSlots(_ map: SlotMap, searched: [ServerAddress]) {
+    if let knownMap, knownMap != map {
+      movedSlots.formUnion((0..<HashSlot.count).filter { knownMap.primary(of: $0) != map.primary(of: $0) })
+    }
+    let slots: Set<Int> = movedSlots.filter { map.primary(of: $0).map(searched.contains) == false }
+    (knownMap, movedSlots) = (map, [])
+    guard !slots.isEmpty else { return }
+    for key in localKeys(where: { name, _ in slots.contains(HashSlot.of(name)) }) { changed.insert(key) }
   }
 
   /// A report does not say which database has changed. One that is new is searched as a whole.
@@ -190,17 +210,23 @@ final class ReturnPath: @unchecked Sendable {
     }
   }
 
+  private func localKeys(where isWanted: (_ name: UnsafeRawBufferPointer, _ database: Int) -> Bool) -> [MirrorKey] {
+    var walk: SnapshotWalk = SnapshotWalk(context.withCore { $0.engine.takeSnapshot() })
+    defer { context.withCore { $0.engine.release(walk.snapshot) } }
+    var keys: [MirrorKey] = []
+    while let (entry, database) = walk.next() {
+      guard isWanted(entry.keyBytes, database), !entry.keyBytes.elementsEqual(NodeCore.relocationKey) else { continue }
+      keys.append(MirrorKey(Array(entry.keyBytes), database: database))
+    }
+    return keys
+  }
+
   /// What is only here may have been removed there.
   private func endSearch(_ watch: TargetWatch, _ search: TargetWatch.Search) {
     watch.search = nil
-    let snapshot = context.withCore { $0.engine.takeSnapshot() }
-    defer { context.withCore { $0.engine.release(snapshot) } }
-    var walk = SnapshotWalk(snapshot)
-    var missing: [MirrorKey] = []
-    while let (entry, database) = walk.next() {
-      guard search.searched.contains(database), !search.seen.contains(TargetWatch.Search.hash(entry.keyBytes, database)) else { continue }
-      let key = MirrorKey(Array(entry.keyBytes), database: database)
-      if key.name != NodeCore.relocationKey, context.pool.map?.primary(of: key.slot) == watch.address { missing.append(key) }
+    let missing: [MirrorKey] = localKeys { name, database in
+      search.searched.contains(database) && !search.seen.contains(TargetWatch.Search.hash(name, database))
+        && context.pool.map?.primary(of: HashSlot.of(name)) == watch.address
     }
     // A server that has lost its data in a restart must not take them from here, too.
     watch.hasLostData = search.seen.isEmpty && !search.followsRemoval && !missing.isEmpty
