@@ -6,7 +6,7 @@ internal import TernPersistence
 /// An `SSL_CTX`. All threads may use it once it is configured, since it does not change afterwards.
 final class OpenSSLContext: @unchecked Sendable {
   /// A certificate and its key.
-  struct Proof {
+  struct CertificateAndKey {
     var certificate: String
     var key: String
     var password: String?
@@ -18,8 +18,8 @@ final class OpenSSLContext: @unchecked Sendable {
 
   deinit { openSSL.SSL_CTX_free(pointer) }
 
-  /// - Parameter proof: nil if this side shows no certificate
-  init(_ side: TLSSide, _ settings: TLSSettings, _ proof: Proof?, in directory: String) throws(TLSError) {
+  /// - Parameter credentials: nil if this side shows no certificate
+  init(_ side: TLSSide, _ settings: TLSSettings, _ credentials: CertificateAndKey?, in directory: String) throws(TLSError) {
     // This may be a thread of the program, with errors from its own use of OpenSSL.
     openSSL.ERR_clear_error()
     defer { openSSL.ERR_clear_error() }
@@ -39,10 +39,10 @@ final class OpenSSLContext: @unchecked Sendable {
     if let suites: String = settings.ciphersuites {
       try check(openSSL.SSL_CTX_set_ciphersuites(pointer, suites), "Failed to configure ciphersuites: \(suites)")
     }
-    if let proof { try load(proof) }
+    if let credentials { try load(credentials) }
     if let file: String = settings.caCertFile { try trust(file: path(file), folder: nil) }
     if let folder: String = settings.caCertDir { try trust(file: nil, folder: path(folder)) }
-    if proof != nil { completeChain() }
+    if credentials != nil { completeChain() }
     switch side {
     case .server: try configureServer(settings)
     case .client: try configureClient(settings)
@@ -78,15 +78,15 @@ final class OpenSSLContext: @unchecked Sendable {
 
   // MARK: files
 
-  private func load(_ proof: Proof) throws(TLSError) {
+  private func load(_ credentials: CertificateAndKey) throws(TLSError) {
     // Without a callback, OpenSSL would ask for a password at the terminal.
     openSSL.SSL_CTX_set_default_passwd_cb(pointer) { room, count, _, password in
       password.map { Unmanaged<Password>.fromOpaque($0).takeUnretainedValue().copy(to: room, count) } ?? -1
     }
-    let certificate: String = path(proof.certificate)
+    let certificate: String = path(credentials.certificate)
     try check(openSSL.SSL_CTX_use_certificate_chain_file(pointer, certificate), "Failed to load certificate: \(certificate)")
-    let key: String = path(proof.key)
-    let password: Password = Password(proof.password)
+    let key: String = path(credentials.key)
+    let password: Password = Password(credentials.password)
     openSSL.SSL_CTX_set_default_passwd_cb_userdata(pointer, Unmanaged.passUnretained(password).toOpaque())
     defer {
       openSSL.SSL_CTX_set_default_passwd_cb_userdata(pointer, nil)

@@ -18,11 +18,11 @@ private final class OpenSSLIdentity: TLSIdentity {
 
   init(_ settings: TLSSettings, serves: Bool, in directory: String) throws(TLSError) {
     // The texts are redis-server's.
-    var own: OpenSSLContext.Proof?
+    var own: OpenSSLContext.CertificateAndKey?
     if serves || settings.certFile != nil || settings.keyFile != nil {
       guard let certificate: String = settings.certFile else { throw TLSError("No tls-cert-file configured!") }
       guard let key: String = settings.keyFile else { throw TLSError("No tls-key-file configured!") }
-      own = OpenSSLContext.Proof(certificate: certificate, key: key, password: settings.keyFilePass)
+      own = OpenSSLContext.CertificateAndKey(certificate: certificate, key: key, password: settings.keyFilePass)
     }
     let verifiesClients: Bool = serves && settings.authClients != .no
     let verifiesServers: Bool = (settings.replication || settings.cluster) && !settings.trustsSystem
@@ -31,9 +31,9 @@ private final class OpenSSLIdentity: TLSIdentity {
         "Either tls-ca-cert-file or tls-ca-cert-dir must be specified when tls-cluster, tls-replication or tls-auth-clients are enabled!")
     }
     server = serves ? try OpenSSLContext(.server, settings, own, in: directory) : nil
-    var shown: OpenSSLContext.Proof? = own
+    var shown: OpenSSLContext.CertificateAndKey? = own
     if let certificate: String = settings.clientCertFile, let key: String = settings.clientKeyFile {
-      shown = OpenSSLContext.Proof(certificate: certificate, key: key, password: settings.clientKeyFilePass)
+      shown = OpenSSLContext.CertificateAndKey(certificate: certificate, key: key, password: settings.clientKeyFilePass)
     }
     client = try OpenSSLContext(.client, settings, shown, in: directory)
   }

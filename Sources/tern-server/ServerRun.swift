@@ -47,7 +47,9 @@ final class ServerRun: @unchecked Sendable {
     Allocator.keepFreedBuffers()
     let host = NodeHost(configuration: configuration, options: options)
     self.host = host
-    host.findStore = { [directory = configuration.dataDirectory] in RcloneStore($0, PosixFileSystem(), temporaryDirectory: directory) }
+    host.companions.findStore = { [directory = configuration.dataDirectory] in
+      RcloneStore($0, PosixFileSystem(), temporaryDirectory: directory)
+    }
     host.onMainLoop { CrashReport.watchThisThread() }
     loadUsers(host)
     listen { () throws(ListenError) in try host.start() }
@@ -77,7 +79,7 @@ final class ServerRun: @unchecked Sendable {
     }
     progress?.end()
     hasServed = true
-    for kind in host.listenerKinds { say(.notice, role, "Ready to accept connections \(kind)") }
+    for kind in host.listeners.kinds { say(.notice, role, "Ready to accept connections \(kind)") }
     // The wording of Redis up to 7.0.
     if let socket = configuration.unixsocket { say(.notice, role, "The server is now ready to accept connections at \(socket)") }
     supervisor.ready()
@@ -189,7 +191,7 @@ final class ServerRun: @unchecked Sendable {
       fail(error.description)
     }
     // All addresses may be optional, and none available.
-    guard host?.isListening == true else { fail(nowhere) }
+    guard host?.listeners.isListening == true else { fail(nowhere) }
     writePIDFile()
   }
 
@@ -268,7 +270,7 @@ final class ServerRun: @unchecked Sendable {
   /// A server that was started by mistake while another is running must not remove the other's files.
   private func removeFiles() {
     pidFile?.remove(hasServed: hasServed)
-    host?.removeSocketFile()
+    host?.listeners.removeSocketFile()
   }
 
   // MARK: shutdown

@@ -30,9 +30,7 @@ enum SizeRules {
     "Sources/Simulation/SimulatedNode.swift SimulatedNode": "a driver: the machine, its disk, its connections and its timers",
     "Sources/Simulation/World.swift World": "everything that a seed determines",
     "Sources/Simulation/WorkloadClient.swift WorkloadClient": "a client with its connection and its open operation",
-    "Sources/Drivers/Host/NodeHost.swift NodeHost": "a driver: the machine, its lock, its files, its listeners and its threads",
     "Sources/Drivers/Servers/ServerLink.swift ServerLink": "a driver: the socket, its prologue, and the requests without an answer",
-    "Sources/Drivers/Persistence/AOFWriter.swift AOFWriter": "a driver: the open files, and the states of writing, syncing and rewriting",
     "Sources/Drivers/Reactor/Reactor.swift Reactor": "a driver: the event loop with its connections and buffers",
     "Sources/Drivers/Connections/ClientConnection.swift ClientConnection": "a driver: the socket, its buffers and its session",
   ]

@@ -169,12 +169,12 @@ import Testing
     for bind in ["", "-1.2.3.4"] {
       let server = try TestHost()
       let client = try TestClient(port: server.port)
-      #expect(server.host.isListening)
+      #expect(server.host.listeners.isListening)
       #expect(try client.command("CONFIG", "SET", "bind", bind).text == "OK")
-      #expect(!server.host.isListening)
+      #expect(!server.host.listeners.isListening)
       #expect(try client.command("PING").text == "PONG")
       #expect(try client.command("CONFIG", "SET", "bind", "127.0.0.1").text == "OK")
-      #expect(server.host.isListening)
+      #expect(server.host.listeners.isListening)
       // An embedded node may have no port, and starts.
       let lonely = try TestHost("bind \"\(bind)\"")
       #expect(lonely.port == 0)

@@ -24,7 +24,7 @@ final class TestHost {
     options.usesPoll = usesPoll
     host = NodeHost(configuration: configuration, options: options)
     try host.start()
-    port = host.boundPort ?? 0
+    port = host.listeners.boundPort ?? 0
   }
 
   deinit { host.stop() }

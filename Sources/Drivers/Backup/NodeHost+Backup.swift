@@ -10,12 +10,12 @@ package typealias StoreFinder = @Sendable (_ place: String) -> (any ObjectStore)
 extension NodeHost {
   /// The store at `place`, and its path if it is on this machine. Relative paths start where the process was started.
   private func store(at place: String) throws(StartError) -> (store: any ObjectStore, path: String?) {
-    if let store = findStore(place) { return (store, nil) }
+    if let store = companions.findStore(place) { return (store, nil) }
     guard !place.hasPrefix("rclone:") else {
       throw StartError("Only tern-server runs rclone for '\(place)'. A Swift program implements BackupStore instead")
     }
     let path: String = FilePaths.join(options.environment.currentDirectory, place)
-    return (FolderStore(fileSystem, path), path)
+    return (FolderStore(options.fileSystem, path), path)
   }
 
   func restoration(_ configuration: Configuration) throws(StartError) -> Restoration? {
@@ -59,19 +59,11 @@ extension NodeHost {
   func startBackup(_ configuration: Configuration, restored: String?) throws(StartError) {
     guard !configuration.backup.directory.isEmpty, let persistence else { return }
     // The threads may outlive the node's end if the store hangs, so they keep the host.
-    let core: CoreAccess = CoreAccess({ [self] body in withCore(body) }, log: { [self] in log($0, $1) }, clock: clock, now: nil)
-    let started: Backup = Backup(core, try store(at: configuration.backup.directory).store)
-    var identity: BackupIdentity = BackupIdentity(fileSystem, configuration)
+    let started: Backup = Backup(access, try store(at: configuration.backup.directory).store)
+    var identity: BackupIdentity = BackupIdentity(options.fileSystem, configuration)
     if let restored { try? identity.adopt(restored) }
-    let isRunning: Bool = listenLock.withLock {
-      if !hasStopped { backup = started }
-      return !hasStopped
-    }
-    guard !isRunning || started.start(identity, index: persistence.logIndex) else {
+    guard !companions.adopt(started) || started.start(identity, index: persistence.logIndex) else {
       throw StartError("Fatal: cannot create the threads of the backup")
     }
   }
-
-  /// Blocks.
-  func endBackup() { listenLock.withLock { backup.take() }?.end() }
 }

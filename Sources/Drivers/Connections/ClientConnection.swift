@@ -231,7 +231,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     let answered = core.answeredOffset
     host.leaveBeforeReplies(on: loop)
     isReceiving = false
-    if isBlocked { host.checkDeadline() }
+    if isBlocked { host.effects.ticker.checkDeadline() }
     host.writeLog(upTo: answered)
     return consumed
   }
@@ -260,7 +260,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// The lock is released, and all effects are done.
   func executionEnded() {
     isReceiving = false
-    if isBlocked { host.checkDeadline() }
+    if isBlocked { host.effects.ticker.checkDeadline() }
     guard isOpen, let session else { return }
     let hadPending = hasPending
     if hadPending {

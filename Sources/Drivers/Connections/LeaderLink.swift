@@ -320,14 +320,14 @@ extension NodeHost {
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
   ) -> ForwardedRequest {
     let request = ForwardedRequest(bytes, replies, completion)
-    let stopped = listenLock.withLock { hasStopped }
+    let stopped = companions.hasStopped
     guard !stopped else {
       request.finish(.failure(.notSent("the node is stopping")))
       return request
     }
     mainLoop.execute { [self] in
       guard !request.isOver else { return }
-      guard let link = leaderLinks.link(self, name, port, kind, database) else {
+      guard let link = effects.leaderLinks.link(self, name, port, kind, database) else {
         return request.finish(.failure(.notSent("the node is stopping")))
       }
       link.send(request, withinMilliseconds: limit)
@@ -337,7 +337,7 @@ extension NodeHost {
 
   /// The caller has stopped waiting. The request ends as not sent or as lost.
   package func giveUp(_ request: ForwardedRequest, _ reason: String) {
-    guard !listenLock.withLock({ hasStopped }) else { return }
+    guard !companions.hasStopped else { return }
     mainLoop.execute { request.giveUp(reason) }
   }
 }

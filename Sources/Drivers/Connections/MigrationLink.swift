@@ -44,7 +44,7 @@ private final class MigrationLink: @unchecked Sendable {
     // All keys have expired meanwhile.
     guard !sent.isEmpty else { return finish(.answered(taken: [], error: nil)) }
     guard (1...65535).contains(migration.port) else { return finish(.unreachable("connecting to")) }
-    guard let idle: MigrationConnection = host.idleMigrations.take(for: migration) else { return connect() }
+    guard let idle: MigrationConnection = host.effects.idleMigrations.take(for: migration) else { return connect() }
     isUnproven = true
     use(idle)
   }
@@ -119,7 +119,7 @@ private final class MigrationLink: @unchecked Sendable {
     } else if replies == sent.count {
       // After an error the connection may be useless: the target may now require a password, for example.
       if error == nil, isWritten, let idle: MigrationConnection = exchange(&connection, with: nil) {
-        host.idleMigrations.keep(idle, of: migration, on: host.mainLoop)
+        host.effects.idleMigrations.keep(idle, of: migration, on: host.mainLoop)
       }
       finish(.answered(taken: taken, error: error))
     }
@@ -127,7 +127,7 @@ private final class MigrationLink: @unchecked Sendable {
 
   /// The connection has ended. If it was an idle one, a new one is tried once, as Redis does.
   private func broke(_ what: String) {
-    guard isUnproven, !isOver, !host.isStopping else { return fail(what) }
+    guard isUnproven, !isOver, !host.effects.ticker.isStopped else { return fail(what) }
     isUnproven = false
     timeout?.cancel()
     exchange(&connection, with: nil)?.close()
@@ -146,7 +146,7 @@ private final class MigrationLink: @unchecked Sendable {
     exchange(&connection, with: nil)?.close()
     let now = host.clock.wallMilliseconds()
     host.withCore { core in
-      core.process.idleMigrationConnections = host.idleMigrations.count
+      core.process.idleMigrationConnections = host.effects.idleMigrations.count
       core.migrationFinished(migration, outcome, now: now)
     }
   }

@@ -15,7 +15,7 @@ package final class PeerLinks: @unchecked Sendable {
   private var sockets: [Int: LinkSocket?] = [:]
   private var isClosed: Bool = false
 
-  func obey(_ effect: PeerEffect, _ host: NodeHost) {
+  func perform(_ effect: PeerEffect, _ host: NodeHost) {
     guard !isClosed else { return }
     switch effect {
     case .open(let link, let address): connect(link, to: address, host)
@@ -24,7 +24,7 @@ package final class PeerLinks: @unchecked Sendable {
     case .discover: discover(host)
     case .announce(let view):
       self.view = view
-      host.listenLock.withLock { host.cluster }?.announce(view)
+      host.companions.cluster?.announce(view)
     }
   }
 

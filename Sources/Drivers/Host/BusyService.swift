@@ -43,8 +43,15 @@ final class BusyService {
   /// The script's loop, if the caller is answering clients from here.
   var servingLoop: ClientLoop? { servingThread.load(ordering: .relaxed) == HostThread.current ? loops.first : nil }
 
+  func install(_ host: NodeHost) {
+    host.core.engine.scripting.onLongScript = { [unowned self, unowned host] phase in
+      // A script of the embedding program runs on the program's thread, which must not use connections.
+      if let loop = host.loops.first(where: \.reactor.isCurrent) { handle(phase, on: loop, of: host) }
+    }
+  }
+
   /// - Parameter loop: the one that runs the script
-  func handle(_ phase: LongScriptPhase, on loop: ClientLoop, of host: NodeHost) {
+  private func handle(_ phase: LongScriptPhase, on loop: ClientLoop, of host: NodeHost) {
     switch phase {
     case .begins(let line):
       host.log(.warning, line)
@@ -66,8 +73,8 @@ final class BusyService {
     loops.append(loop)
     loop.batch.answerBesideScript(host)
     if loop.isMain {
-      listeners = host.listenLock.withLock { host.listeners }
-      host.openArriving(host.core, now: host.core.engine.now)
+      listeners = host.listeners.sockets
+      host.listeners.admissions.openArriving(host.core, now: host.core.engine.now)
     }
     let held: [ClientConnection] = host.core.engine.sessions.values.compactMap(\.connection).filter { isHeld($0.loop) }
     clients = held.filter(\.isClean)
@@ -175,14 +182,5 @@ extension ClientConnection {
     if unsentBytes == 0 { tern_end_sending(descriptor) }
     isClosing = true
     reactor.execute { self.flush() }
-  }
-}
-
-extension NodeHost {
-  func installBusyService() {
-    core.engine.scripting.onLongScript = { [unowned self] phase in
-      // A script of the embedding program runs on the program's thread, which must not use connections.
-      if let loop = loops.first(where: \.reactor.isCurrent) { busyService.handle(phase, on: loop, of: self) }
-    }
   }
 }

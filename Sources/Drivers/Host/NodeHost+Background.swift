@@ -13,23 +13,7 @@ internal import TernNode
 extension NodeHost {
   func inBackground(_ body: @escaping @Sendable () -> Void) {
     // After the host has stopped, the result is not needed.
-    threads.submit { isActive in if isActive { body() } }
-  }
-
-  /// Counts the bytes of an RDB, for replicas that need the length first.
-  func measure(group: Int, _ job: RDBJob) {
-    inBackground { [self] in
-      var encoder = RDBEncoder(job, version: options.identity.compatibleVersion)
-      var bytes: Int64 = 0
-      while !encoder.isFinished {
-        // The replicas may have disconnected. A peer that reconnects a thousand times a second must not occupy the threads.
-        guard withCore({ $0.isSnapshotWanted(group: group) }) else { break }
-        encoder.next(atLeast: 256 << 10) { bytes += Int64($0.count) }
-      }
-      let now = clock.wallMilliseconds()
-      let total = bytes
-      withCore { $0.snapshotSized(group: group, bytes: total, now: now) }
-    }
+    effects.threads.submit { isActive in if isActive { body() } }
   }
 }
 

@@ -6,10 +6,10 @@ extension NodeHost {
   /// Starts the sentinel after the data is loaded. Blocks.
   func enterCluster() throws(StartError) {
     guard let member = try ClusterMember(self) else { return }
-    listenLock.withLock { cluster = member }
+    companions.cluster = member
     do throws(ListenError) {
       try member.start()
-      mainLoop.execute { [self] in if let view = peers.view { member.announce(view) } }
+      mainLoop.execute { [self] in if let view = effects.peers.view { member.announce(view) } }
     } catch {
       throw StartError("Cannot open the sentinel's port: \(error.description)")
     }
@@ -29,14 +29,5 @@ extension NodeHost {
   }
 
   /// Its port, for connections inside the process.
-  package var sentinelInProcess: NodeHost? { listenLock.withLock { cluster }?.sentinelHost }
-
-  /// Stops the sentinel. Blocks.
-  func leaveCluster() {
-    let member = listenLock.withLock { () -> ClusterMember? in
-      defer { cluster = nil }
-      return cluster
-    }
-    member?.stop()
-  }
+  package var sentinelInProcess: NodeHost? { companions.cluster?.sentinelHost }
 }

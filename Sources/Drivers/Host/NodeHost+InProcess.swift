@@ -26,7 +26,7 @@ extension NodeHost {
   ///
   /// - Parameter address: shown by CLIENT LIST
   package func connectInProcess(from address: String, as user: InProcessUser) throws(SystemError) -> Int32 {
-    guard listenLock.withLock({ hasBegun && !hasStopped }) else { throw .closed }
+    guard companions.isOpen else { throw .closed }
     #if canImport(Glibc)
       let type = Int32(SOCK_STREAM.rawValue)
     #else
@@ -42,7 +42,7 @@ extension NodeHost {
       #endif
     }
     let own = ends[0]
-    mainLoop.execute { [self] in admitClient(own, ConnectionAddress(inProcess: address, user)) }
+    mainLoop.execute { [self] in listeners.admissions.admitClient(own, ConnectionAddress(inProcess: address, user)) }
     return ends[1]
   }
 

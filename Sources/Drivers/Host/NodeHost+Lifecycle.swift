@@ -10,13 +10,13 @@ extension NodeHost {
     // This must precede the first client. Otherwise a client that connects before `load` would see an empty dataset, and its writes would
     // be lost.
     if persistence != nil { withCore { $0.beginLoading(totalBytes: 0, now: clock.wallMilliseconds()) } }
-    listenLock.withLock { hasBegun = true }
+    companions.begin()
     if options.encryption.shared == nil, let problem = security.load(configuration) {
       throw ListenError(.certificates, SystemError(problem))
     }
-    try listen(configuration)
+    try listeners.listen(configuration)
     if let warning = withCore(\.openPortWarning) { log(.warning, warning) }
-    mainLoop.execute { self.scheduleTick(atLatest: self.clock.wallMilliseconds() + NodeHost.tickMilliseconds) }
+    mainLoop.execute { self.effects.ticker.schedule(atLatest: self.clock.wallMilliseconds() + Ticker.periodMilliseconds) }
   }
 
   /// Loads the data from disk. Then the node follows its primary, if it has one. Blocks.
@@ -27,7 +27,7 @@ extension NodeHost {
     try startQuorum()
     try enterCluster()
     try startBackup(configuration, restored: restored)
-    mirror.update(self)
+    companions.mirror.update(self)
   }
 
   /// Handles SIGTERM and similar signals. If `save` is nil, the save points decide. A second signal changes nothing, unless it `insists`.
@@ -46,30 +46,23 @@ extension NodeHost {
 
   /// Closes all listeners, connections and files, and ends all threads. Blocks. The host cannot be started again.
   package func stop() {
-    guard stopOnce() else { return }
+    guard companions.stopOnce() else { return }
     withoutLongScripts { $0.engine.scripting.stopLongReads() }
-    mirror.stop()
-    leaveCluster()
-    closeListeners()
+    companions.mirror.stop()
+    companions.stopCluster()
+    listeners.closeAll()
     for client in connections { client.onLoop { $0.close() } }
-    mainLoop.executeAndWait { [self] in
-      isStopping = true
-      tickTask?.cancel()
-      primaryLink?.close()
-      primaryLink = nil
-      leaderLinks.closeAll()
-      peers.closeAll()
-    }
+    mainLoop.executeAndWait { self.effects.stop() }
     // They may be waiting for the main loop, so they end first.
     for loop in loops where !loop.isMain { loop.reactor.stop() }
     endFiles()
-    threads.end()
+    effects.threads.end()
     mainLoop.stop()
   }
 
   /// The process is about to end. Writes the rest of the log to its files. Blocks.
   package func endFiles() {
-    endBackup()
+    companions.endBackup()
     withCore { $0.resignFromQuorum() }
     persistence?.shutdown()
     withCore { $0.endPositionWaits() }
@@ -78,7 +71,7 @@ extension NodeHost {
 
   /// Like `stop`, on a separate thread, for callers on one of the host's threads.
   package func stopElsewhere() {
-    guard !listenLock.withLock({ hasStopped }) else { return }
+    guard !companions.hasStopped else { return }
     BackgroundThread.run { self.stop() }
   }
 
@@ -90,13 +83,6 @@ extension NodeHost {
     try await withCheckedThrowingContinuation { (continuation: CheckedContinuation<Void, any Error>) in
       let isRunning = BackgroundThread.run { continuation.resume(with: Result { try body() }) }
       if !isRunning { continuation.resume(throwing: StartError("the system has no more threads")) }
-    }
-  }
-
-  private func stopOnce() -> Bool {
-    listenLock.withLock {
-      defer { hasStopped = true }
-      return !hasStopped
     }
   }
 }

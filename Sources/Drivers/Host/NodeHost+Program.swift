@@ -165,32 +165,14 @@ extension NodeHost {
     return (flags.isHostWrite, flags.contains(.blocking))
   }
 
-  /// Calls `body` under the lock now, and ten times a second until `removeTick`. It must be quick, and call nothing of the host.
-  package func onTick(_ body: @escaping @Sendable (NodeCore) -> Void) -> Int {
-    lock.withLock {
-      nextTickHandler += 1
-      tickHandlers[nextTickHandler] = body
-      body(core)
-      return nextTickHandler
-    }
-  }
-
-  package func removeTick(_ id: Int) {
-    guard !listenLock.withLock({ hasStopped }) else { return }
-    mainLoop.execute { self.lock.withLock { _ = self.tickHandlers.removeValue(forKey: id) } }
-  }
-
   /// The immutable part: names and specs.
   package var commandTable: CommandTable { core.engine.table }
 
   /// Runs `body` under the lock later, so that the caller may hold the lock.
   package func soon(_ body: @escaping @Sendable (NodeCore) -> Void) {
-    guard !listenLock.withLock({ hasStopped }) else { return }
+    guard !companions.hasStopped else { return }
     mainLoop.execute { self.withCore(body) }
   }
-
-  /// A deadline may now be earlier.
-  package func deadlineChanged() { checkDeadline() }
 
   /// Reads the log from `offset` on from the append-only file, on a background thread. Returns no bytes if the file is briefly behind the
   /// log, and nil if it does not reach back that far or the host has ended.
@@ -199,7 +181,7 @@ extension NodeHost {
   package func readLogFile(from offset: Int64, limit: Int) async throws -> [UInt8]? {
     let index = persistence?.logIndex
     return try await withCheckedThrowingContinuation { continuation in
-      threads.submit { isActive in
+      effects.threads.submit { isActive in
         guard isActive else { return continuation.resume(returning: nil) }
         continuation.resume(with: Result { try index?.read(from: offset, limit: limit) })
       }
@@ -215,7 +197,7 @@ extension NodeHost {
   /// Releases a snapshot later, on the main loop, so that the caller may hold the lock.
   package func releaseSoon(_ snapshot: Snapshot) {
     // After the host has stopped there are no more writes, and the snapshot's memory is freed with the heap.
-    guard !listenLock.withLock({ hasStopped }) else { return }
+    guard !companions.hasStopped else { return }
     mainLoop.execute { self.withCore { $0.engine.release(snapshot) } }
   }
 }

@@ -37,7 +37,7 @@ extension NodeHost {
   /// Loads this member's promises, if it is a member. Blocks.
   func startQuorum() throws(StartError) {
     guard let configuration: Configuration = withCore({ $0.quorum == nil ? nil : $0.configuration }) else { return }
-    var repair: DataRepair = DataRepair(fileSystem, configuration, now: clock.wallMilliseconds())
+    var repair: DataRepair = DataRepair(options.fileSystem, configuration, now: clock.wallMilliseconds())
     let promise: QuorumPromise?
     do throws(AOFError) { promise = try repair.promiseAtStart() } catch { throw StartError(error.message, file: error.file) }
     for notice in repair.notices { log(.warning, notice.text) }
@@ -48,7 +48,7 @@ extension NodeHost {
   /// Runs on the main loop.
   func storeQuorumState(_ bytes: [UInt8]) {
     let path = quorumStatePath
-    let isBegun = quorumStore.run { [self] in
+    let isBegun = effects.quorumStore.run { [self] in
       let failure = writeQuorumState(bytes, path)
       let now = clock.wallMilliseconds()
       withCore { $0.quorumStateStored(failure: failure, now: now) }
@@ -61,7 +61,7 @@ extension NodeHost {
   /// Returns an error. A promise that might not survive a power failure does not count as written.
   private func writeQuorumState(_ bytes: [UInt8], _ path: String) -> String? {
     do throws(FileSystemError) {
-      return try fileSystem.replaceContents(of: path, with: bytes, temporary: path + ".tmp")?.description
+      return try options.fileSystem.replaceContents(of: path, with: bytes, temporary: path + ".tmp")?.description
     } catch {
       return error.description
     }
@@ -70,7 +70,7 @@ extension NodeHost {
   /// All files are written and synced. If they contain everything that was acknowledged, this is recorded, so that the next start is
   /// trusted.
   func endQuorum() {
-    quorumStore.end()
+    effects.quorumStore.end()
     let now = clock.wallMilliseconds()
     guard let bytes = withCore({ $0.quorumEnd(now: now) }) else { return }
     if let failure = writeQuorumState(bytes, quorumStatePath) { log(.warning, "Cannot record the clean shutdown: \(failure)") }

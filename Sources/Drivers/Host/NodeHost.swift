@@ -15,6 +15,7 @@ package final class NodeHost: @unchecked Sendable {
     package var environment = ConfigurationEnvironment()
     package var log: any LogSink = SilentLog()
     package var clock: HostClock = .system
+    package var fileSystem: any FileSystem = PosixFileSystem(elsewhere: { BackgroundThread.run($0) })
     /// Uses poll(2) even if the system has a better interface, to test what other systems use.
     package var usesPoll = false
     /// With port 0 the system chooses a port. For redis-server, 0 means none.
@@ -52,27 +53,14 @@ package final class NodeHost: @unchecked Sendable {
   let loops: [ClientLoop]
   /// That of the first loop. It also runs listeners, links, timers and effects.
   let mainLoop: Reactor
-  let threads = ThreadPool(threadsMax: 4)
-  package let fileSystem: any FileSystem
   let limits: ConnectionLimits
-  package let logFollower = LogFollower()
   let security: HostSecurity
-
-  /// Guards `listeners`, `hasBegun` and `hasStopped`.
-  let listenLock = HostLock()
-  /// Clients may come: they are served, or told that the data are being loaded.
-  var hasBegun = false
-  var hasStopped = false
-  /// Held while the listening addresses change.
-  let relistenLock = HostLock()
-  var listeners: [ListeningSocket] = []
-  /// The sentinel in this process. Guarded by `listenLock`.
-  var cluster: ClusterMember?
-  /// Guarded by `listenLock`.
-  var backup: Backup?
-  /// For backups that are not in a folder. Set it before `load`.
-  package var findStore: StoreFinder = { _ in nil }
-  package let mirror: MirrorDriver = MirrorDriver()
+  /// Set once, before the first connection.
+  private(set) var persistence: PersistenceDriver?
+  // These two refer back to the host. `init` creates them, before another thread can ask.
+  package private(set) lazy var listeners: Listeners = Listeners(self)
+  package private(set) lazy var effects: EffectRunner = EffectRunner(self)
+  package let companions: Companions = Companions()
 
   /// The thread that is running a closure of the embedding program; 0 for none. Only that thread looks for its own number, so no memory
   /// ordering is needed.
@@ -80,58 +68,13 @@ package final class NodeHost: @unchecked Sendable {
   /// Whether the embedding program may use the data; read without the lock.
   package let isServing = Atomic(false)
 
-  // Guarded by the lock.
-  /// The first one is running.
-  var keySearches: [KeySearch] = []
-  /// Scripts that wait for a thread, with the epochs in which they arrived, and the number of threads that run one.
-  var waitingReads: [(read: LongRead, epoch: UInt64?)] = []
-  var readThreads = 0
-  private var isDrainScheduled = false
-  /// Called under the lock at each tick, for tasks of the embedding program that need no effect.
-  var tickHandlers: [Int: (NodeCore) -> Void] = [:]
-  var nextTickHandler = 0
+  /// The main loop will carry out the effects soon. Guarded by the lock.
+  var isDrainScheduled = false
 
-  // Used on the main loop.
-  private var isDraining = false
-  /// There are new effects.
-  private var isDrainOwed = false
-  var isStopping = false
-  var tickTask: ReactorTimer?
-  var tickDeadline = Int64.max
-  /// When the periodic work is due. Before that, a tick only handles deadlines.
-  var nextPeriodicTick: Int64 = 0
-  /// Encrypted connections whose clients have no session yet.
-  var handshakes = 0
-  var refusedHandshakes = RefusedHandshakes()
-  var primaryLink: PrimaryLink?
-  /// Connections to the leader, for forwarded commands.
-  let leaderLinks = LeaderLinks()
-  package let peers: PeerLinks = PeerLinks()
-  let idleMigrations = IdleMigrationConnections()
-  /// The present full syncs, by group.
-  var snapshotPieces: [Int: WeakSnapshotPieces] = [:]
-  /// Set once, before the first connection.
-  private(set) var persistence: PersistenceDriver?
-  /// Stores promises one after the other. Created when it is first needed.
-  let quorumStore = QuorumStore()
-  /// A new client, while the main loop waits for the lock to open its session.
-  var arriving: (client: ClientConnection, address: ConnectionAddress)?
-  var loopUsage = EventLoopUsage()
-  let busyService = BusyService()
-  /// Answers commands that the command table leaves to the host. Set before the first connection, and called on the main loop.
-  var onCommand: ((_ sessionID: Int64, _ arguments: [[UInt8]]) -> Void)?
-  /// Called on the main loop. Set it before the start.
-  var onUsersChanged: (() -> Void)?
-
-  package convenience init(configuration: Configuration, options: Options) {
-    self.init(configuration: configuration, options: options, fileSystem: PosixFileSystem(elsewhere: { BackgroundThread.run($0) }))
-  }
-
-  package init(configuration: Configuration, options: Options, fileSystem: any FileSystem) {
+  package init(configuration: Configuration, options: Options) {
     var configuration = configuration
     let warning = configuration.announceMember()
     self.options = options
-    self.fileSystem = fileSystem
     // The cores of a program that embeds a node are its own, and a sentinel has few clients.
     if options.isServerProcess, options.hasFiles, !configuration.givenDirectives.contains("io-threads") {
       configuration.ioThreads = ClientLoop.defaultCount(cores: ProcessorCount.current())
@@ -156,16 +99,17 @@ package final class NodeHost: @unchecked Sendable {
     for loop in loops {
       loop.reactor.execute { [self] in loop.reactor.afterReading = { [unowned self, unowned loop] in loop.batch.run(self, loop) } }
     }
-    installDebugHooks()
-    installBusyService()
-    installLongReads()
+    effects.installDebugHooks()
+    listeners.admissions.busyService.install(self)
+    LongReads.install(self)
     if let warning { log(.warning, warning) }
     if loops.count < wantedLoops {
       log(.warning, "Only \(loops.count) of \(wantedLoops) io-threads have started: the system has no more threads or open files")
     }
     guard options.hasFiles else { return }
     persistence = PersistenceDriver(
-      withCore: { [unowned self] body in withCore(body) }, fileSystem: fileSystem, log: { [unowned self] in log($0, $1) }, clock: clock)
+      withCore: { [unowned self] body in withCore(body) }, fileSystem: options.fileSystem, log: { [unowned self] in log($0, $1) },
+      clock: clock)
   }
 
   // MARK: entering the lock
@@ -195,64 +139,33 @@ package final class NodeHost: @unchecked Sendable {
   private func leaveAndDrain() {
     if mainLoop.isCurrent {
       lock.unlock()
-      return drain()
+      return effects.drain()
     }
     isDrainScheduled = true
     lock.unlock()
-    mainLoop.execute { self.drain() }
+    mainLoop.execute { self.effects.drain() }
   }
 
-  /// Carries out all effects, and serves the sessions that have output, are to be closed or may continue. On the main loop only, which
-  /// keeps the effects in order.
-  func drain() {
-    // An effect may cause others. The outermost call carries them out after the earlier ones.
-    guard !isDraining else {
-      isDrainOwed = true
-      return
-    }
-    isDraining = true
-    defer { isDraining = false }
-    while true {
-      lock.lock()
-      isDrainScheduled = false
-      let effects = core.takeEffects()
-      let touched = core.engine.touched.isEmpty ? [] : core.engine.takeTouched().compactMap(\.connection)
-      let killed = core.engine.killed.compactMap(\.connection)
-      let cutsPrimary = core.engine.killed.contains { $0.gates.contains(.primaryLink) }
-      core.engine.killed.removeAll(keepingCapacity: true)
-      let resumed = core.engine.resumed.compactMap(\.connection)
-      core.engine.resumed.removeAll(keepingCapacity: true)
-      let deadline = core.nextDeadline
-      let isReplica = core.isReplica
-      let answered = core.answeredOffset
-      lock.unlock()
-      limits.isReplica = isReplica
-      if let deadline { scheduleTick(atLatest: deadline) }
-      if effects.isEmpty, touched.isEmpty, killed.isEmpty, resumed.isEmpty, !cutsPrimary { return }
-      for effect in effects { obey(effect) }
-      writeLog(upTo: answered)
-      for client in touched { client.onLoop { $0.flushReplies() } }
-      for client in killed { client.onLoop { $0.close() } }
-      if cutsPrimary { primaryLink?.cut() }
-      for client in resumed { client.onLoop { $0.resume() } }
-    }
+  /// Like `leave`, after commands of clients. Their replies must follow their effects: a client that has its answer from CONFIG SET relies
+  /// on the setting. So other loops wait here for the main loop. They need not wait for the stream to replicas, which most writes have.
+  func leaveBeforeReplies(on loop: ClientLoop) {
+    guard !loop.isMain, core.hasEffectsBesidesStreams else { return leave() }
+    lock.unlock()
+    mainLoop.executeAndWait { self.effects.drain() }
   }
+
+  /// The part of the host that work on other threads needs. It keeps the host alive.
+  var access: CoreAccess { CoreAccess({ [self] body in withCore(body) }, log: { [self] in log($0, $1) }, clock: clock, now: nil) }
 
   /// Before replies are sent, the writes that they acknowledge go to the append-only file.
   @inline(__always)
   func writeLog(upTo offset: Int64) {
-    if let persistence, persistence.owesLog(upTo: offset) { write(persistence, offset) }
+    if let persistence, persistence.owesLog(upTo: offset) { write(persistence, upTo: offset) }
   }
 
   @inline(never)
-  private func write(_ persistence: PersistenceDriver, _ offset: Int64) {
-    guard mainLoop.isCurrent, !isDraining else { return persistence.writeLog(upTo: offset) }
-    // New effects are carried out afterwards, as the log is being written on this thread.
-    isDraining = true
-    isDrainOwed = false
-    persistence.writeLog(upTo: offset)
-    isDraining = false
-    if isDrainOwed { drain() }
+  private func write(_ persistence: PersistenceDriver, upTo offset: Int64) {
+    if mainLoop.isCurrent { effects.postponed { persistence.writeLog(upTo: offset) } } else { persistence.writeLog(upTo: offset) }
   }
 
   /// Runs `body` on the event loop's thread, soon.
@@ -265,6 +178,6 @@ package final class NodeHost: @unchecked Sendable {
   package func log(_ level: LogLevel, _ text: String) {
     guard level >= limits.logLevel else { return }
     options.log.log(level, logRole, text)
-    logFollower.log(level, text)
+    companions.logFollower.log(level, text)
   }
 }

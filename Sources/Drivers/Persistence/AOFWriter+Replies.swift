@@ -68,16 +68,16 @@ extension AOFWriter {
   /// Returns when the log up to `offset` is in the file, or after waiting some milliseconds for the disk. Any thread calls this before it
   /// sends replies, without the node's lock.
   func writeBeforeReplies(upTo offset: Int64) {
-    guard eagerness.isUp(core.steady) else { return ring() }
+    guard files.eagerness.isUp(core.steady) else { return ring() }
     for attempt in 0..<40 {
       // The AOF thread's turns are short, but on a busy machine others may run first. A disk is not worth waiting for longer than two
       // milliseconds.
-      if attempt == 20, eagerness.isSyncing { break }
+      if attempt == 20, files.eagerness.isSyncing { break }
       if attempt > 0 { FileClock.sleep(microseconds: attempt < 20 ? 50 : 500) }
-      if written.covers(offset) || turnLock.withLockIfAvailable({ _ in writeAtOnce(upTo: offset) }) == true { return }
+      if files.written.covers(offset) || turnLock.withLockIfAvailable({ _ in writeAtOnce(upTo: offset) }) == true { return }
       if attempt == 0 { ring() }
     }
-    eagerness.threadIsBusy()
+    files.eagerness.threadIsBusy()
     tellOfSlowDisk()
     // Wakes the AOF thread in case it is not running.
     post(.wake)
@@ -86,7 +86,7 @@ extension AOFWriter {
   private func ring() { if doorbell.claim() { post(.wake) } }
 
   private func tellOfSlowDisk() {
-    guard eagerness.isWorthTelling(core.steady()) else { return }
+    guard files.eagerness.isWorthTelling(core.steady()) else { return }
     core.log(
       .notice,
       "Writing the append-only file takes too long (is the disk busy?). Until it recovers, replies are sent before their writes are in the file."
@@ -96,28 +96,30 @@ extension AOFWriter {
   /// Returns false if the AOF thread must write, and may be waited for.
   private func writeAtOnce(upTo offset: Int64) -> Bool {
     // While a file is being synced, a write to it may have to wait.
-    if syncUnderWay != nil { return false }
-    guard store?.isAppending == true, settings.fsync != .always, failure == nil, retryAt == nil, restartAt == nil, !isEnding else {
+    if syncer.underWay != nil { return false }
+    guard files.store?.isAppending == true, files.settings.fsync != .always, files.recovery.failure == nil, files.recovery.retryAt == nil,
+      files.recovery.restartAt == nil, !isEnding
+    else {
       ring()
       return true
     }
-    while !written.covers(offset) {
-      if pending.isEmpty { take() }
-      if pending.isEmpty { break }
+    while !files.written.covers(offset) {
+      if files.pending.isEmpty { appender.take() }
+      if files.pending.isEmpty { break }
       let begun = FileClock.monotonicNanoseconds()
       // The AOF thread handles failures.
-      guard append() else {
+      guard appender.append() else {
         post(.wake)
         return true
       }
       if FileClock.monotonicNanoseconds() - begun >= Eagerness.slowNanoseconds {
-        eagerness.writeWasSlow(core.steady())
+        files.eagerness.writeWasSlow(core.steady())
         tellOfSlowDisk()
         break
       }
     }
     // The AOF thread does the rest. The next tick wakes it for its next fsync.
-    if !isCaughtUp || settings.fsync == .always { ring() }
+    if !appender.isCaughtUp || files.settings.fsync == .always { ring() }
     return true
   }
 }

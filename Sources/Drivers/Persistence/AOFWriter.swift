@@ -3,9 +3,8 @@ internal import TernEngine
 internal import TernNode
 internal import TernPersistence
 
-/// The thread that makes the append-only file follow the log. It copies new log bytes under the node's lock, at most a megabyte at a time,
-/// appends them, syncs as `appendfsync` says, and reports its progress to the node. It also starts and finishes rewrites, whose bases
-/// another thread writes.
+/// The thread that makes the append-only file follow the log. In each turn it handles its messages, and lets `AOFAppender`, `AOFSyncer` and
+/// `AOFRewriter` do their work.
 ///
 /// Everything but `post`, `adopt`, `end` and `writeBeforeReplies` runs on that thread. `turnLock` guards the state; it is never taken under
 /// the node's lock.
@@ -24,117 +23,39 @@ final class AOFWriter: @unchecked Sendable {
     case end
   }
 
-  /// The configuration at the last check.
-  struct Settings {
-    var fsync = AppendFsync.everysec
-    var timestamps = false
-    var spareDiskOnRewrite = false
-    var usesPreamble = true
-    var keepsHistory = false
-  }
-
-  /// A rewrite whose base is being written.
-  struct Rewrite {
-    let job: RDBJob
-    let base: AOFRewrite
-    /// The present data are in no files until this is complete.
-    let isFresh: Bool
-    /// The append-only file is off, so the files are closed when they are complete.
-    var isDetached = false
-    let isCancelled: Flag
-    let outcome: Outcome<String?>
-  }
-
-  struct Sync {
-    let sync: AOFSync
-    let startedAt: Int64
-    let outcome: Outcome<Result<Void, FileSystemError>>
-  }
-
-  static let takeBytes = 1 << 20
-
   let core: CoreAccess
-  let fileSystem: any FileSystem
   let doorbell: Doorbell
-  let mailbox = Mailbox<Message>()
-  private let locks: DataFileLocks
-  let isStepped: Bool
+  private let mailbox = Mailbox<Message>()
+  private let isStepped: Bool
   private var thread: BackgroundThread?
-  let syncer: Worker
-  let rewriter: Worker
   let turnLock = Mutex(())
-  let eagerness = Eagerness()
-
-  var settings = Settings()
-  /// nil while the append-only file is off.
-  var store: AOFStore? {
-    didSet {
-      if store?.index == nil, store != nil { store?.index = index }
-      written.set(store?.writtenOffset ?? .max)
-    }
-  }
-  let written: WrittenOffset
-  /// The positions of the log's bytes in the files.
-  let index: AOFLogIndex
-  /// The replication id of the log when it was last copied; recorded in the increment.
-  var logID = ""
-  var announced: (id: String, file: String)?
-  /// The increment must begin by selecting this database, which was the log's current one.
-  var owedSelect: [UInt8]?
-  /// The amount of superseded increments to keep for replicas.
-  var retention: (bytesMax: Int64, cursor: Int64?) = (0, nil)
-  var rewrite: Rewrite?
-  var syncUnderWay: Sync? { didSet { eagerness.isSyncing = syncUnderWay != nil } }
-  /// When to begin a rewrite: immediately, or after a sync. Replies wait during the change of files, so the old increment should have
-  /// little left to sync.
-  enum OwedRewrite { case ordered, synced }
-  var owedRewrite: OwedRewrite?
-
-  /// Whole transactions that were taken from the log, but are not in the file yet.
-  var pending: [UInt8] = []
-  /// `pending` reached the end of the log when it was taken.
-  var isCaughtUp = true
-  var lastTimestamp: Int64 = 0
-
-  /// The file has data that no fsync has covered.
-  var isUnsynced = false
-  /// The node does not know the present size of the files yet.
-  var isUnreported = false
-  var lastSyncAt: Int64 = .min / 2
-  var delayedSyncNotedAt: Int64?
-  /// Why writes are refused.
-  var failure: String?
-  var lastErrorLoggedAt: Int64 = .min / 2
-  /// When to try the same bytes again.
-  var retryAt: Int64?
-  /// When to start new files.
-  var restartAt: Int64?
-  var restartFailures = 0
-  var isEnding = false
+  let files: AOFFiles
+  let appender: AOFAppender
+  let syncer: AOFSyncer
+  let rewriter: AOFRewriter
+  private(set) var isEnding = false
 
   init?(
     _ core: CoreAccess, _ fileSystem: any FileSystem, _ doorbell: Doorbell, _ written: WrittenOffset, _ locks: DataFileLocks,
     isStepped: Bool = false
   ) {
     self.core = core
-    self.fileSystem = fileSystem
     self.doorbell = doorbell
-    self.written = written
-    self.locks = locks
     self.isStepped = isStepped
-    index = AOFLogIndex(fileSystem)
-    guard let syncer = Worker(isStepped: isStepped) else { return nil }
-    guard let rewriter = Worker(isStepped: isStepped, yields: true) else {
-      syncer.end()
+    guard let syncWorker = Worker(isStepped: isStepped) else { return nil }
+    guard let baseWorker = Worker(isStepped: isStepped, yields: true) else {
+      syncWorker.end()
       return nil
     }
-    self.syncer = syncer
-    self.rewriter = rewriter
+    files = AOFFiles(core, written, AOFLogIndex(fileSystem))
+    syncer = AOFSyncer(files, syncWorker, mailbox)
+    appender = AOFAppender(files, syncer)
+    rewriter = AOFRewriter(files, appender, syncer, baseWorker, mailbox, fileSystem, locks, isStepped: isStepped)
     if isStepped { return }
     thread = BackgroundThread { [unowned self] in run() }
     guard thread != nil else {
-      syncer.end()
-      rewriter.end()
+      syncWorker.end()
+      baseWorker.end()
       return nil
     }
   }
@@ -165,21 +86,21 @@ final class AOFWriter: @unchecked Sendable {
   func end() {
     order(.end)
     thread?.join()
-    syncer.end()
-    rewriter.end()
+    syncer.worker.end()
+    rewriter.worker.end()
   }
 
   // MARK: the thread
 
   private func run() {
-    var patience: Int64?
+    var timeout: Int64?
     while !isEnding {
-      let messages = nextMessages(withinMilliseconds: patience)
-      patience = turnLock.withLock { _ in
+      let messages = nextMessages(withinMilliseconds: timeout)
+      timeout = turnLock.withLock { _ in
         turn(messages)
-        return store == nil && restartAt == nil ? nil : self.patience()
+        return files.store == nil && files.recovery.restartAt == nil ? nil : sleepMilliseconds()
       }
-      eagerness.threadIsFree()
+      files.eagerness.threadIsFree()
     }
   }
 
@@ -195,98 +116,59 @@ final class AOFWriter: @unchecked Sendable {
 
   private func turn(_ messages: [Message]) {
     doorbell.shut()
-    for message in messages where !isEnding { obey(message) }
+    for message in messages where !isEnding { handle(message) }
     if !isEnding { work() }
   }
 
-  /// Whether this node may write the files. If not, the log has the reason.
-  func locks(_ configuration: Configuration) -> Bool {
-    do throws(StartError) {
-      try locks.lock(.log, configuration)
-      return true
-    } catch {
-      core.log(.warning, "\(error)")
-      return false
-    }
-  }
-
-  private func obey(_ message: Message) {
+  private func handle(_ message: Message) {
     switch message {
     case .wake: break
     case .run(let body): body()
-    case .start: begin()
-    case .stop: stop()
-    case .rewrite: if store != nil { owedRewrite = .ordered } else { rewriteDetached() }
+    case .start: rewriter.begin()
+    case .stop: rewriter.stop()
+    case .rewrite: if files.store != nil { rewriter.request = .ordered } else { rewriter.rewriteDetached() }
     case .flush(let outcome):
-      drain()
-      syncNow()
-      outcome.set(store?.isAppending == true && pending.isEmpty && failure == nil && rewrite == nil)
-    case .adopt(let store, let isEmpty, let outcome): outcome.set(adopted(store, isEmpty: isEmpty))
+      appender.drain()
+      syncer.syncNow()
+      outcome.set(files.store?.isAppending == true && files.pending.isEmpty && files.recovery.failure == nil && rewriter.rewrite == nil)
+    case .adopt(let store, let isEmpty, let outcome): outcome.set(rewriter.adopted(store, isEmpty: isEmpty))
     case .end:
       isEnding = true
-      completeFreshFiles()
-      close()
+      rewriter.completeFreshFiles()
+      rewriter.close()
     }
   }
 
   private func work() {
-    if let restartAt, core.steady() >= restartAt { begin() }
-    finishRewriteIfWritten()
-    guard store != nil else { return }
-    follow()
-    if let store, store.configuration.keepsHistory != settings.keepsHistory { self.store?.keepHistory(settings.keepsHistory) }
-    syncIfDue()
-    rewriteIfOwed()
-    printNotices()
+    if let restartAt = files.recovery.restartAt, core.steady() >= restartAt { rewriter.begin() }
+    rewriter.finishRewriteIfWritten(isEnding: false)
+    guard files.store != nil else { return }
+    appender.follow()
+    if let store = files.store, store.configuration.keepsHistory != files.settings.keepsHistory {
+      files.store?.keepHistory(files.settings.keepsHistory)
+    }
+    syncer.syncIfDue(awaitsRewrite: rewriter.request != nil)
+    rewriter.rewriteIfRequested()
+    files.printNotices()
   }
 
   /// How long the thread may sleep, in milliseconds; nil until it is woken. Opens the doorbell when the whole log has been taken.
-  private func patience() -> Int64? {
+  private func sleepMilliseconds() -> Int64? {
     var until: Int64?
     func atLatest(_ time: Int64) { until = min(until ?? time, time) }
-    if let restartAt { atLatest(restartAt) }
-    if let retryAt {
+    if let restartAt = files.recovery.restartAt { atLatest(restartAt) }
+    if let retryAt = files.recovery.retryAt {
       atLatest(retryAt)
-    } else if store?.isAppending == true {
+    } else if files.store?.isAppending == true {
       doorbell.open()
       if core.get(false, { $0.hasAOFBytes }) {
         doorbell.shut()
         return 0
       }
     }
-    if isUnsynced && settings.fsync == .everysec || isUnreported, syncUnderWay == nil { atLatest(lastSyncAt + 1000) }
-    return until.map { max(0, min($0 - core.steady(), 1000)) }
-  }
-
-  func printNotices() {
-    for notice in store?.takeNotices() ?? [] { core.log(notice.level == .notice ? .notice : .warning, notice.text) }
-  }
-
-  func readSettings(_ node: NodeCore) {
-    settings.fsync = node.configuration.appendfsync
-    eagerness.follow(settings.fsync)
-    settings.timestamps = node.configuration.aofTimestampEnabled
-    settings.spareDiskOnRewrite = node.configuration.noAppendfsyncOnRewrite && (node.aof.isRewriting || node.persistence.isSaving)
-    settings.usesPreamble = node.configuration.aofUseRdbPreamble
-    settings.keepsHistory = node.configuration.aofDisableAutoGc
-  }
-
-  func noteIndex(_ bounds: (start: Int64, listedStart: Int64, end: Int64)?, _ node: NodeCore) {
-    logID = node.logID
-    retention = node.noteDiskLog(bounds)
-  }
-
-  /// Reports the files' progress to the node.
-  func report() {
-    guard let store else { return }
-    isUnreported = false
-    let failure = failure
-    let bounds = index.bounds
-    core {
-      noteIndex(bounds, $0)
-      $0.aofMoved(
-        syncedOffset: store.syncedOffset, currentBytes: store.currentByteCount, baseBytes: store.rewriteBaseByteCount,
-        writeFailure: failure, now: core.now())
+    if files.isUnsynced && files.settings.fsync == .everysec || files.isUnreported, syncer.underWay == nil {
+      atLatest(syncer.lastSyncAt + 1000)
     }
+    return until.map { max(0, min($0 - core.steady(), 1000)) }
   }
 }

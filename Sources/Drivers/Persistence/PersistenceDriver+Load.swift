@@ -129,7 +129,7 @@ extension PersistenceDriver {
             $0.adoptLoggedHistory(
               epoch: scan.log.historyEpoch, id: id, offset: scan.log.offset, streamDatabase: scan.databaseIndex)
           }
-          self.aof?.index.adopt(scan.log.increments)
+          self.aof?.files.index.adopt(scan.log.increments)
         }
       }
       guard let aof else { return }

@@ -101,7 +101,7 @@ package final class PersistenceDriver: @unchecked Sendable {
   }
 
   /// The positions of the log's bytes in the increments of the append-only file.
-  var logIndex: AOFLogIndex? { aof?.index }
+  var logIndex: AOFLogIndex? { aof?.files.index }
 
   /// The kinds of work. Each one has a thread.
   package enum Part: CaseIterable, Sendable {
@@ -123,8 +123,8 @@ package final class PersistenceDriver: @unchecked Sendable {
     case .log:
       threads.aof.step()
       return true
-    case .sync: return threads.aof.syncer.step()
-    case .base: return threads.aof.rewriter.step()
+    case .sync: return threads.aof.syncer.worker.step()
+    case .base: return threads.aof.rewriter.worker.step()
     case .save: return threads.saver.step()
     }
   }

@@ -9,7 +9,7 @@ final class NameCache: @unchecked Sendable {
   }
 
   /// How long a new answer may take if there is a previous one.
-  private static let patienceMilliseconds: Int64 = 30
+  private static let timeoutMilliseconds: Int64 = 30
   private static let namesMax: Int = 256
 
   private var known: [Name: [SocketAddress]] = [:]
@@ -22,7 +22,7 @@ final class NameCache: @unchecked Sendable {
     let isNew: Bool = lookups[name] == nil
     lookups[name, default: ([], false)].waiters.append(completion)
     if known[name] != nil {
-      reactor.schedule(inMilliseconds: lookups[name]?.isOverdue == true ? 0 : Self.patienceMilliseconds) { self.useKnown(name) }
+      reactor.schedule(inMilliseconds: lookups[name]?.isOverdue == true ? 0 : Self.timeoutMilliseconds) { self.useKnown(name) }
     }
     guard isNew else { return }
     let isBegun: Bool = BackgroundThread.run { [self] in

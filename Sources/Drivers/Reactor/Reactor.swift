@@ -212,14 +212,14 @@ final class Reactor: @unchecked Sendable {
     var gathering = Gathering()
     var count = 0
     while true {
-      let patience = heldBack.isEmpty ? untilDue() : 0
+      let timeout = heldBack.isEmpty ? untilDue() : 0
       lock.lock()
       if isOver, tasks.isEmpty {
         lock.unlock()
         break
       }
-      isAsleep = tasks.isEmpty && patience != 0
-      let milliseconds = isAsleep ? patience : 0
+      isAsleep = tasks.isEmpty && timeout != 0
+      let milliseconds = isAsleep ? timeout : 0
       lock.unlock()
       let pause = milliseconds != 0 && clock.virtual == nil ? gathering.wait(behind: count) : 0
       if pause > 0 {

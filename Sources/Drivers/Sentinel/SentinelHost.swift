@@ -52,8 +52,8 @@ package final class SentinelHost: @unchecked Sendable {
     node = NodeHost(configuration: configuration, options: options)
     loop = node.mainLoop
     node.withCore { $0.engine.settings.serverMode = "sentinel" }
-    if state.keepsUsers { node.onUsersChanged = { [unowned self] in event { $0.save(now: $1) } } }
-    node.onCommand = { [unowned self] sessionID, arguments in command(arguments, of: sessionID) }
+    if state.keepsUsers { node.effects.onUsersChanged = { [unowned self] in event { $0.save(now: $1) } } }
+    node.effects.onCommand = { [unowned self] sessionID, arguments in command(arguments, of: sessionID) }
   }
 
   /// Those that a data node does not have.

@@ -50,7 +50,7 @@ package final class MirrorDriver: @unchecked Sendable {
     guard wanted != settings else { return }
     settings = wanted
     stopMachine()
-    guard !host.listenLock.withLock({ host.hasStopped }), let targets = try? ServerAddress.list(wanted.targets), !targets.isEmpty else {
+    guard !host.companions.hasStopped, let targets = try? ServerAddress.list(wanted.targets), !targets.isEmpty else {
       return
     }
     var access: ServerAccess = ServerAccess(name: "tern-mirror", user: wanted.user.map { Array($0.utf8) }, password: wanted.password)

@@ -85,7 +85,7 @@ extension Node {
     @discardableResult
     public func switchOver(within limit: Duration = .seconds(30)) async throws -> Switch {
       let outcome = await withCheckedContinuation { continuation in
-        node.host.mirror.switchOver(withinMilliseconds: max(1, limit.wholeMilliseconds)) { continuation.resume(returning: $0) }
+        node.host.companions.mirror.switchOver(withinMilliseconds: max(1, limit.wholeMilliseconds)) { continuation.resume(returning: $0) }
       }
       switch outcome {
       case .success(let report):
@@ -104,7 +104,7 @@ extension Node {
     @discardableResult
     public func returnHere(within limit: Duration = .seconds(30), holding hold: Duration = .seconds(60)) async throws -> Duration {
       let outcome = await withCheckedContinuation { continuation in
-        node.host.mirror.returnHere(
+        node.host.companions.mirror.returnHere(
           withinMilliseconds: max(1, limit.wholeMilliseconds), holdingMilliseconds: max(0, hold.wholeMilliseconds)
         ) { continuation.resume(returning: $0) }
       }
@@ -119,7 +119,7 @@ extension Node {
     /// - Throws: ``TernError/Code/refused`` if clients are served here.
     public func returnWithoutTarget() async throws {
       let outcome = await withCheckedContinuation { continuation in
-        node.host.mirror.abandonTarget(node.host) { continuation.resume(returning: $0) }
+        node.host.companions.mirror.abandonTarget(node.host) { continuation.resume(returning: $0) }
       }
       if case .failure(let failure) = outcome { throw TernError(.refused, failure.description) }
     }
@@ -129,7 +129,7 @@ extension Node {
       let host = node.host
       try await host.onThread {
         host.withCore { $0.setMirror(to: "", user: nil, password: nil) }
-        host.mirror.update(host)
+        host.companions.mirror.update(host)
       }
     }
   }
@@ -154,7 +154,7 @@ extension Node {
     let host = self.host
     try await host.onThread {
       host.withCore { $0.setMirror(to: targets, user: user, password: password.map { Array($0.utf8) }) }
-      host.mirror.update(host)
+      host.companions.mirror.update(host)
     }
     return Mirror(node: self)
   }

@@ -32,7 +32,7 @@ extension Node {
     #if Tracing
       let (stream, continuation) = AsyncStream<ReceivedSync>.makeStream()
       let seen = Mutex<ReceivedSync?>(nil)
-      let tick = host.onTick { core in
+      let tick = host.effects.ticker.addHandler { core in
         guard let sync = core.syncs.latest else { return }
         let isNews = seen.withLock { last in
           defer { last = sync }
@@ -41,7 +41,7 @@ extension Node {
         // The tracer is the program's own code, so it is not called under the node's lock.
         if isNews { continuation.yield(sync) }
       }
-      guard waiters.add({ _ in continuation.finish() }) != nil else { return host.removeTick(tick) }
+      guard waiters.add({ _ in continuation.finish() }) != nil else { return host.effects.ticker.removeHandler(tick) }
       Task {
         var open: (number: Int, span: any Span)?
         for await sync in stream {

@@ -131,7 +131,7 @@ extension Node {
     }
     host.exitCore()
     host.logAdvanced()
-    host.deadlineChanged()
+    host.effects.ticker.checkDeadline()
   }
 
   /// The reply has arrived, possibly while the engine is running: the session is closed when the unit is over.

@@ -70,8 +70,8 @@ public final class Node: Service, Sendable {
     functionLibraries = configuration.functionLibraries.map { Array($0.utf8) }
     metrics = (configuration.metricsInterval, configuration.metricsLabel)
     host = NodeHost(configuration: settings, options: options)
-    host.findStore = configuration.storeFinder
-    host.peers.finder = configuration.cluster?.discovery?.finder
+    host.companions.findStore = configuration.storeFinder
+    host.effects.peers.finder = configuration.cluster?.discovery?.finder
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     let retained = Int64(max(0, configuration.changeLogBytes))
@@ -215,7 +215,7 @@ public final class Node: Service, Sendable {
   }
 
   /// The open RESP port; nil if there is none.
-  public var port: Int? { host.boundPort }
+  public var port: Int? { host.listeners.boundPort }
 
   // MARK: data
 

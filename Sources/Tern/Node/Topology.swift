@@ -37,7 +37,7 @@ extension Node {
       // A closure of this node already holds the lock.
       guard !host.isInUse(by: HostThread.current) else { return continuation.finish() }
       let last = Mutex<Topology?>(nil)
-      let id = host.onTick { core in
+      let id = host.effects.ticker.addHandler { core in
         let topology = Topology(core)
         let isNew = last.withLock { last in
           defer { last = topology }
@@ -48,7 +48,7 @@ extension Node {
       let waiter = waiters.add { _ in continuation.finish() }
       if waiter == nil { continuation.finish() }
       continuation.onTermination = { [host, waiters] _ in
-        host.removeTick(id)
+        host.effects.ticker.removeHandler(id)
         if let waiter { waiters.remove(waiter) }
       }
     }

@@ -53,7 +53,7 @@ final class Feed: Sendable {
     }
     guard isFirst else { return }
     if !host.isSentinel { watchRole() }
-    host.logFollower.follow { [weak self, clock = host.clock] level, text in
+    host.companions.logFollower.follow { [weak self, clock = host.clock] level, text in
       guard level >= .notice else { return }
       self?.note(.init(time: clock.wallMilliseconds(), kind: .log, isWarning: level >= .warning, text: text))
     }
@@ -67,7 +67,7 @@ final class Feed: Sendable {
   }
 
   func stop() {
-    host.logFollower.follow(nil)
+    host.companions.logFollower.follow(nil)
     let (subscribers, task, tickID) = state.withLock { state in
       defer {
         state.subscribers = [:]
@@ -75,7 +75,7 @@ final class Feed: Sendable {
       }
       return (Array(state.subscribers.values), state.task, state.tickID)
     }
-    if let tickID { host.removeTick(tickID) }
+    if let tickID { host.effects.ticker.removeHandler(tickID) }
     for subscriber in subscribers {
       _ = subscriber.events.yield(Self.event("bye", [:]))
       subscriber.events.finish()
@@ -85,7 +85,7 @@ final class Feed: Sendable {
 
   private func watchRole() {
     let watch = Mutex(RoleWatch(own: ownAddress))
-    let id = host.onTick { [weak self, clock = host.clock] core in
+    let id = host.effects.ticker.addHandler { [weak self, clock = host.clock] core in
       // Under the node's lock. Nearly always nothing has changed.
       guard core.loading == nil else { return }
       let primary = core.primaryEndpoint.map { "\($0.host):\($0.port)" }

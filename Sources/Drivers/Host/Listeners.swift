@@ -40,19 +40,35 @@ package struct ListenError: Error, Sendable, CustomStringConvertible {
   }
 }
 
-extension NodeHost {
+/// The sockets on which a node listens, and the certificates that it shows there. From any thread.
+package final class Listeners: @unchecked Sendable {
+  private unowned let host: NodeHost
+  let admissions: Admissions
+  /// Guards `open`.
+  private let lock: HostLock = HostLock()
+  private var open: [ListeningSocket] = []
+  /// Held while the addresses or the certificates change.
+  private let changeLock: HostLock = HostLock()
+
+  init(_ host: NodeHost) {
+    self.host = host
+    admissions = Admissions(host)
+  }
+
+  var sockets: [ListeningSocket] { lock.withLock { open } }
+
   /// Opens all configured addresses. Blocks, so do not call it on an event loop.
   func listen(_ configuration: Configuration) throws(ListenError) {
     var opened: [ListeningSocket] = []
     do throws(ListenError) {
       let ports = try listenTCP(configuration, (plain: true, tls: true), &opened)
-      withCore { $0.setListeningPorts(ports) }
+      host.withCore { $0.setListeningPorts(ports) }
       try listenUnix(configuration, &opened)
     } catch {
       close(opened)
       throw error
     }
-    listenLock.withLock { listeners = opened }
+    lock.withLock { open = opened }
   }
 
   /// Which of the two ports to open or replace.
@@ -64,10 +80,10 @@ extension NodeHost {
   ) throws(ListenError) -> ListeningPorts {
     // For redis-server, port 0 means no TCP; with `Options.choosesPort` the system chooses one.
     var ports = ListeningPorts()
-    if choice.plain, configuration.port != 0 || options.choosesPort {
+    if choice.plain, configuration.port != 0 || host.options.choosesPort {
       ports.plain = try listen(on: configuration.port, isEncrypted: false, configuration, &opened)
     }
-    if choice.tls, configuration.tlsPort != 0 || options.choosesTLSPort {
+    if choice.tls, configuration.tlsPort != 0 || host.options.choosesTLSPort {
       ports.tls = try listen(on: configuration.tlsPort, isEncrypted: true, configuration, &opened)
     }
     return ports
@@ -92,7 +108,7 @@ extension NodeHost {
         let isMissing = [EAFNOSUPPORT, EADDRNOTAVAIL, ENOPROTOOPT, EPROTONOSUPPORT, ESOCKTNOSUPPORT, EPFNOSUPPORT].contains(error.code)
         let isUnimportant = isOptional && isMissing
         // The default contains `-::*`, which is not worth a message on machines without IPv6.
-        if !isUnimportant || configuration.bind != BindAddresses() { log(.warning, "Warning: \(error)") }
+        if !isUnimportant || configuration.bind != BindAddresses() { host.log(.warning, "Warning: \(error)") }
         if isUnimportant { continue }
         throw error
       }
@@ -132,46 +148,58 @@ extension NodeHost {
     at address: SocketAddress, isEncrypted: Bool, _ configuration: Configuration,
     _ describe: @escaping (Int32, SocketAddress) -> ConnectionAddress
   ) throws(SystemError) -> ListeningSocket {
-    let socket = try ListeningSocket(mainLoop, address, backlog: configuration.tcpBacklog) { [unowned self] descriptor, remote in
+    let socket = try ListeningSocket(host.mainLoop, address, backlog: configuration.tcpBacklog) { [unowned self] descriptor, remote in
       let address = describe(descriptor, remote)
-      if isEncrypted { return shakeHands(descriptor, address) }
-      admitClient(descriptor, address)
+      if isEncrypted { return admissions.shakeHands(descriptor, address) }
+      admissions.admitClient(descriptor, address)
     } refused: { [unowned self] error in
-      log(.warning, "Accepting client connection: \(error)")
+      host.log(.warning, "Accepting client connection: \(error)")
     }
     socket.isEncrypted = isEncrypted
-    mainLoop.execute { socket.begin(for: .reading) }
+    host.mainLoop.execute { socket.begin(for: .reading) }
     return socket
   }
 
   /// CONFIG SET of ports, addresses or certificates. Existing connections stay. If the new ones cannot be used, the old ones are kept.
   func relisten(_ change: NodeEffect.Relisten) {
-    let configuration = withCore { $0.configuration }
+    let configuration = host.withCore { $0.configuration }
     let change = UncheckedTransfer(change)
-    inBackground { [self] in
-      let succeeded = relistenLock.withLock { adopt(configuration, instead: change.value.old, changed: change.value.changed) }
-      let now = clock.wallMilliseconds()
+    host.inBackground { [self, host] in
+      let succeeded = changeLock.withLock { adopt(configuration, instead: change.value.old, changed: change.value.changed) }
+      let now = host.clock.wallMilliseconds()
       // Before the reply: from then on, no password may travel as it did before.
-      if change.value.changed.contains("tls-cluster") { mirror.update(self) }
-      withCore { $0.listened(change.value, succeeded: succeeded, now: now) }
+      if change.value.changed.contains("tls-cluster") { host.companions.mirror.update(host) }
+      host.withCore { $0.listened(change.value, succeeded: succeeded, now: now) }
+    }
+  }
+
+  /// Loads renewed certificates for new connections. Call this on the main loop.
+  func renewCertificates() {
+    host.inBackground { [self, host] in
+      let configuration = host.withCore { $0.configuration }
+      switch changeLock.withLock({ host.security.renew(configuration) }) {
+      case .unchanged: break
+      case .done: host.log(.notice, "The TLS certificates have changed, and are used for new connections from now on")
+      case .failed(let reason): host.log(.warning, "The TLS certificates have changed, but the new ones cannot be used: \(reason)")
+      }
     }
   }
 
   private func adopt(_ configuration: Configuration, instead old: Configuration, changed: [String]) -> Bool {
-    if changed.contains(where: Directive.concernsTLS), let problem = security.load(configuration) {
-      log(.warning, "\(ListenError(.certificates, SystemError(problem)))")
+    if changed.contains(where: Directive.concernsTLS), let problem = host.security.load(configuration) {
+      host.log(.warning, "\(ListenError(.certificates, SystemError(problem)))")
       return false
     }
     let isMoved = changed.contains("bind")
     let choice = (plain: isMoved || changed.contains("port"), tls: isMoved || changed.contains("tls-port"))
     if relisten(configuration, instead: old, choice) { return true }
-    _ = security.load(old)
+    _ = host.security.load(old)
     return false
   }
 
   private func relisten(_ configuration: Configuration, instead old: Configuration, _ choice: PortChoice) -> Bool {
     func isReplaced(_ socket: ListeningSocket) -> Bool { !socket.isUnixSocket && (socket.isEncrypted ? choice.tls : choice.plain) }
-    let all = listenLock.withLock { listeners }
+    let all = sockets
     let former = all.filter(isReplaced)
     var opened: [ListeningSocket] = []
     var ports: ListeningPorts?
@@ -197,42 +225,42 @@ extension NodeHost {
       succeeded = false
       close(opened)
       opened = []
-      log(.warning, "Unable to listen on this port: \(error)")
+      host.log(.warning, "Unable to listen on this port: \(error)")
       if isFormerOpen { return false }
       ports = try? listenTCP(old, choice, &opened)
     }
     let new = ports ?? old.ports
-    withCore { core in
+    host.withCore { core in
       core.setListeningPorts(
         ListeningPorts(plain: choice.plain ? new.plain : core.process.ports.plain, tls: choice.tls ? new.tls : core.process.ports.tls))
     }
-    listenLock.withLock { listeners = all.filter { !isReplaced($0) } + opened }
+    lock.withLock { open = all.filter { !isReplaced($0) } + opened }
     return succeeded
   }
 
   private func close(_ listeners: [ListeningSocket]) {
     for listener in listeners { listener.file?.remove() }
-    mainLoop.executeAndWait { for listener in listeners { listener.closeDescriptor() } }
+    host.mainLoop.executeAndWait { for listener in listeners { listener.closeDescriptor() } }
   }
 
   /// Do not call this on the main loop.
-  func closeListeners() {
-    close(listenLock.withLock { listeners })
-    listenLock.withLock { listeners = [] }
+  func closeAll() {
+    close(sockets)
+    lock.withLock { open = [] }
   }
 
   /// For a process that ends without closing its sockets.
-  package func removeSocketFile() { for listener in listenLock.withLock({ listeners }) { listener.file?.remove() } }
+  package func removeSocketFile() { for listener in sockets { listener.file?.remove() } }
 
   /// Whether clients can connect, over TCP or a unix socket.
-  package var isListening: Bool { listenLock.withLock { !listeners.isEmpty } }
+  package var isListening: Bool { !sockets.isEmpty }
 
   /// The names of the listeners for the log and INFO: `tcp`, `tls` and `unix`.
-  package var listenerKinds: [String] {
-    let kinds = listenLock.withLock { Set(listeners.map { $0.isUnixSocket ? "unix" : $0.isEncrypted ? "tls" : "tcp" }) }
+  package var kinds: [String] {
+    let kinds = Set(sockets.map { $0.isUnixSocket ? "unix" : $0.isEncrypted ? "tls" : "tcp" })
     return kinds.sorted()
   }
 
   /// The address of the first TCP listener.
-  package var boundPort: Int? { listenLock.withLock { listeners.first { !$0.isUnixSocket }?.port } }
+  package var boundPort: Int? { sockets.first { !$0.isUnixSocket }?.port }
 }

@@ -4,34 +4,38 @@ internal import TernNode
 /// KEYS of a large database reads a snapshot on another thread, so that only its caller waits.
 ///
 /// One search at a time: the threads have other work, and each snapshot keeps overwritten data in memory.
-extension NodeHost {
-  func enqueue(_ search: KeySearch) {
+final class KeySearches: @unchecked Sendable {
+  private let lock: HostLock = HostLock()
+  /// The first one is running.
+  private var searches: [KeySearch] = []
+
+  func enqueue(_ search: KeySearch, _ node: CoreAccess, _ threads: ThreadPool) {
     let isFirst: Bool = lock.withLock {
-      keySearches.append(search)
-      return keySearches.count == 1
+      searches.append(search)
+      return searches.count == 1
     }
-    if isFirst { inBackground { [self] in searchKeys() } }
+    if isFirst { threads.submit { [self] isActive in if isActive { run(node) } } }
   }
 
-  private func searchKeys() {
-    var next = lock.withLock { keySearches.first }
+  private func run(_ node: CoreAccess) {
+    var next = lock.withLock { searches.first }
     while let search = next {
-      answer(search)
+      answer(search, node)
       next = lock.withLock {
-        keySearches.removeFirst()
-        return keySearches.first
+        searches.removeFirst()
+        return searches.first
       }
     }
   }
 
-  private func answer(_ search: KeySearch) {
+  private func answer(_ search: KeySearch, _ node: CoreAccess) {
     // Clients that waited too long have disconnected, and will ask again.
-    let taken = withCore { core in core.engine.sessions[search.sessionID].map { _ in core.engine.takeSnapshot() } }
+    let taken: Snapshot? = node.get(nil) { core in core.engine.sessions[search.sessionID].map { _ in core.engine.takeSnapshot() } }
     guard let snapshot = taken else { return }
     let found = ReplyBuffer()
     snapshot.writeKeys(matching: search.pattern, in: search.database, to: found)
-    let now = clock.wallMilliseconds()
-    withCore { core in
+    let now = node.now()
+    node { core in
       core.engine.release(snapshot)
       core.completeHostWait(sessionID: search.sessionID, now: now) { reply in
         // Another leader may have undone changes that the snapshot contains.

@@ -1,0 +1,96 @@
+package import TernNode
+
+/// Calls the core ten times a second, and earlier if it has a deadline.
+package final class Ticker: @unchecked Sendable {
+  static let periodMilliseconds: Int64 = 100
+
+  private unowned let host: NodeHost
+  // Used on the main loop.
+  private(set) var isStopped: Bool = false
+  private var timer: ReactorTimer?
+  private var due: Int64 = .max
+  /// When the periodic work is due. Before that, a tick only handles deadlines.
+  private var nextPeriodicTick: Int64 = 0
+  private var loopUsage: EventLoopUsage = EventLoopUsage()
+  // Guarded by the node's lock.
+  private var handlers: [Int: (NodeCore) -> Void] = [:]
+  private var lastHandler: Int = 0
+
+  init(_ host: NodeHost) { self.host = host }
+
+  /// Calls `body` under the lock now, and ten times a second until `removeHandler`. It must be quick, and call nothing of the host.
+  package func addHandler(_ body: @escaping @Sendable (NodeCore) -> Void) -> Int {
+    host.lock.withLock {
+      lastHandler += 1
+      handlers[lastHandler] = body
+      body(host.core)
+      return lastHandler
+    }
+  }
+
+  package func removeHandler(_ id: Int) { host.soon { _ in self.handlers[id] = nil } }
+
+  /// Called on any thread after a command that may have set a deadline without any effects.
+  package func checkDeadline() {
+    guard host.mainLoop.isCurrent else { return host.mainLoop.execute { [host] in host.effects.ticker.checkDeadline() } }
+    if let deadline = host.lock.withLock({ host.core.nextDeadline }) { schedule(atLatest: deadline) }
+  }
+
+  func stop() {
+    isStopped = true
+    timer?.cancel()
+  }
+
+  func schedule(atLatest deadline: Int64) {
+    guard !isStopped, deadline < due else { return }
+    timer?.cancel()
+    due = deadline
+    let delay = max(0, deadline - host.clock.wallMilliseconds())
+    // A wall clock that was set back must not delay the tick.
+    timer = host.mainLoop.schedule(inMilliseconds: min(delay, Self.periodMilliseconds)) { [host] in host.effects.ticker.tick() }
+  }
+
+  private func measuredUsage(now: Int64) -> ProcessUsage {
+    var usage = ProcessUsage.current()
+    let totals: [Reactor.Totals] = host.loops.map { $0.measure() }
+    loopUsage.note(
+      passes: totals.reduce(0) { $0 &+ $1.passes }, busyNanoseconds: totals.reduce(0) { $0 &+ $1.busyNanoseconds }, now: now)
+    usage.cpu.eventLoop = loopUsage
+    return usage
+  }
+
+  private func tick() {
+    due = .max
+    let now = host.clock.wallMilliseconds()
+    // The same applies to the periodic work.
+    let isPeriodic = now >= nextPeriodicTick || now < nextPeriodicTick - Self.periodMilliseconds
+    if isPeriodic { nextPeriodicTick = now + Self.periodMilliseconds }
+    let usage = isPeriodic ? measuredUsage(now: now) : nil
+    let memoryLeft = isPeriodic && host.lock.withLock({ host.core.isReceivingSync }) ? ProcessUsage.memoryLeft() : nil
+    let forwards = !host.effects.leaderLinks.isEmpty
+    let (next, isReplica, leader, watchdogPeriod) = host.withCore { core in
+      if let usage {
+        var cpu = usage.cpu
+        cpu.eventLoop.keepReset(of: core.process.cpu.eventLoop)
+        core.process.cpu = cpu
+        core.process.memory = usage.memory
+        core.process.idleMigrationConnections = host.effects.idleMigrations.count
+        core.tick(now: now)
+        if let memoryLeft { core.memoryLeft(memoryLeft.bytes, of: memoryLeft.total, now: now) }
+        for handler in handlers.values { handler(core) }
+      } else {
+        core.meetDeadlines(now: now)
+      }
+      return (core.nextDeadline, core.isReplica, forwards ? core.leaderPlace : nil, core.configuration.watchdogPeriod)
+    }
+    if isPeriodic {
+      host.options.restartWatchdog(watchdogPeriod)
+      if host.options.encryption.shared == nil, host.security.isCheckDue(now: now) { host.listeners.renewCertificates() }
+    }
+    host.limits.isReplica = isReplica
+    if let leader { host.effects.leaderLinks.follow(leader) }
+    host.persistence?.logAdvanced()
+    // A deadline that was just handled but has not changed must not make the loop spin.
+    schedule(atLatest: min(nextPeriodicTick, max(next ?? .max, now + 1)))
+  }
+}
