@@ -19,8 +19,7 @@ final class TargetServers: @unchecked Sendable {
   private var isClosed: Bool = false
   /// Grows when the node's functions change. 0: neither side has ever had any.
   private var functionsVersion: Int
-  private var nextConfirmation: Int64 = 0
-  private var nextRetry: Int64 = 0
+  private var next: (confirmation: Int64, refresh: Int64, retry: Int64) = (0, 0, 0)
   /// Why all keys must be copied again.
   var dataLoss: String?
   /// Called when more can be sent.
@@ -45,12 +44,17 @@ final class TargetServers: @unchecked Sendable {
   func tick(isUrgent: Bool) {
     let now: Int64 = context.now
     // Each question delays the server's next commands a little.
-    if now >= nextConfirmation || isUrgent {
-      nextConfirmation = now + 200_000_000
+    if now >= next.confirmation || isUrgent {
+      next.confirmation = now + 200_000_000
       confirm(isUrgent: isUrgent)
     }
-    if now >= nextRetry {
-      nextRetry = now + 5_000_000_000
+    // Only writes are redirected. A slot may move without any, and replicas come and go.
+    if now >= next.refresh, context.isCluster {
+      next.refresh = now + 1_000_000_000
+      refreshSoon()
+    }
+    if now >= next.retry {
+      next.retry = now + 5_000_000_000
       ledger.retryRefused()
       for pipeline in all where pipeline.functions.problem != nil { pipeline.functions.version = -1 }
     }
