@@ -78,16 +78,17 @@ final class TargetServers: @unchecked Sendable {
     return pipeline
   }
 
-  func pipeline(for slot: Int) -> Pipeline? { isClosed ? nil : context.pool.map?.primary(of: slot).map { pipeline(to: $0) } }
+  /// Nil while the server is lost: commands of its former connection could overtake new ones.
+  private func openPipeline(to address: ServerAddress) -> Pipeline? { isClosed || lost[address] != nil ? nil : pipeline(to: address) }
+
+  func pipeline(for slot: Int) -> Pipeline? { context.pool.map?.primary(of: slot).flatMap(openPipeline) }
 
   /// The pipelines to all primaries that are not lost.
-  func connectAll() -> [Pipeline] { context.primaries.filter { lost[$0] == nil }.map { pipeline(to: $0) } }
+  func connectAll() -> [Pipeline] { context.primaries.compactMap(openPipeline) }
 
   /// Nil while the slot's server can take nothing, or while its former server still has commands to answer: they must not be overtaken.
   func readyPipeline(for slot: Int) -> Pipeline? {
-    guard let address = context.pool.map?.primary(of: slot), lost[address] == nil else { return nil }
-    let pipeline: Pipeline = pipeline(to: address)
-    guard pipeline.isReady else { return nil }
+    guard let pipeline = pipeline(for: slot), pipeline.isReady else { return nil }
     if let (former, batch) = moved[slot] {
       guard former.connection.isOver || former.batches.answered >= batch || former === pipeline else { return nil }
       moved[slot] = nil
@@ -97,7 +98,7 @@ final class TargetServers: @unchecked Sendable {
 
   /// Where the next copy of the key goes.
   func route(_ key: MirrorKey) -> (pipeline: Pipeline, isAsking: Bool)? {
-    if let other = asked.removeValue(forKey: key) { return (pipeline(to: other), true) }
+    if let other = asked.removeValue(forKey: key) { return openPipeline(to: other).map { ($0, true) } }
     return pipeline(for: key.slot).map { ($0, false) }
   }
 
