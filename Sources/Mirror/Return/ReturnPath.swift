@@ -129,7 +129,9 @@ final class ReturnPath: @unchecked Sendable {
     if let knownMap, knownMap != map {
       movedSlots.formUnion((0..<HashSlot.count).filter { knownMap.primary(of: $0) != map.primary(of: $0) })
     }
-    let slots: Set<Int> = movedSlots.filter { map.primary(of: $0).map(searched.contains) == false }
+    let slots: Set<Int> = movedSlots.filter { slot in
+      map.primary(of: slot).map(searched.contains) == false && knownMap?.primary(of: slot).flatMap { watches[$0] }?.hasLostData != true
+    }
     (knownMap, movedSlots) = (map, [])
     guard !slots.isEmpty else { return }
     for key in localKeys(where: { name, _ in slots.contains(HashSlot.of(name)) }) { changed.insert(key) }

@@ -65,7 +65,10 @@ package final class MirrorTrial: @unchecked Sendable {
       time.note("no more faults")
       hasFaults = false
       for shard in cluster.shards { shard.replicaLag = 1 }
-      if !time.run(for: 60_000, until: { moves == move }) { fail("the \(hasSwitched ? "return" : "switch") never succeeds") }
+      if time.run(for: 60_000, until: { moves == move }) { continue }
+      // A shard that is found empty counts as having lost its data, even if its few keys were deleted or are on their way.
+      if source.mirror?.problem?.contains("came back without its keys") == true { break }
+      fail("the \(hasSwitched ? "return" : "switch") never succeeds")
     }
     mirror.take()?.stop()
     for connection in cluster.shards.flatMap(\.connections) { connection.endAtServer() }
@@ -110,7 +113,7 @@ package final class MirrorTrial: @unchecked Sendable {
       let restarts: [ModelShard.Crash] = hasSwitched ? [.restart] : [.restart, .restartWithoutTail, .restartEmpty]
       shard.crash(shard.replica != nil && !time.oneIn(3) ? .failover : time.pick(from: restarts))
       holdEnd = 0
-    case 11 where limits.sampleKeys > 0: cluster.evict(from: shard)
+    case 11 where limits.sampleKeys > 0 && !isAttempting: cluster.evict(from: shard)
     case 12 where limits.sampleKeys > 0:
       time.note("the mirror restarts")
       mirror?.stop()
