@@ -1,4 +1,5 @@
 import TernEngine
+import TernSharding
 import Testing
 
 @testable import TernMirror

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernSharding
 
 /// An effect as the mirror sends it.
 ///

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernSharding
 
 /// The writes that the target may not have yet.
 ///

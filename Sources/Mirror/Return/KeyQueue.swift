@@ -1,3 +1,5 @@
+internal import TernSharding
+
 /// Keys in the order of their arrival, each at most once.
 struct KeyQueue {
   private var order: ArraySlice<MirrorKey> = []

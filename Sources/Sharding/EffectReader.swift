@@ -1,31 +1,55 @@
-internal import TernEngine
-internal import TernSharding
+package import TernEngine
+
+/// A key with its database.
+package struct MirrorKey: Hashable, Comparable, Sendable, CustomStringConvertible {
+  package let database: Int
+  package let name: [UInt8]
+
+  package init(_ name: [UInt8], database: Int = 0) {
+    self.name = name
+    self.database = database
+  }
+
+  package var slot: Int { HashSlot.of(name) }
+  package var description: String { database == 0 ? "'\(printable(name))'" : "'\(printable(name))' in database \(database)" }
+
+  package static func < (a: MirrorKey, b: MirrorKey) -> Bool {
+    a.database == b.database ? a.name.lexicographicallyPrecedes(b.name) : a.database < b.database
+  }
+}
 
 /// A command of the log.
-struct LoggedEffect: Sendable {
-  var words: [[UInt8]]
-  var database: Int
-  var changed: [MirrorKey] = []
+package struct LoggedEffect: Sendable {
+  package var words: [[UInt8]]
+  package var database: Int
+  package var changed: [MirrorKey] = []
   /// Also those that it only reads.
-  var keys: [MirrorKey] = []
+  package var keys: [MirrorKey] = []
   /// It changes whole databases.
-  var isWhole = false
+  package var isWhole = false
   /// It changes the libraries of functions.
-  var changesFunctions = false
+  package var changesFunctions = false
+
+  package init(words: [[UInt8]], database: Int, changed: [MirrorKey] = [], keys: [MirrorKey] = []) {
+    self.words = words
+    self.database = database
+    self.changed = changed
+    self.keys = keys
+  }
 }
 
 /// Splits the bytes of the log into commands.
-struct EffectReader {
+package struct EffectReader {
   private let table: CommandTable
   private var parser = RESPReplyParser(limits: .trusted)
   private var isInTransaction = false
   private var end: Int64
   /// The last place that is not within a transaction, from which another reader can continue.
-  private(set) var boundary: Int64
+  package private(set) var boundary: Int64
   /// Selected there.
-  private(set) var database: Int
+  package private(set) var database: Int
 
-  init(_ table: CommandTable, from offset: Int64, database: Int) {
+  package init(_ table: CommandTable, from offset: Int64, database: Int) {
     self.table = table
     self.database = database
     end = offset
@@ -33,15 +57,15 @@ struct EffectReader {
   }
 
   /// The beginning of a command whose rest has not arrived yet.
-  var bufferedByteCount: Int { parser.bufferedByteCount }
+  package var bufferedByteCount: Int { parser.bufferedByteCount }
 
-  mutating func append(_ bytes: [UInt8]) {
+  package mutating func append(_ bytes: [UInt8]) {
     parser.append(bytes)
     end += Int64(bytes.count)
   }
 
   /// The next command that changes data or functions; nil if more bytes are needed.
-  mutating func next() throws(RESPReplyParser.Malformed) -> LoggedEffect? {
+  package mutating func next() throws(RESPReplyParser.Malformed) -> LoggedEffect? {
     while let value = try parser.next() {
       defer { if !isInTransaction { boundary = end - Int64(parser.bufferedByteCount) } }
       guard let words = value.elements?.map({ $0.bytes ?? [] }), let first = words.first else { continue }
