@@ -27,24 +27,29 @@ final class Sweep: @unchecked Sendable {
     guard isPending, scans == 0, servers.areConnected else { return }
     hasFailed = false
     scans = context.primaries.count
-    for server in context.primaries { scan(servers.pipeline(to: server), cursor: "0") }
+    for pipeline in servers.connectAll() {
+      pipeline.ask([Array("INFO".utf8), Array("keyspace".utf8)]) { [self] reply in
+        guard reply?.isError == false, let text = reply?.text else { return endScan(hasFailed: true) }
+        scan(pipeline, TargetInfo.databases(TargetInfo.fields(text))[...], cursor: "0")
+      }
+    }
   }
 
-  private func scan(_ pipeline: Pipeline, cursor: String) {
-    pipeline.ask(["SCAN", cursor, "COUNT", "1000"].map { Array($0.utf8) }, in: 0) { [self] reply in
-      guard let parts = reply?.elements, parts.count == 2, let next = parts[0].text else {
-        hasFailed = true
-        return endScan()
-      }
-      let keys: [MirrorKey] = (parts[1].elements ?? []).compactMap(\.bytes).filter { $0 != Checkpoint.key }.map { MirrorKey($0) }
-      for key in context.withCore({ core in keys.filter { $0.entry(in: core) == nil } }) { ledger.doubt(key) }
-      if next == "0" { endScan() } else { scan(pipeline, cursor: next) }
+  private func scan(_ pipeline: Pipeline, _ databases: ArraySlice<Int>, cursor: String) {
+    guard let database = databases.first else { return endScan(hasFailed: false) }
+    pipeline.ask(["SCAN", cursor, "COUNT", "1000"].map { Array($0.utf8) }, in: database) { [self] reply in
+      guard let parts = reply?.elements, parts.count == 2, let next = parts[0].text else { return endScan(hasFailed: true) }
+      let keys: [MirrorKey] = (parts[1].elements ?? []).compactMap(\.bytes).map { MirrorKey($0, database: database) }
+      let gone: [MirrorKey] = context.withCore { core in keys.filter { $0.entry(in: core) == nil } }
+      for key in gone where key != MirrorKey(Checkpoint.key) { ledger.doubt(key) }
+      scan(pipeline, next == "0" ? databases.dropFirst() : databases, cursor: next)
     }
   }
 
   /// Only a whole sweep counts; otherwise the next tick begins another.
-  private func endScan() {
+  private func endScan(hasFailed: Bool) {
+    if hasFailed { self.hasFailed = true }
     scans -= 1
-    if scans == 0, !hasFailed, let generation = generation.take() { ledger.settle(generation) }
+    if scans == 0, !self.hasFailed, let generation = generation.take() { ledger.settle(generation) }
   }
 }
