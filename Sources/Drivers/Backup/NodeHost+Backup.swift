@@ -15,7 +15,7 @@ extension NodeHost {
       throw StartError("Only tern-server runs rclone for '\(place)'. A Swift program implements BackupStore instead")
     }
     let path: String = FilePaths.join(options.environment.currentDirectory, place)
-    return (FolderStore(options.fileSystem, path), path)
+    return (FolderStore(fileSystem, path), path)
   }
 
   func restoration(_ configuration: Configuration) throws(StartError) -> Restoration? {
@@ -60,7 +60,7 @@ extension NodeHost {
     guard !configuration.backup.directory.isEmpty, let persistence else { return }
     // The threads may outlive the node's end if the store hangs, so they keep the host.
     let started: Backup = Backup(access, try store(at: configuration.backup.directory).store)
-    var identity: BackupIdentity = BackupIdentity(options.fileSystem, configuration)
+    var identity: BackupIdentity = BackupIdentity(fileSystem, configuration)
     if let restored { try? identity.adopt(restored) }
     guard !companions.adopt(started) || started.start(identity, index: persistence.logIndex) else {
       throw StartError("Fatal: cannot create the threads of the backup")

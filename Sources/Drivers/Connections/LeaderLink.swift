@@ -130,7 +130,7 @@ final class LeaderLink: @unchecked Sendable {
   }
 
   /// How long a former leader may take to answer requests that were already sent. During a handover it answers at once.
-  private static let patienceMilliseconds: Int64 = 500
+  private static let timeoutMilliseconds: Int64 = 500
 
   fileprivate init(_ host: NodeHost, _ target: LeaderLinkTarget) {
     self.host = host
@@ -148,7 +148,7 @@ final class LeaderLink: @unchecked Sendable {
     waiting = []
     for request in unsent { request.finish(.failure(.notSent(reason))) }
     endIfIdle()
-    if !isOver { host.mainLoop.schedule(inMilliseconds: Self.patienceMilliseconds) { self.close("\(reason), and did not answer") } }
+    if !isOver { host.mainLoop.schedule(inMilliseconds: Self.timeoutMilliseconds) { self.close("\(reason), and did not answer") } }
   }
 
   /// Ends after the last reply.

@@ -37,7 +37,7 @@ extension NodeHost {
   /// Loads this member's promises, if it is a member. Blocks.
   func startQuorum() throws(StartError) {
     guard let configuration: Configuration = withCore({ $0.quorum == nil ? nil : $0.configuration }) else { return }
-    var repair: DataRepair = DataRepair(options.fileSystem, configuration, now: clock.wallMilliseconds())
+    var repair: DataRepair = DataRepair(fileSystem, configuration, now: clock.wallMilliseconds())
     let promise: QuorumPromise?
     do throws(AOFError) { promise = try repair.promiseAtStart() } catch { throw StartError(error.message, file: error.file) }
     for notice in repair.notices { log(.warning, notice.text) }
@@ -61,7 +61,7 @@ extension NodeHost {
   /// Returns an error. A promise that might not survive a power failure does not count as written.
   private func writeQuorumState(_ bytes: [UInt8], _ path: String) -> String? {
     do throws(FileSystemError) {
-      return try options.fileSystem.replaceContents(of: path, with: bytes, temporary: path + ".tmp")?.description
+      return try fileSystem.replaceContents(of: path, with: bytes, temporary: path + ".tmp")?.description
     } catch {
       return error.description
     }

@@ -35,7 +35,7 @@ extension NodeHost {
     let name = withCore { $0.configuration.aclfile }
     let contents: [UInt8]
     do throws(FileSystemError) {
-      guard let found = try options.fileSystem.contents(of: usersPath, byteCountMax: Self.usersBytesMax) else {
+      guard let found = try fileSystem.contents(of: usersPath, byteCountMax: Self.usersBytesMax) else {
         return "Error loading ACLs, opening file '\(name)': No such file or directory"
       }
       contents = found

@@ -15,7 +15,6 @@ package final class NodeHost: @unchecked Sendable {
     package var environment = ConfigurationEnvironment()
     package var log: any LogSink = SilentLog()
     package var clock: HostClock = .system
-    package var fileSystem: any FileSystem = PosixFileSystem(elsewhere: { BackgroundThread.run($0) })
     /// Uses poll(2) even if the system has a better interface, to test what other systems use.
     package var usesPoll = false
     /// With port 0 the system chooses a port. For redis-server, 0 means none.
@@ -45,6 +44,7 @@ package final class NodeHost: @unchecked Sendable {
 
   let options: Options
   package var clock: HostClock { options.clock }
+  var fileSystem: any FileSystem { PosixFileSystem(elsewhere: { BackgroundThread.run($0) }) }
   let core: NodeCore
   /// The core's engine. Reference counting would take a fifth of the time of the shortest calls.
   let engine: Unmanaged<Engine>
@@ -108,7 +108,7 @@ package final class NodeHost: @unchecked Sendable {
     }
     guard options.hasFiles else { return }
     persistence = PersistenceDriver(
-      withCore: { [unowned self] body in withCore(body) }, fileSystem: options.fileSystem, log: { [unowned self] in log($0, $1) },
+      withCore: { [unowned self] body in withCore(body) }, fileSystem: fileSystem, log: { [unowned self] in log($0, $1) },
       clock: clock)
   }
 

@@ -90,10 +90,10 @@ final class ClusterMember: @unchecked Sendable {
   }
 
   private static func setAside(_ path: String, _ error: StartError, _ configuration: Configuration, _ node: NodeHost) -> Bool {
-    let aside: AsideFolder = configuration.aside(node.options.fileSystem)
+    let aside: AsideFolder = configuration.aside(node.fileSystem)
     guard let notices = try? aside.keep([path], because: error.message, now: node.clock.wallMilliseconds()) else { return false }
     for notice in notices { node.log(.warning, notice.text) }
-    return (try? node.options.fileSystem.remove(path)) != nil
+    return (try? node.fileSystem.remove(path)) != nil
   }
 
   private static func endpoint(_ member: ClusterSettings.Member) -> InfoReport.Endpoint { .init(host: member.host, port: member.port) }
