@@ -217,7 +217,6 @@ final class TargetServers: @unchecked Sendable {
     guard pipeline.functions.version != functionsVersion else { return }
     pipeline.functions = (functionsVersion, nil)
     let libraries: [[UInt8]] = context.withCore { $0.functions }.sorted { $0.lexicographicallyPrecedes($1) }
-    let generation: Int = ledger.open()
     for command in [[Array("FLUSH".utf8)]] + libraries.map({ [Array("LOAD".utf8), Array("REPLACE".utf8), $0] }) {
       pipeline.ask([Array("FUNCTION".utf8)] + command) { [self] reply in
         // Without functions, an older server may not even know the command.
@@ -227,9 +226,10 @@ final class TargetServers: @unchecked Sendable {
         context.note(problem)
       }
     }
-    pipeline.ask([Array("PING".utf8)]) { [self] reply in
-      if reply == nil { pipeline.functions.version = -1 }
-      ledger.settle(generation)
-    }
+    // The functions are pending until this is settled, which includes the replicas.
+    var ping: KeyCopier.Commands = KeyCopier.Commands()
+    ping.add([Array("PING".utf8)])
+    pipeline.add(ping, PendingWrite(keys: [], generation: ledger.open(), isCopy: false), database: 0)
+    pipeline.flush()
   }
 }
