@@ -31,6 +31,14 @@ import Testing
     #expect(after == [place(999), place(3000)])
   }
 
+  @Test func `a key that was refused twice is settled by one copy`() {
+    for _ in 0..<2 { ledger.refuse(key("a"), ledger.open()) }
+    ledger.retryRefused()
+    _ = ledger.take(atMost: 1) { _ in true }
+    for generation in ledger.send().values { ledger.settle(generation) }
+    #expect(ledger.openCount == 0)
+  }
+
   @Test func `uncertain keys are taken slot by slot until none is left`() {
     let keys = Set((0..<300).map { key("key:\($0)") })
     for key in keys { ledger.doubt(key) }

@@ -90,7 +90,11 @@ final class MirrorLedger {
   }
 
   /// The target does not take the key. It is tried again after `retryRefused`.
-  func refuse(_ key: MirrorKey, _ generation: Int) { refused[key] = generation }
+  func refuse(_ key: MirrorKey, _ generation: Int) {
+    // A key needs only its oldest pending write.
+    if let known = refused[key] { settle(max(known, generation)) }
+    refused[key] = min(refused[key] ?? generation, generation)
+  }
 
   func retryRefused() {
     for (key, generation) in refused.sorted(by: { $0.key < $1.key }) { fail([key], generation) }
