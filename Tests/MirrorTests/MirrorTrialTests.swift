@@ -1,0 +1,12 @@
+import MirrorTrials
+import Testing
+
+/// `tern-simulate --mirror` runs many seeds, and shows the transcript of one with `--seed`.
+@Suite struct MirrorTrialTests {
+  @Test(arguments: 1...5 as ClosedRange<UInt64>)
+  func `clients move to a faulty cluster and back without losing a write`(seed: UInt64) {
+    #expect(MirrorTrial.run(seed: seed).violation == nil)
+  }
+
+  @Test func `a seed repeats its run`() { #expect(MirrorTrial.run(seed: 6) == MirrorTrial.run(seed: 6)) }
+}
