@@ -6,11 +6,11 @@ package protocol ServerNetwork: Sendable {
   var monotonicNanoseconds: Int64 { get }
   func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void)
   /// The connection opens with its first request.
-  func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerConnection
+  func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel
 }
 
 /// A connection to another server. Requests go out as they come, and replies arrive in their order.
-package protocol ServerConnection: AnyObject, Sendable {
+package protocol ServerChannel: AnyObject, Sendable {
   var address: ServerAddress { get }
   /// The server's id for this connection, if it is known.
   var clientID: Int64? { get }

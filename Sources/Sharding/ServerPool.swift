@@ -23,7 +23,7 @@ package final class ServerPool: @unchecked Sendable {
   package let network: any ServerNetwork
   private let seeds: [ServerAddress]
   package private(set) var map: SlotMap?
-  private var links: [Place: any ServerConnection] = [:]
+  private var links: [Place: any ServerChannel] = [:]
   private var waiting: [@Sendable (Result<SlotMap, ServerFailure>) -> Void] = []
   /// Where the next question about slots begins, so that one node with outdated knowledge does not decide alone.
   private var turn = 0
@@ -37,7 +37,7 @@ package final class ServerPool: @unchecked Sendable {
     checkTime()
   }
 
-  package func link(to address: ServerAddress, readsReplica: Bool = false) -> any ServerConnection {
+  package func link(to address: ServerAddress, readsReplica: Bool = false) -> any ServerChannel {
     let place = Place(address: address, readsReplica: readsReplica)
     if let link = links[place], !link.isOver { return link }
     let link = network.connection(to: address, readsReplica: readsReplica)
@@ -45,7 +45,7 @@ package final class ServerPool: @unchecked Sendable {
     return link
   }
 
-  private var orderedLinks: [any ServerConnection] { links.sorted { $0.key.order < $1.key.order }.map(\.value) }
+  private var orderedLinks: [any ServerChannel] { links.sorted { $0.key.order < $1.key.order }.map(\.value) }
 
   private func checkTime() {
     network.schedule(inMilliseconds: Self.checkMilliseconds) { [weak self] in

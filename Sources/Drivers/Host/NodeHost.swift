@@ -1,7 +1,7 @@
 package import Synchronization
 package import TernEngine
 package import TernNode
-package import TernPersistence
+internal import TernPersistence
 
 /// One node with sockets, files and a clock: owns the `NodeCore` and its lock, passes events to it, and carries out its effects.
 ///
@@ -69,7 +69,7 @@ package final class NodeHost: @unchecked Sendable {
   package let isServing = Atomic(false)
 
   /// The main loop will carry out the effects soon. Guarded by the lock.
-  var isDrainScheduled = false
+  @exclusivity(unchecked) var isDrainScheduled = false
 
   package init(configuration: Configuration, options: Options) {
     var configuration = configuration

@@ -21,9 +21,9 @@ struct SocketNetwork: ServerNetwork {
 
   func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) { reactor.schedule(inMilliseconds: delay, body) }
 
-  func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerConnection {
+  func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel {
     ServerLink(reactor, address, access, readsReplica: readsReplica)
   }
 }
 
-extension ServerLink: ServerConnection {}
+extension ServerLink: ServerChannel {}

@@ -46,7 +46,7 @@ final class Pipeline: @unchecked Sendable {
   private static let unconfirmedMax: Int = 200_000
   private static let batchBytes: Int = 64 << 10
 
-  let connection: any ServerConnection
+  let connection: any ServerChannel
   /// The number of replicas that must confirm a write.
   var replicas: Int = 0
   /// Nothing is sent before this time.
@@ -61,7 +61,7 @@ final class Pipeline: @unchecked Sendable {
   private var unconfirmed: Unconfirmed = Unconfirmed()
   private var database: Int = 0
 
-  init(_ connection: any ServerConnection, _ context: MirrorContext, _ report: @escaping (Pipeline, Event) -> Void) {
+  init(_ connection: any ServerChannel, _ context: MirrorContext, _ report: @escaping (Pipeline, Event) -> Void) {
     self.connection = connection
     self.context = context
     self.report = report

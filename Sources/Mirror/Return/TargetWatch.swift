@@ -30,7 +30,7 @@ final class TargetWatch: @unchecked Sendable {
   }
 
   let address: ServerAddress
-  private let link: any ServerConnection
+  private let link: any ServerChannel
   /// It reports every change from now on.
   private(set) var isOn = false
   var search: Search?

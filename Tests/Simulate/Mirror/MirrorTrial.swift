@@ -175,7 +175,7 @@ extension MirrorTrial: MirrorEnvironment, ServerNetwork {
 
   package func soon(_ body: @escaping @Sendable () -> Void) { time.after(0, body) }
   package func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) { time.after(delay, body) }
-  package func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerConnection { ModelConnection(cluster, to: address) }
+  package func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel { ModelConnection(cluster, to: address) }
   package func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? { nil }
   package func log(_ level: LogLevel, _ text: String) { time.note(text) }
 }

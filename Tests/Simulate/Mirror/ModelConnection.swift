@@ -3,7 +3,7 @@ import TernNode
 import TernSharding
 
 /// Both ends of a connection from the mirror to a shard, with delays in both directions.
-final class ModelConnection: ServerConnection, @unchecked Sendable {
+final class ModelConnection: ServerChannel, @unchecked Sendable {
   private struct Request {
     let replyCount: Int
     let byteCount: Int
