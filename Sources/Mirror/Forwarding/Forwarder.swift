@@ -74,7 +74,6 @@ final class Forwarder: @unchecked Sendable {
 
   private func follow(_ cursor: LogCursor, phase: MirrorStatus.Phase, keys: Int) {
     log = cursor
-    ledger.isCertain = cursor.offset >= cursor.certainFrom
     (context.status.phase, context.status.keysCopied, context.status.keysTotal) = (phase, 0, keys)
     schedulePump()
   }
@@ -178,6 +177,7 @@ final class Forwarder: @unchecked Sendable {
   }
 
   private func take(_ bytes: [UInt8], replid: String) {
+    if let log { ledger.isCertain = log.offset >= max(log.certainFrom, sweep.certainFrom) }
     log?.offset += Int64(bytes.count)
     log?.replid = replid
     log?.reader.append(bytes)
@@ -186,7 +186,6 @@ final class Forwarder: @unchecked Sendable {
     } catch {
       return copyAgain("the log cannot be read: \(error)")
     }
-    if let log, log.offset >= log.certainFrom { ledger.isCertain = true }
   }
 
   private func take(_ effect: LoggedEffect) {

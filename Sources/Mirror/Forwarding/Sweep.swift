@@ -12,6 +12,8 @@ final class Sweep: @unchecked Sendable {
   /// Servers that are being scanned.
   private var scans: Int = 0
   private var hasFailed: Bool = false
+  /// An effect before this offset may create a key whose former value is still in the target, so it must not be forwarded.
+  private(set) var certainFrom: Int64 = 0
 
   init(_ context: MirrorContext, _ ledger: MirrorLedger, _ servers: TargetServers) {
     self.context = context
@@ -21,7 +23,12 @@ final class Sweep: @unchecked Sendable {
 
   var isPending: Bool { generation != nil }
 
-  func request() { generation = generation ?? ledger.open() }
+  func request() {
+    generation = generation ?? ledger.open()
+    certainFrom = .max
+    // A scan that is under way has begun too early.
+    hasFailed = true
+  }
 
   func startIfPending() {
     guard isPending, scans == 0, servers.areConnected else { return }
@@ -50,6 +57,8 @@ final class Sweep: @unchecked Sendable {
   private func endScan(hasFailed: Bool) {
     if hasFailed { self.hasFailed = true }
     scans -= 1
-    if scans == 0, !self.hasFailed, let generation = generation.take() { ledger.settle(generation) }
+    guard scans == 0, !self.hasFailed, let generation = generation.take() else { return }
+    certainFrom = context.withCore { $0.engine.log.endOffset }
+    ledger.settle(generation)
   }
 }
