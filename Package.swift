@@ -24,10 +24,8 @@ let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
   "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding",
-  "Settings",
-  "Storage", "Membership", "Node",
-  "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices", "TernHummingbird", "Web", "TernConsole", "tern-server",
-  "Generator",
+  "Settings", "Storage", "Membership", "Node", "Mirror", "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices",
+  "TernHummingbird", "Web", "TernConsole", "tern-server", "Generator",
 ]
 
 func tern(_ folder: String, _ dependencies: [Target.Dependency], _ swiftSettings: [SwiftSetting], exclude: [String] = []) -> Target {
@@ -124,9 +122,10 @@ let package = Package(
         "TernMembership",
       ],
       hot + plants),
+    tern("Mirror", ["TernEngine", "TernPersistence", "TernNode", "TernSharding"], hot),
     tern(
       "Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernNode", "TernSentinel"], hot),
-    tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "CTern"], hot),
+    tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "TernMirror", "CTern"], hot),
     tern("TLS", ["TernDrivers", "CTernOpenSSL"], hot, exclude: ["Loader"]),
     tern("Tern", ["TernDrivers", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot),
     tern("TernTesting", ["Tern", "TernNode", "TernSimulation"], cold),
@@ -188,8 +187,10 @@ let package = Package(
     tests("SentinelTests", ["TernQuorum", "TernSentinel"]),
     tests("NodeTests", ["TernNode", "TestSupport"]),
     tests("DifferentialTests", ["TernNode", "TestSupport"]),
-    program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials"]),
+    .target(name: "MirrorTrials", dependencies: ["TernMirror", "TernSimulation"], path: "Tests/Simulate/Mirror", swiftSettings: settings),
+    program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials", "MirrorTrials"]),
     tests("SimulationTests", ["TernSimulation", "TernNode", "SimulationTrials"]),
+    tests("MirrorTests", ["TernMirror", "MirrorTrials"]),
     tests("DriversTests", ["TernDrivers", "CTern", "TestSupport", nio("NIOConcurrencyHelpers")]),
     tests("TernTests", ["Tern", "TernTesting", "TestSupport", "VirtualClock"] + traitTools),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),

@@ -99,12 +99,14 @@ def headlines(parts):
     failovers = [row["median, ms"] + " ms" for row in tables(parts["Failover"])[0]]
     strings = find(tables(parts["Memory"])[0], dataset="string, 16 + 32 B")
     deletion = find(tables(parts["What other clients wait"])[0], case="del")
+    sync = find(tables(parts["What other clients wait"])[0], case="full sync")
     return table(["", "Tern", "Redis"], [
-        ["time without writes after kill -9 of the primary", *failovers],
-        ["SETs a second, one at a time", sets(USUAL, "1") + " ×", "1"],
-        ["SETs a second, pipelined", sets(LIGHT, "16") + " ×", "1"],
+        ["time without writes after kill -9 of the primary; Tern with a quorum", *failovers],
+        ["SETs a second with redis-benchmark, one at a time", sets(USUAL, "1") + " ×", "1"],
+        ["… in pipelines of 16", sets(USUAL, "16") + " ×", "1"],
         ["memory for a key of 16 bytes with a value of 32", strings["tern"] + " bytes", strings["redis"] + " bytes"],
-        ["longest wait of other clients while a large hash is deleted", *(wait + " ms" for wait in longest_waits(deletion))]])
+        ["longest wait of other clients while a large hash is deleted", *(wait + " ms" for wait in longest_waits(deletion))],
+        ["… during a full sync", *(wait + " ms" for wait in longest_waits(sync))]])
 
 
 def replace(path, text):

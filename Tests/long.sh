@@ -16,7 +16,8 @@ names=(debug plants seeds services release fuzz lua differential crash cluster r
 check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=3600 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
 check_plants() { Tests/planted-bugs.sh; }
 check_seeds() { Tests/simulate.sh 2000 0 1 2 && Tests/simulate-replication.sh 2000 0 2 && check_membership; }
-check_membership() { swift_build --product tern-simulate && .build/release/tern-simulate --membership --seeds 1000; }
+check_membership() { swift_build --product tern-simulate && .build/release/tern-simulate --membership --seeds 1000 &&
+  .build/release/tern-simulate --mirror --seeds 2000; }
 check_services() { Tests/services.sh; }
 # The budget in a plain `swift build -c release`, which is how other packages compile Tern.
 check_release() {

@@ -1,7 +1,7 @@
 package import TernEngine
 
 /// A key with its database.
-package struct MirrorKey: Hashable, Sendable, CustomStringConvertible {
+package struct MirrorKey: Hashable, Comparable, Sendable, CustomStringConvertible {
   package let database: Int
   package let name: [UInt8]
 
@@ -12,6 +12,10 @@ package struct MirrorKey: Hashable, Sendable, CustomStringConvertible {
 
   package var slot: Int { HashSlot.of(name) }
   package var description: String { database == 0 ? "'\(printable(name))'" : "'\(printable(name))' in database \(database)" }
+
+  package static func < (a: MirrorKey, b: MirrorKey) -> Bool {
+    a.database == b.database ? a.name.lexicographicallyPrecedes(b.name) : a.database < b.database
+  }
 }
 
 /// A command of the log.

@@ -32,6 +32,7 @@ enum ImportRules {
       "TernMembership",
       "Synchronization",
     ],
+    "Mirror": ["TernEngine", "TernPersistence", "TernNode", "TernSharding"],
     "Simulation": [
       "TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernSentinel", "TernNode", "Synchronization",
     ],

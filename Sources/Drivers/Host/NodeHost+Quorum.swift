@@ -48,7 +48,7 @@ extension NodeHost {
   /// Runs on the main loop.
   func storeQuorumState(_ bytes: [UInt8]) {
     let path = quorumStatePath
-    let isBegun = quorumStore.run { [self] in
+    let isBegun = effects.quorumStore.run { [self] in
       let failure = writeQuorumState(bytes, path)
       let now = clock.wallMilliseconds()
       withCore { $0.quorumStateStored(failure: failure, now: now) }
@@ -70,7 +70,7 @@ extension NodeHost {
   /// All files are written and synced. If they contain everything that was acknowledged, this is recorded, so that the next start is
   /// trusted.
   func endQuorum() {
-    quorumStore.end()
+    effects.quorumStore.end()
     let now = clock.wallMilliseconds()
     guard let bytes = withCore({ $0.quorumEnd(now: now) }) else { return }
     if let failure = writeQuorumState(bytes, quorumStatePath) { log(.warning, "Cannot record the clean shutdown: \(failure)") }
