@@ -196,7 +196,7 @@ let package = Package(
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),
     // The slots, and clusters of real redis-servers.
-    tests("ClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),
+    tests("RedisClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),
     // Compiled as a program of somebody else: it sees what is public, and may use what is deprecated.
     .testTarget(
       name: "APITests", dependencies: ["Tern", "TernTesting"], path: "Tests/APITests", packageAccess: false, swiftSettings: settings),

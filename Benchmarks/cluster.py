@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Moves the same data to a cluster of three redis-servers, from tern-server by its mirror and from redis-server by `redis-cli --cluster import`,
-in turns; and compares the requests a second of ClusterKeyspace with those of `redis-benchmark --cluster`.
+in turns; and compares the requests a second of RedisClusterKeyspace with those of `redis-benchmark --cluster`.
 
   Benchmarks/cluster.py [--tern PATH] [--client PATH] [--rounds 3] [--keys 200000] [--value 100] [--requests 200000] [--out FOLDER]
 

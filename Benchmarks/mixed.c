@@ -124,7 +124,7 @@ static void serve(connection *c, uint32_t events) {
 }
 
 // Returns whether requests are to be sent.
-static int obey(const char *order) {
+static int carry_out(const char *order) {
   char address[64];
   int port;
   struct sockaddr_in named = {.sin_family = AF_INET};
@@ -157,7 +157,7 @@ int main(int count, char **arguments) {
     }
     if (has_order) {
       is_over = !fgets(order, sizeof order, stdin);
-      is_sending = !is_over && obey(order);
+      is_sending = !is_over && carry_out(order);
     }
     for (uint64_t due = (now() - begin) * (uint64_t)rate / 1000000; turns < due; turns++)
       if (is_sending) take_turn(&all[turns % connections]);

@@ -20,6 +20,8 @@ import re
 import sys
 
 RECORD = pathlib.Path(__file__).parent / "PublicNames.txt"
+# The old name is a deprecated alias, so its members are found under the new one.
+RENAMED = {"ClusterKeyspace": "RedisClusterKeyspace"}
 # Attributes, and the names that parameters have inside a function, do not concern callers.
 IGNORED_FRAGMENTS = ("attribute", "internalParam")
 
@@ -99,6 +101,8 @@ def main(module, folder, *options):
         RECORD.write_text("".join(line + "\n" for line in sorted(lines)))
         return 0
     recorded = [line.partition(".")[2].partition("\t")[::2] for line in sorted(lines) if line.startswith(module + ".")]
+    aliases = [(old, "") for old in RENAMED if any(path == old for path, _ in recorded)]
+    recorded = aliases + [tuple(re.sub(r"\w+", lambda word: RENAMED.get(word[0], word[0]), part) for part in pair) for pair in recorded]
     found = list(problems(recorded, present, closed)) if recorded else ["* has no record"]
     for problem in found:
         print(f"error: {module}.{problem}")

@@ -86,7 +86,7 @@ fi
 
 # The modules: three processes, in which one test follows the other. They take about as long, and wait for a third of the time.
 first='DifferentialTests|SimulationTests|LuaTests|EngineTests|SentinelTests|ReplicationTests'
-second='TernTests|TernServicesTests|TernTestingTests|ClusterTests|ArchitectureTests'
+second='TernTests|TernServicesTests|TernTestingTests|RedisClusterTests|ArchitectureTests'
 beside "modules, part 1" tests --no-parallel --filter "^($first)\\."
 beside "modules, part 2" tests --no-parallel --filter "^($second)\\."
 phase "modules, part 3" tests --no-parallel --skip "^($first|$second|InteropTests)\\."

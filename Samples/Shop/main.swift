@@ -56,7 +56,7 @@ let logger = Logger(label: "shop")
 var background: [any Service] = []
 let store: any KeyspaceLeading
 if let servers = environment["SHOP_SERVERS"] {
-  store = try await ClusterKeyspace([servers])
+  store = try await RedisClusterKeyspace([servers])
 } else {
   var configuration = try Node.Configuration(environment: environment)
   configuration.persistence = .appendOnly(.everySecond)

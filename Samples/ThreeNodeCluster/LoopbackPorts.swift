@@ -2,12 +2,12 @@ import SampleSupport
 
 enum LoopbackPorts {
   /// How long the servers of a run that was killed have to end (the watchdog gives them two seconds).
-  private static let patience = Duration.seconds(4)
+  private static let timeout = Duration.seconds(4)
 
   /// Fails, naming every member whose port another program listens on.
   static func requireFree(_ members: [ClusterLayout.Member]) async throws {
     do {
-      _ = try await waitUntil("free ports", within: patience) { () -> Attempt<Bool> in
+      _ = try await waitUntil("free ports", within: timeout) { () -> Attempt<Bool> in
         var taken: [String] = []
         for member in members {
           if let trouble = LoopbackPort.trouble(with: member.port) { taken.append("\(member.port) (\(member.name)): \(trouble)") }

@@ -62,7 +62,7 @@ package struct Coordinator: Sendable {
     wait = nil
     defer { if let wait, wait != formerWait { log(.warning, "No leader yet: \(wait)") } }
     guard state.role != .mixed, !state.isStopping, !isHeldBack() else { return endCampaign(failure: "this member cannot take part") }
-    if adoptRoster() || vote() || obeyVerdict() || advanceCampaign() || followLeader() { return }
+    if adoptRoster() || vote() || applyVerdict() || advanceCampaign() || followLeader() { return }
     guard membersElect, own.campaign == nil else { return }
     if state.role == .leader, !own.isOrphaned { return lead() }
     if isBlank { considerFounding() } else { considerCampaign() }

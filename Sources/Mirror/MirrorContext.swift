@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernNode
 internal import TernSharding
 
-/// What all phases of a mirror share: the node, the connections to the target, and the status that INFO shows.
+/// The state that all phases of a mirror share: the node, the connections to the target, and the status that INFO shows.
 final class MirrorContext: @unchecked Sendable {
   let environment: any MirrorEnvironment
   let limits: MirrorLimits
@@ -25,7 +25,7 @@ final class MirrorContext: @unchecked Sendable {
   /// Monotonic, in nanoseconds.
   var now: Int64 { pool.network.monotonicNanoseconds }
   var wallMilliseconds: Int64 { environment.wallMilliseconds }
-  var isCluster: Bool { pool.map?.isCluster == true }
+  var isRedisCluster: Bool { pool.map?.isRedisCluster == true }
   var primaries: [ServerAddress] { pool.map?.shards.map(\.primary) ?? [] }
 
   func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try environment.withCore(body) }

@@ -161,7 +161,7 @@ final class MirrorStart: @unchecked Sendable {
     let (snapshot, functions) = context.withCore { ($0.engine.takeSnapshot(), $0.functions.count) }
     defer { context.withCore { $0.engine.release(snapshot) } }
     let name = "\(target.isValkey ? "Valkey" : "Redis") \(target.version)"
-    if target.map.isCluster, let index = snapshot.databases.indices.dropFirst().first(where: { snapshot.databases[$0].count > 0 }) {
+    if target.map.isRedisCluster, let index = snapshot.databases.indices.dropFirst().first(where: { snapshot.databases[$0].count > 0 }) {
       return "database \(index) has \(snapshot.databases[index].count) keys, and a cluster has only database 0"
     }
     if functions > 0, !target.knowsPayloads { return "there are functions, which need Redis 7.0 or later; the target is \(name)" }

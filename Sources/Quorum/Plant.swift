@@ -33,7 +33,7 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case answersWithinLease
   /// Reads are answered by members that do not lead.
   case servesWithoutLeading
-  /// A member without a promise obeys any order to follow.
+  /// A member without a promise follows any order to follow.
   case followsUnfenced
   /// A member that was not trusted is, after another restart.
   case forgetsDistrust

@@ -58,9 +58,9 @@ extension Configuration {
   /// writes fail because of that, so they go on for this much longer.
   var leaseGrace: Int {
     guard !givenDirectives.contains("tern-lease") else { return 0 }
-    return max(0, min(Self.patienceMilliseconds, leaseLongest ?? .max) - ternLease)
+    return max(0, min(Self.graceMillisecondsMax, leaseLongest ?? .max) - ternLease)
   }
-  private static let patienceMilliseconds: Int = 500
+  private static let graceMillisecondsMax: Int = 500
 
   /// Why the lease delays failovers; nil if it does not, as far as this node knows.
   package var leaseWarning: String? {

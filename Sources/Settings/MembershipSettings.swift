@@ -68,7 +68,7 @@ extension Configuration {
 
   private var hasDefaultCopies: Bool { ternCopies == 0 || ternCopies == ternMembers.names.count / 2 + 1 }
 
-  /// A `tern-sentinel-down-after` that was raised above its default asks for patience, and counts here as well.
+  /// A `tern-sentinel-down-after` that was raised above its default asks for a longer timeout, and counts here as well.
   package var electionTimeout: Int {
     if membership.electionTimeout > 0 { return max(membership.electionTimeout, 50) }
     return ternSentinelDownAfter > 5000 ? ternSentinelDownAfter : max(min(ternSentinelDownAfter, 1400), 50)

@@ -14,7 +14,7 @@ package struct TLSSettings: Equatable, Sendable {
   /// Whether the system's authorities may sign the certificates of servers, too.
   package var trustsSystem: Bool = false
   package var nameCheck: TLSNameCheck = .auto
-  package var authClients = TLSClientProof.yes
+  package var authClients = TLSClientAuthentication.yes
   package var authClientsUser = TLSClientUser.off
   /// To the primary, other members and sentinels.
   package var replication = false
@@ -58,7 +58,7 @@ package struct TLSSettings: Equatable, Sendable {
 package enum TLSNameCheck: String, CaseIterable, Sendable { case auto, yes, no }
 
 /// `tls-auth-clients`: whether clients must show a certificate that the authority has signed.
-package enum TLSClientProof: String, CaseIterable, Sendable { case no, yes, optional }
+package enum TLSClientAuthentication: String, CaseIterable, Sendable { case no, yes, optional }
 
 /// `tls-auth-clients-user`: the part of a client's certificate that names its user.
 package enum TLSClientUser: String, CaseIterable, Sendable {

@@ -17,14 +17,14 @@ package struct SlotMap: Hashable, Sendable {
   /// For each slot the index of its shard, or -1.
   private var owners = [Int16](repeating: -1, count: HashSlot.count)
   /// False: it is one server, where commands may touch any keys.
-  package private(set) var isCluster = true
+  package private(set) var isRedisCluster = true
 
   /// A server that is not part of a cluster.
   package static func single(_ address: ServerAddress) -> SlotMap {
     var map = SlotMap()
     map.shards = [Shard(primary: address)]
     map.owners = [Int16](repeating: 0, count: HashSlot.count)
-    map.isCluster = false
+    map.isRedisCluster = false
     return map
   }
 
@@ -75,7 +75,7 @@ package struct SlotMap: Hashable, Sendable {
 
   /// A server has answered `MOVED`. The other slots that moved with it will be known by the next `CLUSTER SLOTS`.
   package mutating func move(_ slot: Int, to primary: ServerAddress) {
-    guard isCluster, owners.indices.contains(slot), let index = index(of: primary) else { return }
+    guard isRedisCluster, owners.indices.contains(slot), let index = index(of: primary) else { return }
     owners[slot] = Int16(index)
   }
 
@@ -88,6 +88,6 @@ package struct SlotMap: Hashable, Sendable {
 
   /// For clients that ask here after the data have moved there.
   package var relocation: Relocation {
-    Relocation(addresses: shards.map { "\($0.primary)" }, owners: isCluster ? owners.map { UInt16(max(0, $0)) } : [])
+    Relocation(addresses: shards.map { "\($0.primary)" }, owners: isRedisCluster ? owners.map { UInt16(max(0, $0)) } : [])
   }
 }

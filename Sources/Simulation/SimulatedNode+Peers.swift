@@ -8,7 +8,7 @@ extension SimulatedNode {
 
   static func peerLink(of token: Int) -> Int? { token > peerTokens / 2 ? token - peerTokens : nil }
 
-  func obey(_ effect: PeerEffect) {
+  func carryOut(_ effect: PeerEffect) {
     switch effect {
     case .open(let link, let address):
       peerLinks[link] = world.connect(from: host, token: Self.peerTokens + link, to: address.host, port: address.port)

@@ -347,7 +347,7 @@ package final class SimulatedNode: SimulatedProcess {
       let resumed = core.engine.sessions.resumed
       core.engine.sessions.resumed = []
       for session in resumed { execute(Int(session.id)) }
-      for effect in effects { obey(effect, core) }
+      for effect in effects { carryOut(effect, core) }
     }
   }
 
@@ -384,7 +384,7 @@ package final class SimulatedNode: SimulatedProcess {
     world.end(host, promise == nil ? "ends" : "ends cleanly")
   }
 
-  private func obey(_ effect: NodeEffect, _ core: NodeCore) {
+  private func carryOut(_ effect: NodeEffect, _ core: NodeCore) {
     switch effect {
     case .log(let level, let text): if level >= .notice { world.note("\(name): \(text)") }
     case .connectPrimary(let link, let host, let port):
@@ -399,7 +399,7 @@ package final class SimulatedNode: SimulatedProcess {
       for bytes in pausedBytes.removeValue(forKey: link) ?? [] {
         bytes.withUnsafeBytes { core.primaryReceived(link: link, $0, now: now) }
       }
-    case .peer(let effect): obey(effect)
+    case .peer(let effect): carryOut(effect)
     case .pump(let session):
       guard let entry = sessions[Int(session.id)] else { return }
       flush(session)

@@ -141,7 +141,7 @@ package final class SimulatedSentinel: SimulatedProcess {
 
   private func settle() {
     while let batch = core?.takeActions(), !batch.isEmpty {
-      for action in batch { obey(action) }
+      for action in batch { carryOut(action) }
     }
     guard let deadline = core?.nextDeadline else { return }
     if let timerAt, timerAt <= deadline, timerAt >= now { return }
@@ -149,7 +149,7 @@ package final class SimulatedSentinel: SimulatedProcess {
     world.startTimer(host, token: 0, after: max(0, deadline - now))
   }
 
-  private func obey(_ action: SentinelAction) {
+  private func carryOut(_ action: SentinelAction) {
     switch action {
     case .connect(let id, let host, let port, _, _):
       let connection = world.connect(from: self.host, token: 0, to: host, port: port)

@@ -1,7 +1,7 @@
 /// Releasing and copying whole collections of any type.
 extension Heap {
   /// The tree of a large collection that was removed, to be dismantled in steps. `next` records the type's progress.
-  struct Grave {
+  struct DeferredFree {
     let type: ValueType
     let root: Block
     var next: UInt64? = 0
@@ -12,61 +12,61 @@ extension Heap {
   /// The number of steps (elements or nodes) that are done at once when a value is removed. Small values are gone when the command ends.
   static let promptSteps = 256
 
-  /// Releases a collection's block. For a large tree, the first steps of dismantling are done at once, the rest by `dismantleGraves`.
+  /// Releases a collection's block. For a large tree, the first steps of dismantling are done at once, the rest by `continueDeferredFrees`.
   func discardCollection(_ type: ValueType, _ layout: ValueLayout, _ block: Block) {
     guard layout == .tree || (type == .hash && layout == HashView.timedTree) else { return discard(block, .sized) }
-    var grave = Grave(type: type, root: block)
-    state.pointee.promptSteps &+= dismantle(&grave, steps: Heap.promptSteps)
-    if grave.next != nil { state.pointee.graves.append(grave) }
+    var value = DeferredFree(type: type, root: block)
+    state.pointee.promptSteps &+= dismantle(&value, steps: Heap.promptSteps)
+    if value.next != nil { state.pointee.deferredFrees.append(value) }
   }
 
-  var hasGraves: Bool { !state.pointee.graves.isEmpty }
-  var graveCount: Int { state.pointee.graves.count }
+  var hasDeferredFrees: Bool { !state.pointee.deferredFrees.isEmpty }
+  var deferredFreeCount: Int { state.pointee.deferredFrees.count }
 
   /// Takes up to `steps` steps of dismantling; returns how many are left.
   @discardableResult
-  func dismantleGraves(steps: Int) -> Int {
+  func continueDeferredFrees(steps: Int) -> Int {
     var left = steps
-    while left > 0, var grave = state.pointee.graves.last {
-      left -= max(1, dismantle(&grave, steps: left))
-      if grave.next == nil {
-        state.pointee.graves.removeLast()
-        state.pointee.dismantledGraves &+= 1
+    while left > 0, var value = state.pointee.deferredFrees.last {
+      left -= max(1, dismantle(&value, steps: left))
+      if value.next == nil {
+        state.pointee.deferredFrees.removeLast()
+        state.pointee.finishedDeferredFrees &+= 1
       } else {
-        state.pointee.graves[state.pointee.graves.count - 1] = grave
+        state.pointee.deferredFrees[state.pointee.deferredFrees.count - 1] = value
       }
     }
     return max(0, left)
   }
 
   /// Continues dismantling. Returns the number of steps; `next` is nil at the end.
-  private func dismantle(_ grave: inout Grave, steps: Int) -> Int {
-    switch grave.type {
-    case .hash, .set: dismantleFieldTable(&grave, steps: steps)
-    case .list: dismantleList(&grave, steps: steps)
-    case .stream: dismantleStream(grave.root, &grave.next, steps: steps)
-    case .sortedSet: dismantleSortedSet(&grave, steps: steps)
-    case .module: ValueHeap.type(of: grave.root).free(grave.root, in: ValueHeap(self), from: &grave.next, steps: steps)
-    case .string: finish(&grave)
+  private func dismantle(_ value: inout DeferredFree, steps: Int) -> Int {
+    switch value.type {
+    case .hash, .set: dismantleFieldTable(&value, steps: steps)
+    case .list: dismantleList(&value, steps: steps)
+    case .stream: dismantleStream(value.root, &value.next, steps: steps)
+    case .sortedSet: dismantleSortedSet(&value, steps: steps)
+    case .module: ValueHeap.type(of: value.root).free(value.root, in: ValueHeap(self), from: &value.next, steps: steps)
+    case .string: finish(&value)
     }
   }
 
-  private func finish(_ grave: inout Grave) -> Int {
-    grave.next = nil
+  private func finish(_ value: inout DeferredFree) -> Int {
+    value.next = nil
     return 0
   }
 
   /// Frees a hash or a set, which consists only of its table.
-  func dismantleFieldTable(_ grave: inout Grave, steps: Int) -> Int {
-    let table = FieldTable(grave.root).table
+  func dismantleFieldTable(_ value: inout DeferredFree, steps: Int) -> Int {
+    let table = FieldTable(value.root).table
     let tree = table.tree
     var taken = 0
-    while taken < steps, grave.next != nil, tree.root != nil {
-      table.dismantle(tree, from: &grave.next)
+    while taken < steps, value.next != nil, tree.root != nil {
+      table.dismantle(tree, from: &value.next)
       taken += KeyTable.buckets * KeyTable.slotsPerBucket / 2
     }
-    if tree.root == nil { grave.next = nil }
-    if grave.next == nil { discard(grave.root, .sized) }
+    if tree.root == nil { value.next = nil }
+    if value.next == nil { discard(value.root, .sized) }
     return taken
   }
 }

@@ -60,7 +60,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let unknownCommand = Code(rawValue: "unknownCommand")
     /// The data are on another server or a cluster now, which the message names (``Node/Mirror``). Nothing was applied.
     public static let moved = Code(rawValue: "moved")
-    /// The keys of a command, a script or a transaction are in different slots of a cluster. Nothing was applied.
+    /// The keys of a command, a script or a transaction are in different slots of a Redis Cluster. Nothing was applied.
     public static let severalSlots = Code(rawValue: "severalSlots")
     /// Any other error. The message describes it, and ``TernError/serverCode`` holds the server's code.
     public static let other = Code(rawValue: "other")

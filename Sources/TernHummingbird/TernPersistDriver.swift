@@ -15,7 +15,7 @@ public struct TernPersistDriver: PersistDriver {
   /// A driver on a node, or on the `SimulatedCluster` of the product `TernTesting`.
   public init(_ store: any KeyspaceTransacting) { leader = Self.leader(of: store) }
 
-  /// A driver on a `ClusterKeyspace` or a `node.leader`.
+  /// A driver on a `RedisClusterKeyspace` or a `node.leader`.
   public init(_ store: any KeyspaceLeading) { leader = store }
 
   private static func name(_ key: String) -> Bytes { Bytes("{tern:persist}:value:" + key) }

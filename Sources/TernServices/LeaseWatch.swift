@@ -14,7 +14,7 @@ package struct LeaseMark: Codable, Hashable, Sendable {
 }
 
 /// Decides when a lease has run out, without comparing the clocks of two machines: wall clocks jump. A holder gives up when it has not been
-/// able to renew for one lease, by its own steady clock. Others take over when they have seen nothing change for `patience` leases, by
+/// able to renew for one lease, by its own steady clock. Others take over when they have seen nothing change for `expiryFactor` leases, by
 /// theirs. As they began to look after the last renewal was sent, the holder has given up first, unless its clock is a fifth slower.
 package struct LeaseWatch: Sendable {
   private struct Sight {
@@ -24,15 +24,15 @@ package struct LeaseWatch: Sendable {
   private var sights: [Bytes: Sight] = [:]
   /// When there are more, all are forgotten, and waiting for a silent holder starts again.
   private static let sightsMax = 4096
-  private let patience: Double
+  private let expiryFactor: Double
 
-  package init(patience: Double = 1.25) { self.patience = patience }
+  package init(expiryFactor: Double = 1.25) { self.expiryFactor = expiryFactor }
 
-  /// Records a mark, and returns whether it has stayed the same for `patience` leases.
+  /// Records a mark, and returns whether it has stayed the same for `expiryFactor` leases.
   ///
   /// - Parameter now: by the observer's own steady clock.
   package mutating func isAbandoned(_ name: Bytes, _ mark: LeaseMark, lease: Duration, at now: Duration) -> Bool {
-    if let sight = sights[name], sight.mark == mark { return now - sight.since >= lease * patience }
+    if let sight = sights[name], sight.mark == mark { return now - sight.since >= lease * expiryFactor }
     if sights.count >= Self.sightsMax { sights = [:] }
     sights[name] = Sight(mark: mark, since: now)
     return false

@@ -15,7 +15,7 @@ public import Tern
 public struct Services: Sendable {
   /// Nil: the data are on a Valkey or Redis Cluster.
   package let node: (any KeyspaceTransacting)?
-  let cluster: ClusterKeyspace?
+  let cluster: RedisClusterKeyspace?
   let coder: any ValueCoder
   let logger: Logger?
   /// For leases and pauses.
@@ -36,7 +36,7 @@ public struct Services: Sendable {
       TakeRate.self, UseSession.self, WriteSession.self, EndSession.self)
   }
 
-  /// Services on a `ClusterKeyspace`, or on the node of a `node.leader`, so that a program can choose.
+  /// Services on a `RedisClusterKeyspace`, or on the node of a `node.leader`, so that a program can choose.
   ///
   /// On a cluster, the data of each module are in one slot. Locks and queues whose names have a hash tag are in the tag's slot.
   ///
@@ -45,11 +45,11 @@ public struct Services: Sendable {
     if let leader = store as? any NodeLeading {
       self.init(leader.store, logger: logger)
     } else {
-      self.init(node: nil, cluster: store as? ClusterKeyspace, store.coder, logger)
+      self.init(node: nil, cluster: store as? RedisClusterKeyspace, store.coder, logger)
     }
   }
 
-  private init(node: (any KeyspaceTransacting)?, cluster: ClusterKeyspace?, _ coder: any ValueCoder, _ logger: Logger?) {
+  private init(node: (any KeyspaceTransacting)?, cluster: RedisClusterKeyspace?, _ coder: any ValueCoder, _ logger: Logger?) {
     self.node = node
     self.cluster = cluster
     self.coder = coder

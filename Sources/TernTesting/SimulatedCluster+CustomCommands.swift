@@ -13,7 +13,7 @@ extension SimulatedCluster {
   public func register(_ commands: any CustomCommand.Type...) {
     turn.lock()
     defer { turn.unlock() }
-    var added: [OwnCommand] = definitions.isEmpty ? [OnceRecord.definition(for: self)] : []
+    var added: [CustomCommandSpec] = definitions.isEmpty ? [OnceRecord.definition(for: self)] : []
     for command in commands where known.insert(ObjectIdentifier(command)).inserted { added.append(command.definition(for: self)) }
     for command in added {
       _ = try? self.commands.add(command)

@@ -55,7 +55,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   public var slotWarnings: [String] { turn.withLock { warnings } }
   var warnings: [String] = []
   /// The program's own commands.
-  var definitions: [OwnCommand] = []
+  var definitions: [CustomCommandSpec] = []
   var known: Set<ObjectIdentifier> = []
   /// See ``crashBeforeNextAcknowledgement()``.
   var crashesNext = false

@@ -34,8 +34,8 @@ package final class ConsoleSite: Sendable {
   /// The console's own thread.
   let group: MultiThreadedEventLoopGroup
   let logins = Logins()
-  /// Takes the place of a login's proof where no login is needed.
-  let proof = Logins.secret()
+  /// Takes the place of a login's CSRF token where no login is needed.
+  let csrfToken = Logins.secret()
   let scans = ScanPace()
   let isSampling = Atomic(false)
   let feed: Feed

@@ -94,7 +94,7 @@ final class ServerRun: @unchecked Sendable {
   }
 
   func runSentinel() -> Never {
-    refuse(configuration.unkeptGuard(withCommands: SentinelHost.ownCommands))
+    refuse(configuration.unkeptGuard(withCommands: SentinelHost.customCommands))
     let options = prepare()
     let state = SentinelStateFile(configuration, configurationFile: configurationFile)
     var sentinel = SentinelConfiguration()

@@ -336,9 +336,9 @@ import Testing
     let before = StreamDifferentialTests.description(of: snapshot.databases[0])
     engine.ask("XGROUP DESTROY s g")
     engine.ask("DEL s")
-    #expect(engine.engine.heap.hasGraves)
+    #expect(engine.engine.heap.hasDeferredFrees)
     var rounds = 0
-    while engine.engine.heap.hasGraves {
+    while engine.engine.heap.hasDeferredFrees {
       engine.engine.reclaim(steps: 20)
       rounds += 1
       if rounds % 10 == 0 { #expect(StreamDifferentialTests.description(of: snapshot.databases[0]) == before) }

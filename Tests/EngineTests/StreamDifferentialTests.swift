@@ -44,7 +44,7 @@ import Testing
       ours.engine.release(snapshot)
     }
     ours.ask("FLUSHALL")
-    while ours.engine.reclaim(steps: 1_000) || ours.engine.heap.hasGraves {}
+    while ours.engine.reclaim(steps: 1_000) || ours.engine.heap.hasDeferredFrees {}
     #expect(ours.engine.heap.usedBytes == 0, "nothing leaks")
   }
 

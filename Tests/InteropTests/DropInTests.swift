@@ -48,7 +48,7 @@ import Testing
   }
 
   @Test(arguments: ServerProgram.allCases)
-  func `an HTTP request ends its connection before its body is obeyed`(program: ServerProgram) async throws {
+  func `an HTTP request ends its connection before its body is executed`(program: ServerProgram) async throws {
     let server = try await ServerProcess.start(program)
     for first in ["POST", "host:"] {
       let connection = try await server.connect()

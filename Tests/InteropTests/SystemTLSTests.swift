@@ -55,8 +55,8 @@ import Testing
       .tern, configuration: serving(port) + ["tls-ca-cert-file \(own.authority)", "tern-tls-system-ca yes"],
       environment: ["SSL_CERT_FILE=\(certificates.authority)"])
     func ping(_ issuer: TestCertificates, _ name: String) throws -> String {
-      let proof: [String] = ["--cert", issuer.certificate(name), "--key", issuer.key(name)]
-      return try RedisProgram.commandLine.output(["-p", "\(port)", "--tls", "--cacert", certificates.authority] + proof + ["PING"])
+      let identity: [String] = ["--cert", issuer.certificate(name), "--key", issuer.key(name)]
+      return try RedisProgram.commandLine.output(["-p", "\(port)", "--tls", "--cacert", certificates.authority] + identity + ["PING"])
     }
     #expect(try ping(own, "client") == "PONG")
     #expect(try ping(certificates, "server") != "PONG")

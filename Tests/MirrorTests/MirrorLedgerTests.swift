@@ -4,7 +4,7 @@ import Testing
 
 @testable import TernMirror
 
-/// What the trials are too short and too small for.
+/// Cases that the trials are too short and too small for.
 @Suite struct MirrorLedgerTests {
   private let ledger = MirrorLedger()
 

@@ -40,7 +40,7 @@ import Testing
     ("", 1400), ("tern-sentinel-down-after 5000", 1400), ("tern-sentinel-down-after 600", 600), ("tern-sentinel-down-after 30000", 30_000),
     ("tern-sentinel-down-after 30000\ntern-election-timeout 3000", 3000),
   ])
-  func `the election timeout follows a down-after that asks for more haste or more patience`(lines: String, timeout: Int) throws {
+  func `the election timeout follows a down-after that is shorter or longer`(lines: String, timeout: Int) throws {
     #expect(try announced(Self.cluster + lines).electionTimeout == timeout)
   }
 

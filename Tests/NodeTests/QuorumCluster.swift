@@ -227,7 +227,7 @@ final class QuorumCluster {
       if let pipe = pipes.first(where: { $0.session === session }) { close(pipe) }
     }
     core.engine.sessions.resumed = []
-    for effect in core.takeEffects() { obey(effect, member) }
+    for effect in core.takeEffects() { carryOut(effect, member) }
     return true
   }
 
@@ -236,7 +236,7 @@ final class QuorumCluster {
     pipe.toFollower += member.core.takeOutput(of: session)
   }
 
-  private func obey(_ effect: NodeEffect, _ member: Member) {
+  private func carryOut(_ effect: NodeEffect, _ member: Member) {
     switch effect {
     case .log(_, let text): member.log.append(text)
     case .storeQuorumState(let bytes):

@@ -37,11 +37,11 @@ import Testing
     let copy = fields.deepCopy(heap)
     #expect(copy.table.count == 4000)
     heap.discardCollection(.hash, .tree, fields.root)
-    #expect(heap.hasGraves)
+    #expect(heap.hasDeferredFrees)
     heap.discardCollection(.set, .tree, copy.root)
     var rounds = 0
-    while heap.hasGraves {
-      heap.dismantleGraves(steps: 500)
+    while heap.hasDeferredFrees {
+      heap.continueDeferredFrees(steps: 500)
       rounds += 1
     }
     #expect(rounds > 4)

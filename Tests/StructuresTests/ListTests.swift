@@ -139,7 +139,7 @@ import Testing
       heap.dropSnapshot(epoch)
     }
     heap.discardCollection(.list, list.value.layout, list.value.block)
-    while heap.hasGraves { heap.dismantleGraves(steps: 100) }
+    while heap.hasDeferredFrees { heap.continueDeferredFrees(steps: 100) }
     heap.reclaim(steps: 1_000_000)
     #expect(heap.usedBytes == 0, "blocks leak: seed \(seed)")
   }
@@ -168,8 +168,8 @@ import Testing
     #expect(ListReader(.tree, copy).count == 600_000 && ListReader(.tree, copy).violation(heap, list.limits) == nil)
     heap.discardCollection(.list, .tree, copy)
     var rounds = 0
-    while heap.hasGraves {
-      heap.dismantleGraves(steps: 64)
+    while heap.hasDeferredFrees {
+      heap.continueDeferredFrees(steps: 64)
       rounds += 1
     }
     #expect(rounds > 1)
@@ -204,7 +204,7 @@ import Testing
       }
     }
     heap.discardCollection(.list, list.value.layout, list.value.block)
-    while heap.hasGraves { heap.dismantleGraves(steps: 100) }
+    while heap.hasDeferredFrees { heap.continueDeferredFrees(steps: 100) }
     while heap.reclaim(steps: 1_000) {}
     #expect(heap.usedBytes == 0)
   }

@@ -66,8 +66,8 @@ import Testing
       heap.dropSnapshot(snapshot.epoch)
     }
     editor.discard()
-    while heap.hasGraves || heap.hasGarbage {
-      heap.dismantleGraves(steps: 1000)
+    while heap.hasDeferredFrees || heap.hasGarbage {
+      heap.continueDeferredFrees(steps: 1000)
       heap.reclaim(steps: 1000)
     }
     #expect(heap.usedBytes == 0, "nothing leaks")
@@ -148,8 +148,8 @@ import Testing
       heap.dropSnapshot(snapshot.epoch)
     }
     editor.discard()
-    while heap.hasGraves || heap.hasGarbage {
-      heap.dismantleGraves(steps: 1000)
+    while heap.hasDeferredFrees || heap.hasGarbage {
+      heap.continueDeferredFrees(steps: 1000)
       heap.reclaim(steps: 1000)
     }
     #expect(heap.usedBytes == 0, "nothing leaks")

@@ -149,7 +149,7 @@ private final class SortedSetPair {
     }
     for (member, _) in sorted { pair.remove(member) }
     #expect(pair.entry == nil)
-    while pair.heap.hasGraves { pair.heap.dismantleGraves(steps: 1_000) }
+    while pair.heap.hasDeferredFrees { pair.heap.continueDeferredFrees(steps: 1_000) }
     #expect(pair.heap.usedBytes == 0, "a sorted set that is gone owns no memory")
   }
 
@@ -184,7 +184,7 @@ private final class SortedSetPair {
     #expect(isSame)
     // The key is deleted while snapshots still use it, which must not affect them.
     pair.withKey { key, position in if let position { pair.table.removeKey(position, key.hash) } }
-    while pair.heap.hasGraves { pair.heap.dismantleGraves(steps: 50) }
+    while pair.heap.hasDeferredFrees { pair.heap.continueDeferredFrees(steps: 50) }
     for snapshot in snapshots {
       let isSame = pair.isEqual(entry(snapshot.tree), snapshot.model)
       #expect(isSame)
@@ -227,7 +227,7 @@ private final class SortedSetPair {
       pair.heap.discardCollection(.sortedSet, copy.layout, copy.block)
     }
     pair.remove(ranks: 0..<pair.model.count)
-    while pair.heap.hasGraves { pair.heap.dismantleGraves(steps: 50) }
+    while pair.heap.hasDeferredFrees { pair.heap.continueDeferredFrees(steps: 50) }
     #expect(pair.heap.usedBytes == 0)
   }
 

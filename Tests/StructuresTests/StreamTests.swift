@@ -180,7 +180,7 @@ private final class StreamPair {
 
 extension Heap {
   fileprivate func reclaimAll() {
-    while hasGraves { dismantleGraves(steps: 3) }
+    while hasDeferredFrees { continueDeferredFrees(steps: 3) }
     while reclaim(steps: 100) {}
   }
 }
@@ -205,7 +205,7 @@ extension Heap {
     }
     pair.check()
     pair.heap.discardCollection(.stream, .tree, pair.stream.root)
-    while pair.heap.hasGraves { pair.heap.dismantleGraves(steps: 2) }
+    while pair.heap.hasDeferredFrees { pair.heap.continueDeferredFrees(steps: 2) }
     for (epoch, view, description) in snapshots {
       #expect(StreamPair.description(view) == description)
       pair.heap.dropSnapshot(epoch)

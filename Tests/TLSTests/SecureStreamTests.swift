@@ -113,13 +113,13 @@ import Testing
   }
 
   @Test func `a client without a certificate is refused only if one is required`() throws {
-    for (proof, isAccepted) in [(TLSClientProof.yes, false), (.optional, true), (.no, true)] {
+    for (authentication, isAccepted) in [(TLSClientAuthentication.yes, false), (.optional, true), (.no, true)] {
       let pair: StreamPair = try pair { client, server in
         (client.certFile, client.keyFile) = (nil, nil)
-        server.authClients = proof
+        server.authClients = authentication
       }
       let step = pair.shakeHands().server
-      #expect(step == (isAccepted ? .finished : .failed("peer did not return a certificate")), "\(proof)")
+      #expect(step == (isAccepted ? .finished : .failed("peer did not return a certificate")), "\(authentication)")
       #expect(pair.server.peerNames == nil)
     }
   }

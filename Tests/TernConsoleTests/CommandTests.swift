@@ -56,7 +56,7 @@ import Testing
     ])
   func `a malformed request is refused with a reason`(text: String) async throws {
     let site = try Site()
-    let headers = ["host": "localhost", "content-type": "application/json", "x-tern-csrf": site.site.proof]
+    let headers = ["host": "localhost", "content-type": "application/json", "x-tern-csrf": site.site.csrfToken]
     let answer = await site.send(WebRequest(method: "POST", path: "api/command", headers: headers, body: Array(text.utf8)))
     #expect(answer.status == 400)
     #expect(try answer.json["error"]?.string?.isEmpty == false)

@@ -38,7 +38,7 @@ final class Site: Sendable {
   }
 
   func post(_ path: String, _ body: JSON, _ headers: [String: String] = [:], peer: String = "127.0.0.1:50000") async -> Answer {
-    let all = ["host": "localhost:8080", "content-type": "application/json", "x-tern-csrf": site.proof].merging(headers) { $1 }
+    let all = ["host": "localhost:8080", "content-type": "application/json", "x-tern-csrf": site.csrfToken].merging(headers) { $1 }
     return await send(WebRequest(method: "POST", path: path, headers: all, body: body.bytes, peer: peer))
   }
 

@@ -24,7 +24,7 @@ enum BloomFilterSnippets {
   }
 }
 
-enum OwnCommandSnippets {
+enum CustomCommandSnippets {
   struct Release: CustomCommand {
     static let name = "SHOP.RELEASE"
     var lock: String

@@ -37,7 +37,7 @@ import Testing
 
   @Test func `the Swift of every article and documentation comment is compiled as it stands there`() throws {
     let sources =
-      ["TernTests", "TernTestingTests", "ClusterTests"].map { Self.here.appending(path: "../\($0)/DocumentationSnippets.swift") }
+      ["TernTests", "TernTestingTests", "RedisClusterTests"].map { Self.here.appending(path: "../\($0)/DocumentationSnippets.swift") }
       + Self.files("Tests/TernTests/Recipes", ".swift")
     let compiled = try sources.map { try lines(String(contentsOf: $0, encoding: .utf8)) }
     let services = try servicesLines()
@@ -106,13 +106,13 @@ import Testing
     #expect(try await DocumentationSnippets.count(node) == (4, -5, 5))
     node.register(Take.self)
     try node.set("lock:report", 7)
-    #expect(try await OwnCommandSnippets.release(node))
+    #expect(try await CustomCommandSnippets.release(node))
     try node.set("stock:pen", 5)
-    #expect(try await OwnCommandSnippets.take(node) == 4)
-    try await OwnCommandSnippets.catching(node)
+    #expect(try await CustomCommandSnippets.take(node) == 4)
+    try await CustomCommandSnippets.catching(node)
     let session: Key<Session> = "session:1"
     try node.set(session, Session(user: "ada"))
-    try await OwnCommandSnippets.update(node, session)
+    try await CustomCommandSnippets.update(node, session)
     #expect(try node.get(session)?.hits == 1)
     let positions = Collected()
     let following = Task { [positions] in

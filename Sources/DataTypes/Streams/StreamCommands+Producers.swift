@@ -59,12 +59,12 @@ extension StreamCommands {
     _ call: Call, from producer: Producer, first: Int, choice: StreamIDChoice, _ add: () throws(CommandError) -> StreamID?
   ) throws(CommandError) -> StreamID? {
     let message: [UInt8] = producer.messageID(call, first: first)
-    let isObeyed: Bool = !call.session.gates.isDisjoint(with: [.primaryLink, .loader])
+    let isReplayed: Bool = !call.session.gates.isDisjoint(with: [.primaryLink, .loader])
     if case .automatic = choice {
       // Redis has made the decision: it sends a new message with its id, and a repetition as it was received.
-      if isObeyed { return nil }
+      if isReplayed { return nil }
       if let id = try call.database.sentEntry(call.key(1), producer: call[producer.name].buffer, message: message) { return id }
-    } else if !isObeyed {
+    } else if !isReplayed {
       throw CommandError("ERR syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs")
     }
     guard let id: StreamID = try add() else { return nil }

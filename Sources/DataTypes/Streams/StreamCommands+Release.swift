@@ -48,8 +48,8 @@ extension StreamCommands {
     guard !places.isEmpty else { throw CommandError("ERR syntax error, expected IDS keyword") }
     var ids: [StreamID] = []
     for place in places { ids.append(try id(call, place)) }
-    let isObeyed: Bool = !call.session.gates.isDisjoint(with: [.primaryLink, .loader])
-    let count: Int = try call.database.releaseFromStream(key, group, ids, isForced: isForced, keepsDeleted: isObeyed) { before in
+    let isReplayed: Bool = !call.session.gates.isDisjoint(with: [.primaryLink, .loader])
+    let count: Int = try call.database.releaseFromStream(key, group, ids, isForced: isForced, keepsDeleted: isReplayed) { before in
       deliveries ?? (isSilent && before > 0 ? before - 1 : before)
     }
     call.reply.integer(count)

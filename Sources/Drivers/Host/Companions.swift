@@ -1,4 +1,4 @@
-/// What runs beside a node's core, each on threads of its own, and whether the host has begun or stopped. One lock guards both, so that
+/// The services beside a node's core, each on threads of its own, and whether the host has begun or stopped. One lock guards both, so that
 /// nothing starts after the stop. From any thread.
 package final class Companions: @unchecked Sendable {
   package let mirror: MirrorDriver = MirrorDriver()

@@ -57,7 +57,7 @@ package final class SentinelHost: @unchecked Sendable {
   }
 
   /// Those that a data node does not have.
-  package static var ownCommands: [CommandSpec] { SentinelCommands.all.filter { $0.flags.contains(.onlySentinel) } }
+  package static var customCommands: [CommandSpec] { SentinelCommands.all.filter { $0.flags.contains(.onlySentinel) } }
 
   package static func isExecutable(_ path: String) -> Bool { ConfigurationFiles.isExecutable(path) }
 

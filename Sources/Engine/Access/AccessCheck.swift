@@ -80,7 +80,7 @@ extension AccessRules {
   }
 
   private func deniedKey(_ call: Call) -> Int? {
-    if let own = call.command.pointee.own { return deniedKey(call, own) }
+    if let custom = call.command.pointee.custom { return deniedKey(call, custom) }
     if let only = call.command.pointee.onlyKey {
       return keys.allows(call[only.index].buffer, only.permissions) ? nil : only.index
     }
@@ -90,8 +90,8 @@ extension AccessRules {
   }
 
   /// The argument with the key, or the last one if the key's name consists of several.
-  private func deniedKey(_ call: Call, _ own: OwnCommand) -> Int? {
-    guard let key = own.keys(call).first(where: { $0.withUnsafeBytes { !keys.allows($0, .all) } }) else { return nil }
+  private func deniedKey(_ call: Call, _ custom: CustomCommandSpec) -> Int? {
+    guard let key = custom.keys(call).first(where: { $0.withUnsafeBytes { !keys.allows($0, .all) } }) else { return nil }
     return (0..<call.count).first { call[$0].buffer.elementsEqual(key) } ?? call.count - 1
   }
 

@@ -61,9 +61,9 @@ extension Database {
   /// the end.
   private func removeCounted(_ position: KeyTable.Position, _ key: KeyView, isLazy: Bool) {
     guard isLazy || engine.settings.deletesLazily, position.entry.partCount > 64 else { return table.removeKey(position, key.hash) }
-    let before = table.heap.graveCount
+    let before = table.heap.deferredFreeCount
     table.removeKey(position, key.hash)
-    if table.heap.graveCount == before { engine.reclaimer.noteFreed(1) }
+    if table.heap.deferredFreeCount == before { engine.reclaimer.noteFreed(1) }
   }
 
   /// Removes all keys in O(1). As in Redis, this is logged even if there were none.

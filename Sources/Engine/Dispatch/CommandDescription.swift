@@ -77,7 +77,7 @@ package enum CommandDescription {
   /// One pair of the map: the name and its documentation.
   package static func docs(_ table: CommandTable, _ id: Int, _ reply: ReplyBuffer) {
     let record = table.records[id]
-    if let own = record.own { return docs(own, reply) }
+    if let custom = record.custom { return docs(custom, reply) }
     let spec = record.spec
     let children = table.children[id]
     let hasComplexity = spec.complexity.utf8CodeUnitCount > 0
@@ -130,19 +130,19 @@ package enum CommandDescription {
   }
 
   /// Documents a command of the program the way Redis documents module commands.
-  private static func docs(_ own: OwnCommand, _ reply: ReplyBuffer) {
-    reply.bulk(own.name.lowercased())
-    reply.map(own.arguments.isEmpty ? 4 : 5)
+  private static func docs(_ custom: CustomCommandSpec, _ reply: ReplyBuffer) {
+    reply.bulk(custom.name.lowercased())
+    reply.map(custom.arguments.isEmpty ? 4 : 5)
     reply.bulk("summary")
-    reply.bulk(own.summary)
+    reply.bulk(custom.summary)
     field("since", "1.0.0", reply)
     field("group", "module", reply)
     reply.bulk("module")
-    reply.bulk(own.module)
-    guard !own.arguments.isEmpty else { return }
+    reply.bulk(custom.module)
+    guard !custom.arguments.isEmpty else { return }
     reply.bulk("arguments")
-    reply.array(own.arguments.count)
-    for argument in own.arguments {
+    reply.array(custom.arguments.count)
+    for argument in custom.arguments {
       reply.map(argument.isOptional ? 4 : 3)
       reply.bulk("name")
       reply.bulk(argument.name)

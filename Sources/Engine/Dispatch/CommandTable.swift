@@ -15,8 +15,8 @@ package struct CommandRecord {
   let onlyKey: OnlyKey?
   let changedKey: ChangedKey?
   /// Set for commands that the embedding program has defined.
-  package var own: OwnCommand? = nil
-  var touchesKeys: Bool { !spec.keys.isEmpty || own != nil }
+  package var custom: CustomCommandSpec? = nil
+  var touchesKeys: Bool { !spec.keys.isEmpty || custom != nil }
   package var calls: Int64 = 0
   package var nanoseconds: Int64 = 0
   package var rejected: Int64 = 0
@@ -55,15 +55,15 @@ package final class CommandTable: @unchecked Sendable {
   }
   /// The number of records that fit.
   let capacity: Int
-  /// The number of declared commands. The program's own commands follow them.
+  /// The number of declared commands. The program's custom commands follow them.
   let declaredCount: Int
   /// Top-level commands in the order of declaration, without the program's own.
   private let declaredTopLevel: [Int]
   package var topLevel: [Int] { declaredTopLevel + Array(declaredCount..<records.count) }
   /// Ids of the subcommands of a command, by its id.
   package let children: [[Int]]
-  /// The program's own commands, by their names in upper case.
-  let own = Mutex<[[UInt8]: Int]>([:])
+  /// The program's custom commands, by their names in upper case.
+  let custom = Mutex<[[UInt8]: Int]>([:])
   /// Whether the program may add commands. Set before other threads use the table.
   package var isOpen = false
   /// Commands that `rename-command` has renamed or removed, by their declared names in upper case. The log contains the declared names.
@@ -144,7 +144,7 @@ package final class CommandTable: @unchecked Sendable {
       }
     }
     declaredCount = flat.count
-    capacity = flat.count + Self.ownCommandsMax
+    capacity = flat.count + Self.customCommandsMax
     recordCount = Atomic(flat.count)
     storage = .allocate(capacity: capacity)
     for (i, item) in flat.enumerated() {
@@ -161,7 +161,7 @@ package final class CommandTable: @unchecked Sendable {
     hasRenamed = !renamed.isEmpty
     hasOthers = Atomic(!renamed.isEmpty)
     declaredTopLevel = topLevel.filter { id in !renamed.values.contains { $0.id == id && $0.name == nil } }
-    self.children = children + Array(repeating: [], count: Self.ownCommandsMax)
+    self.children = children + Array(repeating: [], count: Self.customCommandsMax)
     // There may be no multiplier that separates names chosen by a user. So these are compared one by one if the hash finds nothing.
     topLevel.removeAll { id in renamed.values.contains { $0.id == id } }
 
@@ -233,7 +233,7 @@ package final class CommandTable: @unchecked Sendable {
     guard hasOthers.load(ordering: .relaxed) else { return nil }
     let name = UnsafeRawBufferPointer(start: name, count: count).map(uppercased)
     if let id = renamed.values.first(where: { $0.name == name })?.id { return storage + id }
-    return own.withLock { $0[name] }.map { storage + $0 }
+    return custom.withLock { $0[name] }.map { storage + $0 }
   }
 
   /// Finds a command by its declared name, even if it was renamed. For logged commands and the embedding program.

@@ -3,9 +3,9 @@ extension Engine {
   /// The `used_memory` of INFO: the heap and everything else.
   package var usedMemory: Int { heap.usedBytes + memory.total }
   /// Dead blocks that snapshots still need.
-  package var buriedBytes: Int { heap.usedBytes - heap.liveBytes }
+  package var retiredBytes: Int { heap.usedBytes - heap.liveBytes }
   /// The part of `usedMemory` that does not cause evictions.
-  package var uncountedMemory: Int { memory.uncounted + buriedBytes }
+  package var uncountedMemory: Int { memory.uncounted + retiredBytes }
 
   /// Updates the account, and applies the limits. O(connections). `inParts` is for periodic calls: with many connections, it only counts
   /// some hundreds of them each time.

@@ -17,16 +17,16 @@ final class Reclaimer {
   init(_ heap: Heap) { self.heap = heap }
 
   /// Some memory of the present content is about to become free.
-  var hasRemovedData: Bool { !flushed.isEmpty || heap.hasGraves }
+  var hasRemovedData: Bool { !flushed.isEmpty || heap.hasDeferredFrees }
   /// Keys of flushed databases, and large values, that are not freed yet.
-  var pendingCount: Int { flushed.reduce(heap.graveCount) { $0 + $1.tree.count } }
-  var freedCount: Int { lazyCount + heap.state.pointee.dismantledGraves }
+  var pendingCount: Int { flushed.reduce(heap.deferredFreeCount) { $0 + $1.tree.count } }
+  var freedCount: Int { lazyCount + heap.state.pointee.finishedDeferredFrees }
 
   func noteFreed(_ count: Int) { lazyCount &+= count }
 
   func resetStatistics() {
     lazyCount = 0
-    heap.state.pointee.dismantledGraves = 0
+    heap.state.pointee.finishedDeferredFrees = 0
   }
 
   /// Takes over the keys of a tree. `table` must outlive them: see `replaceTables`.
@@ -52,7 +52,7 @@ final class Reclaimer {
       left -= KeyTable.buckets * KeyTable.slotsPerBucket / 2 + (heap.state.pointee.promptSteps &- before)
       if flushed[0].position == nil { noteFreed(flushed.removeFirst().tree.count) }
     }
-    if left > 0 { left = heap.dismantleGraves(steps: left) }
+    if left > 0 { left = heap.continueDeferredFrees(steps: left) }
     if left > 0 { heap.reclaim(steps: left) }
     return !flushed.isEmpty || heap.hasGarbage
   }

@@ -41,7 +41,7 @@ extension Scripts {
 
   private func look(at run: ScriptRun, milliseconds: Int) {
     // Scripts from the primary or the log must run completely, however long it takes.
-    if !run.isObeyed, let reason = reasonToStop(run, milliseconds) { return stop(reason) }
+    if !run.isReplayed, let reason = reasonToStop(run, milliseconds) { return stop(reason) }
     let scripting = engine.scripting
     let threshold = scripting.settings.busyMilliseconds
     guard threshold > 0, milliseconds >= threshold else { return }
@@ -89,7 +89,7 @@ extension Scripts {
 }
 
 extension ScriptRun {
-  var isObeyed: Bool { !call.session.gates.isDisjoint(with: [.primaryLink, .loader]) }
+  var isReplayed: Bool { !call.session.gates.isDisjoint(with: [.primaryLink, .loader]) }
   var isFunction: Bool { call.command.pointee.fullName.hasPrefix("fcall") }
   /// In the simulator, time does not pass while a script runs, but scripts must be stopped there, too. So each check counts for this time
   /// at least, which 65 536 steps take.
@@ -110,7 +110,7 @@ extension Scripting {
   /// SHUTDOWN NOSAVE while a script runs. The script is stopped, and the shutdown follows. A script from the primary must not be stopped,
   /// as the node would continue after it when it restarts.
   package func shutDownBesideScript() throws(CommandError) {
-    if scripts?.run?.isObeyed ?? false { throw busyError }
+    if scripts?.run?.isReplayed ?? false { throw busyError }
     scripts?.stop(Scripts.shutdownText)
     leavesRequest = true
   }
@@ -124,7 +124,7 @@ extension Scripting {
       read.stopRequest.reason = .killed
       return
     }
-    if run.isObeyed {
+    if run.isReplayed {
       throw CommandError(
         "UNKILLABLE The busy script was sent by a master instance in the context of replication and cannot be sessions.killed.")
     }

@@ -45,7 +45,7 @@ extension Coordinator {
   }
 
   /// Promotes the node if the candidate that has its vote has chosen it.
-  mutating func obeyVerdict() -> Bool {
+  mutating func applyVerdict() -> Bool {
     guard let vote = own.vote, let answer = vote.answer, vote.epoch == state.promise, state.role == .idle, state.stored >= state.promise,
       vote.epoch > state.report.lastLed ?? 0,
       statuses.contains(where: { $0.run == vote.candidate && $0.campaign?.epoch == vote.epoch && $0.campaign?.winner == own.run })

@@ -132,8 +132,8 @@ extension Coordinator {
       table.links.remove(at: at)
     } else if let connection = link.connection {
       // TCP doubles its pauses, so a new connection notices a healed network much sooner.
-      let patience: Int64 = connection.isOpen ? max(timeout, 500) : max(timeout * 3 / 4, 1100)
-      if !connection.isOpen || connection.unanswered > 0, now - connection.movedAt > patience { drop(at, .silent, retryIn: 0) }
+      let limit: Int64 = connection.isOpen ? max(timeout, 500) : max(timeout * 3 / 4, 1100)
+      if !connection.isOpen || connection.unanswered > 0, now - connection.movedAt > limit { drop(at, .silent, retryIn: 0) }
     } else if now >= link.retryAt {
       table.links[at].connection = PeerLink.Connection(id: table.nextID, movedAt: now)
       actions.append(.open(link: table.nextID, link.address))

@@ -18,14 +18,14 @@ struct Upkeep: Sendable {
 extension Coordinator {
   /// How long a stand-by must have followed before it gets a seat, so that one that flaps gets none.
   private static let steadyMilliseconds: Int64 = 1000
-  private static let patienceMilliseconds: Int64 = 300
+  private static let graceMilliseconds: Int64 = 300
 
   mutating func lead() {
     noteCloseness()
     guard now >= upkeep.restsUntil, now - candidacy.endedAt >= Int64(min(candidacy.failures, 10)) * 200 else { return }
     if includeStuck() { return }
     upkeep.impairedSince = state.isImpaired ? upkeep.impairedSince ?? now : nil
-    let isImpaired: Bool = upkeep.impairedSince.map { now - $0 >= Self.patienceMilliseconds } ?? false
+    let isImpaired: Bool = upkeep.impairedSince.map { now - $0 >= Self.graceMilliseconds } ?? false
     if state.isLeaving || isImpaired || own.barred.contains(own.run), let successor = successors.first {
       log(.notice, "Handing over to \(successor): " + (isImpaired ? "this member's disk fails" : "this member is leaving"))
       return beginCampaign(favourite: successor)
@@ -67,7 +67,7 @@ extension Coordinator {
         && (other.promise > state.epoch || other.promise == 0 && state.voters.contains(peer.name))
     }
     upkeep.stuckSince = stuck == nil || statuses.contains { $0.campaign != nil } ? nil : upkeep.stuckSince ?? now
-    guard let stuck, let since = upkeep.stuckSince, now - since >= max(Self.patienceMilliseconds, timeout / 2) || !state.isWorking,
+    guard let stuck, let since = upkeep.stuckSince, now - since >= max(Self.graceMilliseconds, timeout / 2) || !state.isWorking,
       objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil
     else { return false }
     log(.notice, "A new epoch is needed: \(stuck.name) has promised epoch \(stuck.status.state.promise)")

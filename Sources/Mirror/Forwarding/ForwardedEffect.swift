@@ -7,7 +7,7 @@ internal import TernSharding
 /// and most commands take that for no error. If the key then expires here, its deletion follows and repairs the target. So the harm lasts
 /// only if the key's life is extended, or if its value goes into another key. The first is checked, and the second is never forwarded.
 struct ForwardedEffect: Sendable {
-  /// What the reply must show.
+  /// A condition for the reply.
   enum Check: Sendable {
     case none
     /// Not 0 and not null: the key was there.

@@ -195,7 +195,7 @@ final class Forwarder: @unchecked Sendable {
       return copyAgain("\(String(decoding: effect.words[0], as: UTF8.self)) has changed whole databases")
     }
     guard let first = effect.keys.first, first.name != NodeCore.relocationKey else { return }
-    if effect.changed.contains(where: { $0.database != 0 }), context.isCluster {
+    if effect.changed.contains(where: { $0.database != 0 }), context.isRedisCluster {
       return report("database \(effect.database) was written to, and a cluster has only database 0")
     }
     let pipeline: Pipeline? = servers.readyPipeline(for: first.slot)
@@ -211,7 +211,7 @@ final class Forwarder: @unchecked Sendable {
   private func empty(after effect: LoggedEffect) {
     let name: String = String(decoding: effect.words[0], as: UTF8.self).uppercased()
     guard name != "SWAPDB" else { return }
-    let command: [[UInt8]] = [context.isCluster ? "FLUSHALL" : name, "ASYNC"].map { Array($0.utf8) }
-    for pipeline in servers.connectAll() { pipeline.ask(command, in: context.isCluster ? nil : effect.database) { _ in } }
+    let command: [[UInt8]] = [context.isRedisCluster ? "FLUSHALL" : name, "ASYNC"].map { Array($0.utf8) }
+    for pipeline in servers.connectAll() { pipeline.ask(command, in: context.isRedisCluster ? nil : effect.database) { _ in } }
   }
 }

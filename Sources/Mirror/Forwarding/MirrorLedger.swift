@@ -68,7 +68,7 @@ final class MirrorLedger {
     openCount -= 1
   }
 
-  /// What was sent may not have been applied: the keys are copied.
+  /// A write may not have been applied, so its keys are copied.
   func fail(_ keys: [MirrorKey], _ generation: Int) {
     for key in keys { doubt(key, generation) }
     settle(generation)

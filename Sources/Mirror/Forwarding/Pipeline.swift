@@ -11,7 +11,7 @@ struct PendingWrite: Sendable {
   var check: ForwardedEffect.Check = .none
 }
 
-/// What the mirror sends to one server, in order.
+/// The commands for one server, in order.
 ///
 /// A write is settled when the server has answered and its replicas have it (`WAIT`): a failover would lose it otherwise. When the
 /// connection ends, all other writes have failed.

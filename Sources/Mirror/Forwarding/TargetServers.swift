@@ -49,7 +49,7 @@ final class TargetServers: @unchecked Sendable {
       confirm(isUrgent: isUrgent)
     }
     // Only writes are redirected. A slot may move without any, and replicas come and go.
-    if now >= next.refresh, context.isCluster {
+    if now >= next.refresh, context.isRedisCluster {
       next.refresh = now + 1_000_000_000
       refreshSoon()
     }

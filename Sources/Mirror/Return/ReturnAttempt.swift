@@ -88,7 +88,7 @@ final class ReturnAttempt: @unchecked Sendable {
       return abandon("the target is gone")
     }
     let text = Checkpoint.text(place)
-    let select = context.isCluster ? [] : [["SELECT", "0"]]
+    let select = context.isRedisCluster ? [] : [["SELECT", "0"]]
     let store = [["CLIENT", "UNPAUSE"], ["SET", String(decoding: Checkpoint.key, as: UTF8.self), text], Self.pause]
     watch.ask(select + store) { [self] in
       guard !isOver else { return }
@@ -98,9 +98,9 @@ final class ReturnAttempt: @unchecked Sendable {
   }
 
   private func awaitReports() {
-    let isCluster = context.isCluster
-    askAll([isCluster ? ["CLUSTER", "NODES"] : ["INFO", "keyspace"]]) { [self] answers in
-      if isCluster {
+    let isRedisCluster = context.isRedisCluster
+    askAll([isRedisCluster ? ["CLUSTER", "NODES"] : ["INFO", "keyspace"]]) { [self] answers in
+      if isRedisCluster {
         // Keys on their way may be on a server that has no slots yet, and reports nothing.
         let lines = answers.flatMap { ($0.first?.text ?? "").split(separator: "\n") }
         if lines.contains(where: { $0.contains("myself") && $0.contains(" [") }) {

@@ -64,13 +64,13 @@ extension ReturnPath {
   }
 
   private func request(_ keys: [MirrorKey], from destination: Destination) {
-    let isCluster = context.isCluster
+    let isRedisCluster = context.isRedisCluster
     let expiryCommand = Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8)
     var commands = KeyCopier.Commands(isAsking: destination.isAsking)
     var places: [(key: MirrorKey, expiry: Int, payload: Int)] = []
     var selected = -1
-    for key in isCluster ? keys : keys.sorted() {
-      if !isCluster, key.database != selected {
+    for key in isRedisCluster ? keys : keys.sorted() {
+      if !isRedisCluster, key.database != selected {
         selected = key.database
         commands.add([Array("SELECT".utf8), Array("\(selected)".utf8)])
       }

@@ -71,7 +71,7 @@ final class ReturnPath: @unchecked Sendable {
     attempt?.advance()
   }
 
-  /// What was written to the target is here, but for the last moments.
+  /// All writes to the target are here, but for the last moments.
   var isComplete: Bool {
     guard let map = context.pool.map, !map.shards.isEmpty, context.returnObstacle == nil else { return false }
     return changed.count < 1000
@@ -114,7 +114,7 @@ final class ReturnPath: @unchecked Sendable {
         if !new.isEmpty { markSwitched() }
         for watch in allWatches where watch.isOn {
           // Also shows that the connection works, over which nothing may have come for long.
-          watch.ask([["INFO", "keyspace"]]) { [self] in if !map.isCluster { note(watch, $0) } }
+          watch.ask([["INFO", "keyspace"]]) { [self] in if !map.isRedisCluster { note(watch, $0) } }
           if watch.hasLostData { context.note("\(watch.address) came back without its keys; they stay here") }
         }
       }
@@ -195,7 +195,7 @@ final class ReturnPath: @unchecked Sendable {
     guard let search = watch.search, !search.isAsking, changed.count < Self.waitingMax else { return }
     guard let database = search.databases.last else { return endSearch(watch, search) }
     watch.search?.isAsking = true
-    let select = context.isCluster ? [] : [["SELECT", "\(database)"]]
+    let select = context.isRedisCluster ? [] : [["SELECT", "\(database)"]]
     watch.ask(select + [["SCAN", search.cursor, "COUNT", "1000"]]) { [self] in
       guard !isOver, watch.search?.number == search.number else { return }
       watch.search?.isAsking = false
@@ -223,7 +223,7 @@ final class ReturnPath: @unchecked Sendable {
     return keys
   }
 
-  /// What is only here may have been removed there.
+  /// Keys that are only here may have been removed there.
   private func endSearch(_ watch: TargetWatch, _ search: TargetWatch.Search) {
     watch.search = nil
     let missing: [MirrorKey] = localKeys { name, database in

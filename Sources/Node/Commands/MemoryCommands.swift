@@ -123,8 +123,8 @@ enum MemoryCommands {
     if use.lateLog > 10 << 20 {
       findings.append("The log is kept \(InfoBuilder.human(use.lateLog)) beyond its backlog, for replicas or a disk that are slow.")
     }
-    if engine.buriedBytes > used / 4 {
-      findings.append("Snapshots under way keep \(InfoBuilder.human(engine.buriedBytes)) of replaced data.")
+    if engine.retiredBytes > used / 4 {
+      findings.append("Snapshots under way keep \(InfoBuilder.human(engine.retiredBytes)) of replaced data.")
     }
     if used < 5 << 20 { findings = ["Too little memory is used to say anything about it."] }
     call.reply.verbatim((findings.isEmpty ? ["No issue was found."] : findings).joined(separator: "\n") + "\n")
@@ -132,7 +132,7 @@ enum MemoryCommands {
 
   static func allocator(_ call: Call) throws(CommandError) {
     call.reply.verbatim(
-      "Slabs of 16 to 4096 bytes on mapped regions: \(call.engine.usedBytes) bytes in use, of them \(call.engine.buriedBytes) held by "
+      "Slabs of 16 to 4096 bytes on mapped regions: \(call.engine.usedBytes) bytes in use, of them \(call.engine.retiredBytes) held by "
         + "snapshots only.\n")
   }
 

@@ -1,7 +1,7 @@
 package import TernEngine
 internal import TernReplication
 
-/// What the mirror to another server or a cluster leaves in the node.
+/// The node's part of a mirror to another server or a Redis Cluster.
 extension NodeCore {
   /// Holds the `Relocation` after a switch, so that it survives restarts and failovers. This key is never mirrored.
   package static let relocationKey = Array("__tern:moved".utf8)

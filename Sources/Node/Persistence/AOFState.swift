@@ -150,7 +150,7 @@ package struct AOFState {
     /// The progress of the present rewrite.
     var progress: SaveProgress?
     /// The most memory that the last snapshot held for replaced data.
-    var buriedBytes = 0
+    var retiredBytes = 0
     var count: Int64 = 0
     var lastSucceeded = true
     var lastSeconds: Int64 = -1

@@ -23,14 +23,14 @@ extension NodeCore {
   package func saveMoved(_ progress: SaveProgress, now: Int64) -> SavePacing {
     setTime(now)
     var progress = progress
-    progress.buriedBytes = engine.buriedBytes
+    progress.retiredBytes = engine.retiredBytes
     let before = progress.kind == .rdb ? persistence.progress : aof.rewriting.progress
-    progress.buriedBytesMax = max(progress.buriedBytes, before?.buriedBytesMax ?? 0)
+    progress.retiredBytesMax = max(progress.retiredBytes, before?.retiredBytesMax ?? 0)
     switch progress.kind {
     case .rdb: persistence.progress = progress
     case .aof:
       aof.rewriting.progress = progress
-      aof.rewriting.buriedBytes = progress.buriedBytesMax
+      aof.rewriting.retiredBytes = progress.retiredBytesMax
     }
     // Saves for which a client, a shutdown or a start waits have no speed limit.
     let isAwaited = loading != nil || shutdown.isUnderWay || progress.kind == .rdb && persistence.current?.waiters.isEmpty == false

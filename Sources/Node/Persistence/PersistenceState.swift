@@ -46,7 +46,7 @@ package final class PersistenceState: NodePart {
   package private(set) var last = LastSave()
   /// Successful ones; FLUSHALL's do not count.
   package private(set) var saves: Int64 = 0
-  var progress: SaveProgress? { didSet { last.buriedBytes = progress?.buriedBytesMax ?? last.buriedBytes } }
+  var progress: SaveProgress? { didSet { last.retiredBytes = progress?.retiredBytesMax ?? last.retiredBytes } }
   var loading: LoadingState?
   var loaded = LoadedData()
   var snapshots = SnapshotJobs()
@@ -172,7 +172,7 @@ package struct LastSave {
   var bytes = 0
   var megabytesPerSecond = 0.0
   /// The most memory that the snapshot held for replaced data.
-  var buriedBytes = 0
+  var retiredBytes = 0
 }
 
 /// The contents of the files at the start.

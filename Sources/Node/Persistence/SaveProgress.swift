@@ -6,8 +6,8 @@ package struct SaveProgress: Hashable, Sendable {
   package var keysTotal: Int
   package var bytes = 0
   /// Replaced data that only snapshots still need. INFO calls this copy-on-write.
-  package var buriedBytes = 0
-  package var buriedBytesMax = 0
+  package var retiredBytes = 0
+  package var retiredBytesMax = 0
   /// Milliseconds since 1970.
   package var startedAt: Int64
   package var movedAt: Int64

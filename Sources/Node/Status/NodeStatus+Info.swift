@@ -130,8 +130,8 @@ extension NodeStatus {
     info.section("Persistence")
     info.field("loading", loading == nil ? 0 : 1)
     info.field("async_loading", node.syncs.staged == nil || loading != nil ? 0 : 1)
-    info.field("current_cow_peak", saveProgress?.buriedBytesMax ?? 0)
-    info.field("current_cow_size", saveProgress?.buriedBytes ?? 0)
+    info.field("current_cow_peak", saveProgress?.retiredBytesMax ?? 0)
+    info.field("current_cow_size", saveProgress?.retiredBytes ?? 0)
     info.field("current_cow_size_age", saveProgress.map { max(0, node.now - $0.movedAt) / 1000 } ?? 0)
     info.field("current_fork_perc", decimals: saveProgress?.progress.percent ?? 0)
     info.field("current_save_keys_processed", saveProgress?.keys ?? 0)
@@ -154,7 +154,7 @@ extension NodeStatus {
     let began = node.persistence.isSavingInBackground ? node.persistence.current?.startedAt : nil
     info.field("rdb_current_bgsave_time_sec", began.map { (node.now - $0) / 1000 } ?? -1)
     info.field("rdb_saves", node.persistence.saves)
-    info.field("rdb_last_cow_size", node.persistence.last.buriedBytes)
+    info.field("rdb_last_cow_size", node.persistence.last.retiredBytes)
     info.field("rdb_last_load_keys_expired", node.persistence.loaded.expiredKeys)
     info.field("rdb_last_load_keys_loaded", node.persistence.loaded.keys)
     // Another thread begins the files. Until they have all data, INFO must not look as if they had.
@@ -168,7 +168,7 @@ extension NodeStatus {
     info.field("aof_rewrites", aof.rewrites)
     info.field("aof_rewrites_consecutive_failures", aof.rewriteFailures)
     info.field("aof_last_write_status", aof.lastWriteSucceeded ? "ok" : "err")
-    info.field("aof_last_cow_size", aof.rewriting.buriedBytes)
+    info.field("aof_last_cow_size", aof.rewriting.retiredBytes)
     info.field("module_fork_in_progress", 0)
     info.field("module_fork_last_cow_size", 0)
     if aof.isOn {

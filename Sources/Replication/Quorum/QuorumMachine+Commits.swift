@@ -28,7 +28,9 @@ extension QuorumMachine {
     else { return [] }
     var state = leadership.progress[member] ?? Progress()
     (state.acknowledged, state.heardAt) = (max(state.acknowledged, offset), now)
-    if let proof = leadership.timeline.last(where: { $0.offset <= offset }) { state.confirmedAt = max(state.confirmedAt, proof.at) }
+    if let confirmation = leadership.timeline.last(where: { $0.offset <= offset }) {
+      state.confirmedAt = max(state.confirmedAt, confirmation.at)
+    }
     if plants.has(.countsLeaseFromAnswer) { state.confirmedAt = now + configuration.leaseMilliseconds / 5 }
     leadership.progress[member] = state
     return commit()

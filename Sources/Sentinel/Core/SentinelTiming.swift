@@ -44,14 +44,14 @@ package struct SentinelTiming: Hashable, Sendable {
   package static let preparationMax: Int64 = 500
   /// How long the port of a quorum's leader must have refused connections until the leader counts as down. After a planned failover, the other
   /// sentinels learn the new address within this time, before the old leader's process ends for them.
-  package static let refusalPatience: Int64 = 100
+  package static let refusalTimeout: Int64 = 100
   /// How long after the loss of a connection to try again at shorter intervals, and these intervals.
   static let lossPeriod: Int64 = 200
   static let lossRetryPeriod: Int64 = 20
   /// The minimum time between a failed round of fencing and the next one. A random time is added.
   package static let fenceRetryPeriod: Int64 = 500
   /// In a fenced group: how long a sentinel that has voted for another one does not become a candidate.
-  package static let fencePatience: Int64 = 5000
+  package static let fenceTimeout: Int64 = 5000
   /// How long a primary may hold back writes while its replica catches up, in one attempt of a planned failover. Clients also wait for the
   /// new address, and the total should stay below a tenth of a second.
   package static let handoverPause: Int64 = 80

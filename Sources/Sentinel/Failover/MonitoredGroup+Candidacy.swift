@@ -59,7 +59,7 @@ extension MonitoredGroup {
   /// The minimum time between an attempt, by this sentinel or one that it has voted for, and the next one.
   func retryDelay(_ context: SentinelContext) -> Int64 {
     let delay = settings.failoverTimeout * 2
-    return fences(context) ? min(delay, SentinelTiming.fencePatience) : delay
+    return fences(context) ? min(delay, SentinelTiming.fenceTimeout) : delay
   }
 
   /// Whether the latest attempt was too recent. This does not apply if the primary wants to be replaced.

@@ -29,7 +29,7 @@ extension MonitoredGroup {
     guard ref == .primary else { return false }
     // The process of the leader has ended. In a group that fences, a failover loses nothing, and a leader that has restarted does not lead
     // again without one. Silence proves less.
-    if let since = link.loss.refusedSince, now - since > SentinelTiming.refusalPatience, fences(context) { return true }
+    if let since = link.loss.refusedSince, now - since > SentinelTiming.refusalTimeout, fences(context) { return true }
     // A primary that reports the role of a replica serves no writes. It gets time for two INFO replies, as another sentinel's failover may
     // be under way.
     if instance.info.role == .replica, now - instance.info.roleSince > settings.downAfter + roleGrace(context) { return true }
@@ -49,7 +49,7 @@ extension MonitoredGroup {
           if instance.info.role == .replica { next.after(instance.info.roleSince, settings.downAfter + roleGrace(context)) }
           if let since = instance.member.idleSince, membership != nil { next.after(since, idleGrace(context)) }
           if let since = instance.down.rebootSince { next.after(since, settings.rebootDownAfter) }
-          if let since = link.loss.refusedSince, membership != nil { next.after(since, SentinelTiming.refusalPatience) }
+          if let since = link.loss.refusedSince, membership != nil { next.after(since, SentinelTiming.refusalTimeout) }
         }
       }
       let timing = context.timing
@@ -75,7 +75,7 @@ extension MonitoredGroup {
 
   /// Handles connections that look open but are dead, after a power loss or because a firewall has dropped them.
   private mutating func closeSilentConnections(_ ref: InstanceRef, _ context: inout SentinelContext) {
-    let (id, patience) = (link(of: ref), settings.downAfter / 2)
+    let (id, timeout) = (link(of: ref), settings.downAfter / 2)
     guard let link = context.links[id] else { return }
     let (now, timing) = (context.now, context.timing)
     if let connection = link.commands {
@@ -83,7 +83,7 @@ extension MonitoredGroup {
         if !connection.isEstablished {
           now - connection.since > connectTimeout(context)
         } else if now - connection.since > timing.minLinkReconnectPeriod, let ping = link.activePing {
-          now - ping > patience && now - link.lastPong > patience
+          now - ping > timeout && now - link.lastPong > timeout
         } else {
           false
         }

@@ -35,7 +35,7 @@ extension IntrospectionCommands {
     if call.count == 2 {
       names = table.records.map(\.fullName)
     } else if call.count == 5, call.is(2, "FILTERBY"), call.is(3, "MODULE") {
-      names = table.records.filter { $0.own?.module ?? $0.spec.module?.name == call.text(4).lowercased() }.map(\.fullName)
+      names = table.records.filter { $0.custom?.module ?? $0.spec.module?.name == call.text(4).lowercased() }.map(\.fullName)
     } else if call.count == 5, call.is(2, "FILTERBY"), call.is(3, "ACLCAT") {
       let wanted = ACLCategories.named(call.text(4))
       names = table.records.filter { wanted.map($0.spec.allCategories.contains) ?? false }.map(\.fullName)
@@ -51,8 +51,8 @@ extension IntrospectionCommands {
   // MARK: GETKEYS
 
   static func getkeys(_ call: Call) throws(CommandError) {
-    if call.engine.table.find(call[2].bytes, call[2].count)?.pointee.own != nil {
-      let keys = call.engine.keysOfOwn(call, from: 2)
+    if call.engine.table.find(call[2].bytes, call[2].count)?.pointee.custom != nil {
+      let keys = call.engine.keysOfCustom(call, from: 2)
       guard !keys.isEmpty else { throw CommandError("ERR The command has no key arguments") }
       call.reply.array(keys.count)
       for key in keys { call.reply.bulk(key) }

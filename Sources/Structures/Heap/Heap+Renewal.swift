@@ -22,16 +22,16 @@ extension Heap {
   func renewEpochs(_ letGo: () -> Void) {
     guard !state.pointee.isTracking, !hasGarbage else { return }
     let promptSteps = state.pointee.promptSteps
-    let dismantledGraves = state.pointee.dismantledGraves
+    let finishedDeferredFrees = state.pointee.finishedDeferredFrees
     // All live blocks belong to the savepoint's snapshot, so discarding puts them on its dead list instead of freeing them.
     openSavepoint()
     letGo()
-    while hasGraves { dismantleGraves(steps: .max) }
+    while hasDeferredFrees { continueDeferredFrees(steps: .max) }
     let last = state.pointee.snapshots.count - 1
     state.pointee.snapshots[last].dead.forEach(Heap.makeOldest)
     rollBackSavepoint()
     state.pointee.promptSteps = promptSteps
-    state.pointee.dismantledGraves = dismantledGraves
+    state.pointee.finishedDeferredFrees = finishedDeferredFrees
     state.pointee.numberBase &+= UInt64(state.pointee.epoch)
     for i in state.pointee.snapshots.indices {
       state.pointee.snapshots[i].dead.forEach(Heap.makeOldest)
@@ -42,6 +42,6 @@ extension Heap {
   }
 
   private static func makeOldest(_ tagged: UInt) {
-    if let (block, _) = buried(tagged) { block.storeBytes(of: 1, as: UInt32.self) }
+    if let (block, _) = retired(tagged) { block.storeBytes(of: 1, as: UInt32.self) }
   }
 }

@@ -23,8 +23,8 @@ extension Heap {
     var born = DeadList()
     /// An empty list for the next savepoint.
     var spare = DeadList()
-    var buriedBytes = 0
-    var graveCount = 0
+    var retiredBytes = 0
+    var deferredFreeCount = 0
 
     mutating func destroy() {
       otherFree?.deallocate()
@@ -41,8 +41,8 @@ extension Heap {
   func openSavepoint() {
     assert(!state.pointee.isTracking)
     if state.pointee.savepoint.otherFree == nil { state.pointee.savepoint.otherFree = Heap.newFreeLists() }
-    state.pointee.savepoint.buriedBytes = state.pointee.buriedBytes
-    state.pointee.savepoint.graveCount = state.pointee.graves.count
+    state.pointee.savepoint.retiredBytes = state.pointee.retiredBytes
+    state.pointee.savepoint.deferredFreeCount = state.pointee.deferredFrees.count
     _ = takeSnapshot()
     swap(&state.pointee.savepoint.spare, &state.pointee.snapshots[state.pointee.snapshots.count - 1].dead)
     exchange()
@@ -69,8 +69,8 @@ extension Heap {
     while let size = state.pointee.savepoint.born.popLast(), let word = state.pointee.savepoint.born.popLast() {
       if let block = Block(bitPattern: word) { releaseBorn(block, size) }
     }
-    state.pointee.buriedBytes = state.pointee.savepoint.buriedBytes
-    state.pointee.graves.removeLast(state.pointee.graves.count - state.pointee.savepoint.graveCount)
+    state.pointee.retiredBytes = state.pointee.savepoint.retiredBytes
+    state.pointee.deferredFrees.removeLast(state.pointee.deferredFrees.count - state.pointee.savepoint.deferredFreeCount)
   }
 
   private func exchange() {
@@ -96,11 +96,11 @@ extension Heap {
     var left = Heap.promptReclaimSteps
     while left > 0, let tagged = dead.popLast() {
       left -= 1
-      guard let (block, kind) = Heap.buried(tagged) else { continue }
+      guard let (block, kind) = Heap.retired(tagged) else { continue }
       if newest >= 0, block.load(as: UInt32.self) <= frozen {
         state.pointee.snapshots[newest].dead.append(tagged)
       } else {
-        state.pointee.buriedBytes &-= byteCount(block, kind)
+        state.pointee.retiredBytes &-= byteCount(block, kind)
         release(block, kind)
       }
     }

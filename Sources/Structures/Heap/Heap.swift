@@ -37,7 +37,7 @@ struct Heap {
     var frozen: UInt32 = 0
     var usedBytes = 0
     /// The part of `usedBytes` in dead blocks that only snapshots still reach.
-    var buriedBytes = 0
+    var retiredBytes = 0
     var free: UnsafeMutablePointer<Block?>
     var bump: Block? = nil
     var bumpBytes = 0
@@ -58,9 +58,9 @@ struct Heap {
     /// The total number of dismantling steps that were done at once. A caller that removes many values can measure its cost with it.
     var promptSteps = 0
     /// Large collections that were removed and are not yet dismantled.
-    var graves: [Grave] = []
+    var deferredFrees: [DeferredFree] = []
     /// How many of them were dismantled since the statistics were last reset.
-    var dismantledGraves = 0
+    var finishedDeferredFrees = 0
     /// A savepoint is open: see Heap+Savepoint.
     var isTracking = false
     var savepoint = Savepoint()
@@ -107,7 +107,7 @@ struct Heap {
   }
 
   /// A word of a dead list, taken apart.
-  static func buried(_ tagged: UInt) -> (block: Block, kind: BlockKind)? {
+  static func retired(_ tagged: UInt) -> (block: Block, kind: BlockKind)? {
     guard let block = Block(bitPattern: tagged & ~7), let kind = BlockKind(rawValue: Int(tagged & 7)) else { return nil }
     return (block, kind)
   }
@@ -117,7 +117,7 @@ struct Heap {
   /// Free memory in the regions for slabs; less if there are larger blocks.
   var sparedBytes: Int { max(0, state.pointee.regions.reduce(0) { $0 + $1.1 } - state.pointee.usedBytes) }
   /// The memory of the present content, without old versions that only snapshots hold.
-  @inline(__always) var liveBytes: Int { state.pointee.usedBytes &- state.pointee.buriedBytes }
+  @inline(__always) var liveBytes: Int { state.pointee.usedBytes &- state.pointee.retiredBytes }
 
   @inline(__always)
   func isFrozen(_ block: Block) -> Bool { block.load(as: UInt32.self) <= state.pointee.frozen }
@@ -251,12 +251,12 @@ struct Heap {
   /// dead list.
   @inline(__always)
   func discard(_ block: Block, _ kind: BlockKind) {
-    if isFrozen(block) { bury(block, kind) } else { release(block, kind) }
+    if isFrozen(block) { retire(block, kind) } else { release(block, kind) }
   }
 
   @inline(never)
-  private func bury(_ block: Block, _ kind: BlockKind) {
-    state.pointee.buriedBytes &+= byteCount(block, kind)
+  private func retire(_ block: Block, _ kind: BlockKind) {
+    state.pointee.retiredBytes &+= byteCount(block, kind)
     state.pointee.snapshots[state.pointee.snapshots.count - 1].dead.append(UInt(bitPattern: block) | UInt(kind.rawValue))
   }
 
@@ -297,7 +297,7 @@ struct Heap {
     if dropped.dead.isEmpty { dropped.dead.deallocate() } else { state.pointee.reclaiming.append((dropped.epoch, dropped.dead)) }
   }
 
-  var hasGarbage: Bool { !state.pointee.reclaiming.isEmpty || hasGraves }
+  var hasGarbage: Bool { !state.pointee.reclaiming.isEmpty || hasDeferredFrees }
   var snapshotCount: Int { state.pointee.snapshots.count }
 
   /// Processes up to `steps` blocks of dropped snapshots' dead lists. Returns whether there are more.
@@ -312,11 +312,11 @@ struct Heap {
       let olderEpoch = older.map { state.pointee.snapshots[$0].epoch } ?? 0
       while left > 0, let tagged = state.pointee.reclaiming[last].dead.popLast() {
         left -= 1
-        guard let (block, kind) = Heap.buried(tagged) else { continue }
+        guard let (block, kind) = Heap.retired(tagged) else { continue }
         if let older, block.load(as: UInt32.self) <= olderEpoch {
           state.pointee.snapshots[older].dead.append(tagged)
         } else {
-          state.pointee.buriedBytes &-= byteCount(block, kind)
+          state.pointee.retiredBytes &-= byteCount(block, kind)
           release(block, kind)
         }
       }

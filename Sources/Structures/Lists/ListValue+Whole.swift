@@ -45,20 +45,20 @@ package struct ListBuilder {
 
 extension Heap {
   /// Continues dismantling a large list, one leaf of its tree at a time.
-  func dismantleList(_ grave: inout Grave, steps: Int) -> Int {
-    let root = ListRoot(grave.root)
+  func dismantleList(_ value: inout DeferredFree, steps: Int) -> Int {
+    let root = ListRoot(value.root)
     var taken = 0
-    while taken < steps, grave.next != nil, let tree = root.treeRoot {
-      CountedTree<ListItem>.dismantle(tree, from: &grave.next, heap: self) { item in
+    while taken < steps, value.next != nil, let tree = root.treeRoot {
+      CountedTree<ListItem>.dismantle(tree, from: &value.next, heap: self) { item in
         discard(item.chunk, .sized)
         taken += 1
       }
     }
-    if root.treeRoot == nil { grave.next = nil }
-    guard grave.next == nil else { return taken }
+    if root.treeRoot == nil { value.next = nil }
+    guard value.next == nil else { return taken }
     if let head = root.head { discard(head.block, .sized) }
     discard(root.tail.block, .sized)
-    discard(grave.root, .sized)
+    discard(value.root, .sized)
     return taken + 1
   }
 

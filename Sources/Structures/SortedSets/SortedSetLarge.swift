@@ -136,18 +136,18 @@ struct LargeSortedSet {
 
 extension Heap {
   /// Continues dismantling a large sorted set: first its tree, then the table with the entries.
-  func dismantleSortedSet(_ grave: inout Grave, steps: Int) -> Int {
-    let set = LargeSortedSet(grave.root)
+  func dismantleSortedSet(_ value: inout DeferredFree, steps: Int) -> Int {
+    let set = LargeSortedSet(value.root)
     var taken = 0
-    if !grave.isInTable {
-      while taken < steps, grave.next != nil, let root = set.treeRoot {
-        CountedTree<ScoredItem>.dismantle(root, from: &grave.next, heap: self) { _ in }
+    if !value.isInTable {
+      while taken < steps, value.next != nil, let root = set.treeRoot {
+        CountedTree<ScoredItem>.dismantle(root, from: &value.next, heap: self) { _ in }
         taken += 8
       }
-      guard set.treeRoot == nil || grave.next == nil else { return taken }
-      grave.isInTable = true
-      grave.next = 0
+      guard set.treeRoot == nil || value.next == nil else { return taken }
+      value.isInTable = true
+      value.next = 0
     }
-    return taken + dismantleFieldTable(&grave, steps: max(1, steps - taken))
+    return taken + dismantleFieldTable(&value, steps: max(1, steps - taken))
   }
 }

@@ -16,7 +16,7 @@ extension KeyspaceLeading {
   @discardableResult
   public func update<Value: Codable>(_ key: Key<Value>, _ change: (inout Value?) throws -> Void) async throws -> Value? {
     // `IFEQ` is not known to Redis before 8.4.
-    if let cluster = self as? ClusterKeyspace {
+    if let cluster = self as? RedisClusterKeyspace {
       return try await cluster.transact([key.name], until: TaskClock.system.after(cluster.limit)) { db in try db.update(key, change) }
     }
     for _ in 0..<Self.updateAttempts {

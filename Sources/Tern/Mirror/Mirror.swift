@@ -11,7 +11,7 @@ extension Node {
   public struct Mirror: Sendable {
     let node: Node
 
-    /// What the mirror is doing.
+    /// The mirror's progress.
     public enum State: String, Hashable, Sendable, CaseIterable {
       /// This node follows another one. If it becomes the leader, it continues the mirror.
       case idle
@@ -31,7 +31,7 @@ extension Node {
 
     /// How far the mirror is.
     public struct Status: Hashable, Sendable {
-      /// What it is doing.
+      /// The present phase.
       public var state: State
       /// The last thing that went wrong, while it matters.
       public var problem: String?

@@ -19,7 +19,7 @@ extension Node.Configuration {
 
     /// Which servers must show a certificate for the host name or address by which they were reached.
     public enum NameCheck: String, Hashable, Sendable {
-      /// Servers outside the node's own group: those of a ``ClusterKeyspace``, a mirror or `MIGRATE`. With
+      /// Servers outside the node's own group: those of a ``RedisClusterKeyspace``, a mirror or `MIGRATE`. With
       /// ``TLS/trustsSystemAuthorities``, all servers.
       case automatic = "auto"
       /// Also the primary, other members and sentinels.

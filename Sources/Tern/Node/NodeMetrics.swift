@@ -36,7 +36,7 @@ enum NodeMetrics {
 
   static func figures(of core: NodeCore) -> [String: Double] {
     var figures: [String: Double] = [:]
-    for record in core.engine.table.ownRecords where record.calls > 0 {
+    for record in core.engine.table.customRecords where record.calls > 0 {
       figures["tern.command.\(record.fullName).calls"] = Double(record.calls)
       figures["tern.command.\(record.fullName).failed"] = Double(record.failed)
       figures["tern.command.\(record.fullName).seconds"] = Double(record.nanoseconds) / 1e9

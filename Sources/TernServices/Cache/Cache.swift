@@ -27,7 +27,7 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
 
   /// The value at `key`. If there is none, one task in the cluster computes it, and all others wait for the result.
   ///
-  /// Reads this instance's own data: on a follower, an invalidation takes effect a few milliseconds later. On a `ClusterKeyspace`, each call
+  /// Reads this instance's own data: on a follower, an invalidation takes effect a few milliseconds later. On a `RedisClusterKeyspace`, each call
   /// asks the server.
   ///
   /// - Parameters:

@@ -29,7 +29,7 @@ public struct JobWorker<Work: Job>: Service {
     let stop: @Sendable (Duration) -> Void = { grace in
       run.end(within: grace)
       Task {
-        await run.awaitPatience()
+        await run.awaitGracePeriod()
         end.finish()
       }
     }
@@ -100,7 +100,7 @@ private final class WorkerRun<Work: Job>: Sendable {
   }
 
   /// Returns when an ending worker has waited long enough for a leader. Only results are worth the whole grace period.
-  func awaitPatience() async {
+  func awaitGracePeriod() async {
     var busyAt: Duration = services.clock.uptime
     while (try? await services.clock.sleep(for: .milliseconds(50))) != nil {
       let now: Duration = services.clock.uptime
@@ -126,7 +126,7 @@ private final class WorkerRun<Work: Job>: Sendable {
       if isOver { return }
       let mayHaveJobs = await mayHaveJobs()
       let request = state.withLock { state in
-        state.machine.request(at: now, mayHaveJobs: mayHaveJobs).map { (request: $0, limit: state.machine.patience(at: now)) }
+        state.machine.request(at: now, mayHaveJobs: mayHaveJobs).map { (request: $0, limit: state.machine.timeout(at: now)) }
       }
       if let (request, limit) = request, await exchange(request, limit, now) {
         pause = .milliseconds(1)

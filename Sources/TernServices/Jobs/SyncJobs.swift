@@ -139,7 +139,7 @@ package struct SyncJobs: CustomCommand {
       case .returned: try db.lineUp(result.id, notes.priority, isFirst: true, keys)
       case .dead:
         notes.attempts = result.attempt
-        try db.bury(result.id, notes, result.error ?? "", keys)
+        try db.markFailed(result.id, notes, result.error ?? "", keys)
       case .failed:
         notes.attempts = result.attempt
         try db.hset(keys.notes, field: result.id, value: notes.text)
@@ -160,7 +160,7 @@ package struct SyncJobs: CustomCommand {
       var notes = try db.notes(of: id, keys)
       notes.attempts = attempt
       if attempt >= retries.attempts {
-        try db.bury(id, notes, Bytes("the process ended while the job was running, in attempt \(attempt)"), keys)
+        try db.markFailed(id, notes, Bytes("the process ended while the job was running, in attempt \(attempt)"), keys)
       } else {
         try db.hset(keys.notes, field: id, value: notes.text)
         let pause = attempt == 1 ? 0 : retries.pause(after: attempt - 1, of: id)

@@ -11,7 +11,7 @@ package struct WorkerMachine: Sendable {
     package var limit: Int?
     package var retries = JobRetries()
     /// See `LeaseWatch`.
-    package var patience = 1.25
+    package var expiryFactor = 1.25
     package init(queue: Bytes) { self.queue = queue }
   }
 
@@ -39,7 +39,7 @@ package struct WorkerMachine: Sendable {
   package init(_ settings: Settings, worker: Bytes) {
     self.settings = settings
     self.worker = worker
-    others = LeaseWatch(patience: settings.patience)
+    others = LeaseWatch(expiryFactor: settings.expiryFactor)
   }
 
   /// Whether the leader has yet to learn how some jobs have ended.
@@ -49,7 +49,7 @@ package struct WorkerMachine: Sendable {
   package func isLost(at now: Duration) -> Bool { hasJoined && now >= confirmed + settings.lease }
 
   /// The time limit of a request that is sent now.
-  package func patience(at now: Duration) -> Duration {
+  package func timeout(at now: Duration) -> Duration {
     hasJoined ? max(.milliseconds(1), confirmed + settings.lease - now) : settings.lease
   }
 

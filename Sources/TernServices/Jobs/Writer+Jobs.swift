@@ -82,7 +82,7 @@ extension Writer {
   }
 
   /// Makes a job a dead letter, and frees its unique name, so that another job can replace it.
-  borrowing func bury(_ id: Int, _ notes: JobNotes, _ error: Bytes, _ keys: JobKeys) throws {
+  borrowing func markFailed(_ id: Int, _ notes: JobNotes, _ error: Bytes, _ keys: JobKeys) throws {
     var notes = notes
     if let unique = notes.unique, try hget(keys.unique, field: unique, as: Int.self) == id { try hdel(keys.unique, fields: [unique]) }
     notes.unique = nil

@@ -9,7 +9,7 @@ struct Viewer: Sendable {
   /// For people.
   var name: String
   /// The value of `X-Tern-CSRF`, which pages of other sites cannot know.
-  var proof: String
+  var csrfToken: String
   /// For CLIENT LIST.
   var address: String
 }
@@ -22,7 +22,7 @@ struct Viewer: Sendable {
 /// (DNS rebinding) is refused.
 extension ConsoleSite {
   func viewer(of request: WebRequest) throws(WebError) -> Viewer {
-    if case .open = settings.entry { return Viewer(user: .server, name: "", proof: proof, address: request.peer) }
+    if case .open = settings.entry { return Viewer(user: .server, name: "", csrfToken: csrfToken, address: request.peer) }
     let now = host.clock.wallMilliseconds()
     if let token = request.cookie(Self.cookieName(request)), let login = logins.find(token, now: now) {
       guard host.mayLogIn(login.name, passwordHash: login.passwordHash, needsPassword: !isTrusted(request)) else {
@@ -32,13 +32,13 @@ extension ConsoleSite {
       return viewer(login, request)
     }
     guard isFree(request) else { throw .mustLogIn }
-    return Viewer(user: .newcomer, name: "default", proof: proof, address: request.peer)
+    return Viewer(user: .newcomer, name: "default", csrfToken: csrfToken, address: request.peer)
   }
 
   private func viewer(_ login: Logins.Login, _ request: WebRequest) -> Viewer {
     Viewer(
       user: .user(name: login.name, passwordHash: login.passwordHash), name: String(decoding: login.name, as: UTF8.self),
-      proof: login.proof,
+      csrfToken: login.csrfToken,
       address: request.peer)
   }
 
@@ -46,7 +46,7 @@ extension ConsoleSite {
   func admit(_ request: WebRequest) throws(WebError) -> Viewer {
     try refuseOtherSites(request)
     let viewer = try viewer(of: request)
-    guard request.headers["x-tern-csrf"] == viewer.proof else {
+    guard request.headers["x-tern-csrf"] == viewer.csrfToken else {
       throw .forbidden("The header X-Tern-CSRF is missing or out of date. Load the page again.")
     }
     return viewer
@@ -110,7 +110,7 @@ extension ConsoleSite {
     if case .user? = viewer?.user { canLogOut = true }
     return [
       "user": JSON(viewer?.name), "needsLogin": .bool(viewer == nil), "canLogOut": .bool(canLogOut), "canWrite": .bool(settings.mayWrite),
-      "csrf": JSON(viewer?.proof),
+      "csrf": JSON(viewer?.csrfToken),
       "version": .string(TernVersion.current), "kind": .string(isSentinel ? "sentinel" : "server"), "address": .string(ownAddress),
       "hasSentinel": .bool(host.sentinelInProcess != nil),
       "summaries": .object(Modules.types.map { JSON.Member(name: "\($0.name)", value: .string($0.summaryCommand)) }),
@@ -180,6 +180,6 @@ extension ConsoleSite {
     }
     logins.noteSuccess(attempt, passwordHash: hash)
     return Viewer(
-      user: .user(name: name, passwordHash: hash), name: String(decoding: name, as: UTF8.self), proof: "", address: request.peer)
+      user: .user(name: name, passwordHash: hash), name: String(decoding: name, as: UTF8.self), csrfToken: "", address: request.peer)
   }
 }

@@ -6,7 +6,7 @@ final class Logins: Sendable {
     var name: [UInt8]
     var passwordHash: [UInt8]
     /// Sent with each request that may change something; see `ConsoleSite.admit`.
-    var proof: String
+    var csrfToken: String
     var lastUse: Int64
   }
 
@@ -42,7 +42,7 @@ final class Logins: Sendable {
 
   /// Returns the token for the cookie.
   func begin(_ name: [UInt8], passwordHash: [UInt8], now: Int64) -> (token: String, login: Login) {
-    let login = Login(name: name, passwordHash: passwordHash, proof: Self.secret(), lastUse: now)
+    let login = Login(name: name, passwordHash: passwordHash, csrfToken: Self.secret(), lastUse: now)
     let token = Self.secret()
     state.withLock { state in
       state.logins = state.logins.filter { now - $0.value.lastUse < Self.idleMilliseconds }

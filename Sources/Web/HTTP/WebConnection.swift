@@ -8,9 +8,9 @@ final class WebConnection: ChannelInboundHandler {
   typealias OutboundOut = HTTPServerResponsePart
 
   /// How long a request may take to arrive, and how long a connection may be unused.
-  private static let patience = TimeAmount.seconds(60)
+  private static let idleTimeout = TimeAmount.seconds(60)
   /// How long the other end may take for a response, or for one event.
-  private static let sendingPatience = TimeAmount.seconds(30)
+  private static let sendTimeout = TimeAmount.seconds(30)
 
   /// The response is sent.
   private struct ResponseEnd: Sendable {}
@@ -44,7 +44,7 @@ final class WebConnection: ChannelInboundHandler {
   private func wait(_ context: ChannelHandlerContext) {
     deadline?.cancel()
     let channel = context.channel
-    deadline = context.eventLoop.scheduleTask(in: Self.patience) { channel.close(promise: nil) }
+    deadline = context.eventLoop.scheduleTask(in: Self.idleTimeout) { channel.close(promise: nil) }
   }
 
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
@@ -118,7 +118,7 @@ final class WebConnection: ChannelInboundHandler {
 
   /// Returns when the system has taken it.
   private static func write(_ part: HTTPServerResponsePart, _ channel: any Channel) async throws {
-    let limit = channel.eventLoop.scheduleTask(in: sendingPatience) { channel.close(promise: nil) }
+    let limit = channel.eventLoop.scheduleTask(in: sendTimeout) { channel.close(promise: nil) }
     defer { limit.cancel() }
     try await channel.writeAndFlush(part).get()
   }

@@ -157,12 +157,12 @@ final class FeedSources: Sendable {
       let sentinel = host.isSentinel ? host : host.sentinelInProcess
       // All events. In a pattern, `+-]` is a range.
       let command = sentinel == nil ? RESPCommand.encode("SUBSCRIBE", HelloMessage.channel) : RESPCommand.encode("PSUBSCRIBE", "[-+]*")
-      let patience = await patience(of: sentinel)
+      let downAfter = await downAfter(of: sentinel)
       if let connection = try? await NodeConnection.open(to: sentinel ?? host, from: "console:0", as: .server, on: group) {
         let messages = PublishedMessages { [self] channel, message in
           let now = host.clock.wallMilliseconds()
           if channel == HelloMessage.channel { return greet(message, now: now) }
-          receive(Self.report(channel, String(decoding: message, as: UTF8.self), now: now, patience, downSince))
+          receive(Self.report(channel, String(decoding: message, as: UTF8.self), now: now, downAfter, downSince))
         }
         await withTaskCancellationHandler {
           _ = try? await connection.exchange(command, messages, within: nil)
@@ -176,7 +176,7 @@ final class FeedSources: Sendable {
   }
 
   /// How many milliseconds a sentinel waits for a silent primary before it reports it as down, by the primary's name.
-  private func patience(of sentinel: NodeHost?) async -> [String: Int64] {
+  private func downAfter(of sentinel: NodeHost?) async -> [String: Int64] {
     guard let sentinel, let masters = await ask(sentinel, [["SENTINEL", "MASTERS"]])?.first?.elements?.map(Self.report) else { return [:] }
     return Dictionary(
       masters.map { ($0["name"] ?? "", $0["down-after-milliseconds"].flatMap { Int64($0) } ?? 0) }, uniquingKeysWith: { first, _ in first })
@@ -191,13 +191,13 @@ final class FeedSources: Sendable {
 
   /// `+switch-master name old-ip old-port new-ip new-port`, `+sdown master name ip port` …
   private static func report(
-    _ type: String, _ text: String, now: Int64, _ patience: [String: Int64], _ downSince: borrowing Mutex<[String: Int64]>
+    _ type: String, _ text: String, now: Int64, _ downAfter: [String: Int64], _ downSince: borrowing Mutex<[String: Int64]>
   ) -> Report {
     let words = text.split(separator: " ").map(String.init)
     var report = Report(event: .init(time: now, kind: .sentinel, isWarning: type.contains("down"), text: "\(type) \(text)"))
     if words.count >= 2, words[0] == "master" {
       downSince.withLock { times in
-        if type == "+sdown" { times[words[1]] = now - patience[words[1], default: 0] } else if type == "-sdown" { times[words[1]] = nil }
+        if type == "+sdown" { times[words[1]] = now - downAfter[words[1], default: 0] } else if type == "-sdown" { times[words[1]] = nil }
       }
     }
     guard type == "+switch-master", words.count == 5 else { return report }

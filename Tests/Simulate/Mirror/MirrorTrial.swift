@@ -107,7 +107,8 @@ package final class MirrorTrial: @unchecked Sendable {
       connection?.stall(milliseconds: time.pick(10...500))
       time.after(time.pick(0...50)) { connection?.cut("the network is down") }
     case 5: shard.replicaLag = time.pick(from: [1, 30, 80, 500])
-    case 6...8 where cluster.isCluster: cluster.reshard(HashSlot.of(Array(time.pick(from: MirrorWorkload.tags + ["__tern:mirror"]).utf8)))
+    case 6...8 where cluster.isRedisCluster:
+      cluster.reshard(HashSlot.of(Array(time.pick(from: MirrorWorkload.tags + ["__tern:mirror"]).utf8)))
     case 9...10 where shard.core != nil:
       // A target that loses its data after a switch is given up with RETURN FORCE.
       let restarts: [ModelShard.Crash] = hasSwitched ? [.restart] : [.restart, .restartWithoutTail, .restartEmpty]

@@ -8,7 +8,7 @@ import TernSharding
 final class ModelCluster {
   let time: Timeline
   let shards: [ModelShard]
-  var isCluster: Bool { shards.count > 1 }
+  var isRedisCluster: Bool { shards.count > 1 }
   /// Slots that have left their first owner.
   private var owners: [Int: Int] = [:]
   private var migration: (slot: Int, to: Int)?
@@ -35,7 +35,7 @@ final class ModelCluster {
 
   /// The error for a command whose keys the shard does not serve.
   func redirection(of commands: [[[UInt8]]], at shard: ModelShard, isAsking: Bool) -> String? {
-    guard isCluster, let table = shard.core?.engine.table else { return nil }
+    guard isRedisCluster, let table = shard.core?.engine.table else { return nil }
     let keys: [[UInt8]] = commands.flatMap { words -> [[UInt8]] in
       guard let spec = table.find(declared: String(decoding: words[0], as: UTF8.self))?.pointee.spec else { return [] }
       return ArgumentList.withViews(of: words) { views in

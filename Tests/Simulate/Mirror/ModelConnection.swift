@@ -149,7 +149,7 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
 
   /// The replies that the cluster gives in place of the engine.
   private func answer(_ name: String, _ command: [[UInt8]], _ end: ServerEnd) -> RESPValue? {
-    guard cluster.isCluster else { return nil }
+    guard cluster.isRedisCluster else { return nil }
     switch name {
     case "ASKING": return .simpleString(Array("OK".utf8))
     case "CLUSTER SLOTS": return cluster.slots

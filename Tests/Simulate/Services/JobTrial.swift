@@ -8,7 +8,7 @@ package struct JobTrial {
   /// Mistakes that the trial must find.
   package enum Plant: String, CaseIterable, Sendable {
     /// A worker is taken for dead before its lease has run out.
-    case impatient
+    case expiresEarly
     /// After a lost answer, a worker does not list the jobs that it knows.
     case ignoresLostAnswers
     /// The job is enqueued after the order, not with it.
@@ -54,7 +54,7 @@ package struct JobTrial {
     settings.room = 3
     settings.lease = .seconds(2)
     settings.retries = retries
-    settings.patience = plant == .impatient ? 0.2 : 1.25
+    settings.expiryFactor = plant == .expiresEarly ? 0.2 : 1.25
     names += 1
     return WorkerMachine(settings, worker: Bytes("worker \(names)"))
   }

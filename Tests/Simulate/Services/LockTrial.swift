@@ -8,7 +8,7 @@ package struct LockTrial {
   /// Mistakes that the trial must find.
   package enum Plant: String, CaseIterable, Sendable {
     /// Others take over before the lease has run out.
-    case impatient
+    case expiresEarly
     /// The lease counts from the answer instead of the question.
     case countsFromAnswer
     /// The holder continues after its lease has expired.
@@ -50,7 +50,7 @@ package struct LockTrial {
     self.plant = plant
     trial = try Trial(seed)
     for _ in 0..<3 {
-      instances.append(Instance(clock: OwnClock(&trial.dice), watch: LeaseWatch(patience: plant == .impatient ? 0.2 : 1.25)))
+      instances.append(Instance(clock: OwnClock(&trial.dice), watch: LeaseWatch(expiryFactor: plant == .expiresEarly ? 0.2 : 1.25)))
     }
   }
 

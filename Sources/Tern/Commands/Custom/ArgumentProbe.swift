@@ -3,12 +3,12 @@ internal import TernEngine
 /// Finds out which arguments a command takes, by letting the type decode itself from example values. If the type rejects one of them, the
 /// arguments after it remain unknown.
 final class ArgumentProbe: Decoder {
-  private(set) var arguments: [OwnCommand.Argument] = []
+  private(set) var arguments: [CustomCommandSpec.Argument] = []
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
   /// The arguments, and how many a call must have, as in `COMMAND INFO`.
-  static func examine<Command: CustomCommand>(_ type: Command.Type) -> (arguments: [OwnCommand.Argument], arity: Int) {
+  static func examine<Command: CustomCommand>(_ type: Command.Type) -> (arguments: [CustomCommandSpec.Argument], arity: Int) {
     let probe = ArgumentProbe()
     let isComplete = (try? Command(from: probe)) != nil
     let arguments = probe.arguments

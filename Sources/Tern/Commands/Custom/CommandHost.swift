@@ -1,6 +1,6 @@
 package import TernEngine
 
-/// Runs the program's own commands: a ``Node``, or a simulated cluster.
+/// Runs the program's custom commands: a ``Node``, or a simulated cluster.
 package protocol CommandHost: AnyObject, Sendable {
   var coder: any ValueCoder { get }
   /// Runs `body`, the program's code, under the lock. Calls of the node from inside it throw, and it is reported if it takes long.
@@ -11,17 +11,17 @@ package protocol CommandHost: AnyObject, Sendable {
 
 extension CustomCommand {
   /// The command as an engine knows it.
-  package static func definition(for host: some CommandHost) -> OwnCommand {
+  package static func definition(for host: some CommandHost) -> CustomCommandSpec {
     let name = Self.name
     let (arguments, arity) = ArgumentProbe.examine(Self.self)
-    return OwnCommand(
+    return CustomCommandSpec(
       name, summary: summary, arguments: arguments, arity: arity, identity: ObjectIdentifier(Self.self),
       keys: { call in (try? ArgumentDecoder.decode(Self.self, name: name, call.words(from: 1)))?.keys.map(\.array) ?? [] },
       run: { [weak host] (call) throws(CommandError) in
         try CommandError.converting {
           guard let host else { throw Node.notRunning }
           let command = try ArgumentDecoder.decode(Self.self, name: name, call.words(from: 1))
-          return try call.engine.runOwn(name, for: call.session) {
+          return try call.engine.runCustom(name, for: call.session) {
             try host.checkingSlots(name) { watch in
               let db = try Writer(call.engine, call.session.databaseIndex, coder: host.coder, watch: watch)
               return try CommandValue.encode(try host.running(name) { try command.run(db) })
@@ -38,16 +38,16 @@ extension CustomCommand {
     in engine: Engine, database: Int, _ record: UnsafeMutablePointer<CommandRecord>, for host: some CommandHost,
     watch outer: KeyWatch? = nil
   ) throws -> Output {
-    let name = record.pointee.own?.name ?? ""
+    let name = record.pointee.custom?.name ?? ""
     let started = engine.monotonicNanoseconds()
     var failure: CommandError?
     defer {
-      engine.accountForOwn(record, database: database, nanoseconds: engine.monotonicNanoseconds() - started, failure: failure) {
+      engine.accountForCustom(record, database: database, nanoseconds: engine.monotonicNanoseconds() - started, failure: failure) {
         ((try? ArgumentEncoder.words(of: self)) ?? [Bytes(name)]).map(\.array)
       }
     }
     do {
-      return try engine.runOwn(name, for: nil) {
+      return try engine.runCustom(name, for: nil) {
         func run(_ watch: KeyWatch?) throws -> Output {
           let db = try Writer(engine, database, coder: host.coder, watch: watch)
           return try host.running(name) { try self.run(db) }

@@ -3,7 +3,7 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// The program's own commands on one node.
+/// The program's custom commands on one node.
 final class CommandRegistry: CommandHost {
   private struct Record: @unchecked Sendable {
     /// Valid as long as the node's engine.

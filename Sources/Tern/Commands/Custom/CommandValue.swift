@@ -6,7 +6,7 @@ internal import TernEngine
   internal import Foundation
 #endif
 
-/// Arguments and results of the program's own commands: numbers, texts and lists as clients expect them, structures as JSON.
+/// Arguments and results of the program's custom commands: numbers, texts and lists as clients expect them, structures as JSON.
 enum CommandValue {
   static func encode<Value: Encodable>(_ value: Value) throws -> RESPValue {
     if let plain = value as? any PlainValue { return plain.respValue }

@@ -23,7 +23,7 @@ internal import TernEngine
 /// ```
 ///
 /// If ``run(_:)`` throws, its changes are undone. Redis clients call it by its ``name``, with the properties as arguments in their order:
-/// `SHOP.RELEASE report 7`. See <doc:OwnCommands>.
+/// `SHOP.RELEASE report 7`. See <doc:CustomCommands>.
 public protocol CustomCommand<Output>: Codable, Sendable {
   /// The result. Clients get a `Bool` as 1 or 0, numbers, texts and ``Bytes`` as they are, nil as null, an array as an array,
   /// and a structure as JSON.

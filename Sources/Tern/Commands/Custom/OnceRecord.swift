@@ -45,21 +45,21 @@ package struct OnceRecord: Sendable {
   /// The call as a client sends it: `TERN.ONCE id milliseconds command argument …`.
   package func words(_ call: [Bytes]) -> [Bytes] { [Bytes(Self.command), id, Bytes(Int(lifetime.wholeMilliseconds))] + call }
 
-  package static func definition(for host: some CommandHost) -> OwnCommand {
-    OwnCommand(
+  package static func definition(for host: some CommandHost) -> CustomCommandSpec {
+    CustomCommandSpec(
       command, summary: "Runs a command of the program at most once for an id.",
       arguments: [
         .init("id", "string", isOptional: false), .init("milliseconds", "integer", isOptional: false),
         .init("command", "string", isOptional: false), .init("argument", "string", isOptional: true),
-      ], arity: -4, identity: ObjectIdentifier(OnceRecord.self), keys: { $0.engine.keysOfOwn($0, from: 3) },
+      ], arity: -4, identity: ObjectIdentifier(OnceRecord.self), keys: { $0.engine.keysOfCustom($0, from: 3) },
       run: { [weak host] (call) throws(CommandError) in
         let milliseconds = try call.integer(2)
-        return try call.engine.withInnerCall(of: call, from: 3) { (inner, own) throws(CommandError) in
+        return try call.engine.withInnerCall(of: call, from: 3) { (inner, custom) throws(CommandError) in
           try CommandError.converting {
             guard let host else { throw Node.notRunning }
             let once = try OnceRecord(Bytes(call.bytes(1)), lifetime: .milliseconds(milliseconds), words: inner.words(from: 0))
-            return try call.engine.runOwn(command, for: call.session) {
-              try once.answer(in: try Writer(call.engine, call.session.databaseIndex, coder: host.coder)) { try own.answer(inner) }
+            return try call.engine.runCustom(command, for: call.session) {
+              try once.answer(in: try Writer(call.engine, call.session.databaseIndex, coder: host.coder)) { try custom.answer(inner) }
             }
           }
         }

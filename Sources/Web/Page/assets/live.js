@@ -45,7 +45,7 @@ export async function connect() {
   const attempt = (source = { close() {} });
   heard = Date.now();
   try {
-    // A node that was restarted expects another proof.
+    // A node that was restarted expects another CSRF token.
     await loadSession();
   } catch (error) {
     if (source === attempt) lose(error.status > 0 ? error.message : "");

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 
 /// The same code on a node and on a cluster of real redis-servers. They take seconds to form it, so one cluster serves all that needs one.
-@Suite(.serialized) struct ClusterKeyspaceTests {
+@Suite(.serialized) struct RedisClusterKeyspaceTests {
   private struct Basket: Codable, Equatable {
     var items: [String]
   }
@@ -119,7 +119,7 @@ import Testing
 
     // On a busy machine, a server may be silent for a second.
     let cluster = try RedisCluster(timeout: 2000)
-    let store = try await ClusterKeyspace([cluster.addresses[1]])
+    let store = try await RedisClusterKeyspace([cluster.addresses[1]])
     try await use(store)
     try await useWorkers(Services(store))
     try await useAllServers(store, cluster)
@@ -131,7 +131,7 @@ import Testing
     #expect(try await store.get("after:7", as: Int.self) == 7)
   }
 
-  private func useAllServers(_ store: ClusterKeyspace, _ cluster: RedisCluster) async throws {
+  private func useAllServers(_ store: RedisClusterKeyspace, _ cluster: RedisCluster) async throws {
     await #expect { try await store.run(.mget(keys: ["a", "b"])) } throws: { ($0 as? TernError)?.code == .severalSlots }
     await #expect { try await store.transaction(.incr("a"), .dbsize()) } throws: { _ in true }
     await #expect(throws: TernError.self) { try await store.runWithToken(.incr("a")) }
@@ -150,7 +150,7 @@ import Testing
     for key in ["a", "b", "c"] { #expect(try await store.run(.command("EVALSHA", script.bytes ?? "", 1, key)).string == key) }
   }
 
-  private func useMovingSlots(_ store: ClusterKeyspace, _ cluster: RedisCluster) async throws {
+  private func useMovingSlots(_ store: RedisClusterKeyspace, _ cluster: RedisCluster) async throws {
     let isOver = Flag()
     let writer = Task { () -> Int in
       var count = 0
@@ -177,7 +177,7 @@ import Testing
   private func useReplicas(_ cluster: RedisCluster) async throws {
     // Servers list a replica a little after it has joined, and until then its primary answers.
     for _ in 0..<300 {
-      let reader = try await ClusterKeyspace(cluster.addresses, reads: .replicas)
+      let reader = try await RedisClusterKeyspace(cluster.addresses, reads: .replicas)
       try await reader.set("copied", 1)
       while try await reader.get("copied", as: Int.self) == nil { try await Task.sleep(for: .milliseconds(5)) }
       let calls = try cluster.replicas.filter { try $0.call("INFO", "commandstats").text?.contains("cmdstat_get:") == true }
@@ -192,16 +192,16 @@ import Testing
       do { try await body() } catch { return error as? TernError }
       return nil
     }
-    let address = await problem { _ = try await ClusterKeyspace(["nonsense"]) }
+    let address = await problem { _ = try await RedisClusterKeyspace(["nonsense"]) }
     #expect(address?.code == .configuration && address?.message.contains("nonsense") == true)
 
     let server = try RedisServer(["--requirepass", "secret"], port: try FreePorts.one())
-    let login = await problem { _ = try await ClusterKeyspace(["127.0.0.1:\(server.port)"], password: "wrong") }
+    let login = await problem { _ = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"], password: "wrong") }
     #expect(login?.code == .refused && login?.message.contains("WRONGPASS") == true)
 
     let ports = try FreePorts.find(2)
     let empty = try RedisServer(["--cluster-enabled", "yes", "--cluster-port", "\(ports[1])"], port: ports[0])
-    let store = try await ClusterKeyspace(["127.0.0.1:\(empty.port)"], limit: .milliseconds(100))
+    let store = try await RedisClusterKeyspace(["127.0.0.1:\(empty.port)"], limit: .milliseconds(100))
     let slot = await problem { try await store.set("foo", 1) }
     #expect(slot?.code == .unavailable && slot?.message.contains("12182") == true)
   }
@@ -215,12 +215,12 @@ import Testing
       "--tls-auth-clients", "no", "--bind", "127.0.0.1",
     ])
     var tls: Node.Configuration.TLS = .client(authority: certificates.authority)
-    try await ClusterKeyspace(["localhost:\(port)"], tls: tls).set("a", 1)
+    try await RedisClusterKeyspace(["localhost:\(port)"], tls: tls).set("a", 1)
     for (host, tls, reason) in [("127.0.0.1", tls, "is not for 127.0.0.1"), ("localhost", .client(), "certificate verify failed")] {
-      await #expect { try await ClusterKeyspace(["\(host):\(port)"], tls: tls, limit: .zero) } throws: { "\($0)".contains(reason) }
+      await #expect { try await RedisClusterKeyspace(["\(host):\(port)"], tls: tls, limit: .zero) } throws: { "\($0)".contains(reason) }
     }
     tls.nameCheck = .never
-    try await ClusterKeyspace(["127.0.0.1:\(port)"], tls: tls).increment("a")
+    try await RedisClusterKeyspace(["127.0.0.1:\(port)"], tls: tls).increment("a")
     #expect(try server.call("GET", "a").text == "2")
   }
 
@@ -233,7 +233,7 @@ import Testing
       "--tls-ca-cert-file", certificates.authority,
     ])
     try server.call("ACL", "SETUSER", "app", "on", ">old", "~*", "+@all")
-    let store = try await ClusterKeyspace(
+    let store = try await RedisClusterKeyspace(
       ["127.0.0.1:\(port)"], user: "app", password: "old",
       tls: .init(certificate: certificates.certificate("client"), key: certificates.key("client"), authority: certificates.authority))
     try await store.set("a", 1)

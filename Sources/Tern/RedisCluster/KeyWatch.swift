@@ -12,7 +12,7 @@ package final class KeyWatch {
     if known.insert(key).inserted { keys.append(key) }
   }
 
-  /// Two keys that are in different slots of a cluster; nil if all are in one.
+  /// Two keys that are in different slots of a Redis Cluster; nil if all are in one.
   package var conflict: (Bytes, Bytes)? {
     guard let first = keys.first else { return nil }
     let slot = HashSlot.of(first.array)

@@ -28,7 +28,7 @@ enum DocumentationSnippets {
 
   static func choose(_ node: Node, _ addresses: [String]?) async throws -> Int {
     let store: any KeyspaceLeading =
-      if let addresses { try await ClusterKeyspace(addresses) } else { node.leader }
+      if let addresses { try await RedisClusterKeyspace(addresses) } else { node.leader }
     let visits = try await store.increment("visits")
     return visits
   }
@@ -40,7 +40,7 @@ enum DocumentationSnippets {
   }
 
   static func connect() async throws -> Int {
-    let store: any KeyspaceLeading = try await ClusterKeyspace(["10.0.0.1:6379", "10.0.0.2:6379"])
+    let store: any KeyspaceLeading = try await RedisClusterKeyspace(["10.0.0.1:6379", "10.0.0.2:6379"])
     let visits = try await store.increment("visits")
     return visits
   }

@@ -10,15 +10,15 @@ import Testing
   }
 
   @Test(arguments: [1, 1 << 53, 1 << 54, 1 << 63, UInt64.max]) func `a server's cursor may use all 64 bits`(theirs: UInt64) {
-    let cursors: ClusterCursors = ClusterCursors()
-    let place: ClusterCursors.Place? = cursors.place(of: cursors.cursor(for: (7, theirs)))
+    let cursors: RedisClusterCursors = RedisClusterCursors()
+    let place: RedisClusterCursors.Place? = cursors.place(of: cursors.cursor(for: (7, theirs)))
     #expect(place?.shard == 7 && place?.cursor == theirs)
   }
 
   @Test func `a server's time is checked`() {
-    #expect(ClusterKeyspace.milliseconds([.integer(1_700_000_000), .integer(5_999)]) == 1_700_000_000_005)
-    #expect(ClusterKeyspace.milliseconds([.integer(.max), .integer(0)]) == nil)
-    #expect(ClusterKeyspace.milliseconds([.integer(1), .integer(-1)]) == nil)
-    #expect(ClusterKeyspace.milliseconds([]) == nil)
+    #expect(RedisClusterKeyspace.milliseconds([.integer(1_700_000_000), .integer(5_999)]) == 1_700_000_000_005)
+    #expect(RedisClusterKeyspace.milliseconds([.integer(.max), .integer(0)]) == nil)
+    #expect(RedisClusterKeyspace.milliseconds([.integer(1), .integer(-1)]) == nil)
+    #expect(RedisClusterKeyspace.milliseconds([]) == nil)
   }
 }

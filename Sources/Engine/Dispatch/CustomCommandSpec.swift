@@ -1,7 +1,7 @@
 internal import Synchronization
 
 /// A command defined by the embedding program. Like a script, it runs as one transaction on the leader, and its effects are logged.
-package final class OwnCommand: Sendable {
+package final class CustomCommandSpec: Sendable {
   /// The name for clients, in upper case.
   package let name: String
   package let summary: String
@@ -12,7 +12,7 @@ package final class OwnCommand: Sendable {
   let identity: ObjectIdentifier
   /// The keys that a call uses, to check the user's rights. Empty if the arguments are invalid; `run` then throws the reason.
   let keys: @Sendable (Call) -> [[UInt8]]
-  /// Runs a call within `Engine.runOwn`.
+  /// Runs a call within `Engine.runCustom`.
   let run: @Sendable (Call) throws(CommandError) -> RESPValue
 
   package struct Argument: Sendable {
@@ -46,17 +46,17 @@ package final class OwnCommand: Sendable {
     CommandSpec(
       "", arity: arity, flags: [.write, .denyOOM, .noScript], group: .generic, since: "", summary: "", complexity: "",
       handler: { call throws(CommandError) in
-        guard let own = call.command.pointee.own else { throw .syntax }
-        call.reply.value(try own.run(call))
+        guard let custom = call.command.pointee.custom else { throw .syntax }
+        call.reply.value(try custom.run(call))
       })
   }
 }
 
 extension CommandTable {
   /// How many commands a program can define.
-  package static let ownCommandsMax = 512
+  package static let customCommandsMax = 512
 
-  package var ownRecords: Slice<UnsafeMutableBufferPointer<CommandRecord>> { records[declaredCount...] }
+  package var customRecords: Slice<UnsafeMutableBufferPointer<CommandRecord>> { records[declaredCount...] }
 
   /// Why clients could not call a command by this name; nil if they can. The dot keeps it apart from the commands of later Redis versions.
   package static func problem(withName name: String) -> String? {
@@ -72,26 +72,26 @@ extension CommandTable {
 
   /// Adds a command of the program. Other threads may use the table at the same time.
   @discardableResult
-  package func add(_ command: OwnCommand) throws(CommandError) -> UnsafeMutablePointer<CommandRecord> {
+  package func add(_ command: CustomCommandSpec) throws(CommandError) -> UnsafeMutablePointer<CommandRecord> {
     if let problem = Self.problem(withName: command.name) { throw CommandError("ERR \(problem)") }
     let name = Array(command.name.utf8).map(uppercased)
-    let outcome = own.withLock { own -> Result<Int, CommandError> in
-      if let id = own[name] {
-        guard storage[id].own?.identity == command.identity else {
+    let outcome = custom.withLock { custom -> Result<Int, CommandError> in
+      if let id = custom[name] {
+        guard storage[id].custom?.identity == command.identity else {
           return .failure(CommandError("ERR two commands are called '\(command.name)'"))
         }
         return .success(id)
       }
       let id = recordCount.load(ordering: .relaxed)
-      guard id < capacity else { return .failure(CommandError("ERR a program can define \(Self.ownCommandsMax) commands at most")) }
+      guard id < capacity else { return .failure(CommandError("ERR a program can define \(Self.customCommandsMax) commands at most")) }
       let spec = command.spec
       var record = CommandRecord(
         spec: spec, handler: spec.handler, flags: spec.flags, arity: spec.arity, id: id, fullName: command.name.lowercased(),
         hasSubcommands: false, memberArgument: 0, onlyKey: nil, changedKey: nil)
-      record.own = command
+      record.custom = command
       (storage + id).initialize(to: record)
       recordCount.store(id + 1, ordering: .releasing)
-      own[name] = id
+      custom[name] = id
       return .success(id)
     }
     hasOthers.store(true, ordering: .relaxed)

@@ -24,7 +24,7 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
   return cluster
 }
 
-@Suite struct SimulatedOwnCommandTests {
+@Suite struct SimulatedCustomCommandTests {
   @Test func `a command runs on the current leader, in virtual time`() throws {
     let cluster = try settled(71)
     #expect(try cluster.leader().run(Buy(item: "pen")) == 4)

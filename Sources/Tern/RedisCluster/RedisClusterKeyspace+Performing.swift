@@ -4,7 +4,7 @@ internal import TernEngine
 internal import TernSharding
 
 /// Finding the server of a command, and trying again where that is safe.
-extension ClusterKeyspace {
+extension RedisClusterKeyspace {
   /// Pauses between attempts, in milliseconds. A failover takes as long as the cluster's node timeout, at least.
   private static let pauses: [Int64] = [2, 5, 10, 20, 50, 100]
   /// Redirections that are followed at once. More in a row mean that the servers do not agree yet.
@@ -22,7 +22,7 @@ extension ClusterKeyspace {
     case .everywhere(let summary):
       guard !batch.isTransaction, let command = batch.commands.first else {
         let site: String = KeyspaceRequest.site(of: batch.commands)
-        throw TernError(.severalSlots, "\(site): a command about all keys or servers cannot be part of a cluster's transaction")
+        throw TernError(.severalSlots, "\(site): a command about all keys or servers cannot be part of a transaction in a Redis Cluster")
       }
       return [.success(try await performEverywhere(command, summary, until: end))]
     }
@@ -30,7 +30,7 @@ extension ClusterKeyspace {
 
   private func route(_ commands: [KeyspaceRequest]) throws(TernError) -> SlotRoute {
     // A single server takes any keys together.
-    guard isCluster else { return .anywhere }
+    guard isRedisCluster else { return .anywhere }
     do throws(TernError) {
       return try SlotRoute(commands, in: table)
     } catch {

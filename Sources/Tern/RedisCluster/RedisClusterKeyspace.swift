@@ -8,7 +8,7 @@ internal import TernTLS
 /// ``KeyspaceLeading`` runs on both.
 ///
 /// ```swift
-/// let store: any KeyspaceLeading = try await ClusterKeyspace(["10.0.0.1:6379", "10.0.0.2:6379"])
+/// let store: any KeyspaceLeading = try await RedisClusterKeyspace(["10.0.0.1:6379", "10.0.0.2:6379"])
 /// let visits = try await store.increment("visits")
 /// ```
 ///
@@ -19,7 +19,7 @@ internal import TernTLS
 /// The keys of one command or one transaction must be in one slot: give them the same hash tag (``Namespace/tagged(_:)``). Unlike a cluster of
 /// Tern with a quorum, a cluster of Redis can lose an acknowledged write in a failover. Closures run only in a process that has the data, so
 /// there is no `write { db in … }` here: use a ``CustomCommand`` or a script. See <doc:Growing>.
-public final class ClusterKeyspace: KeyspaceLeading {
+public final class RedisClusterKeyspace: KeyspaceLeading {
   /// Where commands that only read are sent.
   public enum Reads: Hashable, Sendable {
     /// To the primary, which has the latest data.
@@ -36,11 +36,11 @@ public final class ClusterKeyspace: KeyspaceLeading {
   public let reads: Reads
   let client: ServerClient
   /// Otherwise it is a single server, whose commands may use any keys.
-  let isCluster: Bool
+  let isRedisCluster: Bool
   let table = CommandTable(NodeCommands.all)
   let runner: ClosureRunner
   let turns = SlotTurns()
-  let cursors: ClusterCursors = ClusterCursors()
+  let cursors: RedisClusterCursors = RedisClusterCursors()
 
   /// Connects to a cluster, and finds out which server has which slots.
   ///
@@ -63,9 +63,9 @@ public final class ClusterKeyspace: KeyspaceLeading {
     self.reads = reads
     let seeds: [ServerAddress]
     do throws(Malformed) { seeds = try ServerAddress.list(addresses.joined(separator: " ")) } catch {
-      throw TernError(.configuration, "ClusterKeyspace: \(error)")
+      throw TernError(.configuration, "RedisClusterKeyspace: \(error)")
     }
-    guard !seeds.isEmpty else { throw TernError(.configuration, "ClusterKeyspace: there is no address") }
+    guard !seeds.isEmpty else { throw TernError(.configuration, "RedisClusterKeyspace: there is no address") }
     let identity = try tls.map { try ClientCertificates.identity($0) }
     let access = ServerAccess(
       name: "tern-client", user: user.map { Array($0.utf8) }, password: password.map { Array($0.utf8) }, identity: identity)
@@ -75,7 +75,7 @@ public final class ClusterKeyspace: KeyspaceLeading {
     while true {
       switch await Self.refresh(client) {
       case .success(let map):
-        isCluster = map.isCluster
+        isRedisCluster = map.isRedisCluster
         return
       case .failure(let failure):
         if failure.isFinal { throw TernError(.refused, failure.description) }
@@ -107,7 +107,7 @@ public final class ClusterKeyspace: KeyspaceLeading {
   ///
   /// - Throws: ``TernError/Code/refused``. Nothing is sent.
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
-    throw TernError(.refused, "a cluster has no common log, so there are no tokens: read from the primary (reads: .primary)")
+    throw TernError(.refused, "a Redis Cluster has no common log, so there are no tokens: read from the primary (reads: .primary)")
   }
 
   /// Runs commands as one transaction. All their keys must be in one slot.
@@ -152,3 +152,7 @@ enum ClientCertificates {
     }
   }
 }
+
+/// The earlier name, which did not tell a Redis Cluster from a cluster of Tern nodes.
+@available(*, deprecated, renamed: "RedisClusterKeyspace")
+public typealias ClusterKeyspace = RedisClusterKeyspace

@@ -1,10 +1,10 @@
-/// Execution of the embedding program's own commands.
+/// Execution of the embedding program's custom commands.
 extension Engine {
   /// The user whose client has called the custom command that is running.
   package var caller: [UInt8]? { hostTransaction.caller }
 
   /// Makes a command of the program available to clients. Users' rules decide who may call it.
-  package func register(_ command: OwnCommand) throws(CommandError) -> UnsafeMutablePointer<CommandRecord> {
+  package func register(_ command: CustomCommandSpec) throws(CommandError) -> UnsafeMutablePointer<CommandRecord> {
     let record = try table.add(command)
     access.adopt(record)
     // Users who could do everything before may lack permission for this command.
@@ -15,7 +15,7 @@ extension Engine {
   /// Runs `body` as one transaction, within a client's command, an EXEC or a closure of the program. If it throws, everything is undone.
   ///
   /// - Parameter session: the client's session; nil if the program has called the command itself
-  package func runOwn<Value>(_ name: String, for session: Session?, _ body: () throws -> Value) throws -> Value {
+  package func runCustom<Value>(_ name: String, for session: Session?, _ body: () throws -> Value) throws -> Value {
     let before = caller
     hostTransaction.caller = session?.user?.name
     defer { hostTransaction.caller = before }
@@ -51,7 +51,7 @@ extension Engine {
   /// Shows a call that the program has made itself in INFO, SLOWLOG and MONITOR, like a client's.
   ///
   /// - Parameter words: returns the call as a client would send it; only used if it is shown
-  package func accountForOwn(
+  package func accountForCustom(
     _ record: UnsafeMutablePointer<CommandRecord>, database: Int, nanoseconds: Int64, failure: CommandError?, words: () -> [[UInt8]]
   ) {
     if let failure {
@@ -91,9 +91,11 @@ extension Engine {
   }
 
   /// The keys of the program's command that starts at argument `start`.
-  package func keysOfOwn(_ call: Call, from start: Int) -> [[UInt8]] {
-    guard start < call.count, let record = table.find(call[start].bytes, call[start].count), let own = record.pointee.own else { return [] }
-    return own.keys(
+  package func keysOfCustom(_ call: Call, from start: Int) -> [[UInt8]] {
+    guard start < call.count, let record = table.find(call[start].bytes, call[start].count), let custom = record.pointee.custom else {
+      return []
+    }
+    return custom.keys(
       Call(
         engine: self, session: call.session, command: record, arguments: call.arguments + start, count: call.count - start, firstHash: 0,
         reply: call.reply))
@@ -101,9 +103,9 @@ extension Engine {
 
   /// Returns an error if the user of `call` may not make the inner call that starts at argument `start`. `body` gets the inner call.
   package func withInnerCall<Value>(
-    of call: Call, from start: Int, _ body: (Call, OwnCommand) throws(CommandError) -> Value
+    of call: Call, from start: Int, _ body: (Call, CustomCommandSpec) throws(CommandError) -> Value
   ) throws(CommandError) -> Value {
-    guard start < call.count, let record = table.find(call[start].bytes, call[start].count), let own = record.pointee.own else {
+    guard start < call.count, let record = table.find(call[start].bytes, call[start].count), let custom = record.pointee.custom else {
       let name = start < call.count ? printable(call[start].buffer.prefix(128)) : ""
       throw CommandError("ERR '\(name)' is not a command that the program of this server has defined")
     }
@@ -115,11 +117,11 @@ extension Engine {
       engine: self, session: call.session, command: record, arguments: call.arguments + start, count: count, firstHash: 0, reply: call.reply
     )
     if let refusal = accessRefusal(inner) { throw refusal }
-    return try body(inner, own)
+    return try body(inner, custom)
   }
 }
 
-extension OwnCommand {
+extension CustomCommandSpec {
   /// The reply of a command, for commands that run another one.
   package func answer(_ call: Call) throws(CommandError) -> RESPValue { try run(call) }
 }

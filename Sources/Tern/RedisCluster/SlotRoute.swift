@@ -96,7 +96,7 @@ extension TernError {
   static func severalSlots(_ first: [UInt8], _ second: [UInt8]) -> TernError {
     TernError(
       .severalSlots,
-      "the keys '\(printable(first))' and '\(printable(second))' are in different slots of a cluster: give them the same hash tag, as in '{tag}:name'"
+      "the keys '\(printable(first))' and '\(printable(second))' are in different slots of a Redis Cluster: give them the same hash tag, as in '{tag}:name'"
     )
   }
 }

@@ -3,7 +3,7 @@ internal import TernEngine
 
 /// Commands of the program. The servers cannot run them, so this process does, on copies of their keys; a script then applies the effects if
 /// the keys are still unchanged, and otherwise it begins again. So each command is a transaction here, too.
-extension ClusterKeyspace {
+extension RedisClusterKeyspace {
   /// Runs a command of the program. It need not be registered. All its keys must be in one slot.
   ///
   /// The command runs in this process, perhaps several times, until no other client has changed its keys meanwhile: it must have no side effects.

@@ -29,7 +29,7 @@ import Testing
       Issue.record("it was not refused")
     } catch let error as TernError {
       #expect(error.code == .severalSlots)
-      #expect(error.message.hasPrefix("ClusterTests/SlotCheckTests.swift:"))
+      #expect(error.message.hasPrefix("RedisClusterTests/SlotCheckTests.swift:"))
       #expect(error.message.contains("'a' and 'b'"))
     }
     #expect(try node.get("a", as: Int.self) == nil)

@@ -25,7 +25,7 @@ import Testing
     #expect(map.primary(of: 5461)?.host == "10.0.0.3")
     #expect(map.shards[0].replicas.map(\.host) == ["10.0.0.2"])
     #expect(map.gap == nil)
-    #expect(map.isCluster)
+    #expect(map.isRedisCluster)
   }
 
   @Test func `slots that no server has are named`() throws {

@@ -70,7 +70,7 @@ import Testing
   @Test func `a custom command with a very long effect is applied whole`() async throws {
     node.stop()
     let server: RedisServer = try RedisServer(port: try FreePorts.one())
-    let store: ClusterKeyspace = try await ClusterKeyspace(["127.0.0.1:\(server.port)"])
+    let store: RedisClusterKeyspace = try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])
     #expect(try await store.run(Fill(count: 20_000)) == 20_000)
     #expect(try server.call("LLEN", "{t}list").integerValue == 20_000 && server.call("GET", "{t}calls").text == "1")
   }

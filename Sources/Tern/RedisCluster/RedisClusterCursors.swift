@@ -3,7 +3,7 @@ internal import Synchronization
 /// The cursors of a SCAN over all servers of a cluster. The low bits are the number of the server, and the others its own cursor.
 ///
 /// Some services use all 64 bits themselves. Such a cursor is kept here, and the caller gets its number.
-final class ClusterCursors: Sendable {
+final class RedisClusterCursors: Sendable {
   typealias Place = (shard: Int, cursor: UInt64)
 
   private static let shardBits: UInt64 = 10
