@@ -39,7 +39,7 @@ extension SimulatedCluster {
   func record(of type: any CustomCommand.Type, in core: NodeCore) throws -> UnsafeMutablePointer<CommandRecord> {
     guard known.contains(ObjectIdentifier(type)) else { throw TernError.unregistered(type) }
     if let problem = CommandTable.problem(withName: type.name) { throw TernError(.configuration, problem) }
-    guard let record = core.engine.table.find(type.name), record.pointee.own != nil else {
+    guard let record = core.engine.table.find(type.name), record.pointee.custom != nil else {
       throw TernError(.configuration, "\(type.name) is the name of another command")
     }
     return record

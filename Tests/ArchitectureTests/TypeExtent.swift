@@ -6,9 +6,11 @@ struct TypeExtent {
   /// Types with more lines, and how many each may have. A number may only fall, and no entry is added: `violations` reports one that has
   /// more than a hundred lines to spare.
   static let ceilings: [String: Int] = [
-    "LuaInterpreter": 4700, "NodeCore": 3550, "Database": 3400, "Engine": 2800, "MonitoredGroup": 2300, "Node": 2100,
+    "LuaInterpreter": 3300, "NodeCore": 3550, "Database": 3400, "Engine": 2800, "MonitoredGroup": 2300, "Node": 2100,
     "StreamCommands": 1700,
   ]
+
+  private static let keywords: Set<Substring> = ["struct", "class", "enum", "actor", "extension"]
 
   var lines: Int = 0
   var files: Set<String> = []
@@ -20,7 +22,7 @@ struct TypeExtent {
       var name: String?
       for line in source.lines {
         let words: [Substring] = line.code.first?.isWhitespace == false ? line.code.split(separator: " ") : []
-        if let i: Int = words.firstIndex(where: ["struct", "class", "enum", "actor", "extension"].contains), i + 1 < words.count {
+        if let i: Int = words.firstIndex(where: keywords.contains), i + 1 < words.count {
           let own: String = String(words[i + 1].prefix { $0.isLetter || $0.isNumber || $0 == "." })
           name = source.folder == "Lua" && !own.hasPrefix("Lua") ? "Lua." + own : own
         }

@@ -106,6 +106,6 @@ final class ModelCluster {
     let keys: [[UInt8]] = shard.keys()
     guard !keys.isEmpty, case let key = time.pick(from: keys), shard.call([words("DEL") + [key]]).first == .integer(1) else { return }
     time.note("\(shard.address) evicts \(printable(key))")
-    shard.core?.engine.eviction.evictedKeys += 1
+    shard.core?.engine.evictedKeys += 1
   }
 }
