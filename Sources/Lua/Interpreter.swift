@@ -141,7 +141,7 @@ package struct LuaInterpreter: ~Copyable {
   var isSettingUp = true
   /// "__index" … as strings.
   var eventNames: [LuaValue] = []
-  /// What `type` answers.
+  /// The results of `type`.
   var typeNames: [LuaValue] = []
   var stringMetatable: UInt32 = 0
   var emptyNodes: UInt32 = 0
@@ -156,7 +156,7 @@ package struct LuaInterpreter: ~Copyable {
   var inputs: [InputPlace] = []
   /// For numbers on their way to a text, and other things of at most `scratchSize` bytes.
   let scratch: UnsafeMutableRawPointer = .allocate(byteCount: scratchSize, alignment: 16)
-  /// Of the pattern that is being matched.
+  /// The captures of the pattern that is being matched.
   let captures: UnsafeMutablePointer<Matcher.Capture> = .allocate(capacity: Matcher.capturesMax)
   /// See `takeBuffer`.
   var buffer: [UInt8] = []

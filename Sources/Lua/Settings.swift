@@ -12,9 +12,9 @@ package struct LuaSettings: Sendable {
   package var stringLengthMax = 512 << 20
   /// Shorter strings are always allowed, and cost no steps.
   static let shortStringBytes: Int = 256
-  /// Of texts that are put together outside the heap.
+  /// The limit for texts that are put together outside the heap.
   var textLengthMax: Int { min(stringLengthMax, memoryLimit) }
-  /// Of a script's text. Compiling takes a microsecond for some ten bytes, and cannot be interrupted.
+  /// The limit for a script's text. Compiling takes a microsecond for some ten bytes, and cannot be interrupted.
   var sourceLengthMax: Int { min(1 << 30, memoryLimit / 16) }
   /// How many steps the matching of one pattern may take.
   package var patternStepsMax = 10_000_000

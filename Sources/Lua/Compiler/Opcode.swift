@@ -1,4 +1,4 @@
-/// What one word of a compiled function does.
+/// The operation of one word of a compiled function.
 ///
 /// ```
 ///  31      24 23      16 15       8 7        0

@@ -3,7 +3,7 @@
 // files, whatever the compiler does: this one, and Cage.swift for faults in data.
 
 extension CompiledFunction {
-  /// What in the instructions is not as the run loop needs it to be; nil if all is well.
+  /// Describes how the instructions break an assumption of the run loop; nil if they break none.
   func problem() -> String? {
     guard let last = code.last, Instruction(word: last).opcode == .return || Instruction(word: last).opcode == .return0 else {
       return "no return"

@@ -266,7 +266,7 @@ extension LuaInterpreter {
     for i in inputs.indices { set(inputs[i], .none) }
     errorValue = .none
     errorOrigin = (0, .none)
-    // Of a suspended run that is given up.
+    // A suspended run is given up.
     suspension.pc = 0
     frames = cage.at(LuaInterpreter.framesStart)
     if !changedClosures.isEmpty { restoreEnvironments() }

@@ -16,7 +16,7 @@ extension LuaInterpreter {
     return number
   }
 
-  /// Whole, and within ± 9·10¹⁵, so that the sum of some does not overflow. What 64 bits cannot hold is far below 0, as C has it on x86-64.
+  /// Whole, and within ± 9·10¹⁵, so that the sum of some does not overflow. A value beyond 64 bits is far below 0, as in C on x86-64.
   @inline(never)
   package mutating func integer(_ a: LuaArguments, _ i: Int) throws(LuaError) -> Int {
     let value = try number(a, i)

@@ -158,7 +158,7 @@ struct JSONReader {
       } else if takeWord("false") {
         (token, value) = (.boolean, .boolean(false))
       } else if takeWord("null") {
-        (token, value) = (.null, LuaInterpreter.jsonNull)
+        (token, value) = (.null, JSONLibrary.null)
       } else if settings.readsInvalidNumbers, isInvalidNumber {
         readNumber()
       } else {
@@ -180,7 +180,7 @@ struct JSONReader {
 
   // MARK: numbers
 
-  /// What C reads as a number, and JSON does not have: a plus, leading zeros, hexadecimal digits, infinity, NaN.
+  /// Whether this is a number in C but not in JSON: a plus, leading zeros, hexadecimal digits, infinity, NaN.
   private var isInvalidNumber: Bool {
     if byte(at) == UInt8(ascii: "+") { return true }
     let first = byte(at) == UInt8(ascii: "-") ? at + 1 : at

@@ -8,7 +8,7 @@ struct JSONWriter {
 
   struct Table {
     let value: LuaValue
-    /// Of a list; 0 for an object.
+    /// The length of a list; 0 for an object.
     let count: Int
     var index = 0
     var position: UInt32 = 0
@@ -70,7 +70,7 @@ struct JSONWriter {
     case .number: try writeNumber(value.asNumber ?? 0, &lua)
     case .boolean: writeWord(value.isTrue ? "true" : "false")
     case .nil: writeWord("null")
-    case .userdata where lua.areEqual(value, LuaInterpreter.jsonNull): writeWord("null")
+    case .userdata where lua.areEqual(value, JSONLibrary.null): writeWord("null")
     case .table:
       guard open.count < settings.writeDepthMax else { throw lua.fail("Cannot serialise, excessive nesting (\(open.count + 1))") }
       let count = try listCount(value, &lua)

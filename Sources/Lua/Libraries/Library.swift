@@ -75,6 +75,18 @@ extension LuaInterpreter {
     stringMetatable = metatable.handle
   }
 
+  /// The libraries that Redis adds to Lua. They answer as the C libraries do, byte for byte and error for error.
+  mutating func openDataLibraries() throws(LuaError) {
+    try JSONLibrary.open(&self)
+    try MessagePackLibrary.open(&self)
+    try StructLibrary.open(&self)
+    try BitLibrary.open(&self)
+  }
+
+  mutating func add(_ name: StaticString, to library: LuaValue, _ body: @escaping LuaHostFunction) throws(LuaError) {
+    try setField(library, name, try makeFunction(body))
+  }
+
   @discardableResult
   private mutating func addLibrary(_ name: StaticString, _ functions: [(StaticString, Native)]) throws(LuaError) -> Value {
     let library = try makeTable()
@@ -86,17 +98,6 @@ extension LuaInterpreter {
   private mutating func add(_ functions: [(StaticString, Native)], to table: Value) throws(LuaError) {
     for (name, function) in functions {
       try setNode(cage.table(table), try intern(name), Value(tag: Tag.native, function.rawValue))
-    }
-  }
-
-  mutating func callLibrary(_ function: Native, _ a: LuaArguments) throws(LuaError) -> Int {
-    switch function.rawValue {
-    case Native.assert.rawValue...Native.xpcall.rawValue: try callBase(function, a)
-    case Native.coroutineCreate.rawValue...Native.wrapStep.rawValue: try callCoroutine(function, a)
-    case Native.tableConcat.rawValue...Native.tableSort.rawValue: try callTable(function, a)
-    case Native.stringByte.rawValue...Native.gmatchStep.rawValue: try callString(function, a)
-    case Native.jsonCall.rawValue: try callJSON(a)
-    default: try callMath(function, a)
     }
   }
 }

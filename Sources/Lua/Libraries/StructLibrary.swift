@@ -1,5 +1,3 @@
-// struct: C's structures as strings.
-
 /// A format's options, one after the other, and where in the structure they lie.
 private struct StructFormat {
   struct Option {
@@ -73,67 +71,76 @@ private struct StructFormat {
   }
 }
 
-extension LuaInterpreter {
-  mutating func packStruct(_ a: LuaArguments) throws(LuaError) -> Int {
-    chargeForText(a[0])
-    var format = StructFormat(try string(a, 0))
+/// struct: C's structures as strings.
+enum StructLibrary {
+  static func open(_ lua: inout LuaInterpreter) throws(LuaError) {
+    let library = try lua.makeTable()
+    try lua.add("pack", to: library) { lua, a throws(LuaError) in try pack(&lua, a) }
+    try lua.add("unpack", to: library) { lua, a throws(LuaError) in try unpack(&lua, a) }
+    try lua.add("size", to: library) { lua, a throws(LuaError) in try size(&lua, a) }
+    try lua.setGlobal("struct", library)
+  }
+
+  private static func pack(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> Int {
+    lua.chargeForText(a[0])
+    var format = StructFormat(try lua.string(a, 0))
     var out: [UInt8] = []
     var argument = 1
-    while let option = try format.next(&self, at: out.count) {
-      guard out.count + option.size <= settings.textLengthMax else { throw tooLong() }
+    while let option = try format.next(&lua, at: out.count) {
+      guard out.count + option.size <= lua.settings.textLengthMax else { throw lua.tooLong() }
       out.append(contentsOf: repeatElement(0, count: option.padding))
       switch option.kind {
       case UInt8(ascii: "x"): out.append(0)
       case UInt8(ascii: "f"):
-        append(&out, UInt64(Float(try structNumber(a, argument)).bitPattern), 4, format.isBigEndian)
+        append(&out, UInt64(Float(try number(&lua, a, argument)).bitPattern), 4, format.isBigEndian)
         argument += 1
       case UInt8(ascii: "d"):
-        append(&out, try structNumber(a, argument).bitPattern, 8, format.isBigEndian)
+        append(&out, try number(&lua, a, argument).bitPattern, 8, format.isBigEndian)
         argument += 1
       case UInt8(ascii: "c"), UInt8(ascii: "s"):
-        let text = try string(a, argument)
+        let text = try lua.string(a, argument)
         argument += 1
         let count = option.size == 0 ? text.count : option.size
-        guard text.count >= count else { throw badArgument(argument, "string too short") }
-        try spend(steps: count / 16)
+        guard text.count >= count else { throw lua.badArgument(argument, "string too short") }
+        try lua.spend(steps: count / 16)
         out.append(contentsOf: text.prefix(count))
         if option.kind == UInt8(ascii: "s") { out.append(0) }
       default:
-        let value = try structNumber(a, argument).rounded(.towardZero)
+        let value = try number(&lua, a, argument).rounded(.towardZero)
         argument += 1
         let bits = Int64(exactly: value).map { UInt64(bitPattern: $0) } ?? UInt64(exactly: value) ?? 1 << 63
         append(&out, bits, option.size, format.isBigEndian)
       }
     }
-    return give(a, try makeString(out))
+    return lua.give(a, try lua.makeString(out))
   }
 
   /// The first argument that is missing counts as nil, as in the C library.
-  private mutating func structNumber(_ a: LuaArguments, _ i: Int) throws(LuaError) -> Double {
-    if i == a.count { throw badArgument(i, "number expected, got nil") }
-    return try number(a, i)
+  private static func number(_ lua: inout LuaInterpreter, _ a: LuaArguments, _ i: Int) throws(LuaError) -> Double {
+    if i == a.count { throw lua.badArgument(i, "number expected, got nil") }
+    return try lua.number(a, i)
   }
 
-  private func append(_ out: inout [UInt8], _ value: UInt64, _ size: Int, _ isBigEndian: Bool) {
+  private static func append(_ out: inout [UInt8], _ value: UInt64, _ size: Int, _ isBigEndian: Bool) {
     for i in 0..<size {
       let byte = isBigEndian ? size - 1 - i : i
       out.append(byte < 8 ? UInt8(truncatingIfNeeded: value >> UInt64(byte * 8)) : 0)
     }
   }
 
-  mutating func unpackStruct(_ a: LuaArguments) throws(LuaError) -> Int {
-    chargeForText(a[0])
-    chargeForText(a[1])
-    var format = StructFormat(try string(a, 0))
-    let data = try string(a, 1)
-    let first = a[2].isNil ? 1 : try integer(a, 2)
-    guard first > 0 else { throw badArgument(2, "offset must be 1 or greater") }
+  private static func unpack(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> Int {
+    lua.chargeForText(a[0])
+    lua.chargeForText(a[1])
+    var format = StructFormat(try lua.string(a, 0))
+    let data = try lua.string(a, 1)
+    let first = a[2].isNil ? 1 : try lua.integer(a, 2)
+    guard first > 0 else { throw lua.badArgument(2, "offset must be 1 or greater") }
     var reader = ByteReader(bytes: data, at: first - 1)
     var values: [LuaValue] = []
-    while let option = try format.next(&self, at: reader.at) {
+    while let option = try format.next(&lua, at: reader.at) {
       reader.at += option.padding
-      guard option.size <= data.count, reader.at <= data.count - option.size else { throw badArgument(1, "data string too short") }
-      guard values.count < LuaInterpreter.resultsMax - 2 else { throw fail("stack overflow (too many results)") }
+      guard option.size <= data.count, reader.at <= data.count - option.size else { throw lua.badArgument(1, "data string too short") }
+      guard values.count < LuaInterpreter.resultsMax - 2 else { throw lua.fail("stack overflow (too many results)") }
       switch option.kind {
       case UInt8(ascii: "x"): reader.at += 1
       case UInt8(ascii: "f"):
@@ -143,15 +150,17 @@ extension LuaInterpreter {
       case UInt8(ascii: "c"):
         var size = option.size
         if size == 0 {
-          guard let previous = values.popLast(), let number = cage.number(previous) else { throw fail("format 'c0' needs a previous size") }
-          guard number >= 0, number <= Double(reader.left) else { throw badArgument(1, "data string too short") }
+          guard let previous = values.popLast(), let number = lua.cage.number(previous) else {
+            throw lua.fail("format 'c0' needs a previous size")
+          }
+          guard number >= 0, number <= Double(reader.left) else { throw lua.badArgument(1, "data string too short") }
           size = Int(number)
         }
-        values.append(try makeString(UnsafeRawBufferPointer(rebasing: data[reader.at..<(reader.at + size)])))
+        values.append(try lua.makeString(UnsafeRawBufferPointer(rebasing: data[reader.at..<(reader.at + size)])))
         reader.at += size
       case UInt8(ascii: "s"):
-        guard let end = data[reader.at...].firstIndex(of: 0) else { throw fail("unfinished string in data") }
-        values.append(try makeString(UnsafeRawBufferPointer(rebasing: data[reader.at..<end])))
+        guard let end = data[reader.at...].firstIndex(of: 0) else { throw lua.fail("unfinished string in data") }
+        values.append(try lua.makeString(UnsafeRawBufferPointer(rebasing: data[reader.at..<end])))
         reader.at = end + 1
       default:
         let value = reader.integer(option.size, isBigEndian: format.isBigEndian)
@@ -159,24 +168,24 @@ extension LuaInterpreter {
       }
     }
     values.append(.number(reader.at + 1))
-    return try give(a, values)
+    return try lua.give(a, values)
   }
 
-  private func signed(_ value: UInt64, _ size: Int) -> Double {
+  private static func signed(_ value: UInt64, _ size: Int) -> Double {
     guard size > 0, size < 8 else { return Double(Int64(bitPattern: value)) }
     let unused = UInt64(64 - size * 8)
     return Double(Int64(bitPattern: value << unused) >> Int64(unused))
   }
 
-  mutating func structSize(_ a: LuaArguments) throws(LuaError) -> Int {
-    chargeForText(a[0])
-    var format = StructFormat(try string(a, 0))
+  private static func size(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> Int {
+    lua.chargeForText(a[0])
+    var format = StructFormat(try lua.string(a, 0))
     var total = 0
-    while let option = try format.next(&self, at: total) {
-      if option.kind == UInt8(ascii: "s") { throw badArgument(0, "option 's' has no fixed size") }
-      if option.kind == UInt8(ascii: "c"), option.size == 0 { throw badArgument(0, "option 'c0' has no fixed size") }
+    while let option = try format.next(&lua, at: total) {
+      if option.kind == UInt8(ascii: "s") { throw lua.badArgument(0, "option 's' has no fixed size") }
+      if option.kind == UInt8(ascii: "c"), option.size == 0 { throw lua.badArgument(0, "option 'c0' has no fixed size") }
       total += option.padding + option.size
     }
-    return give(a, .number(total))
+    return lua.give(a, .number(total))
   }
 }

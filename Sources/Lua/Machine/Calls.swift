@@ -33,9 +33,11 @@ extension LuaInterpreter {
   /// `call` for native functions, and for values with `__call`.
   mutating func callOther(_ slot: Registers, _ count: Int, _ site: Site) throws(LuaError) -> Int {
     if slot + count + 8 > registersEnd { try reach(slot + count + 8) }
-    if slot.pointee.isNative { return try callNative(slot.pointee.handle, LuaArguments(slot: slot, count: count)) }
-    if slot.pointee.tag == Tag.boundNative {
-      return try callNative(cage.at(slot.pointee.handle, as: BoundNative.self).pointee.native, LuaArguments(slot: slot, count: count))
+    // One call for both kinds: the optimizer would not inline a second copy of the dispatch.
+    let callee: Value = slot.pointee
+    if callee.isNative || callee.tag == Tag.boundNative {
+      let function: UInt32 = callee.isNative ? callee.handle : cage.at(callee.handle, as: BoundNative.self).pointee.native
+      return try callNative(function, LuaArguments(slot: slot, count: count))
     }
     let handler = metamethod(slot.pointee, .call)
     guard handler.isFunction else { throw typeError("call", slot.pointee, site) }
@@ -73,7 +75,16 @@ extension LuaInterpreter {
     if function == Native.tonumber.rawValue, a.count == 1, a[0].isString, let whole = cage.parseDigits(cage.string(a[0])) {
       return a.give(Value(whole))
     }
-    if index < 0, let function = Native(rawValue: function) { return try callLibrary(function, a) }
+    if index < 0, let function = Native(rawValue: function) {
+      switch function.rawValue {
+      case Native.assert.rawValue...Native.xpcall.rawValue: return try BaseLibrary.call(function, a, &self)
+      case Native.coroutineCreate.rawValue...Native.wrapStep.rawValue: return try CoroutineLibrary.call(function, a, &self)
+      case Native.tableConcat.rawValue...Native.tableSort.rawValue: return try TableLibrary.call(function, a, &self)
+      case Native.stringByte.rawValue...Native.gmatchStep.rawValue: return try StringLibrary.call(function, a, &self)
+      case Native.jsonCall.rawValue: return try JSONLibrary.callBound(&self, a)
+      default: return try MathLibrary.call(function, a, &self)
+      }
+    }
     guard hostFunctions.indices.contains(index) else { throw fail("unknown function", at: nil) }
     // The array retains the function. Copying its closure would count references.
     let outcome = Unmanaged.passUnretained(hostFunctions[index])._withUnsafeGuaranteedRef { $0.call(&self, a) }

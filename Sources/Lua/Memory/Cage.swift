@@ -13,7 +13,7 @@ internal import CLua
 /// are cut short where they would leave the range (`bytes`, `copy`, `clear`).
 ///
 /// Memory safety rests on this file and on Verifier.swift. Outside the range, the interpreter has three small arrays without checks of their own:
-/// `scratch` and `captures`, which have a fixed size, and the slots of `InternedStrings`. What they are indexed with never comes from the heap.
+/// `scratch` and `captures`, which have a fixed size, and the slots of `InternedStrings`. Their indices never come from the heap.
 ///
 /// A process that may not reserve 4 GB (`ulimit -v`) gets a smaller range. Scripts run the same way there, but a faulty offset could leave it.
 struct Cage {

@@ -100,7 +100,7 @@ extension LuaValue {
   @inlinable @inline(__always) var tag: UInt64 { bits &>> 48 }
   /// Whether the other has the same bits. Numbers and strings can be equal without that.
   @inline(__always) func isSame(as other: LuaValue) -> Bool { bits == other.bits }
-  /// Of two strings that are not the same: whether their bytes have to be compared.
+  /// Whether the bytes of two distinct strings have to be compared.
   @inline(__always) func mayEqual(_ other: LuaValue) -> Bool { (bits ^ other.bits) &>> 32 == 0 }
   @inline(__always) var isFalsy: Bool { bits &- LuaValue.none.bits <= 1 }
 

@@ -1,47 +1,46 @@
-// cmsgpack. Numbers take the smallest form that holds them; a table is a list if its keys are 1 … n.
-
-extension LuaInterpreter {
-  mutating func openMessagePack() throws(LuaError) {
-    let library = try makeTable()
-    try add("pack", to: library) { lua, a throws(LuaError) in
+/// cmsgpack. Numbers take the smallest form that holds them; a table is a list if its keys are 1 … n.
+enum MessagePackLibrary {
+  static func open(_ lua: inout LuaInterpreter) throws(LuaError) {
+    let library = try lua.makeTable()
+    try lua.add("pack", to: library) { lua, a throws(LuaError) in
       guard a.count > 0 else { throw lua.badArgument(-1, "MessagePack pack needs input.") }
       var packer = MessagePacker(lengthMax: lua.settings.textLengthMax)
       for i in 0..<a.count { try packer.append(a[i], &lua) }
       try lua.payForWork(0, a)
       return lua.give(a, try lua.makeString(packer.out))
     }
-    try add("unpack", to: library) { lua, a throws(LuaError) in try lua.unpackMessages(a, limit: nil, offset: 0) }
-    try add("unpack_one", to: library) { lua, a throws(LuaError) in
-      try lua.unpackMessages(a, limit: 1, offset: a[1].isNil ? 0 : try lua.integer(a, 1))
+    try lua.add("unpack", to: library) { lua, a throws(LuaError) in try unpackMessages(&lua, a, limit: nil, offset: 0) }
+    try lua.add("unpack_one", to: library) { lua, a throws(LuaError) in
+      try unpackMessages(&lua, a, limit: 1, offset: a[1].isNil ? 0 : try lua.integer(a, 1))
     }
-    try add("unpack_limit", to: library) { lua, a throws(LuaError) in
+    try lua.add("unpack_limit", to: library) { lua, a throws(LuaError) in
       let limit = try lua.integer(a, 1)
       let offset = a[2].isNil ? 0 : try lua.integer(a, 2)
-      return try lua.unpackMessages(a, limit: limit == 0 && offset == 0 ? nil : limit, offset: offset)
+      return try unpackMessages(&lua, a, limit: limit == 0 && offset == 0 ? nil : limit, offset: offset)
     }
-    try setField(library, "_NAME", try makeString("cmsgpack"))
-    try setField(library, "_VERSION", try makeString("lua-cmsgpack 0.4.0"))
-    try setField(library, "_COPYRIGHT", try makeString("Copyright (C) 2012, Salvatore Sanfilippo"))
-    try setField(library, "_DESCRIPTION", try makeString("MessagePack C implementation for Lua"))
-    try setGlobal("cmsgpack", library)
+    try lua.setField(library, "_NAME", try lua.makeString("cmsgpack"))
+    try lua.setField(library, "_VERSION", try lua.makeString("lua-cmsgpack 0.4.0"))
+    try lua.setField(library, "_COPYRIGHT", try lua.makeString("Copyright (C) 2012, Salvatore Sanfilippo"))
+    try lua.setField(library, "_DESCRIPTION", try lua.makeString("MessagePack C implementation for Lua"))
+    try lua.setGlobal("cmsgpack", library)
   }
 
   /// Without a limit, all messages; else so many, and in front of them where the next one begins, or -1.
-  private mutating func unpackMessages(_ a: LuaArguments, limit: Int?, offset: Int) throws(LuaError) -> Int {
-    let bytes = try string(a, 0)
+  private static func unpackMessages(_ lua: inout LuaInterpreter, _ a: LuaArguments, limit: Int?, offset: Int) throws(LuaError) -> Int {
+    let bytes = try lua.string(a, 0)
     if offset < 0 || limit ?? 0 < 0 {
-      throw fail("Invalid request to unpack with offset of \(offset) and limit of \(bytes.count).")
+      throw lua.fail("Invalid request to unpack with offset of \(offset) and limit of \(bytes.count).")
     }
-    guard offset <= bytes.count else { throw fail("Start offset \(offset) greater than input length \(bytes.count).") }
+    guard offset <= bytes.count else { throw lua.fail("Start offset \(offset) greater than input length \(bytes.count).") }
     var unpacker = MessageUnpacker(reader: ByteReader(bytes: bytes, at: offset))
     var values: [LuaValue] = limit == nil ? [] : [.none]
     while unpacker.reader.left > 0, values.count <= limit ?? .max {
-      guard values.count < LuaInterpreter.resultsMax - 2 else { throw fail("stack overflow (too many results)") }
-      values.append(try unpacker.value(&self))
+      guard values.count < LuaInterpreter.resultsMax - 2 else { throw lua.fail("stack overflow (too many results)") }
+      values.append(try unpacker.value(&lua))
     }
     if limit != nil { values[0] = .number(unpacker.reader.left == 0 ? -1 : unpacker.reader.at) }
-    try payForWork(bytes.count / 16, a)
-    return try give(a, values)
+    try lua.payForWork(bytes.count / 16, a)
+    return try lua.give(a, values)
   }
 }
 
