@@ -2,9 +2,8 @@ package import TernEngine
 
 /// The families of commands, and the data types, that are not part of the engine. This is the only place that names them.
 package enum Modules {
-  private static let all: [Module] = [
-    Module(HyperLogLogCommands.all), Module(StreamCommands.all), Module(GeoCommands.all),
-    Module(BloomCommands.all, types: [BloomFilter.self], listing: Module.Listing("bf", version: 20_802)),
+  private static let all: [(commands: [CommandSpec], types: [any DataType.Type])] = [
+    (HyperLogLogCommands.all, []), (GeoCommands.all, []), (BloomCommands.all, [BloomFilter.self]),
   ]
 
   package static let commands: [CommandSpec] = all.flatMap(\.commands)

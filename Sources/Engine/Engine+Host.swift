@@ -24,7 +24,7 @@ extension Engine {
       guard mayWrite || !record.pointee.flags.isHostWrite else {
         throw CommandError("READONLY '\(record.pointee.fullName)' writes; this is a read")
       }
-      if record.pointee.spec.group == .scripting, record.pointee.flags.contains(.write) { willChangeLibraries() } else { willChange() }
+      if record.pointee.flags.contains([.ofScripting, .write]) { willChangeLibraries() } else { willChange() }
     }
     let session = self.hostSession
     // A command of the program runs others before it replies, and these need another session.

@@ -230,7 +230,10 @@ package final class Engine {
   package var keyspaceHits: Int64 { hot.pointee.hits }
   package var keyspaceMisses: Int64 { hot.pointee.misses }
   package var expiredKeys: Int64 { hot.pointee.expired }
-  package var evictedKeys: Int64 { eviction.evictedKeys }
+  package var evictedKeys: Int64 {
+    get { eviction.evictedKeys }
+    set { eviction.evictedKeys = newValue }
+  }
   package var commandsProcessed: Int64 { hot.pointee.commands }
   package var programCalls: Int64 {
     get { hot.pointee.programCalls }

@@ -7,7 +7,8 @@ enum CommandDocument {
 
   /// Why a command is not supported, by its name or its container's.
   static let reasons: [String: String] = [
-    "module|load": noModules, "module|loadex": noModules, "module|unload": noModules, "cluster": noSlots, "asking": noSlots, "readonly": noSlots, "readwrite": noSlots,
+    "module|load": noModules, "module|loadex": noModules, "module|unload": noModules, "cluster": noSlots, "asking": noSlots,
+    "readonly": noSlots, "readwrite": noSlots,
     "restore-asking": noSlots,
   ]
   private static let noModules: String = "modules are machine code for Redis's own interface"
@@ -15,7 +16,8 @@ enum CommandDocument {
 
   private static let groups: [(group: String, title: String)] = [
     ("generic", "Keys"), ("string", "Strings"), ("bitmap", "Bitmaps"), ("list", "Lists"), ("hash", "Hashes"), ("set", "Sets"),
-    ("sorted-set", "Sorted sets"), ("geo", "Geo"), ("stream", "Streams"), ("hyperloglog", "HyperLogLog"), ("bf", "Bloom filters, as in Redis 8"), ("pubsub", "Pub/sub"),
+    ("sorted-set", "Sorted sets"), ("geo", "Geo"), ("stream", "Streams"), ("hyperloglog", "HyperLogLog"),
+    ("bf", "Bloom filters, as in Redis 8"), ("pubsub", "Pub/sub"),
     ("transactions", "Transactions"), ("scripting", "Scripts and functions"), ("connection", "Connections"), ("server", "Server"),
     ("cluster", "Redis Cluster"),
   ]
@@ -41,7 +43,7 @@ enum CommandDocument {
   private static let rows: [Row] = Inputs.commands.flatMap { spec in
     let name: String = spec.name.lowercased
     return ([(name, spec)] + spec.subcommands.map { ("\(name)|\($0.name.lowercased)", $0) }).map {
-      Row(name: $0, group: spec.module?.name ?? spec.group.rawValue, since: "\($1.since)", reason: reasons[$0] ?? reasons[name])
+      Row(name: $0, group: spec.group.moduleName ?? spec.group.name, since: "\($1.since)", reason: reasons[$0] ?? reasons[name])
     }
   }
 

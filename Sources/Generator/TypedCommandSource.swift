@@ -119,7 +119,7 @@ struct TypedCommandSource {
 
   private static func documentation(_ spec: CommandSpec, _ fullName: String, waits: Bool) -> [String] {
     var lines = ["/// \(spec.summary)", "///"]
-    let origin = fullName == "delifeq" ? "Valkey" : spec.module.map { "Redis's module \($0.name)" } ?? "Redis"
+    let origin = fullName == "delifeq" ? "Valkey" : spec.group.moduleName.map { "Redis's module \($0)" } ?? "Redis"
     lines.append("/// `\(fullName.uppercased().replacing("|", with: " "))`, since \(origin) \(spec.since). Complexity: \(spec.complexity).")
     if let deprecated = spec.deprecated { lines.append("/// Deprecated since \(deprecated.since): \(deprecated.replacedBy).") }
     var own = errors[fullName] ?? (isOfType(spec) ? "``TernError/Code/wrongType`` if a key holds another kind of value" : "")
@@ -131,7 +131,8 @@ struct TypedCommandSource {
   /// Whether the command needs a key to hold one type: not if it only replaces the value.
   private static func isOfType(_ spec: CommandSpec) -> Bool {
     let types: ACLCategories = [.string, .list, .hash, .set, .sortedSet, .stream, .bitmap, .geo, .hyperLogLog]
-    return (spec.group == .module || !spec.categories.isDisjoint(with: types)) && spec.keys.contains { $0.flags.isDisjoint(with: [.overwrite, .notKey]) }
+    return (spec.group.moduleName != nil || !spec.categories.isDisjoint(with: types))
+      && spec.keys.contains { $0.flags.isDisjoint(with: [.overwrite, .notKey]) }
   }
 
   /// Errors that the command table does not mention.

@@ -14,7 +14,8 @@ enum TypedCommandWriter {
     ("Hashes", .hash, []), ("Sets", .set, []), ("SortedSetRanges", .sortedSet, ["range"]),
     ("SortedSetAlgebra", .sortedSet, ["diff", "inter", "union"]), ("SortedSets", .sortedSet, []), ("GeoRadius", .geo, ["radius"]),
     ("Geo", .geo, []), ("StreamGroups", .stream, ["ack", "claim", "consumer", "group", "pending"]), ("Streams", .stream, []),
-    ("HyperLogLogs", .hyperLogLog, []), ("BloomFilters", .module, ["bf."]), ("PubSub", .pubsub, []), ("Scripts", .scripting, []), ("Server", .server, []),
+    ("HyperLogLogs", .hyperLogLog, []), ("BloomFilters", .module("bf", version: 20_802), []), ("PubSub", .pubsub, []),
+    ("Scripts", .scripting, []), ("Server", .server, []),
   ]
   /// Commands of the server group that are about data. The others configure a server.
   static let ofServer: Set<String> = ["dbsize", "flushall", "flushdb", "swapdb", "time", "memory|usage", "lolwut", "info"]
@@ -67,13 +68,14 @@ enum TypedCommandWriter {
     }
     let (ours, theirs): (Set<String>, [String]) = (Set(signatures), TypedCommandSignatures.all)
     // valkey-swift has these in other modules.
-    let ofModules: [String] = TypedCommandSource(commands.flatMap(\.commands).filter { $0.spec.group == .module }).signatures
+    let ofModules: [String] = TypedCommandSource(commands.flatMap(\.commands).filter { $0.spec.group.moduleName != nil }).signatures
     let exposed: Set<String> = Set(commands.flatMap { $0.commands.map(\.fullName) })
     let unexplained: [String] = Inputs.commands.map(\.name.lowercased).filter { name in
       !exposed.contains { $0 == name || $0.hasPrefix(name + "|") } && !article.contains("`\(name.uppercased())`")
     }
     return problem(
-      "the article's table of differences from valkey-swift is wrong about", ours.subtracting(theirs).subtracting(ofModules).symmetricDifference(documented))
+      "the article's table of differences from valkey-swift is wrong about",
+      ours.subtracting(theirs).subtracting(ofModules).symmetricDifference(documented))
       + problem("methods of valkey-swift are missing", Set(theirs.map(name)).subtracting(ours.map(name)))
       + problem("TypedCommandResult is wrong about", exposed.symmetricDifference(TypedCommandResult.names))
       + problem("commands without a method, which the article does not mention", unexplained)

@@ -5,7 +5,7 @@ enum SizeRules {
   static let propertiesMax = 15
 
   /// The number of `reasons`. It may only fall.
-  static let reasonsMax: Int = 31
+  static let reasonsMax: Int = 27
 
   /// Types with more stored properties, each with its reason.
   static let reasons: [String: String] = [

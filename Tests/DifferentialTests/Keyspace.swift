@@ -27,7 +27,7 @@ enum Keyspace {
     case ("lcs", _): names["string"]! + names["bitmap"]!
     case ("pfdebug", _), ("pfcount", _), ("pfadd", _), ("pfmerge", _): names["hyperloglog"]!
     case (_, .generic): all
-    default: names[group.rawValue] ?? all
+    default: names[group.name] ?? all
     }
   }
 }

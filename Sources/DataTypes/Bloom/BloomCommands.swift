@@ -51,6 +51,7 @@ enum BloomCommands {
   ) -> CommandSpec {
     CommandSpec(
       name, arity: arity, flags: flags, keys: [.one(flags.contains(.write) ? [.readWrite, .access, .update] : [.readOnly, .access])],
-      group: .module, since: "1.0.0", summary: summary, complexity: complexity, arguments: [.key] + arguments, handler: handler)
+      group: .module("bf", version: 20_802), since: "1.0.0", summary: summary, complexity: complexity, arguments: [.key] + arguments,
+      handler: handler)
   }
 }

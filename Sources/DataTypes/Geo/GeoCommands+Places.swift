@@ -88,11 +88,13 @@ extension GeoCommands {
     guard rest % 3 == 0, !(isNX && isXX) else { throw .syntax }
     // The rest of ZADD's check, which GEOADD uses.
     guard rest > 0 else { throw .syntax }
+    // Most calls have one point, which needs no array.
+    let firstScore: Double = GeoCell(try point(call, first)).score
     var scores: [Double] = []
-    for i in 0..<rest / 3 { scores.append(GeoCell(try point(call, first + i * 3)).score) }
+    for i in 1..<rest / 3 { scores.append(GeoCell(try point(call, first + i * 3)).score) }
     condition.presence = isNX ? .ifAbsent : isXX ? .ifPresent : .any
-    let (added, updated) = try call.database.addScored(call.key(1), condition, scores.count) { i in
-      (call[first + 2 + i * 3].buffer, scores[i])
+    let (added, updated) = try call.database.addScored(call.key(1), condition, rest / 3) { i in
+      (call[first + 2 + i * 3].buffer, i == 0 ? firstScore : scores[i - 1])
     }
     call.reply.integer(countsUpdates ? added + updated : added)
   }

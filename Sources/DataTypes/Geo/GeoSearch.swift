@@ -93,6 +93,7 @@ struct GeoArea {
       guard case .polygon = shape else { break }
     }
     var cells: [GeoCell] = []
+    cells.reserveCapacity(9)
     for (east, north) in [(0, 0), (0, 1), (0, -1), (1, 0), (-1, 0), (1, 1), (-1, 1), (1, -1), (-1, -1)] {
       // Neighbours on a side are not needed if the middle cell already extends beyond the area there.
       let isUseless =
@@ -127,6 +128,7 @@ extension SortedSetView {
   /// The members within an area, cell by cell; at most `limit` if that is positive.
   func places(in area: GeoArea, limit: Int) -> [GeoMatch] {
     var found: [GeoMatch] = []
+    found.reserveCapacity(8)
     for cell in area.cover {
       if limit > 0, found.count >= limit { break }
       let ranks = self.ranks(cell.scores)

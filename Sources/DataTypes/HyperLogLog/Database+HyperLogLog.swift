@@ -8,26 +8,26 @@ extension Database {
   /// The HyperLogLog at `key`, for reading.
   func hyperLogLog(_ key: KeyView) throws(CommandError) -> Entry? {
     guard let entry = try stringEntry(key) else { return nil }
-    guard entry.withStringBytes({ HyperLogLog.isValid($0) }) else { throw Self.notHyperLogLog }
+    guard HyperLogLog.isValid(entry.sketch) else { throw Self.notHyperLogLog }
     return entry
   }
 
   func hyperLogLogForWrite(_ key: KeyView) throws(CommandError) -> StringPlace? {
     guard let position = try stringPlace(key) else { return nil }
-    guard position.entry.withStringBytes({ HyperLogLog.isValid($0) }) else { throw Self.notHyperLogLog }
+    guard HyperLogLog.isValid(position.entry.sketch) else { throw Self.notHyperLogLog }
     return position
   }
 
   private func editor(_ position: StringPlace?) -> HyperLogLogEditor {
     guard let position else { return HyperLogLogEditor(nil, sparseBytesMax: engine.limits.sparseHyperLogLogBytes) }
-    return position.entry.withStringBytes { HyperLogLogEditor($0, sparseBytesMax: engine.limits.sparseHyperLogLogBytes) }
+    return HyperLogLogEditor(position.entry.sketch, sparseBytesMax: engine.limits.sparseHyperLogLogBytes)
   }
 
   /// Adds `count` elements. Returns whether a register has changed or the key was created.
   package func addToHyperLogLog(_ key: KeyView, _ count: Int, _ element: (Int) -> UnsafeRawBufferPointer) throws(CommandError) -> Bool {
     let position = try hyperLogLogForWrite(key)
     var updates: Int64 = position == nil ? 1 : 0
-    if let position, position.entry.withStringBytes({ HyperLogLog.isDense($0) }) {
+    if let position, HyperLogLog.isDense(position.entry.sketch) {
       let bytes = editBytes(key, at: position)
       for i in 0..<count {
         let (register, value) = HyperLogLog.place(of: element(i))
@@ -63,10 +63,10 @@ extension Database {
   /// only computes the estimate.
   package func hyperLogLogCount(_ key: KeyView) throws(CommandError) -> UInt64 {
     guard let entry = try hyperLogLog(key) else { return 0 }
-    if let cached = entry.withStringBytes({ HyperLogLog.cachedCardinality($0) }) { return cached }
+    if let cached = HyperLogLog.cachedCardinality(entry.sketch) { return cached }
     let cardinality: UInt64
     do {
-      cardinality = try entry.withStringBytes { bytes throws(HyperLogLog.Corrupted) in try HyperLogLog.cardinality(bytes) }
+      cardinality = try HyperLogLog.cardinality(entry.sketch)
     } catch {
       throw Self.corruptedHyperLogLog
     }
@@ -88,9 +88,9 @@ extension Database {
     var isDense = false
     for i in 0..<count {
       guard let entry = try hyperLogLog(key(i)) else { continue }
-      if entry.withStringBytes({ HyperLogLog.isDense($0) }) { isDense = true }
+      if HyperLogLog.isDense(entry.sketch) { isDense = true }
       do {
-        try entry.withStringBytes { bytes throws(HyperLogLog.Corrupted) in try HyperLogLog.merge(bytes, into: maxima) }
+        try HyperLogLog.merge(entry.sketch, into: maxima)
       } catch {
         throw Self.corruptedHyperLogLog
       }
@@ -146,7 +146,7 @@ extension Database {
   /// Converts a sparse value to the dense encoding. Returns whether it was sparse; nil if the key does not exist.
   package func makeHyperLogLogDense(_ key: KeyView) throws(CommandError) -> Bool? {
     guard let position = try hyperLogLogForWrite(key) else { return nil }
-    guard !position.entry.withStringBytes({ HyperLogLog.isDense($0) }) else { return false }
+    guard !HyperLogLog.isDense(position.entry.sketch) else { return false }
     var edited = editor(position)
     do { try edited.makeDense() } catch { throw Self.corruptedHyperLogLog }
     replaceBytes(key, at: position, with: edited.bytes)
@@ -157,5 +157,12 @@ extension Database {
     }
     engine.dirty &+= 1
     return true
+  }
+}
+
+extension Entry {
+  /// The bytes of a string. A string that is stored as an integer is too short to be a HyperLogLog, and counts as empty.
+  var sketch: UnsafeRawBufferPointer {
+    if case .bytes(let bytes)? = string { bytes } else { UnsafeRawBufferPointer(start: nil, count: 0) }
   }
 }

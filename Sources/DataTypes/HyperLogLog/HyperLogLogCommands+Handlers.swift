@@ -8,16 +8,14 @@ extension HyperLogLogCommands {
   }
 
   static func count(_ call: Call) throws(CommandError) {
-    let keys = call.keys(from: 1)
-    let count =
-      keys.count == 1
-      ? try call.database.hyperLogLogCount(keys.at(0)) : try call.database.hyperLogLogUnionCount(keys.count, keys.at)
+    let count: UInt64 =
+      call.count == 2
+      ? try call.database.hyperLogLogCount(call.key(1)) : try call.database.hyperLogLogUnionCount(call.count - 1) { call.key(1 + $0) }
     call.reply.integer(Int64(clamping: count))
   }
 
   static func merge(_ call: Call) throws(CommandError) {
-    let keys = call.keys(from: 1)
-    try call.database.mergeHyperLogLogs(keys.count, keys.at)
+    try call.database.mergeHyperLogLogs(call.count - 1) { call.key(1 + $0) }
     call.reply.ok()
   }
 
@@ -36,7 +34,7 @@ extension HyperLogLogCommands {
     } else if call.is(1, "DECODE") {
       try decode(call, entry)
     } else if call.is(1, "ENCODING") {
-      call.reply.simple(entry.withStringBytes { HyperLogLog.isDense($0) } ? "dense" as StaticString : "sparse")
+      call.reply.simple(HyperLogLog.isDense(entry.sketch) ? "dense" as StaticString : "sparse")
     } else if call.is(1, "TODENSE") {
       call.reply.integer(try database.makeHyperLogLogDense(key) == true ? 1 : 0)
     } else {

@@ -237,7 +237,7 @@ extension Database {
 }
 
 extension KeyView {
-  package func hasSameBytes(as other: KeyView) -> Bool {
+  func hasSameBytes(as other: KeyView) -> Bool {
     hash == other.hash && count == other.count && tern_memcmp(bytes, other.bytes, count) == 0
   }
 }

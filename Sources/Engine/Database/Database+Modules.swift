@@ -1,4 +1,4 @@
-/// Operations for families of commands in other modules that keep their data in strings, sorted sets or streams.
+/// Operations for families of commands in other modules that keep their data in strings.
 extension Database {
   /// A string that a command has looked up for writing. It is valid until the next change of the database.
   package struct StringPlace {
@@ -19,9 +19,6 @@ extension Database {
     table.setByteString(key, at: place?.position, bytes, isRaw: true, expiry: place?.entry.expiry, access: accessClock)
   }
 
-  /// A stream that a command is about to change; nil if the key does not exist.
-  package func existingStream(_ key: KeyView) throws(CommandError) -> StreamView? { try collectionForWrite(key, .stream)?.entry.streamView }
-
   /// Whether a command that reads may store a result: on a primary, and for commands from a primary or a file.
   package var mayCacheResults: Bool { hot.pointee.expiresKeys || hot.pointee.sparesExpired }
 
@@ -30,7 +27,4 @@ extension Database {
     hot.pointee.dirty &+= 1
     if hot.pointee.watchers > 0 { engine.watches.breakAll(of: key, in: index) }
   }
-
-  /// Counts lookups that Redis makes, and that were not necessary here.
-  package func countHits(_ count: Int) { hot.pointee.hits &+= Int64(count) }
 }

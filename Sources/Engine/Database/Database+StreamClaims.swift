@@ -128,7 +128,7 @@ extension Database {
   }
 
   /// Claims pending entries that exist in the stream. `body` gets each one with its earlier state.
-  package func claimIdleFromStream(
+  func claimIdleFromStream(
     _ key: KeyView, _ name: Name, by consumer: Name, _ items: [StreamGroupView.Pending],
     _ body: (StreamEntry, StreamGroupView.Pending) -> Void
   ) throws(CommandError) {
@@ -155,7 +155,7 @@ extension Database {
   ///   - isForced: also takes entries that are not pending
   ///   - keepsDeleted: for Redis's stream. Otherwise a reference to a deleted entry is removed, as the logged claim does elsewhere.
   ///   - deliveries: maps an entry's number of deliveries to the new one
-  package func releaseFromStream(
+  func releaseFromStream(
     _ key: KeyView, _ name: Name, _ ids: [StreamID], isForced: Bool, keepsDeleted: Bool, deliveries: (UInt64) -> UInt64
   ) throws(CommandError) -> Int {
     let (group, stream) = try groupForWrite(key, name)
@@ -197,7 +197,7 @@ extension Database {
 extension StreamView {
   /// Up to `most` (0: all) pending entries of the group that have not been delivered for this number of milliseconds, the longest ones
   /// first. O(n) in the number of pending entries.
-  package func idlePending(of group: StreamGroupView, for minIdleTime: Int64, now: Int64, most: Int) -> [StreamGroupView.Pending] {
+  func idlePending(of group: StreamGroupView, for minIdleTime: Int64, now: Int64, most: Int) -> [StreamGroupView.Pending] {
     let latest = now.subtractingReportingOverflow(minIdleTime)
     guard !latest.overflow else { return [] }
     var found: [StreamGroupView.Pending] = []

@@ -120,7 +120,7 @@ extension StreamView {
   }
 
   /// The number of entries from `start` to `end`. Counts up to `most` (0: all).
-  package func entryCount(from start: StreamID, to end: StreamID = .max, most: Int = 0) -> Int {
+  func entryCount(from start: StreamID, to end: StreamID = .max, most: Int = 0) -> Int {
     if start == .zero, end == .max { return most > 0 ? min(most, Int(clamping: count)) : Int(clamping: count) }
     var cursor = cursor(from: start, to: end)
     var found = 0

@@ -1,6 +1,6 @@
 /// Operations on the consumer groups of a stream.
 extension Database {
-  package typealias Name = UnsafeRawBufferPointer
+  typealias Name = UnsafeRawBufferPointer
 
   // MARK: groups
 
@@ -101,7 +101,7 @@ extension Database {
   }
 
   /// Creates the consumer if necessary, and resets its idle time.
-  package func noteConsumer(_ key: KeyView, _ name: Name, _ consumer: Name) throws(CommandError) {
+  func noteConsumer(_ key: KeyView, _ name: Name, _ consumer: Name) throws(CommandError) {
     let (group, _) = try groupForWrite(key, name)
     if let slot = group.view.consumer(consumer)?.slot {
       group.writableConsumer(slot)?.seenTime = now
@@ -147,7 +147,7 @@ extension Database {
 }
 
 extension CommandError {
-  package static let streamMustExist = CommandError(
+  static let streamMustExist = CommandError(
     "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty "
       + "stream automatically.")
 }

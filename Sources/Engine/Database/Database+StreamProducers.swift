@@ -3,14 +3,14 @@ extension Database {
   /// Records of other producers that are checked with each message, so that those of a producer that has stopped do not stay for ever.
   private static let recordsSampled: Int = 2
 
-  package func idempotence(of stream: StreamView) -> StreamIdempotence { stream.idempotence ?? engine.settings.idempotence }
+  func idempotence(of stream: StreamView) -> StreamIdempotence { stream.idempotence ?? engine.settings.idempotence }
 
   private func isOverdue(_ id: StreamID, _ settings: StreamIdempotence) -> Bool {
     id.milliseconds < UInt64(clamping: now - Int64(settings.seconds) * 1000)
   }
 
   /// The entry that this message has become, if the stream still remembers it.
-  package func sentEntry(_ key: KeyView, producer: Name, message: [UInt8]) throws(CommandError) -> StreamID? {
+  func sentEntry(_ key: KeyView, producer: Name, message: [UInt8]) throws(CommandError) -> StreamID? {
     guard let stream: StreamView = try collectionForWrite(key, .stream)?.entry.streamView else { return nil }
     var found: StreamID?
     stream.forEachRecord(withPrefix: StreamRecords.prefix(producer: producer, message: message)) { found = StreamRecords.parse($0)?.id }
@@ -18,7 +18,7 @@ extension Database {
   }
 
   /// Remembers a message, and forgets those that are too old or too many.
-  package func noteSent(_ key: KeyView, producer: Name, message: [UInt8], id: StreamID) throws(CommandError) {
+  func noteSent(_ key: KeyView, producer: Name, message: [UInt8], id: StreamID) throws(CommandError) {
     guard let stream: StreamView = try collectionForWrite(key, .stream)?.entry.streamView else { return }
     let settings: StreamIdempotence = idempotence(of: stream)
     let (ownPrefix, samePrefix) = (StreamRecords.prefix(producer: producer), StreamRecords.prefix(producer: producer, message: message))
@@ -41,7 +41,7 @@ extension Database {
   }
 
   /// XCFGSET. Other settings than the present ones also forget all messages.
-  package func setIdempotence(_ key: KeyView, _ settings: StreamIdempotence) throws(CommandError) {
+  func setIdempotence(_ key: KeyView, _ settings: StreamIdempotence) throws(CommandError) {
     guard let stream: StreamView = try collectionForWrite(key, .stream)?.entry.streamView, settings != idempotence(of: stream) else {
       return
     }
@@ -50,7 +50,7 @@ extension Database {
   }
 
   /// The number of producers and of messages that the stream remembers.
-  package func rememberedCounts(of stream: StreamView) -> (producers: Int, messages: Int) {
+  func rememberedCounts(of stream: StreamView) -> (producers: Int, messages: Int) {
     let settings: StreamIdempotence = idempotence(of: stream)
     var (producers, messages): (Int, Int) = (0, 0)
     var last: Slice<UnsafeRawBufferPointer>?

@@ -75,7 +75,7 @@ extension Database {
   // MARK: trims
 
   /// Like `trimStream`, with regard to references.
-  package func trimStream(_ key: KeyView, _ trim: StreamTrim, references: StreamReferences) throws(CommandError) -> UInt64 {
+  func trimStream(_ key: KeyView, _ trim: StreamTrim, references: StreamReferences) throws(CommandError) -> UInt64 {
     switch references {
     case .keep: return try trimStream(key, trim)
     case .delete:

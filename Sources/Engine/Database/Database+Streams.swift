@@ -30,6 +30,9 @@ package struct StreamTrim: Sendable {
 
 /// Operations on streams and their entries. `Database+StreamGroups.swift` has those on consumer groups.
 extension Database {
+  /// A stream that a command is about to change; nil if the key does not exist.
+  func existingStream(_ key: KeyView) throws(CommandError) -> StreamView? { try collectionForWrite(key, .stream)?.entry.streamView }
+
   /// The stream for reading; nil if the key does not exist.
   @inline(__always)
   package func stream(_ key: KeyView) throws(CommandError) -> StreamView? { try collection(key, .stream)?.streamView }
@@ -215,7 +218,7 @@ extension Effects {
 }
 
 extension CommandError {
-  package static let streamID = CommandError("ERR Invalid stream ID specified as stream command argument")
+  static let streamID = CommandError("ERR Invalid stream ID specified as stream command argument")
   static let streamIDTooSmall = CommandError("ERR The ID specified in XADD is equal or smaller than the target stream top item")
 
   /// An error with two names from the client.
@@ -230,13 +233,13 @@ extension CommandError {
     return error
   }
 
-  package static func noGroup(_ key: KeyView, _ group: UnsafeRawBufferPointer) -> CommandError {
+  static func noGroup(_ key: KeyView, _ group: UnsafeRawBufferPointer) -> CommandError {
     line("NOGROUP No such key '", key.buffer, "' or consumer group '", group, "'")
   }
-  package static func noGroupToRead(_ key: KeyView, _ group: UnsafeRawBufferPointer) -> CommandError {
+  static func noGroupToRead(_ key: KeyView, _ group: UnsafeRawBufferPointer) -> CommandError {
     line("NOGROUP No such key '", key.buffer, "' or consumer group '", group, "' in XREADGROUP with GROUP option")
   }
-  package static func noGroup(_ group: UnsafeRawBufferPointer, of key: KeyView) -> CommandError {
+  static func noGroup(_ group: UnsafeRawBufferPointer, of key: KeyView) -> CommandError {
     line("NOGROUP No such consumer group '", group, "' for key name '", key.buffer, "'")
   }
 }

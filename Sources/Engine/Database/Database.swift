@@ -74,7 +74,7 @@ package struct Database {
   }
 
   @inline(__always)
-  package func noteMiss(_ key: KeyView) {
+  func noteMiss(_ key: KeyView) {
     hot.pointee.misses &+= 1
     if hot.pointee.notifies { engine.notify(.miss, "keymiss", key, in: index) }
   }

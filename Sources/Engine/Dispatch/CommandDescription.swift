@@ -82,7 +82,7 @@ package enum CommandDescription {
     let children = table.children[id]
     let hasComplexity = spec.complexity.utf8CodeUnitCount > 0
     let isSystem = spec.flags.contains(.systemCommand)
-    var fields = spec.module == nil ? 3 : 4
+    var fields = spec.group.moduleName == nil ? 3 : 4
     if hasComplexity { fields += 1 }
     if isSystem || spec.deprecated != nil { fields += 1 }
     if spec.deprecated != nil { fields += 2 }
@@ -95,10 +95,10 @@ package enum CommandDescription {
     field("summary", spec.summary, reply)
     field("since", spec.since, reply)
     reply.bulk("group")
-    reply.bulk(spec.group.rawValue)
-    if let module: Module.Listing = spec.module {
+    reply.bulk(spec.group.name)
+    if let module: String = spec.group.moduleName {
       reply.bulk("module")
-      reply.bulk(module.name)
+      reply.bulk(module)
     }
     if hasComplexity { field("complexity", spec.complexity, reply) }
     if isSystem || spec.deprecated != nil {

@@ -23,8 +23,6 @@ package struct CommandSpec: Sendable {
   package var arguments: [CommandArgument]
   package var subcommands: [CommandSpec]
   package var handler: Handler
-  /// Set by `Module`.
-  package internal(set) var module: Module.Listing?
 
   package struct Deprecation: Sendable {
     package var since: StaticString
@@ -162,12 +160,15 @@ package struct ACLCategories: OptionSet, Sendable {
   ]
 }
 
-package enum CommandGroup: String, Sendable {
-  case generic, string, list, set
-  case sortedSet = "sorted-set"
-  case hash, pubsub, transactions, connection, server, scripting
-  case hyperLogLog = "hyperloglog"
-  case cluster, geo, stream, bitmap, sentinel, module
+package enum CommandGroup: Hashable, Sendable {
+  case generic, string, list, set, sortedSet, hash, pubsub, transactions, connection, server, scripting, hyperLogLog, cluster, geo, stream
+  case bitmap, sentinel
+  /// Redis has the same commands in a module with this name and version. Libraries look for them in MODULE LIST.
+  indirect case module(String, version: Int)
+
+  /// As COMMAND DOCS has it.
+  package var name: String { moduleName != nil ? "module" : self == .sortedSet ? "sorted-set" : "\(self)".lowercased() }
+  package var moduleName: String? { if case .module(let name, _) = self { name } else { nil } }
 }
 
 /// Describes which arguments are keys: where the search begins, and how it continues.

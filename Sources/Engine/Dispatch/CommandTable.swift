@@ -206,7 +206,7 @@ package final class CommandTable: @unchecked Sendable {
 
   /// Fast commands take the short path, and so do those with `direct`. Commands that have subcommands or can wait cannot.
   private static func flags(_ spec: CommandSpec) -> CommandFlags {
-    if spec.group == .scripting { return spec.flags.union(.ofScripting) }
+    if case .scripting = spec.group { return spec.flags.union(.ofScripting) }
     guard spec.subcommands.isEmpty, !spec.flags.contains(.blocking) else { return spec.flags.subtracting(.direct) }
     return spec.flags.contains(.fast) ? spec.flags.union(.direct) : spec.flags
   }

@@ -3,6 +3,6 @@ package enum EngineCommands {
   package static let all: [CommandSpec] = [
     StringCommands.all, KeyCommands.all, ConnectionCommands.all, PubSubCommands.all, TransactionCommands.all, ListCommands.all,
     ServerCommands.all, SortCommands.all, BitmapCommands.all, LcsCommands.all, SetCommands.all, HashCommands.all,
-    SortedSetCommands.all, ScriptingCommands.all, DebugCommands.all,
+    StreamCommands.all, SortedSetCommands.all, ScriptingCommands.all, DebugCommands.all,
   ].flatMap { $0 }
 }

@@ -171,5 +171,5 @@ extension Scripting {
 
 extension Call {
   /// The command was called by a script.
-  package var isOfScript: Bool { engine.scripting.scripts.map { $0.session === session } ?? false }
+  var isOfScript: Bool { engine.scripting.scripts.map { $0.session === session } ?? false }
 }

@@ -8,7 +8,7 @@ extension Call {
   }
 
   /// If this call is another attempt of a blocked command, lets its wait continue and returns true.
-  package func keepsWaiting() -> Bool {
+  func keepsWaiting() -> Bool {
     if engine.blocking.isTryingAgain { engine.blocking.mustWaitOn = true }
     return engine.blocking.isTryingAgain
   }

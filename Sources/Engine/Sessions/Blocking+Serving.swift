@@ -140,7 +140,7 @@ extension Engine {
   }
 
   /// A transaction, or a command on whole databases, has made several keys ready.
-  package var hasSeveralReadyKeys: Bool { blocking.ready.count > 1 }
+  var hasSeveralReadyKeys: Bool { blocking.ready.count > 1 }
 
   private func executeAgain(_ call: Call) throws(CommandError) -> Bool {
     blocking.isTryingAgain = true

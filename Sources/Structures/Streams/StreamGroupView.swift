@@ -28,11 +28,11 @@ package struct StreamGroupView {
   // MARK: pending entries
 
   /// An entry that was delivered and not acknowledged yet.
-  package struct Pending: TreeItem {
-    package let id: StreamID
+  struct Pending: TreeItem {
+    let id: StreamID
     /// Milliseconds since 1970.
-    package var deliveryTime: Int64
-    package var deliveryCount: UInt64
+    var deliveryTime: Int64
+    var deliveryCount: UInt64
     /// The consumer's slot.
     var owner: UInt32
     @inline(__always) var weight: Int { 1 }
@@ -48,7 +48,7 @@ package struct StreamGroupView {
   }
 
   /// Visits the pending entries from `start` on, or only those of one consumer, until `body` returns false.
-  package func walkPending(of consumer: StreamConsumerView? = nil, from start: StreamID = .zero, _ body: (Pending) -> Bool) {
+  func walkPending(of consumer: StreamConsumerView? = nil, from start: StreamID = .zero, _ body: (Pending) -> Bool) {
     if let tree: CountedTreeView<StreamConsumerView.PendingID> = consumer?.pending {
       var place: TreePosition? = tree.settled(tree.lowerBound { $0.id < start })
       while let at = place, let id = tree.item(at: at)?.id, pending(id).map({ body($0.item) }) ?? true { place = tree.next(at) }
@@ -60,7 +60,7 @@ package struct StreamGroupView {
   }
 
   /// The first and the last pending entry; nil if there is none.
-  package var pendingBounds: (first: Pending, last: Pending)? {
+  var pendingBounds: (first: Pending, last: Pending)? {
     let tree: CountedTreeView<Pending> = pending
     guard let first = tree.first.flatMap({ tree.item(at: $0) }), let last = tree.last.flatMap({ tree.item(at: $0) }) else { return nil }
     return (first, last)
@@ -92,12 +92,12 @@ package struct StreamGroupView {
     consumers?.forEach { _, block in body(StreamConsumerView(block)) }
   }
 
-  package func consumer(_ name: UnsafeRawBufferPointer) -> (slot: Int, view: StreamConsumerView)? {
+  func consumer(_ name: UnsafeRawBufferPointer) -> (slot: Int, view: StreamConsumerView)? {
     guard let consumers, let slot = consumers.find(name).slot else { return nil }
     return (slot, StreamConsumerView(consumers.block(at: slot)))
   }
 
-  package func consumer(at slot: UInt32) -> StreamConsumerView? { consumers.map { StreamConsumerView($0.block(at: Int(slot))) } }
+  func consumer(at slot: UInt32) -> StreamConsumerView? { consumers.map { StreamConsumerView($0.block(at: Int(slot))) } }
 
   /// The entries that are pending for a consumer of this group, by id.
   package func forEachPending(

@@ -62,11 +62,11 @@ package struct StreamIdempotence: Sendable, Equatable {
 }
 
 extension StreamView {
-  package var producers: StreamGroupView? { StreamRecords.producersGroup.withUnsafeBytes { group($0) } }
+  var producers: StreamGroupView? { StreamRecords.producersGroup.withUnsafeBytes { group($0) } }
 
   /// Without the reserved group.
-  package var shownGroupCount: Int { groupCount - (producers == nil ? 0 : 1) }
-  package func forEachShownGroup(_ body: (StreamGroupView) -> Void) {
+  var shownGroupCount: Int { groupCount - (producers == nil ? 0 : 1) }
+  func forEachShownGroup(_ body: (StreamGroupView) -> Void) {
     forEachGroup { if !$0.name.elementsEqual(StreamRecords.producersGroup) { body($0) } }
   }
 
@@ -92,13 +92,13 @@ extension StreamGroupView {
   var releasedSlot: UInt32? { StreamRecords.releasedConsumer.withUnsafeBytes { consumer($0) }.map { UInt32(truncatingIfNeeded: $0.slot) } }
 
   /// Without the reserved consumer.
-  package var shownConsumerCount: Int { consumerCount - (releasedSlot == nil ? 0 : 1) }
-  package func forEachShownConsumer(_ body: (StreamConsumerView) -> Void) {
+  var shownConsumerCount: Int { consumerCount - (releasedSlot == nil ? 0 : 1) }
+  func forEachShownConsumer(_ body: (StreamConsumerView) -> Void) {
     forEachConsumer { if !$0.name.elementsEqual(StreamRecords.releasedConsumer) { body($0) } }
   }
 
   /// The consumer of a pending entry; nil if the entry was given back.
-  package func ownerName(of item: Pending) -> UnsafeRawBufferPointer? {
+  func ownerName(of item: Pending) -> UnsafeRawBufferPointer? {
     guard let name = consumer(at: item.owner)?.name, !name.elementsEqual(StreamRecords.releasedConsumer) else { return nil }
     return name
   }

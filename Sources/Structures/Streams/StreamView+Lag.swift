@@ -19,7 +19,7 @@ extension StreamView {
   }
 
   /// The number of entries that the group has not received yet; nil if the counters do not show it.
-  package func lag(of group: StreamGroupView) -> Int64? {
+  func lag(of group: StreamGroupView) -> Int64? {
     if entriesAdded == 0 || count == 0 { return 0 }
     // A trim has passed the group, so all remaining entries wait for it, whatever it has counted.
     if group.lastID < firstID, maxDeletedID < firstID { return Int64(clamping: count) }

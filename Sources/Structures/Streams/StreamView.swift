@@ -106,19 +106,19 @@ package struct StreamView {
   }
 
   /// The entry with this id, if it has not been deleted.
-  package func entry(_ id: StreamID) -> StreamEntry? {
+  func entry(_ id: StreamID) -> StreamEntry? {
     var cursor = cursor(from: id, to: id)
     return cursor.next()
   }
 
   /// The first entry that is there.
-  package var firstEntry: StreamEntry? {
+  var firstEntry: StreamEntry? {
     if let entry = firstNode?.first(skipping: trimmedBytes), !entry.isDeleted { return entry }
     var cursor = cursor()
     return cursor.next()
   }
 
-  package var lastEntry: StreamEntry? {
+  var lastEntry: StreamEntry? {
     var cursor = cursor(isReverse: true)
     return cursor.next()
   }
@@ -143,7 +143,7 @@ package struct StreamView {
     groups?.forEach { _, block in body(StreamGroupView(block)) }
   }
 
-  package func group(_ name: UnsafeRawBufferPointer) -> StreamGroupView? {
+  func group(_ name: UnsafeRawBufferPointer) -> StreamGroupView? {
     guard let groups, let slot = groups.find(name).slot else { return nil }
     return StreamGroupView(groups.block(at: slot))
   }

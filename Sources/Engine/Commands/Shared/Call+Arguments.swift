@@ -26,7 +26,7 @@ extension Call {
 
   /// The keys from argument `first` on, at intervals of `step`, for operations on many keys.
   @inline(__always)
-  package func keys(from first: Int, step: Int = 1) -> (count: Int, at: (Int) -> KeyView) {
+  func keys(from first: Int, step: Int = 1) -> (count: Int, at: (Int) -> KeyView) {
     ((count - first + step - 1) / step, { self.key(first + $0 * step) })
   }
 

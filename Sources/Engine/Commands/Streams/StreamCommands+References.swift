@@ -1,5 +1,3 @@
-internal import TernEngine
-
 /// XDELEX and XACKDEL of Redis 8.2. They remove entries with regard to consumer groups that still need them.
 extension StreamCommands {
   /// The options for references to removed entries.

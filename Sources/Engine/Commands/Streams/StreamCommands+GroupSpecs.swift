@@ -1,5 +1,3 @@
-internal import TernEngine
-
 /// The commands of consumer groups.
 extension StreamCommands {
   static let xgroupSpec = CommandSpec(

@@ -1,5 +1,3 @@
-internal import TernEngine
-
 /// XNACK of Redis 8.8: a consumer gives pending entries back, so that another one can claim them at once.
 extension StreamCommands {
   static let xnackSpec: CommandSpec = CommandSpec(

@@ -1,5 +1,3 @@
-internal import TernEngine
-
 /// Idempotent producers of Redis 8.6: XADD with IDMP or IDMPAUTO adds a repeated message only once.
 extension StreamCommands {
   static let idempotenceArgument: CommandArgument = CommandArgument(

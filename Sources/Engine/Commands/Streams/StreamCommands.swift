@@ -1,5 +1,3 @@
-package import TernEngine
-
 /// The declarations of the stream commands, as COMMAND and COMMAND DOCS show them.
 package enum StreamCommands {
   package static let all: [CommandSpec] = [

@@ -1,5 +1,3 @@
-internal import TernEngine
-
 /// XREAD and XREADGROUP.
 extension StreamCommands {
   /// The default limit for a waiting reader.
@@ -111,7 +109,7 @@ extension StreamCommands {
         database.noteMiss(call.key(options.keys + i))
         continue
       }
-      database.countHits(1)
+      database.hot.pointee.hits &+= 1
       if stream.hasEntries(behind: ids[i]), let start = ids[i].next { ready.append((call.key(options.keys + i), stream, start)) }
     }
     guard ready.isEmpty else {
@@ -187,7 +185,7 @@ extension StreamCommands {
       idle[i] = stream.idlePending(of: view, for: time, now: database.now, most: options.count)
       if !idle[i].isEmpty { served[i] = true }
     }
-    database.countHits(options.keyCount)
+    database.hot.pointee.hits &+= Int64(options.keyCount)
     if options.keyCount > 1, options.minIdleTime == nil { leaveOutRepeated(call, options, history, &served) }
     let total = served.count { $0 }
     if total > 0 { replyCount(call.reply, total) }

@@ -1,5 +1,3 @@
-internal import TernEngine
-
 /// XGROUP, and commands for pending entries.
 extension StreamCommands {
   // MARK: XGROUP

@@ -1,5 +1,3 @@
-internal import TernEngine
-
 /// Commands on the entries of a stream.
 extension StreamCommands {
   // MARK: XADD, XTRIM

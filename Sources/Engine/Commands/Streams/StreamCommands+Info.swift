@@ -1,5 +1,3 @@
-internal import TernEngine
-
 /// XINFO.
 extension StreamCommands {
   private static func infoSubject(_ call: Call) throws(CommandError) -> StreamView {
