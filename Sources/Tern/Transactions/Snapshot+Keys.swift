@@ -108,7 +108,7 @@ extension Snapshot {
     /// The type of its value.
     public let type: KeyspaceType
     /// The kind of its ``content``.
-    public var kind: ValueKind { type.kind ?? .string }
+    public let kind: ValueKind
     /// When the key expires, in milliseconds since 1970; nil if it does not.
     public let expiresAtUnixMilliseconds: Int64?
     let database: Int
@@ -160,9 +160,10 @@ extension Snapshot {
         position = source.databases[items.database].visit(at: at) { entry in
           guard !entry.isExpired(at: source.time) else { return }
           if let pattern = items.pattern, !Glob.matches(pattern, entry.keyBytes) { return }
+          let type: KeyspaceType = KeyspaceType(rawValue: "\(entry.typeName)")
           found.append(
             Item(
-              key: Bytes(Array(entry.keyBytes)), type: KeyspaceType(rawValue: "\(entry.typeName)"), expiresAtUnixMilliseconds: entry.expiry,
+              key: Bytes(Array(entry.keyBytes)), type: type, kind: type.kind ?? .string, expiresAtUnixMilliseconds: entry.expiry,
               database: items.database, snapshot: items.snapshot))
         }
         batch = found
