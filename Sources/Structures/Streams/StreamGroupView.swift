@@ -48,6 +48,7 @@ package struct StreamGroupView {
   }
 
   /// Visits the pending entries from `start` on, or only those of one consumer, until `body` returns false.
+  @inline(__always)
   func walkPending(of consumer: StreamConsumerView? = nil, from start: StreamID = .zero, _ body: (Pending) -> Bool) {
     if let tree: CountedTreeView<StreamConsumerView.PendingID> = consumer?.pending {
       var place: TreePosition? = tree.settled(tree.lowerBound { $0.id < start })
