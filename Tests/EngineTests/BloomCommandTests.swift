@@ -25,6 +25,13 @@ struct BloomCommandTests {
     ])
   }
 
+  @Test func `clients find the module`() {
+    #expect(test.ask("MODULE LIST").hasPrefix("[[name, bf, ver, 20802, "))
+    var info: InfoBuilder = InfoBuilder()
+    EngineInfo.modules(test.engine, into: &info)
+    #expect(info.text.contains("module:name=bf,ver=20802,api=1,"))
+  }
+
   @Test func `bad arguments create nothing`() {
     expect([
       "BF.RESERVE x 1 10": "ERR (0 < error rate range < 1) ", "BF.RESERVE x 0.01 0": "ERR (capacity should be larger than 0)",

@@ -43,7 +43,7 @@ struct ServerInfoTests {
     let newer: Set = [
       "total_blocking_keys", "total_blocking_keys_on_nokey", "pubsub_clients", "watching_clients", "total_watched_keys", "expired_subkeys",
       "client_query_buffer_limit_disconnections", "client_output_buffer_limit_disconnections", "acl_access_denied_auth",
-      "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel", "evicted_scripts", "module",
+      "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel", "evicted_scripts",
     ]
     var whole = InfoBuilder()
     for (name, fill) in sections {
@@ -58,7 +58,7 @@ struct ServerInfoTests {
     var two = InfoBuilder()
     EngineInfo.modules(engine, into: &two)
     EngineInfo.cluster(into: &two)
-    #expect(two.text.replacing("module:name=bf,ver=20802,api=1,filters=0,usedby=[],using=[],options=[]\r\n", with: "") == parts)
+    #expect(two.text == parts)
     #expect(whole.text.contains("db0:keys=1,expires=0,avg_ttl=0\r\n"))
   }
 

@@ -12,8 +12,10 @@ final class ServerTestEngine {
 
   init(databases: Int = 16, extra: [CommandSpec] = []) {
     let ticks = Mutex<Int64>(0)
+    // The server that replies are compared with has no modules, which HELLO would list.
+    let commands: [CommandSpec] = TestEngine.commands.filter { $0.group.moduleName == nil }
     engine = Engine(
-      databases: databases, commands: TestEngine.commands + extra, random: SplitMix64(seed: 7), now: now,
+      databases: databases, commands: commands + extra, random: SplitMix64(seed: 7), now: now,
       monotonicNanoseconds: {
         ticks.withLock {
           $0 += 1000

@@ -15,7 +15,9 @@ import Testing
     let log = directory.file("log")
     // An open socket of ours, such as NIO makes: a child that had it too would keep the port taken.
     let port = try FreePorts.one()
-    let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton).bind(host: "127.0.0.1", port: port).get()
+    // A child that another test is starting can still hold the socket with which the port was probed.
+    let listener = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+      .serverChannelOption(.socketOption(.so_reuseaddr), value: 1).bind(host: "127.0.0.1", port: port).get()
     let child = try shell("echo started; exec sleep 30", log: log)
     _ = try await waitUntil("the child to start", within: .seconds(10)) { () -> Attempt<Bool> in
       (try? String(contentsOfFile: log, encoding: .utf8)) == "started\n" ? .done(true) : .missing("no output")

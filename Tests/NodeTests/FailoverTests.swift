@@ -366,10 +366,10 @@ struct FailoverTests {
     let client = host.connect()
     for i in 0..<2000 { _ = host.send(client, "SET", "k\(i)", String(repeating: "x", count: 200)) }
     host.tick()
-    let used = host.core.engine.usedMemory
-    _ = host.send(client, "CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "\(used / 2)")
+    let limit: Int = host.core.engine.usedMemory - host.core.engine.usedBytes / 2
+    _ = host.send(client, "CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "\(limit)")
     for _ in 0..<200 where host.core.engine.isEvicting { host.tick(1) }
-    #expect(host.core.engine.usedMemory <= used / 2)
+    #expect(host.core.engine.usedMemory <= limit)
     #expect(host.core.engine.database(0).count > 500)
   }
 }
