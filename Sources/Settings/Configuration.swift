@@ -210,7 +210,7 @@ package struct Configuration: Sendable {
   /// Milliseconds. The same applies to the next one.
   package var ternSentinelDownAfter = 5000
   package var ternSentinelFailoverTimeout = 60_000
-  /// `port` or `host:port` of the web console; empty: there is none. See `ConsoleAddress`.
+  /// `port` or `host:port` of the web console; empty: there is none. See `ServerAddress(console:)`.
   package var ternConsole = ""
   package var ternConsoleWrites = false
   package var ternAofChecksums: Bool = true

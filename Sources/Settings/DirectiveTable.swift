@@ -192,8 +192,10 @@ extension Directive {
     .integer("tern-sentinel-quorum", \.ternSentinelQuorum, natural32, .immutable),
     .integer("tern-sentinel-down-after", \.ternSentinelDownAfter, positive32, .immutable),
     .integer("tern-sentinel-failover-timeout", \.ternSentinelFailoverTimeout, positive32, .immutable),
-    .string("tern-console", \.ternConsole, .immutable) { $0.isEmpty || ConsoleAddress($0) != nil ? nil : ConsoleAddress.syntax }
-      .notAdded,
+    .string("tern-console", \.ternConsole, .immutable) {
+      $0.isEmpty || ServerAddress(console: $0) != nil ? nil : ServerAddress.consoleSyntax
+    }
+    .notAdded,
     .bool("tern-console-writes", \.ternConsoleWrites, .immutable).notAdded,
     .bool("tern-aof-checksums", \.ternAofChecksums, .immutable),
     .integer("tern-aside-size", \.ternAsideSize, natural64, in: .memory),

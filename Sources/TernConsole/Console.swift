@@ -2,6 +2,7 @@ public import ServiceLifecycle
 internal import Synchronization
 public import Tern
 internal import TernDrivers
+internal import TernEngine
 internal import TernNode
 public import TernServices
 package import TernWeb
@@ -77,7 +78,7 @@ public final class Console: Service, Sendable {
     var server: WebServer?
     if let port = configuration.port {
       do {
-        server = try await site.serve(at: ConsoleAddress(host: configuration.host, port: port))
+        server = try await site.serve(at: ServerAddress(host: configuration.host, port: port))
       } catch {
         throw TernError(.addressUnavailable, "\(error)")
       }

@@ -132,7 +132,7 @@ final class ServerRun: @unchecked Sendable {
 
   /// `tern-console`
   private func openConsole(_ host: NodeHost) {
-    guard let address = ConsoleAddress(configuration.ternConsole) else { return }
+    guard let address = ServerAddress(console: configuration.ternConsole) else { return }
     var settings = ConsoleSite.Settings()
     settings.mayWrite = configuration.ternConsoleWrites
     do throws(WebServer.StartError) {

@@ -45,7 +45,7 @@ import Testing
     let own = info(
       "# Server\r\nrun_id:r1\r\n# Replication\r\nrole:master\r\nslave0:ip=10.0.0.2,port=6379,state=online,offset=95,lag=0\r\nmaster_repl_offset:100\r\n"
     )
-    let consoles = ["r2": ConsoleAddress(host: "0.0.0.0", port: 8080), "r3": ConsoleAddress(port: 8080)]
+    let consoles = ["r2": ServerAddress(host: "0.0.0.0", port: 8080), "r3": ServerAddress.loopback(8080)]
     let cluster = Cluster(master: master, replicas: replicas, sentinels: [], ownSentinel: "10.0.0.1:26379", info: own, consoles: consoles)
     #expect(cluster.durability == "quorum" && cluster.epoch == 2)
     #expect(cluster.nodes.map(\.isSelf) == [true, false, false])
@@ -105,9 +105,9 @@ import Testing
       ("localhost:80", "localhost", 80),
     ])
   func `a console's address is a port, or a host and a port`(text: String, host: String, port: Int) {
-    #expect(ConsoleAddress(text) == ConsoleAddress(host: host, port: port))
+    #expect(ServerAddress(console: text) == ServerAddress(host: host, port: port))
   }
 
   @Test(arguments: ["", "0", "65536", "x", "::1:80", "a b:80", ":80", "a:", "http://a:80"])
-  func `anything else is none`(text: String) { #expect(ConsoleAddress(text) == nil) }
+  func `anything else is none`(text: String) { #expect(ServerAddress(console: text) == nil) }
 }

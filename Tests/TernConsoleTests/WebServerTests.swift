@@ -5,6 +5,7 @@ import NIOPosix
 import RouterClient
 import Tern
 import TernConsole
+import TernEngine
 import TernNode
 import Testing
 
@@ -18,7 +19,7 @@ private struct OpenPort {
 
   init() async throws {
     site = try Site()
-    port = try #require(try await site.site.serve(at: ConsoleAddress(port: 0)).port)
+    port = try #require(try await site.site.serve(at: ServerAddress.loopback(0)).port)
   }
 
   /// Sends text, and returns what comes back until the connection is closed.
@@ -63,7 +64,7 @@ private struct OpenPort {
   @Test func `other machines are served only if a user has a password`() async throws {
     // The refusal comes before any port is opened.
     let site = try Site()
-    await #expect(throws: WebServer.StartError.self) { try await site.site.serve(at: ConsoleAddress(host: "0.0.0.0", port: 0)) }
+    await #expect(throws: WebServer.StartError.self) { try await site.site.serve(at: ServerAddress(host: "0.0.0.0", port: 0)) }
     var configuration = Console.Configuration(port: 0)
     configuration.host = "0.0.0.0"
     let console = Console(site.node, configuration: configuration)

@@ -61,8 +61,8 @@ extension ConsoleSite {
   private func isFromHere(_ request: WebRequest) -> Bool {
     // A proxy on this machine passes on requests of others.
     let isPassedOn = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-real-ip", "via"].contains { request.headers[$0] != nil }
-    return !isPassedOn && ConsoleAddress.isLoopback(Self.hostName(request.peer))
-      && ConsoleAddress.isLoopback(Self.hostName(request.headers["host"] ?? ""))
+    return !isPassedOn && ServerAddress.isLoopback(Self.hostName(request.peer))
+      && ServerAddress.isLoopback(Self.hostName(request.headers["host"] ?? ""))
   }
 
   private func refuseOtherSites(_ request: WebRequest) throws(WebError) {

@@ -3,8 +3,8 @@ internal import NIOHTTP1
 internal import NIOPosix
 internal import Synchronization
 internal import TernDrivers
-internal import TernEngine
-package import TernNode
+package import TernEngine
+internal import TernNode
 
 /// The console's own port.
 package final class WebServer: Sendable {
@@ -30,7 +30,7 @@ package final class WebServer: Sendable {
   /// Opens the port, and starts the live feed. Blocks.
   ///
   /// - Parameter address: port 0 is one of the system's choice
-  package static func start(_ site: ConsoleSite, at address: ConsoleAddress) throws(StartError) -> WebServer {
+  package static func start(_ site: ConsoleSite, at address: ServerAddress) throws(StartError) -> WebServer {
     // Everybody who can reach the port would see the data.
     guard address.isLoopback || site.host.hasUserWithPassword else {
       throw StartError(
@@ -46,7 +46,7 @@ package final class WebServer: Sendable {
     }
   }
 
-  private static func bind(_ site: ConsoleSite, _ address: ConsoleAddress) -> EventLoopFuture<any Channel> {
+  private static func bind(_ site: ConsoleSite, _ address: ServerAddress) -> EventLoopFuture<any Channel> {
     let connections = ConnectionCount(max: connectionsMax)
     return ServerBootstrap(group: site.group)
       .serverChannelOption(.backlog, value: 128)
@@ -78,7 +78,7 @@ package final class WebServer: Sendable {
 
 extension ConsoleSite {
   /// Opens a port of its own; see `WebServer.start`.
-  package func serve(at address: ConsoleAddress) async throws -> WebServer {
+  package func serve(at address: ServerAddress) async throws -> WebServer {
     try await withCheckedThrowingContinuation { continuation in
       let isRunning = BackgroundThread.run { continuation.resume(with: Result { try WebServer.start(self, at: address) }) }
       if !isRunning { continuation.resume(throwing: WebServer.StartError(description: "The system has no more threads")) }

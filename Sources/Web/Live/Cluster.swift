@@ -147,7 +147,7 @@ extension Cluster {
   ///   - info: the figures of the node in its process, if there is one. They are more recent.
   ///   - consoles: where the nodes' consoles listen, by run id
   init(
-    master: Report, replicas: [Report], sentinels others: [Report], ownSentinel: String, info: InfoText?, consoles: [String: ConsoleAddress]
+    master: Report, replicas: [Report], sentinels others: [Report], ownSentinel: String, info: InfoText?, consoles: [String: ServerAddress]
   ) {
     name = master["name"]
     epoch = Self.epoch(master)
@@ -229,12 +229,12 @@ extension Cluster.Node {
   }
 }
 
-extension ConsoleAddress {
+extension ServerAddress {
   /// The console's address for a browser; nil if it serves only its own machine, which is another one.
   func page(onHostOf address: String) -> String? {
     let node = ConsoleSite.hostName(address)
     let host = isLoopback || host == "0.0.0.0" || host == "::" ? node : host
-    guard !isLoopback || ConsoleAddress.isLoopback(node) else { return nil }
+    guard !isLoopback || ServerAddress.isLoopback(node) else { return nil }
     return "http://\(ServerAddress(host: host, port: port).bracketed)/"
   }
 }

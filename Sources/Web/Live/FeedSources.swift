@@ -37,7 +37,7 @@ final class FeedSources: Sendable {
   private let group: MultiThreadedEventLoopGroup
   private let connections = Mutex<[ObjectIdentifier: NodeConnection]>([:])
   /// Where the consoles of other nodes listen, by run id, and how many looks ago a sentinel was asked for them.
-  private let consoles = Mutex<(addresses: [String: ConsoleAddress], age: Int)>(([:], 0))
+  private let consoles = Mutex<(addresses: [String: ServerAddress], age: Int)>(([:], 0))
   private let greetings = Mutex<[String: Cluster.Greeting]>([:])
   private let queues: (@Sendable () -> [WatchedQueue])?
 
@@ -125,17 +125,19 @@ final class FeedSources: Sendable {
   }
 
   /// Sentinels keep the INFO text of each node, and refresh it every ten seconds.
-  private func consoles(known sentinel: NodeHost, _ names: [String]) async -> [String: ConsoleAddress] {
+  private func consoles(known sentinel: NodeHost, _ names: [String]) async -> [String: ServerAddress] {
     let (known, isOld) = consoles.withLock { consoles in
       defer { consoles.age = (consoles.age + 1) % 10 }
       return (consoles.addresses, consoles.age == 0)
     }
     guard isOld, let groups = await ask(sentinel, [["SENTINEL", "INFO-CACHE"] + names])?.first?.elements else { return known }
-    var addresses: [String: ConsoleAddress] = [:]
+    var addresses: [String: ServerAddress] = [:]
     for entry in groups.flatMap({ $0.elements ?? [] }) {
       guard let parts = entry.elements, parts.count == 2, let text = parts[1].bytes else { continue }
       let info = InfoText(text)
-      if let runID = info["run_id"], let console = info["tern_console"].flatMap({ ConsoleAddress($0) }) { addresses[runID] = console }
+      if let runID = info["run_id"], let console = info["tern_console"].flatMap({ ServerAddress(console: $0) }) {
+        addresses[runID] = console
+      }
     }
     consoles.withLock { $0.addresses = addresses }
     return addresses
