@@ -2,6 +2,7 @@ import Foundation
 import NIOCore
 import NIOPosix
 import SampleSupport
+import Synchronization
 import TernEngine
 import TestSupport
 import Testing
@@ -173,23 +174,21 @@ import Testing
   @Test func `a primary that is silent is given up after repl-timeout wherever it stopped, and a silent replica, too`() async throws {
     let rdb = try await Self.file()
     let full = Array("+FULLRESYNC \(Self.id) 100\r\n$\(rdb.count)\r\n".utf8)
-    let silent = try await FakePrimary.start { number, channel in
-      switch number {
-      case 1: break
-      case 2: FakePrimary.send(channel, Self.join(full, Array(rdb.prefix(20))))
-      case 3: FakePrimary.send(channel, Self.join(full, rdb))
-      default: FakePrimary.send(channel, "+CONTINUE\r\n")
-      }
-    }
+    // The test changes the answer, so that it sees each state however late it looks.
+    let answer: Mutex<[UInt8]> = Mutex([])
+    let silent = try await FakePrimary.start { _, channel in FakePrimary.send(channel, answer.withLock { $0 }) }
     let replica = try await ServerProcess.start(.tern, configuration: ["repl-timeout 1"])
     _ = try await replica.ask("SET", "own", "kept")
     _ = try await replica.ask("REPLICAOF", "127.0.0.1", "\(silent.port)")
     try await replica.waitForLog("Timeout connecting to the MASTER...")
     #expect(try await replica.ask("GET", "own").text == "kept")
+    answer.withLock { $0 = Self.join(full, Array(rdb.prefix(20))) }
     try await replica.waitForLog("Timeout receiving bulk data from MASTER")
     #expect(try await replica.ask("GET", "own").text == "kept")
+    answer.withLock { $0 = Self.join(full, rdb) }
     try await replica.waitForLog("MASTER timeout: no data nor PING received...")
     // It resumes from its position.
+    answer.withLock { $0 = Array("+CONTINUE\r\n".utf8) }
     try await replica.waitForLog("Successful partial resynchronization with master.")
     #expect(try await replica.ask("GET", "from the primary").text == "1")
     try await ServerProcess.kill([replica])

@@ -56,9 +56,11 @@ import Testing
     }
     try await ServerProcess.expectEqual(link.servers)
     // Without its primary, a replica hides expired keys but keeps them: only the primary deletes keys.
+    _ = try await connection.command("DEBUG", "SET-ACTIVE-EXPIRE", "0")
     _ = try await connection.command("SET", "hidden", "x", "PX", "700")
-    try await ServerProcess.expectEqual(link.servers)
+    try await link.replica.wait("the key", within: .seconds(20)) { try await link.replica.ask("DBSIZE") == .integer(2) ? nil : "not yet" }
     link.proxy.shut()
+    _ = try await connection.command("DEBUG", "SET-ACTIVE-EXPIRE", "1")
     try await link.primary.wait("its end", within: .seconds(20)) { try await link.primary.ask("DBSIZE") == .integer(1) ? nil : "not yet" }
     #expect(try await link.replica.ask("GET", "hidden") == .null)
     #expect(try await link.replica.ask("DBSIZE") == .integer(2))
