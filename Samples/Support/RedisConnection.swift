@@ -90,7 +90,9 @@ package final class RedisConnection: Sendable {
     if Task.isCancelled { throw RedisClientError(.cancelled, "cancelled before a command was sent to \(endpoint.bracketed)") }
     // Unlike a continuation, a stream ends when the task is cancelled. The replies still come, and are dropped.
     let (outcomes, outcome) = AsyncStream<Result<[RESPValue], RedisClientError>>.makeStream()
-    connection.send(Array(requests.joined()), replies: requests.count, withinMilliseconds: Int64(limit / .milliseconds(1))) {
+    // Not `joined()`, which copies byte by byte in this unoptimized module.
+    let bytes: [UInt8] = requests.reduce(into: []) { $0 += $1 }
+    connection.send(bytes, replies: requests.count, withinMilliseconds: Int64(limit / .milliseconds(1))) {
       result, isLate in
       outcome.yield(
         result.mapError { RedisClientError(isLate ? .timeout : .connectionClosed, $0.reason, mayHaveBeenApplied: $0 == .lost($0.reason)) })
