@@ -67,7 +67,7 @@ import Testing
       }
     }
     #expect(try writer.index.read(from: 499, limit: 10) == nil)
-    #expect(try writer.index.read(from: writer.offset + 1, limit: 10) == nil)
+    #expect(try writer.index.read(from: writer.offset + 1, limit: 10) == [])
   }
 
   @Test func `a rewrite takes the old increments away, but not from a replica that is reading them`() throws {

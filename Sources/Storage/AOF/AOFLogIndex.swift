@@ -172,15 +172,14 @@ package final class AOFLogIndex: Sendable {
 
   // MARK: readers
 
-  /// Up to `limit` bytes of the log from `offset` on. Empty at its end, and nil if the files do not contain the offset intact.
+  /// Up to `limit` bytes of the log from `offset` on. Nil if the files have lost the offset, or are damaged there. Empty at their end and
+  /// after it: bytes can leave the node's memory while the writer is still appending them.
   package func read(from offset: Int64, limit: Int) throws(FileSystemError) -> [UInt8]? {
     var place: (file: any OpenFile, run: Run, part: Range<Int>)?
     var failure: FileSystemError?
     var isKnown = false
     state.withLock { state in
-      guard let first = state.increments.first, let last = state.increments.last, offset >= first.logStart, offset <= last.logEnd else {
-        return
-      }
+      guard let first = state.increments.first, offset >= first.logStart else { return }
       isKnown = true
       guard let i = state.increments.firstIndex(where: { offset < $0.logEnd }) else { return }
       let runs = state.increments[i].runs
