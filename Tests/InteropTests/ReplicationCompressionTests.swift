@@ -9,7 +9,7 @@ import Testing
   @Test(arguments: [true, false])
   func `full sync and stream go over a compressed link, through cuts, with equal data`(isDiskless: Bool) async throws {
     let primary = try await ServerProcess.start(
-      .tern, configuration: Self.on + ["repl-diskless-sync \(isDiskless ? "yes" : "no")"])
+      .tern, configuration: Self.on + ["repl-diskless-sync \(isDiskless ? "yes" : "no")", "repl-backlog-size 64mb"])
     try await ReplicationDiskTests.write(primary, 3000)
     let proxy = try await LinkProxy.start(to: primary.port)
     let replica = try await ServerProcess.start(.tern, configuration: Self.on + ["replicaof 127.0.0.1 \(proxy.port)"])

@@ -16,7 +16,7 @@ import Testing
   func `a primary that was shut down and started again is gone on with, and so is its replica in the chain`(
     pair: ReplicationPair
   ) async throws {
-    let primary = try await ServerProcess.start(pair.primary, configuration: ["save 3600 1"])
+    let primary = try await ServerProcess.start(pair.primary, configuration: ["save 3600 1", "repl-backlog-size 64mb"])
     let replica = try await ServerProcess.start(pair.replica)
     try await replica.follow(primary.port)
     let end = try await ServerProcess.start(pair.primary)
@@ -43,7 +43,7 @@ import Testing
     pair: ReplicationPair
   ) async throws {
     let old = try await ServerProcess.start(pair.primary, configuration: ["save 3600 1"])
-    let new = try await ServerProcess.start(pair.replica)
+    let new = try await ServerProcess.start(pair.replica, configuration: ["repl-backlog-size 64mb"])
     let other = try await ServerProcess.start(pair.replica == .tern ? .redis : .tern)
     for server in [new, other] { try await server.follow(old.port) }
     try await Self.load(old)
