@@ -26,7 +26,7 @@ extension BloomCommands {
 
   private static let notFound: CommandError = CommandError("ERR not found")
 
-  /// A filter takes its memory as it fills, so one that could never fit is refused here. What a primary has accepted is not.
+  /// A filter allocates memory as it fills, so one that could never fit is refused here, unless the command comes from a primary.
   private static func create(
     _ header: BloomFilter.Header, _ layers: [BloomFilter.Layer], _ call: Call, in heap: ValueHeap
   ) throws(CommandError) -> BloomFilter {

@@ -177,7 +177,7 @@ private final class Proxy {
   let session: Session
   let carrier: Session
   let client: Int64
-  /// Commands behind one that waits.
+  /// Commands that are queued after a blocked command.
   var rest: [UInt8] = []
 
   init(_ session: Session, carrier: Session, client: Int64) { (self.session, self.carrier, self.client) = (session, carrier, client) }

@@ -11,7 +11,7 @@ final class Backpressure: NodePart {
   var timeout: Int64 = 0
   /// When writers began to wait; nil while they do not.
   @exclusivity(unchecked) private(set) var since: Int64?
-  /// The wait did not help. There is no further one before the lag has fallen below half of the limit.
+  /// Pausing did not help. Writers are not paused again until the lag falls below half of the limit.
   private var isExhausted = false
   private(set) var pauses: Int64 = 0
   private(set) var milliseconds: Int64 = 0
