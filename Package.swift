@@ -23,7 +23,7 @@ let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [
 /// parser, the table and the commands as one module (no call on the hot path is left uninlined).
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
-  "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding",
+  "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "Index", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding",
   "Settings", "Storage", "Membership", "Node", "Mirror", "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices",
   "TernHummingbird", "Web", "TernConsole", "tern-server", "Generator",
 ]
@@ -106,6 +106,7 @@ let package = Package(
       name: "TernEngine", dependencies: ["CTern", "TernWire", "TernLua"], path: "Sources", exclude: otherFolders + ["README.md"],
       sources: engineFolders, swiftSettings: hot),
     tern("DataTypes", ["CTern", "TernEngine"], hot),
+    tern("Index", ["CTern", "TernEngine"], hot),
     tern("ServerCommands", ["TernEngine"], cold),
     tern("Storage", ["TernWire", "CLZ4"], hot),
     tern("Persistence", ["TernEngine", "TernDataTypes", "TernStorage"], hot),
@@ -127,7 +128,7 @@ let package = Package(
       "Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernNode", "TernSentinel"], hot),
     tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "TernMirror", "CTern"], hot),
     tern("TLS", ["TernDrivers", "CTernOpenSSL"], hot, exclude: ["Loader"]),
-    tern("Tern", ["TernDrivers", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot),
+    tern("Tern", ["TernDrivers", "TernIndex", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot),
     tern("TernTesting", ["Tern", "TernNode", "TernSimulation"], cold),
     // The web console. Not by Hummingbird: tern-server would take two minutes of processor time more to build.
     tern(

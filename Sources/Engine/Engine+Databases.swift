@@ -7,6 +7,7 @@ extension Engine {
     watches.breakAll(inDatabases: [index])
     let isSmall: Bool = table.state.pointee.segmentCount <= 8
     let tree: KeyTree = table.takeTree()
+    if index == 0 { derived.restart() }
     noteChanges(inDatabases: [index], areRemovals: true)
     // A transaction of the embedding program may still be rolled back, so the data must be kept.
     if isSmall, !hot.pointee.keepsNotices {
@@ -37,6 +38,7 @@ extension Engine {
       tables.swapAt(a, b)
       // Expiry must not continue in the middle of another table.
       expiry.cursor = (0, 0)
+      if a == 0 || b == 0 { derived.restart() }
       noteChanges(inDatabases: [a, b])
     }
     dirty += 1
@@ -61,6 +63,7 @@ extension Engine {
       tables[i] = table
     }
     reclaimer.replaceTables(by: new[0])
+    derived.restart()
     // Keys that only exist in the new data have changed, too.
     watches.breakAll(inDatabases: Set(tables.indices))
     noteChanges(inDatabases: Set(tables.indices))

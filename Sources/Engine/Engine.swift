@@ -32,7 +32,11 @@ package final class Engine {
     var trackers = 0 { didSet { observe() } }
     /// Whether anything observes changes of keys. Every change checks only this flag.
     private(set) var isObserved = false
-    private mutating func observe() { isObserved = watchers > 0 || keyWaits > 0 || notifies || trackers > 0 }
+    private(set) var isObservedByClients = false
+    private mutating func observe() {
+      isObservedByClients = watchers > 0 || keyWaits > 0 || notifies || trackers > 0
+      isObserved = isObservedByClients || followedKeys != 0
+    }
     /// When the heap exceeds this, keys are evicted; see `MemoryUse`.
     var heapBytesMax = Int.max
     /// The times of commands are added to histograms.
@@ -56,6 +60,8 @@ package final class Engine {
     /// The settings of an LFU policy; nil with any other.
     var frequency: AccessFrequency? = nil
     var random: RandomSource
+    /// The `DerivedData.bit` of each followed prefix.
+    var followedKeys: UInt64 = 0 { didSet { observe() } }
   }
 
   /// Conditions that force commands to take the slow path, for all sessions.
@@ -122,6 +128,7 @@ package final class Engine {
   let eviction: Eviction
   let expiry: ActiveExpiry
   let reclaimer: Reclaimer
+  package let derived: DerivedData
   package var pubsub: PubSub = PubSub()
   package var pause: Pause = Pause()
   package internal(set) var blocking: BlockedKeys = BlockedKeys()
@@ -174,6 +181,7 @@ package final class Engine {
     let notices: PendingNotices = PendingNotices()
     hostTransaction = HostTransaction(notices: notices)
     reclaimer = Reclaimer(heap)
+    derived = DerivedData(databases)
     expiry = ActiveExpiry(databases)
     watches = Watches(databases, notices)
     clientMemory = ClientMemory(sessions)

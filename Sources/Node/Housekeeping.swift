@@ -45,6 +45,14 @@ final class Housekeeping: NodePart {
     }
   }
 
+  /// Builds indexes for about a millisecond. The count of steps is the limit where time is virtual.
+  func buildDerivedData() {
+    guard engine.derived.needsBuilding else { return }
+    let end: Int64 = engine.monotonicNanoseconds() + 1_000_000
+    var steps: Int = 256
+    while steps > 0, engine.derived.build(steps: 1), engine.monotonicNanoseconds() < end { steps -= 1 }
+  }
+
   private static let removalNanosecondsMax: Int64 = 300_000
 
   /// Acts at every tenth tick.

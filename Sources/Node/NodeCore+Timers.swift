@@ -18,6 +18,7 @@ extension NodeCore {
     timer(replicas.backpressure.deadline, checkBackpressure())
     timer(engine.gates.contains(.paused) ? engine.pause.nextEnd : nil, engine.endOverduePauses())
     timer(releasesStream ? now + 1 : nil, releaseStream())
+    timer(engine.derived.needsBuilding ? now + 1 : nil, housekeeping.buildDerivedData())
     timer(waits.nextDeadline, advanceWaits())
     timer(failover?.nextDeadline(upstream.handover), advanceFailover())
     timer(engine.nextWaitDeadline, engine.endOverdueWaits())

@@ -7,6 +7,8 @@ extension Heap {
     var next: UInt64? = 0
     /// A sorted set's tree is gone; its table is next.
     var isInTable = false
+    /// For a value that belongs to no key. The root of any other module's value names its type.
+    var owner: (any HeapValue.Type)?
   }
 
   /// The number of steps (elements or nodes) that are done at once when a value is removed. Small values are gone when the command ends.
@@ -15,7 +17,14 @@ extension Heap {
   /// Releases a collection's block. For a large tree, the first steps of dismantling are done at once, the rest by `continueDeferredFrees`.
   func discardCollection(_ type: ValueType, _ layout: ValueLayout, _ block: Block) {
     guard layout == .tree || (type == .hash && layout == HashView.timedTree) else { return discard(block, .sized) }
-    var value = DeferredFree(type: type, root: block)
+    discard(DeferredFree(type: type, root: block))
+  }
+
+  /// The same for a value that belongs to no key.
+  func discard(_ root: Block, of owner: any HeapValue.Type) { discard(DeferredFree(type: .module, root: root, owner: owner)) }
+
+  private func discard(_ value: DeferredFree) {
+    var value: DeferredFree = value
     state.pointee.promptSteps &+= dismantle(&value, steps: Heap.promptSteps)
     if value.next != nil { state.pointee.deferredFrees.append(value) }
   }
@@ -46,7 +55,7 @@ extension Heap {
     case .list: dismantleList(&value, steps: steps)
     case .stream: dismantleStream(value.root, &value.next, steps: steps)
     case .sortedSet: dismantleSortedSet(&value, steps: steps)
-    case .module: ValueHeap.type(of: value.root).free(value.root, in: ValueHeap(self), from: &value.next, steps: steps)
+    case .module: (value.owner ?? ValueHeap.type(of: value.root)).free(value.root, in: ValueHeap(self), from: &value.next, steps: steps)
     case .string: finish(&value)
     }
   }

@@ -18,6 +18,7 @@ enum ImportRules {
     // Scripts: nothing of the engine, so that a fault there has little to reach.
     "Lua": ["CLua", "Synchronization"],
     "DataTypes": ["CTern", "TernEngine"],
+    "Index": ["CTern", "TernEngine"],
     "ServerCommands": ["TernEngine"],
     "Storage": ["TernWire", "CLZ4", "Synchronization"],
     "Persistence": ["TernEngine", "TernDataTypes", "TernStorage", "Synchronization"],

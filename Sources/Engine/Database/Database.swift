@@ -137,7 +137,14 @@ package struct Database {
   /// Like `changed`, for the second key of a change.
   @inline(__always)
   func signal(_ key: KeyView, _ kind: KeyEventKind, _ event: StaticString) {
-    if hot.pointee.isObserved { engine.tellObservers(kind, event, key, in: index) }
+    if hot.pointee.isObserved { signalObserved(key, kind, event) }
+  }
+
+  /// Derived data follow at once, within the transaction. Notifications wait for its commit.
+  @inline(never)
+  private func signalObserved(_ key: KeyView, _ kind: KeyEventKind, _ event: StaticString) {
+    if key.count > 1, hot.pointee.followedKeys & DerivedData.bit(key.bytes) != 0, index == 0 { engine.derived.follow(key) }
+    if hot.pointee.isObservedByClients { engine.tellObservers(kind, event, key, in: index) }
   }
 
   /// Announces a new key. The event for its value follows.

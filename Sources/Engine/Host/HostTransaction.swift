@@ -127,6 +127,7 @@ extension Engine {
     hostTransaction.tables.append(contentsOf: tables)
     hostTransaction.states.removeAll(keepingCapacity: true)
     for table in tables where !table.isUnused { hostTransaction.states.append((table, table.state.pointee)) }
+    if hot.pointee.followedKeys != 0 { derived.save() }
     heap.openSavepoint()
   }
 
@@ -185,8 +186,9 @@ extension Engine {
         table.becomeUnused()
       }
       for (table, state) in hostTransaction.states { table.state.pointee = state }
+      derived.restore()
     }
-    hostTransaction.journal.undo(in: tables)
+    hostTransaction.journal.undo(in: tables, derived)
     hot.pointee.keepsNotices = false
     hot.pointee.dirty = before.dirty
     hot.pointee.expired = before.expired

@@ -67,7 +67,7 @@ struct KeyJournal {
   }
 
   /// Restores all keys, and empties the journal.
-  mutating func undo(in tables: UnsafeMutableBufferPointer<KeyTable>) {
+  mutating func undo(in tables: UnsafeMutableBufferPointer<KeyTable>, _ derived: DerivedData) {
     guard let memory else { return }
     while used > 0 {
       used -= (memory + (used - 8)).load(as: Int.self)
@@ -75,13 +75,15 @@ struct KeyJournal {
       let content = start + Self.headerBytes
       let entryBytes = Int(start.load(fromByteOffset: 8, as: UInt32.self))
       let valueBytes = Int(start.load(fromByteOffset: 12, as: UInt32.self))
-      let table = tables[Int(start.load(as: UInt32.self))]
+      let database: Int = Int(start.load(as: UInt32.self))
+      let table = tables[database]
       let key = entryBytes > 0 ? UnsafeRawPointer(Entry(content).key) : UnsafeRawPointer(content)
       let keyCount = Int(start.load(fromByteOffset: 4, as: UInt32.self))
+      let view: KeyView = KeyView(bytes: key, count: keyCount, hash: table.hash(key, keyCount))
       table.putBack(
-        KeyView(bytes: key, count: keyCount, hash: table.hash(key, keyCount)),
-        entry: UnsafeRawBufferPointer(start: content, count: entryBytes),
+        view, entry: UnsafeRawBufferPointer(start: content, count: entryBytes),
         value: UnsafeRawBufferPointer(start: content + entryBytes, count: valueBytes))
+      if database == 0 { derived.follow(view) }
     }
   }
 }

@@ -61,6 +61,7 @@ extension Engine {
     let started = monotonicNanoseconds()
     while reclaim(steps: 1_000_000) {}
     heap.renewEpochs {
+      derived.discardValues()
       for table in tables {
         let tree = table.tree
         var position: UInt64? = tree.root == nil ? nil : 0

@@ -5,12 +5,14 @@ package struct SnapshotContext: Sendable {
   let limits: EncodingLimits
   let seed: UInt64
   let scripting: Scripting.Carried
+  let derived: DerivedData.State
 }
 
 extension Engine {
   package var snapshotContext: SnapshotContext {
     SnapshotContext(
-      hash: byteHash, settings: settings, limits: hot.pointee.limits, seed: random.next(), scripting: scripting.carried)
+      hash: byteHash, settings: settings, limits: hot.pointee.limits, seed: random.next(), scripting: scripting.carried,
+      derived: derived.state)
   }
 
   /// Commands that work on a snapshot: they only read, and need nothing but data.
@@ -37,6 +39,7 @@ extension Engine {
     settings = context.settings
     settings.notifications = nil
     scripting.take(context.scripting)
+    derived.view(context.derived)
     hot.pointee.limits = context.limits
     hot.pointee.accessMode = .untouched
     hot.pointee.heapBytesMax = .max

@@ -48,6 +48,7 @@ extension NodeCore {
     holding.releasedOffset = offset
     if quorum != nil { holding.noteCommittedCounts(dataEnd: leads ? dataEnd : nil) }
     if program.feeds.isUsed { program.feeds.wakeAll() }
+    if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
     if leads { relay?.follower.releaseReads(upTo: offset) }
     holding.release(upTo: offset)
   }

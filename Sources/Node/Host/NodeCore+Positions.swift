@@ -80,6 +80,9 @@ extension NodeCore {
     return min(engine.log.endOffset, quorum.following.knownCommit)
   }
 
+  /// Whether no failover can undo the data at `position`, which this node once had. Returns nil if one has replaced them.
+  package func hasCommitted(_ position: HistoryPosition) -> Bool? { includes(position) ? position.offset <= tellableEnd : nil }
+
   package func readFeed(_ id: Int, limit: Int) -> FeedRead {
     program.feeds.read(id, limit: limit, end: tellableEnd, diskStart: downstream.onDisk?.start, replid: "\(history.replid)")
   }

@@ -42,7 +42,7 @@ package final class PositionWaits: NodePart {
     }
   }
 
-  /// Each is called once, when the log has grown or the history has changed. It then checks the position itself.
+  /// Each is called once, when the log has grown, more of it is committed, or the history has changed. It then checks the position itself.
   @exclusivity(unchecked) private(set) var wakes: [@Sendable () -> Void] = []
   private var disk: [Disk] = []
   private var limited: [Limited] = []

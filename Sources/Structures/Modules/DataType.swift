@@ -1,10 +1,19 @@
+/// A tree of blocks from a `ValueHeap` that is freed in steps.
+package protocol HeapValue: Sendable {
+  /// Discards about `steps` blocks, and the root last. It must not change any: a snapshot may still read them.
+  ///
+  /// - Parameter cursor: 0 at first. Set it to nil at the end
+  /// - Returns: the number of steps taken
+  static func free(_ root: ValueBlock, in heap: ValueHeap, from cursor: inout UInt64?, steps: Int) -> Int
+}
+
 /// A type of value that the engine does not know. With these functions, snapshots, rollback, expiry, eviction, COPY, DUMP, files,
 /// replication, the mirror and the console work for it.
 ///
 /// A value is a tree of blocks from a `ValueHeap`, with one root. Blocks refer only to blocks of the same value, and contain no Swift
 /// references. A command copies a shared block before it changes it (`ValueHeap.editable`), so the functions that only read are called on
 /// any thread, while a snapshot holds the value.
-package protocol DataType: Sendable {
+package protocol DataType: HeapValue {
   /// The reply of TYPE, and the name in files: nine of the characters `A-Z a-z 0-9 - _`.
   static var name: StaticString { get }
   /// The version of `items`, below 1024. Files with another one are refused.
@@ -12,11 +21,6 @@ package protocol DataType: Sendable {
   /// A command that takes a key, and replies with names and values. The console shows them.
   static var summaryCommand: String { get }
 
-  /// Discards about `steps` blocks, and the root last. It must not change any: a snapshot may still read them.
-  ///
-  /// - Parameter cursor: 0 at first. Set it to nil at the end
-  /// - Returns: the number of steps taken
-  static func free(_ root: ValueBlock, in heap: ValueHeap, from cursor: inout UInt64?, steps: Int) -> Int
   /// A copy that shares no block with the original.
   static func copy(_ root: ValueBlock, in heap: ValueHeap) -> ValueBlock
   /// The size of all blocks. It may be an estimate, and must not visit all of them.

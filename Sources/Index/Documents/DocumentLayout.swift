@@ -1,0 +1,73 @@
+/// Reads the indexed fields of documents, which are the keys with one prefix.
+package protocol DocumentSchema: AnyObject, Sendable {
+  var layout: DocumentLayout { get }
+  /// The values of all of `layout.fields`, in their order. Called under the node's lock, with any bytes.
+  func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues
+}
+
+/// Why a value cannot be indexed. The text continues a sentence about the key: `is not JSON`.
+package struct DocumentError: Error {
+  package let reason: String
+  package init(_ reason: String) { self.reason = reason }
+}
+
+/// The keys of a set of documents, and their indexes.
+package struct DocumentLayout: Sendable {
+  package struct Field: Sendable {
+    package let name: String
+    /// It has any number of values. Each gets an index entry.
+    package let isArray: Bool
+
+    package init(_ name: String, isArray: Bool) {
+      self.name = name
+      self.isArray = isArray
+    }
+  }
+
+  package struct Index: Sendable {
+    /// Positions in `fields`.
+    package let fields: [Int]
+    package let isUnique: Bool
+
+    package init(_ fields: [Int], isUnique: Bool) {
+      self.fields = fields
+      self.isUnique = isUnique
+    }
+  }
+
+  package static let indexesMax: Int = 64
+  /// Longer values would be decoded for too long under the lock.
+  package static let documentBytesMax: Int = 1 << 20
+  /// For the values of one entry together.
+  static let entryBytesMax: Int = 1024
+  /// For all entries of one document together.
+  static let entriesBytesMax: Int = 16 << 10
+
+  package let name: String
+  package let prefix: [UInt8]
+  package let ids: IDFormat
+  package let fields: [Field]
+  package let indexes: [Index]
+
+  package init(_ name: String, prefix: [UInt8], ids: IDFormat, fields: [Field], indexes: [Index]) {
+    (self.name, self.prefix, self.ids, self.fields, self.indexes) = (name, prefix, ids, fields, indexes)
+  }
+
+  /// `(owner, opened)`
+  package func name(of index: Index) -> String { "(" + index.fields.map { fields[$0].name }.joined(separator: ", ") + ")" }
+
+  package func key(of id: RawBytes) -> [UInt8] {
+    var key: [UInt8] = []
+    key.reserveCapacity(prefix.count + 20)
+    key += prefix
+    ids.appendName(of: id, to: &key)
+    return key
+  }
+
+  /// nil if the key is not that of a document.
+  package func id(of key: RawBytes) -> [UInt8]? {
+    var id: [UInt8] = []
+    id.reserveCapacity(24)
+    return key.starts(with: prefix) && ids.appendID(named: key.after(prefix.count), to: &id) ? id : nil
+  }
+}

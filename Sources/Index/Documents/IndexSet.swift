@@ -1,0 +1,116 @@
+package import TernEngine
+
+/// The indexes of one set of documents in one engine.
+///
+/// There is one way to change them: `follow` looks at a key, and makes the indexes agree with it. It does not matter how the key has
+/// changed, or whether it has. So the build is just `follow` for all keys, while writes go on.
+///
+/// Used under the node's lock. Snapshots only read `schema` and `layout`.
+package final class IndexSet: KeyFollower, @unchecked Sendable {
+  package let schema: any DocumentSchema
+  package let layout: DocumentLayout
+  package let watches: RangeWatches
+  /// Apart, so that many bad keys do not silence the other kind.
+  private let keyWarnings: Warnings = Warnings()
+  let queryWarnings: Warnings = Warnings()
+
+  private init(_ schema: any DocumentSchema) {
+    self.schema = schema
+    layout = schema.layout
+    watches = RangeWatches(trees: IndexRoot.firstIndex + layout.indexes.count)
+  }
+
+  /// Begins to index the documents, unless the engine does that already.
+  package static func declare(_ schema: any DocumentSchema, in engine: Engine) {
+    if IndexView(engine, where: { $0.schema === schema }) == nil { engine.derived.add(IndexSet(schema)) }
+  }
+
+  package var prefix: [UInt8] { layout.prefix }
+  package var valueType: any HeapValue.Type { IndexRoot.self }
+
+  package func keysWereReplaced() { watches.noteAll() }
+
+  /// Indexes the keys of one segment.
+  package func build(at place: DerivedPlace) -> Bool {
+    if place.root == nil { place.root = IndexRoot(indexes: layout.indexes.count, in: place.heap).block }
+    guard let block: ValueBlock = place.root, let position: UInt64 = IndexRoot(block).position else { return false }
+    let next: UInt64? = place.keys.visit(at: position) { follow($0.keyBytes, $0, at: place) }
+    editableRoot(place)?.position = next
+    return next != nil
+  }
+
+  package func follow(_ key: RawBytes, at place: DerivedPlace) { follow(key, place.entry(key), at: place) }
+
+  private func follow(_ key: RawBytes, _ entry: Entry?, at place: DerivedPlace) {
+    layout.id(of: key)?.withUnsafeBytes { id in
+      var new: Postings = Postings()
+      var isUnreadable: Bool = false
+      do throws(DocumentError) {
+        if let entry { new = try postings(of: entry, id: id) }
+      } catch {
+        isUnreadable = true
+        keyWarnings.log("'\(printable(key))' \(error.reason). Queries of '\(layout.name)' leave it out.", at: place)
+      }
+      guard let block: ValueBlock = place.root else { return }
+      if isUnreadable || IndexRoot(block).trees[IndexRoot.unreadable].count > 0, let root: IndexRoot = editableRoot(place) {
+        Postings.Posting(tree: IndexRoot.unreadable, values: id.first(0), hasNull: false).withKey(id) { key in
+          let tree: UnsafeMutablePointer<ByteTree> = root.trees + IndexRoot.unreadable
+          if isUnreadable { tree.pointee.insert(key, place.heap) } else { tree.pointee.remove(key, place.heap) }
+        }
+      }
+      let old: Postings = IndexRoot(place.root ?? block).postings(of: id)
+      let isSame: Bool = old.bytes == new.bytes
+      if !isSame { replace(old, by: new, id: id, at: place) }
+      guard !watches.isEmpty else { return }
+      watches.note(id, old)
+      if !isSame { watches.note(id, new) }
+    }
+  }
+
+  func postings(of entry: Entry, id: RawBytes) throws(DocumentError) -> Postings {
+    guard entry.type == .string else { throw DocumentError("holds a \(entry.typeName)") }
+    let fields: FieldValues = try entry.withStringBytes { (value) throws(DocumentError) in try schema.fields(of: value, id: id) }
+    return try Postings(fields, id: id, expiry: entry.expiry, layout)
+  }
+
+  private func replace(_ old: Postings, by new: Postings, id: RawBytes, at place: DerivedPlace) {
+    guard let root: IndexRoot = editableRoot(place) else { return }
+    let heap: ValueHeap = place.heap
+    // A bit for each tree whose entries stay.
+    var kept: UInt128 = 0
+    if !old.bytes.isEmpty, !new.bytes.isEmpty {
+      for tree in 1..<root.treeCount where old.section(of: tree) == new.section(of: tree) { kept |= 1 << tree }
+    }
+    old.forEach { posting in
+      if kept >> posting.tree & 1 == 0 { posting.withKey(id) { root.trees[posting.tree].remove($0, heap) } }
+    }
+    new.forEach { posting in
+      guard kept >> posting.tree & 1 == 0 else { return }
+      posting.withKey(id) { root.trees[posting.tree].insert($0, heap) }
+      if isUnique(posting), let clash: String = IndexView(self, place).clash(of: posting, id: id) { keyWarnings.log(clash, at: place) }
+    }
+    if !old.bytes.isEmpty { old.bytes.withUnsafeBytes { root.trees[IndexRoot.documents].remove($0, heap) } }
+    if !new.bytes.isEmpty { new.bytes.withUnsafeBytes { root.trees[IndexRoot.documents].insert($0, heap) } }
+  }
+
+  func isUnique(_ posting: Postings.Posting) -> Bool {
+    posting.tree >= IndexRoot.firstIndex && layout.indexes[posting.tree - IndexRoot.firstIndex].isUnique && !posting.hasNull
+  }
+
+  private func editableRoot(_ place: DerivedPlace) -> IndexRoot? {
+    place.root = place.root.map(place.heap.editable)
+    return place.root.map(IndexRoot.init)
+  }
+}
+
+/// Logs each text once.
+final class Warnings {
+  /// Enough to find the cause, and few enough for a log.
+  private static let countMax: Int = 100
+  private var known: Set<String> = []
+
+  func log(_ text: String, at place: DerivedPlace) {
+    guard known.count < Self.countMax, known.insert(text).inserted else { return }
+    place.log(.warning, text + (known.count < Self.countMax ? "" : " Further warnings of this kind are not logged."))
+  }
+}

@@ -1,0 +1,157 @@
+package import TernEngine
+
+/// The indexes of a set of documents at one moment: under the node's lock until the next change, or in a snapshot. Documents that have
+/// expired are left out, whether or not their keys are removed yet.
+package struct IndexView {
+  package let set: IndexSet
+  let place: DerivedPlace
+  private let isSnapshot: Bool
+
+  init(_ set: IndexSet, _ place: DerivedPlace, isSnapshot: Bool = false) { (self.set, self.place, self.isSnapshot) = (set, place, isSnapshot) }
+
+  /// The first set of the engine that fits.
+  package init?(_ engine: Engine, where fits: (IndexSet) -> Bool) {
+    for (number, follower) in engine.derived.followers.enumerated() {
+      guard let set: IndexSet = follower as? IndexSet, fits(set) else { continue }
+      self.init(set, engine.derived.place(of: number), isSnapshot: engine.delegate == nil)
+      return
+    }
+    return nil
+  }
+
+  /// The share of the keys that the build has visited, in per cent; nil when it is complete. Nothing else may be asked before that.
+  package var progress: Int? { place.root.map { IndexRoot($0).position.map { Int(($0 >> 32) * 100 >> 32) } } ?? 0 }
+
+  func tree(_ number: Int) -> ByteTree { place.root.map { IndexRoot($0).trees[number] } ?? ByteTree() }
+  func postings(of id: RawBytes) -> Postings { place.root.map { IndexRoot($0).postings(of: id) } ?? Postings() }
+
+  /// Logs something about a query, once. A snapshot has no log.
+  package func warn(_ text: String) { if !isSnapshot { set.queryWarnings.log(text, at: place) } }
+
+  /// The number of keys whose values are not documents.
+  package var unreadableCount: Int { tree(IndexRoot.unreadable).count }
+
+  private func entry(of id: RawBytes) -> Entry? {
+    set.layout.key(of: id).withUnsafeBytes(place.entry).flatMap { $0.isExpired(at: place.now) ? nil : $0 }
+  }
+
+  /// The value of a document that is in the indexes.
+  package func value(of id: RawBytes) -> [UInt8]? { postings(of: id).bytes.isEmpty ? nil : entry(of: id)?.withStringBytes { Array($0) } }
+
+  // MARK: uniqueness
+
+  /// A sentence about another document with the values of a posting; nil if there is none.
+  func clash(of posting: Postings.Posting, id: RawBytes) -> String? {
+    var other: [UInt8]?
+    tree(posting.tree).walk(ByteRange(prefix: Array(posting.values))) { key in
+      let candidate: RawBytes = key.id(inTree: posting.tree)
+      if candidate.compare(id) != 0, entry(of: candidate) != nil { other = set.layout.key(of: candidate) }
+      return other == nil
+    }
+    let layout: DocumentLayout = set.layout
+    return other.map {
+      "'\(printable(layout.key(of: id)))' has the same \(layout.name(of: layout.indexes[posting.tree - IndexRoot.firstIndex])) as "
+        + "'\(printable($0))', but the index is unique."
+    }
+  }
+
+  /// Why a document cannot get these entries. Values that it has already are no obstacle, even if others have them, too.
+  package func clash(of new: Postings, id: RawBytes) -> String? {
+    var held: Set<[UInt8]> = []
+    func name(_ posting: Postings.Posting) -> [UInt8] { [UInt8(truncatingIfNeeded: posting.tree)] + posting.values }
+    if entry(of: id) != nil { postings(of: id).forEach { if set.isUnique($0) { held.insert(name($0)) } } }
+    var found: String?
+    new.forEach { if found == nil, set.isUnique($0), !held.contains(name($0)) { found = clash(of: $0, id: id) } }
+    return found
+  }
+
+  /// Keys whose values are not documents, and documents that violate a unique index. Takes time in proportion to the documents.
+  package func problems(limit: Int) -> [(key: [UInt8], message: String)] {
+    var found: [(key: [UInt8], message: String)] = []
+    tree(IndexRoot.unreadable).walk(.all) { key in
+      let id: RawBytes = key.id(inTree: IndexRoot.unreadable)
+      do throws(DocumentError) { _ = try entry(of: id).map { (entry) throws(DocumentError) in try set.postings(of: entry, id: id) } } catch {
+        found.append((set.layout.key(of: id), "'\(printable(set.layout.key(of: id)))' \(error.reason)."))
+      }
+      return found.count < limit
+    }
+    guard set.layout.indexes.contains(where: \.isUnique) else { return found }
+    tree(IndexRoot.documents).walk(.all) { key in
+      let id: RawBytes = key.id(inTree: IndexRoot.documents)
+      var postings: Postings = Postings()
+      postings.bytes = Array(key)
+      postings.forEach { posting in
+        guard set.isUnique(posting), let clash: String = clash(of: posting, id: id), entry(of: id) != nil else { return }
+        found.append((set.layout.key(of: id), clash))
+      }
+      return found.count < limit
+    }
+    return Array(found.prefix(limit))
+  }
+
+  // MARK: queries
+
+  /// The number of documents that a plan finds, from the trees' counts; nil if the plan needs their values for that.
+  ///
+  /// - Parameter budget: reduced by one for each expired document, which has to be subtracted
+  package func count(_ plan: Plan, budget: inout Int) -> Int? {
+    guard plan.isExact, !plan.mayRepeat else { return nil }
+    var count: Int = plan.sources.reduce(0) { $0 + tree($1.tree).count(in: $1.range) }
+    guard tree(IndexRoot.expiries).count > 0 else { return count }
+    var now: [UInt8] = []
+    FieldValues.append(magnitude: place.now.magnitude, isNegative: place.now < 0, to: &now)
+    tree(IndexRoot.expiries).walk(ByteRange(lower: [], upper: now + [ByteRange.last])) { key in
+      let id: RawBytes = key.id(inTree: IndexRoot.expiries)
+      var isCounted: Bool = plan.sources.contains { $0.tree == IndexRoot.documents && $0.range.contains(id) }
+      postings(of: id).forEach { posting in
+        posting.withKey(id) { key in if plan.sources.contains(where: { $0.tree == posting.tree && $0.range.contains(key) }) { isCounted = true } }
+      }
+      if isCounted { count -= 1 }
+      budget -= 1
+      return budget >= 0
+    }
+    return count
+  }
+
+  /// A document that a source has found. The bytes are valid only while it is being visited.
+  package struct Hit {
+    package let id: RawBytes
+    /// The values of the order's fields, and the id; nil if the source has another order.
+    package let sortKey: RawBytes?
+    package let value: RawBytes
+  }
+
+  /// Visits the documents of a source in its order, until `body` returns false.
+  ///
+  /// - Parameter batch: how many the caller probably wants. Their keys are looked up together
+  package func walk(_ source: Plan.Source, batch: Int, _ body: (Hit) -> Bool) {
+    let batch: Int = max(1, min(batch, 32))
+    var entries: ByteStrings = ByteStrings(capacity: batch, bytes: batch * 32)
+    var keys: ByteStrings = ByteStrings(capacity: batch, bytes: batch * (set.layout.prefix.count + 8))
+    var goesOn: Bool = true
+    func flush() {
+      keys.bytes.withUnsafeBytes { names in
+        place.forEachEntry(keys.count, { RawBytes(rebasing: names[keys.range($0)]) }) { i, entry in
+          guard goesOn, let entry, !entry.isExpired(at: place.now) else { return }
+          goesOn = entries.with(i) { key in
+            let id: RawBytes = key.id(inTree: source.tree)
+            let sortKey: RawBytes? = source.sortKeyStart.map { source.tree == IndexRoot.documents ? id : key.first(key.count - 1).after($0) }
+            return entry.withStringBytes { body(Hit(id: id, sortKey: sortKey, value: $0)) }
+          }
+        }
+      }
+      entries.removeAll()
+      keys.removeAll()
+    }
+    tree(source.tree).walk(source.range, isDescending: source.isDescending) { key in
+      entries.append(key)
+      keys.append {
+        $0 += set.layout.prefix
+        set.layout.ids.appendName(of: key.id(inTree: source.tree), to: &$0)
+      }
+      if keys.count == batch { flush() }
+      return goesOn
+    }
+    if keys.count > 0 { flush() }
+  }
+}

@@ -1,0 +1,74 @@
+/// A condition as the planner sees it. A query is a list of these, which must all hold.
+package enum Filter: Sendable {
+  /// One of the field's values is in the ranges.
+  case field(Int, ValueRanges)
+  /// One of the lists holds.
+  case either([[Filter]])
+  /// Only the document's value can tell.
+  case opaque
+}
+
+/// A field of an order.
+package struct SortField: Hashable, Sendable {
+  /// In the place of a field's position.
+  package static let id: Int = -1
+  /// A field that is in no index.
+  package static let unindexed: Int = -2
+
+  package var field: Int
+  package var isDescending: Bool
+
+  package init(_ field: Int, isDescending: Bool) {
+    self.field = field
+    self.isDescending = isDescending
+  }
+}
+
+/// Where a query finds its documents: a superset of them is in the sources.
+package struct Plan: Sendable {
+  /// A range of one tree.
+  package struct Source: Sendable {
+    let tree: Int
+    var range: ByteRange
+    /// The bytes that all its keys have before the fields of the query's order; nil if it has another order.
+    var fixed: [UInt8]?
+    var isDescending: Bool = false
+
+    var sortKeyStart: Int? { fixed?.count }
+    package var isOrdered: Bool { fixed != nil }
+
+    /// The part after a sort key, or the part up to and including it. A source with another order stays as it is.
+    ///
+    /// - Parameter sortKey: with inverted bytes if the order is descending
+    package func part(_ side: Side, _ sortKey: [UInt8]) -> Source {
+      guard let fixed else { return self }
+      let bound: [UInt8] = isDescending ? fixed + sortKey.map(~) : fixed + sortKey + [ByteRange.last]
+      let isUpperPart: Bool = (side == .after) != isDescending
+      var part: Source = self
+      part.range = range.intersection(isUpperPart ? ByteRange(lower: bound, upper: range.upper) : ByteRange(lower: [], upper: bound))
+      return part
+    }
+  }
+
+  package enum Side { case after, through }
+
+  package var sources: [Source] = []
+  /// All documents of the sources meet the condition.
+  package var isExact: Bool = true
+  /// The sources may have a document more than once.
+  package var mayRepeat: Bool = false
+  /// The number of filters that the sources use.
+  var usedFilters: Int = 0
+  /// No index narrows the search, so that the query may read all documents.
+  package var scans: Bool = false
+
+  package var isOrdered: Bool { sources.allSatisfy(\.isOrdered) }
+
+  /// The number of entries in the sources. O(log n) for each.
+  package func entryCount(in view: IndexView) -> Int { sources.reduce(0) { $0 + view.tree($1.tree).count(in: $1.range) } }
+
+  /// `(owner, opened)`, `(id)`
+  package func indexNames(_ layout: DocumentLayout) -> [String] {
+    Set(sources.map(\.tree)).sorted().map { $0 == IndexRoot.documents ? "(id)" : layout.name(of: layout.indexes[$0 - IndexRoot.firstIndex]) }
+  }
+}

@@ -1,0 +1,132 @@
+/// Chooses the indexes for a query.
+///
+/// An index serves the filters on its first fields, as long as they name single values, and then one with ranges. The id is the last field
+/// of every index, and the only one of the documents' tree. Among the indexes that serve, the planner takes the one that reads the fewest
+/// documents; the trees count their ranges exactly, so there are no statistics to keep.
+package struct Planner {
+  /// The values of several fields multiply. Beyond this, the later field is checked in the documents.
+  private static let combinationsMax: Int = 256
+
+  private let layout: DocumentLayout
+
+  package init(_ layout: DocumentLayout) { self.layout = layout }
+
+  /// The fields of an index that serve some filters.
+  private struct Match {
+    let tree: Int
+    /// With the id.
+    let fields: [Int]
+    /// The values of the first fields, which are all points.
+    var points: [[ByteRange]] = []
+    /// The ranges of the field after them.
+    var ranges: [ByteRange]?
+
+    var usedFilters: Int { points.count + (ranges == nil ? 0 : 1) }
+  }
+
+  private func isArray(_ field: Int) -> Bool { field >= 0 && layout.fields[field].isArray }
+
+  /// One for each tree that has all documents that meet the filters.
+  private func matches(_ filters: [Filter]) -> [Match] {
+    (0...layout.indexes.count).compactMap { number -> Match? in
+      let isIndex: Bool = number < layout.indexes.count
+      var match: Match =
+        isIndex
+        ? Match(tree: IndexRoot.firstIndex + number, fields: layout.indexes[number].fields + [SortField.id])
+        : Match(tree: IndexRoot.documents, fields: [SortField.id])
+      var combinations: Int = 1
+      for field in match.fields {
+        var found: [ByteRange]?
+        for case .field(field, let values) in filters where found == nil { found = values.ranges }
+        guard let found, combinations == 1 || combinations * found.count <= Self.combinationsMax else { break }
+        combinations *= found.count
+        guard field != SortField.id, found.allSatisfy(\.isPoint) else {
+          match.ranges = found
+          break
+        }
+        match.points.append(found)
+      }
+      // A document with an empty array has no entry.
+      return match.fields.dropFirst(match.usedFilters).contains(where: isArray) ? nil : match
+    }
+  }
+
+  /// The order of the index that serves most filters, for a query that asks for none. It does not depend on the data, so that all pages
+  /// of the query have the same.
+  package func naturalOrder(_ filters: [Filter]) -> [SortField] {
+    var best: (used: Int, fields: ArraySlice<Int>) = (0, [SortField.id])
+    for match in matches(filters) where match.usedFilters > best.used { best = (match.usedFilters, match.fields[match.points.count...]) }
+    return (best.fields.contains(where: isArray) ? [SortField.id] : best.fields).map { SortField($0, isDescending: false) }
+  }
+
+  private func plan(_ match: Match, filterCount: Int, _ order: [SortField]) -> Plan {
+    // The index has the order if it ends with its fields, and all before these are points.
+    let fixedCount: Int = match.fields.count - order.count
+    let isDescending: Bool = order.last?.isDescending ?? false
+    let isOrdered: Bool =
+      !order.isEmpty && (0...match.points.count).contains(fixedCount)
+      && zip(match.fields[fixedCount...], order).allSatisfy { $1 == SortField($0, isDescending: isDescending) }
+    var prefixes: [(values: [UInt8], fixed: [UInt8])] = [([], [])]
+    for (i, points) in match.points.enumerated() {
+      prefixes = prefixes.flatMap { prefix in
+        points.map { point in
+          let values: [UInt8] = prefix.values.isEmpty ? point.lower : prefix.values + point.lower
+          return (values, i < fixedCount ? values : prefix.fixed)
+        }
+      }
+    }
+    var plan: Plan = Plan(isExact: match.usedFilters == filterCount, usedFilters: match.usedFilters)
+    for prefix in prefixes {
+      for range in match.ranges ?? [.all] {
+        plan.sources.append(
+          Plan.Source(
+            tree: match.tree, range: range.after(prefix.values), fixed: isOrdered ? prefix.fixed : nil, isDescending: isOrdered && isDescending))
+      }
+    }
+    plan.mayRepeat = match.fields.indices.contains { isArray(match.fields[$0]) && ($0 >= match.points.count || match.points[$0].count > 1) }
+    return plan
+  }
+
+  /// - Parameters:
+  ///   - order: ends with the id; empty if any will do
+  ///   - limit: the number of documents that are wanted
+  package func plan(_ filters: [Filter], order: [SortField], limit: Int, in view: IndexView) -> Plan {
+    var candidates: [Plan] = []
+    for match in matches(filters) {
+      // Without a filter or the order, an index is no better than the documents' tree.
+      guard match.usedFilters > 0 || match.tree == IndexRoot.documents || match.fields.count == order.count else { continue }
+      let plan: Plan = plan(match, filterCount: filters.count, order)
+      if plan.isExact, plan.isOrdered || order.isEmpty, !plan.mayRepeat, plan.sources.count <= 1 { return plan }
+      if plan.usedFilters > 0 || plan.isOrdered || match.tree == IndexRoot.documents { candidates.append(plan) }
+    }
+    candidates += unions(filters, order: order, limit: limit, in: view)
+    let counts: [Int] = candidates.map { $0.entryCount(in: view) }
+    let fewest: Double = Double(max(1, counts.min() ?? 1))
+    func cost(_ i: Int) -> (Double, Int) {
+      let (plan, count): (Plan, Double) = (candidates[i], Double(counts[i]))
+      // An ordered source stops early. Its share of matches is assumed to be as high as the other sources allow.
+      let ordered: Double = Double(limit) * Double(plan.sources.count) * count / fewest
+      return (plan.isOrdered ? min(count, ordered) : count, -plan.usedFilters)
+    }
+    var best: Plan = candidates.indices.min { cost($0) < cost($1) }.map { candidates[$0] } ?? Plan()
+    best.scans = candidates.allSatisfy { $0.usedFilters == 0 }
+    return best
+  }
+
+  /// For each `either` whose branches all have an index: the union of their plans.
+  private func unions(_ filters: [Filter], order: [SortField], limit: Int, in view: IndexView) -> [Plan] {
+    filters.indices.compactMap { i -> Plan? in
+      guard case .either(let branches) = filters[i] else { return nil }
+      // The other alternatives are not multiplied out.
+      let others: [Filter] = filters.indices.filter { $0 != i }.map { if case .either = filters[$0] { .opaque } else { filters[$0] } }
+      var union: Plan = Plan(mayRepeat: true, usedFilters: 1)
+      for branch in branches {
+        let part: Plan = plan(branch + others, order: order, limit: limit, in: view)
+        guard !part.scans else { return nil }
+        union.sources += part.sources
+        union.isExact = union.isExact && part.isExact
+      }
+      return union
+    }
+  }
+}

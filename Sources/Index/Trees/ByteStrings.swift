@@ -1,0 +1,79 @@
+internal import CTern
+
+package typealias RawBytes = UnsafeRawBufferPointer
+
+extension RawBytes {
+  @inline(__always)
+  func first(_ length: Int) -> RawBytes { RawBytes(start: baseAddress, count: length) }
+
+  @inline(__always)
+  func after(_ length: Int) -> RawBytes { RawBytes(start: baseAddress.map { $0 + length }, count: count &- length) }
+
+  /// Negative, zero or positive, in the order of bytes.
+  @inline(__always)
+  package func compare(_ other: RawBytes) -> Int {
+    guard let own: UnsafeRawPointer = baseAddress, let theirs: UnsafeRawPointer = other.baseAddress else { return count &- other.count }
+    let order: Int32 = tern_memcmp(own, theirs, Swift.min(count, other.count))
+    return order != 0 ? Int(order) : count &- other.count
+  }
+
+  @inline(__always)
+  func compare(_ other: [UInt8]) -> Int { other.withUnsafeBytes { compare($0) } }
+}
+
+extension [UInt8] {
+  /// Like `lexicographicallyPrecedes`, but not byte by byte.
+  package func precedes(_ other: [UInt8]) -> Bool { withUnsafeBytes { $0.compare(other) < 0 } }
+}
+
+extension UnsafeMutableRawPointer {
+  @inline(__always)
+  func copy(_ bytes: RawBytes) { if let base: UnsafeRawPointer = bytes.baseAddress { copyMemory(from: base, byteCount: bytes.count) } }
+}
+
+/// Byte strings, one after the other in one array.
+package struct ByteStrings: Sendable {
+  package private(set) var bytes: [UInt8] = []
+  private var ends: [Int] = []
+
+  package init() {}
+
+  init(capacity: Int, bytes byteCapacity: Int) {
+    bytes.reserveCapacity(byteCapacity)
+    ends.reserveCapacity(capacity)
+  }
+
+  package var count: Int { ends.count }
+
+  func range(_ i: Int) -> Range<Int> { (i == 0 ? 0 : ends[i - 1])..<ends[i] }
+  func byteCount(_ part: Range<Int>) -> Int { part.isEmpty ? 0 : ends[part.upperBound - 1] - range(part.lowerBound).lowerBound }
+
+  @inline(__always)
+  package func with<Value>(_ i: Int, _ body: (RawBytes) throws -> Value) rethrows -> Value {
+    try bytes.withUnsafeBytes { try body(RawBytes(rebasing: $0[range(i)])) }
+  }
+
+  package subscript(i: Int) -> [UInt8] { Array(bytes[range(i)]) }
+
+  /// The length of the common prefix of two strings.
+  func sharedCount(_ a: Int, _ b: Int) -> Int { with(a) { a in with(b) { b in zip(a, b).prefix { $0 == $1 }.reduce(0) { n, _ in n + 1 } } } }
+
+  /// Appends one string, which may come in two parts.
+  mutating func append(_ head: RawBytes, _ tail: RawBytes = RawBytes(start: nil, count: 0)) {
+    bytes.append(contentsOf: head)
+    bytes.append(contentsOf: tail)
+    ends.append(bytes.count)
+  }
+
+  /// Appends the string that `write` adds to the array.
+  @inline(__always)
+  mutating func append(by write: (inout [UInt8]) -> Void) {
+    write(&bytes)
+    ends.append(bytes.count)
+  }
+
+  mutating func removeAll() {
+    bytes.removeAll(keepingCapacity: true)
+    ends.removeAll(keepingCapacity: true)
+  }
+}

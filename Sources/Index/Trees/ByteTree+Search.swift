@@ -1,0 +1,59 @@
+internal import TernEngine
+
+/// Reading, on any thread while a snapshot holds the tree.
+extension ByteTree {
+  /// The number of keys that are less than `key`. O(log n).
+  func rank(of key: RawBytes) -> Int {
+    guard var page: Page = root else { return 0 }
+    var rank: Int = 0
+    while !page.isLeaf {
+      let i: Int = page.route(key)
+      for j in 0..<i { rank &+= page.keyCount(below: j) }
+      page = page.child(i)
+      page.prefetch()
+    }
+    return rank &+ page.rank(of: key).rank
+  }
+
+  /// O(log n).
+  func count(in range: ByteRange) -> Int { max(0, range.upper.withUnsafeBytes(rank) - range.lower.withUnsafeBytes(rank)) }
+
+  /// Passes the keys in the range to `body` until it returns false. Returns false in that case. Keys are valid only during the call.
+  @discardableResult
+  func walk(_ range: ByteRange, isDescending: Bool = false, _ body: (RawBytes) -> Bool) -> Bool {
+    range.lower.withUnsafeBytes { lower in range.upper.withUnsafeBytes { walk(from: lower, to: $0, isDescending: isDescending, body) } }
+  }
+
+  /// The same for the keys from `lower` on that are less than `upper`.
+  @discardableResult
+  func walk(from lower: RawBytes, to upper: RawBytes, isDescending: Bool = false, _ body: (RawBytes) -> Bool) -> Bool {
+    guard let root, lower.compare(upper) < 0 else { return true }
+    return Self.walk(root, lower, upper, isDescending, body)
+  }
+
+  /// - Parameter lower: nil, like `upper`, if it does not limit this page
+  private static func walk(_ page: Page, _ lower: RawBytes?, _ upper: RawBytes?, _ isDescending: Bool, _ body: (RawBytes) -> Bool) -> Bool {
+    page.prefetch()
+    guard page.isLeaf else {
+      let (first, last): (Int, Int) = (lower.map(page.route) ?? 0, upper.map(page.route) ?? page.count - 1)
+      for step in 0...last - first {
+        let i: Int = isDescending ? last - step : first + step
+        guard walk(page.child(i), i == first ? lower : nil, i == last ? upper : nil, isDescending, body) else { return false }
+      }
+      return true
+    }
+    let (start, end): (Int, Int) = (lower.map { page.rank(of: $0).rank } ?? 0, upper.map { page.rank(of: $0).rank } ?? page.count)
+    guard start < end else { return true }
+    return withUnsafeTemporaryAllocation(byteCount: page.usedBytes, alignment: 1) { room in
+      guard let key: UnsafeMutableRawPointer = room.baseAddress else { return true }
+      let shared: Int = page.prefix.count
+      key.copy(page.prefix)
+      for step in 0..<end - start {
+        let rest: RawBytes = page.entry(isDescending ? end - 1 - step : start + step)
+        (key + shared).copy(rest)
+        guard body(RawBytes(start: key, count: shared &+ rest.count)) else { return false }
+      }
+      return true
+    }
+  }
+}

@@ -1,0 +1,150 @@
+internal import CTern
+internal import TernEngine
+
+/// A node of a `ByteTree`: sorted byte strings in one heap block.
+///
+/// ```
+/// heap header │ count UInt16 │ prefix length UInt16 │ is leaf UInt8 │ prefix │ entries … →   ← … their ends, UInt16 each
+/// ```
+///
+/// A leaf stores the common prefix of its keys once. An entry of an inner page is a child, the number of keys below it, and a separator: no
+/// key below the child is less than that. The first separator is never compared.
+struct Page {
+  /// The usual size. A page is larger if it cannot be split, as it has few entries.
+  static let bytes: Int = 1024
+  static let childBytes: Int = 16
+  private static let headerBytes: Int = 13
+
+  let block: ValueBlock
+
+  init(_ block: ValueBlock) { self.block = block }
+
+  /// A new page with these entries, of which there is at least one.
+  init(_ entries: ByteStrings, _ part: Range<Int>, isLeaf: Bool, in heap: ValueHeap) {
+    let (shared, size): (Int, Int) = Self.measure(entries, part, isLeaf: isLeaf)
+    block = heap.allocate(max(Self.bytes, size) - ValueHeap.headerBytes)
+    block.storeBytes(of: UInt16(truncatingIfNeeded: shared), toByteOffset: 10, as: UInt16.self)
+    block.storeBytes(of: isLeaf ? 1 : 0, toByteOffset: 12, as: UInt8.self)
+    entries.with(part.lowerBound) { (block + Self.headerBytes).copy($0.first(shared)) }
+    var end: Int = 0
+    for i in part {
+      entries.with(i) { entry in
+        (data + end).copy(entry.after(shared))
+        end += entry.count - shared
+      }
+      ends[part.lowerBound - i] = UInt16(truncatingIfNeeded: end)
+    }
+    setCount(part.count)
+  }
+
+  /// The length of the prefix, and the size of a page with these entries.
+  static func measure(_ entries: ByteStrings, _ part: Range<Int>, isLeaf: Bool) -> (shared: Int, size: Int) {
+    let shared: Int = isLeaf && part.count > 1 ? entries.sharedCount(part.lowerBound, part.upperBound - 1) : 0
+    return (shared, headerBytes + shared + entries.byteCount(part) + part.count * (2 - shared))
+  }
+
+  var count: Int { Int(block.load(fromByteOffset: 8, as: UInt16.self)) }
+  var isLeaf: Bool { block.load(fromByteOffset: 12, as: UInt8.self) == 1 }
+  var prefix: RawBytes { RawBytes(start: block + Self.headerBytes, count: Int(block.load(fromByteOffset: 10, as: UInt16.self))) }
+  var usedBytes: Int { Self.headerBytes &+ prefix.count &+ start(count) &+ 2 &* count }
+
+  private var capacity: Int { Int(block.load(fromByteOffset: 4, as: UInt32.self)) &<< 3 }
+  private var data: UnsafeMutableRawPointer { block + (Self.headerBytes &+ prefix.count) }
+  /// The end of entry `i` is at `-i`.
+  private var ends: UnsafeMutablePointer<UInt16> { (block + (capacity &- 2)).assumingMemoryBound(to: UInt16.self) }
+
+  private func setCount(_ count: Int) { block.storeBytes(of: UInt16(truncatingIfNeeded: count), toByteOffset: 8, as: UInt16.self) }
+  private func start(_ i: Int) -> Int { i == 0 ? 0 : Int(ends[1 &- i]) }
+
+  /// Without the prefix.
+  @inline(__always)
+  func entry(_ i: Int) -> RawBytes {
+    let from: Int = start(i)
+    return RawBytes(start: data + from, count: Int(ends[0 &- i]) &- from)
+  }
+
+  /// Appends all entries, with their prefix.
+  func copyEntries(_ part: Range<Int>, to entries: inout ByteStrings) { for i in part { entries.append(prefix, entry(i)) } }
+
+  /// A search and a change both touch most of the page.
+  @inline(__always)
+  func prefetch() { for offset in stride(from: 0, through: Self.bytes, by: 64) { tern_prefetch(block + offset) } }
+
+  // MARK: children
+
+  func child(_ i: Int) -> Page { Page((data + start(i)).loadUnaligned(as: ValueBlock.self)) }
+  func keyCount(below i: Int) -> Int { (data + start(i)).loadUnaligned(fromByteOffset: 8, as: Int.self) }
+  func separator(_ i: Int) -> RawBytes { entry(i).after(Self.childBytes) }
+  var keyCount: Int { isLeaf ? count : (0..<count).reduce(0) { $0 &+ keyCount(below: $1) } }
+
+  func setChild(_ i: Int, _ child: Page, keyCount: Int) {
+    (data + start(i)).storeBytes(of: child.block, as: ValueBlock.self)
+    (data + start(i)).storeBytes(of: keyCount, toByteOffset: 8, as: Int.self)
+  }
+
+  /// The entry that refers to this page in its parent.
+  func reference(_ separator: RawBytes) -> [UInt8] {
+    withUnsafeBytes(of: (block, keyCount)) { Array($0) } + separator
+  }
+
+  // MARK: searching
+
+  /// The child that has `key`, if any has.
+  func route(_ key: RawBytes) -> Int {
+    var (low, high): (Int, Int) = (1, count)
+    while low < high {
+      let middle: Int = (low &+ high) &>> 1
+      if separator(middle).compare(key) <= 0 { low = middle &+ 1 } else { high = middle }
+    }
+    return low &- 1
+  }
+
+  /// The number of keys in a leaf that are less than `key`, and whether the next one equals it.
+  func rank(of key: RawBytes) -> (rank: Int, isPresent: Bool) {
+    let shared: RawBytes = prefix
+    let order: Int = key.first(min(key.count, shared.count)).compare(shared)
+    guard order == 0 else { return (order < 0 ? 0 : count, false) }
+    let rest: RawBytes = key.after(shared.count)
+    var (low, high): (Int, Int) = (0, count)
+    while low < high {
+      let middle: Int = (low &+ high) &>> 1
+      let order: Int = entry(middle).compare(rest)
+      if order == 0 { return (middle, true) }
+      if order < 0 { low = middle &+ 1 } else { high = middle }
+    }
+    return (low, false)
+  }
+
+  // MARK: changing
+
+  /// The page itself, or a copy if a snapshot can reach it.
+  func editable(_ heap: ValueHeap) -> Page { Page(heap.editable(block)) }
+
+  func hasPrefix(of entry: RawBytes) -> Bool { entry.count >= prefix.count && entry.first(prefix.count).compare(prefix) == 0 }
+
+  /// Whether `insert` can take the entry.
+  func hasRoom(for entry: RawBytes) -> Bool { usedBytes &+ entry.count &- prefix.count &+ 2 <= capacity && hasPrefix(of: entry) }
+
+  func insert(_ entry: RawBytes, at i: Int) {
+    let rest: RawBytes = entry.after(prefix.count)
+    let (from, count, ends): (Int, Int, UnsafeMutablePointer<UInt16>) = (start(i), count, ends)
+    (data + (from &+ rest.count)).copyMemory(from: data + from, byteCount: start(count) &- from)
+    (data + from).copy(rest)
+    let added: UInt16 = UInt16(truncatingIfNeeded: rest.count)
+    var j: Int = 0 &- count
+    while j < 0 &- i {
+      ends[j] = ends[j &+ 1] &+ added
+      j &+= 1
+    }
+    ends[0 &- i] = UInt16(truncatingIfNeeded: from) &+ added
+    setCount(count &+ 1)
+  }
+
+  func remove(at i: Int) {
+    let (from, to, count, ends): (Int, Int, Int, UnsafeMutablePointer<UInt16>) = (start(i), start(i &+ 1), count, ends)
+    (data + from).copyMemory(from: data + to, byteCount: start(count) &- to)
+    let removed: UInt16 = UInt16(truncatingIfNeeded: to &- from)
+    for j in i..<count &- 1 { ends[0 &- j] = ends[-1 &- j] &- removed }
+    setCount(count &- 1)
+  }
+}

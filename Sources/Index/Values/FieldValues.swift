@@ -1,0 +1,99 @@
+/// The values of a document's fields, encoded so that their bytes sort as the values do.
+///
+/// No value is a prefix of another, and none begins with 0xFF. So values can be joined to one key, and all keys that begin with a value lie
+/// between it and the value followed by 0xFF.
+///
+/// ```
+/// null      00                               text     bytes, then 00; 00 01 FE FF are 0101 0102 FE01 FE02
+/// present   01, then the value               integer  80 ± the number of bytes, then these, big-endian
+/// float     02, then the bits, big-endian    fixed    03, then the bytes
+/// ```
+package struct FieldValues: Sendable {
+  package private(set) var bytes: [UInt8] = []
+  /// The end of each value, and the number of its field.
+  private(set) var values: [(end: Int, field: Int, hasNull: Bool)] = []
+  private var field: Int = 0
+  private var hasNull: Bool = false
+  /// The first field with a NaN, which has no place in an order.
+  package private(set) var fieldWithNaN: Int?
+
+  package init() {}
+
+  package init(capacity: Int) {
+    bytes.reserveCapacity(capacity * 24)
+    values.reserveCapacity(capacity)
+  }
+
+  package var count: Int { values.count }
+
+  func range(_ i: Int) -> Range<Int> { (i == 0 ? 0 : values[i - 1].end)..<values[i].end }
+
+  /// Whether one of the values is in the ranges.
+  package func intersects(_ ranges: ValueRanges) -> Bool {
+    bytes.withUnsafeBytes { bytes in values.indices.contains { ranges.contains(RawBytes(rebasing: bytes[range($0)])) } }
+  }
+
+  /// Ends a value, which may have several parts.
+  package mutating func endValue() {
+    values.append((bytes.count, field, hasNull))
+    hasNull = false
+  }
+
+  /// Ends a field, which may have any number of values.
+  package mutating func endField() { field += 1 }
+
+  package mutating func removeAll() {
+    bytes.removeAll(keepingCapacity: true)
+    values.removeAll(keepingCapacity: true)
+    (field, hasNull, fieldWithNaN) = (0, false, nil)
+  }
+
+  // MARK: parts of a value
+
+  package mutating func appendNull() {
+    bytes.append(0)
+    hasNull = true
+  }
+
+  /// Precedes a value that could have been null.
+  package mutating func appendPresence() { bytes.append(1) }
+
+  package mutating func append(magnitude: UInt64, isNegative: Bool) { Self.append(magnitude: magnitude, isNegative: isNegative, to: &bytes) }
+
+  package mutating func append(_ value: Double) {
+    if value.isNaN, fieldWithNaN == nil { fieldWithNaN = field }
+    // Adding zero turns -0 into 0.
+    let bits: UInt64 = (value + 0).bitPattern
+    bytes.append(2)
+    withUnsafeBytes(of: (bits >> 63 == 1 ? ~bits : bits | 1 << 63).bigEndian) { bytes.append(contentsOf: $0) }
+  }
+
+  /// - Parameter isComplete: false for the beginning of a text, which sorts before all texts that begin with it
+  package mutating func append(text: RawBytes, isComplete: Bool = true) {
+    Self.append(text: text, to: &bytes)
+    if isComplete { bytes.append(0) }
+  }
+
+  /// For a type whose values all have the same length.
+  package mutating func append(fixed: RawBytes) {
+    bytes.append(3)
+    bytes.append(contentsOf: fixed)
+  }
+
+  static func append(magnitude: UInt64, isNegative: Bool, to bytes: inout [UInt8]) {
+    let length: Int = 8 - magnitude.leadingZeroBitCount / 8
+    bytes.append(UInt8(truncatingIfNeeded: 0x80 + (isNegative ? -length : length)))
+    withUnsafeBytes(of: (isNegative ? ~magnitude : magnitude).bigEndian) { bytes.append(contentsOf: $0.after(8 - length)) }
+  }
+
+  static func append(text: RawBytes, to bytes: inout [UInt8]) {
+    guard text.contains(where: { $0 &+ 2 < 4 }) else { return bytes.append(contentsOf: text) }
+    for byte in text {
+      switch byte {
+      case 0, 1: bytes += [1, byte + 1]
+      case 0xFE, 0xFF: bytes += [0xFE, byte - 0xFD]
+      default: bytes.append(byte)
+      }
+    }
+  }
+}

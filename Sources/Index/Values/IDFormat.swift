@@ -1,0 +1,66 @@
+internal import TernEngine
+
+/// How the part of a key after the prefix is stored in index entries: as the `FieldValues` of the id that it spells. Ids therefore sort
+/// like a field, and an entry needs no copy of the key.
+package enum IDFormat: Sendable {
+  /// `7`, `-12`
+  case integer
+  /// `E621E1F8-C36C-495A-93FC-0C247A3E6E5F`
+  case uuid
+  case text
+
+  /// An entry gives the length of its id in one byte, which must be less than `ByteRange.last`.
+  package static let bytesMax: Int = 251
+
+  private static let digits: [UInt8] = Array("0123456789ABCDEF".utf8)
+  private static let dash: UInt8 = UInt8(ascii: "-")
+
+  /// Appends the id that `name` spells. Returns false if `appendName` would never write this name.
+  func appendID(named name: RawBytes, to id: inout [UInt8]) -> Bool {
+    switch self {
+    case .integer:
+      guard let value: Int64 = Decimal.parse(name) else { return false }
+      FieldValues.append(magnitude: value.magnitude, isNegative: value < 0, to: &id)
+    case .uuid:
+      let nibbles: [UInt8] = name.compactMap { Self.digits.firstIndex(of: $0).map(UInt8.init) }
+      guard name.count == 36, nibbles.count == 32, [8, 13, 18, 23].allSatisfy({ name[$0] == Self.dash }) else { return false }
+      id.append(3)
+      for i in 0..<16 { id.append(nibbles[2 * i] << 4 | nibbles[2 * i + 1]) }
+    case .text:
+      guard name.count < Self.bytesMax else { return false }
+      FieldValues.append(text: name, to: &id)
+      id.append(0)
+    }
+    return id.count <= Self.bytesMax
+  }
+
+  /// Appends the end of the key for an id.
+  package func appendName(of id: RawBytes, to key: inout [UInt8]) {
+    guard let tag: UInt8 = id.first else { return }
+    switch self {
+    case .integer:
+      let magnitude: UInt64 = id.after(1).reduce(0) { $0 << 8 | UInt64(tag < 0x80 ? ~$1 : $1) }
+      let value: Int64 = Int64(truncatingIfNeeded: tag < 0x80 ? 0 &- magnitude : magnitude)
+      withUnsafeTemporaryAllocation(byteCount: 24, alignment: 8) { digits in
+        key.append(contentsOf: RawBytes(digits).first(digits.baseAddress.map { Decimal.write(value, to: $0) } ?? 0))
+      }
+    case .uuid:
+      for (i, byte) in id.after(1).enumerated() {
+        if i == 4 || i == 6 || i == 8 || i == 10 { key.append(Self.dash) }
+        key.append(Self.digits[Int(byte >> 4)])
+        key.append(Self.digits[Int(byte & 15)])
+      }
+    case .text:
+      var escape: UInt8?
+      for byte in id.dropLast() {
+        if let lead: UInt8 = escape.take() {
+          key.append(lead == 1 ? byte &- 1 : byte &+ 0xFD)
+        } else if byte == 1 || byte == 0xFE {
+          escape = byte
+        } else {
+          key.append(byte)
+        }
+      }
+    }
+  }
+}
