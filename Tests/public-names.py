@@ -24,11 +24,14 @@ RECORD = pathlib.Path(__file__).parent / "PublicNames.txt"
 RENAMED = {"ClusterKeyspace": "RedisClusterKeyspace"}
 # Attributes, and the names that parameters have inside a function, do not concern callers.
 IGNORED_FRAGMENTS = ("attribute", "internalParam")
+# Nor does it break a program that a function runs on its caller's actor, or that a protocol inherits a hidden check of its properties' types.
+IGNORED_TEXT = r"(nonisolated)?\(nonsending\) |, _Checked\w+Declarations"
 
 
 def declaration(symbol):
     fragments = [part["spelling"] for part in symbol["declarationFragments"] if part["kind"] not in IGNORED_FRAGMENTS]
-    return re.sub(r" (?=:)|^convenience ", "", " ".join("".join(fragments).split()))
+    text = re.sub(IGNORED_TEXT, "", "".join(fragments))
+    return re.sub(r" (?=:)|^convenience ", "", " ".join(text.split()))
 
 
 def read_api(folder):

@@ -9,7 +9,7 @@ enum DocumentationRules {
   ]
   private static let modifiers: Set<String> = [
     "static", "class", "final", "mutating", "nonmutating", "borrowing", "consuming", "override", "required", "convenience", "indirect",
-    "nonisolated", "isolated", "lazy", "weak", "unowned", "optional", "dynamic",
+    "isolated", "lazy", "weak", "unowned", "optional", "dynamic",
   ]
 
   /// The kind of scope that a brace opens.
@@ -111,6 +111,8 @@ enum DocumentationRules {
           isPublic = true
         } else if ["private", "fileprivate", "internal", "package"].contains(word) {
           if rest.first == "(" { rest = rest.drop { $0 != ")" }.dropFirst() } else { isLess = true }
+        } else if word == "nonisolated" {
+          if rest.first == "(" { rest = rest.drop { $0 != ")" }.dropFirst() }
           // `internal import`, `package import`
         } else if word == "import" {
           return nil

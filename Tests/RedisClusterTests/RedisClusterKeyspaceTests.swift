@@ -25,6 +25,19 @@ import Testing
     }
   }
 
+  /// Uses its own state in a closure.
+  private actor Till {
+    private var items: Int = 0
+
+    func count(_ basket: Key<Basket>, in store: any KeyspaceLeading) async throws -> Int {
+      try await store.update(basket) { stored in
+        preconditionIsolated()
+        items = stored?.items.count ?? 0
+      }
+      return items
+    }
+  }
+
   /// Fails if there is no value.
   private struct Require: CustomCommand {
     static let name = "TEST.REQUIRE"
@@ -45,6 +58,7 @@ import Testing
     try await store.set(basket, Basket(items: ["pen"]))
     try await store.update(basket) { $0?.items.append("ink") }
     #expect(try await store.get(basket)?.items.count == 2)
+    #expect(try await Till().count(basket, in: store) == 2)
     try await store.update(basket) { $0 = nil }
     #expect(try await !store.exists(basket))
     let (a, b) = try await store.transaction(.incr("{t}a"), .incrby("{t}b", increment: 5))

@@ -25,12 +25,12 @@ public protocol KeyspaceTransacting: KeyspaceWriting, Sendable {
   ) throws -> Value
 
   /// See ``Node/read(database:durability:fileID:line:_:)``.
-  func read<Value: Sendable>(
+  nonisolated(nonsending) func read<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value
 
   /// See ``Node/read(_:within:database:fileID:line:_:)``.
-  func read<Value: Sendable>(
+  nonisolated(nonsending) func read<Value: Sendable>(
     _ consistency: ReadConsistency, within limit: Duration?, database: Int, fileID: StaticString, line: UInt,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value
@@ -43,12 +43,12 @@ public protocol KeyspaceTransacting: KeyspaceWriting, Sendable {
 
   /// See ``Node/write(database:durability:fileID:line:_:)``.
   @discardableResult
-  func write<Value: Sendable>(
+  nonisolated(nonsending) func write<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value
 
   /// See ``Node/writeWithToken(database:durability:fileID:line:_:)``.
-  func writeWithToken<Value: Sendable>(
+  nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, token: ConsistencyToken)
 
@@ -76,7 +76,7 @@ extension KeyspaceTransacting {
   }
 
   /// Reads what no failover can take back. See ``Node/read(database:durability:fileID:line:_:)``.
-  public func read<Value: Sendable>(
+  public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
@@ -84,7 +84,7 @@ extension KeyspaceTransacting {
   }
 
   /// Reads what is as fresh as asked for. See ``Node/read(_:within:database:fileID:line:_:)``.
-  public func read<Value: Sendable>(
+  public nonisolated(nonsending) func read<Value: Sendable>(
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, calledIn fileID: StaticString = #fileID,
     at line: UInt = #line, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
@@ -102,7 +102,7 @@ extension KeyspaceTransacting {
   /// Writes, as one transaction, and returns when the write is as durable as asked for. See
   /// ``Node/write(database:durability:fileID:line:_:)``.
   @discardableResult
-  public func write<Value: Sendable>(
+  public nonisolated(nonsending) func write<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
@@ -110,7 +110,7 @@ extension KeyspaceTransacting {
   }
 
   /// As the other, and how far the log is behind it. See ``Node/writeWithToken(database:durability:fileID:line:_:)``.
-  public func writeWithToken<Value: Sendable>(
+  public nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, token: ConsistencyToken) {

@@ -51,7 +51,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 
 extension KeyspaceLeading {
   @_documentation(visibility: internal) @discardableResult
-  public func eval<Value: ReplyConvertible>(
+  public nonisolated(nonsending) func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Value {
@@ -59,7 +59,7 @@ extension KeyspaceLeading {
   }
 
   @_documentation(visibility: internal) @discardableResult
-  public func call<Value: ReplyConvertible>(
+  public nonisolated(nonsending) func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self,
     fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Value {

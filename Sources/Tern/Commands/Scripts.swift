@@ -62,7 +62,7 @@ extension KeyspaceLeading {
   /// - Throws: as ``run(_:)``, and what the script raises.
   @discardableResult
   @_disfavoredOverload
-  public func eval<Value: ReplyConvertible>(
+  public nonisolated(nonsending) func eval<Value: ReplyConvertible>(
     _ script: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
   ) async throws -> Value {
     try await run(.eval(script, keys: keys, args: args))
@@ -73,7 +73,7 @@ extension KeyspaceLeading {
   /// - Throws: as ``run(_:)``, and what the function raises.
   @discardableResult
   @_disfavoredOverload
-  public func call<Value: ReplyConvertible>(
+  public nonisolated(nonsending) func call<Value: ReplyConvertible>(
     function: some KeyspaceBytes, keys: [any KeyspaceBytes] = [], args: [any KeyspaceBytes] = [], as type: Value.Type = Reply.self
   ) async throws -> Value {
     try await run(.call(function: function, keys: keys, args: args))

@@ -14,7 +14,9 @@ extension KeyspaceLeading {
   /// - Parameter change: may be called several times, so it must have no side effects.
   /// - Throws: errors of `change`; ``TernError/Code/conflict`` if the value changed during every attempt; as ``Leader/run(_:)``.
   @discardableResult
-  public func update<Value: Codable>(_ key: Key<Value>, _ change: (inout Value?) throws -> Void) async throws -> Value? {
+  public nonisolated(nonsending) func update<Value: Codable>(
+    _ key: Key<Value>, _ change: (inout Value?) throws -> Void
+  ) async throws -> Value? {
     // `IFEQ` is not known to Redis before 8.4.
     if let cluster = self as? RedisClusterKeyspace {
       return try await cluster.transact([key.name], until: TaskClock.system.after(cluster.limit)) { db in try db.update(key, change) }

@@ -55,7 +55,7 @@ extension KeyspaceLeading {
   /// The decoded value at `key`; nil if there is none.
   ///
   /// - Throws: as ``run(_:)``; ``TernError/Code/notConvertible`` if the ``ValueCoder`` cannot read it.
-  public func get<Value: Decodable>(_ key: Key<Value>) async throws -> Value? {
+  public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>) async throws -> Value? {
     guard let bytes = try await run(.get(key)) else { return nil }
     return try coder.value(Value.self, in: bytes, at: key.name)
   }
@@ -63,7 +63,7 @@ extension KeyspaceLeading {
   /// The decoded value at `key`, whose lifetime becomes `lifetime`; nil if there is none.
   ///
   /// - Throws: as `get`.
-  public func get<Value: Decodable>(_ key: Key<Value>, expiresIn lifetime: Duration) async throws -> Value? {
+  public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>, expiresIn lifetime: Duration) async throws -> Value? {
     let renewed = GETEX.Expiration.milliseconds(Int(clamping: lifetime.wholeMilliseconds))
     guard let bytes = try await run(.getex(key, expiration: renewed)) else { return nil }
     return try coder.value(Value.self, in: bytes, at: key.name)
@@ -72,14 +72,16 @@ extension KeyspaceLeading {
   /// Sets `key` to an encoded value.
   ///
   /// - Throws: as ``run(_:)``; ``TernError/Code/notEncodable``.
-  public func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil) async throws {
+  public nonisolated(nonsending) func set<Value: Encodable>(_ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil)
+    async throws
+  {
     try await set(key.name, coder.bytes(of: value), expiresIn: lifetime)
   }
 
   /// As above, for a type that is also bytes: with a typed ``Key`` it is encoded as any other.
   ///
   /// - Throws: ``TernError/Code/notEncodable``; also as ``run(_:)``.
-  public func set<Value: Encodable & KeyspaceBytes>(
+  public nonisolated(nonsending) func set<Value: Encodable & KeyspaceBytes>(
     _ key: Key<Value>, _ value: Value, expiresIn lifetime: Duration? = nil
   ) async throws {
     try await set(key.name, coder.bytes(of: value), expiresIn: lifetime)
@@ -101,7 +103,7 @@ extension Leader {
   /// The decoded value at `key`; nil if there is none.
   ///
   /// - Throws: as ``run(_:)``; ``TernError/Code/notConvertible`` if the ``coder`` cannot read it.
-  public func get<Value: Decodable>(_ key: Key<Value>) async throws -> Value? {
+  public nonisolated(nonsending) func get<Value: Decodable>(_ key: Key<Value>) async throws -> Value? {
     // This repeats the method of `KeyspaceLeading`, as the compiler would otherwise prefer the plain `GET`, which only a leader has as a
     // method.
     guard let bytes = try await run(.get(key)) else { return nil }

@@ -37,7 +37,7 @@ extension Node {
   ///   - body: runs on one thread, under the node's lock: keep it short.
   /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/stale`` if the data did not become fresh enough in time
   ///   (no leader, a broken link, or a token for writes that a failover has lost).
-  public func read<Value: Sendable>(
+  public nonisolated(nonsending) func read<Value: Sendable>(
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
@@ -66,7 +66,7 @@ extension Node {
   }
 
   /// One attempt. Nil, after a wait, if another is worthwhile.
-  private func fresh<Value: Sendable>(
+  private nonisolated(nonsending) func fresh<Value: Sendable>(
     _ consistency: ReadConsistency, _ site: CallSite, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
   ) async throws -> Value? {
     let (place, isQuorum) = try enterCoreTyped(refuses: false) { core in (core.leaderPlace, core.offersQuorum) }
@@ -110,7 +110,7 @@ extension Node {
   }
 
   /// This node leads. The quorum, if there is one, must confirm that.
-  private func confirmed<Value: Sendable>(
+  private nonisolated(nonsending) func confirmed<Value: Sendable>(
     _ site: CallSite, _ isQuorum: Bool, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
   ) async throws -> Value? {
     do {
@@ -140,7 +140,7 @@ extension Node {
 
   private static let questions: [KeyspaceRequest] = [KeyspaceRequest("INFO").word("REPLICATION"), KeyspaceRequest("EXISTS").word("")]
 
-  private func reached<Value: Sendable>(
+  private nonisolated(nonsending) func reached<Value: Sendable>(
     _ position: HistoryPosition, _ site: CallSite, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
   ) async throws -> (value: Value, position: HistoryPosition)? {
     while true {

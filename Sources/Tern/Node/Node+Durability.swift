@@ -28,7 +28,7 @@ extension Node {
   ///   applied. ``TernError/Code/outcomeUnknown``: the write was applied here but may not survive, as no quorum held it within
   ///   `tern-quorum-timeout`, or the disk took longer than ten seconds.
   @discardableResult
-  public func write<Value: Sendable>(
+  public nonisolated(nonsending) func write<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
@@ -46,7 +46,7 @@ extension Node {
 
   /// As ``write(database:durability:fileID:line:_:)``, and also returns the log's position after the write. With
   /// ``ReadConsistency/after(_:)`` any node of the cluster shows what was written.
-  public func writeWithToken<Value: Sendable>(
+  public nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, token: ConsistencyToken) {
@@ -68,7 +68,7 @@ extension Node {
   ///
   /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/refused`` if this node does not lead a quorum,
   ///   ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that it still does.
-  public func read<Value: Sendable>(
+  public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
@@ -91,7 +91,7 @@ extension Node {
   ///   - durability: nil: as for a client that does not ask.
   ///   - end: nil: the quorum has `tern-quorum-timeout`, and the disk ten seconds.
   ///   - after: makes the result, under the lock, after everything is logged.
-  func enterDurably<Value, Outcome: Sendable>(
+  nonisolated(nonsending) func enterDurably<Value, Outcome: Sendable>(
     writes: Bool, _ durability: Durability?, isUndoable: Bool, until end: ContinuousClock.Instant?, _ site: CallSite?,
     _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Outcome
   ) async throws -> Outcome {

@@ -22,9 +22,9 @@ extension Node {
   ///   - compute: may be called several times, so it must have no side effects.
   ///   - body: as in `write`. An error undoes the write and ends the call.
   /// - Throws: ``TernError/Code/conflict`` if all attempts failed, and `CancellationError`. Nothing was written in either case.
-  public func optimistic<Key: KeyspaceBytes, Plan, Value>(
+  public nonisolated(nonsending) func optimistic<Key: KeyspaceBytes, Plan, Value>(
     watching keys: [Key], database: Int = 0, attempts: Int = 16, fileID: StaticString = #fileID, line: UInt = #line,
-    compute: (Snapshot) async throws -> Plan, write body: (borrowing Writer, Plan) throws -> Value
+    compute: nonisolated(nonsending) (Snapshot) async throws -> Plan, write body: (borrowing Writer, Plan) throws -> Value
   ) async throws -> Value {
     let names = keys.map { Bytes($0).array }
     for _ in 0..<max(1, attempts) {

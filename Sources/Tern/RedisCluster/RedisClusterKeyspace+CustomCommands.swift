@@ -51,7 +51,7 @@ extension RedisClusterKeyspace {
   /// Runs a closure on copies of its keys until its effects can be applied.
   ///
   /// - Parameter keys: those that are known beforehand. Others are found by running the closure, which takes one more round trip.
-  func transact<Value>(
+  nonisolated(nonsending) func transact<Value>(
     _ keys: [Bytes], until end: ContinuousClock.Instant, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     var keys = keys

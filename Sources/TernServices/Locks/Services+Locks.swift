@@ -11,14 +11,24 @@ extension Services {
   ///   - name: any bytes.
   ///   - lease: how long the lock outlives a process that died. It should be longer than a failover; at least 0.1 s.
   ///   - limit: how long to wait for the lock; by default forever.
+  ///   - body: runs on the caller's actor, and may use its state. Mark it `@concurrent` to run it elsewhere.
   /// - Throws: errors of `body`; `locked` if others held the lock for all of `limit`; `lockLost` if it
   ///   was lost before `body` ended; `unavailable` if no leader answered; `CancellationError`.
-  public func withLock<Value: Sendable>(
+  public nonisolated(nonsending) func withLock<Value: Sendable>(
     _ name: some KeyspaceBytes, lease: Duration = .seconds(15), waiting limit: Duration? = nil,
-    _ body: @escaping @Sendable (Fence) async throws -> Value
+    _ body: nonisolated(nonsending) (Fence) async throws -> Value
+  ) async throws -> Value {
+    let lock: Bytes = Bytes(name)
+    return try await BorrowedBody.lend(body, on: #isolation) { body in try await whileLocked(lock, lease, limit, body) }
+  }
+
+  /// Runs outside the caller's actor, so that a busy actor delays neither the renewals nor the cancellation of `body`.
+  @concurrent
+  private func whileLocked<Value: Sendable>(
+    _ lock: Bytes, _ lease: Duration, _ limit: Duration?, _ body: @escaping @Sendable (Fence) async throws -> Value
   ) async throws -> Value {
     let lease = min(max(lease, .milliseconds(100)), .seconds(3600))
-    let held = try await take(Bytes(name), lease, limit)
+    let held = try await take(lock, lease, limit)
     figures.locksTaken.add()
     let outcome = await hold(held, body)
     if case .failure(let error as TernError) = outcome, error.code == .lockLost { figures.locksLost.add() }

@@ -40,7 +40,7 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
   ///
   /// - Returns: the new value; nil if the session has ended.
   @discardableResult
-  public func update(_ id: String, _ change: (inout Value) throws -> Void) async throws -> Value? {
+  public nonisolated(nonsending) func update(_ id: String, _ change: (inout Value) throws -> Void) async throws -> Value? {
     while let old = try await services.run(UseSession(key: key(id), lifetime: milliseconds)) {
       var value = try decoded(old)
       try change(&value)
