@@ -10,22 +10,23 @@ public import Tern
 /// ```
 ///
 /// ``Services/jobs(_:)`` returns its queue, and `db.enqueue(Mail(…))` adds a job as part of a transaction.
-public protocol Job: Codable, Sendable {
+public protocol Job: Codable, Sendable, _CheckedJobDeclarations {
   /// The queue's name, by default the type's. The keyspace contains it, so keep it when you rename the type.
   static var queue: String { get }
-  /// How often a job is tried, and when. ``JobRetries/init(attempts:first:longest:)`` has the defaults.
+  /// How often a job is tried, and when. ``JobRetries/init(attempts:first:longest:)`` has the defaults. An `Int` is the number of
+  /// attempts after the first: with `static let retries = 1`, a job is tried twice.
   static var retries: JobRetries { get }
-  /// How many run at once on all instances together; `nil`, the default, means no limit.
+  /// How many run at once on all instances together; `nil`, the default, means no limit. It may be declared as an `Int`.
   static var limit: Int? { get }
 }
 
 extension Job {
   /// The type's name.
   public static var queue: String { "\(Self.self)" }
-  /// Ten attempts within about ten minutes.
-  public static var retries: JobRetries { JobRetries() }
-  /// No limit.
-  public static var limit: Int? { nil }
+  /// Ten attempts within about ten minutes, unless the type declares a number of retries.
+  public static var retries: JobRetries { retriesDeclaredAsInt.map { JobRetries(attempts: min($0, .max - 1) + 1) } ?? JobRetries() }
+  /// No limit, unless the type declares one as an `Int`.
+  public static var limit: Int? { limitDeclaredAsInt }
 }
 
 /// When a failed job is tried again: the pauses double, and vary by a quarter either way, so that jobs that failed together do not return
@@ -37,6 +38,21 @@ public struct JobRetries: Codable, Hashable, Sendable {
   public var first: Int
   /// The longest pause, in milliseconds.
   public var longest: Int
+  /// Optional, so that the encoding of other rules stays as earlier releases know it.
+  private var countsCancellation: Bool?
+
+  /// The work is never started a second time. If it throws, is cancelled by a shutdown, or loses its process or its lease, it becomes a dead
+  /// letter. That includes a process that dies just before the start, so the work may not start at all.
+  ///
+  /// `JobRetries(attempts: 1)` differs in one case: there, work that a shutdown cancels returns to the queue.
+  public static var atMostOnce: JobRetries {
+    var retries: JobRetries = JobRetries(attempts: 1)
+    retries.countsCancellation = true
+    return retries
+  }
+
+  /// Whether an attempt that its worker cancels returns to the queue without being counted.
+  var returnsCancelledAttempts: Bool { countsCancellation != true }
 
   /// Creates a rule.
   public init(attempts: Int = 10, first: Duration = .seconds(1), longest: Duration = .seconds(3600)) {

@@ -9,7 +9,7 @@ internal import Tern
 /// The queue of one type of jobs: ``Services/jobs(_:)`` returns it.
 ///
 /// Every job that was enqueued is run at least once, and by one worker at a time. What a job writes with `db.complete` is written
-/// exactly once.
+/// exactly once. ``JobRetries/atMostOnce`` is for jobs that must not be repeated.
 public struct JobQueue<Work: Job>: Sendable {
   let services: Services
   let figures: JobFigures

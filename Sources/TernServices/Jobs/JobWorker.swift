@@ -226,7 +226,7 @@ private final class WorkerRun<Work: Job>: Sendable {
       figures.time.note(services.clock.uptime - began)
       return ended(.done)
     } catch {
-      if Task.isCancelled { return ended(.returned) }
+      if Task.isCancelled, worker.queue.retries.returnsCancelledAttempts { return ended(.returned) }
       // The job is already complete, or belongs to another worker.
       if let error = error as? TernError, error.serverCode == "JOBLOST" { return ended(.done) }
       let isLast = job.attempt >= worker.queue.retries.attempts || error is PermanentFailure

@@ -7,7 +7,7 @@ public import Tern
   public import Foundation
 #endif
 
-/// A task that runs at certain times, once in the whole cluster: ``Services/recurring(_:_:missed:retries:lease:_:)`` returns it. Run it as
+/// A task that runs at certain times, on one instance: ``Services/recurring(_:_:missed:retries:lease:_:)`` returns it. Run it as
 /// a service on every instance.
 public struct RecurringTask: Service {
   let services: Services
@@ -40,20 +40,25 @@ public struct RecurringTask: Service {
 }
 
 extension Services {
-  /// A task that runs at certain times, its slots. Each slot starts it once in the whole cluster, despite crashes and failovers.
+  /// A task that runs at certain times, its slots. Each slot is queued once in the whole cluster, and runs on one instance at a time.
   ///
   /// ```swift
-  /// let report = services.recurring("report", try .cron("0 6 * * mon-fri", in: berlin)) { slot, _ in try await sendReport(for: slot) }
+  /// let report = services.recurring("report", try .cron("0 6 * * mon-fri", in: "Europe/Berlin")) { slot, _ in
+  ///   try await sendReport(for: slot)
+  /// }
   /// let group = ServiceGroup(services: [node, report], logger: logger)
   /// ```
   ///
-  /// A run that fails, or whose process dies, is repeated like a job. Unless `missed` is ``MissedSlots/runAll``, a slot is skipped while
-  /// the previous run continues.
+  /// By default a slot starts **at least once**: like a job, it starts again if it throws, if a shutdown cancels it, or if its instance dies
+  /// or loses the leader for a whole `lease`. With `retries: .atMostOnce` it starts **at most once**, and an interrupted slot stays unfinished.
+  ///
+  /// Unless `missed` is ``MissedSlots/runAll``, a slot is skipped while the previous run continues. If the leader's clock is set back by more
+  /// than ten minutes, the slots of that time are queued again.
   ///
   /// - Parameters:
   ///   - name: any bytes; the same on every instance.
   ///   - missed: what happens to slots that no instance could run in time.
-  ///   - retries: how often a run that fails is tried.
+  ///   - retries: how often a slot is tried before it becomes a dead letter, or ``JobRetries/atMostOnce``. The same on every instance.
   ///   - lease: how long it takes until another instance repeats the run of one that has died.
   ///   - body: receives the slot's time, and a context. With its ticket, writes can complete the run in one transaction (`db.complete`).
   public func recurring(

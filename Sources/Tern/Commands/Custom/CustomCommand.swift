@@ -24,7 +24,7 @@ internal import TernEngine
 ///
 /// If ``run(_:)`` throws, its changes are undone. Redis clients call it by its ``name``, with the properties as arguments in their order:
 /// `SHOP.RELEASE report 7`. See <doc:CustomCommands>.
-public protocol CustomCommand<Output>: Codable, Sendable {
+public protocol CustomCommand<Output>: Codable, Sendable, _CheckedCommandDeclarations {
   /// The result. Clients get a `Bool` as 1 or 0, numbers, texts and ``Bytes`` as they are, nil as null, an array as an array,
   /// and a structure as JSON.
   associatedtype Output: Codable & Sendable
@@ -37,6 +37,8 @@ public protocol CustomCommand<Output>: Codable, Sendable {
 
   /// The keys that the command reads or writes. To call it, a user needs the right to each of them. `COMMAND GETKEYS` shows them to
   /// clients. None by default: then the right to call the command is enough.
+  ///
+  /// The property may also be static, or an array or a set of strings, of ``Key``s or of other ``KeyspaceBytes``.
   var keys: [Bytes] { get }
 
   /// Does the work, on the leader, under the node's lock. Keep it short, and use `db` instead of the node. ``Writer/now`` does not change
@@ -52,8 +54,8 @@ extension CustomCommand {
   public static var name: String { CommandName.of(String(reflecting: Self.self)) }
   /// Nothing.
   public static var summary: String { "" }
-  /// None.
-  public var keys: [Bytes] { [] }
+  /// None, unless the type declares `keys` in another form.
+  public var keys: [Bytes] { otherwiseDeclaredKeys }
 }
 
 enum CommandName {
