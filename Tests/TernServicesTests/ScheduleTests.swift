@@ -12,7 +12,7 @@ import VirtualClock
   private func date(_ text: String) throws -> Date { try Date(text + "Z", strategy: .iso8601) }
 
   private func slots(_ expression: String, _ zone: String, after start: String, _ count: Int) throws -> [String] {
-    let schedule = try Schedule.cron(expression, in: try #require(TimeZone(identifier: zone)))
+    let schedule = try Schedule.cron(expression, in: zone)
     var (time, found): (Date, [String]) = (try date(start), [])
     while found.count < count, let next = schedule.next(after: time) {
       found.append(String(next.formatted(.iso8601).dropLast()))
@@ -29,6 +29,10 @@ import VirtualClock
     ("0 12 29 2 *", ["2028-02-29T12:00:00", "2032-02-29T12:00:00"]), ("0 0 * * 7", ["2026-12-27T00:00:00", "2027-01-03T00:00:00"]),
     ("*/25 59 23 * * *", ["2026-12-22T23:59:00", "2026-12-22T23:59:25", "2026-12-22T23:59:50", "2026-12-23T23:59:00"]),
     ("@hourly", ["2026-12-22T23:00:00", "2026-12-23T00:00:00"]), ("@yearly", ["2027-01-01T00:00:00"]),
+    ("0 0 * * mon-sun", (23...29).map { "2026-12-\($0)T00:00:00" }),
+    ("0 0 * * sat-sun", ["2026-12-26T00:00:00", "2026-12-27T00:00:00", "2027-01-02T00:00:00"]),
+    ("0 0 * * sun-sun", ["2026-12-27T00:00:00", "2027-01-03T00:00:00"]),
+    ("*/60 * * * *", ["2026-12-22T23:00:00", "2026-12-23T00:00:00"]), ("0 */24 * * *", ["2026-12-23T00:00:00", "2026-12-24T00:00:00"]),
   ])
   func `an expression means what crontab says`(expression: String, expected: [String]) throws {
     #expect(try slots(expression, "GMT", after: "2026-12-22T22:00:00", expected.count) == expected)
@@ -37,11 +41,18 @@ import VirtualClock
   @Test(arguments: [
     "", "* * * *", "60 * * * *", "* 24 * * *", "* * 0 * *", "* * * 13 *", "* * * * 8", "5-1 * * * *", "*/0 * * * *", "a * * * *",
     "1,,2 * * * *", "0 0 30 feb *", "@never", "-1 * * * *", "1- * * * *", "* * * * * * *", "+1 * * * *", "99999999999999999999 * * * *",
+    "*/61 * * * *", "0 */25 * * *", "0 0 * * */8", "0 0 * * fri-mon", "0 0 * dec-jan *", "0 23-0 * * *",
   ])
   func `an expression that is wrong is refused`(expression: String) {
     #expect {
       try Schedule.cron(expression)
     } throws: { ($0 as? TernError)?.code == .configuration }
+  }
+
+  @Test func `an unknown time zone is an error that names it`() throws {
+    let error: TernError? = #expect(throws: TernError.self) { try Schedule.cron("0 6 * * *", in: "Europe/Berlim") }
+    #expect(error?.code == .configuration && error?.message.contains("'Europe/Berlim'") == true)
+    #expect(try Schedule.cron("0 6 * * *", in: "UTC") == Schedule.cron("0 6 * * *"))
   }
 
   @Test func `where clocks are set forward, a time that does not exist is the moment of the change`() throws {

@@ -8,7 +8,8 @@ internal import TernWire
 #endif
 
 /// Times by the calendar, in the syntax of crontab(5): minute, hour, day of the month, month, day of the week. A sixth field in front holds
-/// seconds. `*/5`, `1-5`, `mon,fri`, `@daily` and the like are understood. If both days are restricted, either is enough.
+/// seconds. `*/5`, `1-5`, `mon,fri`, `mon-sun`, `@daily` and the like are understood. If both days are restricted, either is enough. A step
+/// starts again with its field, so `*/60` minutes are every hour, and `*/90` is an error.
 ///
 /// When clocks are set forward, a time that does not exist becomes the moment of the change. When they are set back, a time that comes
 /// twice counts once. Expressions for every hour (`*` or `*/n`) just go on in both cases.
@@ -64,12 +65,17 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
       else { throw wrong }
       return value
     }
+    // Days of the week have one number more than names, as Sunday is also the last.
+    let period: Int = names.isEmpty ? range.count : names.count
     var bits: UInt64 = 0
     for part in field.split(separator: ",", omittingEmptySubsequences: false) {
       let halves = part.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
       var step = 1
       if halves.count == 2 {
-        guard let value = Int(halves[1]), value > 0, value <= range.upperBound else { throw wrong }
+        guard let value = Int(halves[1]), value > 0 else { throw wrong }
+        guard value <= period else {
+          throw TernError(.configuration, "'\(text)': a step of \(what) is at most \(period); for a longer interval, use Schedule.every")
+        }
         step = value
       }
       let ends = halves[0].split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false)
@@ -78,7 +84,8 @@ public struct CronExpression: Hashable, Sendable, CustomStringConvertible {
         values = range
       } else {
         let first = try number(ends[0])
-        let last = ends.count == 2 ? try number(ends[1]) : halves.count == 2 ? range.upperBound : first
+        var last = ends.count == 2 ? try number(ends[1]) : halves.count == 2 ? range.upperBound : first
+        if last < first, range.contains(last + period) { last += period }
         guard first <= last else { throw wrong }
         values = first...last
       }

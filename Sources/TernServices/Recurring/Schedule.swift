@@ -19,7 +19,19 @@ public struct Schedule: Hashable, Sendable {
   /// 0.1 s.
   public static func every(_ interval: Duration) -> Schedule { Schedule(kind: .interval(max(100, interval.wholeMilliseconds))) }
 
-  /// By the calendar: `try .cron("30 3 * * mon-fri", in: TimeZone(identifier: "Europe/Berlin")!)`.
+  /// By the calendar of a named time zone: `try .cron("30 3 * * mon-fri", in: "Europe/Berlin")`.
+  ///
+  /// - Throws: `configuration` for an invalid expression (``CronExpression``) or an unknown zone. A program that imports only
+  ///   FoundationEssentials knows no zones but GMT and UTC.
+  public static func cron(_ expression: String, in zoneName: String) throws(TernError) -> Schedule {
+    // FoundationEssentials does not know the name UTC.
+    if let zone: TimeZone = zoneName == "UTC" ? .gmt : TimeZone(identifier: zoneName) { return try cron(expression, in: zone) }
+    let hasZones: Bool = TimeZone(identifier: "Europe/London") != nil
+    let advice: String = hasZones ? "use a name such as Europe/Berlin" : "this program has no time zone data; add `import Foundation` to it"
+    throw TernError(.configuration, "'\(expression)': the time zone '\(zoneName)' is unknown: \(advice)")
+  }
+
+  /// By the calendar, in GMT unless you pass a zone: `try .cron("30 3 * * mon-fri")`.
   ///
   /// - Throws: `configuration` for an invalid expression. See ``CronExpression``.
   public static func cron(_ expression: String, in timeZone: TimeZone = .gmt) throws(TernError) -> Schedule {
