@@ -128,6 +128,7 @@ private func started() throws -> Node {
     router.add(middleware: SessionMiddleware(sessions))
     router.post("login") { request, context in
       context.session.value = User(name: "ada")
+      context.session.renewID()  // an id from before the login becomes useless
       return "welcome"
     }
 

@@ -5,7 +5,7 @@ import Tern
 import TernServices
 import Testing
 
-// Compiles and runs the Swift code of the page Services. Each of its blocks is here, line by line.
+// Compiles and runs the Swift code of the page Services. Each of its blocks is here, line by line, with only the imports that it shows.
 
 private struct Mail: Job {
   var to: String
@@ -22,6 +22,14 @@ private struct Publish: CustomCommand {
   }
 }
 
+private struct Order: CustomCommand {
+  var number: Int
+  func run(_ db: borrowing Writer) throws -> Int {
+    try db.increment("stock:pen", by: -1)
+    return try db.enqueue(Mail(to: "ada", order: number))
+  }
+}
+
 private struct Ship: CustomCommand {
   var order: Int
   var job: JobTicket
@@ -31,26 +39,27 @@ private struct Ship: CustomCommand {
   }
 }
 
-private struct Price: Codable, Sendable { var cents = 7 }
-private struct User: Codable, Sendable {
+private struct Price: Codable { var cents: Int }
+private struct User: Codable {
   var name: String
   var visits = 0
 }
 
 private func makeReport() async throws -> String { "all is well" }
-private func fetchPrice(_ item: String) async throws -> Price { Price() }
+private func fetchPrice(_ item: String) async throws -> Price { Price(cents: 7) }
 private func sendReport(for slot: Date) async throws {}
+private func sendNewsletter() async throws {}
 private func removeOldFiles() async throws {}
 private func send(_ mail: Mail) async throws {}
 private func store(_ price: Price) async throws {}
-private func prices() -> AsyncThrowingStream<Price, any Error> { AsyncThrowingStream { $0.finish() } }
+private func priceUpdates() -> AsyncThrowingStream<Price, any Error> { AsyncThrowingStream { $0.finish() } }
 private func refusal(_ headers: [(name: String, value: String)]) {}
 
 @Suite struct ServiceSnippets {
   @Test func `the examples of the page work`() async throws {
     let node = try started()
     defer { node.stop() }
-    node.register(Publish.self, Ship.self)
+    node.register(Publish.self, Order.self, Ship.self)
     let services = Services(node)
 
     let report = try await services.withLock("report", waiting: .seconds(10)) { fence in
@@ -64,10 +73,7 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
 
     let mails = services.jobs(Mail.self)
     try await mails.enqueue(Mail(to: "ada", order: 7), delay: .seconds(60))
-    try node.write { db in
-      try db.increment("stock:pen", by: -1)
-      try db.enqueue(Mail(to: "ada", order: 7))
-    }
+    try await node.leader.run(Order(number: 7))
     _ = try node.command("JOBS.ADD", "Mail", #"{"order":8,"to":"ada"}"#)
     let shipped = Shared(0)
     let worker = mails.worker(concurrency: 8) { mail, job in
@@ -102,12 +108,12 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
   @Test func `the services of the page form groups`() async throws {
     let node = try started()
     defer { node.stop() }
-    let logger = Logger(label: "test")
+    let logger = Logger(label: "shop")
 
     let services = Services(node, logger: logger)
     func leading() {
       let feed = services.leading("price feed") { fence in
-        for try await price in prices() { try await store(price) }
+        for try await price in priceUpdates() { try await store(price) }
       }
       let group = ServiceGroup(services: [node, feed], logger: logger)
       _ = group
@@ -121,14 +127,16 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
       _ = group
     }
     func recurring() throws {
-      let berlin = TimeZone(identifier: "Europe/Berlin")
-      let report = try services.recurring("report", .cron("0 6 * * mon-fri", in: berlin ?? .gmt)) { slot, _ in
+      let daily = try services.recurring("report", .cron("0 6 * * mon-fri", in: "Europe/Berlin")) { slot, _ in
         try await sendReport(for: slot)
       }
       let sweep = services.recurring("sweep", .every(.seconds(900)), missed: .skip(after: .seconds(60))) { _, _ in
         try await removeOldFiles()
       }
-      _ = (report, sweep)
+      let digest = try services.recurring("digest", .cron("0 8 * * mon"), retries: .atMostOnce) { _, _ in
+        try await sendNewsletter()
+      }
+      _ = (daily, sweep, digest)
     }
     leading()
     try await working()

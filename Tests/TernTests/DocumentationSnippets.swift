@@ -200,16 +200,26 @@ enum DocumentationSnippets {
     return visits
   }
 
-  static func count(_ node: Node) async throws -> (Int, Int, Int) {
+  static func count(_ node: Node) async throws -> Int {
     let visits = try await node.leader.incr("visits")
-    let (left, right) = try await node.leader.transaction(.decrby("ada", decrement: 5), .incrby("bob", increment: 5))
-    return try (visits, left.get(), right.get())
+    try await node.leader.run(Transfer(from: "ada", to: "bob", amount: 5))
+    return visits
+  }
+
+  struct Transfer: CustomCommand {
+    var from: String, to: String, amount: Int
+
+    func run(_ db: borrowing Writer) throws -> Int {
+      let left = try db.increment("balance:\(from)", by: -amount)
+      guard left >= 0 else { throw TernError(.other, "\(from) has too little money") }
+      try db.increment("balance:\(to)", by: amount)
+      return left
+    }
   }
 
   static func declare(_ node: Node) async throws {
-    let (ada, bob) = try await node.leader.transaction(
-      .decrby("balance:ada", decrement: 5), .incrby("balance:bob", increment: 5))
-    print(try ada.get(), try bob.get())
+    node.register(Transfer.self)  // on every instance
+    try await node.leader.run(Transfer(from: "ada", to: "bob", amount: 5))
   }
 
   static func freshness(_ node: Node) async throws -> [Int] {

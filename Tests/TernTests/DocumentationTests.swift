@@ -96,6 +96,12 @@ import Testing
     #expect(try DocumentationSnippets.walk(node) == 2)
     #expect(try await DocumentationSnippets.lead(node) == 2)
     #expect(try await DocumentationSnippets.third(node) == 1)
+    await #expect(throws: TernError.self) { try await DocumentationSnippets.declare(node) }
+    try node.set("balance:ada", 10)
+    try node.set("balance:bob", "not a number")
+    await #expect(throws: TernError.self) { try await DocumentationSnippets.declare(node) }
+    #expect(try node.get("balance:ada") == 10)
+    try node.set("balance:bob", 5)
     try await DocumentationSnippets.declare(node)
     #expect(try node.get("balance:bob") == 10)
     #expect(try await DocumentationSnippets.freshness(node).dropLast() == [3, 3, 3])
@@ -103,7 +109,7 @@ import Testing
     #expect(try await DocumentationSnippets.pair() == "Ada")
     try node.set("stock:8", 1)
     #expect(try await DocumentationSnippets.reserve(node, 8, 2) { $1 == 1 ? 3.5 : 0 } == 3.5)
-    #expect(try await DocumentationSnippets.count(node) == (4, -5, 5))
+    #expect(try await DocumentationSnippets.count(node) == 4)
     node.register(Take.self)
     try node.set("lock:report", 7)
     #expect(try await CustomCommandSnippets.release(node))

@@ -7,7 +7,7 @@ internal import TernNode
 ///
 /// ```swift
 /// let visits = try await node.leader.incr("visits")
-/// let (left, right) = try await node.leader.transaction(.decrby("ada", decrement: 5), .incrby("bob", increment: 5))
+/// try await node.leader.run(Transfer(from: "ada", to: "bob", amount: 5))
 /// ```
 ///
 /// Results and errors are those of the leader. If a command was certainly not applied (the leader is unknown, no longer leads, is loading,
@@ -16,7 +16,7 @@ internal import TernNode
 /// quorum (`tern-durability quorum`). Otherwise they return the primary's latest data.
 ///
 /// Swift closures cannot be sent: ``Node/write(database:fileID:line:_:)-q74t`` on a node that does not lead throws ``TernError/Code/readOnly``,
-/// with a message that names the leader. To run several commands together, use ``transaction(_:)->_``.
+/// with a message that names the leader. For changes that must happen together or not at all, define a ``CustomCommand``.
 public struct Leader: Sendable {
   let node: Node
   /// The number of the database.
@@ -55,7 +55,8 @@ public struct Leader: Sendable {
   }
 
   /// Runs commands on the leader as one transaction (`MULTI`, `EXEC`), which others see as a whole. As in Redis, a command that fails does
-  /// not undo the others: each has its own result. If a command is malformed, none of them runs.
+  /// not undo the others: each has its own result. If a command is malformed, none of them runs. For changes that must happen together or
+  /// not at all, such as a transfer of money, define a ``CustomCommand``.
   ///
   /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
   public func transaction<each Value>(
