@@ -62,6 +62,8 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let moved = Code(rawValue: "moved")
     /// The keys of a command, a script or a transaction are in different slots of a Redis Cluster. Nothing was applied.
     public static let severalSlots = Code(rawValue: "severalSlots")
+    /// A newer version of the program has written the value (``Versioned``), so this one must neither read nor update it.
+    public static let newerVersion = Code(rawValue: "newerVersion")
     /// Any other error. The message describes it, and ``TernError/serverCode`` holds the server's code.
     public static let other = Code(rawValue: "other")
   }

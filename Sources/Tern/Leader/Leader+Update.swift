@@ -2,7 +2,7 @@ internal import TernEngine
 
 extension KeyspaceLeading {
   /// Reads, changes and writes the value at `key` on the leader, from any node; `nil` removes it. The key keeps its lifetime. Returns the new
-  /// value.
+  /// value. Stored fields that `Value` does not know survive (<doc:Evolving>).
   ///
   /// ```swift
   /// try await node.leader.update(session) { $0?.hits += 1 }
@@ -28,7 +28,7 @@ extension KeyspaceLeading {
         if try await run(.command("DELIFEQ", key, old)).integer == 1 { return nil }
         continue
       }
-      let new = try coder.bytes(of: value)
+      let new = try coder.bytes(of: value, replacing: old, at: key.name)
       let reply =
         if let old { try await run(.command("SET", key, new, "IFEQ", old, "KEEPTTL")) } else {
           try await run(.command("SET", key, new, "NX"))

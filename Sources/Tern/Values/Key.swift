@@ -108,6 +108,7 @@ extension Node {
   }
 
   /// Reads, changes and writes the value at `key` as one transaction; `nil` removes it. The key keeps its lifetime. Returns the new value.
+  /// Stored fields that `Value` does not know survive (<doc:Evolving>).
   ///
   /// - Throws: errors of `change`, ``get(_:)`` and ``write(database:fileID:line:_:)-q74t``. Nothing was changed then.
   @discardableResult
@@ -150,17 +151,20 @@ extension Writer {
   }
 
   /// Reads, changes and writes the value at `key`; `nil` removes it. The key keeps its lifetime. Returns the new value.
+  /// Stored fields that `Value` does not know survive (<doc:Evolving>).
   ///
   /// - Throws: errors of `change` and ``get(_:)``. The value is unchanged then.
   @discardableResult
   public borrowing func update<Value: Codable>(_ key: Key<Value>, _ change: (inout Value?) throws -> Void) throws -> Value? {
-    var value = try get(key)
+    let old: Bytes? = try get(key, as: Bytes.self)
+    var value: Value?
+    if let old { value = try coder.value(Value.self, in: old, at: key.name) }
     try change(&value)
     guard let value else {
       delete(key)
       return nil
     }
-    let bytes = try coder.bytes(of: value)
+    let bytes = try coder.bytes(of: value, replacing: old, at: key.name)
     let database = changing
     try key.withKeyspaceBytes { (key) throws(TernError) in
       try bytes.withKeyspaceBytes { (bytes) throws(TernError) in try database.replace(key, bytes) }

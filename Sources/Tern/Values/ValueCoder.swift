@@ -1,9 +1,3 @@
-#if canImport(FoundationEssentials)
-  internal import FoundationEssentials
-#else
-  internal import Foundation
-#endif
-
 /// Converts values of the program's own types to bytes and back. Each node has one (``Node/Configuration/coder``); the default is JSON.
 public protocol ValueCoder: Sendable {
   /// Called before the node's lock is taken.
@@ -12,24 +6,18 @@ public protocol ValueCoder: Sendable {
   func decode<Value: Decodable>(_ type: Value.Type, from bytes: [UInt8]) throws -> Value
 }
 
-/// JSON: keys sorted, so that equal values are equal bytes; dates as ISO 8601.
+/// JSON. Keys and sets are sorted, so that equal values are equal bytes. Dates are ISO 8601 in UTC, with a fraction of a second if they have
+/// one. Types can change: see <doc:Evolving>.
 public struct JSONValueCoder: ValueCoder {
   /// Creates the coder. It has no settings.
   public init() {}
 
   /// The value as JSON.
-  public func encode(_ value: some Encodable) throws -> [UInt8] {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    encoder.dateEncodingStrategy = .iso8601
-    return try Array(encoder.encode(value))
-  }
+  public func encode(_ value: some Encodable) throws -> [UInt8] { try RecordJSON.encode(value) }
 
   /// The decoded value.
   public func decode<Value: Decodable>(_ type: Value.Type, from bytes: [UInt8]) throws -> Value {
-    let decoder = JSONDecoder()
-    decoder.dateDecodingStrategy = .iso8601
-    return try decoder.decode(type, from: Data(bytes))
+    try bytes.withUnsafeBytes { try RecordJSON.decode(type, from: $0) }
   }
 }
 
@@ -74,13 +62,30 @@ extension ValueCoder {
   package func bytes(of value: some Encodable) throws(TernError) -> Bytes {
     // Bytes need no coder.
     if let bytes = value as? Bytes { return bytes }
-    do { return Bytes(try encode(value)) } catch { throw TernError(.notEncodable, "\(type(of: value)): \(error)") }
+    do { return Bytes(try encode(value)) } catch { throw TernError(encoding: type(of: value), error) }
+  }
+
+  /// For an update. With Tern's coders, the fields of `old` that `Value` does not know survive.
+  package func bytes<Value: Codable>(of value: Value, replacing old: Bytes?, at key: Bytes) throws(TernError) -> Bytes {
+    let new: Bytes = try bytes(of: value)
+    guard let old, Value.self != Bytes.self, Self.self == JSONValueCoder.self || Self.self == PlainValueCoder.self else { return new }
+    do { return Bytes(try old.array.withUnsafeBytes { try UnknownFields.copy(from: $0, into: new.array, of: Value.self) }) } catch {
+      throw TernError(reading: Value.self, at: key, error)
+    }
   }
 
   package func value<Value: Decodable>(_ type: Value.Type, in bytes: Bytes, at key: Bytes) throws(TernError) -> Value {
     if let value = bytes as? Value { return value }
-    do { return try decode(type, from: bytes.array) } catch {
-      throw TernError(.notConvertible, "the value at '\(key)' cannot be read as \(Value.self): \(error)")
-    }
+    do { return try decode(type, from: bytes.array) } catch { throw TernError(reading: type, at: key, error) }
   }
+}
+
+extension TernError {
+  /// For an error of a coder: ``Code/newerVersion`` or ``Code/notConvertible``, with the key and the field.
+  package init(reading type: Any.Type, at key: Bytes, _ error: any Error) {
+    let code: Code = (error as? TernError)?.code == .newerVersion ? .newerVersion : .notConvertible
+    self.init(code, "the value at '\(key)' cannot be read as \(type): \(RecordJSON.explain(error))")
+  }
+
+  package init(encoding type: Any.Type, _ error: any Error) { self.init(.notEncodable, "\(type): \(RecordJSON.explain(error))") }
 }

@@ -4,18 +4,20 @@ internal import TernEngine
 final class ArgumentDecoder: Decoder {
   private let name: String
   private let words: [Bytes]
+  fileprivate let command: Any.Type
   private var places: [String: Int] = [:]
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
-  private init(_ name: String, _ words: [Bytes]) {
+  private init(_ name: String, _ words: [Bytes], _ command: Any.Type) {
+    self.command = command
     self.name = name
     self.words = words
   }
 
   /// - Parameter words: the arguments without the command's name
   static func decode<Command: CustomCommand>(_ type: Command.Type, name: String, _ words: [Bytes]) throws -> Command {
-    let decoder = ArgumentDecoder(name, words)
+    let decoder = ArgumentDecoder(name, words, type)
     let command = try Command(from: decoder)
     guard words.count <= decoder.places.count else {
       throw decoder.error("takes \(decoder.places.count) arguments, not \(words.count)")
@@ -34,7 +36,9 @@ final class ArgumentDecoder: Decoder {
 
   fileprivate func value<Value: Decodable>(_ type: Value.Type, in bytes: Bytes, _ key: some CodingKey) throws -> Value {
     do { return try CommandValue.decode(type, from: .bytes(bytes)) } catch {
-      throw self.error("cannot read '\(printable(bytes.array))' as \(key.stringValue) (\(type))")
+      throw self.error(
+        "cannot read '\(printable(bytes.array))' as \(key.stringValue) (\(type))\(bytes.first == UInt8(ascii: "{") ? ": " + RecordJSON.explain(error) : "")"
+      )
     }
   }
 
@@ -56,8 +60,12 @@ private struct ArgumentFields<Key: CodingKey>: OptionalDecoding {
   func decodeNil(forKey key: Key) -> Bool { decoder.argument(key)?.isEmpty ?? true }
 
   func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
-    guard let bytes = decoder.argument(key) else { throw decoder.missing(key) }
-    return try decoder.value(type, in: bytes, key)
+    guard let bytes = decoder.argument(key) else {
+      guard let value = try Defaults.value(type, forKey: key, of: decoder.command, in: decoder) else { throw decoder.missing(key) }
+      return value
+    }
+    guard Defaults.wrapsOptional(type) else { return try decoder.value(type, in: bytes, key) }
+    return try decodeOptional(type, forKey: key) ?? CommandValue.decode(type, from: .null)
   }
 
   func decodeOptional<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? {

@@ -3,11 +3,14 @@ internal import TernEngine
 /// A command's properties as arguments, in the order in which they are encoded, which is that of their declaration.
 ///
 /// An optional without a value is an empty argument, or left out at the end. To tell it from an empty value, an optional's value that is
-/// empty or begins with a backslash gets a backslash in front.
+/// empty or begins with a backslash gets a backslash in front. A ``Default`` at the end is left out if it has its initial value, so that a
+/// leader whose version lacks the property accepts the call.
 final class ArgumentEncoder: Encoder {
   fileprivate var words: [Bytes]
   /// How many of `words` remain when absent values at the end are left out.
   fileprivate var neededCount = 1
+  /// The places in `words` of properties with a default.
+  fileprivate var defaulted: [Int] = []
   fileprivate var isStructure = true
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
@@ -16,12 +19,26 @@ final class ArgumentEncoder: Encoder {
 
   /// The call as a client sends it, the name first.
   static func words<Command: CustomCommand>(of command: Command) throws(TernError) -> [Bytes] {
+    let encoder: ArgumentEncoder = try encoded(command)
+    var words: [Bytes] = Array(encoder.words.prefix(encoder.neededCount))
+    guard !encoder.defaulted.isEmpty else { return words }
+    // Only decoding reveals the initial values.
+    while encoder.defaulted.contains(words.count - 1) || words.count > 1 && words.last == "",
+      let shorter = try? ArgumentDecoder.decode(Command.self, name: Command.name, Array(words.dropFirst().dropLast())),
+      try encoded(shorter).words == encoder.words
+    {
+      words.removeLast()
+    }
+    return words
+  }
+
+  private static func encoded<Command: CustomCommand>(_ command: Command) throws(TernError) -> ArgumentEncoder {
     let encoder = ArgumentEncoder(Command.name)
-    do { try command.encode(to: encoder) } catch { throw TernError(.notEncodable, "\(Command.self): \(error)") }
+    do { try command.encode(to: encoder) } catch { throw TernError(encoding: Command.self, error) }
     guard encoder.isStructure else {
       throw TernError(.notEncodable, "\(Command.self) must be a structure whose properties are its arguments")
     }
-    return Array(encoder.words.prefix(encoder.neededCount))
+    return encoder
   }
 
   func container<Key: CodingKey>(keyedBy type: Key.Type) -> KeyedEncodingContainer<Key> {
@@ -38,10 +55,13 @@ final class ArgumentEncoder: Encoder {
     return ValueEncoder()
   }
 
-  fileprivate func add(_ value: some Encodable, isOptional: Bool) throws {
+  fileprivate func add<Value: Encodable>(_ value: Value, isOptional: Bool) throws {
+    if CodingKind(of: Value.self) == .defaulted { defaulted.append(words.count) }
+    let wrapsOptional: Bool = Defaults.wrapsOptional(Value.self)
+    var isOptional: Bool = isOptional || wrapsOptional
     var bytes: [UInt8]
     switch try CommandValue.encode(value) {
-    case .null: bytes = []
+    case .null: (bytes, isOptional) = ([], isOptional && !wrapsOptional)
     case .integer(let value): bytes = Array(String(value).utf8)
     case .double(let value): bytes = DoubleText.with(value) { Array($0) }
     case .bulkString(let value): bytes = value

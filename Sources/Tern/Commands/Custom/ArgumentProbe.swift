@@ -39,7 +39,8 @@ private struct ProbedFields<Key: CodingKey>: OptionalDecoding {
   func decodeNil(forKey key: Key) -> Bool { false }
 
   func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
-    probe.note(key, type, isOptional: false)
+    let wrapped: Any.Type? = (type as? any DefaultedField.Type)?.valueType
+    probe.note(key, wrapped ?? type, isOptional: wrapped != nil)
     return try ExampleDecoder.example(of: type)
   }
 
@@ -76,7 +77,7 @@ private struct ExampleDecoder: Decoder, SingleValueDecodingContainer {
     // The fields of a nested value are not arguments, so this probe's notes are discarded.
     KeyedDecodingContainer(ProbedFields(probe: ArgumentProbe()))
   }
-  func unkeyedContainer() throws -> any UnkeyedDecodingContainer { try CommandValue.list(inJSON: Array("[]".utf8)) }
+  func unkeyedContainer() throws -> any UnkeyedDecodingContainer { try ValueDecoder(reply: .bytes("[]")).unkeyedContainer() }
   func singleValueContainer() -> any SingleValueDecodingContainer { self }
   func decodeNil() -> Bool { false }
   func decode<Value: Decodable>(_ type: Value.Type) throws -> Value { try Self.example(of: type) }

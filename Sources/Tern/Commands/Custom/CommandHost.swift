@@ -75,6 +75,19 @@ extension CustomCommand {
     return try CommandValue.output(Output.self, in: Reply(answer), of: Self.name)
   }
 
+  /// Runs the command by its name and arguments, as a leader does whose program has another type for it.
+  package func send(to db: borrowing Writer, _ once: OnceRecord?) throws(TernError) -> Reply {
+    let words: [Bytes] = try words()
+    do { return try db.execute(KeyspaceRequest(words: once?.words(words) ?? words)) } catch {
+      throw .unknownCommand(Self.name, answer: error)
+    }
+  }
+
+  /// The result in a reply of `send`.
+  package static func output(in reply: Reply) throws(TernError) -> Output {
+    do { return try CommandValue.output(Output.self, in: reply, of: name) } catch { throw error.after(write: true) }
+  }
+
   /// The call as a client sends it.
   package func words() throws(TernError) -> [Bytes] { try ArgumentEncoder.words(of: self) }
 }

@@ -33,6 +33,7 @@ final class CommandRegistry: CommandHost {
     guard known.withLock({ $0[ObjectIdentifier(type)] == nil }) else { return nil }
     let definition = type.definition(for: self)
     let outcome = host.withCore { core -> Result<Record, TernError> in
+      if let problem = TernError.versioned(type) { return .failure(problem) }
       do throws(CommandError) { return .success(Record(pointer: try core.engine.register(definition))) } catch {
         return .failure(TernError(.configuration, String(error.line.dropFirst("ERR ".count))))
       }
@@ -70,8 +71,22 @@ extension TernError {
     TernError(.unknownCommand, "\(type.name) is not registered: call register(\(type).self) on every instance")
   }
 
+  /// Arguments have no place for a version, so its migration would never run.
+  package static func versioned(_ type: any CustomCommand.Type) -> TernError? {
+    guard CodingKind(of: type) == .versioned else { return nil }
+    return TernError(
+      .configuration, "\(type.name) cannot be Versioned: give the changed command a new name, or version one of its properties")
+  }
+
   /// Explains the answer of another node that does not know the command. Other answers are returned as they are.
   static func unknownCommand(_ name: String, answer: TernError) -> TernError {
+    let lowercased: String = answer.message.lowercased()
+    if lowercased.hasPrefix("err wrong number of arguments for '\(name.lowercased())'") || answer.message.hasPrefix("ERR \(name) takes ") {
+      return TernError(
+        .unknownCommand,
+        "the leader runs a version of \(name) with other arguments (\(answer.message)). Until every instance has the new version, "
+          + "a new argument must be nil or have its default", serverCode: answer.serverCode)
+    }
     let isUnknown =
       answer.message.hasPrefix("ERR unknown command")
       || answer.message.hasSuffix("is not a command that the program of this server has defined")

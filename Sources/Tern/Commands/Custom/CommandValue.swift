@@ -1,11 +1,5 @@
 internal import TernEngine
 
-#if canImport(FoundationEssentials)
-  internal import FoundationEssentials
-#else
-  internal import Foundation
-#endif
-
 /// Arguments and results of the program's custom commands: numbers, texts and lists as clients expect them, structures as JSON.
 enum CommandValue {
   static func encode<Value: Encodable>(_ value: Value) throws -> RESPValue {
@@ -19,7 +13,10 @@ enum CommandValue {
   }
 
   static func decode<Value: Decodable>(_ type: Value.Type, from reply: Reply) throws -> Value {
-    guard let plain = type as? any PlainValue.Type else { return try Value(from: ValueDecoder(reply: reply)) }
+    guard let plain = type as? any PlainValue.Type else {
+      let decoder: ValueDecoder = ValueDecoder(reply: reply, owner: type)
+      return CodingKind(of: type) == .versioned ? try decoder.json().document.root(type) : try Value(from: decoder)
+    }
     guard let value = plain.init(plain: reply) as? Value else {
       throw DecodingError.typeMismatch(type, .init(codingPath: [], debugDescription: "it is not a valid \(type)"))
     }
@@ -29,39 +26,11 @@ enum CommandValue {
   /// A result that another node has sent.
   static func output<Value: Decodable>(_ type: Value.Type, in reply: Reply, of command: String) throws(TernError) -> Value {
     do { return try decode(type, from: reply) } catch {
-      throw TernError(.notConvertible, "\(command): the reply cannot be read as \(type): \(error)")
+      throw TernError(.notConvertible, "\(command): the reply cannot be read as \(type): \(RecordJSON.explain(error))")
     }
   }
 
-  static func json(_ value: some Encodable) throws -> [UInt8] {
-    let encoder = JSONEncoder()
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
-    encoder.dateEncodingStrategy = .secondsSince1970
-    return try Array(encoder.encode(value))
-  }
-
-  /// Decodes `type`, which keeps a container of the JSON: a `JSONDecoder` gives access to its containers only while it decodes.
-  private static func decodeJSON<Found: Decodable>(_ type: Found.Type, _ bytes: [UInt8]) throws -> Found {
-    let decoder = JSONDecoder()
-    decoder.dateDecodingStrategy = .secondsSince1970
-    return try decoder.decode(type, from: Data(bytes))
-  }
-
-  static func fields<Key: CodingKey>(_ type: Key.Type, inJSON bytes: [UInt8]) throws -> KeyedDecodingContainer<Key> {
-    try decodeJSON(FoundFields<Key>.self, bytes).container
-  }
-
-  static func list(inJSON bytes: [UInt8]) throws -> any UnkeyedDecodingContainer { try decodeJSON(FoundList.self, bytes).container }
-}
-
-private struct FoundFields<Key: CodingKey>: Decodable {
-  let container: KeyedDecodingContainer<Key>
-  init(from decoder: any Decoder) throws { container = try decoder.container(keyedBy: Key.self) }
-}
-
-private struct FoundList: Decodable {
-  let container: any UnkeyedDecodingContainer
-  init(from decoder: any Decoder) throws { container = try decoder.unkeyedContainer() }
+  static func json(_ value: some Encodable) throws -> [UInt8] { try RecordJSON.encode(value, dates: .secondsSince1970) }
 }
 
 /// Finds out whether a value is a plain one, a list, or a structure, whose fields it ignores.
@@ -138,22 +107,24 @@ private struct IgnoredFields<Key: CodingKey>: KeyedEncodingContainerProtocol {
 /// Reads a reply or an argument. Structures, and lists in arguments, are JSON.
 struct ValueDecoder: Decoder, SingleValueDecodingContainer {
   let reply: Reply
+  /// The type that is being decoded.
+  var owner: Any.Type = Void.self
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
-  private func json() throws -> [UInt8] {
+  fileprivate func json() throws -> JSONReader {
     guard let bytes = reply.bytes else {
       throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "there is no JSON"))
     }
-    return bytes.array
+    return JSONReader(document: try bytes.array.withUnsafeBytes { try JSONDocument($0, dates: .secondsSince1970) }, index: 0, owner: owner)
   }
 
   func container<Key: CodingKey>(keyedBy type: Key.Type) throws -> KeyedDecodingContainer<Key> {
-    try CommandValue.fields(type, inJSON: try json())
+    try json().container(keyedBy: type)
   }
 
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
-    guard let elements = reply.elements else { return try CommandValue.list(inJSON: try json()) }
+    guard let elements = reply.elements else { return try json().unkeyedContainer() }
     return ListDecoder(elements: elements)
   }
 

@@ -1,0 +1,113 @@
+/// Dates as ISO 8601 in UTC, such as `2025-03-01T12:00:00.250Z`. Times are seconds since 2001, as in `Date`.
+///
+/// Foundation's parser takes at most nine digits of a fraction. They represent every `Date` exactly, except within 97 days of the start of
+/// 2001. Like Foundation, this uses the Julian calendar before 15 October 1582, which `Date.distantPast` depends on.
+enum JSONDate {
+  enum Format { case iso8601, secondsSince1970 }
+
+  /// Foundation writes times outside of this range as its bounds.
+  private static var range: ClosedRange<Double> { -211_845_067_200...15_927_175_497_600 }
+  /// Julian day numbers.
+  private static var referenceDay: Int { 2_451_911 }
+  private static var firstGregorianDay: Int { 2_299_161 }
+
+  /// - Parameter time: not NaN.
+  static func write(_ time: Double, to buffer: inout JSONBuffer) {
+    let time: Double = min(max(time, range.lowerBound), range.upperBound)
+    var whole: Int = Int(time.rounded(.down))
+    var (fraction, width): (Int, Int) = (0, 0)
+    if Double(whole) != time {
+      // The shortest of milliseconds, microseconds and nanoseconds that reads back equal.
+      var scale: Int = 1
+      repeat {
+        (scale, width) = (scale * 1000, width + 3)
+        fraction = Int((time - Double(whole)) * Double(scale) + 0.5)
+      } while width < 9 && Self.time(whole, nanoseconds: fraction * (1_000_000_000 / scale)) != time
+      if fraction == scale { (whole, fraction) = (whole + 1, 0) }
+    }
+    let sinceDayZero: Int = whole + referenceDay * 86400
+    let (year, month, day) = date(ofDay: sinceDayZero / 86400)
+    let second: Int = sinceDayZero % 86400
+    @inline(__always)
+    func part(_ separator: Unicode.Scalar, _ value: Int, width: Int = 2) {
+      buffer.append(separator)
+      buffer.append(digits: UInt64(value.magnitude), width: width)
+    }
+    if year < 0 { buffer.append("\"") }
+    part(year < 0 ? "-" : "\"", year, width: 4)
+    part("-", month)
+    part("-", day)
+    part("T", second / 3600)
+    part(":", second / 60 % 60)
+    part(":", second % 60)
+    if fraction > 0 { part(".", fraction, width: width) }
+    buffer.append("Z")
+    buffer.append("\"")
+  }
+
+  /// Also reads offsets from UTC. Nil if the text is not a date.
+  ///
+  /// - Parameter text: the contents of a string, followed by its closing quote.
+  static func read(_ text: UnsafePointer<UInt8>) -> Double? {
+    var next: UnsafePointer<UInt8> = text
+    @inline(__always)
+    func skip(_ character: Unicode.Scalar) -> Bool {
+      guard UInt32(next.pointee) == character.value else { return false }
+      next += 1
+      return true
+    }
+    @inline(__always)
+    func number(digitsMax: Int = 2, in range: ClosedRange<Int>) -> Int? {
+      let start: UnsafePointer<UInt8> = next
+      var value: Int = 0
+      while next.pointee &- 0x30 < 10, next - start < digitsMax { (value, next) = (value &* 10 &+ Int(next.pointee &- 0x30), next + 1) }
+      return next > start && range.contains(value) ? value : nil
+    }
+    let era: Int = skip("-") ? -1 : 1
+    guard let year = number(digitsMax: 6, in: 0...(era < 0 ? 4713 : 999_999)), skip("-"), let month = number(in: 1...12), skip("-"),
+      let day = number(in: 1...31), skip("T"), let hour = number(in: 0...24), skip(":"), let minute = number(in: 0...59), skip(":"),
+      let second = number(in: 0...60)
+    else { return nil }
+    var nanoseconds: Int = 0
+    if skip(".") {
+      let start: UnsafePointer<UInt8> = next
+      guard let fraction = number(digitsMax: 9, in: 0...999_999_999) else { return nil }
+      nanoseconds = fraction
+      for _ in (next - start)..<9 { nanoseconds &*= 10 }
+      while next.pointee &- 0x30 < 10 { next += 1 }
+    }
+    var offset: Int = 0
+    if !skip("Z"), !skip("z") {
+      let sign: Int = skip("-") ? -1 : 1
+      guard sign < 0 || skip("+"), let hours = number(in: 0...24) else { return nil }
+      _ = skip(":")
+      offset = sign * (hours * 3600 + (number(in: 0...99) ?? 0) * 60)
+    }
+    guard skip("\"") else { return nil }
+    let days: Int = dayNumber(era * year, month, day) - referenceDay
+    return time(days * 86400 + hour * 3600 + minute * 60 + second - offset, nanoseconds: nanoseconds)
+  }
+
+  private static func time(_ seconds: Int, nanoseconds: Int) -> Double { Double(seconds) + Double(nanoseconds) / 1e9 }
+
+  // Both conversions count years from March of 4801 BC, so that the leap day is the last of its year and no quotient is negative.
+
+  private static func dayNumber(_ year: Int, _ month: Int, _ day: Int) -> Int {
+    let years: Int = year + (month > 2 ? 4800 : 4799)
+    let days: Int = day + (153 * ((month + 9) % 12) + 2) / 5 + 365 * years + years / 4
+    let gregorian: Int = days - years / 100 + years / 400 - 32045
+    return gregorian >= firstGregorianDay ? gregorian : days - 32083
+  }
+
+  private static func date(ofDay number: Int) -> (year: Int, month: Int, day: Int) {
+    var (centuries, days): (Int, Int) = (0, number + 32082)
+    if number >= firstGregorianDay {
+      centuries = (4 * (number + 32044) + 3) / 146_097
+      days = number + 32044 - 146_097 * centuries / 4
+    }
+    let years: Int = (4 * days + 3) / 1461
+    let dayOfYear: Int = days - 1461 * years / 4
+    let months: Int = (5 * dayOfYear + 2) / 153
+    return (100 * centuries + years - 4800 + months / 10, (months + 2) % 12 + 1, dayOfYear - (153 * months + 2) / 5 + 1)
+  }
+}

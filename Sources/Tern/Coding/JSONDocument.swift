@@ -1,0 +1,133 @@
+/// A JSON text with its tokens. Values are addressed by the index of their token; the root is 0.
+///
+/// It owns a copy of the text, since a type may keep its `Decoder` after `init(from:)` has returned.
+final class JSONDocument {
+  let bytes: UnsafePointer<UInt8>
+  let tokens: UnsafeMutablePointer<JSONToken>
+  /// The index of a null that is not part of the text, and thus the number of tokens that are.
+  let absent: Int
+  let dates: JSONDate.Format
+  let notesKnownFields: Bool
+  let mayHaveVersions: Bool
+  private let memory: UnsafeMutableRawPointer
+  /// Kept here, since a type may catch the error, and would then be written back without the part that it could not read.
+  @exclusivity(unchecked) var newerVersion: TernError?
+
+  init(_ text: UnsafeRawBufferPointer, dates: JSONDate.Format = .iso8601, notesKnownFields: Bool = false) throws {
+    guard text.count < Int32.max - 2 else { throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it exceeds 2 GB")) }
+    // For a small record, this stays below 1 KB, which allocators serve from a thread's cache.
+    let capacity: Int = min(max(22, text.count / 16), 1024)
+    let tokenBytes: Int = capacity * MemoryLayout<JSONToken>.stride
+    let memory: UnsafeMutableRawPointer = .allocate(byteCount: tokenBytes + text.count + JSONScanner.padding, alignment: 8)
+    if let source = text.baseAddress { (memory + tokenBytes).copyMemory(from: source, byteCount: text.count) }
+    (memory + tokenBytes + text.count).initializeMemory(as: UInt8.self, repeating: 0, count: JSONScanner.padding)
+    let bytes: UnsafePointer<UInt8> = UnsafePointer((memory + tokenBytes).assumingMemoryBound(to: UInt8.self))
+    var scanner = JSONScanner(
+      bytes, length: text.count, tokens: memory.bindMemory(to: JSONToken.self, capacity: capacity), capacity: capacity)
+    do { try scanner.scan() } catch {
+      if scanner.hasGrown { scanner.tokens.deallocate() }
+      memory.deallocate()
+      throw error
+    }
+    (self.memory, self.bytes, self.dates, self.notesKnownFields) = (memory, bytes, dates, notesKnownFields)
+    (tokens, absent, mayHaveVersions) = (scanner.tokens, scanner.count - 1, scanner.mayHaveVersions)
+  }
+
+  deinit {
+    if UnsafeMutableRawPointer(tokens) != memory { tokens.deallocate() }
+    memory.deallocate()
+  }
+
+  @inline(__always)
+  func root<Value: Decodable>(_ type: Value.Type) throws -> Value {
+    guard mayHaveVersions else { return try value(type, at: 0) }
+    let result: Result<Value, any Error> = Result { try value(type, at: 0) }
+    if let newerVersion { throw newerVersion }
+    return try result.get()
+  }
+
+  /// - Parameter inset: 1 leaves out the quotes of a string.
+  @inline(__always)
+  func text(at index: Int, inset: Int = 0) -> UnsafeBufferPointer<UInt8> {
+    let start: Int = Int(tokens[index].start) &+ inset
+    return UnsafeBufferPointer(start: bytes + start, count: Int(tokens[index].end) &- inset &- start)
+  }
+
+  /// The values of an array or an object. The key of a value is the token before it.
+  func children(of container: Int) -> some Sequence<Int> {
+    let step: Int = tokens[container].kind == .object ? 1 : 0
+    return sequence(state: container + 1) { (next: inout Int) -> Int? in
+      guard next < self.tokens[container].next else { return nil }
+      let child: Int = next + step
+      next = Int(self.tokens[child].next)
+      return child
+    }
+  }
+
+  /// The value of a member of an object.
+  func member(_ name: String, of object: Int) -> Int? {
+    var copy: String = name
+    return copy.withUTF8 { wanted in
+      let end: Int32 = tokens[object].next
+      var key: Int = Int(tokens[object].cursor)
+      for _ in 0..<tokens[object].count {
+        let following: Int32 = tokens[key &+ 1].next
+        let next: Int = following == end ? object &+ 1 : Int(following)
+        if tokens[key].isComplex ? isComplexKey(key, name) : Self.isEqual(text(at: key, inset: 1), wanted) {
+          tokens[object].cursor = Int32(truncatingIfNeeded: next)
+          tokens[key].isKnown = true
+          return key &+ 1
+        }
+        key = next
+      }
+      return nil
+    }
+  }
+
+  @inline(never)
+  private func isComplexKey(_ key: Int, _ name: String) -> Bool { self.name(of: key + 1) == name }
+
+  @inline(__always)
+  private static func isEqual(_ first: UnsafeBufferPointer<UInt8>, _ second: UnsafeBufferPointer<UInt8>) -> Bool {
+    guard first.count == second.count else { return false }
+    for index in 0..<first.count where first[index] != second[index] { return false }
+    return true
+  }
+
+  /// The key of a member's value. Invalid bytes are replaced.
+  func name(of value: Int) -> String {
+    let text: UnsafeBufferPointer<UInt8> = text(at: value - 1, inset: 1)
+    return (tokens[value - 1].isComplex ? JSONText.unescaped(text) : nil) ?? String(decoding: text, as: UTF8.self)
+  }
+
+  func path(to index: Int) -> [any CodingKey] {
+    var path: [any CodingKey] = []
+    var child: Int = index
+    while tokens[child].parent >= 0 {
+      let parent: Int = Int(tokens[child].parent)
+      path.append(tokens[parent].kind == .object ? JSONKey(stringValue: name(of: child)) : JSONKey(intValue: Int(tokens[child].position)))
+      child = parent
+    }
+    return path.reversed()
+  }
+
+  @inline(never)
+  func corrupted(at index: Int, _ problem: String) -> DecodingError {
+    .dataCorrupted(.init(codingPath: path(to: index), debugDescription: problem))
+  }
+
+  @inline(never)
+  func mismatch(_ type: Any.Type, at index: Int, expected: String? = nil) -> DecodingError {
+    let found: String =
+      switch tokens[index].kind {
+      case .null: "null"
+      case .true, .false: "a Boolean"
+      case .integer, .real: "a number"
+      case .string: "a string"
+      case .array: "an array"
+      case .object: "an object"
+      }
+    let context = DecodingError.Context(codingPath: path(to: index), debugDescription: "expected \(expected ?? "\(type)"), found \(found)")
+    return tokens[index].kind == .null ? .valueNotFound(type, context) : .typeMismatch(type, context)
+  }
+}

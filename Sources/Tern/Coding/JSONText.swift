@@ -1,0 +1,171 @@
+/// The strings of JSON (RFC 8259, section 7).
+enum JSONText {
+  static var highBits: UInt64 { 0x8080_8080_8080_8080 }
+
+  /// Zero if none of the eight bytes is a quote, a backslash or a control character. Otherwise the lowest set bit is in the first such byte.
+  @inline(__always)
+  static func specialBytes(in word: UInt64) -> UInt64 {
+    let ones: UInt64 = 0x0101_0101_0101_0101
+    // Flipping bit 1 turns the quote into 0x20, and keeps control characters below it.
+    let controlOrQuote: UInt64 = (word ^ (ones &* 0x02)) &- ones &* 0x21
+    let backslash: UInt64 = (word ^ (ones &* 0x5C)) &- ones
+    return (controlOrQuote | backslash) & ~word & highBits
+  }
+
+  /// The string between two quotes. Nil if it has an invalid escape, or is not UTF-8.
+  static func unescaped(_ text: UnsafeBufferPointer<UInt8>) -> String? {
+    guard text.contains(UInt8(ascii: "\\")) else { return String(validating: text, as: UTF8.self) }
+    var result: [UInt8] = []
+    result.reserveCapacity(text.count)
+    var rest: Slice<UnsafeBufferPointer<UInt8>> = text[...]
+    while let byte = rest.popFirst() {
+      guard byte == UInt8(ascii: "\\") else {
+        result.append(byte)
+        continue
+      }
+      guard let letter = rest.popFirst() else { return nil }
+      switch Unicode.Scalar(letter) {
+      case "\"", "\\", "/": result.append(letter)
+      case "b": result.append(0x08)
+      case "t": result.append(0x09)
+      case "n": result.append(0x0A)
+      case "f": result.append(0x0C)
+      case "r": result.append(0x0D)
+      case "u":
+        guard let scalar = scalar(&rest) else { return nil }
+        UTF8.encode(scalar) { result.append($0) }
+      default: return nil
+      }
+    }
+    return String(validating: result, as: UTF8.self)
+  }
+
+  /// Reads the digits after `\u`, and the second half of a surrogate pair.
+  private static func scalar(_ rest: inout Slice<UnsafeBufferPointer<UInt8>>) -> Unicode.Scalar? {
+    func unit() -> UInt32? {
+      var value: UInt32 = 0
+      for _ in 0..<4 {
+        guard let byte = rest.popFirst(), byte < 0x80, let digit = Character(Unicode.Scalar(byte)).hexDigitValue else { return nil }
+        value = value << 4 | UInt32(digit)
+      }
+      return value
+    }
+    guard let first = unit() else { return nil }
+    guard (0xD800..<0xDC00).contains(first) else { return Unicode.Scalar(first) }
+    guard rest.popFirst() == UInt8(ascii: "\\"), rest.popFirst() == UInt8(ascii: "u"), let second = unit(),
+      (0xDC00..<0xE000).contains(second)
+    else { return nil }
+    return Unicode.Scalar(0x10000 + (first - 0xD800) << 10 + (second - 0xDC00))
+  }
+}
+
+/// A growing buffer of JSON text. Its owner calls `deallocate`.
+struct JSONBuffer {
+  private(set) var start: UnsafeMutablePointer<UInt8>
+  private(set) var count: Int = 0
+  private var capacity: Int
+
+  init(capacity: Int) { (start, self.capacity) = (.allocate(capacity: capacity), capacity) }
+  func deallocate() { start.deallocate() }
+
+  @inline(__always)
+  private mutating func reserve(_ more: Int) { if count &+ more > capacity { grow(by: more) } }
+
+  private mutating func grow(by more: Int) {
+    capacity = max(capacity * 2, count + more)
+    let larger: UnsafeMutablePointer<UInt8> = .allocate(capacity: capacity)
+    larger.initialize(from: start, count: count)
+    start.deallocate()
+    start = larger
+  }
+
+  /// Appends one byte.
+  @inline(__always)
+  mutating func append(_ character: Unicode.Scalar) {
+    reserve(1)
+    start[count] = UInt8(truncatingIfNeeded: character.value)
+    count &+= 1
+  }
+
+  mutating func append(verbatim text: String) {
+    reserve(text.utf8.count)
+    count &+= UnsafeMutableBufferPointer(start: start + count, count: text.utf8.count).initialize(fromContentsOf: text.utf8)
+  }
+
+  /// With leading zeros up to `width`.
+  @inline(__always)
+  mutating func append(digits value: UInt64, width: Int = 1) {
+    var length: Int = width
+    var limit: UInt64 = 1
+    for _ in 0..<width { limit &*= 10 }
+    while length < 20, value >= limit { (length, limit) = (length &+ 1, limit &* 10) }
+    reserve(length)
+    var rest: UInt64 = value
+    for place in 0..<length {
+      start[count &+ length &- 1 &- place] = UInt8(ascii: "0") &+ UInt8(truncatingIfNeeded: rest % 10)
+      rest /= 10
+    }
+    count &+= length
+  }
+
+  mutating func append(integer value: Int64) {
+    if value < 0 { append("-") }
+    append(digits: value.magnitude)
+  }
+
+  mutating func append(quoted text: String) {
+    var text: String = text
+    text.withUTF8 { text in
+      reserve(text.count &+ 2)
+      guard Self.copyPlain(text, to: start + count + 1) else { return appendEscaping(text) }
+      start[count] = UInt8(ascii: "\"")
+      start[count &+ text.count &+ 1] = UInt8(ascii: "\"")
+      count &+= text.count &+ 2
+    }
+  }
+
+  /// Returns false if the text needs escapes.
+  @inline(__always)
+  private static func copyPlain(_ text: UnsafeBufferPointer<UInt8>, to output: UnsafeMutablePointer<UInt8>) -> Bool {
+    guard let source = text.baseAddress else { return true }
+    var special: UInt64 = 0
+    @inline(__always)
+    func copyWord(at offset: Int) {
+      let word: UInt64 = UnsafeRawPointer(source + offset).loadUnaligned(as: UInt64.self)
+      UnsafeMutableRawPointer(output + offset).storeBytes(of: word, as: UInt64.self)
+      special |= JSONText.specialBytes(in: word)
+    }
+    if text.count >= 8 {
+      for word in 0..<text.count >> 3 { copyWord(at: word &* 8) }
+      copyWord(at: text.count &- 8)
+      return special == 0
+    }
+    for offset in 0..<text.count {
+      guard isPlain(source[offset]) else { return false }
+      output[offset] = source[offset]
+    }
+    return true
+  }
+
+  private static func isPlain(_ byte: UInt8) -> Bool { byte >= 0x20 && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\") }
+
+  @inline(never)
+  private mutating func appendEscaping(_ text: UnsafeBufferPointer<UInt8>) {
+    append("\"")
+    for byte in text { if Self.isPlain(byte) { append(Unicode.Scalar(byte)) } else { append(escaping: byte) } }
+    append("\"")
+  }
+
+  private mutating func append(escaping byte: UInt8) {
+    append("\\")
+    switch byte {
+    case 0x08: append("b")
+    case 0x09: append("t")
+    case 0x0A: append("n")
+    case 0x0C: append("f")
+    case 0x0D: append("r")
+    case 0x20...: append(Unicode.Scalar(byte))
+    default: append(verbatim: (byte < 0x10 ? "u000" : "u00") + String(byte, radix: 16))
+    }
+  }
+}

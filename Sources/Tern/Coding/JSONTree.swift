@@ -1,0 +1,221 @@
+/// The values that a type has encoded. They cannot go straight to the output: keys are sorted, and `Codable` allows writing to several
+/// containers in turns. Keys and scalars are JSON text already, so rendering only copies. Nodes are addressed by index; the root is 0.
+final class JSONTree {
+  struct Node {
+    /// A value that encodes nothing is an empty object, as in Foundation.
+    enum Kind: UInt8 { case unset, scalar, array, object }
+
+    var kind: Kind = .unset
+    /// For an array: the number of elements that form one entry of a set or a dictionary, which are sorted. Otherwise 0.
+    var entryLength: UInt8 = 0
+    var depth: Int32 = 0
+    var parent: Int32 = -1
+    /// 0 ends the list.
+    var next: Int32 = 0
+    var first: Int32 = 0
+    var last: Int32 = 0
+    var count: Int32 = 0
+    /// In `text`, with quotes. Empty in an array.
+    var key: Range<Int> = 0..<0
+    var scalar: Range<Int> = 0..<0
+  }
+
+  let dates: JSONDate.Format
+  // Checks for exclusive access would take a quarter of the time. No access lasts while the program's code runs.
+  @exclusivity(unchecked) var text: JSONBuffer = JSONBuffer(capacity: 1000)
+  @exclusivity(unchecked) private(set) var nodes: UnsafeMutablePointer<Node> = .allocate(capacity: 16)
+  @exclusivity(unchecked) private var count: Int = 1
+  @exclusivity(unchecked) private var capacity: Int = 16
+  /// An error of a method that cannot throw.
+  @exclusivity(unchecked) private var failure: EncodingError?
+
+  init(dates: JSONDate.Format) {
+    self.dates = dates
+    nodes.initialize(to: Node())
+  }
+
+  deinit {
+    text.deallocate()
+    nodes.deallocate()
+  }
+
+  /// Adds an element to an array.
+  @inline(__always)
+  func add(to parent: Int) -> Int {
+    if count == capacity { grow() }
+    let index: Int32 = Int32(truncatingIfNeeded: count)
+    nodes[count] = Node(depth: nodes[parent].depth &+ 1, parent: Int32(truncatingIfNeeded: parent))
+    if nodes[parent].count == 0 { nodes[parent].first = index } else { nodes[Int(nodes[parent].last)].next = index }
+    nodes[parent].last = index
+    nodes[parent].count &+= 1
+    count &+= 1
+    return Int(index)
+  }
+
+  /// Adds a member to an object. It replaces an earlier one with the same key.
+  func add(_ key: String, to parent: Int) -> Int {
+    let index: Int = add(to: parent)
+    let start: Int = text.count
+    text.append(quoted: key)
+    nodes[index].key = Range(uncheckedBounds: (start, text.count))
+    return index
+  }
+
+  /// The member for a nested container. A type may ask for the same one again, and add to it.
+  func container(_ key: String, in parent: Int) -> Int {
+    let start: Int = text.count
+    text.append(quoted: key)
+    let wanted: Range<Int> = start..<text.count
+    var member: Int = Int(nodes[parent].first)
+    var found: Int?
+    while member != 0 {
+      if nodes[member].key.count == wanted.count, bytes(nodes[member].key).elementsEqual(bytes(wanted)) { found = member }
+      member = Int(nodes[member].next)
+    }
+    if let found, nodes[found].kind != .scalar { return found }
+    return add(key, to: parent)
+  }
+
+  /// Makes a node an array or an object, unless it is one.
+  @inline(__always)
+  func begin(_ kind: Node.Kind, at index: Int) {
+    guard nodes[index].kind != kind else { return }
+    if nodes[index].kind != .unset { failure = invalid(kind, at: index, "the value is encoded into containers of different kinds") }
+    if nodes[index].depth >= RecordJSON.depthMax { failure = tooDeep }
+    nodes[index].kind = kind
+  }
+
+  @inline(__always)
+  func setScalar(_ index: Int, _ write: (inout JSONBuffer) -> Void) {
+    let start: Int = text.count
+    write(&text)
+    nodes[index].kind = .scalar
+    nodes[index].scalar = Range(uncheckedBounds: (start, text.count))
+  }
+
+  private func grow() {
+    let larger: UnsafeMutablePointer<Node> = .allocate(capacity: capacity * 4)
+    larger.initialize(from: nodes, count: count)
+    nodes.deallocate()
+    (nodes, capacity) = (larger, capacity * 4)
+  }
+
+  @inline(__always)
+  private func bytes(_ range: Range<Int>) -> UnsafeBufferPointer<UInt8> {
+    UnsafeBufferPointer(start: text.start + range.lowerBound, count: range.upperBound &- range.lowerBound)
+  }
+
+  func path(to index: Int) -> [any CodingKey] {
+    var path: [any CodingKey] = []
+    var child: Int = index
+    while child > 0 {
+      let (key, parent): (Range<Int>, Int) = (nodes[child].key, Int(nodes[child].parent))
+      if key.isEmpty {
+        var position: Int = Int(nodes[parent].count) - 1
+        for _ in sequence(first: child, next: { self.nodes[$0].next == 0 ? nil : Int(self.nodes[$0].next) }).dropFirst() { position -= 1 }
+        path.append(JSONKey(intValue: position))
+      } else {
+        path.append(JSONKey(stringValue: JSONText.unescaped(bytes(key.dropFirst().dropLast())) ?? ""))
+      }
+      child = parent
+    }
+    return path.reversed()
+  }
+
+  @inline(never)
+  func invalid(_ value: Any, at index: Int, _ problem: String) -> EncodingError {
+    .invalidValue(value, .init(codingPath: path(to: index), debugDescription: problem))
+  }
+
+  var tooDeep: EncodingError { invalid((), at: 0, "the value has more than \(RecordJSON.depthMax) levels of nesting") }
+
+  func rendered() throws -> [UInt8] {
+    if let failure { throw failure }
+    // A node adds at most a comma, a colon and two brackets.
+    return [UInt8](unsafeUninitializedCapacity: text.count + 4 * count) { output, length in
+      guard let start = output.baseAddress else { return }
+      length = render(0, at: start) - start
+    }
+  }
+
+  /// Returns the end of the output.
+  @inline(__always)
+  private func render(_ index: Int, at start: UnsafeMutablePointer<UInt8>) -> UnsafeMutablePointer<UInt8> {
+    nodes[index].kind == .scalar ? copy(nodes[index].scalar, to: start) : renderContainer(index, at: start)
+  }
+
+  @inline(__always)
+  private func copy(_ range: Range<Int>, to output: UnsafeMutablePointer<UInt8>) -> UnsafeMutablePointer<UInt8> {
+    let length: Int = range.upperBound &- range.lowerBound
+    output.initialize(from: text.start + range.lowerBound, count: length)
+    return output + length
+  }
+
+  private func renderContainer(_ index: Int, at start: UnsafeMutablePointer<UInt8>) -> UnsafeMutablePointer<UInt8> {
+    let isArray: Bool = nodes[index].kind == .array
+    if !isArray { sortMembers(of: index) }
+    var output: UnsafeMutablePointer<UInt8> = start + 1
+    var ends: [Int] = []
+    var child: Int = Int(nodes[index].first)
+    while child != 0 {
+      if !isArray {
+        output = copy(nodes[child].key, to: output) + 1
+        output[-1] = UInt8(ascii: ":")
+      }
+      output = render(child, at: output) + 1
+      output[-1] = UInt8(ascii: ",")
+      if isArray, nodes[index].entryLength > 0 { ends.append(output - start) }
+      child = Int(nodes[child].next)
+    }
+    if ends.count > 1 { Self.sortEntries(at: start, ends: ends, length: Int(nodes[index].entryLength)) }
+    if output == start + 1 { output += 1 }
+    start[0] = isArray ? UInt8(ascii: "[") : UInt8(ascii: "{")
+    output[-1] = start[0] &+ 2
+    return output
+  }
+
+  /// - Parameter ends: the offset after the comma of each element.
+  private static func sortEntries(at start: UnsafeMutablePointer<UInt8>, ends: [Int], length: Int) {
+    let bounds: [Int] = [1] + stride(from: length - 1, to: ends.count, by: length).map { ends[$0] }
+    let entries: [UnsafeBufferPointer<UInt8>] = zip(bounds, bounds.dropFirst()).map {
+      UnsafeBufferPointer(start: start + $0, count: $1 - $0)
+    }
+    let sorted: [UInt8] = Array(entries.sorted { $0.lexicographicallyPrecedes($1) }.joined())
+    (start + 1).update(from: sorted, count: sorted.count)
+  }
+
+  /// Negative, zero or positive, by the bytes of the keys.
+  @inline(__always)
+  private func compare(_ first: Int32, _ second: Int32) -> Int {
+    let (a, b) = (bytes(nodes[Int(first)].key), bytes(nodes[Int(second)].key))
+    var place: Int = 1
+    while place < min(a.count, b.count) &- 1 {
+      if a[place] != b[place] { return Int(a[place]) &- Int(b[place]) }
+      place &+= 1
+    }
+    return a.count &- b.count
+  }
+
+  /// Of members with the same key, the last stays.
+  private func sortMembers(of object: Int) {
+    let count: Int = Int(nodes[object].count)
+    guard count > 1 else { return }
+    withUnsafeTemporaryAllocation(of: Int32.self, capacity: count) { memory in
+      var members: UnsafeMutableBufferPointer<Int32> = memory
+      var member: Int32 = nodes[object].first
+      for filled in 0..<count {
+        // Insertion sort, while the object is as small as a struct.
+        var place: Int = filled
+        while count <= 24, place > 0, compare(members[place &- 1], member) > 0 {
+          (members[place], place) = (members[place &- 1], place &- 1)
+        }
+        members[place] = member
+        member = nodes[Int(member)].next
+      }
+      if count > 24 { members.sort { (compare($0, $1), $0) < (0, $1) } }
+      var head: Int32 = 0
+      for member in members.reversed() where head == 0 || compare(member, head) != 0 { (nodes[Int(member)].next, head) = (head, member) }
+      nodes[object].first = head
+    }
+  }
+}

@@ -1,0 +1,88 @@
+/// A stored type that has changed in a way that defaults do not cover, such as a renamed field or one of another type.
+///
+/// Keep the old declaration under another name, and convert it:
+///
+/// ```swift
+/// struct CustomerV1: Codable { var name: String }
+///
+/// struct Customer: Versioned {
+///   static let version = 2
+///   var names: [String]
+///
+///   init(migrating old: CustomerV1) { names = old.name.split(separator: " ").map(String.init) }
+/// }
+/// ```
+///
+/// Older data are migrated whenever they are read, and stored in the new form by their next write. Reading or updating data of a newer
+/// version throws ``TernError/Code/newerVersion``. A type without this protocol has version 1. See <doc:Evolving>.
+public protocol Versioned: Codable {
+  /// The type of the version before. If it is `Versioned` too, migrations run one after the other. Otherwise it reads only `version - 1`.
+  associatedtype Previous: Decodable
+
+  /// 2 for the first change, and one more for each further change. It is stored in the JSON object, as `"tern:version"`.
+  static var version: Int { get }
+
+  /// Converts a value of the version before. It must depend on nothing else, since it runs at every read, on every instance.
+  init(migrating old: Previous) throws
+}
+
+/// The member of an object that holds its version. Version 1 has none.
+enum VersionField {
+  static var name: StaticString { "tern:version" }
+  static var key: String { "tern:version" }
+}
+
+extension JSONTree {
+  func addVersion(of type: Any.Type, to index: Int) throws {
+    guard let version = (type as? any Versioned.Type)?.version, version != 1 else { return }
+    guard version > 1 else { throw invalid(version, at: index, "the version of \(type) must be positive") }
+    guard nodes[index].kind == .object || nodes[index].kind == .unset else {
+      throw invalid(version, at: index, "\(type) is Versioned, so it must be encoded as an object with fields")
+    }
+    begin(.object, at: index)
+    try set(add(VersionField.key, to: index), to: version)
+  }
+}
+
+extension JSONDocument {
+  func version(at index: Int) throws -> Int {
+    guard mayHaveVersions, tokens[index].kind == .object, let member = member(VersionField.key, of: index) else { return 1 }
+    return try value(Int.self, at: member)
+  }
+
+  /// Keeps a type that has never had a version from reading an object that has one.
+  func checkVersion(at index: Int, for owner: Any.Type) throws {
+    // The keys of a dictionary are data.
+    guard CodingKind(of: owner) != .dictionary, !tokens[index].isVersionChecked else { return }
+    let stored: Int = try version(at: index)
+    if stored > 1 { throw refuse(stored, at: index, known: 1) }
+  }
+
+  @inline(never)
+  func versioned<Value: Decodable>(_ type: Value.Type, at index: Int) throws -> Value {
+    let stored: Int = try version(at: index)
+    guard let type = type as? any Versioned.Type, let value = try migrated(type, from: stored, at: index) as? Value else {
+      throw mismatch(type, at: index)
+    }
+    return value
+  }
+
+  private func migrated<Value: Versioned>(_ type: Value.Type, from stored: Int, at index: Int) throws -> Value {
+    guard stored <= Value.version else { throw refuse(stored, at: index, known: Value.version) }
+    tokens[index].isVersionChecked = true
+    if stored == Value.version { return try Value(from: JSONReader(document: self, index: index, owner: type)) }
+    if let previous = Value.Previous.self as? any Versioned.Type {
+      guard previous.version < Value.version else { throw corrupted(at: index, "\(type) must have a higher version than \(previous)") }
+    } else if stored != Value.version - 1 {
+      throw corrupted(at: index, "it has version \(stored), and the migrations of \(type) begin at version \(Value.version - 1)")
+    }
+    return try Value(migrating: value(Value.Previous.self, at: index))
+  }
+
+  private func refuse(_ stored: Int, at index: Int, known: Int) -> TernError {
+    let subject: String = index == 0 ? "it" : JSONKey.text(of: path(to: index))
+    let error = TernError(.newerVersion, "\(subject) has version \(stored), and this program knows only version \(known) and older")
+    newerVersion = error
+    return error
+  }
+}
