@@ -23,7 +23,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let notConvertible = Code(rawValue: "notConvertible")
     /// This node is a replica; writes go to its primary, which the message names (``Node/leader`` sends commands there).
     public static let readOnly = Code(rawValue: "readOnly")
-    /// The data are still being loaded.
+    /// The data are still being loaded, or indexed.
     public static let loading = Code(rawValue: "loading")
     /// The node refuses this for now: a failing disk, too few replicas, too little memory, or a pause.
     public static let refused = Code(rawValue: "refused")
@@ -64,6 +64,12 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let severalSlots = Code(rawValue: "severalSlots")
     /// A newer version of the program has written the value (``Versioned``), so this one must neither read nor update it.
     public static let newerVersion = Code(rawValue: "newerVersion")
+    /// A record with this id exists, or another has the same values in a unique index. Nothing was applied.
+    public static let duplicate = Code(rawValue: "duplicate")
+    /// The call needs the indexes of a collection, which this node does not declare, or which a Redis Cluster does not have.
+    public static let noIndex = Code(rawValue: "noIndex")
+    /// A query compares with NaN, asks for an empty page, or has a cursor of another query.
+    public static let invalidQuery = Code(rawValue: "invalidQuery")
     /// Any other error. The message describes it, and ``TernError/serverCode`` holds the server's code.
     public static let other = Code(rawValue: "other")
   }
@@ -137,7 +143,9 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
       case "WRONGTYPE": .wrongType
       case "READONLY": .readOnly
       case "UNCERTAIN": .outcomeUnknown
-      case "LOADING": .loading
+      case "LOADING", NotLeading.indexing: .loading
+      case "DUPLICATE": .duplicate
+      case "NOINDEX": .noIndex
       case "MOVED": .moved
       case "CROSSSLOT": .severalSlots
       case "NOQUORUM": .unavailable

@@ -39,7 +39,8 @@ package struct DerivedPlace {
 
   /// Like `entry`, for many keys at once, whose cache misses overlap.
   package func forEachEntry(_ count: Int, _ name: (Int) -> UnsafeRawBufferPointer, _ body: (Int, Entry?) -> Void) {
-    database.forEachKey(count, { database.key(name($0)) }) { i, key in body(i, database.table.locate(key.hash, key.bytes, key.count)?.entry) }
+    database.forEachKey(count, { database.key(name($0)) }) { i, key in body(i, database.table.locate(key.hash, key.bytes, key.count)?.entry)
+    }
   }
 
   /// Writes to the node's log. The engine of a snapshot has none.

@@ -8,7 +8,9 @@ package protocol DocumentSchema: AnyObject, Sendable {
 /// Why a value cannot be indexed. The text continues a sentence about the key: `is not JSON`.
 package struct DocumentError: Error {
   package let reason: String
-  package init(_ reason: String) { self.reason = reason }
+  package let cause: (any Error)?
+
+  package init(_ reason: String, cause: (any Error)? = nil) { (self.reason, self.cause) = (reason, cause) }
 }
 
 /// The keys of a set of documents, and their indexes.

@@ -7,7 +7,9 @@ package struct IndexView {
   let place: DerivedPlace
   private let isSnapshot: Bool
 
-  init(_ set: IndexSet, _ place: DerivedPlace, isSnapshot: Bool = false) { (self.set, self.place, self.isSnapshot) = (set, place, isSnapshot) }
+  init(_ set: IndexSet, _ place: DerivedPlace, isSnapshot: Bool = false) {
+    (self.set, self.place, self.isSnapshot) = (set, place, isSnapshot)
+  }
 
   /// The first set of the engine that fits.
   package init?(_ engine: Engine, where fits: (IndexSet) -> Bool) {
@@ -66,12 +68,13 @@ package struct IndexView {
   }
 
   /// Keys whose values are not documents, and documents that violate a unique index. Takes time in proportion to the documents.
-  package func problems(limit: Int) -> [(key: [UInt8], message: String)] {
-    var found: [(key: [UInt8], message: String)] = []
+  package func problems(limit: Int) -> [(message: String, error: DocumentError?)] {
+    var found: [(message: String, error: DocumentError?)] = []
     tree(IndexRoot.unreadable).walk(.all) { key in
       let id: RawBytes = key.id(inTree: IndexRoot.unreadable)
-      do throws(DocumentError) { _ = try entry(of: id).map { (entry) throws(DocumentError) in try set.postings(of: entry, id: id) } } catch {
-        found.append((set.layout.key(of: id), "'\(printable(set.layout.key(of: id)))' \(error.reason)."))
+      do throws(DocumentError) { _ = try entry(of: id).map { (entry) throws(DocumentError) in try set.postings(of: entry, id: id) } } catch
+      {
+        found.append(("'\(printable(set.layout.key(of: id)))' \(error.reason).", error))
       }
       return found.count < limit
     }
@@ -82,7 +85,7 @@ package struct IndexView {
       postings.bytes = Array(key)
       postings.forEach { posting in
         guard set.isUnique(posting), let clash: String = clash(of: posting, id: id), entry(of: id) != nil else { return }
-        found.append((set.layout.key(of: id), clash))
+        found.append((clash, nil))
       }
       return found.count < limit
     }
@@ -104,7 +107,9 @@ package struct IndexView {
       let id: RawBytes = key.id(inTree: IndexRoot.expiries)
       var isCounted: Bool = plan.sources.contains { $0.tree == IndexRoot.documents && $0.range.contains(id) }
       postings(of: id).forEach { posting in
-        posting.withKey(id) { key in if plan.sources.contains(where: { $0.tree == posting.tree && $0.range.contains(key) }) { isCounted = true } }
+        posting.withKey(id) { key in
+          if plan.sources.contains(where: { $0.tree == posting.tree && $0.range.contains(key) }) { isCounted = true }
+        }
       }
       if isCounted { count -= 1 }
       budget -= 1
@@ -135,7 +140,9 @@ package struct IndexView {
           guard goesOn, let entry, !entry.isExpired(at: place.now) else { return }
           goesOn = entries.with(i) { key in
             let id: RawBytes = key.id(inTree: source.tree)
-            let sortKey: RawBytes? = source.sortKeyStart.map { source.tree == IndexRoot.documents ? id : key.first(key.count - 1).after($0) }
+            let sortKey: RawBytes? = source.sortKeyStart.map {
+              source.tree == IndexRoot.documents ? id : key.first(key.count - 1).after($0)
+            }
             return entry.withStringBytes { body(Hit(id: id, sortKey: sortKey, value: $0)) }
           }
         }

@@ -32,7 +32,7 @@ package struct Plan: Sendable {
     var range: ByteRange
     /// The bytes that all its keys have before the fields of the query's order; nil if it has another order.
     var fixed: [UInt8]?
-    var isDescending: Bool = false
+    package var isDescending: Bool = false
 
     var sortKeyStart: Int? { fixed?.count }
     package var isOrdered: Bool { fixed != nil }
@@ -69,6 +69,8 @@ package struct Plan: Sendable {
 
   /// `(owner, opened)`, `(id)`
   package func indexNames(_ layout: DocumentLayout) -> [String] {
-    Set(sources.map(\.tree)).sorted().map { $0 == IndexRoot.documents ? "(id)" : layout.name(of: layout.indexes[$0 - IndexRoot.firstIndex]) }
+    Set(sources.map(\.tree)).sorted().map {
+      $0 == IndexRoot.documents ? "(id)" : layout.name(of: layout.indexes[$0 - IndexRoot.firstIndex])
+    }
   }
 }

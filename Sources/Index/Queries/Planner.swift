@@ -80,7 +80,8 @@ package struct Planner {
       for range in match.ranges ?? [.all] {
         plan.sources.append(
           Plan.Source(
-            tree: match.tree, range: range.after(prefix.values), fixed: isOrdered ? prefix.fixed : nil, isDescending: isOrdered && isDescending))
+            tree: match.tree, range: range.after(prefix.values), fixed: isOrdered ? prefix.fixed : nil,
+            isDescending: isOrdered && isDescending))
       }
     }
     plan.mayRepeat = match.fields.indices.contains { isArray(match.fields[$0]) && ($0 >= match.points.count || match.points[$0].count > 1) }

@@ -46,7 +46,9 @@ package final class RangeWatches {
       return (mixed ^ mixed >> 32) &* 0xD6E8_FEB8_6659_FD93
     }
 
-    func precedes(_ other: Node) -> Bool { range.lower == other.range.lower ? serial < other.serial : range.lower.precedes(other.range.lower) }
+    func precedes(_ other: Node) -> Bool {
+      range.lower == other.range.lower ? serial < other.serial : range.lower.precedes(other.range.lower)
+    }
 
     func updated() -> Node {
       upperMax = range.upper

@@ -56,7 +56,9 @@ package struct ByteStrings: Sendable {
   package subscript(i: Int) -> [UInt8] { Array(bytes[range(i)]) }
 
   /// The length of the common prefix of two strings.
-  func sharedCount(_ a: Int, _ b: Int) -> Int { with(a) { a in with(b) { b in zip(a, b).prefix { $0 == $1 }.reduce(0) { n, _ in n + 1 } } } }
+  func sharedCount(_ a: Int, _ b: Int) -> Int {
+    with(a) { a in with(b) { b in zip(a, b).prefix { $0 == $1 }.reduce(0) { n, _ in n + 1 } } }
+  }
 
   /// Appends one string, which may come in two parts.
   mutating func append(_ head: RawBytes, _ tail: RawBytes = RawBytes(start: nil, count: 0)) {

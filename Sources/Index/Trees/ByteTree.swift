@@ -88,8 +88,11 @@ struct ByteTree {
       // Each half has at most one of the longest keys more than the other.
       if cut > 1, entries.byteCount(0..<cut) > entries.byteCount(cut - 1..<count) { cut -= 1 }
     }
-    let separator: [UInt8] = entries.with(cut) { Array(isLeaf ? $0.first(entries.sharedCount(cut - 1, cut) + 1) : $0.after(Page.childBytes)) }
-    return .split(Page(entries, 0..<cut, isLeaf: isLeaf, in: heap), Page(entries, cut..<count, isLeaf: isLeaf, in: heap), separator: separator)
+    let separator: [UInt8] = entries.with(cut) {
+      Array(isLeaf ? $0.first(entries.sharedCount(cut - 1, cut) + 1) : $0.after(Page.childBytes))
+    }
+    return .split(
+      Page(entries, 0..<cut, isLeaf: isLeaf, in: heap), Page(entries, cut..<count, isLeaf: isLeaf, in: heap), separator: separator)
   }
 
   // MARK: removing

@@ -58,7 +58,9 @@ package struct FieldValues: Sendable {
   /// Precedes a value that could have been null.
   package mutating func appendPresence() { bytes.append(1) }
 
-  package mutating func append(magnitude: UInt64, isNegative: Bool) { Self.append(magnitude: magnitude, isNegative: isNegative, to: &bytes) }
+  package mutating func append(magnitude: UInt64, isNegative: Bool) {
+    Self.append(magnitude: magnitude, isNegative: isNegative, to: &bytes)
+  }
 
   package mutating func append(_ value: Double) {
     if value.isNaN, fieldWithNaN == nil { fieldWithNaN = field }

@@ -134,7 +134,9 @@ enum LeaderAttempt<Value> {
 
 /// Errors of a node that does not lead, or not yet. Nothing was applied.
 package enum NotLeading {
-  private static let words = ["READONLY", "LOADING", "MASTERDOWN", "NOLEADER", "NOQUORUM", "PAUSED"]
+  /// The code of a query whose index is still being built. It also comes from within a custom command, which is undone.
+  package static let indexing: String = "INDEXING"
+  private static let words = ["READONLY", "LOADING", "MASTERDOWN", "NOLEADER", "NOQUORUM", "PAUSED", indexing]
 
   package static func isSaid(by line: String) -> Bool {
     words.contains {

@@ -33,8 +33,11 @@ extension Leader: KeyspaceLeading {}
 /// The leader of a store that also runs closures.
 package protocol NodeLeading: KeyspaceLeading {
   var store: any KeyspaceTransacting { get }
+  var database: Int { get }
+  var recordHost: any RecordHost { get }
 }
 
 extension Leader: NodeLeading {
   package var store: any KeyspaceTransacting { node }
+  package var recordHost: any RecordHost { NodeRecordHost(node: node) }
 }

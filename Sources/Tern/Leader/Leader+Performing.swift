@@ -93,6 +93,9 @@ extension Leader {
       } after: { core, replies in
         ForwardedBatch.Outcome(replies: replies, token: batch.wantsToken ? ConsistencyToken(core.notePosition()) : nil)
       }
+      if !batch.isTransaction, case .failure(let error)? = outcome.replies.first, error.serverCode == NotLeading.indexing {
+        return .again(error.message)
+      }
       return .done(outcome)
     } catch let error as TernError {
       if NotLeading.isSaid(by: error.message), !error.isOutcomeUnknown { return .again(error.message) }

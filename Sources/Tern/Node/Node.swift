@@ -30,7 +30,7 @@ public final class Node: Service, Sendable {
   package let host: NodeHost
   package var clock: TaskClock { TaskClock(host.clock) }
   private let phase = Mutex(Phase.idle)
-  private let ending: NodeEnding
+  let ending: NodeEnding
   let closures: ClosureWatch
   let commands: CommandRegistry
   /// Set in a cluster with a quorum.
@@ -89,7 +89,8 @@ public final class Node: Service, Sendable {
 
   // MARK: lifecycle
 
-  /// Opens the port, loads the data in the directory, and starts to follow the primary if there is one. Blocks until the data are loaded.
+  /// Opens the port, loads the data in the directory, and starts to follow the primary if there is one. Blocks until the data are loaded,
+  /// and the collections that were declared before are indexed.
   ///
   /// - Throws: ``TernError/Code/addressUnavailable``, ``TernError/Code/storage``, or ``TernError/Code/configuration`` if the certificates,
   ///   the users or ``Configuration/functionLibraries`` cannot be used: the node is then stopped. ``TernError/Code/notStartable`` if it was
@@ -127,6 +128,7 @@ public final class Node: Service, Sendable {
       throw TernError(.storage, error.description)
     }
     try useLibraries { $0.use(hostLibraries: functionLibraries) }
+    while isStarting, host.withCore({ $0.engine.derived.build(steps: 1) }) { NodeRecordHost.yieldLock() }
     // If it was stopped while it was loading, later writes would not be kept.
     let isStarted = phase.withLock { phase in
       guard case .running = phase else { return false }

@@ -1,13 +1,15 @@
 internal import Synchronization
 
 /// One wake-up for one waiter.
-final class WakeSignal: Sendable {
+package final class WakeSignal: Sendable {
   private enum State {
     case idle
     case waiting(CheckedContinuation<Void, Never>)
     case set
   }
   private let state = Mutex(State.idle)
+
+  package var isSet: Bool { state.withLock { if case .set = $0 { true } else { false } } }
 
   func set() {
     let continuation = state.withLock { state -> CheckedContinuation<Void, Never>? in

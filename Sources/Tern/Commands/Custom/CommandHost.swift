@@ -104,8 +104,8 @@ extension CommandError {
     } else if let error = error as? TernError {
       let code = error.serverCode ?? "ERR"
       // Errors of the keyspace begin with their code. The codes of a node that does not lead would make callers repeat the command.
-      self.init(
-        NotLeading.isSaid(by: code) ? "ERR \(error.message)" : error.message.hasPrefix(code) ? error.message : "\(code) \(error.message)")
+      let isMisleading: Bool = NotLeading.isSaid(by: code) && code != NotLeading.indexing
+      self.init(isMisleading ? "ERR \(error.message)" : error.message.hasPrefix(code) ? error.message : "\(code) \(error.message)")
     } else {
       self.init("ERR \(error)")
     }

@@ -74,6 +74,7 @@ extension Leader {
       }
       return .done(value)
     } catch let error as ErrorOfCommand {
+      if error.error.serverCode == NotLeading.indexing { return .again(error.error.message) }
       throw error.error
     } catch let error as TernError {
       if error.isOutcomeUnknown { if isRepeatable { return .unclear(error.message) } else { throw error } }

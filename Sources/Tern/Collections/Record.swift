@@ -1,0 +1,80 @@
+/// A type of the program whose values are kept in a ``RecordCollection``, and found by their fields. See <doc:Collections>.
+///
+/// ```swift
+/// struct Ticket: Record {
+///   var id: Int, owner: String, opened: Date, tags: [String]
+///   static let indexes = [index(\.owner, \.opened), index(\.tags)]
+/// }
+/// ```
+///
+/// Each record is one key with JSON: `ticket:7`. The node decodes it under its lock to index it, so the type's `init(from:)` and its indexed
+/// properties must be quick, and must not call the node.
+public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
+  /// `Int`, `Int64`, `String`, `UUID`, or a wrapper of one: see ``RecordID``.
+  associatedtype ID: RecordID
+
+  /// Names the record's key. It cannot change.
+  var id: ID { get }
+
+  /// The indexes, made with ``index(_:)`` and ``unique(_:)``; at most 64. Without any, write `static let indexes: [RecordIndex<Self>] = []`.
+  static var indexes: [RecordIndex<Self>] { get }
+
+  /// The keys begin with this name and a colon. By default it is the type's name in lower case, so set it before you rename the type.
+  static var collectionName: String { get }
+}
+
+extension Record {
+  /// `ticket` for the type `Ticket`.
+  public static var collectionName: String { String(describing: Self.self).lowercased() }
+
+  /// An index on one or several fields. It serves conditions on its first fields, and an order by the remaining ones. An array has an entry
+  /// for each element.
+  public static func index<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
+    var all: [RecordField<Self>] = []
+    for field in repeat each fields { all.append(RecordField(field)) }
+    return RecordIndex(fields: all, isUnique: false)
+  }
+
+  /// As ``index(_:)``, and a write from Swift fails with ``TernError/Code/duplicate`` if another record has the same values. Records with nil
+  /// in one of the fields never conflict.
+  public static func unique<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
+    RecordIndex(fields: index(repeat each fields).fields, isUnique: true)
+  }
+}
+
+/// The properties of a ``Record`` with the types that the program gave them: see `_CommandDeclarations`.
+public protocol _RecordDeclarations {
+  /// The type of `collectionName`.
+  associatedtype _CollectionName = String
+  /// As declared.
+  static var collectionName: _CollectionName { get }
+}
+
+/// Rejects declarations of a record that have an unusable type.
+public protocol _CheckedRecordDeclarations: _RecordDeclarations where _CollectionName: _MustBeString {}
+
+/// One of a record type's ``Record/indexes``.
+public struct RecordIndex<Value>: Sendable {
+  let fields: [RecordField<Value>]
+  let isUnique: Bool
+}
+
+/// A property of a record, without its type. Key paths are immutable.
+struct RecordField<Value>: @unchecked Sendable {
+  let path: AnyKeyPath
+  let isArray: Bool
+  /// Appends its values, and does not end the field.
+  let encode: (Value, inout IndexEncoder) -> Void
+
+  init<Field: IndexField>(_ path: KeyPath<Value, Field>) {
+    self.path = path
+    isArray = Field.hasIndexElements
+    encode = { $0[keyPath: path].encodeIndexElements(to: &$1) }
+  }
+
+  /// `owner`, `address.city`. A computed property has an address in the place of its name, which differs between runs.
+  var name: String {
+    let names: [Substring] = path.debugDescription.drop { $0 != "." }.split(separator: "<", maxSplits: 1, omittingEmptySubsequences: false)
+    return (names.first?.dropFirst() ?? "") + (names.count > 1 ? "<computed>" : "")
+  }
+}

@@ -1,0 +1,57 @@
+internal import TernEngine
+internal import TernIndex
+
+/// Runs searches so that they hold the node's lock only briefly, and never see an incomplete index.
+extension RecordCollection {
+  /// Returns nil if it needs more than the budget.
+  typealias Search<Result> = @Sendable (IndexView, _ budget: inout Int) throws -> Result?
+
+  enum Attempt<Result: Sendable>: Sendable {
+    case done(Result)
+    /// The indexes are incomplete. The attempt has built a part.
+    case building
+    /// The search is long, and has to run on this snapshot.
+    case long(Snapshot)
+  }
+
+  /// The complete indexes; nil after a step of their build.
+  func indexes(in db: borrowing Reader) throws -> IndexView? {
+    let view: IndexView = try schema.indexes(in: db.database)
+    if view.progress != nil { db.database.engine.derived.build(steps: 1) }
+    return view.progress == nil ? view : nil
+  }
+
+  func attempt<Result>(_ search: Search<Result>, in db: borrowing Reader, _ host: any RecordHost) throws -> Attempt<Result> {
+    guard let view: IndexView = try indexes(in: db) else { return .building }
+    var budget: Int = host.takesSnapshots ? RecordSearch<Value>.lockedBudget : .max
+    if let result: Result = try search(view, &budget) { return .done(result) }
+    return host.snapshot(of: db.database.engine).map(Attempt.long) ?? .building
+  }
+
+  /// nil if another attempt is needed.
+  func finish<Result>(_ attempt: Attempt<Result>, _ search: Search<Result>) throws -> Result? {
+    switch attempt {
+    case .done(let result): result
+    case .building: nil
+    case .long(let snapshot): try snapshot.read { try $0.search(schema, search) }
+    }
+  }
+
+  /// Searches this instance's data. If the indexes are incomplete, this thread builds the rest.
+  func search<Result: Sendable>(_ search: Search<Result>) throws -> Result {
+    let host: any RecordHost = try host
+    while true {
+      if let result: Result = try finish(try host.read { try attempt(search, in: $0, host) }, search) { return result }
+      NodeRecordHost.yieldLock()
+    }
+  }
+
+  func search<Result: Sendable>(_ consistency: ReadConsistency, _ search: Search<Result>) async throws -> Result {
+    let host: any RecordHost = try host
+    while true {
+      if let result: Result = try finish(try await host.read(consistency) { try attempt(search, in: $0, host) }, search) { return result }
+      // Without asking the leader for each step.
+      while try host.read({ try indexes(in: $0) == nil }) { _ = try await host.wait(for: nil, round: 0) }
+    }
+  }
+}

@@ -1,0 +1,145 @@
+internal import TernEngine
+internal import TernIndex
+
+/// Writes, from any instance.
+extension RecordCollection {
+  private typealias Key = RecordSchema<Value>.Key
+  private static var updateAttempts: Int { 64 }
+
+  /// Adds a record.
+  ///
+  /// - Parameter lifetime: after which the record is removed; nil: never.
+  /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are. ``TernError/Code/notEncodable`` if it
+  ///   exceeds a limit (<doc:Limits>), or has NaN. Nothing was applied in these cases. Also the errors of `Leader.run`.
+  public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
+    let key: Key = try schema.key(record.id)
+    guard try await put(try schema.encode(record, at: key), at: key, .new, lifetime) else { throw TernError.exists(key.name) }
+  }
+
+  /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps.
+  ///
+  /// - Parameter make: gets the id. It is called again if that id turns out to be taken.
+  /// - Throws: errors of `make`, and as ``insert(_:expiresIn:)``.
+  @discardableResult
+  public nonisolated(nonsending) func insert(
+    expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
+  ) async throws -> Value where Value.ID: FixedWidthInteger {
+    _ = try hostIfAny
+    var step: Int = 1
+    while true {
+      let record: Value = try Self.made(by: make, id: try await leader.run(.incrby(schema.counterKey, increment: step)))
+      let key: Key = try schema.key(record.id)
+      if try await put(try schema.encode(record, at: key), at: key, .new, lifetime) { return record }
+      // Others have chosen ids themselves, perhaps millions.
+      step = min(step * 2, 1 << 32)
+    }
+  }
+
+  static func made(by make: (Value.ID) throws -> Value, id: Int) throws -> Value where Value.ID: FixedWidthInteger {
+    let record: Value = try make(Value.ID(clamping: id))
+    guard record.id == id else { throw TernError(.notEncodable, "a new \(Value.self) was given the id \(id), but has \(record.id)") }
+    return record
+  }
+
+  /// Adds a record, or replaces whatever its key holds, with its lifetime and any fields that this type does not know. To keep these, use
+  /// ``update(_:_:)``.
+  ///
+  /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
+  public func upsert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
+    let key: Key = try schema.key(record.id)
+    _ = try await put(try schema.encode(record, at: key), at: key, .any, lifetime)
+  }
+
+  /// Changes a record, and returns it; nil if there is none. It keeps its lifetime, and the fields that this type does not know.
+  ///
+  /// No concurrent write is lost: if the record has changed since it was read, `change` runs again. For a record with many concurrent
+  /// writers, define a ``CustomCommand``, which needs one attempt.
+  ///
+  /// - Parameter change: may be called several times, so it must have no side effects.
+  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; ``TernError/Code/conflict`` if the
+  ///   record changed during every attempt; as ``upsert(_:expiresIn:)``.
+  @discardableResult
+  public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
+    let key: Key = try schema.key(id)
+    if let cluster: RedisClusterKeyspace = leader as? RedisClusterKeyspace {
+      return try await cluster.transact([key.name], until: TaskClock.system.after(cluster.limit)) {
+        try $0.update(Value.self, id: id, change)
+      }
+    }
+    _ = try hostIfAny
+    let turn: Int = id.hashValue
+    await turns.begin(turn)
+    defer { turns.end(turn) }
+    for _ in 0..<Self.updateAttempts {
+      guard let old: Bytes = try await stored(at: key) else { return nil }
+      let (record, json): (Value, Bytes) = try schema.update(old, at: key, change)
+      if try await put(json, at: key, .equal, old: old, nil) { return record }
+    }
+    throw TernError(.conflict, "'\(key.name)' changed during each of \(Self.updateAttempts) attempts")
+  }
+
+  /// Removes a record, or whatever else its key holds. Returns whether there was something.
+  ///
+  /// - Throws: the errors of `Leader.run`.
+  @discardableResult
+  public func delete(_ id: Value.ID) async throws -> Bool { try await send(.command("DEL", try schema.key(id).name)).integer == 1 }
+
+  /// Lets a record expire after `lifetime`, or never for nil. Returns whether that has changed it.
+  ///
+  /// - Throws: the errors of `Leader.run`.
+  @discardableResult
+  public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
+    let key: Bytes = try schema.key(id).name
+    return try await send(lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)).integer == 1
+  }
+
+  // MARK: sending
+
+  /// Runs a command on the leader, and returns when this instance shows its effect.
+  private func send<Result>(_ command: KeyspaceCommand<Result>) async throws -> Result {
+    guard let host: any RecordHost = try hostIfAny, !host.leads else { return try await leader.run(command) }
+    let (result, token): (Result, ConsistencyToken) = try await leader.runWithToken(command)
+    await host.catchUp(with: token)
+    return result
+  }
+
+  /// Returns false if the condition does not hold.
+  private func put(_ json: Bytes, at key: Key, _ condition: PutRecord.Condition, old: Bytes = "", _ lifetime: Duration?) async throws
+    -> Bool
+  {
+    if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
+    var put: PutRecord = PutRecord(
+      collection: schema.layout.name, key: key.name, value: json, condition: condition, old: old,
+      milliseconds: lifetime?.wholeMilliseconds ?? 0,
+      uniqueIndexes: schema.uniqueIndexes)
+    if put.uniqueIndexes.isEmpty, try hostIfAny?.leads ?? true { return try await leader.run(put.plain) }
+    _ = try host
+    while true {
+      do {
+        return try await send(try .command(put))
+      } catch let error as TernError {
+        // The leader runs another version of the program, or none.
+        let isUnknown: Bool = TernError.unknownCommand(PutRecord.name, answer: error).code == .unknownCommand
+        guard isUnknown || error.code == .noIndex && !put.uniqueIndexes.isEmpty else { throw error }
+        if !put.uniqueIndexes.isEmpty { try await checkUniqueHere(json, at: key) }
+        if isUnknown { return try await send(put.plain) }
+        put.uniqueIndexes = ""
+      }
+    }
+  }
+
+  /// Only a write at the same time on another instance can get past this check.
+  private func checkUniqueHere(_ json: Bytes, at key: Key) async throws {
+    _ = try await search(.leader) { [schema] view, _ -> Bool? in
+      view.warn(
+        "The leader does not enforce the unique indexes \(schema.uniqueIndexes) of '\(schema.layout.name)': it runs another version of the "
+          + "program. Until it does, concurrent writes can create duplicates.")
+      try view.checkUnique(json, id: key.id)
+      return true
+    }
+  }
+}
+
+extension TernError {
+  static func exists(_ key: Bytes) -> TernError { TernError(line: "DUPLICATE '\(key)' exists") }
+}

@@ -1,0 +1,153 @@
+internal import TernEngine
+internal import TernIndex
+
+extension KeyspaceTransacting {
+  /// The records of a type. This declares its indexes on this node, so call it on every instance, before the node starts or later, and keep
+  /// the result. The node builds the indexes in short steps.
+  public func collection<Value: Record>(_ type: Value.Type) -> RecordCollection<Value> { leader().collection(type) }
+}
+
+extension KeyspaceLeading {
+  /// The records of a type, with this leader's durability and time limit: see ``KeyspaceTransacting/collection(_:)``. On a
+  /// ``RedisClusterKeyspace``, records are written and read by id, and what needs an index throws ``TernError/Code/noIndex``.
+  public func collection<Value: Record>(_ type: Value.Type) -> RecordCollection<Value> {
+    RecordCollection(leader: self, host: (self as? any NodeLeading)?.recordHost)
+  }
+}
+
+/// The records of one ``Record`` type, on any instance of a cluster. See <doc:Collections>.
+///
+/// ```swift
+/// let tickets = node.collection(Ticket.self)
+/// try await tickets.insert(ticket)
+/// let page = try tickets.where(\.owner == "ada").order(by: \.opened, .descending).page(20)
+/// ```
+///
+/// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a ``ReadConsistency`` are
+/// ``ReadConsistency/local``: they run on the caller's thread, and use no network.
+public struct RecordCollection<Value: Record>: Sendable {
+  let schema: RecordSchema<Value> = .shared
+  let leader: any KeyspaceLeading
+  /// nil on a Redis Cluster.
+  private let instance: (any RecordHost)?
+  private let database: Int
+  /// Updates of one record take turns in this process. Side by side, all but one would have to begin again.
+  let turns: SlotTurns = SlotTurns()
+
+  package init(leader: any KeyspaceLeading, host: (any RecordHost)?) {
+    (self.leader, instance, database) = (leader, host, (leader as? any NodeLeading)?.database ?? 0)
+    host?.declare(ObjectIdentifier(Value.self), command: PutRecord.self) { [schema] in IndexSet.declare(schema, in: $0) }
+  }
+
+  /// nil on a Redis Cluster.
+  var hostIfAny: (any RecordHost)? {
+    get throws(TernError) {
+      guard database == 0 else { throw .collectionOutsideDatabase0 }
+      return instance
+    }
+  }
+
+  var host: any RecordHost {
+    get throws(TernError) {
+      guard let host: any RecordHost = try hostIfAny else { throw schema.noIndexes }
+      return host
+    }
+  }
+
+  /// The key of a record: `ticket:7`.
+  ///
+  /// - Throws: ``TernError/Code/notEncodable`` if the id is too long.
+  public func key(of id: Value.ID) throws(TernError) -> Bytes { try schema.key(id).name }
+
+  // MARK: by id
+
+  /// The record in this instance's data; nil if there is none. O(1).
+  ///
+  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/newerVersion``; the errors of `Node.read`. On a Redis Cluster, which has no
+  ///   local data, ``TernError/Code/refused``.
+  public func get(_ id: Value.ID) throws -> Value? {
+    let key: RecordSchema<Value>.Key = try schema.key(id)
+    let host: any RecordHost = try localData
+    return try schema.naming(key) { try host.string(at: key.name) }.map { try schema.decode($0.array, id: key.id) }
+  }
+
+  /// The records with these ids at one moment, in their order, and nil for each that does not exist.
+  ///
+  /// - Throws: as for one id.
+  public func get(_ ids: [Value.ID]) throws -> [Value?] {
+    let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
+    return try decode(try localData.read { try $0.strings(keys, schema) }, keys)
+  }
+
+  /// The record, as fresh as asked for. A Redis Cluster is always asked.
+  ///
+  /// - Throws: as above; ``TernError/Code/stale``.
+  public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? { try await get([id], consistency).first ?? nil }
+
+  /// The records, as fresh as asked for. On a Redis Cluster they are read one after the other.
+  ///
+  /// - Throws: as above.
+  public func get(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
+    let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
+    if let host: any RecordHost = try hostIfAny {
+      return try decode(try await host.read(consistency) { try $0.strings(keys, schema) }, keys)
+    }
+    var values: [Bytes?] = []
+    for key in keys { values.append(try await stored(at: key)) }
+    return try decode(values, keys)
+  }
+
+  /// The leader's value.
+  func stored(at key: RecordSchema<Value>.Key) async throws -> Bytes? {
+    do { return try await leader.run(.get(key.name)) } catch { throw RecordSchema<Value>.named(error, key) }
+  }
+
+  private func decode(_ values: [Bytes?], _ keys: [RecordSchema<Value>.Key]) throws -> [Value?] {
+    try zip(values, keys).map { value, key in try value.map { try schema.decode($0.array, id: key.id) } }
+  }
+
+  private var localData: any RecordHost {
+    get throws(TernError) {
+      guard let host: any RecordHost = try hostIfAny else {
+        throw TernError(
+          .refused, "the records of '\(schema.layout.name)' are on a Redis Cluster, not in this process: use get(id, .leader)")
+      }
+      return host
+    }
+  }
+
+  // MARK: queries
+
+  /// The records that meet a condition; all of them for ``RecordCondition/all``.
+  public func `where`(_ condition: RecordCondition<Value>) -> RecordSelection<Value> {
+    RecordSelection(collection: self, query: Value.where(condition))
+  }
+
+  /// All records, sorted by a field: see ``RecordQuery/order(by:_:)``.
+  public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordSelection<Value> {
+    self.where(.all).order(by: field, direction)
+  }
+
+  /// The number of records in this instance's data. O(log n).
+  ///
+  /// - Throws: as ``RecordSelection/count()``.
+  public func count() throws -> Int { try self.where(.all).count() }
+
+  /// One error for each key of the collection that is not a readable record (``TernError/Code/notConvertible``, ``TernError/Code/newerVersion``), and for each record that
+  /// violates a unique index (``TernError/Code/duplicate``); a thousand at most. Each names the key. Such data come from Redis clients, from
+  /// a newer version of the program, or from before an index was added.
+  ///
+  /// It reads a snapshot. With a unique index, that takes time in proportion to the records.
+  ///
+  /// - Throws: as ``RecordSelection/count()``.
+  public func problems() throws -> [TernError] {
+    try search { view, budget in
+      guard budget == .max else { return nil }
+      return view.problems(limit: 1000).map { TernError($0.error?.code ?? .duplicate, $0.message) }
+    }
+  }
+}
+
+extension TernError {
+  static let collectionOutsideDatabase0: TernError = TernError(.noSuchDatabase, "collections are in database 0")
+}

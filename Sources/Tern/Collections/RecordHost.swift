@@ -1,0 +1,81 @@
+internal import Synchronization
+internal import TernDrivers
+package import TernEngine
+internal import TernIndex
+internal import TernNode
+
+#if canImport(Glibc)
+  internal import Glibc
+#elseif canImport(Musl)
+  internal import Musl
+#elseif canImport(Darwin)
+  internal import Darwin
+#endif
+
+/// The instance that has a collection's indexes: a ``Node``, or a node of a simulated cluster.
+package protocol RecordHost: Sendable {
+  /// Runs `declare` for the engine, and for every later one, and registers `command`.
+  func declare(_ id: ObjectIdentifier, command: any CustomCommand.Type, _ declare: @escaping @Sendable (Engine) -> Void)
+
+  /// The instance's own data.
+  func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value
+  func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) async throws -> Value
+  func string(at key: Bytes) throws -> Bytes?
+
+  /// Whether writes run on this instance, which therefore sees them at once.
+  var leads: Bool { get }
+  /// Returns when the instance has a write that the leader has acknowledged, or when it is not likely to get it soon.
+  func catchUp(with token: ConsistencyToken) async
+
+  /// Whether long queries move to a snapshot. If so, `snapshot` takes one within `read`.
+  var takesSnapshots: Bool { get }
+  func snapshot(of engine: Engine) -> Snapshot?
+
+  /// Returns when the signal is set, or earlier. Without one, it returns after a moment.
+  ///
+  /// - Parameter round: how often the caller has waited for the same thing before
+  /// - Returns: false if the instance has stopped
+  func wait(for signal: WakeSignal?, round: Int) async throws -> Bool
+  /// Runs `body` under the lock, now or later.
+  func underLock(_ body: @escaping @Sendable () -> Void)
+}
+
+struct NodeRecordHost: RecordHost {
+  let node: Node
+
+  /// For a thread that takes the lock again and again. The lock is not fair.
+  static func yieldLock() { usleep(50) }
+
+  func declare(_ id: ObjectIdentifier, command: any CustomCommand.Type, _ declare: @escaping @Sendable (Engine) -> Void) {
+    guard !node.host.isInUse(by: HostThread.current) else { return node.host.elsewhere { self.declare(id, command: command, declare) } }
+    node.register(command)
+    node.host.withCore { declare($0.engine) }
+  }
+
+  func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value { try node.read(body) }
+
+  func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) async throws -> Value {
+    try await node.read(consistency, body)
+  }
+
+  func string(at key: Bytes) throws -> Bytes? { try node.get(key, as: Bytes.self) }
+
+  var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderPlace == .here }) ?? false }
+
+  func catchUp(with token: ConsistencyToken) async { try? await node.read(.after(token)) { _ in } }
+
+  var takesSnapshots: Bool { true }
+  func snapshot(of engine: Engine) -> Snapshot? { Snapshot(node, engine.takeSnapshot(), engine.snapshotContext) }
+
+  func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {
+    guard !node.ending.ended.isFinished else { return false }
+    if let signal, node.host.isServing.load(ordering: .relaxed) {
+      await node.movement(signal)
+    } else {
+      try await node.clock.sleep(for: .milliseconds(min(1 + round, 20)))
+    }
+    return true
+  }
+
+  func underLock(_ body: @escaping @Sendable () -> Void) { node.host.soon { _ in body() } }
+}

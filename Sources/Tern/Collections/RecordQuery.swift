@@ -1,0 +1,100 @@
+/// The direction of an order.
+public enum RecordOrder: Hashable, Sendable {
+  /// The least value first.
+  case ascending
+  /// The greatest value first.
+  case descending
+}
+
+/// A condition and an order, for the closures of `read` and `write`, snapshots and custom commands:
+/// `db.all(Ticket.where(\.owner == "ada"))`. Elsewhere, begin with ``RecordCollection/where(_:)``.
+public struct RecordQuery<Value: Record>: Sendable {
+  var condition: RecordCondition<Value>
+  var order: [(field: RecordField<Value>, isDescending: Bool)] = []
+
+  /// The records that also meet this condition.
+  public func `where`(_ other: RecordCondition<Value>) -> RecordQuery { RecordQuery(condition: condition && other, order: order) }
+
+  /// Sorts by a field, after the fields of earlier calls. Records with equal values are sorted by their ids, in the last direction. Without
+  /// an order, records come as the index for the condition has them.
+  public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordQuery {
+    RecordQuery(condition: condition, order: order + [(RecordField(field), direction == .descending)])
+  }
+}
+
+extension Record {
+  /// The records that meet a condition; all of them for ``RecordCondition/all``.
+  public static func `where`(_ condition: RecordCondition<Self>) -> RecordQuery<Self> { RecordQuery(condition: condition) }
+}
+
+/// A part of a query's result.
+public struct RecordPage<Value: Record>: RandomAccessCollection, Sendable {
+  /// In the query's order.
+  public let records: [Value]
+  /// Continues after the last record; nil if there are no more.
+  public let next: RecordCursor?
+  /// The number of the collection's keys that are not readable records, and so in no result: see ``RecordCollection/problems()``.
+  public let unreadableCount: Int
+
+  /// 0.
+  public var startIndex: Int { 0 }
+  /// The number of records.
+  public var endIndex: Int { records.count }
+  /// One record. Traps if the position is out of range, like an array.
+  public subscript(position: Int) -> Value { records[position] }
+}
+
+/// The end of a page, as the values of its last record. So the next page neither repeats nor skips a record whose sorted fields stay the
+/// same, whatever else changes. It is valid on every instance, and does not expire. Its ``description`` can be part of a URL; it is not
+/// encrypted.
+public struct RecordCursor: Hashable, Sendable, Codable, LosslessStringConvertible {
+  /// Two bytes that identify the order, and the sort key.
+  let bytes: [UInt8]
+
+  init(bytes: [UInt8]) { self.bytes = bytes }
+
+  /// Parses a ``description``; nil if the text is not one.
+  public init?(_ description: String) {
+    let digits: [UInt8] = description.compactMap { $0.isASCII ? $0.hexDigitValue.map(UInt8.init) : nil }
+    guard digits.count == description.utf8.count, digits.count % 2 == 0, !digits.isEmpty else { return nil }
+    bytes = stride(from: 0, to: digits.count, by: 2).map { digits[$0] << 4 | digits[$0 + 1] }
+  }
+
+  /// Hexadecimal digits.
+  public var description: String { bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined() }
+
+  /// Decodes the ``description``. Throws `DecodingError` if it is not valid.
+  public init(from decoder: any Decoder) throws {
+    guard let cursor: RecordCursor = RecordCursor(try decoder.singleValueContainer().decode(String.self)) else {
+      throw DecodingError.dataCorrupted(.init(codingPath: decoder.codingPath, debugDescription: "the text is not the cursor of a page"))
+    }
+    self = cursor
+  }
+
+  /// Writes the ``description``.
+  public func encode(to encoder: any Encoder) throws {
+    var container: any SingleValueEncodingContainer = encoder.singleValueContainer()
+    try container.encode(description)
+  }
+}
+
+/// How a query finds its records: ``RecordSelection/explain(limit:)``.
+public struct RecordQueryPlan: Hashable, Sendable, CustomStringConvertible {
+  /// The indexes that it reads, as `(owner, opened)`. `(id)` is the one that every collection has.
+  public let indexes: [String]
+  /// The number of entries in the ranges of these indexes. It reads fewer if it has a limit, and does not sort.
+  public let entries: Int
+  /// No index narrows the search, so it may read every record.
+  public let scans: Bool
+  /// It decodes records to check a part of the condition.
+  public let filters: Bool
+  /// No index has its order, so it reads all entries in the ranges, even for one page.
+  public let sorts: Bool
+
+  /// `searches (state), 120 entries, then filters and sorts`
+  public var description: String {
+    let steps: [String] = (filters ? ["filters"] : []) + (sorts ? ["sorts"] : [])
+    return "\(scans ? "scans" : "searches") \(indexes.isEmpty ? "nothing" : indexes.joined(separator: " and ")), \(entries) entries"
+      + (steps.isEmpty ? "" : ", then " + steps.joined(separator: " and "))
+  }
+}

@@ -1,0 +1,223 @@
+internal import Synchronization
+internal import TernEngine
+internal import TernIndex
+
+/// What a ``Record`` type declares, in the form that the indexes need, and the conversions between its values and keys.
+final class RecordSchema<Value: Record>: DocumentSchema {
+  let layout: DocumentLayout
+  let fields: [RecordField<Value>]
+  /// `(email); (owner, title)`, by which instances compare them.
+  let uniqueIndexes: String
+  /// Why the type cannot be used.
+  private let problem: TernError?
+  private let idPaths: IDPaths = IDPaths()
+
+  /// The one for this type.
+  static var shared: RecordSchema {
+    if let known: AnyObject = schemas.withLock({ $0[ObjectIdentifier(Value.self)] }) { return unsafeDowncast(known, to: RecordSchema.self) }
+    // Outside of the lock, as it runs the program's code.
+    let new: RecordSchema = RecordSchema()
+    let first: AnyObject = schemas.withLock { schemas in
+      let first: any DocumentSchema = schemas[ObjectIdentifier(Value.self)] ?? new
+      schemas[ObjectIdentifier(Value.self)] = first
+      return first
+    }
+    return unsafeDowncast(first, to: RecordSchema.self)
+  }
+
+  private init() {
+    let (name, declared): (String, [RecordIndex<Value>]) = (Value.collectionName, Value.indexes)
+    var fields: [RecordField<Value>] = []
+    var indexes: [DocumentLayout.Index] = []
+    for index in declared.prefix(DocumentLayout.indexesMax) {
+      // Every index ends with the id anyway.
+      let endsWithID: Bool = !index.isUnique && index.fields.last?.name == "id"
+      let positions: [Int] = index.fields.dropLast(endsWithID ? 1 : 0).map { field in
+        if let known: Int = fields.firstIndex(where: { $0.path == field.path }) { return known }
+        fields.append(field)
+        return fields.count - 1
+      }
+      if !positions.isEmpty { indexes.append(DocumentLayout.Index(positions, isUnique: index.isUnique)) }
+    }
+    self.fields = fields
+    layout = DocumentLayout(
+      name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
+      fields: fields.map { DocumentLayout.Field($0.name, isArray: $0.isArray) }, indexes: indexes)
+    uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
+    let reason: String? =
+      name.isEmpty
+      ? "an empty collectionName" : declared.count > DocumentLayout.indexesMax ? "more than \(DocumentLayout.indexesMax) indexes" : nil
+    problem = reason.map { TernError(.configuration, "\(Value.self) has \($0)") }
+  }
+
+  /// The counter of generated ids. It has the hash tag of the collection's name, if that has one.
+  var counterKey: Bytes { Bytes("tern:ids:" + layout.name) }
+
+  /// The position among the indexed fields, `SortField.id` or `SortField.unindexed`.
+  func position(of field: RecordField<Value>) -> Int {
+    if type(of: field.path).valueType == Value.ID.self, idPaths.contains(field) { return SortField.id }
+    return fields.firstIndex { $0.path == field.path } ?? SortField.unindexed
+  }
+
+  // MARK: keys and values
+
+  /// A record's place.
+  struct Key {
+    /// As in index entries.
+    let id: [UInt8]
+    let name: Bytes
+  }
+
+  func key(_ id: Value.ID) throws(TernError) -> Key {
+    if let problem { throw problem }
+    var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: 1))
+    id.encode(forIndex: &encoder)
+    let key: Key = Key(id: encoder.values.bytes, name: Bytes(encoder.values.bytes.withUnsafeBytes(layout.key)))
+    guard key.id.count <= IDFormat.bytesMax else {
+      throw TernError(.notEncodable, "the id in '\(key.name)' is longer than \(IDFormat.bytesMax - 1) bytes")
+    }
+    return key
+  }
+
+  private func values(of record: Value) -> FieldValues {
+    var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: fields.count + 2))
+    for field in fields {
+      field.encode(record, &encoder)
+      encoder.values.endField()
+    }
+    return encoder.values
+  }
+
+  /// The JSON of a record that the indexes will accept.
+  ///
+  /// - Parameter old: the stored value, whose unknown fields are kept
+  func encode(_ record: Value, at key: Key, replacing old: Bytes? = nil) throws(TernError) -> Bytes {
+    do throws(DocumentError) {
+      _ = try key.id.withKeyspaceBytes { (id) throws(DocumentError) in try Postings(values(of: record), id: id, expiry: 0, layout) }
+      let json: [UInt8]
+      do {
+        json = try old?.withKeyspaceBytes { try RecordJSON.encode(record, replacing: $0) } ?? RecordJSON.encode(record)
+      } catch {
+        throw DocumentError("cannot be encoded: \(RecordJSON.explain(error))")
+      }
+      try Self.checkSize(json.count)
+      return Bytes(json)
+    } catch {
+      throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
+    }
+  }
+
+  /// Decodes, changes and encodes a record.
+  func update(_ old: Bytes, at key: Key, _ change: (inout Value) throws -> Void) throws -> (record: Value, json: Bytes) {
+    var record: Value = try decode(old.array, id: key.id)
+    let id: Value.ID = record.id
+    try change(&record)
+    guard record.id == id else { throw TernError(.notEncodable, "an update cannot change the id of '\(key.name)'") }
+    return (record, try encode(record, at: key, replacing: old))
+  }
+
+  private static func checkSize(_ count: Int) throws(DocumentError) {
+    if count > DocumentLayout.documentBytesMax { throw DocumentError("is longer than \(DocumentLayout.documentBytesMax) bytes") }
+  }
+
+  /// - Parameter id: nil if the value was indexed, and so has the right one
+  func read(_ value: RawBytes, id: RawBytes?) throws(DocumentError) -> Value {
+    let record: Value
+    do { record = try RecordJSON.decode(Value.self, from: value) } catch {
+      throw DocumentError("cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error)
+    }
+    guard let id else { return record }
+    var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: 1))
+    record.id.encode(forIndex: &encoder)
+    guard encoder.values.bytes.withUnsafeBytes(id.compare) == 0 else {
+      throw DocumentError("holds the record with the id \(printable("\(record.id)".utf8))")
+    }
+    return record
+  }
+
+  func decode(_ value: [UInt8], id: [UInt8], checksID: Bool = true) throws(TernError) -> Value {
+    do throws(DocumentError) {
+      return try value.withKeyspaceBytes { (value) throws(DocumentError) in
+        try id.withKeyspaceBytes { (id) throws(DocumentError) in try read(value, id: checksID ? id : nil) }
+      }
+    } catch {
+      throw TernError(error.code, "'\(Bytes(id.withUnsafeBytes(layout.key)))' \(error.reason)")
+    }
+  }
+
+  func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues {
+    try Self.checkSize(value.count)
+    return values(of: try read(value, id: id))
+  }
+
+  /// Runs a read of the key's string, and names the key if it holds something else.
+  func naming<Result>(_ key: Key, _ read: () throws -> Result) throws -> Result {
+    do { return try read() } catch { throw Self.named(error, key) }
+  }
+
+  static func named(_ error: any Error, _ key: Key) -> any Error {
+    guard (error as? TernError)?.code == .wrongType else { return error }
+    return TernError(.notConvertible, "'\(key.name)' is not a string, and so cannot be read as \(Value.self)")
+  }
+
+  // MARK: indexes
+
+  /// The indexes in a closure's engine, which may be incomplete.
+  func indexes(in database: TernEngine.Database) throws(TernError) -> IndexView {
+    if let problem { throw problem }
+    guard let view: IndexView = IndexView(database.engine, where: { $0.schema === self }) else { throw noIndexes }
+    return view
+  }
+
+  var noIndexes: TernError {
+    TernError(
+      line: "NOINDEX the indexes of '\(layout.name)' are not here: declare them with collection(\(Value.self).self) on every instance. "
+        + "A Redis Cluster has none")
+  }
+}
+
+extension DocumentError {
+  var code: TernError.Code { (cause as? TernError)?.code == .newerVersion ? .newerVersion : .notConvertible }
+}
+
+extension DocumentLayout {
+  var uniqueIndexNames: [String] { indexes.filter(\.isUnique).map(name) }
+}
+
+extension IndexView {
+  /// Throws while the indexes are being built.
+  func complete() throws(TernError) -> IndexView {
+    guard let progress else { return self }
+    throw TernError(line: "\(NotLeading.indexing) the indexes of '\(set.layout.name)' are being built: \(progress) % are done")
+  }
+
+  /// Throws if a unique index has the values for another record.
+  func checkUnique(_ json: Bytes, id: [UInt8]) throws {
+    let view: IndexView = try complete()
+    try id.withUnsafeBytes { id in
+      let fields: FieldValues = try json.withKeyspaceBytes { try set.schema.fields(of: $0, id: id) }
+      if let clash: String = view.clash(of: try Postings(fields, id: id, expiry: nil, set.layout), id: id) {
+        throw TernError(line: "DUPLICATE " + clash)
+      }
+    }
+  }
+}
+
+private let schemas: Mutex<[ObjectIdentifier: any DocumentSchema]> = Mutex([:])
+
+/// Finds out which key paths lead to `id`. That of the protocol's requirement does not equal `\Ticket.id`, so only the name tells, which
+/// takes microseconds to get.
+private final class IDPaths: @unchecked Sendable {
+  private struct Path: Hashable, @unchecked Sendable { let path: AnyKeyPath }
+  private let known: Mutex<[Path: Bool]> = Mutex([:])
+
+  func contains<Value>(_ field: RecordField<Value>) -> Bool {
+    known.withLock { known in
+      if let isID: Bool = known[Path(path: field.path)] { return isID }
+      let isID: Bool = field.name == "id"
+      // Paths with subscripts can be made without end.
+      if known.count < 256 { known[Path(path: field.path)] = isID }
+      return isID
+    }
+  }
+}

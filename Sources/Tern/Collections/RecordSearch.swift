@@ -1,0 +1,209 @@
+internal import TernEngine
+internal import TernIndex
+
+/// A record that a query has found. It is decoded after the lock is released, unless the search needed its fields.
+struct RecordRow<Value: Record>: Sendable {
+  /// The values of the order's fields and the id, each inverted if it is descending. Rows sort by these bytes, whichever plan found them.
+  let sortKey: [UInt8]
+  let id: [UInt8]
+  let json: [UInt8]
+  var record: Value?
+}
+
+/// Runs a query on the indexes of one moment.
+///
+/// The methods take a budget, which is the number of records that they may read. They return nil if it is not enough. The caller then
+/// repeats the search on a snapshot, without the lock.
+struct RecordSearch<Value: Record>: Sendable {
+  /// About a millisecond of decoding.
+  static var lockedBudget: Int { 500 }
+
+  let schema: RecordSchema<Value>
+  private let condition: RecordCondition<Value>.Node
+  private let filters: [Filter]
+  /// Ends with the id, whose field is nil.
+  private var order: [RecordField<Value>?] = []
+  private var sortFields: [SortField] = []
+
+  init(_ query: RecordQuery<Value>, _ schema: RecordSchema<Value>) throws(TernError) {
+    if let field: String = query.condition.invalidField {
+      throw TernError(.invalidQuery, "a query of '\(schema.layout.name)' compares '\(field)' with NaN")
+    }
+    self.schema = schema
+    condition = query.condition.node
+    filters = Self.filters(condition, schema)
+    guard !query.order.isEmpty else {
+      sortFields = Planner(schema.layout).naturalOrder(filters)
+      order = sortFields.map { $0.field == SortField.id ? nil : schema.fields[$0.field] }
+      return
+    }
+    var isDescending: Bool = false
+    for step in query.order {
+      isDescending = step.isDescending
+      let position: Int = schema.position(of: step.field)
+      if position == SortField.id { break }
+      let isFixed: Bool = filters.contains { if case .field(position, let ranges) = $0 { ranges.isSingleValue } else { false } }
+      if isFixed { continue }
+      order.append(step.field)
+      sortFields.append(SortField(position, isDescending: isDescending))
+    }
+    order.append(nil)
+    sortFields.append(SortField(SortField.id, isDescending: isDescending))
+  }
+
+  private static func filters(_ condition: RecordCondition<Value>.Node, _ schema: RecordSchema<Value>) -> [Filter] {
+    condition.parts(all: true).map { part in
+      switch part {
+      case .field(let field, let ranges):
+        let position: Int = schema.position(of: field)
+        return position == SortField.unindexed ? .opaque : .field(position, ranges)
+      case .any(let branches): return .either(branches.map { filters($0, schema) })
+      case .all, .test: return .opaque
+      }
+    }
+  }
+
+  // MARK: plans
+
+  func plan(limit: Int, isOrdered: Bool = true, in view: IndexView) -> Plan {
+    Planner(schema.layout).plan(filters, order: isOrdered ? sortFields : [], limit: limit, in: view)
+  }
+
+  /// Logs a plan whose cost grows with the collection, and not with the result.
+  func review(_ plan: Plan, limit: Int, in view: IndexView) {
+    let sortsMany: Bool = !plan.isOrdered && limit < Self.lockedBudget && plan.entryCount(in: view) > Self.lockedBudget
+    guard plan.scans && (limit < .max || !plan.isExact) || sortsMany else { return }
+    let by: String = order.compactMap { $0?.name }.joined(separator: ", ")
+    view.warn(
+      "A query of '\(schema.layout.name)'" + (filters.isEmpty ? "" : " on \(condition.shape)") + (by.isEmpty ? "" : " ordered by \(by)")
+        + (plan.scans ? " scans the collection" : " sorts all its matches for each page") + ": add an index to \(Value.self).indexes.")
+  }
+
+  func explain(limit: Int, in view: IndexView) -> RecordQueryPlan {
+    let plan: Plan = plan(limit: limit, in: view)
+    return RecordQueryPlan(
+      indexes: plan.indexNames(schema.layout), entries: plan.entryCount(in: view), scans: plan.scans, filters: !plan.isExact,
+      sorts: !plan.isOrdered)
+  }
+
+  // MARK: rows
+
+  private func sortKey(of record: Value, id: RawBytes) -> [UInt8] {
+    var key: [UInt8] = []
+    var encoder: IndexEncoder = IndexEncoder()
+    for (field, sortField) in zip(order, sortFields) {
+      let start: Int = key.count
+      encoder.values.removeAll()
+      field?.encode(record, &encoder)
+      if field == nil { key += id } else { key += encoder.values.bytes }
+      if sortField.isDescending { for i in start..<key.count { key[i] = ~key[i] } }
+    }
+    return key
+  }
+
+  /// The row of an indexed record; nil if it does not meet the condition.
+  func row(id: RawBytes, json: RawBytes) -> RecordRow<Value>? {
+    guard let record: Value = try? schema.read(json, id: nil), condition.holds(for: record) else { return nil }
+    return RecordRow(sortKey: sortKey(of: record, id: id), id: Array(id), json: Array(json), record: record)
+  }
+
+  /// The first `limit` rows after a sort key.
+  func rows(_ plan: Plan, limit: Int, after: [UInt8]?, budget: inout Int, in view: IndexView) -> [RecordRow<Value>]? {
+    var rows: [RecordRow<Value>] = []
+    rows.reserveCapacity(min(limit, 64))
+    for source in plan.sources {
+      var wanted: Int = source.isOrdered ? limit : .max
+      view.walk(after.map { source.part(.after, $0) } ?? source, batch: plan.isExact ? wanted : .max) { hit in
+        budget -= 1 + hit.value.count >> 10
+        guard budget >= 0 else { return false }
+        if plan.isExact, let key: RawBytes = hit.sortKey {
+          rows.append(RecordRow(sortKey: source.isDescending ? key.map(~) : Array(key), id: Array(hit.id), json: Array(hit.value)))
+        } else {
+          guard let row: RecordRow<Value> = row(id: hit.id, json: hit.value), after?.precedes(row.sortKey) ?? true else { return true }
+          rows.append(row)
+        }
+        if rows.count / 2 - 32 > limit { Self.sort(&rows, keeping: limit) }
+        wanted -= 1
+        return wanted > 0
+      }
+      guard budget >= 0 else { return nil }
+    }
+    if plan.sources.count > 1 || !plan.isOrdered { Self.sort(&rows, keeping: limit) }
+    return rows
+  }
+
+  /// Also removes duplicates.
+  static func sort(_ rows: inout [RecordRow<Value>], keeping limit: Int) {
+    var sorted: [RecordRow<Value>] = []
+    for row in rows.sorted(by: { $0.sortKey.precedes($1.sortKey) }) where sorted.count < limit && sorted.last?.sortKey != row.sortKey {
+      sorted.append(row)
+    }
+    rows = sorted
+  }
+
+  func count(budget: inout Int, in view: IndexView) -> Int? {
+    let plan: Plan = plan(limit: .max, isOrdered: false, in: view)
+    review(plan, limit: .max, in: view)
+    if let count: Int = view.count(plan, budget: &budget) { return budget >= 0 ? count : nil }
+    var count: Int = 0
+    var seen: Set<[UInt8]> = []
+    for source in plan.sources where budget >= 0 {
+      view.walk(source, batch: .max) { hit in
+        budget -= 1 + hit.value.count >> 10
+        let holds: Bool = plan.isExact || (try? schema.read(hit.value, id: nil)).map(condition.holds) ?? false
+        if holds, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted { count += 1 }
+        return budget >= 0
+      }
+    }
+    return budget >= 0 ? count : nil
+  }
+
+  // MARK: pages
+
+  /// The rows of a page, and one more if there is another page.
+  struct Found: Sendable {
+    let rows: [RecordRow<Value>]
+    let unreadableCount: Int
+  }
+
+  /// Identifies the order, so that a cursor of another one is noticed.
+  private var signature: [UInt8] {
+    var hash: UInt32 = 2_166_136_261
+    for (field, sortField) in zip(order, sortFields) {
+      let name: String = sortField.field >= 0 ? schema.layout.fields[sortField.field].name : field?.name ?? ""
+      for byte in name.utf8 { hash = (hash ^ UInt32(byte)) &* 16_777_619 }
+      hash = (hash ^ (sortField.isDescending ? 1 : 0)) &* 16_777_619
+    }
+    return [UInt8(hash >> 24), UInt8(truncatingIfNeeded: hash >> 8)]
+  }
+
+  /// - Parameter size: `.max` for all records
+  func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError) -> Found? {
+    guard size > 0 else { throw TernError(.invalidQuery, "a page of '\(schema.layout.name)' cannot have \(size) records") }
+    guard cursor?.bytes.starts(with: signature) ?? true else {
+      throw TernError(
+        .invalidQuery,
+        "the cursor belongs to another order than this query of '\(schema.layout.name)'. If instances declare different indexes, name an order"
+      )
+    }
+    let limit: Int = size == .max ? size : size + 1
+    let plan: Plan = plan(limit: limit, in: view)
+    review(plan, limit: limit, in: view)
+    return rows(plan, limit: limit, after: cursor.map { Array($0.bytes.dropFirst(2)) }, budget: &budget, in: view).map {
+      Found(rows: $0, unreadableCount: view.unreadableCount)
+    }
+  }
+
+  func page(_ size: Int, of found: Found) throws(TernError) -> RecordPage<Value> {
+    var records: [Value] = []
+    records.reserveCapacity(min(size, found.rows.count))
+    for row in found.rows.prefix(size) { records.append(try record(in: row)) }
+    let next: RecordCursor? = found.rows.count > size ? RecordCursor(bytes: signature + found.rows[size - 1].sortKey) : nil
+    return RecordPage(records: records, next: next, unreadableCount: found.unreadableCount)
+  }
+
+  func record(in row: RecordRow<Value>) throws(TernError) -> Value {
+    if let record: Value = row.record { return record }
+    return try schema.decode(row.json, id: row.id, checksID: false)
+  }
+}

@@ -1,0 +1,88 @@
+internal import TernIndex
+
+/// A query of a ``RecordCollection``. Nothing is read until one of its methods asks for a result.
+///
+/// A query that reads more than a few hundred records continues on a snapshot, so that it delays nobody else. While the node builds the
+/// indexes, a query helps to complete them first: it never gets a partial answer.
+public struct RecordSelection<Value: Record>: Sendable {
+  let collection: RecordCollection<Value>
+  /// The same for a closure or a snapshot.
+  public let query: RecordQuery<Value>
+
+  /// The records that also meet this condition.
+  public func `where`(_ condition: RecordCondition<Value>) -> RecordSelection {
+    RecordSelection(collection: collection, query: query.where(condition))
+  }
+
+  /// See ``RecordQuery/order(by:_:)``.
+  public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordSelection {
+    RecordSelection(collection: collection, query: query.order(by: field, direction))
+  }
+
+  /// Up to `size` records of this instance's data. O(log n + size) if an index has the condition's fields, followed by the order's.
+  ///
+  /// - Parameter cursor: the ``RecordPage/next`` of the previous page.
+  /// - Throws: ``TernError/Code/invalidQuery``; ``TernError/Code/noIndex`` on a Redis Cluster; the errors of `Node.read`.
+  public func page(_ size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
+    let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
+    return try search.page(size, of: try collection.search { try search.find(size, after: cursor, budget: &$1, in: $0) })
+  }
+
+  /// Up to `size` records, as fresh as asked for.
+  ///
+  /// - Throws: as ``page(_:after:)``; ``TernError/Code/stale``.
+  public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws -> RecordPage<Value> {
+    let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
+    return try search.page(size, of: try await collection.search(consistency) { try search.find(size, after: cursor, budget: &$1, in: $0) })
+  }
+
+  /// All matching records of this instance's data.
+  ///
+  /// - Throws: as ``page(_:after:)``.
+  public func all() throws -> [Value] { try page(.max).records }
+
+  /// All matching records, as fresh as asked for.
+  ///
+  /// - Throws: as ``page(_:after:_:)``.
+  public func all(_ consistency: ReadConsistency) async throws -> [Value] { try await page(.max, consistency).records }
+
+  /// The first matching record of this instance's data; nil if there is none.
+  ///
+  /// - Throws: as ``page(_:after:)``.
+  public func first() throws -> Value? { try page(1).first }
+
+  /// The first matching record, as fresh as asked for.
+  ///
+  /// - Throws: as ``page(_:after:_:)``.
+  public func first(_ consistency: ReadConsistency) async throws -> Value? { try await page(1, consistency).first }
+
+  /// The number of matching records in this instance's data. O(log n) if one index serves the whole condition.
+  ///
+  /// - Throws: as ``page(_:after:)``.
+  public func count() throws -> Int {
+    let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
+    return try collection.search { search.count(budget: &$1, in: $0) }
+  }
+
+  /// The number of matching records, as fresh as asked for.
+  ///
+  /// - Throws: as ``page(_:after:_:)``.
+  public func count(_ consistency: ReadConsistency) async throws -> Int {
+    let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
+    return try await collection.search(consistency) { search.count(budget: &$1, in: $0) }
+  }
+
+  /// How the query would find its records now.
+  ///
+  /// - Parameter limit: the size of the page; nil: all records.
+  /// - Throws: as ``page(_:after:)``.
+  public func explain(limit: Int? = nil) throws -> RecordQueryPlan {
+    let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
+    return try collection.search { view, _ in search.explain(limit: limit ?? .max, in: view) }
+  }
+
+  /// The result, and again whenever it has changed: see ``LiveQuery``.
+  ///
+  /// - Parameter limit: only the first so many records; nil: all.
+  public func observe(limit: Int? = nil) -> LiveQuery<Value> { LiveQuery(selection: self, limit: limit ?? .max) }
+}

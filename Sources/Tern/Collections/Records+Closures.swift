@@ -1,0 +1,146 @@
+internal import TernEngine
+internal import TernIndex
+
+/// Records within a closure or a snapshot. Queries need a collection that this node has declared (``KeyspaceTransacting/collection(_:)``),
+/// and throw ``TernError/Code/loading`` while its indexes are being built. In a closure they hold the lock for as long as they take.
+extension Reader {
+  /// The record with this id; nil if there is none. O(1).
+  ///
+  /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/noSuchDatabase`` outside of database 0.
+  public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? {
+    let schema: RecordSchema<Value> = try schema()
+    let key: RecordSchema<Value>.Key = try schema.key(id)
+    return try strings([key], schema)[0].map { try schema.decode($0.array, id: key.id) }
+  }
+
+  /// See ``RecordSelection/page(_:after:)``.
+  ///
+  /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``.
+  public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
+    let query: RecordSearch<Value> = try RecordSearch(query, try schema())
+    return try query.page(size, of: try search(query.schema) { try query.find(size, after: cursor, budget: &$1, in: $0) })
+  }
+
+  /// All matching records.
+  ///
+  /// - Throws: as ``page(_:size:after:)``.
+  public borrowing func all<Value>(_ query: RecordQuery<Value>) throws -> [Value] { try page(query, size: .max).records }
+
+  /// The first matching record; nil if there is none.
+  ///
+  /// - Throws: as ``page(_:size:after:)``.
+  public borrowing func first<Value>(_ query: RecordQuery<Value>) throws -> Value? { try page(query, size: 1).first }
+
+  /// The number of matching records.
+  ///
+  /// - Throws: as ``page(_:size:after:)``.
+  public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int {
+    let query: RecordSearch<Value> = try RecordSearch(query, try schema())
+    return try search(query.schema) { query.count(budget: &$1, in: $0) }
+  }
+
+  borrowing func schema<Value>() throws(TernError) -> RecordSchema<Value> {
+    guard database.index == 0 else { throw .collectionOutsideDatabase0 }
+    return .shared
+  }
+
+  borrowing func strings<Value>(_ keys: [RecordSchema<Value>.Key], _ schema: RecordSchema<Value>) throws -> [Bytes?] {
+    var values: [Bytes?] = []
+    for key in keys {
+      do { values.append(try get(key.name, as: Bytes.self)) } catch { throw RecordSchema<Value>.named(error, key) }
+    }
+    return values
+  }
+
+  /// Runs a search without a limit.
+  borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView, inout Int) throws -> Result?) throws -> Result {
+    var budget: Int = .max
+    return try Node.result(try search(try schema.indexes(in: database).complete(), &budget))
+  }
+}
+
+/// Records within a transaction, beside those of other collections, jobs and plain keys. Queries see what it has written so far.
+extension Writer {
+  /// See ``Reader/get(_:id:)``.
+  public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? { try reader.get(type, id: id) }
+
+  /// See ``Reader/page(_:size:after:)``.
+  public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
+    try reader.page(query, size: size, after: cursor)
+  }
+
+  /// See ``Reader/all(_:)``.
+  public borrowing func all<Value>(_ query: RecordQuery<Value>) throws -> [Value] { try reader.all(query) }
+
+  /// See ``Reader/first(_:)``.
+  public borrowing func first<Value>(_ query: RecordQuery<Value>) throws -> Value? { try reader.first(query) }
+
+  /// See ``Reader/count(of:)``.
+  public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int { try reader.count(of: query) }
+
+  /// See ``RecordCollection/insert(_:expiresIn:)``. A type with a unique index needs its collection, as queries do.
+  public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
+    let schema: RecordSchema<Value> = try reader.schema()
+    let key: RecordSchema<Value>.Key = try schema.key(record.id)
+    guard !exists(key.name) else { throw TernError.exists(key.name) }
+    try set(key.name, try checked(try schema.encode(record, at: key), at: key, schema), expiresIn: lifetime)
+  }
+
+  /// See ``RecordCollection/insert(expiresIn:_:)``.
+  @discardableResult
+  public borrowing func insert<Value: Record>(
+    _ type: Value.Type, expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
+  ) throws -> Value where Value.ID: FixedWidthInteger {
+    let schema: RecordSchema<Value> = try reader.schema()
+    var (id, step): (Int, Int) = (try increment(schema.counterKey), 1)
+    while exists(try schema.key(Value.ID(clamping: id)).name) {
+      step = min(step * 2, 1 << 32)
+      id = try increment(schema.counterKey, by: step)
+    }
+    let record: Value = try RecordCollection<Value>.made(by: make, id: id)
+    try upsert(record, expiresIn: lifetime)
+    return record
+  }
+
+  /// See ``RecordCollection/upsert(_:expiresIn:)``.
+  public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
+    let schema: RecordSchema<Value> = try reader.schema()
+    let key: RecordSchema<Value>.Key = try schema.key(record.id)
+    try set(key.name, try checked(try schema.encode(record, at: key), at: key, schema), expiresIn: lifetime)
+  }
+
+  /// See ``RecordCollection/update(_:_:)``. Here `change` runs once.
+  @discardableResult
+  public borrowing func update<Value: Record>(_ type: Value.Type, id: Value.ID, _ change: (inout Value) throws -> Void) throws -> Value? {
+    let schema: RecordSchema<Value> = try reader.schema()
+    let key: RecordSchema<Value>.Key = try schema.key(id)
+    guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
+    let (record, json): (Value, Bytes) = try schema.update(old, at: key, change)
+    let value: Bytes = try checked(json, at: key, schema)
+    let database: DirectAccess = changing
+    try key.name.withKeyspaceBytes { name in try value.withKeyspaceBytes { try database.replace(name, $0) } }
+    return record
+  }
+
+  /// See ``RecordCollection/delete(_:)``.
+  @discardableResult
+  public borrowing func delete<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Bool {
+    delete(try (try reader.schema() as RecordSchema<Value>).key(id).name)
+  }
+
+  /// See ``RecordCollection/expire(_:in:)``.
+  @discardableResult
+  public borrowing func expire<Value: Record>(_ type: Value.Type, id: Value.ID, in lifetime: Duration?) throws -> Bool {
+    let key: Bytes = try (try reader.schema() as RecordSchema<Value>).key(id).name
+    guard let lifetime else { return persist(key) }
+    return expire(key, in: lifetime)
+  }
+
+  private borrowing func checked<Value>(_ json: Bytes, at key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) throws -> Bytes {
+    guard !schema.uniqueIndexes.isEmpty else { return json }
+    do { try schema.indexes(in: database).checkUnique(json, id: key.id) } catch let error as DocumentError {
+      throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
+    }
+    return json
+  }
+}
