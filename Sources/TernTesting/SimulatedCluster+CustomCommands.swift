@@ -10,38 +10,54 @@ extension SimulatedCluster {
   /// Makes commands known to all nodes, also to those that start later. See `Node.register`.
   ///
   /// If the name of a command is invalid or taken, its first call throws.
-  public func register(_ commands: any CustomCommand.Type...) {
-    turn.lock()
-    defer { turn.unlock() }
-    var added: [CustomCommandSpec] = definitions.isEmpty ? [OnceRecord.definition(for: self)] : []
-    for command in commands where known.insert(ObjectIdentifier(command)).inserted { added.append(command.definition(for: self)) }
-    for command in added {
-      _ = try? self.commands.add(command)
-      for node in world.nodes { _ = try? node.core?.engine.register(command) }
-    }
-    definitions += added
-    let all = definitions
-    world.onStart = { core in for command in all { _ = try? core.engine.register(command) } }
-  }
+  public func register(_ commands: any CustomCommand.Type...) { addToAllNodes(SimulatedProgram(commands: commands)) }
 
   /// Runs a command on the leader, as one transaction, without waiting for the quorum, like `Node.run`. `leader().run` waits.
   ///
   /// - Throws: errors of the command, and those of ``write(database:fileID:line:_:)``; `unknownCommand` if it is not registered.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {
-    try perform(writes: true, .moment, nil, #fileID, #line) { core in
-      try command.perform(in: core.engine, database: database, try record(of: Command.self, in: core), for: self)
+    try run(command, database: database, once: nil, .moment, nil) { $0 }
+  }
+
+  /// - Parameter converted: makes the caller's error of one that the command has thrown.
+  fileprivate func run<Command: CustomCommand>(
+    _ command: Command, database: Int, once: OnceRecord?, _ wait: Wait, _ limit: Duration?, converted: (any Error) -> any Error
+  ) throws -> Command.Output {
+    // The reply of another version is read after the transaction, which has happened even if that fails.
+    let output: () throws -> Command.Output = try perform(writes: true, wait, limit, #fileID, #line) { core in
+      guard let record = try record(of: Command.self, in: core) else {
+        let reply: Reply = try command.send(to: Writer(core.engine, database, coder: coder), once)
+        return { try Command.output(in: reply) }
+      }
+      do {
+        let output: Command.Output =
+          if let once { try command.perform(in: core.engine, database: database, record, for: self, once) } else {
+            try command.perform(in: core.engine, database: database, record, for: self)
+          }
+        return { output }
+      } catch { throw converted(error) }
     } after: {
       $1
     }
+    return try output()
   }
 
-  func record(of type: any CustomCommand.Type, in core: NodeCore) throws -> UnsafeMutablePointer<CommandRecord> {
-    guard known.contains(ObjectIdentifier(type)) else { throw TernError.unregistered(type) }
+  /// Nil if the node's version of the program has another type for the command's name, or none.
+  private func record(of type: any CustomCommand.Type, in core: NodeCore) throws -> UnsafeMutablePointer<CommandRecord>? {
+    guard deployments.common.has(type) || deployments.deployed.has(type) else { throw TernError.unregistered(type) }
     if let problem = CommandTable.problem(withName: type.name) { throw TernError(.configuration, problem) }
-    guard let record = core.engine.table.find(type.name), record.pointee.custom != nil else {
-      throw TernError(.configuration, "\(type.name) is the name of another command")
+    if let problem = TernError.versioned(type) { throw problem }
+    func first(in program: SimulatedProgram?) -> (any CustomCommand.Type)? {
+      program?.commands.first { $0.name.uppercased() == type.name.uppercased() }
     }
+    let taken: TernError = TernError(.configuration, "\(type.name) is the name of another command")
+    if !deployments.deployed.has(type), let other = first(in: deployments.common), other != type { throw taken }
+    let node: SimulatedNode? = world.nodes.first { $0.core === core }
+    guard let own = first(in: node.flatMap { deployments.byNode[$0.name] }) ?? first(in: deployments.common), own == type else {
+      return nil
+    }
+    guard let record = core.engine.table.find(type.name), record.pointee.custom != nil else { throw taken }
     return record
   }
 }
@@ -67,9 +83,7 @@ extension SimulatedLeader {
   /// - Throws: as ``run(_:)``; an error of the command is a `TernError` with its text.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command) throws -> Command.Output {
-    try perform(Command.self, within: limit) { core, record in
-      try command.perform(in: core.engine, database: database, record, for: cluster)
-    }
+    try perform(command, once: nil, within: limit)
   }
 
   /// Runs a command of the program at most once. See `Leader.run(_:once:rememberedFor:)`.
@@ -84,9 +98,7 @@ extension SimulatedLeader {
     while true {
       let left = Duration.milliseconds(max(0, end - cluster.virtualMilliseconds))
       do {
-        return try perform(Command.self, within: left) { core, record in
-          try command.perform(in: core.engine, database: database, record, for: cluster, once)
-        }
+        return try perform(command, once: once, within: left)
       } catch let error as TernError where (error.isOutcomeUnknown || error.mayPass) && cluster.virtualMilliseconds < end {
         // The call may have run: the next leader knows.
         cluster.advance(by: .milliseconds(20))
@@ -94,16 +106,8 @@ extension SimulatedLeader {
     }
   }
 
-  private func perform<Command: CustomCommand>(
-    _ type: Command.Type, within limit: Duration?,
-    _ body: (NodeCore, UnsafeMutablePointer<CommandRecord>) throws -> Command.Output
-  ) throws -> Command.Output {
+  private func perform<Command: CustomCommand>(_ command: Command, once: OnceRecord?, within limit: Duration?) throws -> Command.Output {
     let wait = durability.map { SimulatedCluster.Wait.asked($0) } ?? .usual
-    return try cluster.perform(writes: true, wait, limit, #fileID, #line) { core in
-      let record = try cluster.record(of: type, in: core)
-      do { return try body(core, record) } catch { throw TernError(ofCommand: error) }
-    } after: {
-      $1
-    }
+    return try cluster.run(command, database: database, once: once, wait, limit) { TernError(ofCommand: $0) }
   }
 }

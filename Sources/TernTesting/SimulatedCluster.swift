@@ -54,9 +54,8 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// The findings of ``slotCheck`` with `.warn`.
   public var slotWarnings: [String] { turn.withLock { warnings } }
   var warnings: [String] = []
-  /// The program's own commands.
-  var definitions: [CustomCommandSpec] = []
-  var known: Set<ObjectIdentifier> = []
+  /// What the program has registered on each node.
+  var deployments: Deployments = Deployments()
   /// See ``crashBeforeNextAcknowledgement()``.
   var crashesNext = false
   /// Reads and questions since virtual time has passed, or something was written; see `countRead`.

@@ -146,3 +146,70 @@ struct Take: CustomCommand {
     #expect(cluster.verify().isEmpty, "\(cluster.transcript.suffix(50))")
   }
 }
+
+struct Reminder: Codable {
+  var text: String
+  @Default var priority = 3
+}
+
+struct CustomerV1: Codable { var name: String }
+
+struct Customer: Codable { var names: [String] }
+
+extension Customer: Versioned {
+  static let version = 2
+  init(migrating old: CustomerV1) { names = old.name.split(separator: " ").map(String.init) }
+}
+
+@Suite struct EvolvingSnippets {
+  enum V1 {
+    struct Restock: CustomCommand {
+      static let name = "SHOP.RESTOCK"
+      var item: String
+      func run(_ db: borrowing Writer) throws -> Int { try db.increment(item) }
+    }
+  }
+
+  enum V2 {
+    struct Restock: CustomCommand {
+      static let name = "SHOP.RESTOCK"
+      var item: String
+      @Default var count = 1
+      func run(_ db: borrowing Writer) throws -> Int { try db.increment(item, by: count) }
+    }
+  }
+
+  @Test func `callers of both versions work throughout a deploy`() throws {
+    let cluster = SimulatedCluster(seed: 3, clients: 0, durability: .quorum, storage: .always)
+    try cluster.deploy(SimulatedProgram(V1.Restock.self))
+    try cluster.deploy(SimulatedProgram(V2.Restock.self)) { _ in
+      try cluster.leader().run(V1.Restock(item: "pen"))
+      try cluster.leader().run(V2.Restock(item: "pen"))
+    }
+    #expect(try cluster.leader().run(V2.Restock(item: "pen", count: 10)) == 16)
+  }
+
+  @Test func `an old leader refuses what only the new version has`() throws {
+    let cluster = SimulatedCluster(seed: 4, clients: 0, durability: .quorum, storage: .always)
+    cluster.register(V1.Restock.self)
+    #expect(cluster.run(for: .seconds(20), untilSettled: true))
+    let next: SimulatedProgram = SimulatedProgram(V2.Restock.self, Take.self)
+    for name in cluster.nodeNames where name != cluster.leader { try cluster.deploy(next, to: name) }
+    let (leader, many): (SimulatedLeader, V2.Restock) = (cluster.leader(), V2.Restock(item: "pen", count: 10))
+    #expect(#expect(throws: TernError.self) { try leader.run(many) }?.code == .unknownCommand)
+    #expect(#expect(throws: TernError.self) { try leader.run(many, once: "a", rememberedFor: .seconds(600)) }?.code == .unknownCommand)
+    #expect(#expect(throws: TernError.self) { try leader.run(Take(item: "pen", count: 0)) }?.code == .unknownCommand)
+    // The old leader runs it, and a new one recognizes the repetition.
+    cluster.crashBeforeNextAcknowledgement()
+    #expect(try leader.run(V2.Restock(item: "pen"), once: "b", rememberedFor: .seconds(600)) == 1)
+    #expect(try leader.run(many) == 11)
+  }
+
+  @Test(arguments: [1, 3]) func `a deploy keeps the data without a quorum`(nodes: Int) throws {
+    let cluster = SimulatedCluster(seed: 5, nodes: nodes, clients: 0)
+    cluster.register(V1.Restock.self)
+    try cluster.leader().run(V1.Restock(item: "pen"))
+    try cluster.deploy(SimulatedProgram(V2.Restock.self)) { _ in try cluster.leader().run(V1.Restock(item: "pen")) }
+    #expect(try cluster.leader().run(V2.Restock(item: "pen", count: 10)) == 11 + nodes)
+  }
+}

@@ -1,0 +1,122 @@
+internal import Foundation
+public import Tern
+internal import TernEngine
+internal import TernNode
+internal import TernSimulation
+
+/// What one version of your program registers on its node. ``SimulatedCluster/deploy(_:to:within:)`` gives nodes different versions.
+public struct SimulatedProgram: Sendable {
+  private(set) var commands: [any CustomCommand.Type] = []
+
+  /// A version with these commands. Different versions may have different types for one name.
+  public init(_ commands: any CustomCommand.Type...) { self.commands = commands }
+
+  init(commands: [any CustomCommand.Type]) { self.commands = commands }
+
+  /// Adds the parts that it lacks, and returns them.
+  @discardableResult
+  mutating func add(_ other: SimulatedProgram) -> SimulatedProgram {
+    let before: Int = commands.count
+    for command in other.commands where !has(command) { commands.append(command) }
+    return SimulatedProgram(commands: Array(commands[before...]))
+  }
+
+  func has(_ command: any CustomCommand.Type) -> Bool { commands.contains { $0 == command } }
+
+  /// Registers everything on a node, which has just been created or is running. Names that are taken keep their meaning.
+  func install(in core: NodeCore, for cluster: SimulatedCluster) {
+    for definition in definitions(for: cluster) { _ = try? core.engine.register(definition) }
+  }
+
+  func definitions(for cluster: SimulatedCluster) -> [CustomCommandSpec] {
+    commands.isEmpty ? [] : [OnceRecord.definition(for: cluster)] + commands.map { $0.definition(for: cluster) }
+  }
+}
+
+/// The versions of the program in a cluster.
+struct Deployments {
+  /// What every node has, unless its own version uses the same name.
+  var common: SimulatedProgram = SimulatedProgram()
+  var byNode: [String: SimulatedProgram] = [:]
+  /// The parts of all versions so far. A test may call them, as an instance of that version would.
+  var deployed: SimulatedProgram = SimulatedProgram()
+}
+
+/// Two versions of a program side by side.
+extension SimulatedCluster {
+  /// Restarts one node with another version of the program, as a rolling deploy does: a leader hands over its role, the node saves its data
+  /// and stops, and time passes until the cluster has settled again.
+  ///
+  /// The node keeps this version through later restarts, along with the commands of ``register(_:)``. A call of a command reaches the
+  /// leader's version of it by name and arguments, as between real instances.
+  ///
+  /// - Throws: `unavailable` if that takes longer than `limit`; `other` if there is no node with that name; `reentrant`.
+  public func deploy(_ program: SimulatedProgram, to name: String, within limit: Duration = .seconds(120)) throws(TernError) {
+    turn.lock()
+    defer { turn.unlock() }
+    if isInClosure { throw Self.reentrant }
+    guard let node = world.nodes.first(where: { $0.name == name }) else { throw unknown(name, among: nodeNames) }
+    let end: Int64 = world.now + limit.wholeMilliseconds
+    func wait(until what: String, _ isDone: (World) -> Bool) throws(TernError) {
+      guard world.run(for: max(0, end - world.now), until: isDone) else {
+        throw TernError(.unavailable, "the deploy to \(name) did not finish within \(limit): it waited until \(what)")
+      }
+    }
+    if leadingNode === node, world.nodes.count(where: \.isUp) > 1 { failover(within: limit / 2) }
+    deployments.byNode[name] = program
+    deployments.deployed.add(program)
+    prepare(program)
+    if node.isUp, let core = node.core {
+      if world.isAsleep(node.host) { world.wake(node.host) }
+      world.stop(node)
+      try wait(until: "the node stopped") { _ in !node.isUp || node.core !== core }
+    }
+    world.restart(node.host)
+    try wait(until: "the cluster settled") { $0.settledPrimary != nil }
+  }
+
+  /// Deploys a version to all nodes, one after the other, and last to the one that leads at the start. See ``deploy(_:to:within:)``.
+  ///
+  /// - Parameter step: called after each node, with its name. Run the old and the new version of your code here.
+  /// - Throws: errors of `step` and of ``deploy(_:to:within:)``.
+  public func deploy(_ program: SimulatedProgram, afterEach step: (String) throws -> Void = { _ in }) throws {
+    for name in deployOrder {
+      try deploy(program, to: name)
+      try step(name)
+    }
+  }
+
+  /// The same with an asynchronous step.
+  public nonisolated(nonsending) func deploy(
+    _ program: SimulatedProgram, afterEach step: nonisolated(nonsending) (String) async throws -> Void
+  ) async throws {
+    for name in deployOrder {
+      try deploy(program, to: name)
+      try await step(name)
+    }
+  }
+
+  private var deployOrder: [String] {
+    let leader: String? = turn.withLock { leadingNode?.name }
+    return nodeNames.filter { $0 != leader } + nodeNames.filter { $0 == leader }
+  }
+
+  /// Adds parts to all nodes, also to those that start later.
+  func addToAllNodes(_ parts: SimulatedProgram) {
+    turn.lock()
+    defer { turn.unlock() }
+    let added: SimulatedProgram = deployments.common.add(parts)
+    prepare(added)
+    for core in world.nodes.compactMap(\.core) { added.install(in: core, for: self) }
+  }
+
+  /// Lets the test's client know the commands, and nodes install their program when they start.
+  private func prepare(_ program: SimulatedProgram) {
+    for definition in program.definitions(for: self) { _ = try? commands.add(definition) }
+    world.onStart = { [weak self] core in
+      guard let self else { return }
+      if let node = world.nodes.first(where: { $0.core === core }) { deployments.byNode[node.name]?.install(in: core, for: self) }
+      deployments.common.install(in: core, for: self)
+    }
+  }
+}
