@@ -72,7 +72,7 @@ public struct SessionMiddleware<Context: SessionRequestContext>: RouterMiddlewar
     self.isSecure = isSecure
   }
 
-  /// Runs the request with its session.
+  /// Runs the request with its session. If this version of the program cannot read the session, the request has none.
   ///
   /// - Throws: 503 if no leader could be reached, as a failover must not sign users out.
   public func handle(
@@ -80,23 +80,30 @@ public struct SessionMiddleware<Context: SessionRequestContext>: RouterMiddlewar
   ) async throws -> Response {
     // An unknown id is never adopted, as an attacker may have chosen it.
     let id = request.cookies[cookie]?.value
-    var known: String?
+    var stored: Bytes?
+    var isReadable: Bool = false
     try await asResponse(context) {
-      let value = if let id { try await sessions.use(id) } else { nil as Context.SessionValue? }
-      known = value == nil ? nil : id
+      if let id { stored = try await sessions.stored(id) }
+      let value: Context.SessionValue? = stored.flatMap(sessions.readable)
+      isReadable = value != nil
       context.session.begin(value)
     }
+    // A session that this version cannot read is absent for the request, but signing in or out ends it like any other.
+    let known: String? = stored == nil ? nil : id
     var response = try await next(request, context)
     let (value, isChanged, needsID) = context.session.outcome
-    guard isChanged || needsID && known != nil else { return response }
+    guard isChanged || needsID && isReadable else { return response }
     try await asResponse(context) {
       if let value {
-        if let known {
+        if let known, isReadable {
           // If another request has ended the session meanwhile, it stays ended: a new one would undo a logout.
-          let isAlive: Bool = needsID ? try await sessions.end(known) : try await sessions.set(known, value)
+          let isAlive: Bool = needsID ? try await sessions.end(known) : try await sessions.set(known, value, expecting: stored)
           guard isAlive, needsID else { return }
+        } else if let known {
+          try await sessions.end(known)
         }
-        let new = try await sessions.begin(value)
+        // A new value with a new id may be another user's, so it gets none of the fields that this version does not know.
+        let new: String = if !isChanged, let stored { try await sessions.begin(stored: stored) } else { try await sessions.begin(value) }
         response.setCookie(Cookie(name: cookie, value: new, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
       } else if let known {
         try await sessions.end(known)

@@ -26,7 +26,7 @@ public struct TernErrorMiddleware<Context: RequestContext>: RouterMiddleware {
 }
 
 extension TernError {
-  private static let temporaryCodes: [Code] = [.unavailable, .loading, .notRunning, .readOnly, .stale, .conflict, .locked]
+  private static let temporaryCodes: [Code] = [.unavailable, .loading, .notRunning, .readOnly, .stale, .conflict, .locked, .newerVersion]
   private static let temporaryRefusals: [String?] = ["MASTERDOWN", "NOLEADER", "EMPTYSTART", "OOM", "MISCONF", "NOREPLICAS", "PAUSED"]
 
   /// Logs the message, which may name keys and addresses, and leaves it out of the response.

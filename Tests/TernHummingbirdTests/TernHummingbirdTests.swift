@@ -114,6 +114,37 @@ private func started() throws -> Node {
     #expect(try node.keys(pattern: "*") == [])
   }
 
+  @Test func `sessions of other versions keep their fields, and never block signing in or out`() async throws {
+    let node: Node = try started()
+    defer { node.stop() }
+    let others: Sessions<[String: String]> = Services(node).sessions("web", of: [String: String].self)
+    let router: Router<ShopContext> = Router(context: ShopContext.self)
+    router.add(middleware: SessionMiddleware(Services(node).sessions("web", of: User.self)))
+    router.get("/:action") { _, context in
+      let action: String = try context.parameters.require("action")
+      if action == "rename" || action == "login" { context.session.value = User(name: "eve") }
+      if action == "renew" || action == "login" { context.session.renewID() }
+      if action == "logout" { context.session.value = nil }
+      return context.session.value?.name ?? "nobody"
+    }
+    /// The stored session that the client has afterwards.
+    func after(_ action: String, _ session: [String: String]) async throws -> [String: String]? {
+      let id: String = try await others.begin(session)
+      let response = try await RouterClient(router).execute(uri: "/\(action)", method: .get, headers: [.cookie: "session=\(id)"])
+      #expect(response.status == .ok)
+      guard let cookie = response.headers[.setCookie] else { return try await others.use(id) }
+      #expect(try await others.use(id) == nil)
+      return try await others.use(String(cookie.dropFirst("session=".count).prefix { $0 != ";" }))
+    }
+    let (newer, unreadable): ([String: String], [String: String]) = (["name": "ada", "role": "admin"], ["user": "ada"])
+    #expect(try await after("rename", newer) == ["name": "eve", "role": "admin"])
+    #expect(try await after("renew", newer) == newer)
+    #expect(try await after("login", newer) == ["name": "eve"])
+    #expect(try await after("look", unreadable) == unreadable)
+    #expect(try await after("login", unreadable) == ["name": "eve"])
+    #expect(try await after("logout", unreadable) == nil)
+  }
+
   @Test func `the example of the page works`() async throws {
     let node = try started()
     defer { node.stop() }

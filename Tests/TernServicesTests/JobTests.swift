@@ -92,21 +92,20 @@ private struct Refusal: Error {}
     try await work(mails.worker { _, job in #expect(job.attempt == 1) }) { try await mails.state(of: id) == nil }
   }
 
-  @Test func `after a permanent failure, and if it cannot be read, a job is not tried again`() async throws {
+  @Test func `after a permanent failure, a job is not tried again`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
     let mails = Services(node).jobs(Mail.self)
     try await mails.enqueue(Mail(to: "nobody"))
-    _ = try node.write { db in try AddJob(queue: "Mail", job: "{").run(db) }
     let attempts = Shared(0)
     let worker = mails.worker { _, _ in
       attempts.change { $0 += 1 }
       throw PermanentFailure("no such address")
     }
-    try await work(worker) { try await mails.counts().dead == 2 }
+    try await work(worker) { try await mails.counts().dead == 1 }
     #expect(attempts.value == 1)
     let letters = try await mails.deadLetters()
-    #expect(Set(letters.map { $0.job?.to }) == ["nobody", nil])
+    #expect(Set(letters.map { $0.job?.to }) == ["nobody"])
     for letter in letters { #expect(try await mails.cancel(letter.id)) }
     #expect(try await mails.counts() == JobCounts())
   }

@@ -48,7 +48,8 @@ public struct JobQueue<Work: Job>: Sendable {
   /// let group = ServiceGroup(services: [node, mail], logger: logger)
   /// ```
   ///
-  /// If `handler` throws, the job is tried again according to ``Job/retries``; after a ``PermanentFailure`` it is not.
+  /// If `handler` throws, the job is tried again according to ``Job/retries``; after a ``PermanentFailure`` it is not. A job that this
+  /// instance cannot decode waits for one that can, without using an attempt, and becomes a dead letter after 24 hours.
   ///
   /// - Parameters:
   ///   - concurrency: how many jobs run at once on this instance.
@@ -111,7 +112,7 @@ extension Services {
 
 /// One queue's metrics on this instance.
 struct JobFigures: Sendable {
-  let enqueued, done, failed, dead, lost: Tally
+  let enqueued, done, failed, dead, lost, unreadable: Tally
   let time: Watch
 
   init(_ queue: String) {
@@ -121,6 +122,7 @@ struct JobFigures: Sendable {
     failed = Tally("jobs.failed", dimensions)
     dead = Tally("jobs.dead", dimensions)
     lost = Tally("jobs.lost", dimensions)
+    unreadable = Tally("jobs.unreadable", dimensions)
     time = Watch("jobs.duration", dimensions)
   }
 }

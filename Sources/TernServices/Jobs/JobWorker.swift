@@ -78,6 +78,8 @@ private final class WorkerRun<Work: Job>: Sendable {
     var isGivingUp: Bool = false
     /// No further warning before this time.
     var quietUntil: Duration = .zero
+    /// The same for jobs that cannot be read.
+    var quietAboutJobsUntil: Duration = .zero
   }
   private let worker: JobWorker<Work>
   private let state: Mutex<State>
@@ -177,6 +179,19 @@ private final class WorkerRun<Work: Job>: Sendable {
     if isNew { services.warn("jobs cannot be requested from the queue: \(error)", "queue", name) }
   }
 
+  /// Logs at most once a minute, since a deploy may bring thousands of such jobs.
+  private func noteUnreadable(_ job: JobDelivery, _ problem: String) {
+    figures.unreadable.add()
+    let now: Duration = services.clock.uptime
+    let isNew: Bool = state.withLock { state in
+      guard now >= state.quietAboutJobsUntil else { return false }
+      state.quietAboutJobsUntil = now + .seconds(60)
+      return true
+    }
+    guard isNew else { return }
+    services.warn("job \(job.id) waits for an instance that can read it, for 24 hours at most: \(problem)", "queue", name)
+  }
+
   /// Cancels all jobs, as they may run elsewhere by now.
   private func giveUp() async {
     let tasks = state.withLock { state -> [Task<Void, Never>] in
@@ -216,8 +231,11 @@ private final class WorkerRun<Work: Job>: Sendable {
     }
     let work: Work
     do { work = try services.coder.decode(Work.self, from: job.payload.array) } catch {
-      figures.dead.add()
-      return ended(.dead, "this is not a valid \(Work.self): \(error)")
+      let problem: String = "this is not a valid \(Work.self): \(RecordJSON.explain(error))"
+      noteUnreadable(job, problem)
+      var result: JobResult = ended(.failed, problem, pause: 10_000)
+      result.isUnreadable = true
+      return result
     }
     let began = services.clock.uptime
     do {

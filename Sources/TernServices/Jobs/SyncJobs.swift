@@ -17,6 +17,8 @@ package struct JobResult: Codable, Hashable, Sendable {
   /// In milliseconds.
   package var pause = 0
   package var error: Bytes?
+  /// With `failed`: the worker could not decode the job. It is not an ending of its own, which the leader of an older release would refuse.
+  package var isUnreadable: Bool?
 
   package init(id: Int, attempt: Int, ending: Ending, pause: Int = 0, error: Bytes? = nil) {
     self.id = id
@@ -140,6 +142,7 @@ package struct SyncJobs: CustomCommand {
       case .dead:
         notes.attempts = result.attempt
         try db.markFailed(result.id, notes, result.error ?? "", keys)
+      case .failed where result.isUnreadable == true: try UnreadableJobs.postpone(result, notes, keys, in: db)
       case .failed:
         notes.attempts = result.attempt
         try db.hset(keys.notes, field: result.id, value: notes.text)

@@ -13,41 +13,69 @@ public struct Sessions<Value: Codable & Sendable>: Sendable {
   /// Begins a session.
   ///
   /// - Returns: its id, which cannot be guessed: 192 random bits, in characters that cookies allow.
-  public func begin(_ value: Value) async throws -> String {
+  public func begin(_ value: Value) async throws -> String { try await begin(stored: coder.bytes(of: value)) }
+
+  package func begin(stored: Bytes) async throws -> String {
     let id = (0..<3).map { _ in
       let digits = String(UInt64.random(in: .min ... .max), radix: 36)
       return String(repeating: "0", count: 13 - digits.count) + digits
     }.joined()
-    _ = try await services.run(WriteSession(key: key(id), value: try coder.bytes(of: value), lifetime: milliseconds, isNew: true))
+    _ = try await services.run(WriteSession(key: key(id), value: stored, lifetime: milliseconds, isNew: true))
     return id
   }
 
   /// Returns the session with this id, and renews its lifetime; `nil` if there is none. Reads from the leader, so that a user who has just
   /// signed in is known everywhere.
-  public func use(_ id: String) async throws -> Value? {
-    guard let bytes = try await services.run(UseSession(key: key(id), lifetime: milliseconds)) else { return nil }
-    return try decoded(bytes)
-  }
+  ///
+  /// It also returns `nil` if this version of the program cannot read the session, and logs why. The session stays, for other instances.
+  public func use(_ id: String) async throws -> Value? { try await stored(id).flatMap(readable) }
 
-  /// Replaces the session's value. Returns false if the session has ended.
+  /// Replaces the session's value. Stored fields that `Value` does not know survive. Returns false if the session has ended.
+  ///
+  /// - Throws: `newerVersion` if a newer version of the program has written the session; errors of `node.leader`.
   @discardableResult
-  public func set(_ id: String, _ value: Value) async throws -> Bool {
-    try await services.run(WriteSession(key: key(id), value: try coder.bytes(of: value), lifetime: milliseconds))
+  public func set(_ id: String, _ value: Value) async throws -> Bool { try await set(id, value, expecting: nil) }
+
+  /// - Parameter expected: the bytes that the caller has read, which saves a request unless they have changed.
+  package func set(_ id: String, _ value: Value, expecting expected: Bytes?) async throws -> Bool {
+    if let expected, try await replace(id, expected, with: value) { return true }
+    while let old = try await stored(id) {
+      if try await replace(id, old, with: value) { return true }
+    }
+    return false
   }
 
   /// Changes the session's value. If another request changes it at the same time, `change` is called again with the new one, so that no
-  /// change is lost.
+  /// change is lost. Stored fields that `Value` does not know survive.
   ///
   /// - Returns: the new value; nil if the session has ended.
+  /// - Throws: `newerVersion` or `notConvertible` if this version of the program cannot read the session; errors of `change` and
+  ///   `node.leader`.
   @discardableResult
   public func update(_ id: String, _ change: (inout Value) throws -> Void) async throws -> Value? {
-    while let old = try await services.run(UseSession(key: key(id), lifetime: milliseconds)) {
+    while let old = try await stored(id) {
       var value = try decoded(old)
       try change(&value)
-      let command = WriteSession(key: key(id), value: try coder.bytes(of: value), lifetime: milliseconds, old: old)
-      if try await services.run(command) { return value }
+      if try await replace(id, old, with: value) { return value }
     }
     return nil
+  }
+
+  /// The session's bytes. It renews the lifetime.
+  package func stored(_ id: String) async throws -> Bytes? { try await services.run(UseSession(key: key(id), lifetime: milliseconds)) }
+
+  /// An error would lock the user out of every route until the session ends, also out of the one that signs in.
+  package func readable(_ stored: Bytes) -> Value? {
+    do { return try decoded(stored) } catch {
+      services.warn("a session is treated as absent: \(error)", "sessions", name)
+      return nil
+    }
+  }
+
+  /// Returns false if the session has changed or ended.
+  private func replace(_ id: String, _ old: Bytes, with value: Value) async throws -> Bool {
+    let new: Bytes = try coder.bytes(of: value, replacing: old, at: key("…"))
+    return try await services.run(WriteSession(key: key(id), value: new, lifetime: milliseconds, old: old))
   }
 
   /// Ends a session. Returns false if it had already ended.
