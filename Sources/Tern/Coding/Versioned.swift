@@ -5,10 +5,10 @@
 /// ```swift
 /// struct CustomerV1: Codable { var name: String }
 ///
-/// struct Customer: Versioned {
-///   static let version = 2
-///   var names: [String]
+/// struct Customer: Codable { var names: [String] }
 ///
+/// extension Customer: Versioned {
+///   static let version = 2
 ///   init(migrating old: CustomerV1) { names = old.name.split(separator: " ").map(String.init) }
 /// }
 /// ```
