@@ -35,7 +35,8 @@ extension Engine {
   package func swap(_ a: Int, _ b: Int, from database: Database) {
     if a != b {
       watches.breakAll(bySwapping: a, b)
-      tables.swapAt(a, b)
+      // The contents move, not the handles: a closure of the program keeps its handle while it runs.
+      Swift.swap(&tables[a].state.pointee, &tables[b].state.pointee)
       // Expiry must not continue in the middle of another table.
       expiry.cursor = (0, 0)
       if a == 0 || b == 0 { derived.restart() }

@@ -135,4 +135,17 @@ import Testing
     let total = try (0..<8).reduce(0) { try $0 + (node.get("account:\($1)", as: Int.self) ?? 0) }
     #expect(total == 8000)
   }
+
+  @Test func `a closure stays on its database when it swaps it with another`() throws {
+    try withNode { node in
+      try node.set("a", "first")
+      try node.write { db in
+        _ = try db.command("SWAPDB", "0", "1")
+        #expect(!db.exists("a"))
+        try db.set("b", "second")
+      }
+      #expect(try node.get("b", as: String.self) == "second")
+      #expect(try node.read(database: 1) { $0.exists("a") && !$0.exists("b") })
+    }
+  }
 }

@@ -24,8 +24,7 @@ struct HostTransaction {
   var restorable: Restorable?
   /// Changes before the savepoint was opened.
   var journal = KeyJournal()
-  /// The databases' tables in their earlier order, and the states of those that were not empty. The arrays are reused.
-  var tables: [KeyTable] = []
+  /// The earlier states of the tables that were not empty. The array is reused.
   var states: [(table: KeyTable, state: KeyTable.State)] = []
   /// The earlier function libraries, after a change. They are not on the heap.
   var libraries: [[UInt8]]?
@@ -123,8 +122,6 @@ extension Engine {
   @inline(never)
   private func openSavepoint() {
     if hostTransaction.restorable == nil { beginChanges() }
-    hostTransaction.tables.removeAll(keepingCapacity: true)
-    hostTransaction.tables.append(contentsOf: tables)
     hostTransaction.states.removeAll(keepingCapacity: true)
     for table in tables where !table.isUnused { hostTransaction.states.append((table, table.state.pointee)) }
     if hot.pointee.followedKeys != 0 { derived.save() }
@@ -181,10 +178,7 @@ extension Engine {
     _ = hostTransaction.notices.take()
     if heap.state.pointee.isTracking {
       heap.rollBackSavepoint()
-      for (i, table) in hostTransaction.tables.enumerated() {
-        tables[i] = table
-        table.becomeUnused()
-      }
+      for table in tables { table.becomeUnused() }
       for (table, state) in hostTransaction.states { table.state.pointee = state }
       derived.restore()
     }
