@@ -163,6 +163,8 @@ let package = Package(
     program("Counter", "Samples/Counter", ["SampleSupport", "TernWire", arguments, signals]),
     program("Embedding", "Samples/Embedding", ["Tern", logging, lifecycle, signals]),
     program("Shop", "Samples/Shop", ["Tern", "TernServices", "TernHummingbird", hummingbird, logging, lifecycle], settings),
+    // The shop with other types, which a test deploys over it.
+    program("NextShop", "Tests/NextShop", ["Tern", "TernServices", "TernHummingbird", hummingbird, logging, lifecycle], settings),
     program("Trio", "Samples/Trio", ["Tern", "TernServices", logging, lifecycle, signals]),
     // Also a package of its own, for users to copy. Here it shares the tests' build.
     program("CounterService", "Samples/CounterService/Sources/CounterService", ["Tern", hummingbird], [.swiftLanguageMode(.v6)]),
@@ -194,6 +196,7 @@ let package = Package(
     tests("MirrorTests", ["TernMirror", "MirrorTrials"]),
     tests("DriversTests", ["TernDrivers", "CTern", "TestSupport", nio("NIOConcurrencyHelpers")]),
     tests("TernTests", ["Tern", "TernTesting", "TestSupport", "VirtualClock"] + traitTools),
+    tests("CollectionTests", ["Tern", "TernIndex", "TernTesting", "TestSupport", "VirtualClock", logging]),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),
     // The slots, and clusters of real redis-servers.

@@ -10,49 +10,18 @@ import TernServices
 //
 //   Shop                                                                    in this process
 //   TERN_CLUSTER_MEMBERS=10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001 Shop     in three instances of the shop
-//   SHOP_SERVERS=10.0.0.1:6379,10.0.0.2:6379 Shop                           on a Valkey or Redis Cluster
+//   SHOP_SERVERS=10.0.0.1:6379,10.0.0.2:6379 Shop                           on a Valkey or Redis Cluster, without the two queries
 //
 // The data of an instance are in TERN_DIRECTORY; HTTP_PORT and TERN_PORT are its ports.
 //
 //   POST /stock/pen?count=5    adds pens, and returns how many there are
 //   POST /buy/pen?key=1a2b     buys a pen, and returns the order's number; with a unique key, it is safe to repeat
 //   GET  /orders/7             `pen, deliveries: 1`
+//   GET  /orders?item=pen      the numbers of the latest 20 orders
+//   GET  /waiting              the oldest undelivered orders, and another line whenever they change
 //   GET  /health               `ok` when this instance can serve
-//
-// All keys of this shop have one hash tag, so that a cluster can use them in one transaction. Another shop would have its own.
 
-/// Takes an item from the stock, stores the order, and enqueues its delivery: all or nothing.
-struct Buy: CustomCommand {
-  var item: String
-
-  func run(_ db: borrowing Writer) throws -> Int? {
-    guard try db.get("{shop}stock:\(item)", as: Int.self) ?? 0 > 0 else { return nil }
-    try db.increment("{shop}stock:\(item)", by: -1)
-    let order = try db.increment("{shop}orders")
-    try db.hset("{shop}order:\(order)", field: "item", value: item)
-    try db.enqueue(Delivery(order: order))
-    return order
-  }
-}
-
-struct Delivery: Job {
-  static let queue = "{shop}deliveries"
-  var order: Int
-}
-
-/// Counts a delivery and completes its job in one transaction, so that it is counted once even if the job runs twice.
-struct Deliver: CustomCommand {
-  var order: Int
-  var job: JobTicket
-
-  func run(_ db: borrowing Writer) throws -> Int {
-    try db.complete(job)
-    return try db.hincrby("{shop}order:\(order)", field: "deliveries", increment: 1)
-  }
-}
-
-let environment = ProcessInfo.processInfo.environment
-let logger = Logger(label: "shop")
+let (environment, logger) = (ProcessInfo.processInfo.environment, Logger(label: "shop"))
 var background: [any Service] = []
 let store: any KeyspaceLeading
 if let servers = environment["SHOP_SERVERS"] {
@@ -65,41 +34,36 @@ if let servers = environment["SHOP_SERVERS"] {
   background.append(node)
   store = node.leader
 }
-let services = Services(store, logger: logger)
+let (orders, services) = (store.collection(Order.self), Services(store, logger: logger))
+background.append(services.jobs(Delivery.self).worker(concurrency: 8) { try await store.run(Deliver(order: $0.order, job: $1.ticket)) })
 
-let deliveries = services.jobs(Delivery.self).worker(concurrency: 8) { delivery, job in
-  try await store.run(Deliver(order: delivery.order, job: job.ticket))
-}
-background.append(deliveries)
-
-let router = Router()
+let (router, limiter) = (Router(), services.rateLimiter("shop", .slidingWindow(100, per: .seconds(1))))
 router.add(middleware: TernErrorMiddleware())
-router.add(
-  middleware: RateLimitMiddleware(services.rateLimiter("shop", .slidingWindow(100, per: .seconds(1)))) { request, _ in
-    request.headers[.authorization]
-  })
-
+router.add(middleware: RateLimitMiddleware(limiter) { request, _ in request.headers[.authorization] })
 router.post("stock/:item") { request, context in
-  let item = try context.parameters.require("item")
   let count = try request.uri.queryParameters.require("count", as: Int.self)
-  return "\(try await store.increment("{shop}stock:\(item)", by: count))\n"
+  return "\(try await store.increment("{shop}stock:\(context.parameters.require("item"))", by: count))\n"
 }
-
 router.post("buy/:item") { request, context in
   let item = try context.parameters.require("item")
   let key = request.uri.queryParameters["key"].map(String.init) ?? UUID().uuidString
   guard let order = try await store.run(Buy(item: item), once: "{shop}" + key) else { throw HTTPError(.conflict, message: "sold out") }
   return "\(order)\n"
 }
-
-router.get("orders/:order") { _, context in
-  let order = try await store.run(.hgetall("{shop}order:\(try context.parameters.require("order", as: Int.self))"))
-  guard let item = order["item"] else { throw HTTPError(.notFound) }
-  return "\(item), deliveries: \(order["deliveries"] ?? "0")\n"
+router.get("orders/:id") { _, context in
+  guard let order = try await orders.get(context.parameters.require("id", as: Int.self), .leader) else { throw HTTPError(.notFound) }
+  return "\(order.item), deliveries: \(order.deliveries)\n"
 }
-
+router.get("orders") { request, _ in
+  let item = try request.uri.queryParameters.require("item")
+  return "\(try await orders.where(\.item == item).order(by: \.id, .descending).page(20, .leader).map(\.id))\n"
+}
+router.get("waiting") { _, _ in
+  let lines = orders.where(\.deliveries == 0).observe(limit: 20).map { ByteBuffer(string: "\($0.map(\.id))\n") }
+  return Response(status: .ok, body: ResponseBody(asyncSequence: lines.cancelOnGracefulShutdown()))
+}
 router.get("health") { _, _ in
-  _ = try await store.exists("{shop}orders")
+  _ = try await store.exists("{shop}stock")
   return "ok\n"
 }
 

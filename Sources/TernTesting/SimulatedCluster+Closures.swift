@@ -57,7 +57,7 @@ extension SimulatedCluster: KeyspaceTransacting {
     }
   }
 
-  private func readOnLeader<Value>(
+  func readOnLeader<Value>(
     _ wait: Wait, _ limit: Duration?, _ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Value
   ) throws -> Value {
     try perform(writes: false, wait, limit, fileID, line) { core in
@@ -232,7 +232,11 @@ extension SimulatedCluster {
         if NotLeading.isSaid(by: refusal.line) { return .refused(refusal.line) }
         throw TernError(line: refusal.line)
       }
-      let outcome = after(core, try inTransaction(core, body))
+      let outcome: Outcome
+      do { outcome = after(core, try inTransaction(core, body)) } catch let error as TernError where error.serverCode == NotLeading.indexing
+      {
+        return .refused(error.message)
+      }
       let limit = now + max(0, end - world.now)
       guard wait.quorum(core) else {
         if waitsForDisk { core.awaitDisk(until: limit) { ending.outcome = $0 } } else { ending.outcome = .durable }

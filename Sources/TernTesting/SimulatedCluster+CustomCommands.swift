@@ -10,7 +10,7 @@ extension SimulatedCluster {
   /// Makes commands known to all nodes, also to those that start later. See `Node.register`.
   ///
   /// If the name of a command is invalid or taken, its first call throws.
-  public func register(_ commands: any CustomCommand.Type...) { addToAllNodes(SimulatedProgram(commands: commands)) }
+  public func register(_ commands: any CustomCommand.Type...) { add(SimulatedProgram(commands: commands)) }
 
   /// Runs a command on the leader, as one transaction, without waiting for the quorum, like `Node.run`. `leader().run` waits.
   ///

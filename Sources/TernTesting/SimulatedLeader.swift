@@ -9,7 +9,7 @@ public struct SimulatedLeader: KeyspaceLeading {
   public var coder: any ValueCoder { cluster.coder }
 
   let cluster: SimulatedCluster
-  let database: Int
+  package let database: Int
   let limit: Duration?
   let durability: Node.Durability?
 
@@ -65,6 +65,7 @@ public struct SimulatedLeader: KeyspaceLeading {
           do throws(TernError) {
             replies.append(.success(try writer.execute(request)))
           } catch {
+            if requests.count == 1, error.serverCode == NotLeading.indexing { throw error }
             replies.append(.failure(error))
           }
         }
@@ -82,6 +83,7 @@ public struct SimulatedLeader: KeyspaceLeading {
 
 extension SimulatedLeader: NodeLeading {
   package var store: any KeyspaceTransacting { cluster }
+  package var recordHost: any RecordHost { SimulatedRecordHost(cluster: cluster, name: nil) }
 }
 
 extension SimulatedCluster {

@@ -7,18 +7,23 @@ internal import TernSimulation
 /// What one version of your program registers on its node. ``SimulatedCluster/deploy(_:to:within:)`` gives nodes different versions.
 public struct SimulatedProgram: Sendable {
   private(set) var commands: [any CustomCommand.Type] = []
+  /// Each declares the indexes of a record type.
+  private var collections: [Declaration] = []
+  typealias Declaration = (type: ObjectIdentifier, declare: @Sendable (Engine) -> Void)
 
   /// A version with these commands. Different versions may have different types for one name.
   public init(_ commands: any CustomCommand.Type...) { self.commands = commands }
 
-  init(commands: [any CustomCommand.Type]) { self.commands = commands }
+  init(commands: [any CustomCommand.Type], collections: [Declaration] = []) { (self.commands, self.collections) = (commands, collections) }
 
   /// Adds the parts that it lacks, and returns them.
   @discardableResult
   mutating func add(_ other: SimulatedProgram) -> SimulatedProgram {
     let before: Int = commands.count
     for command in other.commands where !has(command) { commands.append(command) }
-    return SimulatedProgram(commands: Array(commands[before...]))
+    let added: [Declaration] = other.collections.filter { new in !collections.contains { $0.type == new.type } }
+    collections += added
+    return SimulatedProgram(commands: Array(commands[before...]), collections: added)
   }
 
   func has(_ command: any CustomCommand.Type) -> Bool { commands.contains { $0 == command } }
@@ -26,6 +31,7 @@ public struct SimulatedProgram: Sendable {
   /// Registers everything on a node, which has just been created or is running. Names that are taken keep their meaning.
   func install(in core: NodeCore, for cluster: SimulatedCluster) {
     for definition in definitions(for: cluster) { _ = try? core.engine.register(definition) }
+    for collection in collections { collection.declare(core.engine) }
   }
 
   func definitions(for cluster: SimulatedCluster) -> [CustomCommandSpec] {
@@ -101,13 +107,14 @@ extension SimulatedCluster {
     return nodeNames.filter { $0 != leader } + nodeNames.filter { $0 == leader }
   }
 
-  /// Adds parts to all nodes, also to those that start later.
-  func addToAllNodes(_ parts: SimulatedProgram) {
+  /// Adds parts to one node's version, or to all nodes, also for their later starts.
+  func add(_ parts: SimulatedProgram, to name: String? = nil) {
     turn.lock()
     defer { turn.unlock() }
-    let added: SimulatedProgram = deployments.common.add(parts)
+    let added: SimulatedProgram =
+      if let name { deployments.byNode[name, default: SimulatedProgram()].add(parts) } else { deployments.common.add(parts) }
     prepare(added)
-    for core in world.nodes.compactMap(\.core) { added.install(in: core, for: self) }
+    for node in world.nodes where name == nil || node.name == name { node.core.map { added.install(in: $0, for: self) } }
   }
 
   /// Lets the test's client know the commands, and nodes install their program when they start.

@@ -1,0 +1,69 @@
+internal import Foundation
+public import Tern
+internal import TernEngine
+internal import TernNode
+internal import TernSimulation
+
+extension SimulatedCluster {
+  /// A collection as the instance of one node has it. Only that node declares the type's indexes, until another version is deployed to it.
+  /// Reads and live queries use its data, and writes go to the leader. `collection(_:)` declares them on all nodes, and reads on the leader.
+  ///
+  /// - Throws: `other` if there is no node with that name.
+  public func collection<Value: Record>(_ type: Value.Type, on name: String) throws(TernError) -> RecordCollection<Value> {
+    guard nodeNames.contains(name) else { throw unknown(name, among: nodeNames) }
+    return RecordCollection(leader: leader(), host: SimulatedRecordHost(cluster: self, name: name))
+  }
+}
+
+/// The node whose indexes a collection uses.
+struct SimulatedRecordHost: RecordHost {
+  /// How long a live query lets virtual time pass for one update. Afterwards it waits for other tasks.
+  private static let rounds: Int = 1500
+
+  let cluster: SimulatedCluster
+  /// nil: the one that leads at the moment.
+  let name: String?
+
+  func declare(_ id: ObjectIdentifier, command: any CustomCommand.Type, _ declare: @escaping @Sendable (Engine) -> Void) {
+    cluster.add(SimulatedProgram(commands: [command], collections: [(id, declare)]), to: name)
+  }
+
+  func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
+    if let name { try cluster.read(on: name, body) } else { try cluster.readOnLeader(.nothing, nil, 0, #fileID, #line, body) }
+  }
+
+  func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) throws -> Value {
+    guard name != nil else { return try cluster.read(consistency, body) }
+    return try cluster.turn.withLock {
+      guard try consistency == .local || reaches(try cluster.leader().runWithToken(.command("EXISTS", "")).token) else {
+        throw TernError(.stale, "the data of this node did not become recent enough within \(cluster.commandLimit)")
+      }
+      return try read(body)
+    }
+  }
+
+  func string(at key: Bytes) throws -> Bytes? { try read { try $0.get(key, as: Bytes.self) } }
+
+  /// Writes take the way of a follower, so that they meet the leader's version of the program.
+  var leads: Bool { false }
+
+  func catchUp(with token: ConsistencyToken) { _ = reaches(token) }
+
+  private func reaches(_ token: ConsistencyToken) -> Bool {
+    cluster.turn.withLock {
+      guard let node: SimulatedNode = cluster.world.nodes.first(where: { $0.name == name }), node.isUp else { return false }
+      func hasIt() -> Bool { node.core?.includes(token.position) ?? false }
+      return hasIt() || cluster.world.run(for: cluster.commandLimit.wholeMilliseconds) { _ in hasIt() }
+    }
+  }
+
+  var takesSnapshots: Bool { false }
+  func snapshot(of engine: Engine) -> Tern.Snapshot? { nil }
+
+  func wait(for signal: WakeSignal?, round: Int) async throws -> Bool {
+    if round < Self.rounds { cluster.advance(by: .milliseconds(10)) } else { try await Task.sleep(for: .milliseconds(5)) }
+    return true
+  }
+
+  func underLock(_ body: @escaping @Sendable () -> Void) { cluster.turn.withLock(body) }
+}

@@ -1,0 +1,144 @@
+import Tern
+import TernDrivers
+import TernEngine
+import TernNode
+import TestSupport
+import Testing
+
+private struct Share: Record {
+  var id: Int, part: Double, whole: Double
+  var ratio: Double { part / whole }
+  static let indexes: [RecordIndex<Self>] = [index(\.ratio)]
+}
+
+private struct CountTickets: CustomCommand {
+  func run(_ db: borrowing Writer) throws -> Int { try db.count(of: Ticket.where(\.owner == "bob")) }
+}
+
+/// Builds of indexes, and what other programs do to the keys.
+@Suite(.timeLimit(.minutes(3))) struct IndexUpkeepTests {
+  @Test func `a key that is not a record is named, and everything else keeps working`() async throws {
+    let log: LogLines = LogLines()
+    let node: Node = try runningNode(Node.Configuration(port: 0), log: log)
+    defer { node.stop() }
+    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+    try node.fill(tickets: 6)
+    let client: TestClient = try TestClient(port: try #require(node.port))
+    try client.expectOK("SET", "ticket:1", #"{"id":"one"}"#)
+    _ = try client.values(
+      [["DEL", "ticket:2"], ["HSET", "ticket:2", "a", "b"], ["RENAME", "ticket:3", "ticket:30"]].map { $0.map { Array($0.utf8) } })
+    let long: String = try #require(try node.get("ticket:4", as: String.self)).replacing("ada", with: String(repeating: "x", count: 2000))
+    try client.expectOK("SET", "ticket:4", long)
+    #expect(await failure { _ = try tickets.get(1) }.hasPrefix("notConvertible: 'ticket:1' cannot be read as Ticket: id: "))
+    #expect(await failure { try await tickets.update(2) { _ in } }.hasPrefix("notConvertible: 'ticket:2' is not a string"))
+    #expect(try tickets.get(4)?.owner.count == 2000)
+    let page: RecordPage<Ticket> = try tickets.where(\.state == .open).page(10)
+    #expect(page.map(\.id) == [5, 6] && page.unreadableCount == 4)
+    #expect(
+      try tickets.problems().dropFirst().map(\.message) == [
+        "'ticket:2' holds a hash.", "'ticket:4' has more than 1024 bytes in the indexed field 'owner'.",
+        "'ticket:30' holds the record with the id 3.",
+      ])
+    try await waitUntil("the warnings") { log.containing("Queries of 'ticket' leave it out").count == 4 }
+    for id in [1, 2, 4] { try await tickets.upsert(Ticket(id: id)) }
+    try await tickets.delete(30)
+    #expect(try tickets.problems().isEmpty && tickets.count() == 5)
+  }
+
+  @Test func `values that no index can take are refused by name`() async throws {
+    let node: Node = try runningNode()
+    defer { node.stop() }
+    let (tickets, shares): (RecordCollection<Ticket>, RecordCollection<Share>) = (node.collection(Ticket.self), node.collection(Share.self))
+    let start: String = "notEncodable: the record for 'ticket:1' "
+    let huge: String = String(repeating: "x", count: 2_000_000)
+    #expect(
+      await failure { try await tickets.insert(Ticket(id: 1, owner: huge)) } == start
+        + "has more than 1024 bytes in the indexed field 'owner'")
+    #expect(
+      await failure { try await tickets.insert(Ticket(id: 1, tags: (0..<5000).map(String.init))) }.hasPrefix(start + "has more than 16384"))
+    #expect(await failure { try await tickets.insert(Ticket(id: 1, cost: .nan)) }.hasPrefix(start + "cannot be encoded: cost"))
+    #expect(await failure { try await shares.insert(Share(id: 1, part: 0, whole: 0)) }.contains("'share:1' has NaN in the indexed field"))
+    #expect(await failure { _ = try shares.where(!(\.part < .nan)).count() } == "invalidQuery: a query of 'share' compares 'part' with NaN")
+    let accounts: RecordCollection<PlainAccount> = node.collection(PlainAccount.self)
+    #expect(
+      await failure { try await accounts.insert(PlainAccount(id: "a", email: huge)) }.hasSuffix("'account:a' is longer than 1048576 bytes"))
+    #expect(await failure { try await accounts.insert(PlainAccount(id: huge)) }.hasSuffix("is longer than 250 bytes"))
+    try await shares.insert(Share(id: 1, part: 1, whole: 0))
+    #expect(try shares.where(\.ratio > 1e300).count() == 1 && node.read { $0.count } == 1)
+  }
+
+  @Test func `a unique index over duplicates names them, and accepts no further one`() async throws {
+    let log: LogLines = LogLines()
+    let node: Node = try runningNode(log: log)
+    defer { node.stop() }
+    try node.write { db in for id in ["a", "b"] { try db.set("account:\(id)", #"{"id":"\#(id)","email":"x","visits":0}"#) } }
+    let accounts: RecordCollection<Account> = node.collection(Account.self)
+    #expect(try accounts.problems().map(\.code) == [.duplicate, .duplicate] && accounts.where(\.email == "x").count() == 2)
+    try await waitUntil("the warning") { log.containing("but the index is unique").first?.contains("'account:a'") ?? false }
+    try await accounts.update("a") { $0.visits += 1 }
+    #expect(await failure { try await accounts.insert(Account(id: "c", email: "x")) }.hasPrefix("duplicate"))
+    try await accounts.update("b") { $0.email = nil }
+    #expect(try accounts.problems().isEmpty)
+  }
+
+  @Test func `no query sees an index that is being built`() async throws {
+    let node: Node = try runningNode()
+    defer { node.stop() }
+    node.register(CountTickets.self)
+    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+    try node.fill(tickets: 1500)
+    func rebuild() throws -> Tern.Snapshot {
+      try node.write { db in
+        for _ in 0..<2 { _ = try db.command("SWAPDB", "0", "1") }
+        #expect(throws: TernError.self) { try db.first(Ticket.where(.all)) }
+        // Writes go on meanwhile.
+        try db.upsert(Ticket(id: 1, owner: "bob"))
+      }
+      return try node.snapshot()
+    }
+    let early: Tern.Snapshot = try rebuild()
+    #expect(try tickets.where(\.owner == "bob").count() == 151)
+    // The node may have finished before the snapshot.
+    let seen: String = await failure {
+      let count: Int = try early.read { try $0.count(of: Ticket.where(\.owner == "bob")) }; #expect(count == 151)
+    }
+    #expect(seen == "no error" || seen.hasPrefix("loading: INDEXING the indexes of 'ticket' are being built"))
+    _ = try rebuild()
+    #expect(try await node.leader.run(CountTickets()) == 151)
+    _ = try rebuild()
+    #expect(try await tickets.where(\.owner == "bob").count(.leader) == 151)
+  }
+
+  @Test func `indexes are complete when a node has started from its files`() async throws {
+    let folder: TemporaryDirectory = try TemporaryDirectory()
+    let configuration: Node.Configuration = Node.Configuration(directory: folder.path, persistence: .appendOnly(.everySecond))
+    let first: Node = try runningNode(configuration)
+    try first.fill(tickets: 1500)
+    first.stop()
+    let second: Node = try Node(configuration: configuration)
+    _ = second.collection(Ticket.self)
+    try second.start()
+    defer { second.stop() }
+    #expect(try second.read { try $0.count(of: Ticket.where(\.owner == "bob")) } == 150)
+  }
+
+  @Test func `indexes count as memory, and follow evictions`() async throws {
+    var configuration: Node.Configuration = Node.Configuration()
+    configuration.text = "maxmemory-policy allkeys-random"
+    configuration.port = 0
+    let node: Node = try runningNode(configuration)
+    defer { node.stop() }
+    try node.fill(tickets: 1500)
+    let before: Int = node.host.withCore { $0.engine.usedBytes }
+    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+    #expect(try tickets.count() == 1500)
+    // Each has three entries.
+    #expect((1500 * 3 * 4...1500 * 3 * 40).contains(node.host.withCore { $0.engine.usedBytes } - before))
+    let client: TestClient = try TestClient(port: try #require(node.port))
+    let used: Int = try #require(try client.info("memory")["used_memory"].flatMap { Int($0) })
+    try client.expectOK("CONFIG", "SET", "maxmemory", "\(used - 150_000)")
+    try await waitUntil("evictions") { try node.read { $0.count } < 1400 }
+    var random: RandomTickets = RandomTickets(seed: 1)
+    try node.read { try random.compare(try RandomTickets.scan($0), $0, queries: 1) }
+  }
+}
