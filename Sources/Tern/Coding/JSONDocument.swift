@@ -94,7 +94,7 @@ final class JSONDocument {
     return true
   }
 
-  /// The key of a member's value. Invalid bytes are replaced.
+  /// The key of a member's value.
   func name(of value: Int) -> String {
     let text: UnsafeBufferPointer<UInt8> = text(at: value - 1, inset: 1)
     return (tokens[value - 1].isComplex ? JSONText.unescaped(text) : nil) ?? String(decoding: text, as: UTF8.self)

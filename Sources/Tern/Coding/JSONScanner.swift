@@ -98,6 +98,9 @@ struct JSONScanner {
     let start: Int = offset
     guard bytes[start] == UInt8(ascii: "\"") else { throw failure("a key") }
     try string(in: parent)
+    if tokens[count &- 1].isComplex, JSONText.unescaped(UnsafeBufferPointer(start: bytes + start + 1, count: offset - start - 2)) == nil {
+      throw Self.failure("a key with valid escapes and UTF-8", at: start)
+    }
     if offset &- start == VersionField.name.utf8CodeUnitCount &+ 2, bytes[start &+ 5] == UInt8(ascii: ":") { mayHaveVersions = true }
     guard skipSpace() == UInt8(ascii: ":") else { throw failure("a colon") }
     offset &+= 1
@@ -152,7 +155,7 @@ struct JSONScanner {
     guard offset > start else { throw failure(expected) }
   }
 
-  /// Escapes and UTF-8 are checked when the string is read.
+  /// The escapes and the UTF-8 of a value are checked when it is read.
   @inline(__always)
   private mutating func string(in parent: Int) throws {
     let start: Int = offset

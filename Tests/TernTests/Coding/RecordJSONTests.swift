@@ -214,6 +214,7 @@ private struct Nest: Codable { var inner: [Nest] }
     for text in [#""\ud83d""#, #""\ude00""#, #""\x""#, #""\u12""#, "\"\n\"", #""a\"#] {
       #expect(problem(String.self, json: text) != nil, "\(text)")
     }
+    #expect(problem(JSONShape.self, json: #"{"\url":1}"#)?.contains("valid escapes") == true)
     #expect(problem(Double.self, json: "1e999") != nil && problem(Decimal.self, json: "1e99999999999999999999") != nil)
   }
 
