@@ -39,6 +39,17 @@ import Testing
     #expect(ledger.openCount == 0)
   }
 
+  @Test func `a snapshot does not overwrite a later copy of a key`() {
+    ledger.doubt(key("a"))
+    ledger.beginPass()
+    _ = ledger.take(atMost: 1) { _ in true }
+    // The copy contains this write, and the snapshot does not.
+    #expect(!ledger.takesEffect(effect("a")))
+    #expect(Array(ledger.send().keys) == [key("a")])
+    #expect(!ledger.takesItem(key("a")))
+    #expect(ledger.takesItem(key("b")))
+  }
+
   @Test func `uncertain keys are taken slot by slot until none is left`() {
     let keys = Set((0..<300).map { key("key:\($0)") })
     for key in keys { ledger.doubt(key) }

@@ -175,6 +175,8 @@ final class MirrorLedger {
   private func take(from slot: Int, atMost limit: Int, into keys: inout [MirrorKey]) {
     while keys.count < limit, let key = queues[slot].popFirst(), let generation = uncertain.removeValue(forKey: key) {
       keys.append(key)
+      // The key may have been uncertain since before the snapshot, whose older value must not overwrite this copy.
+      changedSince?.insert(key)
       if let former = taken.updateValue(generation, forKey: key) { settle(former) }
     }
     guard queues[slot].isEmpty else { return }
