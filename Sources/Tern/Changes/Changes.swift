@@ -21,6 +21,7 @@ public struct Change: Sendable, Hashable {
   public internal(set) var oldValue: KeyspaceContent?
   /// The value afterwards; nil if the key is gone, or if values were not asked for.
   public internal(set) var newValue: KeyspaceContent?
+  var source: ChangeCoder = ChangeCoder()
 }
 
 /// A position in the log, between two changes. It is valid on every node of a cluster that shares the history. To store it, keep its
@@ -335,6 +336,7 @@ final class ChangeReader: Sendable {
         let shadow = state.shadow
         // In place, as it may hold many megabytes of an incomplete command.
         try state.decoder.decode(bytes, end: end, replid: replid, shadow: shadow) { ready.append($0) }
+        if shadow != nil { for index in ready.indices { ready[index].source.coder = node.coder } }
         state.ready = ready
         return nil
       } catch {
