@@ -56,7 +56,7 @@ struct LocatedCommandSource {
     return [
       file("Reads", [("KeyspaceCommand", \.readingValues)]), file("Writes", [("KeyspaceCommand", \.writingValues)]),
       file("Keyspace", [(TypedCommandSource.readers, \.reading), (TypedCommandSource.writers, \.writing), ("Node", \.waiting)]),
-      file("Leader", [("Leader", \.leading)]),
+      file("Leader", [("Leader", { $0.leading + $0.waiting })]),
     ]
   }
 }

@@ -108,6 +108,12 @@ struct TypedCommandSource {
             "\(marks)public func \(function)(\(list)) async throws\(returned) "
               + "{ try await executeWaiting(\(name)\(encoding))\(result.conversion) }"
           ]))
+      leading.append(
+        Self.indented([
+          "/// \(spec.summary) `\(parts.joined(separator: " "))`; see <doc:Messages#Wait-for-elements>.",
+          "\(marks)public func \(function)(\(list)) async throws\(returned) "
+            + "{ try await executeWaiting(\(name)\(encoding))\(result.conversion) }",
+        ]))
       let signature = LocatedCommandSource.Signature(name: function, parameters: parameters, result: result.type, isWrite: isWrite)
       if locatesMethods { located.addWaiting(signature, request: name + encoding, conversion: result.conversion) }
     }

@@ -12,6 +12,8 @@ struct ForwardedBatch {
   var isDisk = false
   /// The leader runs it at most once, even if it is sent several times.
   var isRepeatable = false
+  /// Once it is sent, a cancelled task still waits for the reply, which may hold the only copy of an element.
+  var outlivesCancellation: Bool = false
   /// A slot of a cluster is being moved to the server, which takes commands for it only after `ASKING`.
   var isAsking = false
   /// The leader is asked to report whether failed scripts have changed anything.
@@ -131,6 +133,8 @@ enum LeaderAttempt<Value> {
   /// It may have been applied, and another attempt does no harm.
   case unclear(String)
 }
+
+extension LeaderAttempt: Sendable where Value: Sendable {}
 
 /// Errors of a node that does not lead, or not yet. Nothing was applied.
 package enum NotLeading {

@@ -16,7 +16,10 @@ extension Leader {
       try await here(batch, until: end)
     } there: { host, port, end in
       try node.checkSlots(batch.commands)
-      return try await node.withForwardSpan(batch, host, port) { try await there(batch, host, port, until: end) }
+      return try await node.withForwardSpan(batch, host, port) {
+        guard batch.outlivesCancellation else { return try await there(batch, host, port, until: end) }
+        return try await Task { [batch] in try await there(batch, host, port, until: end) }.value
+      }
     }
   }
 

@@ -14,6 +14,8 @@ final class Waiters: Sendable {
     var blocked: [Int: EndInCore] = [:]
   }
   private let state = Mutex(State())
+  /// The tasks that wait through `Leader`.
+  let lines: WaitingLines = WaitingLines()
 
   /// Nil when the node has ended.
   func add(_ end: @escaping @Sendable (TernError) -> Void) -> Int? {

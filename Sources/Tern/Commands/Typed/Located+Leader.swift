@@ -77,6 +77,36 @@ extension Leader {
   @_documentation(visibility: internal) @discardableResult public func rpoplpush(
     source: some KeyspaceBytes, destination: some KeyspaceBytes, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> Bytes? { try await run(.rpoplpush(source: source, destination: destination, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) @discardableResult public func blmove(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto, timeout: Double,
+    fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Bytes? {
+    try await executeWaiting(.init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout).at(fileID, line))
+      .asOptionalBytes()
+  }
+  @_documentation(visibility: internal) @discardableResult public func blmpop(
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Popped<[Bytes]>? {
+    try await executeWaiting(
+      .init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT").at(fileID, line)
+    ).asPoppedElements()
+  }
+  @_documentation(visibility: internal) @discardableResult public func blpop(
+    keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Popped<Bytes>? {
+    try await executeWaiting(.init("BLPOP").values(keys).value(timeout).at(fileID, line)).asPoppedElement()
+  }
+  @_documentation(visibility: internal) @discardableResult public func brpop(
+    keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Popped<Bytes>? {
+    try await executeWaiting(.init("BRPOP").values(keys).value(timeout).at(fileID, line)).asPoppedElement()
+  }
+  @_documentation(visibility: internal) @discardableResult public func brpoplpush(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Bytes? {
+    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout).at(fileID, line)).asOptionalBytes()
+  }
   @_documentation(visibility: internal) public func sdiff(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
     async throws -> [Bytes]
   { try await run(.sdiff(keys: keys, fileID: fileID, line: line)) }
@@ -146,6 +176,24 @@ extension Leader {
   ) async throws -> Popped<[KeyspaceContent.Scored]>? {
     try await run(.zmpop(keys: keys, where: `where`, count: count, fileID: fileID, line: line))
   }
+  @_documentation(visibility: internal) @discardableResult public func bzmpop(
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line
+  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
+    try await executeWaiting(
+      .init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT").at(fileID, line)
+    ).asPoppedMembers()
+  }
+  @_documentation(visibility: internal) @discardableResult public func bzpopmax(
+    keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Popped<KeyspaceContent.Scored>? {
+    try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout).at(fileID, line)).asPoppedMember()
+  }
+  @_documentation(visibility: internal) @discardableResult public func bzpopmin(
+    keys: [some KeyspaceBytes], timeout: Double, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> Popped<KeyspaceContent.Scored>? {
+    try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout).at(fileID, line)).asPoppedMember()
+  }
   @_documentation(visibility: internal) @discardableResult public func georadius(
     _ key: some KeyspaceBytes, longitude: Double, latitude: Double, radius: Double, unit: GEORADIUS.Unit, withcoord: Bool = false,
     withdist: Bool = false, withhash: Bool = false, countBlock: GEORADIUS.CountBlock? = nil, order: GEORADIUS.Order? = nil,
@@ -184,9 +232,26 @@ extension Leader {
       .xreadgroup(
         groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams, fileID: fileID, line: line))
   }
+  @_documentation(visibility: internal) @discardableResult public func xreadgroup(
+    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil, noack: Bool = false,
+    streams: XREADGROUP.Streams, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [StreamEntries] {
+    try await executeWaiting(
+      .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(
+        minIdleTime, after: "CLAIM"
+      ).word("NOACK", if: noack).part(streams, after: "STREAMS").at(fileID, line)
+    ).asStreams()
+  }
   @_documentation(visibility: internal) public func xread(
     count: Int? = nil, streams: XREAD.Streams, fileID: StaticString = #fileID, line: UInt = #line
   ) async throws -> [StreamEntries] { try await run(.xread(count: count, streams: streams, fileID: fileID, line: line)) }
+  @_documentation(visibility: internal) public func xread(
+    count: Int? = nil, milliseconds: Int, streams: XREAD.Streams, fileID: StaticString = #fileID, line: UInt = #line
+  ) async throws -> [StreamEntries] {
+    try await executeWaiting(
+      .init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS").at(fileID, line)
+    ).asStreams()
+  }
   @_documentation(visibility: internal) public func pfcount(keys: [some KeyspaceBytes], fileID: StaticString = #fileID, line: UInt = #line)
     async throws -> Int
   { try await run(.pfcount(keys: keys, fileID: fileID, line: line)) }

@@ -340,6 +340,17 @@ extension Leader {
   ) async throws -> [StreamEntries] {
     try await run(.xreadgroup(groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams))
   }
+  /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func xreadgroup(
+    groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil, noack: Bool = false,
+    streams: XREADGROUP.Streams
+  ) async throws -> [StreamEntries] {
+    try await executeWaiting(
+      .init("XREADGROUP").part(groupBlock, after: "GROUP").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(
+        minIdleTime, after: "CLAIM"
+      ).word("NOACK", if: noack).part(streams, after: "STREAMS")
+    ).asStreams()
+  }
 }
 
 extension KeyspaceCommand {
