@@ -117,6 +117,7 @@ package final class NodeCore {
 
   package func takeEffects() -> [NodeEffect] {
     if persistence.needsFlush, !persistence.isSaving { beginSave(.flush) }
+    if program.subscriptions.isWaiting { deliverMessages() }
     // Work of the embedding program may have served a forwarded client.
     if quorum != nil { settleRelay() }
     return effects.take()

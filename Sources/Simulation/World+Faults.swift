@@ -46,6 +46,7 @@ extension World {
     noteFault(losesPower ? "power loss at \(processes[host].name)" : "crash \(processes[host].name)")
     closeConnections(of: host)
     processes[host].crash()
+    onChange?()
     guard losesPower, let node = processes[host] as? SimulatedNode, node.losePower(leavesGarbage: leavesGarbage) else { return }
     count(.garbage)
     noteFault("what \(node.name) had not synced is garbage")

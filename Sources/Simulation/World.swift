@@ -45,6 +45,8 @@ package final class World {
   package private(set) var faultLog: [String] = []
   /// Called for each node before it loads its data. Adds the program's own parts to it.
   package var onStart: ((NodeCore) -> Void)?
+  /// Called after each event and each crash.
+  package var onChange: (() -> Void)?
   /// The hosts that `tern-join` leads a node to; nil if the lookup fails.
   package var discovery: (SimulatedNode) -> [Int]? = { $0.world.nodes.filter(\.isUp).map(\.host) }
   /// With 0 no text is produced; the same seed can produce it later.
@@ -127,6 +129,7 @@ package final class World {
       now = max(now, time)
       eventCount += 1
       perform(event)
+      onChange?()
     }
     now = end
   }

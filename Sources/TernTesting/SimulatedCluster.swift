@@ -64,6 +64,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   var questionsSince: Int64 = 0
   /// Whether a closure is running. Meanwhile, nothing else happens.
   var isInClosure = false
+  var subscriptions: [SimulatedSubscription] = []
 
   /// The meaning of an acknowledgement: `tern-durability`.
   public enum Durability: Sendable {
@@ -110,6 +111,8 @@ public final class SimulatedCluster: @unchecked Sendable {
       world.startCounters(max(0, clients))
     }
   }
+
+  deinit { for subscription in subscriptions { subscription.inbox.end(keepsReady: true) } }
 
   /// Lets virtual time pass; with `untilSettled` only until the cluster is settled, and returns whether it is.
   @discardableResult

@@ -9,6 +9,11 @@ package struct PubSub {
   private var shardChannels: [ByteName: [Session]] = [:]
   /// In the order of their first subscribers, which is also the order of delivery.
   private var patterns = SubscribedPatterns()
+  /// Subscribers in the embedding program, by the ids of their sessions, which are negative.
+  private var listeners: [Int64: Listener] = [:]
+  private var lastListenerID: Int64 = 0
+
+  package typealias Listener = (_ message: [UInt8], _ channel: [UInt8]) -> Void
 
   package var channelCount: Int { channels.count }
   package var shardChannelCount: Int { shardChannels.count }
@@ -54,11 +59,32 @@ package struct PubSub {
     }
   }
 
+  /// Subscribes for the embedding program. The session is not in the engine's table, so CLIENT KILL and the limits of clients do not end it.
+  package mutating func addListener(to names: [[UInt8]], _ kind: SubscriptionKind, _ listener: @escaping Listener) -> Session {
+    lastListenerID -= 1
+    let session: Session = Session(id: lastListenerID, address: "in-process", localAddress: "", now: 0)
+    listeners[session.id] = listener
+    for name in names { subscribe(session, kind, name) }
+    return session
+  }
+
+  package mutating func removeListener(_ session: Session) {
+    listeners[session.id] = nil
+    removeAll(of: session)
+  }
+
   /// Writes the message to the buffers of all subscribers, and calls `receive` for each. Returns the number of deliveries.
   func deliver(
     _ message: UnsafeRawBufferPointer, to channel: UnsafeRawBufferPointer, sharded: Bool = false, _ receive: (Session) -> Void
   ) -> Int {
     var count = 0
+    // All listeners share one copy.
+    var shared: (message: [UInt8], channel: [UInt8])?
+    func tell(_ session: Session) {
+      let copy: (message: [UInt8], channel: [UInt8]) = shared ?? (Array(message), Array(channel))
+      shared = copy
+      listeners[session.id]?(copy.message, copy.channel)
+    }
     if let sessions = (sharded ? shardChannels : channels)[ByteName(Array(channel))] {
       var copies = EncodedPush { reply in
         reply.push(3)
@@ -68,7 +94,7 @@ package struct PubSub {
       }
       defer { copies.destroy() }
       for session in sessions {
-        copies.write(to: session)
+        if session.id < 0 { tell(session) } else { copies.write(to: session) }
         receive(session)
       }
       count += sessions.count
@@ -84,7 +110,7 @@ package struct PubSub {
       }
       defer { copies.destroy() }
       for session in sessions {
-        copies.write(to: session)
+        if session.id < 0 { tell(session) } else { copies.write(to: session) }
         receive(session)
       }
       count += sessions.count

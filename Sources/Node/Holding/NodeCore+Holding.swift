@@ -48,6 +48,7 @@ extension NodeCore {
     holding.releasedOffset = offset
     if quorum != nil { holding.noteCommittedCounts(dataEnd: leads ? dataEnd : nil) }
     if program.feeds.isUsed { program.feeds.wakeAll() }
+    if program.subscriptions.isWaiting { deliverMessages(stamps: false) }
     if leads { relay?.follower.releaseReads(upTo: offset) }
     holding.release(upTo: offset)
   }
@@ -103,7 +104,11 @@ extension NodeCore {
 
   // MARK: the relay
 
-  func holdReads() { relay?.follower.holdReads() }
+  /// Lets replies of reads, and messages for the program, wait for the commit of what they have seen.
+  func holdReads() {
+    relay?.follower.holdReads()
+    if program.subscriptions.isWaiting { deliverMessages() }
+  }
 
   /// Called after each event.
   func settleRelay() {

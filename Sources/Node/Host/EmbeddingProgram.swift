@@ -4,6 +4,7 @@ internal import TernEngine
 package struct EmbeddingProgram {
   package let feeds: ChangeFeeds
   package let positions: PositionWaits
+  package let subscriptions: ProgramSubscriptions
   var libraries = HostLibraries()
 
   /// The program may return to a place in the log, so the log must be written even if nothing else needs it.
@@ -11,5 +12,12 @@ package struct EmbeddingProgram {
 
   init(_ engine: Engine, _ effects: EffectList) {
     (feeds, positions) = (ChangeFeeds(engine, effects), PositionWaits(engine, effects))
+    subscriptions = ProgramSubscriptions(engine, effects)
+  }
+
+  /// The log no longer continues the one that feeds and subscriptions have followed.
+  func logWasReplaced() {
+    feeds.breakAll()
+    subscriptions.interrupt()
   }
 }

@@ -91,4 +91,16 @@ extension NodeCore {
 
   package func awaitFeed(_ id: Int, _ wake: @escaping @Sendable () -> Void) { program.feeds.wait(id, end: tellableEnd, wake) }
   package func closeFeed(_ id: Int) { program.feeds.close(id) }
+
+  // MARK: subscriptions
+
+  /// Passes committed messages to the program. A follower asks its leader about the others, which is faster than the next beat.
+  ///
+  /// - Parameter stamps: no unit is open, so new messages have their place in the log
+  func deliverMessages(stamps: Bool = true) {
+    if stamps { program.subscriptions.stamp(dataEnd) }
+    let committed: Int64? = leads ? quorum?.machine?.committed ?? -1 : offersQuorum ? relay?.follower.committed : nil
+    program.subscriptions.release(upTo: committed ?? holding.releasedOffset)
+    relay?.follower.awaitedOffset = offersQuorum && !leads ? program.subscriptions.awaitedOffset : -1
+  }
 }

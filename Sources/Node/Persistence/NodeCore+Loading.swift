@@ -96,7 +96,7 @@ extension NodeCore {
     let newID: ReplicationID = newReplicationID()
     engine.log.reset(to: offset)
     downstream.logReset(to: offset)
-    program.feeds.breakAll()
+    program.logWasReplaced()
     if configuration.replicaof.address != nil || quorum != nil {
       // A replica continues there under the same id, after it has asked its primary.
       history = ReplicationHistory(replid: saved)

@@ -35,6 +35,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private var held: HoldQueue = HoldQueue()
   /// The present leader has committed all data up to here.
   private var confirmed: Int64 = -1
+  /// Messages for the embedding program wait until the log is committed up to here.
+  var awaitedOffset: Int64 = -1
   private(set) var counts: (reads: Int, forwards: Int) = (0, 0)
 
   init(_ member: Member, _ holding: Holding) {
@@ -44,7 +46,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   private var current: RelayLink? { links.last.flatMap { $0.closesAt == nil ? $0 : nil } }
   var holdsReads: Bool { !held.isEmpty }
-  var isBusy: Bool { !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || !links.isEmpty || !held.isEmpty }
+  /// The log is known to be committed up to here.
+  var committed: Int64 { max(confirmed, knownCommit) }
+  private var awaitsCommit: Bool { !held.isEmpty || awaitedOffset >= 0 && awaitedOffset > committed }
+  var isBusy: Bool { !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || !links.isEmpty || awaitsCommit }
   /// By the steady clock.
   var nextDeadline: Int64? { current == nil && !waiting.isEmpty && member.isConnectedToPrimary ? max(opensAt, steadyTime + 1) : nil }
 
@@ -83,7 +88,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       blockArrivals()
       (sessions, engine.deferring.arrivals) = (engine.deferring.arrivals, [])
     } while !sessions.isEmpty
-    if current == nil, !waiting.isEmpty || !held.isEmpty { openLink() }
+    if current == nil, !waiting.isEmpty || awaitsCommit { openLink() }
   }
 
   private func advance(_ session: Session, _ clock: Int64) {
@@ -144,7 +149,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private func askPosition(_ link: RelayLink) {
     guard link.question == nil else { return }
     let readers: [Session] = waiting.filter { $0.deferral?.kind == .read }
-    guard !readers.isEmpty || !held.isEmpty else { return }
+    guard !readers.isEmpty || awaitsCommit else { return }
     waiting.removeAll { $0.deferral?.kind == .read }
     link.question = (readers, steadyTime)
     link.output += RESPCommand.encode("REPLCONF", "TERN-READ")
@@ -168,7 +173,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   func holdReads() {
     guard !engine.sessions.touched.isEmpty else { return }
     let offset: Int64 = engine.log.endOffset
-    let isCommitted: Bool = member.leads || offset <= max(confirmed, knownCommit) || plants(.showsUncommitted)
+    let isCommitted: Bool = member.leads || offset <= committed || plants(.showsUncommitted)
     for session in engine.sessions.touched {
       guard let deferral = session.deferral, deferral.hasRead else { continue }
       // A read that waits, such as XREAD or KEYS, has its reply later.

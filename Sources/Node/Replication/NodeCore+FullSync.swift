@@ -55,7 +55,7 @@ extension NodeCore {
     engine.log.isActive = true
     engine.effects.forgetDatabase()
     downstream.logReset(to: load.offset)
-    program.feeds.breakAll()
+    program.logWasReplaced()
     downstream.activateBacklog(now: steadyTime)
     dataReplaced()
     quorum?.ancestry = isMixed ? Ancestry() : load.ancestry

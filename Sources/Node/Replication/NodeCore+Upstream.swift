@@ -78,7 +78,9 @@ extension NodeCore {
       // Nothing was logged since a restart. This node's own replicas continue from here.
       startLogging()
       if !downstream.backlogIsActive { downstream.activateBacklog(now: steadyTime) }
-      if history.adoptContinue(replid, at: engine.log.endOffset) { perform(downstream.disconnectAll(now: steadyTime)) }
+      guard history.adoptContinue(replid, at: engine.log.endOffset) else { return }
+      if !offersQuorum { program.subscriptions.noteFailover() }
+      perform(downstream.disconnectAll(now: steadyTime))
     case .stream(let range): apply(UnsafeRawBufferPointer(rebasing: bytes[range]))
     case .streamBytes(let bytes): bytes.withUnsafeBytes { apply($0) }
     case .introduceMember(let link): quorum?.introduce(on: link)

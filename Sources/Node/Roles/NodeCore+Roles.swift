@@ -110,6 +110,7 @@ extension NodeCore {
     configuration.replicaof = ReplicationSource()
     closeStream()
     enter(role)
+    if !offersQuorum { program.subscriptions.noteFailover() }
     roomIsFilled(isPromoted: true)
     // Replicas reconnect, learn the new name, and continue with a partial resync.
     perform(downstream.disconnectAll(now: steadyTime))

@@ -50,6 +50,10 @@ extension PubSubCommands {
       }
       engine.delegate?.report(.reservedMessage(call.session, channel: call[1].buffer, message: call[2].buffer))
     }
+    // A replica delivers a client's message to its own subscribers only. One that a follower's program has sent is meant for all nodes.
+    if engine.effects.isFollowing, call.session.name.elementsEqual("tern-forward".utf8) {
+      throw CommandError("READONLY This node no longer leads, so the message would not reach the other nodes.")
+    }
     // Messages in a file were delivered when it was written.
     let isNew = !call.session.gates.contains(.loader)
     let count = isNew ? engine.publish(call[2].buffer, to: call[1].buffer, sharded: sharded) : 0

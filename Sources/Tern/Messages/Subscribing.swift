@@ -1,0 +1,77 @@
+internal import TernDrivers
+internal import TernEngine
+package import TernNode
+
+extension KeyspaceTransacting {
+  /// Subscribes to a channel, on any node. The subscription has every message that is published after this call has returned, or reports
+  /// that it has missed some. It lasts through failovers and full syncs. See <doc:Messages>.
+  ///
+  /// A node that is starting, or has no link to its leader, first waits for that, up to ``Node/Configuration/leaderTimeout``.
+  ///
+  /// - Throws: ``TernError/Code/notRunning``; ``TernError/Code/configuration`` for a limit below 1 or a channel that begins with
+  ///   `__tern:`; `CancellationError`.
+  public func subscribe<Value: Decodable>(
+    to channel: MessageChannel<Value>, buffer: MessageBuffer = MessageBuffer()
+  ) async throws -> MessageSubscription<Value> {
+    try await subscribe(toAll: [channel], buffer: buffer)
+  }
+
+  /// As ``subscribe(to:buffer:)``, for several channels. Their messages keep their common order.
+  public func subscribe<Value: Decodable>(
+    toAll channels: [MessageChannel<Value>], buffer: MessageBuffer = MessageBuffer()
+  ) async throws -> MessageSubscription<Value> {
+    try await subscription(to: MessageInbox(channels.map(\.name), isPattern: false, buffer))
+  }
+
+  /// As ``subscribe(to:buffer:)``, for all channels that match a glob, as in `PSUBSCRIBE`: `"orders:*"`, or a ``Namespace/pattern``.
+  public func subscribe<Value: Decodable>(
+    matching pattern: some KeyspaceBytes, as type: Value.Type, buffer: MessageBuffer = MessageBuffer()
+  ) async throws -> MessageSubscription<Value> {
+    try await subscription(to: MessageInbox([Bytes(pattern)], isPattern: true, buffer))
+  }
+
+  private func subscription<Value: Decodable>(to inbox: MessageInbox) async throws -> MessageSubscription<Value> {
+    guard let source: any MessageSource = leader() as? any MessageSource else {
+      throw TernError(.refused, "\(Self.self) does not support subscriptions")
+    }
+    return MessageSubscription(try await source.subscriber(for: inbox))
+  }
+}
+
+extension MessageInbox {
+  package convenience init(_ names: [Bytes], isPattern: Bool, _ buffer: MessageBuffer) throws(TernError) {
+    guard let first: Bytes = names.first else { throw TernError(.configuration, "a subscription needs at least one channel") }
+    guard buffer.messages > 0, buffer.bytes > 0 else {
+      throw TernError(.configuration, "the buffer of the subscription to '\(first)' must hold at least one message and one byte")
+    }
+    if let reserved: Bytes = names.first(where: { $0.starts(with: Engine.reservedChannelPrefix) }) {
+      throw TernError(.configuration, "'\(reserved)' cannot be subscribed to: channels that begin with __tern: are reserved")
+    }
+    self.init(names: names.map(\.array), isPattern: isPattern, messagesMax: buffer.messages, bytesMax: buffer.bytes)
+  }
+}
+
+/// The leader's handle of a store that has subscriptions.
+package protocol MessageSource {
+  func subscriber(for inbox: MessageInbox) async throws -> Subscriber
+}
+
+extension Leader: MessageSource {
+  package func subscriber(for inbox: MessageInbox) async throws -> Subscriber {
+    // The first sync of a follower would skip a message that the caller publishes next.
+    let end: ContinuousClock.Instant = node.clock.after(limit)
+    while node.clock.now < end, try !receivesMessages() { try await node.clock.sleep(for: .milliseconds(10)) }
+    try Task.checkCancellation()
+    try node.enterCoreTyped(refuses: false) { core in core.program.subscriptions.add(inbox) }
+    guard let waiter: Int = node.waiters.add({ _ in inbox.end(keepsReady: true) }) else { throw Node.notRunning }
+    return Subscriber(inbox, coder: node.coder) { [host = node.host, waiters = node.waiters] in
+      waiters.remove(waiter)
+      host.soon { core in core.program.subscriptions.remove(inbox) }
+    }
+  }
+
+  private func receivesMessages() throws(TernError) -> Bool {
+    guard !node.isStarting else { return false }
+    return try node.enterCoreTyped(refuses: false) { core in core.leaderPlace == .here || core.isConnectedToPrimary }
+  }
+}
