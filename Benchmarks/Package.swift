@@ -23,12 +23,17 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
     // Without the library that it preloads to count allocations: see CAllocations.
     .package(url: "https://github.com/ordo-one/benchmark", from: "1.38.1", traits: []),
+    // For Records, which needs libsqlite3-dev.
+    .package(url: "https://github.com/groue/GRDB.swift", from: "7.10.0"),
   ],
   targets: [
     suite(
       "InProcess",
       [.product(name: "Tern", package: "tern"), .product(name: "NIOConcurrencyHelpers", package: "swift-nio"), "CAllocations"]),
     suite("Micro", [.product(name: "_TernMicro", package: "tern")]),
+    .executableTarget(
+      name: "Records", dependencies: [.product(name: "Tern", package: "tern"), .product(name: "GRDB", package: "GRDB.swift")],
+      path: "Records", swiftSettings: settings),
     .target(name: "CAllocations", path: "Allocations"),
   ]
 )

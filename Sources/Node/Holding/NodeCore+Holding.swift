@@ -49,6 +49,7 @@ extension NodeCore {
     if quorum != nil { holding.noteCommittedCounts(dataEnd: leads ? dataEnd : nil) }
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
+    if program.subscriptions.isWaiting { deliverMessages(stamps: false) }
     if leads { relay?.follower.releaseReads(upTo: offset) }
     holding.release(upTo: offset)
   }
@@ -104,7 +105,11 @@ extension NodeCore {
 
   // MARK: the relay
 
-  func holdReads() { relay?.follower.holdReads() }
+  /// Lets replies of reads, and messages for the program, wait for the commit of what they have seen.
+  func holdReads() {
+    relay?.follower.holdReads()
+    if program.subscriptions.isWaiting { deliverMessages() }
+  }
 
   /// Called after each event.
   func settleRelay() {
