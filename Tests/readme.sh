@@ -60,18 +60,24 @@ options=(--scratch-path "$root/.build/readme" --disable-dependency-cache --resol
 pid=
 end() { [ -z "$pid" ] || kill -KILL "$pid" 2>/dev/null || true; }
 
-# run_once VISITS: starts the program in its folder, reads its data with redis-cli, and stops it as Ctrl-C does.
+# Whether the program has come to its last line. Before, SIGINT would kill it.
+handles_interrupt() {
+  [ -r "/proc/$pid/status" ] || { sleep 1 && return; }
+  grep -qE '^SigCgt:.*[2367abef]$' "/proc/$pid/status"
+}
+
+# run_once TICKET: starts the program in its folder, reads its data with redis-cli, and stops it as Ctrl-C does.
 run_once() {
-  local deadline visits
+  local deadline ticket
   # With job control, since a background process of a script ignores SIGINT otherwise.
   set -m
   (cd "$folder" && exec "$program" >"$folder/printed" 2>"$folder/errors") &
   pid=$!
   set +m
   deadline=$((SECONDS + 60))
-  until visits=$(redis-cli -p "$port" get visits 2>/dev/null) && [ "$visits" = "$1" ]; do
+  until ticket=$(redis-cli -p "$port" get "ticket:$1" 2>/dev/null) && [[ $ticket == *'"owner":"ada"'* ]] && handles_interrupt; do
     kill -0 "$pid" 2>/dev/null || broken "it has ended" "$(cat "$folder/errors" "$folder/printed")"
-    [ "$SECONDS" -lt "$deadline" ] || broken "redis-cli sees '$visits' visits instead of $1" "$(cat "$folder/errors")"
+    [ "$SECONDS" -lt "$deadline" ] || broken "redis-cli sees '$ticket' at ticket:$1" "$(cat "$folder/errors")"
     sleep 0.1
   done
   kill -INT "$pid"
@@ -90,12 +96,12 @@ run() {
   trap end EXIT
   rm -rf "$folder/data"
   note "the README's program"
-  run_once 2
+  run_once 1
   diff -u "$folder/expected" "$folder/printed" >&2 || broken "it does not print what the README says"
   cat "$folder/printed"
   # The second start finds the data of the first.
-  run_once 4
-  sed 's/ 2 visits/ 4 visits/' "$folder/expected" | diff -u - "$folder/printed" >&2 || broken "it does not continue to count after a restart"
+  run_once 2
+  sed 's/\[1\]/[2, 1]/' "$folder/expected" | diff -u - "$folder/printed" >&2 || broken "it has lost its ticket after a restart"
   cat "$folder/printed"
 }
 

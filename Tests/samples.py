@@ -3,6 +3,7 @@
 Nothing may be lost, and nothing done twice.
 
     Tests/samples.py shop PROGRAM [seconds]      the seconds of work before each fault, by default 5
+    Tests/samples.py deploy PROGRAM [seconds]    the shop, with a rolling deploy of NextShop, which lies beside it, instead of faults
     Tests/samples.py trio PROGRAM [seconds]
     Tests/samples.py shop PROGRAM seconds HOST:PORT,…     the data are on this Redis Cluster; only instances are restarted
 
@@ -99,6 +100,30 @@ class Instances:
             shutil.rmtree(self.directory, ignore_errors=True)
 
 
+class DeployedInstances(Instances):
+    """Instances that change to the second version of the shop, one after the other. Both versions lead while they are mixed."""
+
+    def lead(self, name):
+        def hand_over():
+            if self.leader() != name:
+                self.ask(self.leader(), "TERN", "HANDOVER", "%s:%d" % self.nodes[name], timeout=30)
+            return self.leader() == name
+
+        wait_until(hand_over, 60, 0.1, SystemExit("%s does not take the lead; logs in %s" % (name, self.directory)), OSError)
+
+    def inject_faults(self, seconds):
+        self.program = os.path.join(os.path.dirname(self.program), "NextShop")
+        time.sleep(seconds)
+        for name in self.names:
+            print("second version on %s" % name, flush=True)
+            if self.end(name, signal.SIGTERM) != 0:
+                raise SystemExit("%s ended with an error; logs in %s" % (name, self.directory))
+            self.start(name)
+            for leader in (name, self.names[-1]):
+                self.lead(leader)
+                time.sleep(seconds)
+
+
 class RedisClusterInstances(Instances):
     """Instances whose data are on a Redis Cluster."""
 
@@ -173,6 +198,20 @@ def shop(instances, seconds):
                 orders[key] = order
             time.sleep(0.01)
 
+    def watch():
+        """An order that a client writes to the leader appears in the live query of a follower."""
+        follower = next(name for name in instances.names if name != leader)
+        connection = http.client.HTTPConnection(*instances.web[follower], timeout=60)
+        connection.request("GET", "/waiting")
+        response = connection.getresponse()
+        while response.readline().strip() not in (b"[]", b""):
+            pass
+        instances.ask(leader, "SET", "{shop}order:0", '{"id":0,"item":"ink","deliveries":0}')
+        line = response.readline().strip()
+        # The stream must not keep its instance from stopping.
+        status = instances.end(follower, signal.SIGTERM)
+        return [] if (line, status) == (b"[0]", 0) else ["the live query said %s, and its instance ended with %d" % (line, status)]
+
     if instances.ask(instances.leader(), "SET", "{shop}stock:pen", str(stock)) != "OK":
         return ["the stock could not be set"]
     buyers = [threading.Thread(target=buy, args=(n,), daemon=True) for n in range(4)]
@@ -191,10 +230,19 @@ def shop(instances, seconds):
         undelivered = {order for order in undelivered if retry("GET", "/orders/" + order) != "pen, deliveries: 1"}
     problems += ["order %s: %s" % (order, retry("GET", "/orders/" + order)) for order in sorted(undelivered)[:5]]
     leader = instances.leader()
-    made = int(instances.ask(leader, "GET", "{shop}orders"))
+    made = int(instances.ask(leader, "GET", "tern:ids:{shop}order"))
     left = int(instances.ask(leader, "GET", "{shop}stock:pen"))
     if made != len(orders) or left != stock - made:
         problems.append("%d purchases, %d orders, %d pens are gone" % (len(orders), made, stock - left))
+    if not isinstance(instances, RedisClusterInstances):
+        latest = sorted(map(int, orders.values()), reverse=True)[:20]
+        problems += ["%s lists other orders" % name for n, name in enumerate(instances.names) if retry("GET", "/orders?item=pen", n - 1) != str(latest)]
+        problems += watch()
+    if isinstance(instances, DeployedInstances):
+        receipts = instances.ask(leader, "SMEMBERS", "{shop}receipts")
+        lost = [order for order in receipts if '"receipt":"R%s"' % order not in instances.ask(leader, "GET", "{shop}order:" + order)]
+        if lost or not 0 < len(receipts) < made:
+            problems.append("%d of %d orders had receipts, and %s have lost them" % (len(receipts), made, lost[:5]))
     print("%d purchases, each delivered once" % len(orders) if not problems else "%d purchases" % len(orders))
     return problems if orders else ["nothing was bought"]
 
@@ -223,19 +271,20 @@ def trio(instances, seconds):
 
 
 def main():
-    if len(sys.argv) < 3 or sys.argv[1] not in ("shop", "trio"):
+    if len(sys.argv) < 3 or sys.argv[1] not in ("shop", "deploy", "trio"):
         sys.exit(__doc__)
     end_on_signals()
     seconds = float(sys.argv[3]) if len(sys.argv) > 3 else 5
     servers = sys.argv[4] if len(sys.argv) > 4 else None
     network = Network(["a", "b", "c"], namespaces=servers is None)
-    instances = RedisClusterInstances(sys.argv[2], network, servers) if servers else Instances(sys.argv[2], network)
+    kind = DeployedInstances if sys.argv[1] == "deploy" else Instances
+    instances = RedisClusterInstances(sys.argv[2], network, servers) if servers else kind(sys.argv[2], network)
     problems = ["interrupted"]
     try:
         network.enter("control")
         for name in instances.names:
             instances.start(name)
-        problems = (shop if sys.argv[1] == "shop" else trio)(instances, seconds)
+        problems = (trio if sys.argv[1] == "trio" else shop)(instances, seconds)
     finally:
         instances.stop(bool(problems))
         network.close()

@@ -3,16 +3,19 @@ import ServiceLifecycle
 import Tern
 import UnixSignals
 
-let node = try Node(configuration: .init(port: 6380, directory: "data", persistence: .appendOnly(.everySecond)))
+struct Ticket: Record {
+  var id: Int, owner: String, title: String
+  static let indexes = [index(\.owner)]
+}
+
+let node = try Node(configuration: .init(port: 6380, directory: "data", persistence: .appendOnly(.always)))
+let tickets = node.collection(Ticket.self)
 try node.start()
 
-// Runs on this thread, without the network. A closure is one transaction.
-try node.write { db in
-  try db.set("user:7", "Ada")
-  try db.increment("visits")
-}
-let name = try node.get("user:7", as: String.self) ?? "nobody"
-print("user:7 is \(name), \(try node.increment("visits")) visits; look inside: redis-cli -p 6380 get visits")
+// The same two calls work on each instance of a cluster. The query runs on this thread, without the network.
+try await tickets.insert { id in Ticket(id: id, owner: "ada", title: "The printer jams") }
+let latest = try tickets.where(\.owner == "ada").order(by: \.id, .descending).page(20)
+print("Ada has the tickets \(latest.map(\.id)); look inside: redis-cli -p 6380 get ticket:1")
 
 // Runs until Ctrl-C, then saves and stops.
 let services = ServiceGroup(services: [node], gracefulShutdownSignals: [.sigint, .sigterm], logger: Logger(label: "example"))

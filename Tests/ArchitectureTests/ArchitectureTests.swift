@@ -213,7 +213,10 @@ import Testing
   @Test func `the README shows the embedding sample as it is compiled`() throws {
     let sample = try Repository.text("Samples/Embedding/main.swift")
     #expect(sample.contains("import Tern\n"))
-    #expect(try Repository.text("README.md").contains(sample))
+    let readme: String = try Repository.text("README.md")
+    #expect(readme.contains(sample))
+    let first: [Substring] = readme.split(separator: "```swift\n")[1].prefix { $0 != "`" }.split(separator: "\n")
+    #expect(first.count > 3 && first.allSatisfy(sample.split(separator: "\n").contains))
   }
 }
 

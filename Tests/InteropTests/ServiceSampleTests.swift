@@ -16,7 +16,11 @@ import Testing
     try await run("Shop", ["0.5", cluster.addresses.joined(separator: ",")])
   }
 
-  private func run(_ sample: String, _ arguments: [String]) async throws {
+  @Test func `a second version of the shop is deployed under load, and nothing is lost`() async throws {
+    try await run("Shop", ["0.7"], check: "deploy")
+  }
+
+  private func run(_ sample: String, _ arguments: [String], check: String? = nil) async throws {
     let program = try #require(ChildProcess.sibling(sample), "\(sample) was not built")
     let python = try #require(ChildProcess.locate("python3"), "python3 is missing")
     let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
@@ -24,7 +28,7 @@ import Testing
     let directory = try TemporaryDirectory()
     let log = directory.file("output")
     let child = try ChildProcess(
-      executable: python, arguments: ["-u", script.path, sample.lowercased(), program] + arguments, log: log)
+      executable: python, arguments: ["-u", script.path, check ?? sample.lowercased(), program] + arguments, log: log)
     let status = await child.waitForExit(within: .seconds(400))
     if status == nil { await child.terminate(grace: .seconds(10)) }
     let output = (try? String(contentsOfFile: log, encoding: .utf8)) ?? ""

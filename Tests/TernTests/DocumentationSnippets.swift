@@ -68,7 +68,7 @@ enum CustomCommandSnippets {
 
 enum DocumentationSnippets {
   static func start() throws -> Node {
-    let node = try Node(configuration: .init(port: 6380, directory: "data", persistence: .appendOnly(.everySecond)))
+    let node = try Node(configuration: .init(port: 6380, directory: "data", persistence: .appendOnly(.always)))
     try node.start()
     return node
   }

@@ -2,8 +2,9 @@
 ///
 /// ```swift
 /// struct Ticket: Record {
-///   var id: Int, owner: String, opened: Date, tags: [String]
-///   static let indexes = [index(\.owner, \.opened), index(\.tags)]
+///   enum State: String, Codable, Indexable { case open, closed }
+///   var id: Int, owner: String, state: State, opened: Date, tags: [String]
+///   static let indexes = [index(\.owner, \.opened), index(\.state), index(\.tags)]
 /// }
 /// ```
 ///
