@@ -10,6 +10,7 @@ final class MirrorContext: @unchecked Sendable {
   var status: MirrorStatus = MirrorStatus()
   /// The number of keys that each server had evicted when a full copy began.
   var evictions: [ServerAddress: Int] = [:]
+  var knownServers: KnownServers = KnownServers()
   private var notedAt: Int64 = 0
   private var loggedProblem: String?
   private var nextLog: Int64 = 0

@@ -21,6 +21,8 @@ package final class MirrorMachine: @unchecked Sendable {
     case stopped
   }
 
+  /// The network gives this name to all connections, so that a later mirror finds them in `CLIENT LIST`.
+  package static let clientName: String = "tern-mirror"
   /// A program may ask for any time. This is 35 years, and can be counted in nanoseconds.
   private static let millisecondsMax: Int64 = 1 << 40
   private static let tickMilliseconds: Int64 = 20

@@ -128,7 +128,20 @@ final class MirrorStart: @unchecked Sendable {
     if let mark = target.checkpoint, mark.hasPrefix("2 ") { return resumeSwitch(target, mark) }
     if let problem = refusal(target) { return finish(.refused(problem)) }
     context.status.problem = nil
-    if let position = target.checkpoint.flatMap(Checkpoint.position),
+    // Only here: a target that is refused may belong to the mirror of another node.
+    fence(target.map.shards.map(\.primary)) { [self] in continueOrCopy(target, checkpointAt: server) }
+  }
+
+  private func fence(_ servers: [ServerAddress], _ next: @escaping @Sendable () -> Void) {
+    guard completion != nil else { return }
+    guard let server = servers.first else { return next() }
+    Fence.raise(through: context.pool.link(to: server)) { [self] in
+      if let problem = $0 { finish(.retry(problem)) } else { fence(Array(servers.dropFirst()), next) }
+    }
+  }
+
+  private func continueOrCopy(_ target: Target, checkpointAt server: ServerAddress) {
+    if let position = target.checkpoint.flatMap(Checkpoint.position), context.knownServers.areIntact(in: target.runIDs),
       let cursor = context.withCore({ LogCursor($0, from: position, now: context.wallMilliseconds) })
     {
       return finish(.ready(target, cursor))

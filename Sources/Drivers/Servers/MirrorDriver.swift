@@ -53,7 +53,8 @@ package final class MirrorDriver: @unchecked Sendable {
     guard !host.companions.hasStopped, let targets = try? ServerAddress.list(wanted.targets), !targets.isEmpty else {
       return
     }
-    var access: ServerAccess = ServerAccess(name: "tern-mirror", user: wanted.user.map { Array($0.utf8) }, password: wanted.password)
+    var access: ServerAccess = ServerAccess(
+      name: MirrorMachine.clientName, user: wanted.user.map { Array($0.utf8) }, password: wanted.password)
     access.identity = { [security = host.security] in security.migrationIdentity }
     access.source = configuration.bindSourceAddress
     let reactor: Reactor = Reactor(clock: host.clock)

@@ -50,6 +50,11 @@ final class Checkpoint: @unchecked Sendable {
     if text != stored { write(text) { [self] in if $0 { stored = text } } }
   }
 
+  /// A comparison counts this key. If `FLUSHALL` has removed it, one key too many in the target would go unnoticed.
+  func ensureStored(_ completion: @escaping @Sendable (_ isStored: Bool) -> Void) {
+    if stored == nil || isOutdated { write(Self.none, completion) } else { completion(true) }
+  }
+
   func write(_ text: String, _ completion: @escaping @Sendable (_ isStored: Bool) -> Void) {
     guard let pipeline = servers.pipeline(for: Self.slot) else { return completion(false) }
     pipeline.ask(Self.command(text), in: 0) { completion($0?.text == "OK") }

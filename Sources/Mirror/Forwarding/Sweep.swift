@@ -12,6 +12,8 @@ final class Sweep: @unchecked Sendable {
   /// Servers that are being scanned.
   private var scans: Int = 0
   private var hasFailed: Bool = false
+  /// A Redis Cluster is scanned twice: a key may move from a server that is scanned later to one that was scanned before.
+  private var passesLeft: Int = 0
   /// An effect before this offset may create a key whose former value is still in the target, so it must not be forwarded.
   private(set) var certainFrom: Int64 = 0
 
@@ -26,6 +28,7 @@ final class Sweep: @unchecked Sendable {
   func request() {
     generation = generation ?? ledger.open()
     certainFrom = .max
+    passesLeft = context.isRedisCluster ? 2 : 1
     // A scan that is under way has begun too early.
     hasFailed = true
   }
@@ -57,7 +60,9 @@ final class Sweep: @unchecked Sendable {
   private func endScan(hasFailed: Bool) {
     if hasFailed { self.hasFailed = true }
     scans -= 1
-    guard scans == 0, !self.hasFailed, let generation = generation.take() else { return }
+    guard scans == 0, !self.hasFailed else { return }
+    passesLeft -= 1
+    guard passesLeft == 0, let generation = generation.take() else { return }
     certainFrom = context.withCore { $0.engine.log.endOffset }
     ledger.settle(generation)
   }

@@ -11,8 +11,6 @@ final class TargetServers: @unchecked Sendable {
   private var moved: [Int: (pipeline: Pipeline, batch: Int)] = [:]
   /// Keys of slots that are being moved, with the servers that `ASK` has named.
   private var asked: [MirrorKey: ServerAddress] = [:]
-  /// They show that a server has restarted, and may have lost its data.
-  private var runIDs: [ServerAddress: String]
   /// Servers whose connections have ended, with the ids of these connections. They get nothing until the owners of their slots are known.
   private var lost: [ServerAddress: Int64] = [:]
   private var isRefreshing: Bool = false
@@ -28,7 +26,8 @@ final class TargetServers: @unchecked Sendable {
   init(_ context: MirrorContext, _ ledger: MirrorLedger, runIDs: [ServerAddress: String], isEmpty: Bool) {
     self.context = context
     self.ledger = ledger
-    self.runIDs = runIDs
+    // Nothing is known about the replicas until they have confirmed a write.
+    context.knownServers = KnownServers(runIDs: runIDs, unreplicated: isEmpty ? [] : Set(runIDs.keys))
     functionsVersion = isEmpty && context.withCore { $0.functions.isEmpty } ? 0 : 1
   }
 
@@ -107,7 +106,13 @@ final class TargetServers: @unchecked Sendable {
   private func handle(_ event: Pipeline.Event, of pipeline: Pipeline) {
     guard !isClosed else { return }
     switch event {
-    case .settled(let write): ledger.settle(write.generation)
+    case .settled(let write):
+      ledger.settle(write.generation)
+      if pipeline.replicas == 0 {
+        context.knownServers.unreplicated.insert(pipeline.address)
+      } else {
+        context.knownServers.unreplicated.remove(pipeline.address)
+      }
     case .failed(let write): ledger.fail(write.keys, write.generation)
     case .refused(let write, let error): handle(error, of: write, from: pipeline)
     case .unconfirmed: refreshSoon()
@@ -154,17 +159,24 @@ final class TargetServers: @unchecked Sendable {
     guard !isRefreshing else { return }
     isRefreshing = true
     context.pool.network.schedule(inMilliseconds: lost.isEmpty ? 20 : 100) { [self] in
-      guard !isClosed else { return }
-      let former: SlotMap? = context.pool.map
-      context.pool.refresh { [self] in
+      refresh { [self] in
         isRefreshing = false
-        guard !isClosed else { return }
-        switch $0 {
-        case .failure(let failure): if !lost.isEmpty { context.note(failure.description) }
-        case .success(let map): adopt(map, former)
-        }
         if !lost.isEmpty { refreshSoon() }
       }
+    }
+  }
+
+  /// - Parameter completion: also called if no server answers, but not after `close`
+  func refresh(_ completion: @escaping @Sendable () -> Void) {
+    guard !isClosed else { return }
+    let former: SlotMap? = context.pool.map
+    context.pool.refresh { [self] in
+      guard !isClosed else { return }
+      switch $0 {
+      case .failure(let failure): if !lost.isEmpty { context.note(failure.description) }
+      case .success(let map): adopt(map, former)
+      }
+      completion()
     }
   }
 
@@ -175,11 +187,36 @@ final class TargetServers: @unchecked Sendable {
       else { continue }
       moved[slot] = (pipeline, pipeline.batches.sent)
     }
-    for shard in map.shards { pipelines[shard.primary]?.replicas = shard.replicas.count }
+    for shard in map.shards {
+      guard let pipeline = pipelines[shard.primary] else { continue }
+      pipeline.replicas = shard.replicas.count
+      if pipeline.replicas > 0, context.knownServers.unreplicated.contains(shard.primary) { awaitReplicas(of: pipeline) }
+    }
     let primaries: [ServerAddress] = map.shards.map(\.primary)
     // One that comes back as a primary later has had the data of another in between.
-    runIDs = runIDs.filter { primaries.contains($0.key) }
-    for (server, id) in lost.byAddress { if primaries.contains(server) { reconnect(server, formerID: id) } else { found(server) } }
+    context.knownServers.runIDs = context.knownServers.runIDs.filter { primaries.contains($0.key) }
+    for server in primaries where context.knownServers.runIDs[server] == nil { askForRunID(server) }
+    for (server, id) in lost.byAddress { if primaries.contains(server) { reconnect(server, formerID: id) } else { retire(server) } }
+  }
+
+  /// Opens a pending write that is settled when the server and its replicas have everything that was sent before.
+  private func awaitReplicas(of pipeline: Pipeline) {
+    var ping: KeyCopier.Commands = KeyCopier.Commands()
+    ping.add([Array("PING".utf8)])
+    pipeline.add(ping, PendingWrite(keys: [], generation: ledger.open(), isCopy: false), database: 0)
+    pipeline.flush()
+  }
+
+  private func askForRunID(_ server: ServerAddress) {
+    openPipeline(to: server)?.ask([Array("INFO".utf8), Array("server".utf8)]) { [self] reply in
+      if !isClosed, let id = InfoText(reply ?? .null)["run_id"] { context.knownServers.runIDs[server] = id }
+    }
+  }
+
+  /// A lost server has no slots any more.
+  private func retire(_ server: ServerAddress) {
+    if context.knownServers.unreplicated.remove(server) != nil { dataLoss = "\(server) is gone, and no replica had confirmed its data" }
+    found(server)
   }
 
   private func found(_ server: ServerAddress) {
@@ -198,7 +235,8 @@ final class TargetServers: @unchecked Sendable {
         return context.note("\(server) does not answer yet")
       }
       found(server)
-      if let before = runIDs.updateValue(id, forKey: server), before != id { dataLoss = "\(server) has restarted and may have lost data" }
+      let before: String? = context.knownServers.runIDs.updateValue(id, forKey: server)
+      if before != id { dataLoss = "\(server) \(before == nil ? "may have" : "has") restarted and may have lost data" }
     }
   }
 
@@ -226,10 +264,6 @@ final class TargetServers: @unchecked Sendable {
         context.note(problem)
       }
     }
-    // The functions are pending until this is settled, which includes the replicas.
-    var ping: KeyCopier.Commands = KeyCopier.Commands()
-    ping.add([Array("PING".utf8)])
-    pipeline.add(ping, PendingWrite(keys: [], generation: ledger.open(), isCopy: false), database: 0)
-    pipeline.flush()
+    awaitReplicas(of: pipeline)
   }
 }

@@ -50,12 +50,22 @@ final class ReturnAttempt: @unchecked Sendable {
       guard path.isComplete else { return }
       stage = .pausing
       pausedAt = now
-      askAll([Self.pause]) { [self] _ in storeCheckpoint() }
+      fenceAndPause()
     case .draining:
       guard path.changed.isEmpty, path.reading.open == 0 else { return }
       stage = .finishing
       compare()
     case .pausing, .finishing: break
+    }
+  }
+
+  /// Without the fence, the `CLIENT UNPAUSE` of an earlier attempt could let clients write after the last values were read.
+  private func fenceAndPause() {
+    let open: Countdown = Countdown(path.watches.count) { [self] in askAll([Self.pause]) { [self] _ in storeCheckpoint() } }
+    for watch in path.allWatches {
+      Fence.raise(through: watch.link) { [self] in
+        if let problem = $0 { abandon(problem) } else if !isOver { open.step() }
+      }
     }
   }
 
@@ -161,8 +171,10 @@ final class ReturnAttempt: @unchecked Sendable {
     path.attempt = nil
     context.withCore { $0.relocate(to: nil, now: context.wallMilliseconds) }
     let pause = (context.now - (pausedAt ?? context.now)) / 1_000_000
-    let hold = holdMilliseconds
-    tellServers([["CLIENT", "UNPAUSE"]] + (hold > 0 ? [["CLIENT", "PAUSE", "\(hold)", "WRITE"]] : []))
+    // The mirror continues from the checkpoint only if these servers keep what the clients have written.
+    context.knownServers = KnownServers(runIDs: path.watches.compactMapValues(\.runID), unreplicated: Set(path.watches.keys))
+    // These connections outlive the path.
+    for server in context.primaries { unpause(context.pool.link(to: server), holdingMilliseconds: holdMilliseconds) }
     context.environment.log(.notice, "Clients are served here again. Writes to \(context.status.target) were paused for \(pause) ms.")
     completion(.success(pause))
   }
@@ -172,18 +184,20 @@ final class ReturnAttempt: @unchecked Sendable {
     guard !isOver else { return }
     path.attempt = nil
     if isPaused {
-      tellServers([["CLIENT", "UNPAUSE"]])
+      for server in context.primaries {
+        // On another connection, this could overtake the pause.
+        let link: (any ServerChannel)? = path.watches[server].flatMap { $0.link.isOver ? nil : $0.link }
+        unpause(link ?? context.pool.link(to: server), holdingMilliseconds: 0)
+      }
       path.markSwitched()
     }
     context.environment.log(.warning, "Clients stay with \(context.status.target): \(reason).")
     completion(.failure(ServerFailure(description: "clients stay with \(context.status.target): \(reason)")))
   }
 
-  /// Uses connections that outlive the path.
-  private func tellServers(_ commands: [[String]]) {
-    let request = commands.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }
-    for shard in context.pool.map?.shards ?? [] {
-      context.pool.link(to: shard.primary).send(request, replies: commands.count, withinMilliseconds: 5000) { _ in }
-    }
+  private func unpause(_ link: any ServerChannel, holdingMilliseconds hold: Int64) {
+    let commands: [[String]] = [["CLIENT", "UNPAUSE"]] + (hold > 0 ? [["CLIENT", "PAUSE", "\(hold)", "WRITE"]] : [])
+    let request: [UInt8] = commands.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }
+    link.send(request, replies: commands.count, withinMilliseconds: 5000) { _ in }
   }
 }

@@ -30,7 +30,8 @@ final class TargetWatch: @unchecked Sendable {
   }
 
   let address: ServerAddress
-  private let link: any ServerChannel
+  let link: any ServerChannel
+  private(set) var runID: String?
   /// It reports every change from now on.
   private(set) var isOn = false
   var search: Search?
@@ -56,9 +57,10 @@ final class TargetWatch: @unchecked Sendable {
 
   /// - Parameter completion: nil, or why the server does not report changes
   func start(_ completion: @escaping @Sendable (String?) -> Void) {
-    ask([["CLIENT", "TRACKING", "ON", "BCAST"]]) { [self] in
+    ask([["CLIENT", "TRACKING", "ON", "BCAST"], ["INFO", "server"]]) { [self] in
       switch $0 {
-      case .success:
+      case .success(let replies):
+        runID = InfoText(replies.last ?? .null)["run_id"]
         isOn = true
         completion(nil)
       case .failure(let failure): completion(failure.description)

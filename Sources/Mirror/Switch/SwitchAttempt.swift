@@ -16,6 +16,8 @@ final class SwitchAttempt: @unchecked Sendable {
   typealias Completion = (Result<(report: MirrorSwitch, path: ReturnPath), ServerFailure>) -> Void
 
   private enum Stage {
+    /// The target is asked for its servers. A replica that has joined since the last question must confirm the data, too.
+    case refreshing
     /// Writes continue until the mirror reaches this end of the log soon after it was the end.
     case approaching(Int64, since: Int64)
     /// Writes are paused, and the log ends here.
@@ -32,7 +34,7 @@ final class SwitchAttempt: @unchecked Sendable {
   private let forwarder: Forwarder
   private let context: MirrorContext
   private let deadline: Int64
-  private var stage: Stage = .approaching(0, since: 0)
+  private var stage: Stage = .refreshing
   private var pausedAt: Int64?
   /// Nil when the attempt is over.
   private var completion: Completion?
@@ -42,6 +44,10 @@ final class SwitchAttempt: @unchecked Sendable {
     context = forwarder.context
     self.deadline = deadline
     self.completion = completion
+    forwarder.servers.refresh { [self] in
+      stage = .approaching(0, since: 0)
+      forwarder.schedulePump()
+    }
   }
 
   func advance() {
@@ -69,14 +75,18 @@ final class SwitchAttempt: @unchecked Sendable {
       if offset >= end { servers.spreadFunctions() }
       guard offset >= end, ledger.openCount == 0 else { return servers.confirm(isUrgent: true) }
       stage = .comparing
-      Comparison(forwarder) { [self] in
-        switch $0 {
-        case .success(let compared): if completion != nil { mark(compared) }
-        case .failure(let failure): abandon(failure.description)
-        }
-      }.start()
-    case .comparing: break
+      forwarder.checkpoint.ensureStored { [self] in if $0, completion != nil { compare() } else { abandon("the target cannot be marked") } }
+    case .refreshing, .comparing: break
     }
+  }
+
+  private func compare() {
+    Comparison(forwarder) { [self] in
+      switch $0 {
+      case .success(let compared): if completion != nil { mark(compared) }
+      case .failure(let failure): abandon(failure.description)
+      }
+    }.start()
   }
 
   /// Both sides are equal, and nothing is written: from here on, the way back needs only the changes. The mark keeps other mirrors from
@@ -91,6 +101,10 @@ final class SwitchAttempt: @unchecked Sendable {
   }
 
   private func complete(_ compared: Comparison.Outcome, _ path: ReturnPath) {
+    // A server may have restarted since its writes were settled.
+    if let problem = forwarder.servers.areConnected ? forwarder.servers.dataLoss : "a connection to the target was lost" {
+      abandon(problem)
+    }
     guard let map = context.pool.map, let pausedAt, let completion = completion.take() else { return path.close() }
     context.withCore { $0.relocate(to: map.relocation, now: context.wallMilliseconds) }
     let pause: Int64 = (context.now - pausedAt) / 1_000_000

@@ -60,6 +60,8 @@ package final class MirrorTrial: @unchecked Sendable {
     time.every(50...600) { [self] in if !isAttempting, time.now >= nextAttempt { attempt() } }
     startMirror()
     for move in 1...4 where violation == nil {
+      // The mirror cannot know of a crash in the last moment of a switch. Such a target is given up, like one that loses its data later.
+      if hasSwitched, cluster.shards.contains(where: \.isLosingData) { break }
       (hasFaults, nextAttempt) = (true, time.now + time.pick(200...2500))
       if time.run(for: nextAttempt - time.now + time.pick(0...2000), until: { moves == move }) { continue }
       time.note("no more faults")
@@ -129,7 +131,8 @@ package final class MirrorTrial: @unchecked Sendable {
       isAttempting = false
       if case .failure(let failure) = outcome { return time.note(failure.description) }
       compare(after: hasSwitched ? "return" : "switch")
-      holdEnd = hasSwitched ? time.now + 200 : 0
+      // A server that has crashed in the last moment comes back without its pause.
+      holdEnd = hasSwitched && cluster.shards.allSatisfy { $0.core != nil } ? time.now + 200 : 0
       moves += 1
     }
     // A mirror that restarts in the last moment of a switch completes it.

@@ -1,4 +1,5 @@
 import TernEngine
+import TernMirror
 import TernNode
 import TernSharding
 
@@ -46,6 +47,8 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     }
     let session: Session = core.engine.openSession(address: "mirror", localAddress: "")
     session.reply.isRESP3 = true
+    _ = RESPCommand.encode("CLIENT", "SETNAME", MirrorMachine.clientName).withUnsafeBytes { core.receive(session, $0, now: time.now) }
+    _ = session.takeReplies()
     (server, clientID) = (ServerEnd(shard: shard, session: session), session.id)
     shard.connections.append(self)
   }

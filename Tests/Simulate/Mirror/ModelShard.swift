@@ -8,6 +8,8 @@ final class ModelShard {
   private(set) var address: ServerAddress
   /// Nil while the primary is down.
   private(set) var core: NodeCore?
+  /// The primary is down, and will restart without a part of its data.
+  private(set) var isLosingData: Bool = false
   var replica: ServerAddress?
   var replicaLag: Int64 = 1
   var connections: [ModelConnection] = []
@@ -30,7 +32,7 @@ final class ModelShard {
     for (time, bytes) in log { _ = bytes.withUnsafeBytes { core.receive(loader, $0, now: time) } }
     core.closeSession(loader, now: time.now)
     feed = core.openFeed(from: nil, now: time.now)?.id ?? 0
-    self.core = core
+    (self.core, isLosingData) = (core, false)
   }
 
   /// Collects the log, and sends replies and invalidations.
@@ -76,6 +78,7 @@ final class ModelShard {
     let lost: Int = kind == .restart ? 0 : kind == .restartEmpty ? log.count : log.count - safe
     time.note("\(address): \(kind), which loses \(lost) entries of the log")
     log.removeLast(lost)
+    isLosingData = lost > 0 && kind != .failover
     replicateAll()
     time.after(time.pick(50...600)) { [self] in
       if kind == .failover, let successor = replica.take() {

@@ -1,0 +1,147 @@
+import TernEngine
+import TernMirror
+import TernNode
+import TernSharding
+import Testing
+
+@testable import MirrorTrials
+
+/// Sequences of faults that the trials find in fewer than one of a hundred seeds. Values are not compared before a switch.
+@Suite final class MirrorFaultTests {
+  private let scene: Scene = Scene()
+  private var shard: ModelShard { scene.cluster.shards[0] }
+
+  deinit { scene.end() }
+
+  @Test func `a restart of a promoted replica is noticed`() {
+    shard.crash(.failover)
+    scene.time.run(for: 3000)
+    (shard.replica, shard.replicaLag) = (nil, 10_000)
+    scene.time.run(for: 2000)
+    scene.write("INCR {3}n")
+    scene.time.run(for: 300)
+    shard.crash(.restartWithoutTail)
+    scene.time.run(for: 2000)
+    #expect(scene.switchOver() && scene.targetValue == "2")
+  }
+
+  @Test func `a failover after a return loses no write that clients made there`() {
+    #expect(scene.switchOver())
+    shard.replicaLag = 10_000
+    shard.call([words("INCR {3}n")])
+    scene.time.run(for: 500)
+    #expect(scene.returnHere(holdingMilliseconds: 300))
+    shard.crash(.failover)
+    shard.replicaLag = 1
+    scene.time.run(for: 4000)
+    #expect(scene.switchOver() && scene.targetValue == "2")
+  }
+
+  @Test func `a switch waits for a replica that has just joined`() {
+    let replica: ServerAddress? = shard.replica.take()
+    scene.time.run(for: 2500)
+    (shard.replica, shard.replicaLag) = (replica, 500)
+    scene.write("INCR {3}n")
+    #expect(scene.switchOver())
+    shard.crash(.failover)
+    scene.time.run(for: 1000)
+    #expect(scene.targetValue == "2")
+  }
+
+  @Test func `a late write of an earlier mirror is not executed`() {
+    scene.stall(shard, milliseconds: 2000)
+    scene.write("INCR {3}n")
+    scene.time.run(for: 100)
+    scene.restartMirror()
+    scene.time.run(for: 3000)
+    #expect(scene.switchOver() && scene.targetValue == "2")
+  }
+
+  @Test func `an abandoned return does not end the pause of a later one`() {
+    #expect(scene.switchOver())
+    scene.time.run(for: 7000)
+    scene.stall(shard, milliseconds: 2000)
+    #expect(!scene.returnHere(withinMilliseconds: 100))
+    scene.restartMirror()
+    scene.time.run(for: 200)
+    #expect(scene.returnHere())
+    scene.time.run(for: 3000)
+    #expect(shard.call([words("INCR {3}n")]).isEmpty)
+  }
+
+  @Test func `a key that moves between servers does not survive FLUSHALL`() {
+    scene.stall(shard, milliseconds: 500)
+    scene.write("FLUSHALL")
+    scene.time.run(for: 100)
+    // It does nothing when it draws the present owner.
+    for _ in 0..<20 { scene.cluster.reshard(HashSlot.of(Scene.key)) }
+    #expect(scene.switchOver() && scene.targetValue == nil)
+  }
+}
+
+/// A mirror that follows a node with one key, whose value is 1, to a cluster of three shards. The first shard has the key.
+private final class Scene: MirrorEnvironment, ServerNetwork, @unchecked Sendable {
+  static let key: [UInt8] = Array("{3}n".utf8)
+
+  let time: Timeline = Timeline(seed: 1)
+  let cluster: ModelCluster
+  private let source: NodeCore
+  private var mirror: MirrorMachine?
+  private var hasSucceeded: Bool?
+
+  init() {
+    source = time.makeCore()
+    cluster = ModelCluster(time, shards: 3, hasReplicas: true)
+    write("INCR {3}n")
+    restartMirror()
+    time.run(for: 3000)
+  }
+
+  /// Breaks the cycles of references.
+  func end() {
+    mirror.take()?.stop()
+    for connection in cluster.shards.flatMap(\.connections) { connection.endAtServer() }
+    time.end()
+  }
+
+  var targetValue: String? { cluster.holder(of: Self.key).call([words("GET {3}n")]).first?.text }
+
+  func write(_ command: String) { source.call([words(command)], now: time.now) }
+
+  func restartMirror() {
+    mirror?.stop()
+    var limits: MirrorLimits = MirrorLimits()
+    limits.sampleKeys = 0
+    mirror = MirrorMachine(self, to: cluster.shards.map(\.address), limits: limits)
+  }
+
+  /// Delays both directions: each call draws one.
+  func stall(_ shard: ModelShard, milliseconds: Int64) {
+    for connection in shard.connections { for _ in 0..<20 { connection.stall(milliseconds: milliseconds) } }
+  }
+
+  func switchOver() -> Bool {
+    mirror?.switchOver(withinMilliseconds: 3000) { [self] in hasSucceeded = (try? $0.get()) != nil }
+    return outcome()
+  }
+
+  func returnHere(withinMilliseconds limit: Int64 = 3000, holdingMilliseconds hold: Int64 = 60_000) -> Bool {
+    mirror?.returnHere(withinMilliseconds: limit, holdingMilliseconds: hold) { [self] in hasSucceeded = (try? $0.get()) != nil }
+    return outcome()
+  }
+
+  private func outcome() -> Bool {
+    time.run(for: 4000) { hasSucceeded != nil }
+    return hasSucceeded.take() == true
+  }
+
+  var network: any ServerNetwork { self }
+  var wallMilliseconds: Int64 { time.now }
+  var monotonicNanoseconds: Int64 { time.now * 1_000_000 }
+  func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try body(source) }
+  func soon(_ body: @escaping @Sendable () -> Void) { time.after(0, body) }
+  func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) { time.after(delay, body) }
+  func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel { ModelConnection(cluster, to: address) }
+  func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? { nil }
+  func log(_ level: LogLevel, _ text: String) { time.note(text) }
+}
