@@ -97,7 +97,7 @@ extension NodeCore {
   /// Passes committed messages to the program. A follower asks its leader about the others, which is faster than the next beat.
   ///
   /// - Parameter stamps: no unit is open, so new messages have their place in the log
-  func deliverMessages(stamps: Bool = true) {
+  package func deliverMessages(stamps: Bool = true) {
     if stamps { program.subscriptions.stamp(dataEnd) }
     let committed: Int64? = leads ? quorum?.machine?.committed ?? -1 : offersQuorum ? relay?.follower.committed : nil
     program.subscriptions.release(upTo: committed ?? holding.releasedOffset)

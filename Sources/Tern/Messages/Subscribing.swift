@@ -63,7 +63,12 @@ extension Leader: MessageSource {
     while node.clock.now < end, try !receivesMessages() { try await node.clock.sleep(for: .milliseconds(10)) }
     try Task.checkCancellation()
     try node.enterCoreTyped(refuses: false) { core in core.program.subscriptions.add(inbox) }
-    guard let waiter: Int = node.waiters.add({ _ in inbox.end(keepsReady: true) }) else { throw Node.notRunning }
+    let waiter: Int? = node.waiters.addBlocked { core in
+      // The main loop may not have passed on the last messages yet.
+      core.deliverMessages()
+      inbox.end(keepsReady: true)
+    }
+    guard let waiter else { throw Node.notRunning }
     return Subscriber(inbox, coder: node.coder) { [host = node.host, waiters = node.waiters] in
       waiters.remove(waiter)
       host.soon { core in core.program.subscriptions.remove(inbox) }
