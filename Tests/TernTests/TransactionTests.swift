@@ -141,8 +141,7 @@ import Testing
       try node.set("a", "first")
       try node.write { db in
         _ = try db.command("SWAPDB", "0", "1")
-        #expect(!db.exists("a"))
-        try db.set("b", "second")
+        try db.set("b", db.exists("a") ? "first" : "second")
       }
       #expect(try node.get("b", as: String.self) == "second")
       #expect(try node.read(database: 1) { $0.exists("a") && !$0.exists("b") })

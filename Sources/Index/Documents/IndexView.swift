@@ -134,19 +134,25 @@ package struct IndexView {
     var entries: ByteStrings = ByteStrings(capacity: batch, bytes: batch * 32)
     var keys: ByteStrings = ByteStrings(capacity: batch, bytes: batch * (set.layout.prefix.count + 8))
     var goesOn: Bool = true
+    var found: [(position: Int, entry: Entry)] = []
+    found.reserveCapacity(batch)
     func flush() {
       keys.bytes.withUnsafeBytes { names in
         place.forEachEntry(keys.count, { RawBytes(rebasing: names[keys.range($0)]) }) { i, entry in
-          guard goesOn, let entry, !entry.isExpired(at: place.now) else { return }
-          goesOn = entries.with(i) { key in
-            let id: RawBytes = key.id(inTree: source.tree)
-            let sortKey: RawBytes? = source.sortKeyStart.map {
-              source.tree == IndexRoot.documents ? id : key.first(key.count - 1).after($0)
-            }
-            return entry.withStringBytes { body(Hit(id: id, sortKey: sortKey, value: $0)) }
-          }
+          guard let entry, !entry.isExpired(at: place.now) else { return }
+          entry.stringBytes.prefetch()
+          found.append((i, entry))
         }
       }
+      for (i, entry) in found where goesOn {
+        goesOn = entries.with(i) { key in
+          let id: RawBytes = key.id(inTree: source.tree)
+          let sortKey: RawBytes? = source.sortKeyStart.map { source.tree == IndexRoot.documents ? id : key.first(key.count - 1).after($0) }
+          guard case .integer? = entry.string else { return body(Hit(id: id, sortKey: sortKey, value: entry.stringBytes)) }
+          return entry.withStringBytes { body(Hit(id: id, sortKey: sortKey, value: $0)) }
+        }
+      }
+      found.removeAll(keepingCapacity: true)
       entries.removeAll()
       keys.removeAll()
     }
@@ -161,4 +167,9 @@ package struct IndexView {
     }
     if keys.count > 0 { flush() }
   }
+}
+
+extension Entry {
+  /// Empty unless it is a string that is stored as bytes.
+  fileprivate var stringBytes: RawBytes { if case .bytes(let bytes)? = string { bytes } else { RawBytes(start: nil, count: 0) } }
 }

@@ -4,7 +4,8 @@
 /// ```
 /// key in an index             values │ id │ length of the id
 /// key in the documents' tree  id │ posting … │ length of the id
-/// posting                     number of the tree, + 0x80 if a value is null │ length of the values UInt16 │ values
+/// posting                     number of the tree, + 0x80 if a value is null │ length of the values │ values
+/// length                      one byte; or 255, then a UInt16
 /// ```
 package struct Postings {
   struct Posting {
@@ -12,6 +13,8 @@ package struct Postings {
     let values: RawBytes
     /// It is exempt from uniqueness.
     let hasNull: Bool
+
+    var byteCount: Int { (values.count < 255 ? 2 : 4) + values.count }
   }
 
   /// The key in the tree of documents; empty if the document is not there.
@@ -27,7 +30,7 @@ package struct Postings {
     if let expiry {
       let start: Int = beginPosting(IndexRoot.expiries)
       FieldValues.append(magnitude: expiry.magnitude, isNegative: expiry < 0, to: &bytes)
-      bytes[start + 1] = UInt8(truncatingIfNeeded: bytes.count - start - 3)
+      endPosting(start)
     }
     for number in layout.indexes.indices { try append(number, fields, layout) }
     bytes.append(UInt8(truncatingIfNeeded: id.count))
@@ -36,8 +39,13 @@ package struct Postings {
   private mutating func beginPosting(_ tree: Int) -> Int {
     bytes.append(UInt8(truncatingIfNeeded: tree))
     bytes.append(0)
-    bytes.append(0)
-    return bytes.count - 3
+    return bytes.count - 2
+  }
+
+  private mutating func endPosting(_ start: Int) {
+    let length: Int = bytes.count - start - 2
+    bytes[start + 1] = UInt8(clamping: length)
+    if length >= 255 { bytes.insert(contentsOf: [UInt8(truncatingIfNeeded: length), UInt8(length >> 8)], at: start + 2) }
   }
 
   /// Appends one posting for each combination of the values of the index's fields.
@@ -53,14 +61,13 @@ package struct Postings {
         guard !choices.isEmpty else { return bytes.removeSubrange(start...) }
         let chosen: Int = choices.lowerBound + rest % choices.count
         rest /= choices.count
-        guard bytes.count - start - 3 + fields.range(chosen).count <= DocumentLayout.entryBytesMax else {
+        guard bytes.count - start - 2 + fields.range(chosen).count <= DocumentLayout.entryBytesMax else {
           throw DocumentError("has more than \(DocumentLayout.entryBytesMax) bytes in the indexed field '\(layout.fields[field].name)'")
         }
         fields.bytes.withUnsafeBytes { bytes.append(contentsOf: RawBytes(rebasing: $0[fields.range(chosen)])) }
         if fields.values[chosen].hasNull { bytes[start] |= 0x80 }
       }
-      let length: Int = bytes.count - start - 3
-      (bytes[start + 1], bytes[start + 2]) = (UInt8(truncatingIfNeeded: length), UInt8(truncatingIfNeeded: length >> 8))
+      endPosting(start)
       guard bytes.count <= DocumentLayout.entriesBytesMax else {
         throw DocumentError("has more than \(DocumentLayout.entriesBytesMax) bytes of indexed values, with \(layout.name(of: index))")
       }
@@ -75,9 +82,12 @@ package struct Postings {
     bytes.withUnsafeBytes { bytes in
       var start: Int = Int(bytes.last ?? 0)
       while start < bytes.count - 1 {
-        let length: Int = Int(bytes[start + 1]) | Int(bytes[start + 2]) << 8
-        body(Posting(tree: Int(bytes[start] & 0x7F), values: bytes.after(start + 3).first(length), hasNull: bytes[start] >= 0x80))
-        start += 3 + length
+        let isLong: Bool = bytes[start + 1] == 255
+        let length: Int = isLong ? Int(bytes[start + 2]) | Int(bytes[start + 3]) << 8 : Int(bytes[start + 1])
+        let posting: Posting = Posting(
+          tree: Int(bytes[start] & 0x7F), values: bytes.after(start + (isLong ? 4 : 2)).first(length), hasNull: bytes[start] >= 0x80)
+        body(posting)
+        start += posting.byteCount
       }
     }
   }
@@ -85,7 +95,7 @@ package struct Postings {
   /// The part of `bytes` with the postings of one tree.
   func section(of tree: Int) -> ArraySlice<UInt8> {
     var (start, length): (Int, Int) = (Int(bytes.last ?? 0), 0)
-    forEach { if $0.tree < tree { start += 3 + $0.values.count } else if $0.tree == tree { length += 3 + $0.values.count } }
+    forEach { if $0.tree < tree { start += $0.byteCount } else if $0.tree == tree { length += $0.byteCount } }
     return bytes[start..<start + length]
   }
 }

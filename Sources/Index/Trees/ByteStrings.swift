@@ -9,6 +9,12 @@ extension RawBytes {
   @inline(__always)
   func after(_ length: Int) -> RawBytes { RawBytes(start: baseAddress.map { $0 + length }, count: count &- length) }
 
+  /// Asks for the first kilobyte, so that its cache misses overlap.
+  @inline(__always)
+  func prefetch() {
+    if let baseAddress { for offset in stride(from: 0, through: Swift.min(count, 1024), by: 64) { tern_prefetch(baseAddress + offset) } }
+  }
+
   /// Negative, zero or positive, in the order of bytes.
   @inline(__always)
   package func compare(_ other: RawBytes) -> Int {

@@ -53,7 +53,13 @@ struct ByteTree {
     case .split(let left, let right, let separator):
       let page: Page = page.editable(heap)
       page.setChild(i, left, keyCount: left.keyCount)
-      return separator.withUnsafeBytes(right.reference).withUnsafeBytes { add($0, at: i + 1, to: page, heap) }
+      let growth: Growth = separator.withUnsafeBytes(right.reference).withUnsafeBytes { add($0, at: i + 1, to: page, heap) }
+      // Keys that ascend in the middle of the tree would leave half-empty pages behind.
+      if case .grown(let page) = growth {
+        if i + 2 < page.count { _ = merge(i + 1, of: page, limit: Page.bytes, heap) }
+        if i > 0 { _ = merge(i - 1, of: page, limit: Page.bytes, heap) }
+      }
+      return growth
     }
   }
 
@@ -79,9 +85,9 @@ struct ByteTree {
     var cut: Int
     if i == count - 1 {
       // Ascending keys, such as new ids, leave nearly full pages behind. A key without the prefix would make all others longer.
-      cut = hasPrefix ? i - i / 8 : i
+      cut = hasPrefix ? i - i / 16 : i
     } else if i == 0 {
-      cut = hasPrefix ? 1 + count / 8 : 1
+      cut = hasPrefix ? 1 + count / 16 : 1
     } else {
       cut = 1
       while cut < count - 1, entries.byteCount(0..<cut) * 2 < entries.bytes.count { cut += 1 }
@@ -147,10 +153,11 @@ struct ByteTree {
     return .shrunk(page)
   }
 
-  /// Joins children `i` and `i + 1` of an editable page, if the result has room to grow.
-  private static func merge(_ i: Int, of parent: Page, _ heap: ValueHeap) -> Bool {
-    let (left, right, limit): (Page, Page, Int) = (parent.child(i), parent.child(i + 1), Page.bytes * 7 / 8)
-    guard left.usedBytes + right.usedBytes <= limit else { return false }
+  /// Joins children `i` and `i + 1` of an editable page, if the result fits into `limit`.
+  private static func merge(_ i: Int, of parent: Page, limit: Int = Page.bytes * 7 / 8, _ heap: ValueHeap) -> Bool {
+    let (left, right): (Page, Page) = (parent.child(i), parent.child(i + 1))
+    // They share a header, and perhaps a part of their prefixes.
+    guard left.usedBytes + right.usedBytes <= limit + 32 else { return false }
     var entries: ByteStrings = ByteStrings()
     left.copyEntries(0..<left.count, to: &entries)
     // The first separator of a page need not be right.

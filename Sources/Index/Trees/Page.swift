@@ -1,4 +1,3 @@
-internal import CTern
 internal import TernEngine
 
 /// A node of a `ByteTree`: sorted byte strings in one heap block.
@@ -68,7 +67,7 @@ struct Page {
 
   /// A search and a change both touch most of the page.
   @inline(__always)
-  func prefetch() { for offset in stride(from: 0, through: Self.bytes, by: 64) { tern_prefetch(block + offset) } }
+  func prefetch() { RawBytes(start: block, count: Self.bytes).prefetch() }
 
   // MARK: children
 

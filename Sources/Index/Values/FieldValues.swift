@@ -63,10 +63,17 @@ package struct FieldValues: Sendable {
   }
 
   package mutating func append(_ value: Double) {
+    bytes.append(2)
+    appendBits(value)
+  }
+
+  /// One byte shorter than other floats: no time is so late that its bits begin with 0xFF.
+  package mutating func append(seconds: Double) { appendBits(seconds.isNaN ? seconds : min(seconds, 1e300)) }
+
+  private mutating func appendBits(_ value: Double) {
     if value.isNaN, fieldWithNaN == nil { fieldWithNaN = field }
     // Adding zero turns -0 into 0.
     let bits: UInt64 = (value + 0).bitPattern
-    bytes.append(2)
     withUnsafeBytes(of: (bits >> 63 == 1 ? ~bits : bits | 1 << 63).bigEndian) { bytes.append(contentsOf: $0) }
   }
 

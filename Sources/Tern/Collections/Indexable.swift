@@ -121,7 +121,7 @@ extension Float: Indexable {
 
 extension Date: Indexable {
   /// The moment.
-  public func encode(forIndex encoder: inout IndexEncoder) { encoder.values.append(timeIntervalSinceReferenceDate) }
+  public func encode(forIndex encoder: inout IndexEncoder) { encoder.values.append(seconds: timeIntervalSinceReferenceDate) }
 }
 
 extension String: Indexable {

@@ -11,7 +11,7 @@ internal import TernNode
 ///
 /// One task uses it at a time, as its iterator cannot be shared.
 final class QueryObserver<Value: Record>: @unchecked Sendable {
-  private typealias Row = RecordRow<Value>
+  private typealias Row = RecordRow
   private typealias Update = LiveQuery<Value>.Update
 
   /// What was read under the lock.
@@ -65,9 +65,9 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
         isOutdated = true
         guard let (rows, changed) = try evaluate(reading) else { continue }
         (pending, isOutdated) = ((rows, changed, position), false)
-        if isCommitted, let update: Update = deliver() { return update }
+        if isCommitted, let update: Update = try deliver() { return update }
       case .deliver:
-        if let update: Update = deliver() { return update }
+        if let update: Update = try deliver() { return update }
       case .wait(let signal):
         guard try await host.wait(for: signal, round: round) else { return nil }
         round += 1
@@ -138,7 +138,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
       return try collection.finish(attempt, rows).map { rows in
         let decoded: [Row] = try rows.map { row in
           if let known: Row = shownByID[row.id], known.json == row.json { return known }
-          return Row(sortKey: row.sortKey, id: row.id, json: row.json, record: try search.record(in: row))
+          return Row(sortKey: row.sortKey, id: row.id, json: row.json, decoded: Row.Decoded(try search.record(in: row)))
         }
         return (decoded, nil)
       }
@@ -146,26 +146,17 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
       var rows: [Row] = shown ?? []
       var changed: Set<[UInt8]> = Set(values.keys)
       for (id, json) in values {
-        if let old: Row = shownByID[id] { rows.remove(at: Self.position(of: old, in: rows)) }
+        if let old: Row = shownByID[id] { rows.remove(at: rows.position(of: old)) }
         let new: Row? = id.withUnsafeBytes { id in json?.withUnsafeBytes { search.row(id: id, json: $0) } }
-        if let new { rows.insert(new, at: Self.position(of: new, in: rows)) }
+        if let new { rows.insert(new, at: rows.position(of: new)) }
       }
       while rows.count > limit, let dropped: Row = rows.popLast() { changed.insert(dropped.id) }
       return (rows, changed)
     }
   }
 
-  private static func position(of row: Row, in rows: [Row]) -> Int {
-    var (low, high): (Int, Int) = (0, rows.count)
-    while low < high {
-      let middle: Int = (low + high) / 2
-      if rows[middle].sortKey.precedes(row.sortKey) { low = middle + 1 } else { high = middle }
-    }
-    return low
-  }
-
   /// Makes the pending result the shown one. Returns nil if they are equal.
-  private func deliver() -> Update? {
+  private func deliver() throws -> Update? {
     guard let (rows, changed, _) = pending.take() else { return nil }
     var left: [[UInt8]: Row] =
       changed.map { ids in Dictionary(uniqueKeysWithValues: ids.compactMap { shownByID[$0] }.map { ($0.id, $0) }) } ?? shownByID
@@ -173,13 +164,14 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
     for row in rows where changed?.contains(row.id) ?? true {
       let old: Row? = left.removeValue(forKey: row.id)
       shownByID[row.id] = row
-      guard let record: Value = row.record, old?.json != row.json else { continue }
+      guard old?.json != row.json else { continue }
+      let record: Value = try search.record(in: row)
       if old == nil { inserted.append(record) } else { updated.append(record) }
     }
     for id in left.keys { shownByID[id] = nil }
     defer { shown = rows }
     guard shown == nil || !inserted.isEmpty || !updated.isEmpty || !left.isEmpty else { return nil }
-    let removed: [Value] = left.values.sorted { $0.sortKey.precedes($1.sortKey) }.compactMap(\.record)
-    return Update(records: rows.compactMap(\.record), inserted: inserted, updated: updated, removed: removed)
+    let removed: [Value] = try left.values.sorted { $0.sortKey.precedes($1.sortKey) }.map(search.record)
+    return Update(records: try rows.map(search.record), inserted: inserted, updated: updated, removed: removed)
   }
 }

@@ -120,13 +120,12 @@ final class RecordSchema<Value: Record>: DocumentSchema {
     if count > DocumentLayout.documentBytesMax { throw DocumentError("is longer than \(DocumentLayout.documentBytesMax) bytes") }
   }
 
-  /// - Parameter id: nil if the value was indexed, and so has the right one
-  func read(_ value: RawBytes, id: RawBytes?) throws(DocumentError) -> Value {
+  /// Also checks that the record is at its own key.
+  private func read(_ value: RawBytes, id: RawBytes) throws(DocumentError) -> Value {
     let record: Value
     do { record = try RecordJSON.decode(Value.self, from: value) } catch {
       throw DocumentError("cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error)
     }
-    guard let id else { return record }
     var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: 1))
     record.id.encode(forIndex: &encoder)
     guard encoder.values.bytes.withUnsafeBytes(id.compare) == 0 else {
@@ -135,10 +134,10 @@ final class RecordSchema<Value: Record>: DocumentSchema {
     return record
   }
 
-  func decode(_ value: [UInt8], id: [UInt8], checksID: Bool = true) throws(TernError) -> Value {
+  func decode(_ value: [UInt8], id: [UInt8]) throws(TernError) -> Value {
     do throws(DocumentError) {
       return try value.withKeyspaceBytes { (value) throws(DocumentError) in
-        try id.withKeyspaceBytes { (id) throws(DocumentError) in try read(value, id: checksID ? id : nil) }
+        try id.withKeyspaceBytes { (id) throws(DocumentError) in try read(value, id: id) }
       }
     } catch {
       throw TernError(error.code, "'\(Bytes(id.withUnsafeBytes(layout.key)))' \(error.reason)")

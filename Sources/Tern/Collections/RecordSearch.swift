@@ -1,15 +1,6 @@
 internal import TernEngine
 internal import TernIndex
 
-/// A record that a query has found. It is decoded after the lock is released, unless the search needed its fields.
-struct RecordRow<Value: Record>: Sendable {
-  /// The values of the order's fields and the id, each inverted if it is descending. Rows sort by these bytes, whichever plan found them.
-  let sortKey: [UInt8]
-  let id: [UInt8]
-  let json: [UInt8]
-  var record: Value?
-}
-
 /// Runs a query on the indexes of one moment.
 ///
 /// The methods take a budget, which is the number of records that they may read. They return nil if it is not enough. The caller then
@@ -102,14 +93,14 @@ struct RecordSearch<Value: Record>: Sendable {
   }
 
   /// The row of an indexed record; nil if it does not meet the condition.
-  func row(id: RawBytes, json: RawBytes) -> RecordRow<Value>? {
-    guard let record: Value = try? schema.read(json, id: nil), condition.holds(for: record) else { return nil }
-    return RecordRow(sortKey: sortKey(of: record, id: id), id: Array(id), json: Array(json), record: record)
+  func row(id: RawBytes, json: RawBytes) -> RecordRow? {
+    guard let record: Value = try? RecordJSON.decode(Value.self, from: json), condition.holds(for: record) else { return nil }
+    return RecordRow(sortKey: sortKey(of: record, id: id), id: Array(id), json: Array(json), decoded: RecordRow.Decoded(record))
   }
 
   /// The first `limit` rows after a sort key.
-  func rows(_ plan: Plan, limit: Int, after: [UInt8]?, budget: inout Int, in view: IndexView) -> [RecordRow<Value>]? {
-    var rows: [RecordRow<Value>] = []
+  func rows(_ plan: Plan, limit: Int, after: [UInt8]?, budget: inout Int, in view: IndexView) -> [RecordRow]? {
+    var rows: [RecordRow] = []
     rows.reserveCapacity(min(limit, 64))
     for source in plan.sources {
       var wanted: Int = source.isOrdered ? limit : .max
@@ -119,26 +110,17 @@ struct RecordSearch<Value: Record>: Sendable {
         if plan.isExact, let key: RawBytes = hit.sortKey {
           rows.append(RecordRow(sortKey: source.isDescending ? key.map(~) : Array(key), id: Array(hit.id), json: Array(hit.value)))
         } else {
-          guard let row: RecordRow<Value> = row(id: hit.id, json: hit.value), after?.precedes(row.sortKey) ?? true else { return true }
+          guard let row: RecordRow = row(id: hit.id, json: hit.value), after?.precedes(row.sortKey) ?? true else { return true }
           rows.append(row)
         }
-        if rows.count / 2 - 32 > limit { Self.sort(&rows, keeping: limit) }
+        if rows.count / 2 - 32 > limit { rows.sort(keeping: limit) }
         wanted -= 1
         return wanted > 0
       }
       guard budget >= 0 else { return nil }
     }
-    if plan.sources.count > 1 || !plan.isOrdered { Self.sort(&rows, keeping: limit) }
+    if plan.sources.count > 1 || !plan.isOrdered { rows.sort(keeping: limit) }
     return rows
-  }
-
-  /// Also removes duplicates.
-  static func sort(_ rows: inout [RecordRow<Value>], keeping limit: Int) {
-    var sorted: [RecordRow<Value>] = []
-    for row in rows.sorted(by: { $0.sortKey.precedes($1.sortKey) }) where sorted.count < limit && sorted.last?.sortKey != row.sortKey {
-      sorted.append(row)
-    }
-    rows = sorted
   }
 
   func count(budget: inout Int, in view: IndexView) -> Int? {
@@ -150,7 +132,7 @@ struct RecordSearch<Value: Record>: Sendable {
     for source in plan.sources where budget >= 0 {
       view.walk(source, batch: .max) { hit in
         budget -= 1 + hit.value.count >> 10
-        let holds: Bool = plan.isExact || (try? schema.read(hit.value, id: nil)).map(condition.holds) ?? false
+        let holds: Bool = plan.isExact || (try? RecordJSON.decode(Value.self, from: hit.value)).map(condition.holds) ?? false
         if holds, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted { count += 1 }
         return budget >= 0
       }
@@ -159,12 +141,6 @@ struct RecordSearch<Value: Record>: Sendable {
   }
 
   // MARK: pages
-
-  /// The rows of a page, and one more if there is another page.
-  struct Found: Sendable {
-    let rows: [RecordRow<Value>]
-    let unreadableCount: Int
-  }
 
   /// Identifies the order, so that a cursor of another one is noticed.
   private var signature: [UInt8] {
@@ -178,7 +154,7 @@ struct RecordSearch<Value: Record>: Sendable {
   }
 
   /// - Parameter size: `.max` for all records
-  func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError) -> Found? {
+  func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError) -> FoundRows? {
     guard size > 0 else { throw TernError(.invalidQuery, "a page of '\(schema.layout.name)' cannot have \(size) records") }
     guard cursor?.bytes.starts(with: signature) ?? true else {
       throw TernError(
@@ -190,11 +166,11 @@ struct RecordSearch<Value: Record>: Sendable {
     let plan: Plan = plan(limit: limit, in: view)
     review(plan, limit: limit, in: view)
     return rows(plan, limit: limit, after: cursor.map { Array($0.bytes.dropFirst(2)) }, budget: &budget, in: view).map {
-      Found(rows: $0, unreadableCount: view.unreadableCount)
+      FoundRows(rows: $0, unreadableCount: view.unreadableCount)
     }
   }
 
-  func page(_ size: Int, of found: Found) throws(TernError) -> RecordPage<Value> {
+  func page(_ size: Int, of found: FoundRows) throws(TernError) -> RecordPage<Value> {
     var records: [Value] = []
     records.reserveCapacity(min(size, found.rows.count))
     for row in found.rows.prefix(size) { records.append(try record(in: row)) }
@@ -202,8 +178,11 @@ struct RecordSearch<Value: Record>: Sendable {
     return RecordPage(records: records, next: next, unreadableCount: found.unreadableCount)
   }
 
-  func record(in row: RecordRow<Value>) throws(TernError) -> Value {
-    if let record: Value = row.record { return record }
-    return try schema.decode(row.json, id: row.id, checksID: false)
+  func record(in row: RecordRow) throws(TernError) -> Value {
+    if let decoded: any AnyObject & Sendable = row.decoded { return unsafeDowncast(decoded, to: RecordRow.Decoded<Value>.self).record }
+    // The index has checked its id. The second attempt only words the error.
+    do { return try row.json.withUnsafeBytes { try RecordJSON.decode(Value.self, from: $0) } } catch {
+      return try schema.decode(row.json, id: row.id)
+    }
   }
 }
