@@ -23,7 +23,8 @@ let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [
 /// parser, the table and the commands as one module (no call on the hot path is left uninlined).
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
-  "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "Index", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel", "Sharding",
+  "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "Index", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel",
+  "Sharding",
   "Settings", "Storage", "Membership", "Node", "Mirror", "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices",
   "TernHummingbird", "Web", "TernConsole", "tern-server", "Generator",
 ]

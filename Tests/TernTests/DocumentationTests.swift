@@ -37,7 +37,9 @@ import Testing
 
   @Test func `the Swift of every article and documentation comment is compiled as it stands there`() throws {
     let sources =
-      ["TernTests", "TernTestingTests", "RedisClusterTests", "CollectionTests"].map { Self.here.appending(path: "../\($0)/DocumentationSnippets.swift") }
+      ["TernTests", "TernTestingTests", "RedisClusterTests", "CollectionTests"].map {
+        Self.here.appending(path: "../\($0)/DocumentationSnippets.swift")
+      }
       + Self.files("Tests/TernTests/Recipes", ".swift")
     let compiled = try sources.map { try lines(String(contentsOf: $0, encoding: .utf8)) }
     let services = try servicesLines()
