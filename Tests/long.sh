@@ -10,7 +10,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
 cd "$tern_root"
 
-names=(debug plants seeds services release fuzz lua differential crash cluster restore deploy sanitizers soak debian)
+names=(debug plants seeds services collections release fuzz lua differential crash cluster restore deploy sanitizers soak debian)
 
 # The tests of the modules without optimization: unsafe buffers are checked, and planted bugs are compiled in.
 check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=3600 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
@@ -19,6 +19,7 @@ check_seeds() { Tests/simulate.sh 2000 0 1 2 && Tests/simulate-replication.sh 20
 check_membership() { swift_build --product tern-simulate && .build/release/tern-simulate --membership --seeds 1000 &&
   .build/release/tern-simulate --mirror --seeds 2000; }
 check_services() { Tests/services.sh; }
+check_collections() { TERN_SEEDS=1-200 Tests/run.sh --no-parallel --filter '^CollectionTests\.(QueryModel|ByteTree)Tests'; }
 # The budget in a plain `swift build -c release`, which is how other packages compile Tern.
 check_release() {
   swift build -c release --scratch-path .build/plain --product tern-budget && Benchmarks/budget.sh --program .build/plain/release/tern-budget
