@@ -24,7 +24,7 @@ let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
   "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "Index", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel",
-  "Sharding",
+  "Sharding", "Documents", "Vectors", "QueryLanguage", "QueryEngine",
   "Settings", "Storage", "Membership", "Node", "Mirror", "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices",
   "TernHummingbird", "Web", "TernConsole", "tern-server", "Generator",
 ]
@@ -108,6 +108,13 @@ let package = Package(
       sources: engineFolders, swiftSettings: hot),
     tern("DataTypes", ["CTern", "TernEngine"], hot),
     tern("Index", ["CTern", "TernEngine"], hot),
+    tern("Documents", ["CTern", "TernEngine"], hot),
+
+    tern("Vectors", ["CTern", "TernEngine", "TernIndex"], hot),
+
+    tern("QueryLanguage", ["CTern", "TernEngine"], hot),
+
+    tern("QueryEngine", ["CTern", "TernEngine", "TernDataTypes", "TernIndex", "TernDocuments", "TernVectors", "TernQueryLanguage"], hot),
     tern("ServerCommands", ["TernEngine"], cold),
     tern("Storage", ["TernWire", "CLZ4"], hot),
     tern("Persistence", ["TernEngine", "TernDataTypes", "TernStorage"], hot),
@@ -156,7 +163,10 @@ let package = Package(
       name: "SampleSupport", dependencies: ["TernDrivers", "TernWire"], path: "Samples/Support", swiftSettings: cold),
     .executableTarget(
       name: "tern-server",
-      dependencies: ["CTern", "TernDrivers", "TernEngine", "TernNode", "TernPersistence", "TernSentinel", "TernTLS", "TernWeb"],
+      dependencies: [
+        "CTern", "TernDrivers", "TernEngine", "TernNode", "TernPersistence", "TernSentinel", "TernTLS", "TernWeb", "TernDocuments",
+        "TernQueryEngine",
+      ],
       path: "Sources/tern-server", swiftSettings: cold,
       // It runs where Swift is not installed. --static-swift-stdlib would compile all modules again, with options that tests cannot use.
       linkerSettings: [.unsafeFlags(["-static-stdlib"], .when(platforms: [.linux], configuration: .release))]),
@@ -198,6 +208,12 @@ let package = Package(
     tests("DriversTests", ["TernDrivers", "CTern", "TestSupport", nio("NIOConcurrencyHelpers")]),
     tests("TernTests", ["Tern", "TernTesting", "TestSupport", "VirtualClock"] + traitTools),
     tests("CollectionTests", ["Tern", "TernIndex", "TernTesting", "TestSupport", "VirtualClock", logging]),
+    tests("DocumentTests", ["TernEngine", "TernDocuments", "TestSupport"]),
+
+    tests("VectorTests", ["TernEngine", "TernVectors", "TestSupport"]),
+
+    tests("QueryLanguageTests", ["TernEngine", "TernQueryLanguage", "TestSupport"]),
+
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),
     // The slots, and clusters of real redis-servers.

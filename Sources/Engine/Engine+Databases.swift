@@ -3,11 +3,11 @@ extension Engine {
   /// Empties a database in O(1). `reclaim` frees the memory. With `isLazy`, even few keys count as lazily freed.
   package func flush(_ index: Int, isLazy: Bool = false) {
     let table: KeyTable = tables[index]
-    guard table.count > 0 else { return }
+    guard table.count > 0 else { return index == 0 ? derived.restart(stored: []) : () }
     watches.breakAll(inDatabases: [index])
     let isSmall: Bool = table.state.pointee.segmentCount <= 8
     let tree: KeyTree = table.takeTree()
-    if index == 0 { derived.restart() }
+    if index == 0 { derived.restart(stored: []) }
     noteChanges(inDatabases: [index], areRemovals: true)
     // A transaction of the embedding program may still be rolled back, so the data must be kept.
     if isSmall, !hot.pointee.keepsNotices {
@@ -64,7 +64,7 @@ extension Engine {
       tables[i] = table
     }
     reclaimer.replaceTables(by: new[0])
-    derived.restart()
+    derived.restart(stored: staged.followers)
     // Keys that only exist in the new data have changed, too.
     watches.breakAll(inDatabases: Set(tables.indices))
     noteChanges(inDatabases: Set(tables.indices))

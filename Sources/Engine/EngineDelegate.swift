@@ -17,8 +17,8 @@ package protocol EngineDelegate: AnyObject {
 
   /// Writes the reply of a wait that CLIENT UNBLOCK ends early.
   func replyAfterTimeout(to session: Session, _ state: BlockedState)
-  /// Offers KEYS of a large database to another thread. Returns true if the session is blocked now, and gets its reply later.
-  func defersKeySearch(of session: Session, in database: Int, for pattern: [UInt8]) -> Bool
+  /// Blocks the session, and passes the read to another thread.
+  func begin(_ read: SnapshotRead, for session: Session)
   /// Runs the subcommands of DEBUG that need more than the engine. Returns false for an unknown one.
   func debug(_ call: Call) throws(CommandError) -> Bool
 }

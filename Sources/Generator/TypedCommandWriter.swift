@@ -14,7 +14,7 @@ enum TypedCommandWriter {
     ("Hashes", .hash, []), ("Sets", .set, []), ("SortedSetRanges", .sortedSet, ["range"]),
     ("SortedSetAlgebra", .sortedSet, ["diff", "inter", "union"]), ("SortedSets", .sortedSet, []), ("GeoRadius", .geo, ["radius"]),
     ("Geo", .geo, []), ("StreamGroups", .stream, ["ack", "claim", "consumer", "group", "pending"]), ("Streams", .stream, []),
-    ("HyperLogLogs", .hyperLogLog, []), ("BloomFilters", .module("bf", version: 20_802), []), ("PubSub", .pubsub, []),
+    ("HyperLogLogs", .hyperLogLog, []), ("BloomFilters", .module(Module("bf", version: 20_802)), []), ("PubSub", .pubsub, []),
     ("Scripts", .scripting, []), ("Server", .server, []),
   ]
   /// Commands of the server group that are about data. The others configure a server.

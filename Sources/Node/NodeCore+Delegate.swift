@@ -21,12 +21,9 @@ extension NodeCore: EngineDelegate {
     copies(upTo: offset, onDisk: local != nil).write(to: session.reply)
   }
 
-  package func defersKeySearch(of session: Session, in database: Int, for pattern: [UInt8]) -> Bool {
-    // Only connections of a driver with threads can wait. Calls of the embedding program cannot.
-    guard session.driver != nil else { return false }
+  package func begin(_ read: SnapshotRead, for session: Session) {
     engine.block(session, .host("keys"))
-    effects.append(.searchKeys(KeySearch(sessionID: session.id, database: database, pattern: pattern, epoch: readEpoch)))
-    return true
+    effects.append(.searchKeys(KeySearch(sessionID: session.id, read: read, epoch: readEpoch)))
   }
 
   package func debug(_ call: Call) throws(CommandError) -> Bool { try DebugCommands.run(call) }
@@ -108,8 +105,7 @@ extension NodeCore: LibraryCoder {
 /// KEYS of a large database, for another thread.
 package struct KeySearch: Sendable {
   package let sessionID: Int64
-  package let database: Int
-  package let pattern: [UInt8]
+  package let read: SnapshotRead
   /// `NodeCore.readEpoch` when the search began.
   package let epoch: UInt64?
 }

@@ -19,6 +19,12 @@ enum ImportRules {
     "Lua": ["CLua", "Synchronization"],
     "DataTypes": ["CTern", "TernEngine"],
     "Index": ["CTern", "TernEngine"],
+    "Documents": ["CTern", "TernEngine"],
+    "Vectors": ["CTern", "CTernVectors", "TernEngine", "TernIndex"],
+    "QueryLanguage": ["CTern", "TernEngine", "Synchronization"],
+    "QueryEngine": [
+      "CTern", "TernEngine", "TernDataTypes", "TernIndex", "TernDocuments", "TernVectors", "TernQueryLanguage", "Synchronization",
+    ],
     "ServerCommands": ["TernEngine"],
     "Storage": ["TernWire", "CLZ4", "Synchronization"],
     "Persistence": ["TernEngine", "TernDataTypes", "TernStorage", "Synchronization"],

@@ -16,6 +16,6 @@ final class RecordingDelegate: EngineDelegate {
   func unsentLog(of session: Session?) -> Int { 0 }
   func replyBytesMax(of session: Session) -> Int { .max - 1 }
   func cutsOff(_ session: Session, replyOf bytes: Int) -> Bool { false }
-  func defersKeySearch(of session: Session, in database: Int, for pattern: [UInt8]) -> Bool { false }
+  func begin(_ read: SnapshotRead, for session: Session) {}
   func debug(_ call: Call) throws(CommandError) -> Bool { false }
 }

@@ -3,6 +3,7 @@ internal import TernEngine
 /// Commands that tell whether an item was probably seen before, in a few bits per item. Source:
 /// https://redis.io/docs/latest/commands/?group=bf
 enum BloomCommands {
+  private static let module: Module = Module("bf", version: 20_802, types: [BloomFilter.self])
   private static let item: CommandArgument = CommandArgument("item", .string)
   private static let items: CommandArgument = CommandArgument("item", .string, multiple: true)
   private static let expansion: CommandArgument = CommandArgument("expansion", .integer, token: "EXPANSION", optional: true)
@@ -51,7 +52,7 @@ enum BloomCommands {
   ) -> CommandSpec {
     CommandSpec(
       name, arity: arity, flags: flags, keys: [.one(flags.contains(.write) ? [.readWrite, .access, .update] : [.readOnly, .access])],
-      group: .module("bf", version: 20_802), since: "1.0.0", summary: summary, complexity: complexity, arguments: [.key] + arguments,
+      group: .module(module), since: "1.0.0", summary: summary, complexity: complexity, arguments: [.key] + arguments,
       handler: handler)
   }
 }

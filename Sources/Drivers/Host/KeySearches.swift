@@ -33,7 +33,8 @@ final class KeySearches: @unchecked Sendable {
     let taken: Snapshot? = node.get(nil) { core in core.engine.sessions[search.sessionID].map { _ in core.engine.takeSnapshot() } }
     guard let snapshot = taken else { return }
     let found = ReplyBuffer()
-    snapshot.writeKeys(matching: search.pattern, in: search.database, to: found)
+    found.isRESP3 = search.read.isRESP3
+    do throws(CommandError) { _ = try search.read.run(snapshot, found) { false } } catch { found.error(error) }
     let now = node.now()
     node { core in
       core.engine.release(snapshot)

@@ -15,7 +15,7 @@ struct KeyPermissions: OptionSet, Hashable {
 }
 
 /// The keys that a set of rules allows.
-package struct KeyRights {
+package struct KeyRights: Sendable {
   private(set) var allowsAll = false
   /// In their original order.
   private var patterns: [[UInt8]] = []

@@ -1,14 +1,16 @@
-/// Keeps a value on the heap that is derived from the keys of database 0 with one prefix, such as an index. It is neither logged nor saved:
-/// each node derives its own. Rollbacks and snapshots include it, as it consists of heap blocks below one root.
+/// Keeps a value on the heap that is derived from the keys of database 0 with some prefixes, such as an index. It is neither logged nor
+/// saved: each node derives its own. Rollbacks and snapshots include it, as it consists of heap blocks below one root.
 ///
 /// Calls are made under the node's lock, also in the middle of a command. They must not change keys.
 package protocol KeyFollower: AnyObject, Sendable {
-  /// At least two bytes.
-  var prefix: [UInt8] { get }
+  var prefixes: [[UInt8]] { get }
+  /// Commands have defined the follower, and not the program. It is part of the data then: files have it (`DefinitionFormat`), and a flush
+  /// removes it.
+  var isStored: Bool { get }
   /// Frees the value.
   var valueType: any HeapValue.Type { get }
 
-  /// A key with the prefix may have changed. The follower looks at its present value.
+  /// A key with one of the prefixes may have changed. The follower looks at its present value.
   func follow(_ key: UnsafeRawBufferPointer, at place: DerivedPlace)
   /// All keys were replaced, and the value was discarded.
   func keysWereReplaced()
@@ -21,13 +23,14 @@ package struct DerivedPlace {
   fileprivate let database: Database
   fileprivate let slot: UnsafeMutablePointer<ValueBlock?>
 
-  /// nil until the follower begins to build. It hears of no changes before that.
+  /// nil until the follower begins to build. Until then, `follow` is not called.
   package var root: ValueBlock? {
     get { slot.pointee }
     nonmutating set { slot.pointee = newValue }
   }
   package var heap: ValueHeap { ValueHeap(database.table.heap) }
   package var keys: KeyTree { database.table.tree }
+  package var reader: KeyReader { KeyReader(tree: keys, hash: database.byteHash, now: now) }
   /// Milliseconds since 1970.
   package var now: Int64 { database.now }
 
@@ -49,10 +52,10 @@ package struct DerivedPlace {
 
 /// The followers of an engine, and the roots of their values.
 package final class DerivedData {
-  /// The part that belongs to a snapshot.
-  struct State: @unchecked Sendable {
-    let followers: [any KeyFollower]
-    let roots: [ValueBlock?]
+  /// The part that belongs to a snapshot or a savepoint.
+  package struct State: @unchecked Sendable {
+    package var followers: [any KeyFollower] = []
+    package var roots: [ValueBlock?] = []
   }
 
   /// The steps that are taken at once when the keys are replaced, or a follower is added. They are enough for a small keyspace.
@@ -60,10 +63,10 @@ package final class DerivedData {
 
   private let databases: Databases
   @exclusivity(unchecked) package private(set) var followers: [any KeyFollower] = []
-  @exclusivity(unchecked) private var prefixes: [[UInt8]] = []
+  @exclusivity(unchecked) private var prefixes: [[[UInt8]]] = []
   @exclusivity(unchecked) private var roots: [UnsafeMutablePointer<ValueBlock?>] = []
-  /// The roots when the savepoint was opened.
-  @exclusivity(unchecked) private var saved: [ValueBlock?] = []
+  /// The state when the savepoint was opened.
+  @exclusivity(unchecked) private var saved: State = State()
   /// A value may be incomplete.
   @exclusivity(unchecked) private var isIncomplete: Bool = false
 
@@ -75,20 +78,39 @@ package final class DerivedData {
   @inline(__always)
   static func bit(_ key: UnsafeRawPointer) -> UInt64 { 1 &<< UInt64(key.load(as: UInt8.self) &* 7 &+ (key + 1).load(as: UInt8.self)) }
 
-  /// Adds a follower, outside of any transaction.
+  /// A rollback removes the follower again.
   package func add(_ follower: any KeyFollower) {
-    append(follower, root: nil)
-    databases.hot.pointee.followedKeys |= follower.prefix.withUnsafeBytes { $0.count < 2 ? 0 : $0.baseAddress.map(Self.bit) ?? 0 }
-    isIncomplete = true
-    build(steps: Self.promptSteps)
+    adopt(State(followers: followers + [follower], roots: state.roots + [nil]))
+    beginBuilding()
   }
 
-  private func append(_ follower: any KeyFollower, root: ValueBlock?) {
-    let slot: UnsafeMutablePointer<ValueBlock?> = .allocate(capacity: 1)
-    slot.initialize(to: root)
-    followers.append(follower)
-    prefixes.append(follower.prefix)
-    roots.append(slot)
+  /// Gives the value of a follower to another one, which may continue to build it.
+  ///
+  /// - Parameter number: the position in `followers`
+  package func replace(at number: Int, by follower: any KeyFollower) {
+    followers[number] = follower
+    adopt(state)
+    beginBuilding()
+  }
+
+  /// Removes a follower, and frees its value in steps.
+  package func remove(at number: Int) {
+    var state: State = state
+    let follower: any KeyFollower = state.followers.remove(at: number)
+    if let root: ValueBlock = state.roots.remove(at: number) { databases.tables[0].heap.discard(root, of: follower.valueType) }
+    adopt(state)
+  }
+
+  /// Also for the engine of a snapshot, which only reads the values.
+  func adopt(_ state: State) {
+    while roots.count > state.roots.count { roots.removeLast().deallocate() }
+    while roots.count < state.roots.count { roots.append(.allocate(capacity: 1)) }
+    for (slot, root) in zip(roots, state.roots) { slot.initialize(to: root) }
+    followers = state.followers
+    prefixes = followers.map(\.prefixes)
+    databases.hot.pointee.followedKeys = prefixes.joined().reduce(0) { bits, prefix in
+      bits | prefix.withUnsafeBytes { $0.count < 2 ? .max : $0.baseAddress.map(Self.bit) ?? 0 }
+    }
   }
 
   /// - Parameter number: the position in `followers`
@@ -96,7 +118,7 @@ package final class DerivedData {
 
   /// Must follow each change of a key in database 0.
   func follow(_ key: KeyView) {
-    for i in prefixes.indices where roots[i].pointee != nil && key.buffer.starts(with: prefixes[i]) {
+    for i in prefixes.indices where roots[i].pointee != nil && prefixes[i].contains(where: { key.buffer.starts(with: $0) }) {
       followers[i].follow(key.buffer, at: place(of: i))
     }
   }
@@ -116,13 +138,18 @@ package final class DerivedData {
   }
 
   /// Database 0 has other keys now.
-  func restart() {
-    guard !followers.isEmpty else { return }
+  ///
+  /// - Parameter stored: replaces the stored followers
+  func restart(stored: [any KeyFollower]? = nil) {
+    guard !followers.isEmpty || stored?.isEmpty == false else { return }
     discardValues()
-    for i in followers.indices {
-      roots[i].pointee = nil
-      followers[i].keysWereReplaced()
-    }
+    let all: [any KeyFollower] = stored.map { followers.filter { !$0.isStored } + $0 } ?? followers
+    adopt(State(followers: all, roots: all.map { _ in nil }))
+    for follower in all { follower.keysWereReplaced() }
+    beginBuilding()
+  }
+
+  private func beginBuilding() {
     isIncomplete = true
     build(steps: Self.promptSteps)
   }
@@ -136,18 +163,20 @@ package final class DerivedData {
 
   // MARK: savepoints and snapshots
 
-  func save() {
-    saved.removeAll(keepingCapacity: true)
-    for root in roots { saved.append(root.pointee) }
+  @inline(__always)
+  func save() { if !roots.isEmpty || !saved.roots.isEmpty { saveState() } }
+
+  @inline(never)
+  private func saveState() {
+    saved.followers = followers
+    saved.roots.removeAll(keepingCapacity: true)
+    for root in roots { saved.roots.append(root.pointee) }
   }
 
   func restore() {
-    for (root, block) in zip(roots, saved) { root.pointee = block }
+    adopt(saved)
     isIncomplete = !followers.isEmpty
   }
 
   var state: State { State(followers: followers, roots: roots.map(\.pointee)) }
-
-  /// For the engine of a snapshot, which only reads the values.
-  func view(_ state: State) { for (follower, root) in zip(state.followers, state.roots) { append(follower, root: root) } }
 }

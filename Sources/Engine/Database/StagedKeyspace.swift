@@ -5,6 +5,8 @@ package final class StagedKeyspace {
   private var isOver = false
   /// Builds a value that arrives in parts.
   package var builder: CollectionBuilder?
+  /// The stored followers that belong to these keys.
+  package var followers: [any KeyFollower] = []
   private var longString: LongStringBuilder?
   /// Some parts of a value have arrived, and others will follow.
   package var isWithinValue: Bool { builder != nil || longString != nil }

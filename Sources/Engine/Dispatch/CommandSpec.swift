@@ -151,24 +151,27 @@ package struct ACLCategories: OptionSet, Sendable {
   package static let connection = Self(rawValue: 1 << 18)
   package static let transaction = Self(rawValue: 1 << 19)
   package static let scripting = Self(rawValue: 1 << 20)
+  package static let json: Self = Self(rawValue: 1 << 21)
+  package static let search: Self = Self(rawValue: 1 << 22)
+  /// Rules may name these on any node, but ACL CAT lists them only with their modules.
+  package static let ofModules: Self = [.json, .search]
 
   package static let names: [(ACLCategories, StaticString)] = [
     (.keyspace, "@keyspace"), (.read, "@read"), (.write, "@write"), (.set, "@set"), (.sortedSet, "@sortedset"), (.list, "@list"),
     (.hash, "@hash"), (.string, "@string"), (.bitmap, "@bitmap"), (.hyperLogLog, "@hyperloglog"), (.geo, "@geo"), (.stream, "@stream"),
     (.pubsub, "@pubsub"), (.admin, "@admin"), (.fast, "@fast"), (.slow, "@slow"), (.blocking, "@blocking"), (.dangerous, "@dangerous"),
-    (.connection, "@connection"), (.transaction, "@transaction"), (.scripting, "@scripting"),
+    (.connection, "@connection"), (.transaction, "@transaction"), (.scripting, "@scripting"), (.json, "@json"), (.search, "@search"),
   ]
 }
 
 package enum CommandGroup: Hashable, Sendable {
   case generic, string, list, set, sortedSet, hash, pubsub, transactions, connection, server, scripting, hyperLogLog, cluster, geo, stream
   case bitmap, sentinel
-  /// Redis has the same commands in a module with this name and version. Libraries look for them in MODULE LIST.
-  indirect case module(String, version: Int)
+  indirect case module(Module)
 
   /// As COMMAND DOCS has it.
   package var name: String { moduleName != nil ? "module" : self == .sortedSet ? "sorted-set" : "\(self)".lowercased() }
-  package var moduleName: String? { if case .module(let name, _) = self { name } else { nil } }
+  package var moduleName: String? { if case .module(let module) = self { module.name } else { nil } }
 }
 
 /// Describes which arguments are keys: where the search begins, and how it continues.

@@ -124,7 +124,7 @@ extension Engine {
     if hostTransaction.restorable == nil { beginChanges() }
     hostTransaction.states.removeAll(keepingCapacity: true)
     for table in tables where !table.isUnused { hostTransaction.states.append((table, table.state.pointee)) }
-    if hot.pointee.followedKeys != 0 { derived.save() }
+    derived.save()
     heap.openSavepoint()
   }
 

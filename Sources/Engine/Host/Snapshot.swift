@@ -9,6 +9,10 @@ package struct Snapshot: @unchecked Sendable {
   package let logOffset: Int64
   /// Milliseconds since 1970.
   package let time: Int64
+  let hash: ByteHash
+  package let derived: DerivedData.State
+
+  package func reader(of database: Int) -> KeyReader { KeyReader(tree: databases[database], hash: hash, now: time) }
 
   package var keyCount: Int { databases.reduce(0) { $0 + $1.count } }
   package var holdsFieldExpiries: Bool { databases.contains { $0.timedHashCount > 0 } }
@@ -49,7 +53,8 @@ extension Entry: Equatable {
 extension Engine {
   package func takeSnapshot() -> Snapshot {
     let trees = tables.map(\.tree)
-    return Snapshot(number: heap.takeSnapshot(), databases: trees, logOffset: log.endOffset, time: now)
+    return Snapshot(
+      number: heap.takeSnapshot(), databases: trees, logOffset: log.endOffset, time: now, hash: byteHash, derived: derived.state)
   }
 
   package func release(_ snapshot: Snapshot) { heap.dropSnapshot(snapshot.number) }

@@ -1,18 +1,14 @@
 /// The engine's state that commands need for reading a snapshot. Created together with it, under the node's lock.
 package struct SnapshotContext: Sendable {
-  let hash: ByteHash
   let settings: EngineSettings
   let limits: EncodingLimits
   let seed: UInt64
   let scripting: Scripting.Carried
-  let derived: DerivedData.State
 }
 
 extension Engine {
   package var snapshotContext: SnapshotContext {
-    SnapshotContext(
-      hash: byteHash, settings: settings, limits: hot.pointee.limits, seed: random.next(), scripting: scripting.carried,
-      derived: derived.state)
+    SnapshotContext(settings: settings, limits: hot.pointee.limits, seed: random.next(), scripting: scripting.carried)
   }
 
   /// Commands that work on a snapshot: they only read, and need nothing but data.
@@ -33,13 +29,13 @@ extension Engine {
     viewing snapshot: Snapshot, _ context: SnapshotContext, table: CommandTable, monotonicNanoseconds: @escaping @Sendable () -> Int64
   ) {
     self.init(
-      databases: snapshot.databases.count, table: table, hash: context.hash, random: SplitMix64(seed: context.seed),
+      databases: snapshot.databases.count, table: table, hash: snapshot.hash, random: SplitMix64(seed: context.seed),
       now: snapshot.time,
       monotonicNanoseconds: monotonicNanoseconds)
     settings = context.settings
     settings.notifications = nil
     scripting.take(context.scripting)
-    derived.view(context.derived)
+    derived.adopt(snapshot.derived)
     hot.pointee.limits = context.limits
     hot.pointee.accessMode = .untouched
     hot.pointee.heapBytesMax = .max

@@ -25,7 +25,8 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     if IndexView(engine, where: { $0.schema === schema }) == nil { engine.derived.add(IndexSet(schema)) }
   }
 
-  package var prefix: [UInt8] { layout.prefix }
+  package var prefixes: [[UInt8]] { [layout.prefix] }
+  package var isStored: Bool { false }
   package var valueType: any HeapValue.Type { IndexRoot.self }
 
   package func keysWereReplaced() { watches.noteAll() }

@@ -74,8 +74,10 @@ extension AccessCommands {
   static func aclCat(_ call: Call) throws(CommandError) {
     guard call.count <= 3 else { throw .subcommandSyntax(call) }
     if call.count == 2 {
-      call.reply.array(ACLCategories.names.count)
-      for (_, name) in ACLCategories.names { call.reply.bulk("\(name)".dropFirst()) }
+      let absent: ACLCategories = call.engine.table.records.reduce(.ofModules) { $0.subtracting($1.spec.categories) }
+      let names: [StaticString] = ACLCategories.names.filter { !absent.contains($0.0) }.map(\.1)
+      call.reply.array(names.count)
+      for name in names { call.reply.bulk("\(name)".dropFirst()) }
       return
     }
     guard let category = ACLCategories.named(call.text(2)) else { throw CommandError("ERR Unknown category '\(call.text(2))'") }

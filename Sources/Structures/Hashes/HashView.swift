@@ -245,6 +245,11 @@ extension Entry {
     }
   }
 
+  /// The value of a hash's field, unless that has expired at `now`.
+  package func value(ofField field: UnsafeRawBufferPointer, at now: Int64) -> ListpackElement? {
+    HashView(self).value(field, horizon: now)
+  }
+
   /// How many fields a hash has.
   package var fieldCount: Int { HashView(self).count }
 }

@@ -147,6 +147,11 @@ struct KeyTable {
   @inline(__always)
   func locate(_ hash: UInt64, _ key: UnsafeRawPointer, _ count: Int) -> Position? {
     guard let root = state.pointee.root else { return nil }
+    return Self.locate(in: root, hash, key, count)
+  }
+
+  @inline(__always)
+  static func locate(in root: Block, _ hash: UInt64, _ key: UnsafeRawPointer, _ count: Int) -> Position? {
     let segment = Self.segment(in: root, for: hash)
     let tag = Self.tag(hash)
     var index = Self.home(hash)

@@ -33,14 +33,16 @@ package protocol DataType: HeapValue {
 }
 
 extension DataType {
-  /// The name and the version, as RDB files have them: nine characters of six bits each, then ten bits.
-  package static var id: UInt64 {
-    "\(name)".utf8.reduce(0) { $0 << 6 | UInt64(ModuleID.alphabet.firstIndex(of: $1) ?? 0) } << 10 | UInt64(version)
-  }
+  package static var id: UInt64 { ModuleID.of("\(name)", version: version) }
 }
 
+/// A name and a version, as RDB files have them: nine characters of six bits each, then ten bits.
 package enum ModuleID {
-  fileprivate static let alphabet: [UInt8] = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
+  private static let alphabet: [UInt8] = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_".utf8)
+
+  package static func of(_ name: String, version: Int) -> UInt64 {
+    name.utf8.reduce(0) { $0 << 6 | UInt64(alphabet.firstIndex(of: $1) ?? 0) } << 10 | UInt64(version)
+  }
 
   package static func name(_ id: UInt64) -> String {
     String(decoding: (0..<9).map { alphabet[Int(id >> UInt64(58 - 6 * $0) & 63)] }, as: UTF8.self)

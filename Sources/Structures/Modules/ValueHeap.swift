@@ -24,9 +24,13 @@ package struct ValueHeap {
     return block
   }
 
-  /// Room for `bytes` after the root's header, filled with zeros.
-  package func allocateRoot(of type: any DataType.Type, _ bytes: Int) -> ValueBlock {
-    let root: Block = allocate(Self.rootHeaderBytes - Self.headerBytes + bytes)
+  /// Room for `bytes` after the header, with any content.
+  package func allocateUninitialized(_ bytes: Int) -> ValueBlock { heap.allocateSized(Self.headerBytes + bytes) }
+
+  /// Room for `bytes` after the root's header, filled with zeros unless `isZeroed` is false.
+  package func allocateRoot(of type: any DataType.Type, _ bytes: Int, isZeroed: Bool = true) -> ValueBlock {
+    let size: Int = Self.rootHeaderBytes - Self.headerBytes + bytes
+    let root: Block = isZeroed ? allocate(size) : allocateUninitialized(size)
     root.storeBytes(of: type, toByteOffset: Self.headerBytes, as: (any DataType.Type).self)
     return root
   }
@@ -34,7 +38,7 @@ package struct ValueHeap {
   static func type(of root: Block) -> any DataType.Type { root.load(fromByteOffset: headerBytes, as: (any DataType.Type).self) }
 
   /// The size of a block, with its header.
-  package static func byteCount(_ block: ValueBlock) -> Int { Heap.sizedBytes(block) }
+  @inlinable package static func byteCount(_ block: ValueBlock) -> Int { Int(block.load(fromByteOffset: 4, as: UInt32.self)) &<< 3 }
 
   /// A new block with the same bytes.
   package func copy(_ block: ValueBlock) -> ValueBlock {
@@ -57,4 +61,7 @@ package struct ValueHeap {
 
   /// The value no longer uses the block.
   package func discard(_ block: ValueBlock) { heap.discard(block, .sized) }
+
+  /// The same for a whole tree of blocks. A large one is freed in steps, after the command.
+  package func discard(_ root: ValueBlock, of owner: any HeapValue.Type) { heap.discard(root, of: owner) }
 }

@@ -4,10 +4,12 @@ extension KeyCommands {
   static let keysSearchedMax = 5_000
 
   static func matchingKeys(_ call: Call) throws(CommandError) {
-    if call.database.count > keysSearchedMax, !call.engine.isExecutingTransaction,
-      call.engine.delegate?.defersKeySearch(of: call.session, in: call.database.index, for: call.bytes(1)) == true
-    {
-      return
+    if call.database.count > keysSearchedMax {
+      let isDeferred: Bool = call.readOnSnapshot { [pattern = call.bytes(1), database = call.database.index] snapshot, reply, _ in
+        snapshot.writeKeys(matching: pattern, in: database, to: reply)
+        return .done
+      }
+      if isDeferred { return }
     }
     var found: [Entry] = []
     call.database.forEachKey(matching: call[1].buffer) { found.append($0) }

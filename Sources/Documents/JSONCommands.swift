@@ -1,0 +1,6 @@
+package import TernEngine
+
+/// The commands of JSON documents.
+package enum JSONCommands {
+  package static let all: [CommandSpec] = []
+}

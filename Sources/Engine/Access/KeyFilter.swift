@@ -1,0 +1,21 @@
+/// The keys that a user may access with a command that finds its keys while it runs. It can be used on any thread.
+package struct KeyFilter: Sendable {
+  fileprivate let rights: [KeyRights]
+  fileprivate let needed: KeyPermissions
+
+  package func allows(_ key: UnsafeRawBufferPointer) -> Bool { rights.contains { $0.allows(key, needed) } }
+}
+
+extension Call {
+  /// nil if the client may read all keys.
+  package var readableKeys: KeyFilter? { keyFilter(.read) }
+  /// nil if the client may change all keys.
+  package var writableKeys: KeyFilter? { keyFilter(.write) }
+
+  /// Only the sets of rules that allow the command count.
+  private func keyFilter(_ needed: KeyPermissions) -> KeyFilter? {
+    guard let user: User = session.user, user.isRestricted, session.gates.isDisjoint(with: [.primaryLink, .loader]) else { return nil }
+    let rights: [KeyRights] = user.rights.all.filter { $0.commands.allows(command, arguments, count) }.map(\.keys)
+    return rights.contains { $0.allowsEveryKey(needed) } ? nil : KeyFilter(rights: rights, needed: needed)
+  }
+}
