@@ -214,6 +214,7 @@ let package = Package(
 
     tests("QueryLanguageTests", ["TernEngine", "TernQueryLanguage", "TestSupport"]),
 
+    tests("SearchTests", ["TernEngine", "TernServerCommands", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),
     // The slots, and clusters of real redis-servers.

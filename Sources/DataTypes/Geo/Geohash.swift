@@ -2,17 +2,19 @@ internal import CTern
 internal import TernEngine
 
 /// A point on the earth, in degrees.
-struct GeoPoint {
+package struct GeoPoint {
   /// The limit of the Web Mercator projection. Points beyond it have no geohash.
   static let latitudeMax = 85.05112878
   static let longitudeMax = 180.0
   /// The mean radius in metres that Redis uses.
-  static let earthRadius = 6372797.560856
+  package static let earthRadius = 6372797.560856
 
   var longitude: Double
   var latitude: Double
 
-  var isValid: Bool {
+  package init(longitude: Double, latitude: Double) { (self.longitude, self.latitude) = (longitude, latitude) }
+
+  package var isValid: Bool {
     longitude >= -Self.longitudeMax && longitude <= Self.longitudeMax && latitude >= -Self.latitudeMax && latitude <= Self.latitudeMax
   }
 
@@ -24,7 +26,7 @@ struct GeoPoint {
 
   /// The distance along the great circle in metres, by the haversine formula. The order of operations is Redis's, so that the last digits
   /// agree.
-  func distance(to other: GeoPoint) -> Double {
+  package func distance(to other: GeoPoint) -> Double {
     let v = tern_sin((Self.radians(other.longitude) - Self.radians(longitude)) / 2)
     if v == 0 { return Self.distance(fromLatitude: latitude, to: other.latitude) }
     let from = Self.radians(latitude)

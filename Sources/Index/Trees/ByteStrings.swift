@@ -4,10 +4,10 @@ package typealias RawBytes = UnsafeRawBufferPointer
 
 extension RawBytes {
   @inline(__always)
-  func first(_ length: Int) -> RawBytes { RawBytes(start: baseAddress, count: length) }
+  package func first(_ length: Int) -> RawBytes { RawBytes(start: baseAddress, count: length) }
 
   @inline(__always)
-  func after(_ length: Int) -> RawBytes { RawBytes(start: baseAddress.map { $0 + length }, count: count &- length) }
+  package func after(_ length: Int) -> RawBytes { RawBytes(start: baseAddress.map { $0 + length }, count: count &- length) }
 
   /// Asks for the first kilobyte, so that its cache misses overlap.
   @inline(__always)

@@ -3,7 +3,7 @@ internal import TernEngine
 /// Reading, on any thread while a snapshot holds the tree.
 extension ByteTree {
   /// The number of keys that are less than `key`. O(log n).
-  func rank(of key: RawBytes) -> Int {
+  package func rank(of key: RawBytes) -> Int {
     guard var page: Page = root else { return 0 }
     var rank: Int = 0
     while !page.isLeaf {
@@ -26,13 +26,43 @@ extension ByteTree {
 
   /// The same for the keys from `lower` on that are less than `upper`.
   @discardableResult
-  func walk(from lower: RawBytes, to upper: RawBytes, isDescending: Bool = false, _ body: (RawBytes) -> Bool) -> Bool {
+  package func walk(from lower: RawBytes, to upper: RawBytes, isDescending: Bool = false, _ body: (RawBytes) -> Bool) -> Bool {
     guard let root, lower.compare(upper) < 0 else { return true }
-    return Self.walk(root, lower, upper, isDescending, body)
+    return Self.walk(root, lower, upper, isDescending) { page, part in
+      withUnsafeTemporaryAllocation(byteCount: page.usedBytes, alignment: 1) { room in
+        guard let key: UnsafeMutableRawPointer = room.baseAddress else { return true }
+        let shared: Int = page.prefix.count
+        key.copy(page.prefix)
+        for step in 0..<part.count {
+          let rest: RawBytes = page.entry(isDescending ? part.upperBound - 1 - step : part.lowerBound + step)
+          (key + shared).copy(rest)
+          guard body(RawBytes(start: key, count: shared &+ rest.count)) else { return false }
+        }
+        return true
+      }
+    }
+  }
+
+  /// For keys that end with a number of 32 bits, most significant byte first: appends the numbers of the keys in the range.
+  package func appendNumbers(from lower: RawBytes, to upper: RawBytes, into numbers: inout [UInt32]) {
+    guard let root, lower.compare(upper) < 0 else { return }
+    _ = Self.walk(root, lower, upper, false) { page, part in
+      let shared: UInt32 = page.prefix.suffix(4).reduce(0) { $0 &<< 8 | UInt32($1) }
+      for i in part {
+        let rest: RawBytes = page.entry(i)
+        numbers.append(
+          rest.count >= 4
+            ? UInt32(bigEndian: rest.loadUnaligned(fromByteOffset: rest.count &- 4, as: UInt32.self))
+            : rest.reduce(shared) { $0 &<< 8 | UInt32($1) })
+      }
+      return true
+    }
   }
 
   /// - Parameter lower: nil, like `upper`, if it does not limit this page
-  private static func walk(_ page: Page, _ lower: RawBytes?, _ upper: RawBytes?, _ isDescending: Bool, _ body: (RawBytes) -> Bool) -> Bool {
+  private static func walk(_ page: Page, _ lower: RawBytes?, _ upper: RawBytes?, _ isDescending: Bool, _ body: (Page, Range<Int>) -> Bool)
+    -> Bool
+  {
     page.prefetch()
     guard page.isLeaf else {
       let (first, last): (Int, Int) = (lower.map(page.route) ?? 0, upper.map(page.route) ?? page.count - 1)
@@ -43,17 +73,6 @@ extension ByteTree {
       return true
     }
     let (start, end): (Int, Int) = (lower.map { page.rank(of: $0).rank } ?? 0, upper.map { page.rank(of: $0).rank } ?? page.count)
-    guard start < end else { return true }
-    return withUnsafeTemporaryAllocation(byteCount: page.usedBytes, alignment: 1) { room in
-      guard let key: UnsafeMutableRawPointer = room.baseAddress else { return true }
-      let shared: Int = page.prefix.count
-      key.copy(page.prefix)
-      for step in 0..<end - start {
-        let rest: RawBytes = page.entry(isDescending ? end - 1 - step : start + step)
-        (key + shared).copy(rest)
-        guard body(RawBytes(start: key, count: shared &+ rest.count)) else { return false }
-      }
-      return true
-    }
+    return start >= end || body(page, start..<end)
   }
 }

@@ -1,14 +1,14 @@
-internal import TernEngine
+package import TernEngine
 
 /// An ordered set of byte strings: a B+ tree on the engine's heap, which counts the keys below each child. A change copies the pages that a
 /// snapshot can reach, so a copy of this value is a snapshot of the set.
 ///
 /// Keys have at most `keyBytesMax` bytes, and two keys differ within the first 2048. Offsets in a page then fit into 16 bits.
-struct ByteTree {
+package struct ByteTree {
   static let keyBytesMax: Int = 20_000
 
   var root: Page?
-  var count: Int = 0
+  package private(set) var count: Int = 0
 
   private enum Growth {
     case unchanged
@@ -19,7 +19,7 @@ struct ByteTree {
   // MARK: inserting
 
   /// Does nothing if the key is there already.
-  mutating func insert(_ key: RawBytes, _ heap: ValueHeap) {
+  package mutating func insert(_ key: RawBytes, _ heap: ValueHeap) {
     var entries: ByteStrings
     switch root.map({ Self.insert(key, below: $0, heap) }) {
     case .unchanged: return
@@ -110,7 +110,7 @@ struct ByteTree {
   }
 
   /// Does nothing if the key is not there.
-  mutating func remove(_ key: RawBytes, _ heap: ValueHeap) {
+  package mutating func remove(_ key: RawBytes, _ heap: ValueHeap) {
     switch root.map({ Self.remove(key, below: $0, heap) }) {
     case .unchanged, nil: return
     case .emptied: root = nil
@@ -179,7 +179,7 @@ struct ByteTree {
   /// - Parameters:
   ///   - done: the number of keys whose leaves are discarded. The tree is gone when it is `count`
   ///   - steps: the number of leaves that may be discarded
-  func discard(from done: inout Int, steps: inout Int, _ heap: ValueHeap) {
+  package func discard(from done: inout Int, steps: inout Int, _ heap: ValueHeap) {
     if let root, done < count { Self.discard(root, first: 0, done: &done, steps: &steps, heap) }
   }
 

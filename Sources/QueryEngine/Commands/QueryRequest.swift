@@ -1,0 +1,150 @@
+internal import Synchronization
+internal import TernEngine
+internal import TernIndex
+internal import TernQueryLanguage
+
+/// What FT.SEARCH and FT.AGGREGATE have in common: the query with its options, and where it runs.
+struct QueryRequest: Sendable {
+  /// A longer query starts again on a snapshot, if its client can wait.
+  private static let lockedNanosecondsMax: Int64 = 1_000_000
+  /// A caller that cannot wait for a build continues it for this time, or this many steps where time is virtual.
+  private static let buildNanosecondsMax: Int64 = 20_000_000
+  private static let buildStepsMax: Int = 1000
+
+  let settings: SearchSettings
+  private(set) var dialect: Int
+  var options: QueryOptions = QueryOptions()
+  /// FILTER and GEOFILTER
+  var filters: [QueryNode] = []
+  private var text: [UInt8] = []
+  private var parameters: [(name: [UInt8], value: [UInt8])] = []
+  private var timeoutMilliseconds: Int
+  private var keepsStopWords: Bool = false
+
+  init(_ call: Call, _ state: SearchState) {
+    settings = state.settings.withLock { $0 }
+    (dialect, timeoutMilliseconds) = (settings.dialect, settings.timeoutMilliseconds)
+    (options.prefixMin, options.acceptsPartial, options.readableKeys) = (settings.prefixMin, settings.acceptsPartial, call.readableKeys)
+  }
+
+  /// Reads the query after the index's name.
+  mutating func begin(_ call: Call) throws(CommandError) -> ArgumentReader {
+    guard call.count > 2 else { throw CommandError("No query string provided") }
+    text = call.bytes(2)
+    return ArgumentReader(call, from: 3)
+  }
+
+  /// Reads an option that both commands have. Any other is an error.
+  mutating func parseOption(_ reader: inout ArgumentReader) throws(CommandError) {
+    if reader.take("DIALECT") {
+      guard let value: Int = try? reader.integer(for: "DIALECT", in: 1...4) else {
+        throw CommandError("DIALECT requires a non negative integer >=1 and <= 4")
+      }
+      dialect = value
+    } else if reader.take("PARAMS") {
+      let count: Int = try reader.integer(for: "PARAMS")
+      guard count % 2 == 0 else { throw CommandError("Parameters must be specified in PARAM VALUE pairs") }
+      guard parameters.count + count / 2 <= 4096 else { throw CommandError("A query has at most 4096 parameters") }
+      for _ in 0..<count / 2 {
+        let name: [UInt8] = try reader.bytes(for: "PARAMS")
+        guard !parameters.contains(where: { $0.name == name }) else { throw CommandError("Duplicate parameter `\(printable(name))`") }
+        parameters.append((name, try reader.bytes(for: "PARAMS")))
+      }
+    } else {
+      try parseRareOption(&reader)
+    }
+  }
+
+  @_optimize(none)
+  private mutating func parseRareOption(_ reader: inout ArgumentReader) throws(CommandError) {
+    let name: String = reader.next.map { printable($0) } ?? ""
+    let position: Int = reader.position - 2
+    _ = try reader.view(for: "the query")
+    switch name.uppercased() {
+    case "TIMEOUT": timeoutMilliseconds = try reader.integer(for: "TIMEOUT", in: 0...1 << 31)
+    case "VERBATIM": options.stems = false
+    case "NOSTOPWORDS": keepsStopWords = true
+    case "SLOP": options.slop = try [reader.integer(for: "SLOP", in: -1...Int.max)].first { $0 >= 0 }
+    case "INORDER": options.isInOrder = true
+    case "INFIELDS": options.fields = try reader.list(for: "INFIELDS")
+    case "INKEYS": options.keys = try reader.list(for: "INKEYS")
+    case "LANGUAGE": if try reader.language() != 0 { options.stems = false }
+    case "WITHCOUNT", "WITHOUTCOUNT": break
+    case "SCORER":
+      let wanted: String = printable(try reader.view(for: "SCORER"))
+      guard let kind: Scorer.Kind = Scorer.Kind.names.first(where: { $0.1 == wanted.uppercased() })?.0 else {
+        throw CommandError("No such scorer \(wanted)")
+      }
+      options.scorer = kind
+    case "FORMAT": if !reader.take("STRING") { throw .unsupported("FORMAT \(printable(try reader.view(for: "FORMAT")))") }
+    case "SUMMARIZE", "EXPANDER", "EXPLAINSCORE", "PAYLOAD", "WITHPAYLOADS": throw .unsupported(name.uppercased())
+    default: throw CommandError("Unknown argument `\(name)` at position \(position) for <main>")
+    }
+  }
+
+  func query(for index: SearchIndex) throws(CommandError) -> Query {
+    let stopWords: StopWords = keepsStopWords ? StopWords([]) : index.stopWords
+    var query: Query = try text.withUnsafeBytes { text in
+      Result { () throws(CommandError) in try Query(parsing: text, dialect: dialect, parameters: parameters, stopWords: stopWords) }
+    }.get()
+    if case .everything = query.root.kind, !filters.isEmpty {
+      query.root = QueryNode(.all(filters))
+    } else if !filters.isEmpty {
+      query.root = QueryNode(.all([query.root] + filters))
+    }
+    return query
+  }
+
+  func hits(in reader: IndexReader, _ limit: WorkLimit) throws(CommandError) -> Hits {
+    try limit.spend(nanoseconds: 20 * text.count)
+    return try Hits(try query(for: reader.index), in: reader, options, limit)
+  }
+
+  // MARK: running
+
+  /// It writes nothing before its last error.
+  typealias Answer = @Sendable (IndexReader, WorkLimit, ReplyBuffer) throws(CommandError) -> Void
+
+  static func noIndex(_ name: some Sequence<UInt8>) -> CommandError { CommandError("\(printable(name, count: 256)): no such index") }
+
+  /// Answers under the lock. If that takes long, or the index is being built, a client waits while it runs on a snapshot.
+  func run(_ call: Call, _ answer: @escaping Answer) throws(CommandError) {
+    let derived: DerivedData = call.engine.derived
+    guard let (number, index) = SearchIndex.find(call[1].buffer, in: derived.followers) else { throw Self.noIndex(call[1].buffer) }
+    index.statistics.uses.wrappingAdd(1, ordering: .relaxed)
+    index.statistics.dialects.bitwiseOr(1 << dialect, ordering: .relaxed)
+    let (clock, mayLeave): (@Sendable () -> Int64, Bool) = (call.engine.monotonicNanoseconds, call.mayReadOnSnapshot)
+    let started: Int64 = clock()
+    let deadline: Int64 = timeoutMilliseconds == 0 ? .max : started + Int64(timeoutMilliseconds) * 1_000_000
+    let place: DerivedPlace = derived.place(of: number)
+    var steps: Int = mayLeave ? 0 : Self.buildStepsMax
+    while steps > 0, place.root.map(SearchRoot.init)?.isBuilt != true, derived.build(steps: 1), clock() < started + Self.buildNanosecondsMax
+    { steps -= 1 }
+    let limit: WorkLimit = WorkLimit { mayLeave ? clock() &+ Int64($0) > started + Self.lockedNanosecondsMax : clock() > deadline }
+    do throws(CommandError) {
+      guard let reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader) else { throw QueryOptions.notReady }
+      return try answer(reader, limit, call.reply)
+    } catch {
+      guard mayLeave, limit.isExceeded || error == QueryOptions.notReady else { throw Self.explained(error, place.root) }
+    }
+    _ = call.readOnSnapshot { [name = call.bytes(1)] (snapshot, reply, isCancelled) throws(CommandError) in
+      guard let (number, index) = name.withUnsafeBytes({ SearchIndex.find($0, in: snapshot.derived.followers) }) else {
+        throw Self.noIndex(name)
+      }
+      let root: ValueBlock? = snapshot.derived.roots[number]
+      do throws(CommandError) {
+        guard let reader: IndexReader = IndexReader(index, root: root, keys: snapshot.reader(of: 0)) else { throw QueryOptions.notReady }
+        try answer(reader, WorkLimit { _ in clock() > deadline || isCancelled() }, reply)
+        return .done
+      } catch {
+        guard error == QueryOptions.notReady, clock() < deadline else { throw Self.explained(error, root) }
+        return .notYet
+      }
+    }
+  }
+
+  private static func explained(_ error: CommandError, _ root: ValueBlock?) -> CommandError {
+    error == QueryOptions.notReady
+      ? CommandError("\(error.line): \(Int(100 * (root.map(SearchRoot.init)?.progress ?? 0))) % are done") : error
+  }
+}

@@ -1,0 +1,177 @@
+internal import Synchronization
+package import TernEngine
+package import TernIndex
+internal import TernQueryLanguage
+
+/// One index of an engine. It never changes: FT.ALTER and aliases give its value to a new one.
+///
+/// `follow` looks at a key, and makes the index agree with it, however it has changed. The build does the same for all keys, while writes go
+/// on. Both run under the node's lock. Snapshots read only the constants.
+package final class SearchIndex: KeyFollower, @unchecked Sendable {
+  /// The estimated time of one step of the build.
+  private static let stepNanoseconds: Int = 200_000
+
+  package let definition: IndexDefinition
+  let stopWords: StopWords
+  let statistics: IndexStatistics
+  /// The numbers of the text fields that are indexed.
+  let textFields: [Int]
+  private let reader: any DocumentReader
+  private let filterColumns: [DocumentColumn]
+  private let scoreColumn: DocumentColumn?
+  @exclusivity(unchecked) private var writer: IndexWriter
+  private var skipsScan: Bool
+  /// Options of a file or a primary that were left out, until they are logged.
+  private var omitted: [String]
+
+  package convenience init(_ definition: IndexDefinition) { self.init(definition, omitted: []) }
+
+  init(_ definition: IndexDefinition, omitted: [String], skipsScan: Bool = false, statistics: IndexStatistics = IndexStatistics()) {
+    (self.definition, self.omitted, self.skipsScan, self.statistics) = (definition, omitted, skipsScan, statistics)
+    stopWords = definition.stopWords ?? .standard
+    writer = IndexWriter(stopWords: stopWords)
+    textFields = definition.fields.indices.filter {
+      if case .text = definition.fields[$0].kind { !definition.fields[$0].options.contains(.noIndex) } else { false }
+    }
+    filterColumns = definition.filter?.expression.properties.map { DocumentColumn($0, definition) } ?? []
+    scoreColumn = definition.scoreField.map { DocumentColumn($0, definition) }
+    switch definition.source {
+    case .hashes: reader = HashReader()
+    case .documents: reader = JSONReader()
+    case .program(let own): reader = own
+    }
+  }
+
+  deinit { writer.deallocate() }
+
+  /// Faster than a cast.
+  static func stored(_ follower: any KeyFollower) -> SearchIndex? {
+    ObjectIdentifier(type(of: follower)) == ObjectIdentifier(SearchIndex.self) && follower.isStored
+      ? unsafeDowncast(follower, to: SearchIndex.self) : nil
+  }
+
+  /// The index with this name, or else with this alias.
+  static func find(_ name: RawBytes, in followers: [any KeyFollower], byAlias: Bool = true) -> (number: Int, index: SearchIndex)? {
+    var aliased: (number: Int, index: SearchIndex)?
+    for (number, follower) in followers.enumerated() {
+      guard let index: SearchIndex = stored(follower) else { continue }
+      if index.definition.name.withUnsafeBytes(name.isEqual) { return (number, index) }
+      if byAlias, index.definition.aliases.contains(where: { $0.elementsEqual(name) }) { aliased = (number, index) }
+    }
+    return aliased
+  }
+
+  package var prefixes: [[UInt8]] { definition.prefixes }
+  package var isStored: Bool { if case .program = definition.source { false } else { true } }
+  package var valueType: any HeapValue.Type { SearchRoot.self }
+
+  package func keysWereReplaced() { skipsScan = false }
+
+  package func follow(_ key: RawBytes, at place: DerivedPlace) { _ = follow(key, place.entry(key), at: place) }
+
+  /// Visits keys in the order of their hashes, so that a step can end anywhere.
+  package func build(at place: DerivedPlace) -> Bool {
+    guard let root: SearchRoot = root(at: place), !root.isBuilt else { return false }
+    let (position, hash): (UInt64, ByteHash) = (root.header.pointee.position, place.reader.hash)
+    var keys: [(hash: UInt64, entry: Entry)] = []
+    var next: UInt64?
+    if !skipsScan {
+      next = place.keys.visit(at: position) {
+        if hasPrefix($0.keyBytes), hash.of($0.keyBytes) >= position { keys.append((hash.of($0.keyBytes), $0)) }
+      }
+    }
+    skipsScan = false
+    keys.sort { $0.hash < $1.hash }
+    var nanoseconds: Int = 0
+    for (i, key) in keys.enumerated() {
+      if nanoseconds > Self.stepNanoseconds, key.hash != keys[i - 1].hash {
+        next = key.hash
+        break
+      }
+      nanoseconds += follow(key.entry.keyBytes, key.entry, at: place)
+    }
+    guard let header: UnsafeMutablePointer<SearchRoot.Header> = editableRoot(at: place)?.header else { return false }
+    if let next { header.pointee.position = next } else { header.pointee.readyFields = header.pointee.fieldCount }
+    return next != nil
+  }
+
+  func hasPrefix(_ key: RawBytes) -> Bool { definition.prefixes.contains { key.starts(with: $0) } }
+
+  /// Whether the key belongs into the index. It leaves its values in `writer`.
+  func accepts(_ entry: Entry) throws(IndexingFailure) -> Bool {
+    if let filter: Expression = definition.filter?.expression {
+      guard (try? filter.evaluate(filterColumns.map { $0.value(in: entry, at: .min) }))?.isTrue == true else { return false }
+    }
+    writer.values.reset(fields: definition.fields.count)
+    return try reader.read(entry, definition.fields, into: &writer.values)
+  }
+
+  /// Returns an estimate of the time that it took, in nanoseconds.
+  private func follow(_ key: RawBytes, _ entry: Entry?, at place: DerivedPlace) -> Int {
+    guard let present: SearchRoot = root(at: place) else { return 0 }
+    let hash: ByteHash = place.reader.hash
+    let code: UInt32 = hash.short(key)
+    let known: UInt32? = present.slot(of: key, hash: code)
+    var document: Entry?
+    do throws(IndexingFailure) {
+      if let entry, try accepts(entry) {
+        guard max(present.count, present.header.pointee.terms.numbers.count) < SlotTable.countMax else {
+          throw IndexingFailure("The index is full", field: nil)
+        }
+        document = entry
+      }
+    } catch { statistics.note(error, of: key) }
+    guard document != nil || known != nil, let root: SearchRoot = editableRoot(at: place) else { return 1000 }
+    let (header, heap): (UnsafeMutablePointer<SearchRoot.Header>, ValueHeap) = (root.header, place.heap)
+    let slot: UInt32 = known ?? header.pointee.slots.add(code, heap)
+    let expiry: Int64 = document?.expiry.map { max($0, 1) } ?? 0
+    if root.expiry(slot) != expiry { header.pointee.expiries.editable(Int(slot), heap).pointee = expiry }
+    if let scoreColumn, let document {
+      let score: Double = scoreColumn.value(in: document, at: .min)?.asNumber.flatMap { $0.isFinite ? $0 : nil } ?? definition.score
+      header.pointee.scores.editable(Int(slot), heap).pointee = Float(score)
+    }
+    if document == nil { writer.values.reset(fields: definition.fields.count) }
+    return writer.write(document == nil ? nil : key, at: slot, definition.fields, root, hash, heap)
+  }
+
+  /// Creates the root, or makes room for new fields.
+  private func root(at place: DerivedPlace) -> SearchRoot? {
+    let old: SearchRoot? = place.root.map(SearchRoot.init)
+    guard old?.header.pointee.fieldCount != definition.fields.count else { return old }
+    if !omitted.isEmpty {
+      place.log(
+        .warning,
+        "The index '\(printable(definition.name))' uses \(omitted.joined(separator: ", ")), which Tern does not support. It works without.")
+      omitted = []
+    }
+    place.root = SearchRoot(fields: definition.fields.count, replacing: old, place.heap).block
+    return place.root.map(SearchRoot.init)
+  }
+
+  private func editableRoot(at place: DerivedPlace) -> SearchRoot? {
+    place.root = place.root.map(place.heap.editable)
+    return place.root.map(SearchRoot.init)
+  }
+}
+
+/// What FT.INFO counts on this node. Snapshots use it on other threads.
+final class IndexStatistics: Sendable {
+  struct Failures {
+    var count: Int = 0
+    var last: (reason: String, key: [UInt8])?
+  }
+
+  /// By field; under nil, of the whole index.
+  let failures: Mutex<[Int?: Failures]> = Mutex([:])
+  let uses: Atomic<Int> = Atomic(0)
+  /// A bit for each dialect that was used.
+  let dialects: Atomic<Int> = Atomic(0)
+
+  @inline(never)
+  func note(_ failure: IndexingFailure, of key: RawBytes) {
+    let last: (reason: String, key: [UInt8]) = (failure.reason, Array(key))
+    failures.withLock { all in
+      for field in Set([nil, failure.field]) { all[field] = Failures(count: (all[field]?.count ?? 0) + 1, last: last) }
+    }
+  }
+}

@@ -1,0 +1,167 @@
+internal import TernQueryLanguage
+
+/// The documents that match all parts, whose words may have to stand close to each other.
+final class AllMatcher: Matcher {
+  /// Keeps a phrase within one field.
+  private static let fieldGap: Int = 1 << 32
+
+  private let parts: [Matcher]
+  private let byCost: [Matcher]
+  /// The parts that have positions.
+  private let worded: [Matcher]
+  private let proximity: (slop: Int, isInOrder: Bool)?
+
+  /// There is at least one part.
+  init(_ parts: [Matcher], slop: Int?, isInOrder: Bool, _ root: SearchRoot, _ limit: WorkLimit) {
+    self.parts = parts
+    byCost = zip(parts, parts.dropFirst()).allSatisfy { $0.cost <= $1.cost } ? parts : parts.sorted { $0.cost < $1.cost }
+    worded = parts.filter(\.hasPositions)
+    proximity = worded.count > 1 && (slop != nil || isInOrder) ? (min(slop ?? .max, Self.fieldGap / 2), isInOrder) : nil
+    super.init(root, limit, cost: byCost.first?.cost)
+  }
+
+  override func collect() -> [UInt32] {
+    var slots: [UInt32] = byCost.first?.collect() ?? []
+    retain(&slots, from: 1)
+    return slots
+  }
+
+  override func retain(_ slots: inout [UInt32]) { retain(&slots, from: 0) }
+
+  private func retain(_ slots: inout [UInt32], from first: Int) {
+    for part in byCost.dropFirst(first) where !slots.isEmpty { part.retain(&slots) }
+    if proximity != nil { slots.keep(limit, nanosecondsEach: 300, where: isClose) }
+  }
+
+  override func matches(_ slot: UInt32) -> Bool {
+    limit.allows(nanoseconds: 10 * parts.count) && byCost.allSatisfy { $0.matches(slot) } && isClose(slot)
+  }
+
+  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { parts.reduce(0) { $0 + $1.weight * $1.score(slot, scorer) } }
+
+  override var hasPositions: Bool { !worded.isEmpty }
+  override var words: [UInt32] { parts.flatMap(\.words) }
+
+  override func appendPositions(in record: DocumentRecord, fieldGap: Int, to positions: inout [Int]) {
+    for part in worded { part.appendPositions(in: record, fieldGap: fieldGap, to: &positions) }
+  }
+
+  /// The sorted positions of each part that has some.
+  private func positions(_ slot: UInt32, fieldGap: Int) -> [[Int]] {
+    guard let record: DocumentRecord = root.record(slot) else { return [] }
+    return worded.compactMap { part in
+      var positions: [Int] = []
+      part.appendPositions(in: record, fieldGap: fieldGap, to: &positions)
+      positions.sort()
+      return positions.isEmpty ? nil : positions
+    }
+  }
+
+  /// Whether one word of each part can be chosen with at most `slop` others between them all.
+  private func isClose(_ slot: UInt32) -> Bool {
+    guard let (slop, isInOrder) = proximity, case let lists = positions(slot, fieldGap: Self.fieldGap), lists.count > 1 else { return true }
+    var next: [Int] = lists.map { _ in 0 }
+    while limit.allows(nanoseconds: 3 * lists.count) {
+      var (first, last, earliest): (Int, Int, Int) = (.max, .min, 0)
+      for i in lists.indices {
+        while isInOrder, next[i] < lists[i].count, lists[i][next[i]] <= last { next[i] += 1 }
+        guard next[i] < lists[i].count else { return false }
+        if lists[i][next[i]] < first { (first, earliest) = (lists[i][next[i]], i) }
+        last = max(last, lists[i][next[i]])
+      }
+      if last - first - (lists.count - 1) <= slop { return true }
+      next[earliest] += 1
+    }
+    return false
+  }
+
+  /// What TFIDF divides by: the root of the summed squares of the least distances between the words of successive parts.
+  func spread(_ slot: UInt32) -> Double {
+    guard worded.count > 1 else { return 1 }
+    let lists: [[Int]] = positions(slot, fieldGap: 0)
+    var sum: Double = 0
+    for (a, b) in zip(lists, lists.dropFirst()) {
+      var (i, j, least): (Int, Int, Int) = (0, 0, .max)
+      while i < a.count, j < b.count {
+        least = min(least, abs(a[i] - b[j]))
+        if a[i] < b[j] { i += 1 } else { j += 1 }
+      }
+      sum += Double(least) * Double(least)
+    }
+    return max(1, sum.squareRoot().rounded(.down))
+  }
+}
+
+/// The documents that match any part.
+final class AnyMatcher: Matcher {
+  private let parts: [Matcher]
+
+  init(_ parts: [Matcher], _ root: SearchRoot, _ limit: WorkLimit) {
+    self.parts = parts
+    super.init(root, limit, cost: parts.reduce(0) { $0 + $1.cost })
+  }
+
+  private func union() -> SlotBits {
+    var bits: SlotBits = SlotBits(root)
+    for part in parts where limit.allows(nanoseconds: 3 * part.cost) { for slot in part.collect() { bits.insert(slot) } }
+    return bits
+  }
+
+  override func collect() -> [UInt32] { union().slots }
+
+  override func retain(_ slots: inout [UInt32]) {
+    guard slots.count * parts.count > cost + root.count / 256 else { return super.retain(&slots) }
+    let bits: SlotBits = union()
+    slots.keep(limit, nanosecondsEach: 2, where: bits.contains)
+  }
+
+  override func matches(_ slot: UInt32) -> Bool { limit.allows(nanoseconds: 10 * parts.count) && parts.contains { $0.matches(slot) } }
+
+  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double {
+    guard limit.allows(nanoseconds: 20 * parts.count) else { return 0 }
+    return parts.reduce(0) { $1.matches(slot) ? scorer.combine($0, $1.weight * $1.score(slot, scorer)) : $0 }
+  }
+
+  override var hasPositions: Bool { parts.contains(where: \.hasPositions) }
+  override var words: [UInt32] { parts.flatMap(\.words) }
+
+  override func appendPositions(in record: DocumentRecord, fieldGap: Int, to positions: inout [Int]) {
+    for part in parts { part.appendPositions(in: record, fieldGap: fieldGap, to: &positions) }
+  }
+}
+
+/// The documents that do not match its part.
+final class NotMatcher: Matcher {
+  private let part: Matcher
+
+  init(_ part: Matcher) {
+    self.part = part
+    super.init(part.root, part.limit, cost: part.root.count + 1)
+  }
+
+  override func retain(_ slots: inout [UInt32]) {
+    guard slots.count > 64 else { return super.retain(&slots) }
+    var excluded: [UInt32] = slots
+    if part.cost < slots.count { excluded = part.collect() } else { part.retain(&excluded) }
+    var bits: SlotBits = SlotBits(root)
+    for slot in excluded { bits.insert(slot) }
+    slots.keep(limit, nanosecondsEach: 2) { !bits.contains($0) }
+  }
+
+  override func matches(_ slot: UInt32) -> Bool { !part.matches(slot) }
+  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { 0 }
+}
+
+/// Every document, with the score of its part where that matches.
+final class OptionalMatcher: Matcher {
+  private let part: Matcher
+
+  init(_ part: Matcher) {
+    self.part = part
+    super.init(part.root, part.limit, cost: part.root.count + 1)
+  }
+
+  override var matchesAll: Bool { true }
+  override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { part.matches(slot) ? part.weight * part.score(slot, scorer) : 0 }
+  override var words: [UInt32] { part.words }
+}

@@ -1,0 +1,161 @@
+package import TernEngine
+package import TernQueryLanguage
+internal import TernVectors
+
+/// What a query needs besides its tree.
+package struct QueryOptions: Sendable {
+  /// Thrown while a field that the query needs is being indexed.
+  package static let notReady: CommandError = CommandError("TRYAGAIN The index is still being built")
+  static let expansionsMax: Int = 1_000_000
+
+  package var scorer: Scorer.Kind = .tfidf
+  package var stems: Bool = true
+  var slop: Int?
+  var isInOrder: Bool = false
+  /// INFIELDS
+  var fields: [[UInt8]]?
+  /// INKEYS
+  var keys: [[UInt8]]?
+  /// The shortest prefix, suffix or infix that matches anything.
+  package var prefixMin: Int = 2
+  /// An index that is being built answers with the documents that it has so far.
+  var acceptsPartial: Bool = false
+  var readableKeys: KeyFilter?
+
+  package init() {}
+
+  func requireReady(_ field: Int, in root: SearchRoot) throws(CommandError) {
+    guard field < root.header.pointee.readyFields || acceptsPartial else { throw Self.notReady }
+  }
+}
+
+/// The documents that a query finds, which the client may read, and which have not expired. A *row* is a position in `slots`.
+package final class Hits {
+  package let reader: IndexReader
+  @exclusivity(unchecked) package private(set) var slots: [UInt32] = []
+  /// For KNN, of each row. They are nearest first then.
+  @exclusivity(unchecked) package private(set) var nearest: [Double]?
+  /// The names of the distances: that of KNN, then those of ranges.
+  let distanceNames: [[UInt8]]
+  let matcher: Matcher
+  private let ranges: [VectorProbe]
+  private let options: QueryOptions
+  private let limit: WorkLimit
+
+  /// - Parameter isIncluded: a further condition for a document
+  package init(
+    _ query: Query, in reader: IndexReader, _ options: QueryOptions, _ limit: WorkLimit, isIncluded: ((UInt32) -> Bool)? = nil
+  ) throws(CommandError) {
+    (self.reader, self.options, self.limit) = (reader, options, limit)
+    var builder: MatcherBuilder = MatcherBuilder(reader, options, limit)
+    try options.requireReady(0, in: reader.root)
+    let scope: [Int] = reader.index.textFields
+    matcher = try builder.matcher(query.root, scope: options.fields.map { builder.narrow(scope, to: $0) } ?? scope)
+    ranges = builder.distances.map(\.probe)
+    guard let clause: VectorClause = query.nearest else {
+      distanceNames = builder.distances.map(\.name)
+      slots = matching(isIncluded)
+      try limit.spend(nanoseconds: 0)
+      return
+    }
+    distanceNames = [clause.distanceName ?? Array("__".utf8) + clause.field + Array("_score".utf8)] + builder.distances.map(\.name)
+    var found: [Neighbor] = []
+    if let probe: VectorProbe = try builder.probe(clause) {
+      let isUnfiltered: Bool = matcher.matchesAll && options.keys == nil && options.readableKeys == nil && isIncluded == nil
+      if isUnfiltered { found = probe.search(among: nil, reader.root, limit) }
+      if !isUnfiltered || found.contains(where: { reader.isExpired($0.slot) }) {
+        found = probe.search(among: matching(isIncluded), reader.root, limit)
+      }
+    }
+    (slots, nearest) = (found.map(\.slot), found.map(\.distance))
+    try limit.spend(nanoseconds: 0)
+  }
+
+  private func matching(_ isIncluded: ((UInt32) -> Bool)?) -> [UInt32] {
+    let root: SearchRoot = reader.root
+    var slots: [UInt32]
+    if let keys: [[UInt8]] = options.keys {
+      slots = Set(keys.compactMap { $0.withUnsafeBytes { root.slot(of: $0, hash: reader.keys.hash.short($0)) } }).sorted()
+      matcher.retain(&slots)
+    } else {
+      slots = matcher.collect()
+    }
+    if reader.hasExpiries { slots.keep(limit, nanosecondsEach: 3) { !reader.isExpired($0) } }
+    if let filter: KeyFilter = options.readableKeys {
+      slots.keep(limit, nanosecondsEach: 100) { root.record($0).map { filter.allows($0.key) } ?? false }
+    }
+    if let isIncluded { slots.keep(limit, nanosecondsEach: 2000, where: isIncluded) }
+    return slots
+  }
+
+  /// - Parameter number: the position in `distanceNames`
+  func distance(_ number: Int, inRow row: Int) -> Double? {
+    if number == 0, let nearest { return nearest[row] }
+    return ranges[number - (nearest == nil ? 0 : 1)].distance(to: slots[row], reader.root)
+  }
+
+  /// Of each row.
+  package func scores() throws(CommandError) -> [Double] {
+    guard nearest == nil || type(of: matcher) != Matcher.self else { return slots.map { _ in 0 } }
+    let scorer: Scorer = Scorer(options.scorer, reader)
+    let all: AllMatcher? = matcher.hasPositions && type(of: matcher) == AllMatcher.self ? unsafeDowncast(matcher, to: AllMatcher.self) : nil
+    var scores: [Double] = []
+    scores.reserveCapacity(slots.count)
+    for slot in slots {
+      if scores.count & 63 == 0 { try limit.spend(nanoseconds: 64 * 50) }
+      scores.append(scorer.total(matcher, all: all, of: slot))
+    }
+    try limit.spend(nanoseconds: 0)
+    return scores
+  }
+
+  /// The first `count` rows by ascending keys; among equal ones, by their last writes.
+  ///
+  /// - Parameters:
+  ///   - isNewestFirst: reverses the order of writes
+  ///   - compare: decides between rows with equal keys, as negative, zero or positive
+  package func first(_ count: Int, isNewestFirst: Bool = false, compare: ((Int, Int) -> Int)? = nil, key: (Int) -> UInt64)
+    throws(CommandError) -> [Int]
+  {
+    let count: Int = min(count, slots.count)
+    guard count > 0 else { return [] }
+    try limit.spend(nanoseconds: slots.count * (compare == nil ? 5 : 30) + count * 100)
+    func precedes(_ a: Rank, _ b: Rank) -> Bool {
+      guard a.key == b.key else { return a.key < b.key }
+      let order: Int = compare?(Int(a.row), Int(b.row)) ?? 0
+      return order != 0 ? order < 0 : a.sequence < b.sequence
+    }
+    var ranks: [Rank] = []
+    ranks.reserveCapacity(min(slots.count, 2 * count))
+    // Once there are enough, only rows before this one matter.
+    var bound: Rank?
+    for (row, slot) in slots.enumerated() {
+      let sequence: UInt32 = reader.root.document(slot)?.sequence ?? 0
+      let rank: Rank = Rank(key: key(row), sequence: isNewestFirst ? ~sequence : sequence, row: UInt32(truncatingIfNeeded: row))
+      if let bound, !precedes(rank, bound) { continue }
+      if count <= 32 {
+        if ranks.count == count { ranks.removeLast() }
+        ranks.insert(rank, at: ranks.lastIndex { precedes($0, rank) }.map { $0 + 1 } ?? 0)
+        if ranks.count == count { bound = ranks.last }
+        continue
+      }
+      ranks.append(rank)
+      guard ranks.count == 2 * count || row == slots.count - 1 else { continue }
+      try limit.spend(nanoseconds: ranks.count * 50)
+      ranks.sort(by: precedes)
+      ranks.removeLast(max(0, ranks.count - count))
+      bound = ranks.last
+    }
+    if count > 32, ranks.count > count { ranks.sort(by: precedes) }
+    return ranks.prefix(count).map { Int($0.row) }
+  }
+
+  /// The first `count` rows by descending scores.
+  package func best(_ count: Int, _ scores: [Double]) throws(CommandError) -> [Int] { try first(count) { ~ValueKey.of(scores[$0]) } }
+
+  private struct Rank {
+    let key: UInt64
+    let sequence: UInt32
+    let row: UInt32
+  }
+}

@@ -1,0 +1,27 @@
+package import TernEngine
+internal import TernIndex
+
+/// An index at one moment: under the node's lock until the next change, or in a snapshot.
+package struct IndexReader {
+  package let index: SearchIndex
+  let root: SearchRoot
+  package let keys: KeyReader
+
+  /// nil if the build has not begun, as the node is loading its data.
+  package init?(_ index: SearchIndex, root block: ValueBlock?, keys: KeyReader) {
+    guard let block, SearchRoot(block).header.pointee.fieldCount == index.definition.fields.count else { return nil }
+    (self.index, root, self.keys) = (index, SearchRoot(block), keys)
+  }
+
+  package var isBuilt: Bool { root.isBuilt }
+  package var count: Int { root.count }
+
+  package func entry(_ slot: UInt32) -> Entry? { root.record(slot).flatMap { keys.entry($0.key) } }
+
+  func isExpired(_ slot: UInt32) -> Bool { root.expiry(slot) != 0 && root.expiry(slot) <= keys.now }
+  var hasExpiries: Bool { root.header.pointee.expiries.byteCount > 0 }
+
+  func term(_ text: some Sequence<UInt8>, in space: UInt16) -> UInt32? {
+    TermTable.name(text, in: space).withUnsafeBytes { root.header.pointee.terms.number(of: $0, hash: keys.hash.short($0)) }
+  }
+}

@@ -1,0 +1,102 @@
+internal import TernQueryLanguage
+
+/// A part of a query, resolved against an index. One part finds candidates, and the others test them: so the time of a conjunction depends on
+/// its most selective part.
+///
+/// When the limit of work is exceeded, the methods return early with any result. The caller checks the limit at the end. This class itself
+/// matches every document.
+class Matcher {
+  final let root: SearchRoot
+  final let limit: WorkLimit
+  @exclusivity(unchecked) final var weight: Double = 1
+  /// About the number of candidates that `collect` looks at.
+  @exclusivity(unchecked) final var cost: Int
+
+  init(_ root: SearchRoot, _ limit: WorkLimit, cost: Int? = nil) { (self.root, self.limit, self.cost) = (root, limit, cost ?? root.count) }
+
+  /// The documents that match, each once, in any order.
+  func collect() -> [UInt32] {
+    guard limit.allows(nanoseconds: 3 * root.header.pointee.slots.last) else { return [] }
+    var slots: [UInt32] = root.allSlots
+    retain(&slots)
+    return slots
+  }
+
+  /// Removes the documents that do not match.
+  func retain(_ slots: inout [UInt32]) { if !matchesAll { slots.keep(limit, nanosecondsEach: 20, where: matches) } }
+  func matches(_ slot: UInt32) -> Bool { true }
+  var matchesAll: Bool { type(of: self) == Matcher.self }
+
+  /// Of a document that matches, without `weight`.
+  func score(_ slot: UInt32, _ scorer: Scorer) -> Double { scorer.score(frequency: 1, rarity: 1, of: slot) }
+
+  /// Whether it matches words, whose positions `appendPositions` finds.
+  var hasPositions: Bool { false }
+  /// In any order.
+  ///
+  /// - Parameter fieldGap: added between two fields
+  func appendPositions(in record: DocumentRecord, fieldGap: Int, to positions: inout [Int]) {}
+  /// The terms of the words that a match may have.
+  var words: [UInt32] { [] }
+}
+
+/// Matches no document.
+final class NoMatcher: Matcher {
+  init(_ root: SearchRoot, _ limit: WorkLimit) { super.init(root, limit, cost: 0) }
+  override func collect() -> [UInt32] { [] }
+  override func matches(_ slot: UInt32) -> Bool { false }
+}
+
+/// The documents that lack a field.
+final class MissingMatcher: Matcher {
+  private let field: Int
+
+  init(field: Int, _ root: SearchRoot, _ limit: WorkLimit) {
+    self.field = field
+    super.init(root, limit)
+  }
+
+  override func matches(_ slot: UInt32) -> Bool { root.record(slot)?.section(field) == nil }
+}
+
+/// A set of documents, as a bit for each slot.
+struct SlotBits {
+  private var words: [UInt64]
+
+  init(_ root: SearchRoot) { words = [UInt64](repeating: 0, count: root.header.pointee.slots.last / 64 + 1) }
+
+  @inline(__always) func contains(_ slot: UInt32) -> Bool { words[Int(slot &>> 6)] &>> UInt64(slot) & 1 == 1 }
+  @inline(__always) mutating func insert(_ slot: UInt32) { words[Int(slot &>> 6)] |= 1 &<< UInt64(slot) }
+
+  /// In ascending order.
+  var slots: [UInt32] {
+    var slots: [UInt32] = []
+    for (i, var bits) in words.enumerated() {
+      while bits != 0 {
+        slots.append(UInt32(truncatingIfNeeded: i &<< 6 | bits.trailingZeroBitCount))
+        bits &= bits &- 1
+      }
+    }
+    return slots
+  }
+}
+
+extension [UInt32] {
+  /// Keeps the order. It has no branch that depends on the result, so the cache misses of several tests overlap.
+  @inline(__always)
+  mutating func keep(_ limit: WorkLimit, nanosecondsEach: Int, where isKept: (UInt32) -> Bool) {
+    var kept: Int = 0
+    withUnsafeMutableBufferPointer { slots in
+      var start: Int = 0
+      while start < slots.count, limit.allows(nanoseconds: Swift.min(slots.count - start, 1024) * nanosecondsEach) {
+        for i in start..<Swift.min(start + 1024, slots.count) {
+          let slot: UInt32 = slots[i]
+          slots[kept] = slot
+          kept &+= isKept(slot) ? 1 : 0
+        }
+        start += 1024
+      }
+    }
+    removeLast(count - kept)
+  }
+}

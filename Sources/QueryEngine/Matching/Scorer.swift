@@ -1,0 +1,63 @@
+internal import CTern
+internal import TernIndex
+
+/// How relevant a document is. The formulas are those of https://redis.io/docs/latest/develop/ai/search-and-query/advanced-concepts/scoring/
+/// with the constants, and the rounding, of recorded replies.
+package struct Scorer {
+  package enum Kind: Sendable {
+    case tfidf, tfidfByLength, bm25, standardBM25, disMax, documentScore
+
+    /// In the order of the cases.
+    static let names: [(Kind, String)] = [
+      (.tfidf, "TFIDF"), (.tfidfByLength, "TFIDF.DOCNORM"), (.bm25, "BM25"), (.standardBM25, "BM25STD"), (.disMax, "DISMAX"),
+      (.documentScore, "DOCSCORE"),
+    ]
+  }
+
+  private static let saturation: Double = Double(Float(1.2))
+
+  let kind: Kind
+  private let root: SearchRoot
+  private let averageLength: Double
+  /// nil if documents have their own.
+  private let documentScore: Double?
+
+  init(_ kind: Kind, _ reader: IndexReader) {
+    (self.kind, root) = (kind, reader.root)
+    averageLength = root.header.pointee.totalLength / Double(max(1, root.count))
+    documentScore = reader.index.definition.scoreField == nil ? reader.index.definition.score : nil
+  }
+
+  /// The inverse document frequency of a term that this many documents have.
+  func rarity(_ count: Int) -> Double {
+    guard kind == .standardBM25 else { return Double((1 + Double(root.count) / Double(max(1, count))).exponent) }
+    return tern_log(Double(1 + (Float(root.count - count) + 0.5) / (Float(count) + 0.5)))
+  }
+
+  @inline(__always)
+  func score(frequency: Double, rarity: Double, of slot: UInt32) -> Double {
+    switch kind {
+    case .tfidf, .tfidfByLength: return frequency * rarity
+    case .bm25: return rarity * frequency / (frequency + Self.saturation * (0.5 + 0.5 * averageLength))
+    case .standardBM25:
+      let share: Double = averageLength > 0 ? 0.5 * Double(root.record(slot)?.length ?? 0) / averageLength : 0.5
+      return rarity * frequency * (Self.saturation + 1) / (frequency + Self.saturation * (0.5 + share))
+    case .disMax, .documentScore: return frequency
+    }
+  }
+
+  /// The score of two alternatives.
+  func combine(_ a: Double, _ b: Double) -> Double { kind == .disMax ? max(a, b) : a + b }
+
+  /// As in Redis Stack, TFIDF is infinite for a document without any word.
+  func total(_ matcher: Matcher, all: AllMatcher?, of slot: UInt32) -> Double {
+    let own: Double = documentScore ?? Double(root.header.pointee.scores.address(Int(slot))?.pointee ?? 0)
+    guard kind != .documentScore else { return own }
+    var score: Double = matcher.weight * matcher.score(slot, self)
+    if kind != .disMax { score *= own }
+    if kind == .tfidf { score /= Double(root.document(slot)?.frequencyMax ?? 0) }
+    if kind == .tfidfByLength { score /= Double(root.record(slot)?.length ?? 0) }
+    if let all, kind != .disMax, kind != .standardBM25 { score /= all.spread(slot) }
+    return score.isNaN ? 0 : score
+  }
+}

@@ -1,0 +1,113 @@
+import Testing
+
+@testable import TernEngine
+
+struct QueryTests {
+  let node: SearchEngine = SearchEngine()
+
+  @Test func `scores follow frequency, rarity and distance`() {
+    node.ask("FT.CREATE i SCHEMA title TEXT WEIGHT 2 body TEXT")
+    node.ask("HSET a title owl body 'mouse vole mouse'")
+    node.ask("HSET b title barn body 'owl hunts mouse'")
+    node.ask("HSET c title wren body 'hedge'")
+    node.ask("HSET d title lark body 'sky'")
+    #expect(node.ask("FT.SEARCH i owl WITHSCORES NOCONTENT") == "[2, a, 1, b, 0.5]")
+    #expect(node.ask("FT.SEARCH i 'owl mouse' WITHSCORES NOCONTENT") == "[2, a, 2, b, 0.5]")
+    #expect(node.ask("FT.SEARCH i 'owl | (hedge)=>{$weight:3}' WITHSCORES NOCONTENT DIALECT 2") == "[3, c, 3, a, 1, b, 0.5]")
+    // ln 2 × 2 × 2.2 / (2 + 1.2 × (0.5 + 0.5 × 5 / 4))
+    #expect(node.ask("FT.SEARCH i @title:owl WITHSCORES NOCONTENT SCORER BM25STD").hasPrefix("[1, a, 0.91040"))
+    #expect(node.ask("FT.SEARCH i hunting RETURN 1 body HIGHLIGHT") == "[1, b, [body, owl <b>hunts</b> mouse]]")
+  }
+
+  @Test func `words stand together within one value`() {
+    node.ask("FT.CREATE i ON JSON SCHEMA $.a AS a TEXT $.b AS b TEXT")
+    node.ask(#"JSON.SET one $ '{"a":"grey heron in flight","b":["Große MÖWE","river"]}'"#)
+    #expect(node.find(#""heron flight""#) == "one")
+    #expect([#""flight große""#, #""möwe river""#, #""heron grey""#].map { node.find($0) } == ["", "", ""])
+    #expect(["SLOP 0", "SLOP 1", "SLOP 1 INORDER"].map { node.find("flight grey", $0) } == ["", "one", ""])
+    #expect(["möwe", "%heran%", "*ligh*", "w'r?v*'"].map { node.find($0) } == ["one", "one", "one", "one"])
+  }
+
+  @Test func `pages of any size have the order of a full sort`() {
+    node.ask("FT.CREATE i SCHEMA n NUMERIC t TAG SORTABLE")
+    for i in 0..<150 {
+      node.ask("HSET k\(i) " + (i % 10 == 0 ? "other 1" : "n \(i * 37 % 50) t \(i % 2 == 0 ? "T" : "t")\(100 + i * 37 % 50)"))
+    }
+    let ascending: [Int] = (0..<150).filter { $0 % 10 != 0 }.sorted { ($0 * 37 % 50, $0) < ($1 * 37 % 50, $1) }
+    let missing: [Int] = Array(stride(from: 0, to: 150, by: 10))
+    for (direction, all) in [("ASC", ascending + missing), ("DESC", Array(ascending.reversed() + missing.reversed()))] {
+      for (field, offset, count) in [("n", 0, 7), ("n", 20, 30), ("t", 3, 10), ("t", 100, 99)] {
+        let page: String = all.dropFirst(offset).prefix(count).map { ", k\($0)" }.joined()
+        #expect(node.ask("FT.SEARCH i * NOCONTENT SORTBY \(field) \(direction) LIMIT \(offset) \(count)") == "[150\(page)]")
+      }
+    }
+  }
+
+  @Test func `places are found across the date line`() {
+    node.ask("FT.CREATE i SCHEMA at GEO")
+    for (key, place) in [("east", "179.999,10"), ("west", "-179.999,10"), ("far", "170,10")] { node.ask("HSET \(key) at \(place)") }
+    #expect(node.find("@at:[179.999 10 1 km]") == "east west")
+    #expect(node.find("@at:[179.999 10 1 m]") == "east")
+  }
+
+  @Test(arguments: ["FLAT", "HNSW"])
+  func `the nearest documents pass the filter, and have not expired`(algorithm: String) {
+    node.ask("FT.CREATE i SCHEMA t TAG v VECTOR \(algorithm) 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2")
+    for i in 0..<40 { node.ask("HSET k\(i) t \(i % 2 == 0 ? "even" : "odd") v", blob(Float(i), 0)) }
+    func nearest(_ query: String) -> String { node.ask("FT.SEARCH i '\(query)' SORTBY d RETURN 1 d DIALECT 2 PARAMS 2 q", blob(10, 0)) }
+    #expect(nearest("@t:{odd}=>[KNN 2 @v $q AS d]") == "[2, k9, [d, 1], k11, [d, 1]]")
+    node.ask("PEXPIRE k10 1")
+    node.ask("DEL k11")
+    node.undoing { node.ask("HSET k9 v", blob(99, 0)) }
+    node.now += 1
+    #expect(nearest("*=>[KNN 1 @v $q AS d]") == "[1, k9, [d, 1]]")
+    #expect(nearest("@v:[VECTOR_RANGE 4 $q]=>{$YIELD_DISTANCE_AS: d} @t:{even}") == "[2, k8, [d, 4], k12, [d, 4]]")
+    node.ask("HSET bad v", blob(.nan, 0))
+    #expect(node.info("Index Errors").contains("Could not add vector with NaN"))
+    #expect(node.ask("FT.SEARCH i '*=>[KNN 1 @v $q]' DIALECT 2 PARAMS 2 q", blob(.infinity, 0)).contains("has NaN or an infinity"))
+  }
+
+  @Test func `a user sees nothing of keys that it may not read`() {
+    node.ask("FT.CREATE i SCHEMA t TAG n NUMERIC v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2")
+    node.ask("HSET own:1 t mine n 1 v", blob(5))
+    node.ask("HSET other:1 t secret n 10 v", blob(0))
+    node.ask("HSET other:2 n classified")
+    node.ask("ACL SETUSER ann on nopass ~own:* %W~other:* +@search +eval (~* +get)")
+    node.ask("AUTH ann any")
+    #expect(node.find("*") == "own:1")
+    #expect(node.ask("FT.SEARCH i '*=>[KNN 1 @v $q]' NOCONTENT DIALECT 2 PARAMS 2 q", blob(0)) == "[1, own:1]")
+    #expect(node.ask("FT.AGGREGATE i * GROUPBY 0 REDUCE SUM 1 @n AS sum") == "[1, [sum, 1]]")
+    #expect(node.ask("FT.TAGVALS i t") == "[mine]")
+    #expect(node.ask(#"EVAL 'return redis.call("FT.SEARCH", "i", "*", "NOCONTENT")' 0"#) == "[1, own:1]")
+    #expect(!node.ask("FT.INFO i").contains("classified"))
+    node.ask("AUTH default any")
+    node.ask("ACL SETUSER ann resetkeys ~own:*")
+    node.ask("AUTH ann any")
+    #expect(node.ask("FT.DROPINDEX i DD").hasPrefix("NOPERM"))
+  }
+
+  @Test func `parameters are values`() {
+    node.ask("FT.CREATE i SCHEMA t TAG")
+    node.ask("HSET a t 'x} | @t:{y'")
+    node.ask("HSET b t y")
+    #expect(node.ask("FT.SEARCH i @t:{$v} NOCONTENT DIALECT 2 PARAMS 2 v 'x} | @t:{y'") == "[1, a]")
+  }
+
+  @Test func `a query ends at its time limit`() {
+    node.ask("FT.CREATE i SCHEMA w TEXT")
+    for i in 0..<2000 { node.ask("HSET k\(i) w word\(i)") }
+    node.clock.step.store(2_000_000, ordering: .relaxed)
+    #expect(node.ask("FT.SEARCH i *ord* TIMEOUT 1") == "Timeout limit was reached")
+    #expect(node.ask("FT.AGGREGATE i *ord* TIMEOUT 1") == "Timeout limit was reached")
+    #expect(node.ask("FT.SEARCH i *ord* TIMEOUT 0 LIMIT 0 0") == "[2000]")
+  }
+
+  @Test func `a cursor pages through an aggregation`() {
+    node.ask("FT.CREATE i ON JSON SCHEMA $.n AS n NUMERIC")
+    for i in 1...3 { node.ask(#"JSON.SET k\#(i) $ {"n":\#(i)}"#) }
+    let first: [RESPValue] =
+      node.send("FT.AGGREGATE i * LOAD 1 @n APPLY @n*2 AS m WITHCURSOR COUNT 2".split(separator: " ").map { Array($0.utf8) }).elements ?? []
+    #expect(first.first?.plain.hasSuffix("[n, 1, m, 2], [n, 2, m, 4]]") == true)
+    #expect(node.ask("FT.CURSOR READ i \(first.last?.plain ?? "")").hasSuffix("[n, 3, m, 6]], 0]"))
+  }
+}
