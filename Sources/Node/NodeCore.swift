@@ -13,6 +13,7 @@ package import TernReplication
 package final class NodeCore {
   // The parts of every node.
   package let engine: Engine
+  package let modules: NodeModules
   package internal(set) var configuration: Configuration
   package var process: NodeProcess
   /// Milliseconds since 1970, as of the current event.
@@ -86,21 +87,20 @@ package final class NodeCore {
     }
   }
 
-  /// - Parameter commands: the command table; sentinels have a different one
+  /// - Parameter commands: the command table without the modules; sentinels have a different one
   package init(
-    configuration: Configuration, identity: Identity, commands: [CommandSpec] = NodeCommands.all,
+    configuration: Configuration, identity: Identity, commands: [CommandSpec] = NodeCommands.all, modules: NodeModules = NodeModules(),
     random: some RandomNumberGenerator & Sendable, now: Int64, monotonicNanoseconds: @escaping @Sendable () -> Int64
   ) {
     var random = random
-    self.configuration = configuration
-    self.now = now
+    (self.configuration, self.modules, self.now) = (configuration, modules, now)
     process = NodeProcess(identity, ports: configuration.ports, startedAt: now)
     history = ReplicationHistory(replid: .random(using: &random))
     downstream = DownstreamMachine(configuration: configuration.downstreamConfiguration, logEnd: 0, random: SplitMix64(seed: random.next()))
     upstream = UpstreamMachine(
       configuration: configuration.upstreamConfiguration(port: configuration.linkPort), random: SplitMix64(seed: random.next()))
     engine = Engine(
-      databases: configuration.databases, commands: commands, renames: configuration.renamedCommands,
+      databases: configuration.databases, commands: commands + modules.commands, renames: configuration.renamedCommands,
       random: SplitMix64(seed: random.next()), now: now, monotonicNanoseconds: monotonicNanoseconds)
     (housekeeping, replicas, checks) = (Housekeeping(engine, effects), ReplicaConnections(engine, effects), Checks(engine, effects))
     (waits, program, safeStart) = (ClientWaits(engine, effects), EmbeddingProgram(engine, effects), SafeStart(engine, effects))

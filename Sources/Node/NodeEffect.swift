@@ -119,6 +119,8 @@ package struct RDBJob: Sendable {
   package var functions: [[UInt8]] = []
   /// The replica supports the LZ4 format.
   package var isCompressed = false
+  /// Those that save the definitions in the snapshot.
+  package var modules: [Module] = []
   /// The format for the expiry times of hash fields.
   var fieldExpiries = RDBWriter.FieldExpiries.redis
   package var access = KeyAccessForm.none

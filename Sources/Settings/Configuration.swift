@@ -229,7 +229,7 @@ package struct Configuration: Sendable {
   package var modules: [[[UInt8]]] = []
   /// `rename-command`, in order; an empty new name removes the command.
   package var renamedCommands: [(from: [UInt8], to: [UInt8])] = []
-  /// Lines such as `module.name value`, split into words. They prevent the start, as with redis-server if no module defines them.
+  /// Lines such as `module.name value` and Redis 8's `search-timeout 100`, split into words. They prevent the start if no module has them.
   package var moduleSettings: [[[UInt8]]] = []
 
   /// DEBUG CONFIG-REWRITE-FORCE-ALL: a rewritten file contains every directive, even with its default value.

@@ -93,7 +93,7 @@ package struct ConfigurationParser {
     case ("rename-command", 2): try rename(arguments[0], to: arguments[1])
     case ("user", 1...): try addUser(arguments, in: file ?? "")
     case ("loadmodule", 1...): configuration.modules.append(arguments)
-    case (_, let count) where first.contains(UInt8(ascii: ".")):
+    case (_, let count) where first.contains(UInt8(ascii: ".")) || name.hasPrefix("search-"):
       guard count > 0 else { throw .reason("Module config specified without value") }
       configuration.moduleSettings.append(words)
     case ("sentinel", 0): break

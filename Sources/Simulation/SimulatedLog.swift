@@ -80,10 +80,11 @@ final class SimulatedLog {
     while let event = try replay.next() {
       let end = if case .endOfFile = event { replay.endOfFile } else { replay.position.offset }
       scan.note(event, position: end, lineBytes: replay.annotationByteCount)
+      if case .rdb(let event) = event { try keys.simulateDefinitions(event) }
       switch event {
       case .file: session.databaseIndex = 0
       case .rdb(.selectDB(let index)): database = index
-      case .rdb(.key(let key)): _ = keys.insert(key, into: database)
+      case .rdb(.key(let key)): if case .corrupt(let reason) = keys.insert(key, into: database) { throw CommandError(reason) }
       case .rdb(.aux(let name, let value)): core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
       case .rdb(.end):
         core.engine.install(keys)

@@ -4,7 +4,7 @@ internal import TernPersistence
 
 /// A node's keys as text, to compare nodes and to show how they differ.
 extension SimulatedNode {
-  /// Every key with its value.
+  /// Every key with its value, and the definitions.
   func contents() -> [String: String] {
     guard let core else { return [:] }
     let job = core.makeFirstBase(now: world.wall(host))
@@ -13,6 +13,7 @@ extension SimulatedNode {
     reader.append(Self.encode(job).bytes)
     var contents: [String: String] = [:]
     while let event = try? reader.next() {
+      if case .moduleAux(let aux) = event { contents["the definitions of \(aux.name)"] = "\(aux.items ?? [])" }
       guard case .key(let key) = event else { continue }
       contents[String(decoding: key.name, as: UTF8.self)] = "\(key.value) until \(key.expireAt ?? -1)"
     }

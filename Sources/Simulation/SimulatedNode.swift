@@ -130,7 +130,7 @@ package final class SimulatedNode: SimulatedProcess {
     let runID = (0..<5).map { _ in String(random.next() & 0xffff_ffff | 0x1_0000_0000, radix: 16).dropFirst() }.joined()
     let clock = VirtualClock(world, host)
     let core = NodeCore(
-      configuration: configuration, identity: .init(runID: runID), random: random, now: now,
+      configuration: configuration, identity: .init(runID: runID), modules: world.modules(self), random: random, now: now,
       monotonicNanoseconds: { clock.nanoseconds })
     self.core = core
     world.onStart?(core)

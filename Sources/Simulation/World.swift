@@ -45,6 +45,8 @@ package final class World {
   package private(set) var faultLog: [String] = []
   /// Called for each node before it loads its data. Adds the program's own parts to it.
   package var onStart: ((NodeCore) -> Void)?
+  /// The modules of a node that starts.
+  package var modules: (SimulatedNode) -> NodeModules = { _ in NodeModules() }
   /// Called after each event and each crash.
   package var onChange: (() -> Void)?
   /// The hosts that `tern-join` leads a node to; nil if the lookup fails.

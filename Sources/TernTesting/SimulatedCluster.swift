@@ -31,7 +31,7 @@ public final class SimulatedCluster: @unchecked Sendable {
   /// Guards everything else. Recursive, as a test may crash a process inside a closure.
   let turn = NSRecursiveLock()
   let world: World
-  let commands = CommandTable(NodeCommands.all)
+  let commands: CommandTable
   private let durability: Durability
   /// How long a command or a closure may take, in virtual time, including the wait for a primary.
   public var commandLimit: Duration {
@@ -90,11 +90,23 @@ public final class SimulatedCluster: @unchecked Sendable {
   ///   - seed: decides everything random. The same seed and the same calls give the same run, to the byte.
   ///   - downAfter: the silence after which a sentinel considers a node down (`down-after-milliseconds`).
   ///   - storage: with `.async`, nodes always save snapshots.
-  public init(
+  public convenience init(
     seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1), durability: Durability = .async,
     storage: Storage = .snapshots
   ) {
+    self.init(
+      seed: seed, nodes: nodes, sentinels: sentinels, clients: clients, downAfter: downAfter, durability: durability, storage: storage,
+      modules: [])
+  }
+
+  /// The same, with nodes that have `modules`, as in `Node.Configuration.modules`.
+  public init(
+    seed: UInt64, nodes: Int = 3, sentinels: Int = 3, clients: Int = 1, downAfter: Duration = .seconds(1), durability: Durability = .async,
+    storage: Storage = .snapshots, modules: [NodeModule]
+  ) {
+    commands = CommandTable(NodeModules(of: modules).nodeCommands)
     world = World(seed: seed)
+    world.modules = { _ in NodeModules(of: modules) }
     self.durability = durability
     let downAfter = max(1, Int(clamping: downAfter.wholeMilliseconds))
     switch durability {

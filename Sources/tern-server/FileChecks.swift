@@ -1,4 +1,6 @@
 import TernDrivers
+import TernEngine
+import TernNode
 import TernPersistence
 
 #if canImport(Glibc)
@@ -11,12 +13,14 @@ import TernPersistence
 
 /// redis-check-rdb and redis-check-aof: check whether a file can be loaded, or what a backup has. All return the exit status.
 enum FileChecks {
+  private static var modules: [Module] { ServerProgram.modules.nodeCommands.modules }
+
   static func rdb(_ arguments: [String]) -> Int32 {
     guard arguments.count == 1, let path = arguments.first else {
       ProcessLog.write("Usage: redis-check-rdb <rdb-file-name>\n", to: STDERR_FILENO)
       return 1
     }
-    var check = RDBCheck(now: HostClock.system.wallMilliseconds()) { say($0) }
+    var check = RDBCheck(modules: modules, now: HostClock.system.wallMilliseconds()) { say($0) }
     return check.check(PosixFileSystem(), path: path) ? 0 : 1
   }
 
@@ -43,7 +47,9 @@ enum FileChecks {
       say("Usage: redis-check-aof [--fix|--truncate-to-timestamp $timestamp] <file.manifest|file.aof>")
       return 1
     }
-    let check = AOFCheck(PosixFileSystem(), repair: repair, now: HostClock.system.wallMilliseconds(), confirm: confirm) { say($0) }
+    let check = AOFCheck(PosixFileSystem(), repair: repair, modules: modules, now: HostClock.system.wallMilliseconds(), confirm: confirm) {
+      say($0)
+    }
     return check.check(path) ? 0 : 1
   }
 

@@ -1,7 +1,9 @@
+import TernDocuments
 import TernDrivers
 import TernEngine
 import TernNode
 import TernPersistence
+import TernQueryEngine
 
 #if canImport(Glibc)
   import Glibc
@@ -16,10 +18,12 @@ enum ServerProgram {
   static let version = TernVersion.current
   static let compatibleVersion = CompatibleVersion.redis
   static var product: String { "Tern \(version)" }
+  /// Those of the data node. A sentinel has none.
+  static let modules: NodeModules = NodeModules([{ JSONCommands.all }, { SearchCommands.make() }])
 
   /// - Parameter arguments: the program's name first
   static func run(_ arguments: [String]) -> Never {
-    var environment = ConfigurationFiles.environment(product: product)
+    var environment = ConfigurationFiles.environment(product: product, modules: modules)
     environment.isContainerImage = access("/etc/tern-container", F_OK) == 0
     let readStandardInput = environment.readStandardInput
     environment.readStandardInput = { isSentinel throws(ConfigurationReason) in

@@ -42,8 +42,9 @@ final class ServerRun: @unchecked Sendable {
   }
 
   func run() -> Never {
-    refuse(configuration.unkeptPromise)
-    let options = prepare()
+    refuse(configuration.unkeptPromise(with: ServerProgram.modules))
+    var options = prepare()
+    options.commands.modules = ServerProgram.modules
     Allocator.keepFreedBuffers()
     let host = NodeHost(configuration: configuration, options: options)
     self.host = host
@@ -55,9 +56,8 @@ final class ServerRun: @unchecked Sendable {
     listen { () throws(ListenError) in try host.start() }
     openConsole(host)
     say(.notice, role, "Server initialized")
-    if !configuration.ignoredDirectivesSet.isEmpty {
-      say(.notice, role, "Directives without effect here: \(configuration.ignoredDirectivesSet.joined(separator: " "))")
-    }
+    let ignored: [String] = configuration.ignoredDirectivesSet + configuration.ignoredModuleSettings
+    if !ignored.isEmpty { say(.notice, role, "Directives without effect here: \(ignored.joined(separator: " "))") }
     if let advice = ControlGroupMemory.current()?.advice(maxmemory: configuration.maxmemory) { say(.warning, role, advice) }
     progress?.begin { host.withCore { $0.loading?.progress } }
     // On another thread, because signals must be handled while the data is loading: a sender waits at most ten seconds.
@@ -312,7 +312,7 @@ final class ServerRun: @unchecked Sendable {
         endFiles(of: host)
         let configuration = host.withCore { $0.rewritableConfiguration }
         if let path = configurationFile,
-          let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: environment)
+          let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: environment, modules: host.modules)
         {
           host.log(.warning, "CONFIG REWRITE failed: \(failure)")
         }

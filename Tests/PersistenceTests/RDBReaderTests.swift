@@ -139,7 +139,7 @@ import Testing
     records += [2, 1, 2, 5, 1, 63, 5, 3, 65, 66, 67, 3, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0]
     for pieces in [Int.max, 1] {
       let read = try ReadRDB(Self.file(records + [0, 1, 65, 1, 66]), pieces: pieces)
-      #expect(read.events.first == .moduleAux(module: "ReJSON-RL", isEmpty: false))
+      #expect(read.events.contains { if case .moduleAux(let aux) = $0 { aux.name == "ReJSON-RL" && aux.items?.count == 6 } else { false } })
       #expect(read.databases.count == 1)
     }
   }

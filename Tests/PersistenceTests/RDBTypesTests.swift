@@ -128,7 +128,6 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
 
   @Test(
     arguments: [
-      ([7, 1, 107, 0x81, 0x83, 0x0C, 0x27, 0x5B, 0x3A, 0xB5, 0xCC, 0x01, 0x00], "module type"),
       ([6, 1, 107, 0], "pre-release"), ([22, 1, 107, 0], "pre-release"), ([23, 1, 107, 0], "pre-release"),
     ] as [([UInt8], String)]) func `what cannot be represented is refused by its name and key`(record: [UInt8], word: String) throws
   {

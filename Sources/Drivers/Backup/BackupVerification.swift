@@ -12,11 +12,10 @@ enum BackupVerification {
     let lock: HostLock = HostLock()
     let core: NodeCore
 
-    init(_ configuration: Configuration, now: Int64) {
+    init(_ configuration: Configuration, _ modules: NodeModules, now: Int64) {
       core = NodeCore(
-        configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), random: SystemRandomNumberGenerator(),
-        now: now,
-        monotonicNanoseconds: { FileClock.monotonicNanoseconds() })
+        configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), modules: modules,
+        random: SystemRandomNumberGenerator(), now: now, monotonicNanoseconds: { FileClock.monotonicNanoseconds() })
     }
   }
 
@@ -29,7 +28,7 @@ enum BackupVerification {
     configuration.savePoints = SavePoints([])
     configuration.databases = real.databases
     configuration.propagationErrorBehavior = .panic
-    let scratch: ScratchNode = ScratchNode(configuration, now: node.now())
+    let scratch: ScratchNode = ScratchNode(configuration, node.get(NodeModules()) { $0.modules }.renewed(), now: node.now())
     let driver: PersistenceDriver = PersistenceDriver(
       withCore: { body in scratch.lock.withLock { body(scratch.core) } }, fileSystem: MemoryFileSystem(), log: { _, _ in }, now: node.now)
     _ = try driver.restore([plan], from: store, configuration)

@@ -16,7 +16,8 @@ final class LongReads: @unchecked Sendable {
       guard reads.add(read, epoch: host.core.readEpoch) else { return }
       // Runs later, without the lock.
       host.mainLoop.execute { [host] in
-        let body: @Sendable () -> Void = { [node = host.access, commands = host.options.commands] in reads.run(node, commands) }
+        let commands: [CommandSpec] = host.options.commands.own + host.modules.commands
+        let body: @Sendable () -> Void = { [node = host.access] in reads.run(node, commands) }
         if !BackgroundThread.run(body) { host.inBackground(body) }
       }
     }

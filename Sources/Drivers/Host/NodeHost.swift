@@ -36,7 +36,7 @@ package final class NodeHost: @unchecked Sendable {
     }
     /// `shared` is for a member's sentinel: the certificates of its node, which loads and renews them.
     var encryption: (library: (any TLSLibrary)?, shared: HostSecurity?)
-    package var commands: [CommandSpec] = NodeCommands.all
+    package var commands: (own: [CommandSpec], modules: NodeModules) = (NodeCommands.all, NodeModules())
     /// The role letter in log lines, if it differs from the node's.
     package var fixedRole: LogLine.Role?
     package init(identity: NodeCore.Identity) { self.identity = identity }
@@ -44,6 +44,7 @@ package final class NodeHost: @unchecked Sendable {
 
   let options: Options
   package var clock: HostClock { options.clock }
+  package var modules: NodeModules { options.commands.modules }
   var fileSystem: any FileSystem { PosixFileSystem(elsewhere: { BackgroundThread.run($0) }) }
   let core: NodeCore
   /// The core's engine. Reference counting would take a fifth of the time of the shortest calls.
@@ -85,8 +86,8 @@ package final class NodeHost: @unchecked Sendable {
     mainLoop = loops[0].reactor
     lock = CoreLock(loops)
     core = NodeCore(
-      configuration: configuration, identity: options.identity, commands: options.commands, random: SystemRandomNumberGenerator(),
-      now: options.clock.wallMilliseconds(), monotonicNanoseconds: options.clock.monotonicReader)
+      configuration: configuration, identity: options.identity, commands: options.commands.own, modules: options.commands.modules,
+      random: SystemRandomNumberGenerator(), now: options.clock.wallMilliseconds(), monotonicNanoseconds: options.clock.monotonicReader)
     engine = .passUnretained(core.engine)
     core.process.environment = options.environment
     core.process.isDedicated = options.isServerProcess

@@ -22,9 +22,8 @@ final class LoadingKeys {
 
   private let core: CoreAccess
   private let source: Source
-  private let isReplica: Bool
+  private let node: (isReplica: Bool, databaseCount: Int, definitions: DefinitionLoader)
   private let byteCount: Int
-  private let databaseCount: Int
   private let staged: StagedKeyspace
   private var database = 0
   private var saved: (id: String, offset: Int64)?
@@ -52,8 +51,7 @@ final class LoadingKeys {
     }
     guard let staged else { return nil }
     self.staged = staged
-    self.isReplica = isReplica
-    self.databaseCount = databaseCount
+    node = (isReplica, databaseCount, DefinitionLoader(staged.engine.table.modules))
   }
 
   /// The number of keys that are looked up and inserted together, and the minimum between two readings of the clock.
@@ -92,17 +90,22 @@ final class LoadingKeys {
     Failure(reason: "RDB has duplicated key '\(printable(name))' in DB \(database)", offset: offset)
   }
 
-  private var drops: Bool { source != .logBase && !isReplica }
+  private var drops: Bool { source != .logBase && !node.isReplica }
 
   /// - Parameter offset: the position of the event in the RDB
   func take(_ event: RDBEvent, offset: Int) throws(Failure) {
+    switch node.definitions.take(event, into: &staged.followers) {
+    case .refusal(let reason): throw Failure(reason: reason, offset: offset)
+    case .warning(let text): core.log(.warning, text)
+    case nil: break
+    }
     switch event {
     case .aux(let name, let value): note(String(decoding: name, as: UTF8.self), value)
     case .selectDB(let index):
-      guard index < databaseCount else {
+      guard index < node.databaseCount else {
         throw Failure(
           reason:
-            "FATAL: Data file was created with a server configured to handle more than \(databaseCount) databases (it selects \(index)).",
+            "FATAL: Data file was created with a server configured to handle more than \(node.databaseCount) databases (it selects \(index)).",
           offset: offset)
       }
       database = index
@@ -111,13 +114,7 @@ final class LoadingKeys {
       adopt()
       try take(key, offset: offset)
     case .function(let source): functions.append(source)
-    case .moduleAux(_, isEmpty: true): break
-    // The definitions of search indexes, and dictionaries for spelling. The keys are complete without them.
-    case .moduleAux(let module, _) where module == "ft_index0" || module == "scdtype00":
-      core.log(.warning, "The RDB file has search indexes or dictionaries ('\(module)'), which are left out.")
-    case .moduleAux(let module, _):
-      throw Failure(reason: "The RDB file contains AUX module data I can't load: no matching module '\(module)'", offset: offset)
-    case .end: break
+    case .moduleAux, .end: break
     }
   }
 

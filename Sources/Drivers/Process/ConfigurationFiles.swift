@@ -15,13 +15,14 @@ package enum ConfigurationFiles {
   /// Larger than any sensible file. A device or a pipe that is named by mistake must not fill the memory.
   static let bytesMax = 16 << 20
 
-  package static func environment(product: String) -> ConfigurationEnvironment {
+  package static func environment(product: String, modules: NodeModules = NodeModules()) -> ConfigurationEnvironment {
     var environment = ConfigurationEnvironment()
     environment.product = product
     environment.currentDirectory = currentDirectory()
     environment.enterDirectory = { path, current throws(ConfigurationReason) in try enter(FilePaths.join(current, path)) }
     environment.load = { pattern, directory throws(ConfigurationReason) in try load(pattern, in: directory) }
     environment.readStandardInput = { _ throws(ConfigurationReason) in try read("stdin", STDIN_FILENO) }
+    let commandNames: Set<String> = Set(modules.nodeCommands.map { "\($0.name)" })
     environment.hasCommand = { commandNames.contains(String(decoding: $0, as: UTF8.self).uppercased()) }
     environment.checkLogFile = { path, directory throws(ConfigurationReason) in
       let descriptor = posixOpen(FilePaths.join(directory, path), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o644)
@@ -30,8 +31,6 @@ package enum ConfigurationFiles {
     }
     return environment
   }
-
-  private static let commandNames = Set(NodeCommands.all.map { "\($0.name)" })
 
   package static func currentDirectory() -> String {
     guard let path = getcwd(nil, 0) else { return "/" }
@@ -95,8 +94,10 @@ package enum ConfigurationFiles {
   }
 
   /// CONFIG REWRITE. Returns the reason of a failure. Blocks.
-  package static func rewrite(_ path: String, for configuration: Configuration, environment: ConfigurationEnvironment) -> String? {
-    let file: ConfigurationFile = ConfigurationFile(environment: environment, commands: NodeCommands.all, isSentinel: false)
+  package static func rewrite(_ path: String, for configuration: Configuration, environment: ConfigurationEnvironment, modules: NodeModules)
+    -> String?
+  {
+    let file: ConfigurationFile = ConfigurationFile(environment: environment, commands: modules.nodeCommands, isSentinel: false)
     return rewrite(path: path) { old throws(ConfigurationReason) in try file.text(of: configuration, old: old) }
   }
 
@@ -190,7 +191,7 @@ extension NodeHost {
     let (configuration, path) = withCore { ($0.rewritableConfiguration, $0.process.identity.configurationFile) }
     let reference = UncheckedTransfer(session)
     inBackground { [self] in
-      let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: options.environment)
+      let failure = ConfigurationFiles.rewrite(path, for: configuration, environment: options.environment, modules: modules)
       if let failure {
         log(.warning, "CONFIG REWRITE failed: \(failure)")
       } else {

@@ -41,7 +41,7 @@ package final class SentinelHost: @unchecked Sendable {
     core = SentinelCore(
       configuration: own, seed: UInt64.random(in: .min ... .max), isExecutable: { SentinelHost.isExecutable($0) })
     var options = options
-    options.commands = SentinelCommands.all
+    options.commands.own = SentinelCommands.all
     options.fixedRole = .sentinel
     options.hasFiles = false
     // A sentinel has no data. The default save points would fail, and then PING would be refused.

@@ -44,7 +44,8 @@ final class Comparison: @unchecked Sendable {
     configuration.savePoints = SavePoints([])
     configuration.databases = 1
     scratch = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), random: SplitMix64(seed: 0),
+      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)),
+      commands: forwarder.context.withCore { $0.modules }.scratchCommands, random: SplitMix64(seed: 0),
       now: forwarder.context.wallMilliseconds, monotonicNanoseconds: { 0 })
     // A key whose time runs out meanwhile is compared, too.
     scratch.engine.expiresKeys = false

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernPersistence
 
 /// Executes the commands of an append-only file. The file may have commands of newer servers or modules, or scripts that are missing
 /// here. Their changes would be lost, so the server does not start.
@@ -27,7 +28,8 @@ enum LoggedCommand {
       return nil
     }
     guard let name = arguments.first, let record = engine.table.find(declared: String(decoding: name, as: UTF8.self)) else {
-      return "Unknown command '\(printable(arguments.first ?? []))' reading the append only file \(file)"
+      let name: String = printable(arguments.first ?? [])
+      return "Unknown command '\(name)' reading the append only file \(file)\(MissingModule.remark(onCommand: name))"
     }
     // Versions before Redis 7 may log scripts instead of their effects, so scripts run again.
     engine.effects.isSuspended = true

@@ -50,6 +50,7 @@ package struct RDBEncoder {
     if let members = job.membership { writer.aux("tern-members", members) }
     if let ancestry = job.ancestry { writer.aux("tern-lineage", ancestry) }
     for library in job.functions { writer.function(library) }
+    if !job.excludesData { writer.definitions(job.snapshot.derived.followers, of: job.modules) }
   }
 
   /// The number of bytes that were encoded so far.

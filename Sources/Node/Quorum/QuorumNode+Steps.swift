@@ -191,7 +191,7 @@ extension QuorumNode {
   /// Adds what the machine does not know.
   func completed(_ answer: FenceAnswer) -> FenceAnswer {
     var answer: FenceAnswer = answer
-    answer.keys = Int64(keyCount)
+    answer.keys = Int64(keyCount + engine.definitionCount)
     answer.cluster = answer.position.historyEpoch > 0 ? ancestry.lineage?.cluster : nil
     return answer
   }

@@ -90,7 +90,7 @@ extension NodeCore {
       streamDatabase: isReplica ? stream.databaseIndex : max(0, streamDatabase), usedMemoryBytes: Int64(engine.usedBytes),
       isAOFBase: isAOFBase, checksum: configuration.rdbchecksum, compression: configuration.rdbcompression.compressesStrings,
       excludesData: excludesData,
-      functions: functions, access: KeyAccessForm(configuration), historyEpoch: quorum?.historyEpoch ?? 0,
+      functions: functions, modules: modules.all, access: KeyAccessForm(configuration), historyEpoch: quorum?.historyEpoch ?? 0,
       membership: quorum?.membershipText, ancestry: quorum?.ancestry.text)
   }
 

@@ -253,7 +253,9 @@ extension NodeCore {
     guard syncs.divergence == nil, !command.hasPrefix("eval") || error.hasPrefix("NOSCRIPT") else { return }
     // The error about an unknown command also quotes its arguments.
     let name: String = command.isEmpty ? String(error.split(separator: "'").dropFirst().first ?? "") : command
-    let reason: String = "the command '\(printable(name.utf8.prefix(64)))' of the primary could not be applied"
+    let reason: String =
+      "the command '\(printable(name.utf8.prefix(64)))' of the primary could not be applied"
+      + (command.isEmpty ? MissingModule.remark(onCommand: name) : "")
     syncs.divergence = reason
     log(.warning, "This replica has diverged: \(reason). It is not promoted before a full sync has replaced its data.")
     // Its files must not claim the primary's history: after a restart it would continue from them.

@@ -130,7 +130,7 @@ final class SafeStart: NodePart {
     let hasData = waiting.contains(where: \.hasData)
     let awaitsDemotion =
       isOn && isWatched && self.waiting.values.contains { $0.hasData && now - $0.askedAt <= Self.demotionMilliseconds }
-    let isClosed = (hasData || awaitsDemotion) && keyCount == 0 && (isWatched || hasLostFiles)
+    let isClosed = (hasData || awaitsDemotion) && keyCount + engine.definitionCount == 0 && (isWatched || hasLostFiles)
     // Without a source, an operator or a sentinel must decide.
     let source: ServerAddress? =
       isClosed && !isWatched && !hasReclaimFailed ? waiting.filter(\.hasData).max { $0.offset < $1.offset }?.address : nil

@@ -10,6 +10,7 @@ final class StagedLoad: NodePart {
   private var reader: RDBReader
   /// The entries that the reader found in the latest bytes.
   private let batch: RDBBatch
+  private let definitions: DefinitionLoader
   private var databaseIndex = 0
   private(set) var streamDatabase = 0
   let replid: ReplicationID?
@@ -22,6 +23,7 @@ final class StagedLoad: NodePart {
   init(_ engine: Engine, _ effects: EffectList, replid: ReplicationID?, offset: Int64, verifiesChecksum: Bool) {
     (keyspace, batch, self.replid, self.offset) = (engine.stageKeyspace(), RDBBatch(engine), replid, offset)
     reader = RDBReader(options: .init(stringBytesMax: Engine.valueBytesMax, verifiesChecksum: verifiesChecksum))
+    definitions = DefinitionLoader(engine.table.modules, isFullSync: true)
     super.init(engine, effects)
   }
 
@@ -83,6 +85,11 @@ final class StagedLoad: NodePart {
   }
 
   private func take(_ event: RDBEvent) -> String? {
+    switch definitions.take(event, into: &keyspace.followers) {
+    case .refusal(let reason): return reason
+    case .warning(let text): log(.warning, text)
+    case nil: break
+    }
     switch event {
     case .aux(let name, let value):
       if name == Array("repl-stream-db".utf8) { streamDatabase = Int(Decimal.parse(value) ?? 0) }

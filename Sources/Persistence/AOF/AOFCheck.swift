@@ -1,4 +1,4 @@
-import TernEngine
+package import TernEngine
 
 /// redis-check-aof: checks whether an append-only file, or all files of a manifest, can be loaded, reports what a repair would remove, and
 /// repairs.
@@ -23,6 +23,7 @@ package struct AOFCheck {
 
   private let fileSystem: any FileSystem
   private let repair: Repair
+  private let modules: [Module]
   private let now: Int64
   private let say: (String) -> Void
   private let confirm: (String) -> Bool
@@ -30,11 +31,12 @@ package struct AOFCheck {
   /// - Parameters:
   ///   - confirm: asks a question, and says whether the answer was yes
   package init(
-    _ fileSystem: any FileSystem, repair: Repair = .none, now: Int64, confirm: @escaping (String) -> Bool,
+    _ fileSystem: any FileSystem, repair: Repair = .none, modules: [Module] = [], now: Int64, confirm: @escaping (String) -> Bool,
     _ say: @escaping (String) -> Void
   ) {
     self.fileSystem = fileSystem
     self.repair = repair
+    self.modules = modules
     self.now = now
     self.confirm = confirm
     self.say = say
@@ -207,7 +209,7 @@ package struct AOFCheck {
     let file = try fileSystem.open(path, for: .read)
     analysis.byteCount = try file.byteCount()
     var parser = AOFParser()
-    var rdb = RDBCheck(now: now, say)
+    var rdb = RDBCheck(modules: modules, now: now, say)
     var chunk = [UInt8](repeating: 0, count: 256 << 10)
     var read = 0
     do throws(AOFParser.Malformed) {
@@ -215,7 +217,11 @@ package struct AOFCheck {
         let before = parser.validByteCount
         if let event = try parser.next() {
           switch event {
-          case .rdb(let event): take(event, &rdb, parser, name)
+          case .rdb(let event):
+            if let error = rdb.refusal(of: event, at: parser.rdbOffset) {
+              throw AOFParser.Malformed(offset: error.offset, reason: error.message, rdb: error)
+            }
+            take(event, &rdb, parser, name)
           case .keys: break
           case .command(let arguments): analysis.lines += 1 + 2 * arguments.count
           case .transaction(let commands): analysis.lines += 6 + commands.reduce(0) { $0 + 1 + 2 * $1.count }

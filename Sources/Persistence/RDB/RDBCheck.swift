@@ -1,4 +1,4 @@
-import TernEngine
+package import TernEngine
 
 /// redis-check-rdb: reports whether a file can be loaded, what it contains, and where it is damaged.
 package struct RDBCheck {
@@ -14,13 +14,16 @@ package struct RDBCheck {
   private var valueBytes = 0
   private var partsTaken = 0
   private(set) var isAnnounced = false
+  private let modules: [Module]
   private let now: Int64
   private let say: (String) -> Void
 
   /// - Parameters:
+  ///   - modules: those of the node that is to load the file
   ///   - now: milliseconds since 1970
   ///   - say: prints a line
-  package init(now: Int64, _ say: @escaping (String) -> Void) {
+  package init(modules: [Module] = [], now: Int64, _ say: @escaping (String) -> Void) {
+    self.modules = modules
     self.now = now
     self.say = say
   }
@@ -41,6 +44,7 @@ package struct RDBCheck {
       }
       while let event = try loader.next() {
         if offset == 0, loader.isCompressed { say("[info] The whole file is compressed (LZ4); offsets refer to the decompressed RDB") }
+        if let error = refusal(of: event, at: offset) { throw .rdb(error, path: path) }
         offset = loader.consumedByteCount
         take(event, at: offset)
       }
@@ -54,6 +58,21 @@ package struct RDBCheck {
     say("[offset \(offset)] \\o/ RDB looks OK! \\o/")
     summarize()
     return true
+  }
+
+  /// Why a node would not load the event, for lack of a module.
+  func refusal(of event: RDBEvent, at offset: Int) -> RDBError? {
+    if case .key(let key) = event, case .module(let id, _) = key.value, !modules.flatMap(\.types).contains(where: { $0.id == id }) {
+      let reason: String = "The RDB contains, in key '\(printable(key.name))', \(MissingModule.refusal(ofType: id, modules))"
+      return RDBError(.unsupportedType, offset: offset, reason)
+    }
+    var followers: [any KeyFollower] = []
+    switch DefinitionLoader(modules).take(event, into: &followers) {
+    case .refusal(let reason): return RDBError(.unsupportedType, offset: offset, reason)
+    case .warning(let text): say("[offset \(offset)] \(text)")
+    case nil: break
+    }
+    return nil
   }
 
   /// An RDB's event, which ends at `offset`.
@@ -78,7 +97,7 @@ package struct RDBCheck {
         if time <= now { expired += 1 }
       }
     case .function: functions += 1
-    case .moduleAux(let module, _): say("[offset \(offset)] MODULE AUX for: \(module)")
+    case .moduleAux(let aux): say("[offset \(offset)] MODULE AUX for: \(aux.name)")
     case .end(.verified): say("[offset \(offset)] Checksum OK")
     case .end(.disabled): say("[offset \(offset)] RDB file was saved with checksum disabled: no check performed.")
     case .end(.absent): break

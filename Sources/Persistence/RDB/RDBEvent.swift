@@ -10,9 +10,22 @@ package enum RDBEvent: Hashable, Sendable {
   case key(RDBKey)
   /// The source of a function library.
   case function([UInt8])
-  /// Data of a module beside the keys. Its content is skipped. It is empty if it has only counts of zero.
-  case moduleAux(module: String, isEmpty: Bool)
+  case moduleAux(ModuleAux)
   case end(RDBChecksum)
+}
+
+/// Data of a module beside the keys.
+package struct ModuleAux: Hashable, Sendable {
+  /// Larger data are skipped, as they would be held in memory as a whole.
+  static let bytesMax: Int = 64 << 20
+
+  package let id: UInt64
+  /// nil if they were skipped.
+  package let items: [ValueItem]?
+
+  package var name: String { ModuleID.name(id) }
+  /// There are only counts of zero.
+  package var isEmpty: Bool { items?.allSatisfy { $0 == .unsigned(0) } ?? false }
 }
 
 /// A key, or, of a value that is large, a part of it: parts of one key follow each other, and `isLast` is set in the last.
@@ -53,7 +66,7 @@ package enum RDBValue: Hashable, Sendable {
   /// Expiry (ms since 1970, 0: none), field, value.
   case hash(RDBElements)
   case stream([RDBStreamItem])
-  /// `Modules` has a type with this id.
+  /// The id names the type, which the node may lack.
   case module(id: UInt64, [ValueItem])
 }
 

@@ -1,5 +1,4 @@
-internal import TernDataTypes
-internal import TernEngine
+package import TernEngine
 
 /// The kinds of items in the data of a module. Each item begins with its kind, so such data can be skipped without being understood.
 enum RDBModuleItem: UInt64 {
@@ -12,28 +11,16 @@ struct RDBModuleDecoder {
   private var items: [ValueItem] = []
   private var bytes: Int = 0
   private var longString: RDBLongString?
-  /// All items so far were unsigned zeros.
-  private(set) var isEmpty: Bool = true
+  private var auxItems: [ValueItem] = []
+  private var auxBytes: Int = 0
 
   init(id: UInt64) { self.id = id }
-
-  /// Reads the id that precedes a key's value, and refuses it unless `Modules` has its type.
-  static func knownID(_ input: inout RDBInput) throws(RDBStop) -> UInt64 {
-    let start: Int = input.offset
-    let id: UInt64 = try input.length()
-    guard Modules.type(id: id) != nil else {
-      let what: String = "data of the module type '\(ModuleID.name(id))' in version \(id & 1023)"
-      throw input.failure(.unsupportedType, at: start, "The RDB contains \(what), which Tern does not have")
-    }
-    return id
-  }
 
   /// Reads on until there are enough items for a part. Returns whether the last one was read.
   mutating func decode(_ input: inout RDBInput) throws(RDBStop) -> Bool {
     while bytes < RDBValueDecoder.partBytes {
       guard try next(&input) else { return true }
       input.commit()
-      if items.last != .unsigned(0) { isEmpty = false }
       bytes += 16
     }
     return false
@@ -42,6 +29,15 @@ struct RDBModuleDecoder {
   mutating func takeItems() -> [ValueItem] {
     defer { (items, bytes) = ([], 0) }
     return items
+  }
+
+  /// Like `decode`, for data beside the keys, which are passed on as a whole. Returns them at their end.
+  mutating func decodeAux(_ input: inout RDBInput) throws(RDBStop) -> ModuleAux? {
+    let isOver: Bool = try decode(&input)
+    auxBytes += bytes
+    let part: [ValueItem] = takeItems()
+    if auxBytes <= ModuleAux.bytesMax { auxItems += part } else { auxItems = [] }
+    return isOver ? ModuleAux(id: id, items: auxBytes <= ModuleAux.bytesMax ? auxItems : nil) : nil
   }
 
   /// Returns false at the end.
@@ -87,6 +83,21 @@ struct RDBModuleDecoder {
 }
 
 extension RDBWriter {
+  /// Writes the stored followers, if there are any. Call this before the first database.
+  package mutating func definitions(_ followers: [any KeyFollower], of modules: [Module]) {
+    for module in modules {
+      guard let format = module.definitions, case let items = format.items(of: followers), !items.isEmpty else { continue }
+      aux(DefinitionLoader.requirementField, module.name)
+      write(atMost: 1 + RDBOutput.lengthBytesMax) { output in
+        output.byte(RDBOpcode.moduleAux.rawValue)
+        output.length(format.id)
+      }
+      // 1 stands for data in front of the keys.
+      for item in [.unsigned(1)] + items { moduleItem(item) }
+      moduleItem(nil)
+    }
+  }
+
   /// Writes the id of a module's value, and returns the items that follow it.
   mutating func beginModuleValue(_ entry: Entry) -> (any IteratorProtocol<ValueItem>)? {
     guard let (type, root) = entry.moduleValue else { return nil }

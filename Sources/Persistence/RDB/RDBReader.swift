@@ -204,7 +204,8 @@ extension RDBReader {
       state = .records
       return try value(open, &input)
     case .moduleAux(let decoder):
-      return try skip(decoder, &input)
+      state = .records
+      return try moduleAux(decoder, &input)
     case .magic:
       try magic(&input)
       return nil
@@ -337,18 +338,15 @@ extension RDBReader {
     throw input.failure(.unsupportedType, at: start, "The RDB contains \(what), in key '\(printable(key.name))'")
   }
 
-  /// Steps over the data that a module stores beside the keys. Returns an event at their end.
-  private mutating func skip(_ aux: RDBModuleDecoder, _ input: inout RDBInput) throws(RDBStop) -> RDBEvent? {
-    var decoder: RDBModuleDecoder = aux
-    var isOver: Bool = false
+  /// Reads the data that a module stores beside the keys. Returns an event at their end.
+  private mutating func moduleAux(_ open: consuming RDBModuleDecoder, _ input: inout RDBInput) throws(RDBStop) -> RDBEvent? {
+    var decoder: RDBModuleDecoder = open
+    var aux: ModuleAux?
     input.subject = "module data"
-    defer {
-      _ = decoder.takeItems()
-      state = isOver ? .records : .moduleAux(decoder)
-    }
-    isOver = try decoder.decode(&input)
+    defer { state = aux != nil ? .records : .moduleAux(decoder) }
+    aux = try decoder.decodeAux(&input)
     input.commit()
-    return isOver ? .moduleAux(module: ModuleID.name(decoder.id), isEmpty: decoder.isEmpty) : nil
+    return aux.map(RDBEvent.moduleAux)
   }
 
   private mutating func magic(_ input: inout RDBInput) throws(RDBStop) {

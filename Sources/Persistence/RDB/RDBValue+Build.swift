@@ -1,4 +1,3 @@
-internal import TernDataTypes
 package import TernEngine
 
 extension RDBValue {
@@ -17,9 +16,10 @@ extension RDBValue {
 }
 
 extension CollectionBuilder {
-  /// A builder for the value that begins with this part; nil for a string.
+  /// A builder for the value that begins with this part; nil for a string, and for a type that the node lacks.
   init?(for part: RDBValue, _ engine: Engine) {
-    if case .module(let id, _) = part, let type: any DataType.Type = Modules.type(id: id) {
+    if case .module(let id, _) = part {
+      guard let type: any DataType.Type = engine.table.type(id: id) else { return nil }
       self.init(type, engine)
     } else if let type: ValueType = part.collectionType {
       self.init(type, engine)
@@ -107,6 +107,9 @@ extension StagedKeyspace {
   private func insertCollection(_ key: RDBKey, into database: Int) -> Insertion {
     guard let type = key.value.collectionType else { return .skippedEmpty }
     if builder == nil { builder = CollectionBuilder(for: key.value, engine) }
+    if builder == nil, case .module(let id, _) = key.value {
+      return .corrupt("The RDB contains, in key '\(printable(key.name))', \(MissingModule.refusal(ofType: id, engine.table.modules))")
+    }
     guard builder?.append(key.value) == true else {
       builder?.discard()
       builder = nil

@@ -84,7 +84,7 @@ struct RDBValueDecoder {
       return try stream(&input)
 
     case .module2:
-      let id: UInt64 = try RDBModuleDecoder.knownID(&input)
+      let id: UInt64 = try input.length()
       input.commit()
       return try module(RDBModuleDecoder(id: id), &input)
 

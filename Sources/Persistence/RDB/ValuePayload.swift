@@ -80,6 +80,7 @@ package enum ValuePayload {
         }
       guard value.collectionType != nil else { return .string(value) }
       if builder == nil { builder = CollectionBuilder(for: value, engine) }
+      if builder == nil, case .module(let id, _) = value { throw .malformed(MissingModule.refusal(ofType: id, engine.table.modules)) }
       guard builder?.append(value) == true else {
         builder?.discard()
         throw .malformed("a duplicate or contradictory element")

@@ -54,10 +54,12 @@ public final class Node: Service, Sendable {
   }
 
   package init(configuration: Configuration, logger: Logger? = nil, clock: HostClock) throws(TernError) {
-    let settings = try configuration.validated()
+    let modules: NodeModules = NodeModules(of: configuration.modules)
+    let settings = try configuration.validated(with: modules)
     let ended = Ended()
     var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: ""))
-    options.environment = ConfigurationFiles.environment(product: "Tern")
+    options.environment = ConfigurationFiles.environment(product: "Tern", modules: modules)
+    options.commands.modules = modules
     options.choosesPort = configuration.port == 0 && !configuration.servesTLS
     options.choosesTLSPort = configuration.port == 0 && configuration.servesTLS
     options.clock = clock

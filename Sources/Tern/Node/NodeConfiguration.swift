@@ -132,6 +132,8 @@ extension Node {
     /// Sources of function libraries (`#!lua name=…`) that the program calls. The leader loads them into its data, so they reach the other
     /// nodes and the disk. A different library with the same name is replaced. See <doc:Scripts>.
     public var functionLibraries: [String] = []
+    /// Optional commands and types, such as JSON and search. All nodes of a cluster need the same ones.
+    public var modules: [NodeModule] = []
     /// How often metrics are sent to swift-metrics (<doc:Operating>); nil: never. Requires the package trait `Metrics`.
     public var metricsInterval: Duration? = .seconds(10)
     /// The dimension `node` of the metrics. Required if a process has several nodes.
@@ -168,7 +170,7 @@ extension Node {
 }
 
 extension Node.Configuration {
-  func validated() throws(TernError) -> TernNode.Configuration {
+  func validated(with modules: NodeModules = NodeModules()) throws(TernError) -> TernNode.Configuration {
     if persistence != .none, directory == nil, file == nil {
       throw TernError(.configuration, "persistence needs a directory")
     }
@@ -176,7 +178,7 @@ extension Node.Configuration {
     var configuration: TernNode.Configuration
     let lines = self.lines + (try tlsLines() + clusterLines() + [text]).joined(separator: "\n") + "\n"
     do throws(ConfigurationError) {
-      let environment = ConfigurationFiles.environment(product: "Tern")
+      let environment = ConfigurationFiles.environment(product: "Tern", modules: modules)
       configuration = try TernNode.Configuration.parse(Array(lines.utf8), environment: environment)
     } catch {
       throw TernError(.configuration, error.description)
@@ -188,7 +190,7 @@ extension Node.Configuration {
         "without a password, connections from other hosts are refused, including those of other members: set 'password', the same on all, or 'protected-mode no' in 'text'"
       )
     }
-    if let promise = configuration.unkeptPromise { throw TernError(.configuration, "\(promise.name): \(promise.reason)") }
+    if let promise = configuration.unkeptPromise(with: modules) { throw TernError(.configuration, "\(promise.name): \(promise.reason)") }
     return configuration
   }
 

@@ -28,16 +28,17 @@ final class ClosureRunner: Sendable {
   }
 
   private let coder: any ValueCoder
+  private let modules: NodeModules
   /// Those that no call uses at the moment.
   private let idle = Mutex<[Scratch]>([])
   private static let idleMax = 8
 
-  init(coder: any ValueCoder) { self.coder = coder }
+  init(coder: any ValueCoder, modules: NodeModules) { (self.coder, self.modules) = (coder, modules) }
 
   /// - Parameter now: the store's time, in milliseconds since 1970.
   /// - Throws: errors of `body`.
   func run<Value>(_ copies: [Bytes: Copy], now: Int64, _ body: (borrowing Writer) throws -> Value) throws -> Outcome<Value> {
-    let scratch = try idle.withLock { $0.popLast() } ?? Self.make(now)
+    let scratch = try idle.withLock { $0.popLast() } ?? make(now)
     let core = scratch.core
     for (key, copy) in copies {
       do throws(CommandError) { try core.restore(key.array, copy.payload, expiry: max(0, copy.expiry), now: now) } catch {
@@ -96,14 +97,13 @@ final class ClosureRunner: Sendable {
     return commands.bytes
   }
 
-  private static func make(_ now: Int64) throws(TernError) -> Scratch {
+  private func make(_ now: Int64) throws(TernError) -> Scratch {
     var configuration = TernNode.Configuration()
     configuration.databases = 1
     configuration.savePoints = SavePoints([])
     let core = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), random: SystemRandomNumberGenerator(),
-      now: now,
-      monotonicNanoseconds: HostClock.system.monotonicReader)
+      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), commands: modules.scratchCommands,
+      random: SystemRandomNumberGenerator(), now: now, monotonicNanoseconds: HostClock.system.monotonicReader)
     guard let feed = core.openFeed(from: nil, now: now) else { throw TernError(.other, "there is no log") }
     return Scratch(core: core, feed: feed.id)
   }

@@ -37,7 +37,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   let client: ServerClient
   /// Otherwise it is a single server, whose commands may use any keys.
   let isRedisCluster: Bool
-  let table = CommandTable(NodeCommands.all)
+  let table: CommandTable
   let runner: ClosureRunner
   let turns = SlotTurns()
   let cursors: RedisClusterCursors = RedisClusterCursors()
@@ -54,10 +54,20 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   ///   - coder: encodes and decodes the program's own types (``Key``).
   /// - Throws: ``TernError/Code/configuration`` if an address or a certificate is not valid; ``TernError/Code/refused`` if the servers refuse the
   ///   login; ``TernError/Code/unavailable`` if none answers within `limit`.
-  public init(
+  public convenience init(
     _ addresses: [String], user: String? = nil, password: String? = nil, tls: Node.Configuration.TLS? = nil, reads: Reads = .primary,
     limit: Duration = .seconds(15), coder: any ValueCoder = .json
   ) async throws {
+    try await self.init(addresses, user: user, password: password, tls: tls, reads: reads, limit: limit, coder: coder, modules: [])
+  }
+
+  /// The same, for servers that have `modules`. The client has to know their commands, to find the keys among the arguments.
+  public init(
+    _ addresses: [String], user: String? = nil, password: String? = nil, tls: Node.Configuration.TLS? = nil, reads: Reads = .primary,
+    limit: Duration = .seconds(15), coder: any ValueCoder = .json, modules: [NodeModule]
+  ) async throws {
+    let modules: NodeModules = NodeModules(of: modules)
+    table = CommandTable(modules.nodeCommands)
     self.coder = coder
     self.limit = limit
     self.reads = reads
@@ -70,7 +80,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     let access = ServerAccess(
       name: "tern-client", user: user.map { Array($0.utf8) }, password: password.map { Array($0.utf8) }, identity: identity)
     client = ServerClient(seeds, access)
-    runner = ClosureRunner(coder: coder)
+    runner = ClosureRunner(coder: coder, modules: modules)
     let end = TaskClock.system.after(limit)
     while true {
       switch await Self.refresh(client) {

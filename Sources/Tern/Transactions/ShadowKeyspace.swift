@@ -22,8 +22,9 @@ final class ShadowKeyspace {
     // FLUSHALL would save a file.
     configuration.savePoints = SavePoints([])
     core = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), random: SystemRandomNumberGenerator(),
-      now: base.unixMilliseconds, monotonicNanoseconds: HostClock.system.monotonicReader)
+      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)),
+      commands: base.node.host.modules.scratchCommands,
+      random: SystemRandomNumberGenerator(), now: base.unixMilliseconds, monotonicNanoseconds: HostClock.system.monotonicReader)
     // Expired keys are removed by the log's DEL, in its order.
     core.engine.expiresKeys = false
   }

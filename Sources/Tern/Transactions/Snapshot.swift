@@ -66,7 +66,8 @@ public final class Snapshot: Sendable {
 
   private func viewUnderLock() -> Engine {
     if let view { return view }
-    let made = Engine(viewing: source, context, table: node.views.take(), monotonicNanoseconds: HostClock.system.monotonicReader)
+    let made = Engine(
+      viewing: source, context, table: node.views.take(node.host.modules), monotonicNanoseconds: HostClock.system.monotonicReader)
     view = made
     return made
   }
@@ -107,6 +108,8 @@ extension Node {
 final class SnapshotViews: Sendable {
   private let idle = Mutex<[CommandTable]>([])
 
-  func take() -> CommandTable { idle.withLock { $0.popLast() } ?? CommandTable(Engine.snapshotCommands(NodeCommands.all)) }
+  func take(_ modules: NodeModules) -> CommandTable {
+    idle.withLock { $0.popLast() } ?? CommandTable(Engine.snapshotCommands(modules.nodeCommands))
+  }
   func giveBack(_ table: CommandTable) { idle.withLock { if $0.count < 8 { $0.append(table) } } }
 }

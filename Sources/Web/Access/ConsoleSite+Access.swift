@@ -1,4 +1,3 @@
-internal import TernDataTypes
 internal import TernDrivers
 internal import TernEngine
 internal import TernNode
@@ -106,6 +105,7 @@ extension ConsoleSite {
   }
 
   private func describe(_ viewer: Viewer?) -> JSON {
+    let modules: [Module] = host.commandTable.modules
     var canLogOut = false
     if case .user? = viewer?.user { canLogOut = true }
     return [
@@ -113,7 +113,8 @@ extension ConsoleSite {
       "csrf": JSON(viewer?.csrfToken),
       "version": .string(TernVersion.current), "kind": .string(isSentinel ? "sentinel" : "server"), "address": .string(ownAddress),
       "hasSentinel": .bool(host.sentinelInProcess != nil),
-      "summaries": .object(Modules.types.map { JSON.Member(name: "\($0.name)", value: .string($0.summaryCommand)) }),
+      "summaries": .object(modules.flatMap(\.types).map { JSON.Member(name: "\($0.name)", value: .string($0.summaryCommand)) }),
+      "modules": .array(modules.map { .string($0.name) }),
     ]
   }
 

@@ -1,0 +1,28 @@
+package import TernEngine
+package import TernNode
+
+/// An optional family of commands, with its types of values: `.json` of the product TernJSON, or `.search` of TernSearch. A program that
+/// does not use a module does not compile it.
+///
+/// ```swift
+/// var configuration = Node.Configuration(port: 6379)
+/// configuration.modules = [.json, .search]
+/// ```
+///
+/// A node without a module refuses data that need it. So give the module to all nodes of a cluster before any of them uses it.
+public struct NodeModule: Sendable {
+  /// The name in the reply of `MODULE LIST`.
+  public let name: String
+  fileprivate let commands: NodeModules.Source
+
+  /// - Parameter commands: called once for each node
+  package init(name: String, commands: @escaping @Sendable () -> [CommandSpec]) { (self.name, self.commands) = (name, commands) }
+}
+
+extension NodeModules {
+  /// A module that is named twice counts once.
+  package init(of modules: [NodeModule]) {
+    var names: Set<String> = []
+    self.init(modules.filter { names.insert($0.name).inserted }.map(\.commands))
+  }
+}
