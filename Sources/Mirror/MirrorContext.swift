@@ -38,6 +38,14 @@ final class MirrorContext: @unchecked Sendable {
     status.forbidden.first { $0.hasPrefix("CLIENT") }.map { "the target forbids \($0), so after a switch only RETURN FORCE leads back" }
   }
 
+  /// The words that end a problem, if the error shows that a server lacks a module.
+  func remark(onError error: String) -> String {
+    guard error.hasPrefix("ERR unknown command"), let name = error.split(whereSeparator: { "'`".contains($0) }).dropFirst().first,
+      let module = withCore({ $0.engine.table.find(declared: String(name))?.pointee.spec.module })
+    else { return "" }
+    return " (it does not have the module '\(module.name)')"
+  }
+
   /// Something is wrong, but the mirror continues.
   func note(_ problem: String) {
     status.problem = problem

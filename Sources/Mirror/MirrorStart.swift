@@ -23,6 +23,8 @@ final class MirrorStart: @unchecked Sendable {
     /// The value that an earlier mirror has left.
     var checkpoint: String?
     var takesPayloads = false
+    /// The optional modules of this node that it lacks.
+    var missingModules: [Module] = []
 
     /// Values as Redis 7.0 writes them.
     var knowsPayloads: Bool { version.compareVersion(with: [7, 0]) }
@@ -119,6 +121,20 @@ final class MirrorStart: @unchecked Sendable {
       if let obstacle = context.returnObstacle { context.log(.warning, "\(obstacle).") }
       var target = target
       target.takesPayloads = target.knowsPayloads && !context.status.forbidden.contains("RESTORE")
+      probeModules(target, at: server)
+    }
+  }
+
+  /// Asks for a command of each, since managed services hide MODULE LIST, and Valkey has other names for its modules.
+  private func probeModules(_ target: Target, at server: ServerAddress) {
+    let modules: [Module] = context.withCore { $0.modules.all }
+    guard !modules.isEmpty else { return begin(target, checkpointAt: server) }
+    let commands: [[[UInt8]]] = modules.map { module in
+      module.types.first.map { [Array($0.summaryCommand.utf8), Checkpoint.key] } ?? [Array("FT._LIST".utf8)]
+    }
+    ask(server, commands) { [self] replies in
+      var target: Target = target
+      target.missingModules = zip(modules, replies).filter { $1.isError && $1.text?.hasPrefix("ERR unknown command") == true }.map(\.0)
       begin(target, checkpointAt: server)
     }
   }
@@ -178,13 +194,22 @@ final class MirrorStart: @unchecked Sendable {
       return "database \(index) has \(snapshot.databases[index].count) keys, and a cluster has only database 0"
     }
     if functions > 0, !target.knowsPayloads { return "there are functions, which need Redis 7.0 or later; the target is \(name)" }
+    for module in target.missingModules where module.definitions?.items(of: snapshot.derived.followers).isEmpty == false {
+      return "there are search indexes, which need the module '\(module.name)'; the target is \(name), without it"
+    }
+    let missingTypes: [(type: any DataType.Type, module: String)] = target.missingModules.flatMap { module in
+      module.types.map { ($0, module.name) }
+    }
     let timed = snapshot.holdsFieldExpiries && !target.knowsFieldExpiries
-    guard timed || !target.takesPayloads else { return nil }
+    guard timed || !target.takesPayloads || !missingTypes.isEmpty else { return nil }
     for tree in snapshot.databases {
       var walk = TableWalk(tree)
       while let entry = walk.next() {
         if timed, entry.nextFieldExpiry != nil {
           return "the hash '\(printable(entry.keyBytes))' has fields that expire, which need Redis 7.4 or Valkey 9; the target is \(name)"
+        }
+        if entry.type == .module, let missing = missingTypes.first(where: { $0.type == entry.moduleValue?.type }) {
+          return "the key '\(printable(entry.keyBytes))' needs the module '\(missing.module)'; the target is \(name), without it"
         }
         if !target.takesPayloads, entry.type == .stream {
           let need: String = target.knowsPayloads ? "RESTORE, which the target forbids" : "Redis 7.0 or later; the target is \(name)"

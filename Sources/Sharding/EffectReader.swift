@@ -29,6 +29,8 @@ package struct LoggedEffect: Sendable {
   package var isWhole = false
   /// It changes the libraries of functions.
   package var changesFunctions = false
+  /// It changes the definitions of a module, such as search indexes.
+  package var changesDefinitions: Bool = false
 
   package init(words: [[UInt8]], database: Int, changed: [MirrorKey] = [], keys: [MirrorKey] = []) {
     self.words = words
@@ -64,7 +66,7 @@ package struct EffectReader {
     end += Int64(bytes.count)
   }
 
-  /// The next command that changes data or functions; nil if more bytes are needed.
+  /// The next command that changes data, functions or definitions; nil if more bytes are needed.
   package mutating func next() throws(RESPReplyParser.Malformed) -> LoggedEffect? {
     while let value = try parser.next() {
       defer { if !isInTransaction { boundary = end - Int64(parser.bufferedByteCount) } }
@@ -77,7 +79,7 @@ package struct EffectReader {
       case "PING", "REPLCONF", "PUBLISH", "SPUBLISH": continue
       default:
         let effect = effect(name, words)
-        if !effect.changed.isEmpty || effect.isWhole || effect.changesFunctions { return effect }
+        if !effect.changed.isEmpty || effect.isWhole || effect.changesFunctions || effect.changesDefinitions { return effect }
       }
     }
     return nil
@@ -90,6 +92,9 @@ package struct EffectReader {
       return effect
     }
     let found = EffectKeys.find(name, words, in: table, database)
+    if found.all.isEmpty, case .module(let module)? = table.find(declared: name)?.pointee.spec.group {
+      effect.changesDefinitions = module.definitions != nil
+    }
     effect.isWhole = found.isWhole
     effect.changed = found.changed.map { MirrorKey(words[$0.index], database: $0.database) }
     effect.keys = found.all.map { MirrorKey(words[$0.index], database: $0.database) }

@@ -189,7 +189,7 @@ final class Forwarder: @unchecked Sendable {
   }
 
   private func take(_ effect: LoggedEffect) {
-    if effect.changesFunctions { return servers.functionsChanged() }
+    if effect.changesFunctions || effect.changesDefinitions { return servers.functionsChanged() }
     if effect.isWhole {
       empty(after: effect)
       return copyAgain("\(String(decoding: effect.words[0], as: UTF8.self)) has changed whole databases")

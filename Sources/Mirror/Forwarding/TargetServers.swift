@@ -15,8 +15,9 @@ final class TargetServers: @unchecked Sendable {
   private var lost: [ServerAddress: Int64] = [:]
   private var isRefreshing: Bool = false
   private var isClosed: Bool = false
-  /// Grows when the node's functions change. 0: neither side has ever had any.
+  /// Grows when the node's functions or indexes change. 0: neither side has ever had any.
   private var functionsVersion: Int
+  private let indexes: IndexSender
   private var next: (confirmation: Int64, refresh: Int64, retry: Int64) = (0, 0, 0)
   /// Why all keys must be copied again.
   var dataLoss: String?
@@ -28,7 +29,8 @@ final class TargetServers: @unchecked Sendable {
     self.ledger = ledger
     // Nothing is known about the replicas until they have confirmed a write.
     context.knownServers = KnownServers(runIDs: runIDs, unreplicated: isEmpty ? [] : Set(runIDs.keys))
-    functionsVersion = isEmpty && context.withCore { $0.functions.isEmpty } ? 0 : 1
+    functionsVersion = isEmpty && context.withCore { $0.functions.isEmpty && $0.engine.definitionCount == 0 } ? 0 : 1
+    indexes = IndexSender(context)
   }
 
   private var all: [Pipeline] { pipelines.byAddress.map(\.value) }
@@ -146,7 +148,7 @@ final class TargetServers: @unchecked Sendable {
     case nil:
       // An effect that this server does not know or cannot run, such as SORT with a pattern in a cluster: the copy has its result.
       guard write.isCopy, let key = write.keys.first else { break }
-      context.note("\(pipeline.address) refuses \(key): \(error)")
+      context.note("\(pipeline.address) refuses \(key): \(error)\(context.remark(onError: error))")
       return ledger.refuse(key, write.generation)
     }
     ledger.fail(write.keys, write.generation)
@@ -240,9 +242,9 @@ final class TargetServers: @unchecked Sendable {
     }
   }
 
-  // MARK: functions
+  // MARK: functions and indexes
 
-  /// Why a server lacks functions.
+  /// Why a server lacks functions or indexes.
   var functionsProblem: String? { all.compactMap(\.functions.problem).first }
 
   func functionsChanged() { functionsVersion += 1 }
@@ -250,7 +252,7 @@ final class TargetServers: @unchecked Sendable {
   /// Every server gets all functions, also one without keys.
   func spreadFunctions() { for pipeline in connectAll() { sendFunctions(pipeline) } }
 
-  /// Replaces the server's libraries of functions, if they have changed.
+  /// Replaces the server's libraries of functions and its indexes, if they have changed.
   private func sendFunctions(_ pipeline: Pipeline) {
     guard pipeline.functions.version != functionsVersion else { return }
     pipeline.functions = (functionsVersion, nil)
@@ -264,6 +266,7 @@ final class TargetServers: @unchecked Sendable {
         context.note(problem)
       }
     }
+    indexes.send(to: pipeline) { [weak self] in self?.awaitReplicas(of: pipeline) }
     awaitReplicas(of: pipeline)
   }
 }

@@ -158,13 +158,63 @@ final class ReturnAttempt: @unchecked Sendable {
       if case .success(let replies) = $0, let functions = replies.first?.bytes {
         do {
           let words = [Array("FUNCTION".utf8), Array("RESTORE".utf8), functions, Array("FLUSH".utf8)]
-          try context.withCore { try $0.execute(forMirror: words, now: context.wallMilliseconds) }
+          _ = try context.withCore { try $0.execute(forMirror: words, now: context.wallMilliseconds) }
         } catch {
           return abandon("the functions cannot be read: \(error)")
         }
       }
-      complete()
+      takeIndexes(from: watch)
     }
+  }
+
+  /// Clients may have created, changed or dropped search indexes there.
+  private func takeIndexes(from watch: TargetWatch) {
+    guard context.withCore({ $0.modules.haveDefinitions }) else { return complete() }
+    let select: [[String]] = context.isRedisCluster ? [] : [["SELECT", "0"]]
+    watch.ask(select + [["FT._LIST"]]) { [self] in
+      guard !isOver else { return }
+      let names: [[UInt8]]
+      switch $0 {
+      case .success(let replies): names = (replies.last?.elements ?? []).compactMap(\.bytes)
+      case .failure(let failure):
+        // A target without the module has none, or the switch would have been abandoned.
+        let isRefused: Bool = failure.description.hasPrefix("ERR unknown command") || failure.description.hasPrefix("NOPERM")
+        return isRefused ? complete() : abandon("the search indexes cannot be read: \(failure)")
+      }
+      let request: [UInt8] = RESPCommand.encode("PING") + names.flatMap { RESPCommand.encode([Array("FT.INFO".utf8), $0]) }
+      watch.send(request, replies: 1 + names.count) { [self] outcome in
+        guard !isOver else { return }
+        do {
+          let indexes: [(name: [UInt8], info: RESPValue)] = Array(zip(names, try outcome.get().dropFirst()))
+          try context.withCore { try adopt(indexes, in: $0) }
+        } catch {
+          return abandon("the search indexes cannot be read: \(error)")
+        }
+        complete()
+      }
+    }
+  }
+
+  /// An index that is the same on both sides stays, with its aliases and all that was built.
+  private func adopt(_ indexes: [(name: [UInt8], info: RESPValue)], in core: NodeCore) throws {
+    func run(_ command: String, _ words: [[UInt8]]) throws -> RESPValue? {
+      var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
+      parser.append(try core.execute(forMirror: [Array(command.utf8)] + words, now: context.wallMilliseconds))
+      return try parser.next()
+    }
+    var missing: [(name: [UInt8], arguments: [[UInt8]])] = try indexes.map { name, info in
+      guard let arguments = IndexDescription.arguments(info) else { throw CommandError("ERR FT.INFO \(printable(name)) is not understood") }
+      return (name, arguments)
+    }
+    for (name, _) in core.modules.indexes(in: core.engine) {
+      let own: [[UInt8]]? = try run("FT.INFO", [name]).flatMap(IndexDescription.arguments)
+      if let same = missing.firstIndex(where: { $0.name == name && $0.arguments == own }) {
+        missing.remove(at: same)
+      } else {
+        _ = try run("FT.DROPINDEX", [name])
+      }
+    }
+    for (name, arguments) in missing { _ = try run("FT.CREATE", [name] + arguments) }
   }
 
   private func complete() {

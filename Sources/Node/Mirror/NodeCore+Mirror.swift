@@ -87,13 +87,14 @@ extension NodeCore {
   ///
   /// - Parameter payload: as returned by DUMP; nil if the key does not exist
   package func restore(_ key: [UInt8], in database: Int = 0, _ payload: [UInt8]?, expiry: Int64, now: Int64) throws(CommandError) {
-    guard let payload else { return try execute(forMirror: [Array("DEL".utf8), key], in: database, now: now) }
+    guard let payload else { return _ = try execute(forMirror: [Array("DEL".utf8), key], in: database, now: now) }
     let options = ["REPLACE", "ABSTTL"].map { Array($0.utf8) }
     try execute(forMirror: [Array("RESTORE".utf8), key, Array(String(expiry).utf8), payload] + options, in: database, now: now)
   }
 
-  /// Executes a command past the gates, like one of the data that are loaded at the start.
-  package func execute(forMirror words: [[UInt8]], in database: Int = 0, now: Int64) throws(CommandError) {
+  /// Executes a command past the gates, like one of the data that are loaded at the start. Returns the reply.
+  @discardableResult
+  package func execute(forMirror words: [[UInt8]], in database: Int = 0, now: Int64) throws(CommandError) -> [UInt8] {
     setTime(now)
     defer { afterEvent() }
     let session = mirrorSession ?? engine.openSession(address: "mirror", localAddress: "")
@@ -107,6 +108,7 @@ extension NodeCore {
     if session.reply.bytes.first == UInt8(ascii: "-") {
       throw CommandError(String(decoding: session.reply.bytes.dropFirst().prefix { $0 != 13 }, as: UTF8.self))
     }
+    return Array(session.reply.bytes)
   }
 }
 
