@@ -22,8 +22,7 @@ extension NodeCore: EngineDelegate {
   }
 
   package func begin(_ read: SnapshotRead, for session: Session) {
-    engine.block(session, .host("keys"))
-    effects.append(.searchKeys(KeySearch(sessionID: session.id, read: read, epoch: readEpoch)))
+    reads.begin(read, for: session, epoch: readEpoch, replyBytesMax: replyBytesMax(of: session))
   }
 
   package func debug(_ call: Call) throws(CommandError) -> Bool { try DebugCommands.run(call) }
@@ -100,14 +99,6 @@ extension NodeCore: LibraryCoder {
     guard reader.isEnded, !sources.isEmpty || payload.count == 10 else { throw CommandError("ERR given type is not a function") }
     return sources
   }
-}
-
-/// KEYS of a large database, for another thread.
-package struct KeySearch: Sendable {
-  package let sessionID: Int64
-  package let read: SnapshotRead
-  /// `NodeCore.readEpoch` when the search began.
-  package let epoch: UInt64?
 }
 
 extension Call {

@@ -21,6 +21,7 @@ extension NodeCore {
 
   private var replicaConfiguration: UpstreamConfiguration {
     var machine = configuration.upstreamConfiguration(port: process.ports.link(configuration))
+    machine.modules = modules.all.map(\.name)
     machine.isMember = quorum != nil
     machine.acknowledgesAtOnce = quorum != nil
     return machine

@@ -29,6 +29,7 @@ package final class NodeCore {
   /// The links to this node's replicas. A replica can have replicas, too.
   @exclusivity(unchecked) package internal(set) var downstream: DownstreamMachine
   let replicas: ReplicaConnections
+  let modulePeers: ModulePeers
   /// The link to this node's primary.
   package internal(set) var upstream: UpstreamMachine
   /// The live stream from the primary.
@@ -56,6 +57,7 @@ package final class NodeCore {
   // Reasons to wait, each with its deadline in NodeCore+Timers.swift.
   let holding: Holding
   let waits: ClientWaits
+  let reads: PendingReads
   @exclusivity(unchecked) package var program: EmbeddingProgram
   var failover: FailoverState?
   var shutdown = Shutdown()
@@ -100,11 +102,12 @@ package final class NodeCore {
     upstream = UpstreamMachine(
       configuration: configuration.upstreamConfiguration(port: configuration.linkPort), random: SplitMix64(seed: random.next()))
     engine = Engine(
-      databases: configuration.databases, commands: commands + modules.commands, renames: configuration.renamedCommands,
+      databases: configuration.databases, commands: commands + ModulePeers.guarded(modules), renames: configuration.renamedCommands,
       random: SplitMix64(seed: random.next()), now: now, monotonicNanoseconds: monotonicNanoseconds)
     (housekeeping, replicas, checks) = (Housekeeping(engine, effects), ReplicaConnections(engine, effects), Checks(engine, effects))
     (waits, program, safeStart) = (ClientWaits(engine, effects), EmbeddingProgram(engine, effects), SafeStart(engine, effects))
     (persistence, holding) = (PersistenceState(engine, effects, now: now), Holding(replicas))
+    (reads, modulePeers) = (PendingReads(engine, effects), ModulePeers(modules.all, engine, effects))
     engine.delegate = self
     engine.table.isOpen = configuration.isEmbedded
     if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
@@ -178,6 +181,7 @@ package final class NodeCore {
       perform(downstream.disconnected(Int(session.id), now: steadyTime))
     }
     forgetWaits(of: session)
+    modulePeers.forget(session)
     relay?.follower.forget(session)
     relay?.leader.forget(session)
     quorum?.leadership.members[Int(session.id)] = nil

@@ -58,8 +58,8 @@ package enum NodeEffect {
   indirect case listen(Relisten)
   /// Everything is saved. Stop, and exit with `status` if this is a process of its own.
   case shutdown(status: Int32)
-  /// Answers a blocked KEYS from a snapshot.
-  case searchKeys(KeySearch)
+  /// Runs the read in another thread.
+  case readOnSnapshot(PendingRead)
   /// DEBUG SLEEP: make the server unresponsive for this time.
   case sleep(milliseconds: Int64)
   /// DEBUG SEGFAULT, PANIC and similar commands. Ignored if the process belongs to another program.

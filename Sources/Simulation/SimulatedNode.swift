@@ -436,7 +436,7 @@ package final class SimulatedNode: SimulatedProcess {
     case .listen(let relisten): core.listened(relisten, succeeded: true, now: now)
     case .startAOF: rewriteLog(anew: true)
     case .rewriteAOF: rewriteLog(anew: false)
-    case .stopAOF, .aofSettingsChanged, .reload, .configurationChanged, .sleep, .crash, .command, .searchKeys: break
+    case .stopAOF, .aofSettingsChanged, .reload, .configurationChanged, .sleep, .crash, .command, .readOnSnapshot: break
     case .migrate(let migration): core.migrationFinished(migration, .unreachable("writing to"), now: now)
     case .mirror(let sessionID, _):
       core.completeHostWait(sessionID: sessionID, now: now) { $0.error("ERR a simulated node has no mirror") }

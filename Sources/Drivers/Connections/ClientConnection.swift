@@ -156,7 +156,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     switch wait {
     case .keys?, .wait(_, _, _, deadline: nil)?, .host(NodeCore.endlessRelay)?: isClosing = true
     case .paused?: isClosing = !isLagPause
-    case .host("script")?:
+    case .host("script")?, .host(PendingRead.waitName)?:
       reactor.schedule(inMilliseconds: Int64(scriptMilliseconds)) { [weak self] in if self?.isBlocked == true { self?.close() } }
     case .host?, .wait?: break
     case nil: isClosing = !isBlocked && !isHeld && !(hasPending && isOutputFull)

@@ -109,10 +109,9 @@ final class ReplicaTransfer: @unchecked Sendable {
     isOver = true
     pieces.leave(transfer.session.id)
     let now = host.clock.wallMilliseconds()
-    let omitted = before?.omittedFieldExpiries ?? 0
     host.withCore {
       noteSent($0)
-      $0.transferCompleted(transfer.session, group: transfer.group, failure: failure, omittedFieldExpiries: omitted, now: now)
+      $0.transferCompleted(transfer.session, group: transfer.group, failure: failure, encoder: before, now: now)
     }
   }
 }

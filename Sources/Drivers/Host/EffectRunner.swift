@@ -16,7 +16,7 @@ package final class EffectRunner: @unchecked Sendable {
   package let ticker: Ticker
   let threads: ThreadPool = ThreadPool(threadsMax: 4)
   let quorumStore: QuorumStore = QuorumStore()
-  private let keySearches: KeySearches = KeySearches()
+  let readers: SnapshotReaders = SnapshotReaders()
   /// Connections to the leader, for forwarded commands.
   let leaderLinks: LeaderLinks = LeaderLinks()
   package let peers: PeerLinks = PeerLinks()
@@ -120,7 +120,7 @@ package final class EffectRunner: @unchecked Sendable {
 
     case .migrate(let migration): host.migrate(migration)
     case .mirror(let sessionID, let words): host.companions.mirror.perform(words, for: sessionID, host)
-    case .searchKeys(let search): keySearches.enqueue(search, host.access, threads)
+    case .readOnSnapshot(let read): readers.submit(read, host)
     case .shutdown(let status): host.options.onShutdown(status)
     case .sleep(let milliseconds): sleep(milliseconds)
     case .crash(let reason): crash(reason)

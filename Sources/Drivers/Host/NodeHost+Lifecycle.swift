@@ -52,6 +52,7 @@ extension NodeHost {
     companions.stopCluster()
     listeners.closeAll()
     for client in connections { client.onLoop { $0.close() } }
+    effects.readers.stop()
     mainLoop.executeAndWait { self.effects.stop() }
     // They may be waiting for the main loop, so they end first.
     for loop in loops where !loop.isMain { loop.reactor.stop() }

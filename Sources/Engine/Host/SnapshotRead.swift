@@ -14,16 +14,33 @@ package struct SnapshotRead: Sendable {
   package let command: String
   package let isRESP3: Bool
   package let run: Work
+
+  /// Ends the wait of the read's client, and counts the command with the time that it took in the other thread.
+  package func answer(_ session: Session, in engine: Engine, _ result: Result<ReplyBuffer, CommandError>, nanoseconds: Int64) {
+    session.unfinished?.nanoseconds &+= nanoseconds
+    engine.unblock(session) { reply in
+      switch result {
+      case .success(let found): if !reply.isMuted { _ = found.move(to: reply) }
+      case .failure(let error):
+        engine.statistics.noteError(error.code)
+        reply.error(error)
+      }
+    }
+  }
 }
 
 extension Call {
-  /// Whether `readOnSnapshot` is possible. Transactions, scripts and calls of the embedding program cannot wait.
-  package var mayReadOnSnapshot: Bool { session.driver != nil && !engine.isExecutingTransaction && engine.delegate != nil }
+  /// Whether `readOnSnapshot` is possible. Transactions, scripts and calls of the embedding program cannot wait, and neither can
+  /// commands on the short path. A client has a driver, or is that of a follower.
+  package var mayReadOnSnapshot: Bool {
+    (session.driver != nil || session.gates.contains(.forwarded)) && !engine.isExecutingTransaction && engine.delegate != nil
+      && !command.pointee.flags.contains(.direct)
+  }
 
   /// Blocks the client until `work` has answered for it. The handler must not reply then. Returns false if that is not possible.
   package func readOnSnapshot(_ work: @escaping SnapshotRead.Work) -> Bool {
     guard mayReadOnSnapshot else { return false }
-    engine.delegate?.begin(SnapshotRead(command: "\(command.pointee.spec.name)", isRESP3: reply.isRESP3, run: work), for: session)
+    engine.delegate?.begin(SnapshotRead(command: command.pointee.fullName, isRESP3: reply.isRESP3, run: work), for: session)
     return true
   }
 }

@@ -95,8 +95,14 @@ package enum EngineInfo {
 
   package static func modules(_ engine: Engine, into info: inout InfoBuilder) {
     info.section("Modules")
-    for module in engine.table.modules {
-      info.field("module", "name=\(module.name),ver=\(module.version),api=1,filters=0,usedby=[],using=[],options=[]")
+    let modules: [Module] = engine.table.modules
+    // As in Redis Stack, where search uses JSON.
+    let areLinked: Bool = modules.count { $0.name == "ReJSON" || $0.name == "search" } == 2
+    for module in modules {
+      let (isJSON, isSearch): (Bool, Bool) = (module.name == "ReJSON", module.name == "search")
+      let links: String = "usedby=[\(areLinked && isJSON ? "search" : "")],using=[\(areLinked && isSearch ? "ReJSON" : "")]"
+      let options: String = isJSON || isSearch ? "handle-io-errors" : ""
+      info.field("module", "name=\(module.name),ver=\(module.version),api=1,filters=0,\(links),options=[\(options)]")
     }
   }
 

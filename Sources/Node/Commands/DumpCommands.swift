@@ -52,7 +52,9 @@ extension DumpCommands {
     return options
   }
 
-  static func restore(_ call: Call) throws(CommandError) {
+  static func restore(_ call: Call) throws(CommandError) { try call.node.modulePeers.restore(call, restoreValue) }
+
+  private static func restoreValue(_ call: Call) throws(CommandError) {
     let options = try options(call)
     let database = call.database
     let engine = call.engine

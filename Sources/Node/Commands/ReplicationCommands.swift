@@ -114,10 +114,18 @@ enum ReplicationCommands {
       }
     }
     // After a promotion at the primary's request, the rest is an ordinary handshake.
-    if ask(arguments).contains(where: { if case .promote = $0 { true } else { false } }) { _ = ask(Array(arguments.prefix(2))) }
+    if call.count > 3, call.is(3, "FAILOVER"), !ask(arguments).contains(where: { if case .promote = $0 { true } else { false } }) { return }
+    let mayContinue: Bool = try admit(call, offset: max(0, Decimal.parse(call.bytes(2)) ?? 0) - 1)
+    _ = ask(mayContinue ? Array(arguments.prefix(2)) : [Array("?".utf8), Array("-1".utf8)])
+  }
+
+  private static func admit(_ call: Call, offset: Int64) throws(CommandError) -> Bool {
+    call.engine.effects.commit()
+    return try call.node.modulePeers.admit(call.session, offset: offset, call.node.downstream)
   }
 
   static func sync(_ call: Call) throws(CommandError) {
+    _ = try admit(call, offset: -1)
     begin(call) { node, id, pending in
       node.downstream.sync(
         id, address: call.session.peerHost, hasPendingOutput: pending, history: &node.history, log: node.logBounds, now: node.steadyTime)
@@ -135,6 +143,7 @@ enum ReplicationCommands {
     let actions = ask(node, id, call.reply.count > 0)
     if let replica = node.downstream.replica(id) {
       node.safeStart.noteServed(replica.name)
+      if !replica.isOnline { node.modulePeers.noteFullSync(of: call.session) }
       call.session.gates.insert(.replica)
       call.reply.isMuted = true
       if node.leads { node.quorum?.noteReplica(id, replica) }

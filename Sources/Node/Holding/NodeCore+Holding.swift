@@ -149,6 +149,7 @@ extension NodeCore: FollowerContext, LeaderContext {
 
   func forgetWaits(of session: Session) {
     waits.forget(session)
+    reads.cancel(for: session)
     holding.dropHeld(of: session)
   }
 }

@@ -34,6 +34,10 @@ package struct RDBEncoder {
   package private(set) var holdsFieldExpiries = false
   /// The number of hashes whose fields were written without expiry times.
   package private(set) var omittedFieldExpiries = 0
+  /// The types of modules that were written.
+  private var types: [ObjectIdentifier] = []
+  /// The modules whose definitions were written.
+  private var definers: [Module] = []
 
   /// - Parameter isWrapped: the whole file is compressed, so strings are not
   package init(_ job: RDBJob, version: String, isWrapped: Bool = false) {
@@ -50,11 +54,16 @@ package struct RDBEncoder {
     if let members = job.membership { writer.aux("tern-members", members) }
     if let ancestry = job.ancestry { writer.aux("tern-lineage", ancestry) }
     for library in job.functions { writer.function(library) }
-    if !job.excludesData { writer.definitions(job.snapshot.derived.followers, of: job.modules) }
+    if !job.excludesData { definers = writer.definitions(job.snapshot.derived.followers, of: job.modules) }
   }
 
   /// The number of bytes that were encoded so far.
   package var byteCount: Int { writer.producedByteCount }
+
+  var logOffset: Int64 { job.snapshot.logOffset }
+
+  /// Whether the part that was encoded needs the module.
+  func hasData(of module: Module) -> Bool { definers.contains(module) || module.types.contains { types.contains(ObjectIdentifier($0)) } }
 
   /// Encodes at least `bytes` bytes, or up to the end, and passes them on. The last value may exceed the limit moderately.
   package mutating func next<Failure: Error>(atLeast bytes: Int, _ body: (UnsafeRawBufferPointer) throws(Failure) -> Void) throws(Failure) {
@@ -81,6 +90,9 @@ package struct RDBEncoder {
     while writer.pendingByteCount < bytes {
       guard let entry = walk?.next() else { return walk = nil }
       keys += 1
+      if entry.type == .module, let type = entry.moduleValue?.type, !types.contains(ObjectIdentifier(type)) {
+        types.append(ObjectIdentifier(type))
+      }
       if entry.nextFieldExpiry != nil {
         if job.fieldExpiries == .omitted { omittedFieldExpiries += 1 } else { holdsFieldExpiries = true }
       }

@@ -132,12 +132,12 @@ extension NodeCore {
 
   /// The RDB was sent completely, or (`failure`) the transfer failed, which closes the connection.
   ///
-  /// - Parameter omittedFieldExpiries: the number of hashes that were sent without the expiry times of their fields
+  /// - Parameter encoder: as it was after the last piece
   package func transferCompleted(
-    _ session: Session, group: Int, failure: String? = nil, omittedFieldExpiries: Int = 0, now: Int64
+    _ session: Session, group: Int, failure: String? = nil, encoder: RDBEncoder? = nil, now: Int64
   ) {
     setTime(now)
-    if omittedFieldExpiries > 0, failure == nil {
+    if let omittedFieldExpiries = encoder?.omittedFieldExpiries, omittedFieldExpiries > 0, failure == nil {
       log(
         .warning,
         "\(omittedFieldExpiries) hashes have expiring fields, which the replica \(session.address) is too old to support: it received them without expiry times. Each field is deleted there when it expires here, but would remain after a promotion of that replica."
@@ -153,6 +153,7 @@ extension NodeCore {
     } else {
       perform(downstream.transferCompleted(Int(session.id), now: steadyTime))
     }
+    modulePeers.noteTransfer(to: session, encoder, isComplete: failure == nil, self)
     afterEvent()
   }
 

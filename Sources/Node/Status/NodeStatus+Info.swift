@@ -39,7 +39,11 @@ extension NodeStatus {
         info.field("used_cpu_user_children", "0.000000")
         info.field("used_cpu_sys_main_thread", Self.seconds(node.process.cpu.system))
         info.field("used_cpu_user_main_thread", Self.seconds(node.process.cpu.user))
-      case "modules": EngineInfo.modules(node.engine, into: &info)
+      case "modules":
+        EngineInfo.modules(node.engine, into: &info)
+        guard node.modules.all.contains(where: { $0.name == "search" }), sections != InfoSections([]) else { break }
+        info.section("search_index")
+        info.field("search_number_of_indexes", node.engine.definitionCount)
       case "commandstats": EngineInfo.commandstats(node.engine, into: &info)
       case "latencystats": EngineInfo.latencystats(node.engine, into: &info)
       case "errorstats": EngineInfo.errorstats(node.engine, into: &info)

@@ -83,8 +83,9 @@ struct RDBModuleDecoder {
 }
 
 extension RDBWriter {
-  /// Writes the stored followers, if there are any. Call this before the first database.
-  package mutating func definitions(_ followers: [any KeyFollower], of modules: [Module]) {
+  /// Writes the stored followers, if there are any. Call this before the first database. Returns the modules that had some.
+  package mutating func definitions(_ followers: [any KeyFollower], of modules: [Module]) -> [Module] {
+    var written: [Module] = []
     for module in modules {
       guard let format = module.definitions, case let items = format.items(of: followers), !items.isEmpty else { continue }
       aux(DefinitionLoader.requirementField, module.name)
@@ -95,7 +96,9 @@ extension RDBWriter {
       // 1 stands for data in front of the keys.
       for item in [.unsigned(1)] + items { moduleItem(item) }
       moduleItem(nil)
+      written.append(module)
     }
+    return written
   }
 
   /// Writes the id of a module's value, and returns the items that follow it.

@@ -14,6 +14,8 @@ extension DownstreamMachine {
   static let emptyCapability = "tern-empty"
   /// Sent by a primary that takes its data back from a replica.
   static let reclaimCapability: String = "tern-reclaim"
+  /// Followed by the name of a module that a Tern replica has.
+  static let moduleCapability: String = "tern-module-"
 
   /// How long a replica is considered old. Afterwards it may have been upgraded.
   static let oldReplicaMilliseconds: Int64 = 3_600_000

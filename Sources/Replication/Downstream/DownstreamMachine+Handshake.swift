@@ -30,6 +30,8 @@ extension DownstreamMachine {
         case Self.fieldExpiryCapability, Self.redis8Capability: candidate.fieldExpiries = .redis
         case Self.emptyCapability: candidate.holdsNothing = true
         case Self.reclaimCapability: candidate.reclaims = true
+        case let name where name.hasPrefix(Self.moduleCapability) && candidate.modules.count < 64:
+          candidate.modules.append(String(name.dropFirst(Self.moduleCapability.count).prefix(64)))
         default: break
         }
       case "ack", "fack", "getack":

@@ -148,7 +148,7 @@ extension DownstreamMachine {
     return actions
   }
 
-  mutating func drop(_ id: Int, now: Int64) -> [DownstreamAction] {
+  package mutating func drop(_ id: Int, now: Int64) -> [DownstreamAction] {
     guard let replica = replica(id) else { return [] }
     return [.log(.notice, "Connection with replica \(replica.name) lost."), .close(id)] + forget(id, now: now)
   }

@@ -75,6 +75,8 @@ package struct DownstreamMachine {
     /// The replica has no keys, whatever its offset is.
     var holdsNothing = false
     var reclaims: Bool = false
+    /// The optional modules of a Tern replica, in lower case.
+    var modules: [String] = []
     var rdbOnly = false
     var filter = SnapshotFilter.everything
     var version: String?
@@ -178,6 +180,9 @@ package struct DownstreamMachine {
   package func candidateName(_ id: Int, address: String) -> String { (candidates[id] ?? Candidate()).name(at: address) }
   /// Whether the connection is from Tern, which alone sends both a version and Redis's form of expiry times.
   package func isTern(_ id: Int) -> Bool { candidates[id].map { $0.version != nil && $0.fieldExpiries == .redis } ?? false }
+  package func hasModule(_ name: String, _ id: Int) -> Bool { candidates[id]?.modules.contains(name.lowercased()) ?? false }
+  /// Whether the connection is from a server that keeps a copy, unlike tools that fetch an RDB or watch the stream.
+  package func isServer(_ id: Int) -> Bool { candidates[id].map { $0.listeningPort != 0 && !$0.rdbOnly } ?? false }
   package func saysItIsEmpty(_ id: Int) -> Bool { candidates[id]?.holdsNothing ?? false }
 
   /// The lowest position that any replica or the backlog needs. The log may be trimmed before it.

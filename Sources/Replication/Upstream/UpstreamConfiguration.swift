@@ -20,6 +20,8 @@ package struct UpstreamConfiguration: Hashable, Sendable {
   package var acknowledgesAtOnce = false
   /// `repl-compression`: the primary may send LZ4 (`capa lz4`).
   package var understandsLZ4 = false
+  /// The names of this node's optional modules, which the primary learns in the handshake.
+  package var modules: [String] = []
   /// This node's acknowledgements count for a quorum. It introduces itself to its primary (`introduceMember`), and the owner decides what
   /// to acknowledge (`acknowledge`).
   package var isMember = false

@@ -111,10 +111,11 @@ extension UpstreamMachine {
     // Valkey.
     bytes += Self.command(["REPLCONF", "version", Self.valkeyVersion])
     handshake.expected.append(.version)
+    let modules: [String] = configuration.modules.map { DownstreamMachine.moduleCapability + $0 }
     let capabilities =
       ["eof", "psync2", DownstreamMachine.fieldExpiryCapability] + (configuration.understandsLZ4 ? ["lz4"] : [])
       + (holdsNothing ? [DownstreamMachine.emptyCapability] : []) + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
-    bytes += Self.command(["REPLCONF"] + capabilities.flatMap { ["capa", $0] })
+    bytes += Self.command(["REPLCONF"] + (capabilities + modules).flatMap { ["capa", $0] })
     handshake.expected.append(.capabilities)
     state = .handshake(handshake)
     actions.append(.send(link: link, bytes))

@@ -35,7 +35,8 @@ extension IntrospectionCommands {
     if call.count == 2 {
       names = table.records.map(\.fullName)
     } else if call.count == 5, call.is(2, "FILTERBY"), call.is(3, "MODULE") {
-      names = table.records.filter { $0.custom?.module ?? $0.spec.group.moduleName == call.text(4).lowercased() }.map(\.fullName)
+      names = table.records.filter { $0.custom?.module ?? $0.spec.group.moduleName?.lowercased() == call.text(4).lowercased() }.map(
+        \.fullName)
     } else if call.count == 5, call.is(2, "FILTERBY"), call.is(3, "ACLCAT") {
       let wanted = ACLCategories.named(call.text(4))
       names = table.records.filter { wanted.map($0.spec.allCategories.contains) ?? false }.map(\.fullName)
