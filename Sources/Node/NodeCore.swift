@@ -13,6 +13,7 @@ package import TernReplication
 package final class NodeCore {
   // The parts of every node.
   package let engine: Engine
+  package let modules: NodeModules
   package internal(set) var configuration: Configuration
   package var process: NodeProcess
   /// Milliseconds since 1970, as of the current event.
@@ -28,6 +29,7 @@ package final class NodeCore {
   /// The links to this node's replicas. A replica can have replicas, too.
   @exclusivity(unchecked) package internal(set) var downstream: DownstreamMachine
   let replicas: ReplicaConnections
+  let modulePeers: ModulePeers
   /// The link to this node's primary.
   package internal(set) var upstream: UpstreamMachine
   /// The live stream from the primary.
@@ -55,6 +57,7 @@ package final class NodeCore {
   // Reasons to wait, each with its deadline in NodeCore+Timers.swift.
   let holding: Holding
   let waits: ClientWaits
+  let reads: PendingReads
   @exclusivity(unchecked) package var program: EmbeddingProgram
   var failover: FailoverState?
   var shutdown = Shutdown()
@@ -86,25 +89,25 @@ package final class NodeCore {
     }
   }
 
-  /// - Parameter commands: the command table; sentinels have a different one
+  /// - Parameter commands: the command table without the modules; sentinels have a different one
   package init(
-    configuration: Configuration, identity: Identity, commands: [CommandSpec] = NodeCommands.all,
+    configuration: Configuration, identity: Identity, commands: [CommandSpec] = NodeCommands.all, modules: NodeModules = NodeModules(),
     random: some RandomNumberGenerator & Sendable, now: Int64, monotonicNanoseconds: @escaping @Sendable () -> Int64
   ) {
     var random = random
-    self.configuration = configuration
-    self.now = now
+    (self.configuration, self.modules, self.now) = (configuration, modules, now)
     process = NodeProcess(identity, ports: configuration.ports, startedAt: now)
     history = ReplicationHistory(replid: .random(using: &random))
     downstream = DownstreamMachine(configuration: configuration.downstreamConfiguration, logEnd: 0, random: SplitMix64(seed: random.next()))
     upstream = UpstreamMachine(
       configuration: configuration.upstreamConfiguration(port: configuration.linkPort), random: SplitMix64(seed: random.next()))
     engine = Engine(
-      databases: configuration.databases, commands: commands, renames: configuration.renamedCommands,
+      databases: configuration.databases, commands: commands + ModulePeers.guarded(modules), renames: configuration.renamedCommands,
       random: SplitMix64(seed: random.next()), now: now, monotonicNanoseconds: monotonicNanoseconds)
     (housekeeping, replicas, checks) = (Housekeeping(engine, effects), ReplicaConnections(engine, effects), Checks(engine, effects))
     (waits, program, safeStart) = (ClientWaits(engine, effects), EmbeddingProgram(engine, effects), SafeStart(engine, effects))
     (persistence, holding) = (PersistenceState(engine, effects, now: now), Holding(replicas))
+    (reads, modulePeers) = (PendingReads(engine, effects), ModulePeers(modules.all, engine, effects))
     engine.delegate = self
     engine.table.isOpen = configuration.isEmbedded
     if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
@@ -178,6 +181,7 @@ package final class NodeCore {
       perform(downstream.disconnected(Int(session.id), now: steadyTime))
     }
     forgetWaits(of: session)
+    modulePeers.forget(session)
     relay?.follower.forget(session)
     relay?.leader.forget(session)
     quorum?.leadership.members[Int(session.id)] = nil

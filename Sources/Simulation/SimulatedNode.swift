@@ -130,7 +130,7 @@ package final class SimulatedNode: SimulatedProcess {
     let runID = (0..<5).map { _ in String(random.next() & 0xffff_ffff | 0x1_0000_0000, radix: 16).dropFirst() }.joined()
     let clock = VirtualClock(world, host)
     let core = NodeCore(
-      configuration: configuration, identity: .init(runID: runID), random: random, now: now,
+      configuration: configuration, identity: .init(runID: runID), modules: world.modules(self), random: random, now: now,
       monotonicNanoseconds: { clock.nanoseconds })
     self.core = core
     world.onStart?(core)
@@ -436,7 +436,7 @@ package final class SimulatedNode: SimulatedProcess {
     case .listen(let relisten): core.listened(relisten, succeeded: true, now: now)
     case .startAOF: rewriteLog(anew: true)
     case .rewriteAOF: rewriteLog(anew: false)
-    case .stopAOF, .aofSettingsChanged, .reload, .configurationChanged, .sleep, .crash, .command, .searchKeys: break
+    case .stopAOF, .aofSettingsChanged, .reload, .configurationChanged, .sleep, .crash, .command, .readOnSnapshot: break
     case .migrate(let migration): core.migrationFinished(migration, .unreachable("writing to"), now: now)
     case .mirror(let sessionID, _):
       core.completeHostWait(sessionID: sessionID, now: now) { $0.error("ERR a simulated node has no mirror") }
