@@ -110,7 +110,8 @@ let package = Package(
     tern("Index", ["CTern", "TernEngine"], hot),
     tern("Documents", ["CTern", "TernEngine"], hot),
 
-    tern("Vectors", ["CTern", "TernEngine", "TernIndex"], hot),
+    .target(name: "CTernVectors", path: "Sources/Vectors/Kernels"),
+    tern("Vectors", ["CTernVectors", "TernEngine", "TernIndex"], hot, exclude: ["Kernels"]),
 
     tern("QueryLanguage", ["CTern", "TernEngine"], hot),
 
@@ -210,7 +211,7 @@ let package = Package(
     tests("CollectionTests", ["Tern", "TernIndex", "TernTesting", "TestSupport", "VirtualClock", logging]),
     tests("DocumentTests", ["TernEngine", "TernDocuments", "TestSupport"]),
 
-    tests("VectorTests", ["TernEngine", "TernVectors", "TestSupport"]),
+    tests("VectorTests", ["CTernVectors", "TernEngine", "TernIndex", "TernVectors", "TestSupport"]),
 
     tests("QueryLanguageTests", ["TernEngine", "TernQueryLanguage", "TestSupport"]),
 
