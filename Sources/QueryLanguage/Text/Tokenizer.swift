@@ -1,0 +1,59 @@
+/// Splits text into words as RediSearch does.
+///
+/// Spaces, tabs and ASCII punctuation other than `_` separate words, unless a backslash precedes them. Other control characters, even line
+/// breaks, are dropped without ending the word.
+package struct Tokenizer {
+  private var word: [UInt8] = Array(repeating: 0, count: 64)
+  private var folded: [UInt8] = []
+
+  /// For each byte, its lower case if it is part of a word, or one of the three classes below.
+  private static let classes: [UInt8] = (0...255 as ClosedRange<UInt8>).map {
+    $0.isPartOfWord ? $0.asciiLowercased : $0 == 92 ? escape : $0 == 127 || ($0 < 32 && $0 != 9) ? control : separator
+  }
+  private static let separator: UInt8 = 0, control: UInt8 = 1, escape: UInt8 = 2
+
+  package init() {}
+
+  /// `body` gets each word folded, valid while it runs, and its place in `text`. Stop words are included.
+  package mutating func forEachWord(in text: UnsafeRawBufferPointer, _ body: (_ word: UnsafeRawBufferPointer, _ range: Range<Int>) -> Void)
+  {
+    let classes: [UInt8] = Self.classes
+    var i: Int = 0
+    while i < text.count {
+      while i < text.count, classes[Int(text[i])] <= Self.control { i &+= 1 }
+      let start: Int = i
+      var length: Int = 0
+      var all: UInt8 = 0
+      while !word.withUnsafeMutableBytes({ Self.copyWord(text, &i, classes, to: $0, &length, &all) }) { word += word }
+      if length == 0 { continue }
+      word.withUnsafeBytes { buffer in
+        if all < 0x80 { return body(buffer.part(0..<length), start..<i) }
+        folded.removeAll(keepingCapacity: true)
+        CaseFolding.append(buffer.part(0..<length), to: &folded)
+        folded.withUnsafeBytes { body($0, start..<i) }
+      }
+    }
+  }
+
+  /// Returns false if `out` is full before the word ends. `all` collects the bits of the word's bytes.
+  @inline(__always)
+  private static func copyWord(
+    _ text: Bytes, _ i: inout Int, _ classes: [UInt8], to out: UnsafeMutableRawBufferPointer, _ length: inout Int, _ all: inout UInt8
+  ) -> Bool {
+    while i < text.count {
+      guard length < out.count else { return false }
+      var byte: UInt8 = classes[Int(text[i])]
+      if byte <= escape {
+        if byte == separator { break }
+        i &+= 1
+        if byte == control || i == text.count { continue }
+        byte = text[i].asciiLowercased
+      }
+      out[length] = byte
+      all |= byte
+      length &+= 1
+      i &+= 1
+    }
+    return true
+  }
+}
