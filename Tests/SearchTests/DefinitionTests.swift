@@ -96,7 +96,7 @@ struct DefinitionTests {
     #expect(node.find("@t:{x}") == "c")
     node.ask("SWAPDB 0 1")
     #expect(node.find("*") == "a")
-    node.engine.settings.memory.policy = .allKeysRandom
+    node.engine.settings.memory.policy = EvictionPolicy(.random)
     node.engine.settings.memory.bytesMax = 1
     node.ask("SET d 1")
     #expect(node.ask("DBSIZE") == "0" && node.info("num_docs") == "0")

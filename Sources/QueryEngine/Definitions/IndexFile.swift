@@ -1,3 +1,4 @@
+internal import TernDocuments
 internal import TernEngine
 internal import TernQueryLanguage
 internal import TernVectors
