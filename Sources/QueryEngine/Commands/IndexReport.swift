@@ -56,7 +56,7 @@ struct IndexReport {
     let report: IndexReport = IndexReport(
       index: index, root: IndexReader(index, root: place.root, keys: place.reader)?.root, readableKeys: call.readableKeys)
     let cursors: [Int] = [nil, index.definition.name].map { state.cursors.count(of: $0, now: call.engine.now) }
-    Value.map(report.definition() + report.sizes() + report.activity(cursors: cursors)).write(to: call.reply)
+    Value.map(report.definition() + report.sizes() + report.activity(cursors: cursors, cursorsMax: state.cursors.countMax)).write(to: call.reply)
   }
 
   @_optimize(none)
@@ -122,7 +122,7 @@ struct IndexReport {
   }
 
   @_optimize(none)
-  private func activity(cursors: [Int]) -> [(String, Value)] {
+  private func activity(cursors: [Int], cursorsMax: Int) -> [(String, Value)] {
     let failures: [Int?: IndexStatistics.Failures] = index.statistics.failures.withLock { $0 }
     let dialects: Int = index.statistics.dialects.load(ordering: .relaxed)
     var pairs: [(String, Value)] = [("hash_indexing_failures", .count(failures[nil]?.count ?? 0))] + Value.zeros("total_indexing_time")
@@ -131,7 +131,7 @@ struct IndexReport {
     let collection: String =
       "bytes_collected total_ms_run total_cycles average_cycle_time_ms last_run_time_ms gc_numeric_trees_missed gc_blocks_denied"
     pairs.append(("gc_stats", .map(Value.zeros(collection))))
-    let counts: [Int] = [cursors[0], cursors[0], Cursors.countMax, cursors[1]]
+    let counts: [Int] = [cursors[0], cursors[0], cursorsMax, cursors[1]]
     pairs.append(
       ("cursor_stats", .map(Array(zip(["global_idle", "global_total", "index_capacity", "index_total"], counts.map(Value.count))))))
     if let stopWords: StopWords = index.definition.stopWords { pairs.append(("stopwords_list", .list(stopWords.words.map(Value.text)))) }

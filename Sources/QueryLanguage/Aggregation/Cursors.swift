@@ -38,7 +38,7 @@ package final class Cursors: Sendable {
   }
 
   private let state: Mutex<State> = Mutex(State())
-  private let countMax: Int
+  package let countMax: Int
   private let bytesMax: Int
 
   package init(countMax: Int = 1024, bytesMax: Int = 512 << 20) { (self.countMax, self.bytesMax) = (countMax, bytesMax) }
