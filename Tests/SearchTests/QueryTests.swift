@@ -1,3 +1,4 @@
+import Synchronization
 import Testing
 
 @testable import TernEngine
@@ -7,16 +8,16 @@ struct QueryTests {
 
   @Test func `scores follow frequency, rarity and distance`() {
     node.ask("FT.CREATE i SCHEMA title TEXT WEIGHT 2 body TEXT")
-    node.ask("HSET a title owl body 'mouse vole mouse'")
-    node.ask("HSET b title barn body 'owl hunts mouse'")
-    node.ask("HSET c title wren body 'hedge'")
+    node.ask("HSET a title owl body 'rat vole rat'")
+    node.ask("HSET b title barn body 'owl hunts rat'")
+    node.ask("HSET c title wren body 'bush'")
     node.ask("HSET d title lark body 'sky'")
     #expect(node.ask("FT.SEARCH i owl WITHSCORES NOCONTENT") == "[2, a, 1, b, 0.5]")
-    #expect(node.ask("FT.SEARCH i 'owl mouse' WITHSCORES NOCONTENT") == "[2, a, 2, b, 0.5]")
-    #expect(node.ask("FT.SEARCH i 'owl | (hedge)=>{$weight:3}' WITHSCORES NOCONTENT DIALECT 2") == "[3, c, 3, a, 1, b, 0.5]")
+    #expect(node.ask("FT.SEARCH i 'owl rat' WITHSCORES NOCONTENT") == "[2, a, 2, b, 0.5]")
+    #expect(node.ask("FT.SEARCH i 'owl | (bush)=>{$weight:3}' WITHSCORES NOCONTENT DIALECT 2") == "[3, c, 3, a, 1, b, 0.5]")
     // ln 2 × 2 × 2.2 / (2 + 1.2 × (0.5 + 0.5 × 5 / 4))
     #expect(node.ask("FT.SEARCH i @title:owl WITHSCORES NOCONTENT SCORER BM25STD").hasPrefix("[1, a, 0.91040"))
-    #expect(node.ask("FT.SEARCH i hunting RETURN 1 body HIGHLIGHT") == "[1, b, [body, owl <b>hunts</b> mouse]]")
+    #expect(node.ask("FT.SEARCH i hunting RETURN 1 body HIGHLIGHT") == "[1, b, [body, owl <b>hunts</b> rat]]")
   }
 
   @Test func `words stand together within one value`() {
@@ -107,7 +108,8 @@ struct QueryTests {
     for i in 1...3 { node.ask(#"JSON.SET k\#(i) $ {"n":\#(i)}"#) }
     let first: [RESPValue] =
       node.send("FT.AGGREGATE i * LOAD 1 @n APPLY @n*2 AS m WITHCURSOR COUNT 2".split(separator: " ").map { Array($0.utf8) }).elements ?? []
+    let cursor: String = first.last?.plain ?? ""
     #expect(first.first?.plain.hasSuffix("[n, 1, m, 2], [n, 2, m, 4]]") == true)
-    #expect(node.ask("FT.CURSOR READ i \(first.last?.plain ?? "")").hasSuffix("[n, 3, m, 6]], 0]"))
+    #expect(node.ask("FT.CURSOR READ i \(cursor)").hasSuffix("[n, 3, m, 6]], 0]"))
   }
 }

@@ -41,7 +41,7 @@ struct ScanModelTests {
         title: some(words, 3), body: some(words, 6))
     }
 
-    mutating func condition(depth: Int) -> Condition {
+    mutating func condition(depth: Int, stems: Bool = true) -> Condition {
       switch below(depth == 0 ? 7 : 11) {
       case 0:
         let wanted: [String] = [one(tags)] + some(tags, 1)
@@ -51,7 +51,7 @@ struct ScanModelTests {
         return Condition(text: "@n:[(\(low) \(high)]") { $0.numbers.contains { $0 > low && $0 <= high } }
       case 2:
         let (word, isInTitle): (String, Bool) = (one(words), below(2) == 0)
-        let family: [String] = families.first { $0.contains(word) } ?? []
+        let family: [String] = families.first { stems && $0.contains(word) } ?? [word]
         // The body is not stemmed.
         return Condition(text: isInTitle ? "@title:\(word)" : word) {
           $0.title.contains(where: family.contains) || !isInTitle && $0.body.contains(word)
@@ -67,10 +67,10 @@ struct ScanModelTests {
       case 5: return Condition(text: "ismissing(@t)") { $0.tags == nil }
       case 6: return Condition(text: "@t:{re*}") { $0.tags?.contains { $0.hasPrefix("re") } == true }
       case 7:
-        let part: Condition = condition(depth: depth - 1)
+        let part: Condition = condition(depth: depth - 1, stems: false)
         return Condition(text: "-(\(part.text))") { !part.holds($0) }
       case let kind:
-        let parts: [Condition] = (0..<2 + below(2)).map { _ in condition(depth: depth - 1) }
+        let parts: [Condition] = (0..<2 + below(2)).map { _ in condition(depth: depth - 1, stems: stems) }
         return Condition(text: parts.map { "(\($0.text))" }.joined(separator: kind == 8 ? "|" : " ")) { document in
           kind == 8 ? parts.contains { $0.holds(document) } : parts.allSatisfy { $0.holds(document) }
         }

@@ -56,7 +56,8 @@ struct IndexReport {
     let report: IndexReport = IndexReport(
       index: index, root: IndexReader(index, root: place.root, keys: place.reader)?.root, readableKeys: call.readableKeys)
     let cursors: [Int] = [nil, index.definition.name].map { state.cursors.count(of: $0, now: call.engine.now) }
-    Value.map(report.definition() + report.sizes() + report.activity(cursors: cursors, cursorsMax: state.cursors.countMax)).write(to: call.reply)
+    Value.map(report.definition() + report.sizes() + report.activity(cursors: cursors, cursorsMax: state.cursors.countMax)).write(
+      to: call.reply)
   }
 
   @_optimize(none)

@@ -208,12 +208,13 @@ enum IndexFile: DefinitionFormat {
     }
 
     mutating func string() throws(CommandError) -> [UInt8] {
-      guard case .string? = rest.popFirst() else { throw Self.malformed }
+      guard case .string(let count)? = rest.popFirst() else { throw Self.malformed }
       var bytes: [UInt8] = []
       while case .piece(let piece)? = rest.first {
         bytes += piece
         rest.removeFirst()
       }
+      guard bytes.count == count else { throw Self.malformed }
       return bytes
     }
 

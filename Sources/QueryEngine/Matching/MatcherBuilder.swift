@@ -7,11 +7,14 @@ struct MatcherBuilder {
   private let reader: IndexReader
   private let options: QueryOptions
   private let limit: WorkLimit
+  /// As in Redis Stack, a negation excludes only the very word.
+  private var stems: Bool
   /// The vector ranges whose distances have names.
   private(set) var distances: [(name: [UInt8], probe: VectorProbe)] = []
 
   init(_ reader: IndexReader, _ options: QueryOptions, _ limit: WorkLimit) {
     (self.reader, self.options, self.limit) = (reader, options, limit)
+    stems = options.stems && reader.index.definition.language == 0
   }
 
   private var root: SearchRoot { reader.root }
@@ -35,7 +38,11 @@ struct MatcherBuilder {
       for part in nodes { parts.append(try matcher(part, scope: scope)) }
       guard case .all = node.kind, !parts.isEmpty else { return AnyMatcher(parts, root, limit) }
       return AllMatcher(parts, slop: node.slop ?? options.slop, isInOrder: node.isInOrder ?? options.isInOrder, root, limit)
-    case .not(let part): return NotMatcher(try matcher(part, scope: scope))
+    case .not(let part):
+      let before: Bool = stems
+      defer { stems = before }
+      stems = false
+      return NotMatcher(try matcher(part, scope: scope))
     case .optional(let part): return OptionalMatcher(try matcher(part, scope: scope))
     default: return try leaf(node.kind, scope: scope)
     }
@@ -45,7 +52,7 @@ struct MatcherBuilder {
   private mutating func leaf(_ kind: QueryNode.Kind, scope: [Int]) throws(CommandError) -> Matcher {
     switch kind {
     case .everything: return Matcher(root, limit)
-    case .word(let pattern): return try word(pattern, scope: scope, stems: options.stems && reader.index.definition.language == 0)
+    case .word(let pattern): return try word(pattern, scope: scope, stems: stems)
     case .phrase(let words):
       var parts: [Matcher] = []
       for text in words.isEmpty ? [[]] : words { parts.append(try word(.exact(text), scope: scope, stems: false)) }
