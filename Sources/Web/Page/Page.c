@@ -27,6 +27,9 @@ static const unsigned char console_js[] = {
 static const unsigned char dialog_js[] = {
 #embed "assets/dialog.js"
 };
+static const unsigned char document_js[] = {
+#embed "assets/document.js"
+};
 static const unsigned char dom_js[] = {
 #embed "assets/dom.js"
 };
@@ -44,6 +47,9 @@ static const unsigned char live_js[] = {
 };
 static const unsigned char overview_js[] = {
 #embed "assets/overview.js"
+};
+static const unsigned char search_js[] = {
+#embed "assets/search.js"
 };
 static const unsigned char slow_js[] = {
 #embed "assets/slow.js"
@@ -78,12 +84,14 @@ static const TernPageFile files[] = {
   {"assets/cluster.js", JS, cluster_js, sizeof cluster_js},
   {"assets/console.js", JS, console_js, sizeof console_js},
   {"assets/dialog.js", JS, dialog_js, sizeof dialog_js},
+  {"assets/document.js", JS, document_js, sizeof document_js},
   {"assets/dom.js", JS, dom_js, sizeof dom_js},
   {"assets/format.js", JS, format_js, sizeof format_js},
   {"assets/jobs.js", JS, jobs_js, sizeof jobs_js},
   {"assets/keys.js", JS, keys_js, sizeof keys_js},
   {"assets/live.js", JS, live_js, sizeof live_js},
   {"assets/overview.js", JS, overview_js, sizeof overview_js},
+  {"assets/search.js", JS, search_js, sizeof search_js},
   {"assets/slow.js", JS, slow_js, sizeof slow_js},
   {"assets/style.css", "text/css; charset=utf-8", style_css, sizeof style_css},
   {"assets/syntax.js", JS, syntax_js, sizeof syntax_js},

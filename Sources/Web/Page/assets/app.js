@@ -10,9 +10,12 @@ import { jobsView } from "./jobs.js";
 import { keysView } from "./keys.js";
 import { connect, follow, live, pageOf } from "./live.js";
 import { overviewView } from "./overview.js";
+import { searchView } from "./search.js";
 import { slowView } from "./slow.js";
 
-const views = { cluster: clusterView, overview: overviewView, keys: keysView, slow: slowView, jobs: jobsView, console: consoleView };
+const views = {
+  cluster: clusterView, overview: overviewView, keys: keysView, search: searchView, slow: slowView, jobs: jobsView, console: consoleView,
+};
 const forSentinels = ["cluster", "overview", "console"];
 const main = document.getElementById("main");
 let name = null;
@@ -55,6 +58,7 @@ function draw() {
 
 function isOffered(view) {
   if (view === "jobs") return Boolean(live.state?.jobs);
+  if (view === "search") return Boolean(session.modules?.includes("search"));
   return view in views && (session.kind !== "sentinel" || forSentinels.includes(view));
 }
 

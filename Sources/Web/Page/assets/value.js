@@ -3,12 +3,14 @@
 import { batch, checked, pairs, run, session, toNumber } from "./api.js";
 import { identity, plain } from "./bytes.js";
 import { ask, notify } from "./dialog.js";
+import { DocumentView } from "./document.js";
 import { h } from "./dom.js";
 import { bytes, count, duration, number } from "./format.js";
 import { contents } from "./text.js";
 
 const stringPart = 65_536;
 const elementsPart = 100;
+const documentType = "ReJSON-RL";
 
 /// Replaces a string only if nothing has changed it since it was loaded.
 const replaceScript = "if redis.call('GET',KEYS[1])~=ARGV[1] then return 0 end redis.call('SET',KEYS[1],ARGV[2],'KEEPTTL') return 1";
@@ -75,6 +77,7 @@ const collections = {
 
 /// The view of a type: one of the above, or the names and values that the server has a command for.
 function kindOf(type) {
+  if (type === documentType) return { isDocument: true };
   const summary = session.summaries?.[type];
   return collections[type] ?? (summary && {
     columns: ["Property", "Value"],
@@ -109,6 +112,7 @@ export class ValueView {
       Object.assign(this, { type: name, size: toNumber(size), encoding: typeof encoding === "string" ? encoding : "", error: null });
       this.expiresAt = toNumber(expiry) >= 0 ? Date.now() + toNumber(expiry) : null;
       if (name === "string") await this.loadString(this.start ?? 0);
+      else if (name === documentType) this.document = await new DocumentView(this.db, this.key, this.size, this.changed).load();
       else if (kindOf(name)) await this.loadRows();
     } catch (error) {
       this.error = error.message;
@@ -182,7 +186,8 @@ export class ValueView {
       this.type && this.type !== "none" && [
         this.facts(kind),
         this.tools(kind),
-        this.type === "string" ? this.text !== undefined && this.string() : kind ? this.rows && this.table(kind)
+        this.type === "string" ? this.text !== undefined && this.string() : kind?.isDocument ? this.document?.draw()
+          : kind ? this.rows && this.table(kind)
           : h("p", { class: "empty" }, `There is no view for the type ${this.type}.`),
       ]);
   }
