@@ -20,6 +20,7 @@ final class QuorumCluster {
     /// It is stopped: nothing is delivered to it, and no time passes for it.
     var sleeps = false
     var log: [String] = []
+    var reads: [PendingRead] = []
     var setAsideCount: Int = 0
 
     init(_ index: Int, _ core: NodeCore) {
@@ -54,8 +55,11 @@ final class QuorumCluster {
   private let lines: String
   private var seed: UInt64 = 1
 
-  init(_ count: Int = 3, _ lines: String = "") throws {
-    self.lines = lines
+  /// The modules of a member that starts.
+  var modules: (_ index: Int) -> NodeModules
+
+  init(_ count: Int = 3, _ lines: String = "", modules: @escaping (Int) -> NodeModules = { _ in NodeModules() }) throws {
+    (self.lines, self.modules) = (lines, modules)
     for i in 0..<count {
       let core = try makeCore(i, count)
       members.append(Member(i, core))
@@ -80,7 +84,8 @@ final class QuorumCluster {
     seed += 1
     let clock = clock
     return NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "\(i)", count: 40)), random: SplitMix64(seed: seed), now: wall,
+      configuration: configuration, identity: .init(runID: String(repeating: "\(i)", count: 40)), modules: modules(i),
+      random: SplitMix64(seed: seed), now: wall,
       monotonicNanoseconds: { clock.milliseconds * 1_000_000 })
   }
 
@@ -251,6 +256,7 @@ final class QuorumCluster {
     case .peer(.open(let link, _)):
       member.core.peerOpened(link: link, now: wall)
       Array("-ERR Unrecognized REPLCONF option\r\n".utf8).withUnsafeBytes { member.core.peerReceived(link: link, $0, now: wall) }
+    case .readOnSnapshot(let read): member.reads.append(read)
     case .inspect(.setAside): member.setAsideCount += 1
     case .inspect(.files): member.core.filesChecked(log: nil, snapshot: nil, failure: nil, now: wall)
     case .inspect(.digest(let id, let snapshot)): member.core.dataDigested(id: id, snapshot, digest: snapshot.digest(), now: wall)

@@ -144,8 +144,8 @@ final class ModulePeers: NodePart {
 
   /// An earlier release of Tern would skip definitions in a full sync, so the answer for those must be exact.
   private func isPresent(_ number: Int) -> Bool {
-    guard let format = modules[number].definitions else { return engine.now - uses[number].seenAt < Self.presenceMilliseconds }
-    return !format.items(of: engine.derived.followers).isEmpty
+    !modules[number].types.isEmpty && engine.now - uses[number].seenAt < Self.presenceMilliseconds
+      || modules[number].definitions?.items(of: engine.derived.followers).isEmpty == false
   }
 
   func noteFullSync(of session: Session) {
