@@ -99,7 +99,7 @@ struct SearchRequest: Sendable {
       page.lowerBound)
     let outputs: [(label: [UInt8], source: Source)] = hasContent ? outputs(hits) : []
     try limit.spend(nanoseconds: rows.count * (hasContent ? 500 + 200 * outputs.count : 50))
-    if hasContent { for row in rows.prefix(32) { reader.root.record(hits.slots[row]).map { reader.keys.prefetch($0.key) } } }
+    if hasContent { reader.prefetchValues(rows.prefix(32).map { hits.slots[$0] }) }
     let marker: Highlighter.Marker? = highlighter.map { Highlighter.Marker($0, hits) }
     let parts: Int = 1 + (hasScores ? 1 : 0) + (hasSortKeys ? 1 : 0) + (hasContent ? 1 : 0)
     if reply.isRESP3 {

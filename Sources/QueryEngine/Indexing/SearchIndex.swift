@@ -111,7 +111,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     guard let present: SearchRoot = root(at: place) else { return 0 }
     let hash: ByteHash = place.reader.hash
     let code: UInt32 = hash.short(key)
-    let known: UInt32? = present.slot(of: key, hash: code)
+    present.header.pointee.slots.prefetch(code)
     var document: Entry?
     do throws(IndexingFailure) {
       if let entry, try accepts(entry) {
@@ -121,6 +121,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
         document = entry
       }
     } catch { statistics.note(error, of: key) }
+    let known: UInt32? = present.slot(of: key, hash: code)
     guard document != nil || known != nil, let root: SearchRoot = editableRoot(at: place) else { return 1000 }
     let (header, heap): (UnsafeMutablePointer<SearchRoot.Header>, ValueHeap) = (root.header, place.heap)
     let slot: UInt32 = known ?? header.pointee.slots.add(code, heap)

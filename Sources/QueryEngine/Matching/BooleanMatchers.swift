@@ -10,6 +10,8 @@ final class AllMatcher: Matcher {
   /// The parts that have positions.
   private let worded: [Matcher]
   private let proximity: (slop: Int, isInOrder: Bool)?
+  @exclusivity(unchecked) private var positions: [Int] = []
+  @exclusivity(unchecked) private var lists: [Range<Int>] = []
 
   /// There is at least one part.
   init(_ parts: [Matcher], slop: Int?, isInOrder: Bool, _ root: SearchRoot, _ limit: WorkLimit) {
@@ -39,6 +41,7 @@ final class AllMatcher: Matcher {
 
   override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { parts.reduce(0) { $0 + $1.weight * $1.score(slot, scorer) } }
 
+  override var hasUniformScore: Bool { parts.allSatisfy(\.hasUniformScore) }
   override var hasPositions: Bool { !worded.isEmpty }
   override var words: [UInt32] { parts.flatMap(\.words) }
 
@@ -46,31 +49,34 @@ final class AllMatcher: Matcher {
     for part in worded { part.appendPositions(in: record, fieldGap: fieldGap, to: &positions) }
   }
 
-  /// The sorted positions of each part that has some.
-  private func positions(_ slot: UInt32, fieldGap: Int) -> [[Int]] {
-    guard let record: DocumentRecord = root.record(slot) else { return [] }
-    return worded.compactMap { part in
-      var positions: [Int] = []
+  /// Puts the sorted positions of each part that has some into `positions`, and where they are into `lists`.
+  private func findPositions(_ slot: UInt32, fieldGap: Int) {
+    positions.removeAll(keepingCapacity: true)
+    lists.removeAll(keepingCapacity: true)
+    guard let record: DocumentRecord = root.record(slot) else { return }
+    for part in worded {
+      let start: Int = positions.count
       part.appendPositions(in: record, fieldGap: fieldGap, to: &positions)
-      positions.sort()
-      return positions.isEmpty ? nil : positions
+      if type(of: part) != TermMatcher.self { positions[start...].sort() }
+      if positions.count > start { lists.append(start..<positions.count) }
     }
   }
 
   /// Whether one word of each part can be chosen with at most `slop` others between them all.
   private func isClose(_ slot: UInt32) -> Bool {
-    guard let (slop, isInOrder) = proximity, case let lists = positions(slot, fieldGap: Self.fieldGap), lists.count > 1 else { return true }
-    var next: [Int] = lists.map { _ in 0 }
+    guard let (slop, isInOrder) = proximity else { return true }
+    findPositions(slot, fieldGap: Self.fieldGap)
+    guard lists.count > 1 else { return true }
     while limit.allows(nanoseconds: 3 * lists.count) {
       var (first, last, earliest): (Int, Int, Int) = (.max, .min, 0)
       for i in lists.indices {
-        while isInOrder, next[i] < lists[i].count, lists[i][next[i]] <= last { next[i] += 1 }
-        guard next[i] < lists[i].count else { return false }
-        if lists[i][next[i]] < first { (first, earliest) = (lists[i][next[i]], i) }
-        last = max(last, lists[i][next[i]])
+        while isInOrder, let next: Int = lists[i].first, positions[next] <= last { lists[i].removeFirst() }
+        guard let next: Int = lists[i].first else { return false }
+        if positions[next] < first { (first, earliest) = (positions[next], i) }
+        last = max(last, positions[next])
       }
       if last - first - (lists.count - 1) <= slop { return true }
-      next[earliest] += 1
+      lists[earliest].removeFirst()
     }
     return false
   }
@@ -78,13 +84,13 @@ final class AllMatcher: Matcher {
   /// What TFIDF divides by: the root of the summed squares of the least distances between the words of successive parts.
   func spread(_ slot: UInt32) -> Double {
     guard worded.count > 1 else { return 1 }
-    let lists: [[Int]] = positions(slot, fieldGap: 0)
+    findPositions(slot, fieldGap: 0)
     var sum: Double = 0
-    for (a, b) in zip(lists, lists.dropFirst()) {
-      var (i, j, least): (Int, Int, Int) = (0, 0, .max)
-      while i < a.count, j < b.count {
-        least = min(least, abs(a[i] - b[j]))
-        if a[i] < b[j] { i += 1 } else { j += 1 }
+    for part in lists.indices.dropFirst() {
+      var (a, b, least): (Range<Int>, Range<Int>, Int) = (lists[part - 1], lists[part], .max)
+      while let i: Int = a.first, let j: Int = b.first {
+        least = min(least, abs(positions[i] - positions[j]))
+        if positions[i] < positions[j] { a.removeFirst() } else { b.removeFirst() }
       }
       sum += Double(least) * Double(least)
     }
@@ -122,6 +128,7 @@ final class AnyMatcher: Matcher {
     return parts.reduce(0) { $1.matches(slot) ? scorer.combine($0, $1.weight * $1.score(slot, scorer)) : $0 }
   }
 
+  override var hasUniformScore: Bool { false }
   override var hasPositions: Bool { parts.contains(where: \.hasPositions) }
   override var words: [UInt32] { parts.flatMap(\.words) }
 
@@ -162,6 +169,7 @@ final class OptionalMatcher: Matcher {
   }
 
   override var matchesAll: Bool { true }
+  override var hasUniformScore: Bool { false }
   override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { part.matches(slot) ? part.weight * part.score(slot, scorer) : 0 }
   override var words: [UInt32] { part.words }
 }

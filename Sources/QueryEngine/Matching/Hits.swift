@@ -97,14 +97,7 @@ package final class Hits {
   /// Of each row.
   package func scores() throws(CommandError) -> [Double] {
     guard nearest == nil || type(of: matcher) != Matcher.self else { return slots.map { _ in 0 } }
-    let scorer: Scorer = Scorer(options.scorer, reader)
-    let all: AllMatcher? = matcher.hasPositions && type(of: matcher) == AllMatcher.self ? unsafeDowncast(matcher, to: AllMatcher.self) : nil
-    var scores: [Double] = []
-    scores.reserveCapacity(slots.count)
-    for slot in slots {
-      if scores.count & 63 == 0 { try limit.spend(nanoseconds: 64 * 50) }
-      scores.append(scorer.total(matcher, all: all, of: slot))
-    }
+    let scores: [Double] = Scorer(options.scorer, reader).scores(of: slots, matcher, limit)
     try limit.spend(nanoseconds: 0)
     return scores
   }

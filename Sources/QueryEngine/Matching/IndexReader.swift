@@ -1,3 +1,4 @@
+internal import CTern
 package import TernEngine
 internal import TernIndex
 
@@ -17,6 +18,16 @@ package struct IndexReader {
   package var count: Int { root.count }
 
   package func entry(_ slot: UInt32) -> Entry? { root.record(slot).flatMap { keys.entry($0.key) } }
+
+  /// Lets the cache misses of several keys overlap, one step of their lookups after the other.
+  func prefetchValues(_ slots: [UInt32]) {
+    root.prefetch(slots[...], withRecords: true)
+    for slot in slots { root.record(slot).map { keys.prefetch($0.key) } }
+    for slot in slots {
+      guard let block: ValueBlock = entry(slot)?.moduleValue?.root else { continue }
+      for offset in stride(from: 0, to: 384, by: 64) { tern_prefetch(block + offset) }
+    }
+  }
 
   func isExpired(_ slot: UInt32) -> Bool { root.expiry(slot) != 0 && root.expiry(slot) <= keys.now }
   var hasExpiries: Bool { root.header.pointee.expiries.byteCount > 0 }

@@ -30,9 +30,12 @@ class Matcher {
   /// Of a document that matches, without `weight`.
   func score(_ slot: UInt32, _ scorer: Scorer) -> Double { scorer.score(frequency: 1, rarity: 1, of: slot) }
 
+  /// Whether `score` gives the same for all documents that match, if the scorer ignores their lengths.
+  var hasUniformScore: Bool { true }
+
   /// Whether it matches words, whose positions `appendPositions` finds.
   var hasPositions: Bool { false }
-  /// In any order.
+  /// In ascending order, if the matcher has no parts.
   ///
   /// - Parameter fieldGap: added between two fields
   func appendPositions(in record: DocumentRecord, fieldGap: Int, to positions: inout [Int]) {}
@@ -82,19 +85,21 @@ struct SlotBits {
 }
 
 extension [UInt32] {
-  /// Keeps the order. It has no branch that depends on the result, so the cache misses of several tests overlap.
+  /// Keeps the order. It tests a batch before it moves any, so that the cache misses of the tests overlap.
   @inline(__always)
   mutating func keep(_ limit: WorkLimit, nanosecondsEach: Int, where isKept: (UInt32) -> Bool) {
     var kept: Int = 0
     withUnsafeMutableBufferPointer { slots in
       var start: Int = 0
-      while start < slots.count, limit.allows(nanoseconds: Swift.min(slots.count - start, 1024) * nanosecondsEach) {
-        for i in start..<Swift.min(start + 1024, slots.count) {
-          let slot: UInt32 = slots[i]
-          slots[kept] = slot
-          kept &+= isKept(slot) ? 1 : 0
+      while start < slots.count, case let width = Swift.min(slots.count &- start, 64), limit.allows(nanoseconds: width &* nanosecondsEach) {
+        var bits: UInt64 = 0
+        for i in 0..<width { bits |= (isKept(slots[start &+ i]) ? 1 : 0) &<< UInt64(truncatingIfNeeded: i) }
+        while bits != 0 {
+          slots[kept] = slots[start &+ bits.trailingZeroBitCount]
+          kept &+= 1
+          bits &= bits &- 1
         }
-        start += 1024
+        start &+= width
       }
     }
     removeLast(count - kept)

@@ -1,5 +1,6 @@
 internal import CTern
 internal import TernIndex
+internal import TernQueryLanguage
 
 /// How relevant a document is. The formulas are those of https://redis.io/docs/latest/develop/ai/search-and-query/advanced-concepts/scoring/
 /// with the constants, and the rounding, of recorded replies.
@@ -50,14 +51,25 @@ package struct Scorer {
   func combine(_ a: Double, _ b: Double) -> Double { kind == .disMax ? max(a, b) : a + b }
 
   /// As in Redis Stack, TFIDF is infinite for a document without any word.
-  func total(_ matcher: Matcher, all: AllMatcher?, of slot: UInt32) -> Double {
-    let own: Double = documentScore ?? Double(root.header.pointee.scores.address(Int(slot))?.pointee ?? 0)
-    guard kind != .documentScore else { return own }
-    var score: Double = matcher.weight * matcher.score(slot, self)
-    if kind != .disMax { score *= own }
-    if kind == .tfidf { score /= Double(root.document(slot)?.frequencyMax ?? 0) }
-    if kind == .tfidfByLength { score /= Double(root.record(slot)?.length ?? 0) }
-    if let all, kind != .disMax, kind != .standardBM25 { score /= all.spread(slot) }
-    return score.isNaN ? 0 : score
+  func scores(of slots: [UInt32], _ matcher: Matcher, _ limit: WorkLimit) -> [Double] {
+    let dividesBySpread: Bool = kind != .disMax && kind != .standardBM25 && type(of: matcher) == AllMatcher.self && matcher.hasPositions
+    let all: AllMatcher? = dividesBySpread ? unsafeDowncast(matcher, to: AllMatcher.self) : nil
+    let uniform: Double? = kind != .standardBM25 && matcher.hasUniformScore ? slots.first.map { matcher.score($0, self) } : nil
+    var scores: [Double] = [Double](repeating: 0, count: slots.count)
+    for start in stride(from: 0, to: slots.count, by: 64) where limit.allows(nanoseconds: 64 * (uniform == nil ? 100 : 5)) {
+      let batch: Range<Int> = start..<min(start + 64, slots.count)
+      root.prefetch(slots[batch], withRecords: uniform == nil || kind == .tfidfByLength)
+      for row in batch {
+        let slot: UInt32 = slots[row]
+        let own: Double = documentScore ?? Double(root.header.pointee.scores.address(Int(slot))?.pointee ?? 0)
+        var score: Double = kind == .documentScore ? 1 : matcher.weight * (uniform ?? matcher.score(slot, self))
+        if kind != .disMax { score *= own }
+        if kind == .tfidf { score /= Double(root.document(slot)?.frequencyMax ?? 0) }
+        if kind == .tfidfByLength { score /= Double(root.record(slot)?.length ?? 0) }
+        if let all, kind != .documentScore { score /= all.spread(slot) }
+        scores[row] = score.isNaN ? 0 : score
+      }
+    }
+    return scores
   }
 }

@@ -108,7 +108,7 @@ final class TermMatcher: Matcher {
 
   override func score(_ slot: UInt32, _ scorer: Scorer) -> Double {
     if rarities.isEmpty { rarities = counts.map(scorer.rarity) }
-    if tagField != nil, members.count == 1 { return scorer.score(frequency: 1, rarity: rarities[members[0].group], of: slot) }
+    if hasUniformScore { return scorer.score(frequency: 1, rarity: rarities[members[0].group], of: slot) }
     guard let record: DocumentRecord = root.record(slot) else { return 0 }
     if frequencies.isEmpty { frequencies = counts.map { _ in 0 } }
     scan(record, fieldGap: 0) { group, weight, _ in
@@ -124,10 +124,11 @@ final class TermMatcher: Matcher {
     return total
   }
 
+  override var hasUniformScore: Bool { tagField != nil && members.count == 1 }
   override var hasPositions: Bool { tagField == nil }
   override var words: [UInt32] { tagField == nil ? members.map(\.term) : [] }
 
   override func appendPositions(in record: DocumentRecord, fieldGap: Int, to positions: inout [Int]) {
-    if tagField == nil { scan(record, fieldGap: fieldGap) { if positions.last != $2 { positions.append($2) } } }
+    if tagField == nil { scan(record, fieldGap: fieldGap) { positions.append($2) } }
   }
 }

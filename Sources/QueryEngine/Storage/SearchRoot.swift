@@ -1,3 +1,4 @@
+internal import CTern
 internal import TernEngine
 internal import TernIndex
 internal import TernVectors
@@ -62,6 +63,12 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
   @inline(__always) func document(_ slot: UInt32) -> Document? { header.pointee.documents.address(Int(slot))?.pointee }
   @inline(__always) func record(_ slot: UInt32) -> DocumentRecord? { document(slot)?.block.map(DocumentRecord.init) }
   @inline(__always) func expiry(_ slot: UInt32) -> Int64 { header.pointee.expiries.address(Int(slot))?.pointee ?? 0 }
+
+  /// Lets the cache misses of several documents overlap.
+  func prefetch(_ slots: ArraySlice<UInt32>, withRecords: Bool) {
+    for slot in slots { tern_prefetch(header.pointee.documents.address(Int(slot))) }
+    if withRecords { for slot in slots { tern_prefetch(document(slot)?.block) } }
+  }
 
   func slot(of key: RawBytes, hash: UInt32) -> UInt32? { header.pointee.slots.find(hash) { record($0)?.key.isEqual(to: key) == true } }
 

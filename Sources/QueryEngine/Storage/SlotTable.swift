@@ -1,3 +1,4 @@
+internal import CTern
 internal import TernEngine
 internal import TernIndex
 
@@ -36,6 +37,8 @@ struct SlotTable {
     }
     return nil
   }
+
+  func prefetch(_ hash: UInt32) { tern_prefetch(heads.address(bucket(hash))) }
 
   mutating func add(_ hash: UInt32, _ heap: ValueHeap) -> UInt32 {
     var slot: UInt32 = free
@@ -79,6 +82,7 @@ struct SlotTable {
       push(slot, link.hash, heap)
       slot = link.next
     }
+    tern_prefetch(links.address(Int(heads.address(bucket(UInt32(truncatingIfNeeded: last)))?.pointee ?? 0)))
   }
 }
 
