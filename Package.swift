@@ -190,7 +190,7 @@ let package = Package(
     tests("RESPTests", ["TernEngine"]),
     tests("StructuresTests", ["TernEngine"]),
     tests("EngineTests", ["TernEngine", "TernDataTypes", "TernServerCommands", "TestSupport"]),
-    .target(name: "FuzzTargets", dependencies: ["TernPersistence"], path: "Tests/Fuzz/Targets", swiftSettings: settings),
+    .target(name: "FuzzTargets", dependencies: ["TernPersistence", "TernDocuments"], path: "Tests/Fuzz/Targets", swiftSettings: settings),
     program("tern-fuzz", "Tests/Fuzz/Run", ["FuzzTargets"], settings),
     tests("PersistenceTests", ["TernPersistence", "FuzzTargets", "TestSupport"]),
     .target(

@@ -27,6 +27,9 @@ struct EditPlan {
   private var edits: [(location: PathEvaluator.Location, edit: Edit)] = []
   /// At least the length of the text after the edits.
   private var textBytes: Int
+  /// Estimates the insertions for all matches but the first. They are not in proportion to the command's size.
+  private var repeatedCount: Int = 0
+  private static var repeatedCountMax: Int { 10_000_000 }
 
   init(_ document: JSONView) { (self.document, textBytes) = (document, document.textByteCount) }
 
@@ -52,6 +55,11 @@ struct EditPlan {
     case .insert(let values, _): for new in values { (textBytes, depth) = (textBytes + new.text.count + 1, max(depth, new.depth + 1)) }
     case .appendString(let text): textBytes += text.count
     case .remove, .delete: break
+    }
+    if !isEmpty, case .insert(let values, _) = edit { repeatedCount += values.count }
+    if !isEmpty, case .merge(let patch) = edit { repeatedCount += patch.text.count / 4 }
+    guard repeatedCount <= Self.repeatedCountMax else {
+      throw CommandError("ERR the command would insert too many values at too many matches")
     }
     guard textBytes <= JSONDocument.textBytesMax else { throw JSONDocument.tooLarge }
     guard match.location.count + depth <= JSONParser.depthMax else {
@@ -92,6 +100,14 @@ struct EditPlan {
     case .replace(let new): new.text.withView { editor.replace(&value, with: $0) }
     case .merge(let patch): patch.text.withView { editor.merge($0, into: &value) }
     case .add(let name, let new): name.withView { name in new.text.withView { editor.insert($0, named: name, into: &value) } }
+    case .insert(let values, let position) where value.first != LargeValue.mark:
+      // Text takes all elements in one splice.
+      var list: [UInt8] = []
+      for new in values {
+        if !list.isEmpty { list.append(.comma) }
+        list += new.text
+      }
+      list.withView { editor.insert($0, into: &value, at: position) }
     case .insert(let values, let position):
       for (i, new) in values.enumerated() { new.text.withView { editor.insert($0, into: &value, at: position + i) } }
     case .appendString(let text): text.withView { editor.append(string: $0, to: &value) }

@@ -11,7 +11,9 @@ struct PathEvaluator {
   typealias Visitor = (JSONView, Location) -> Bool
 
   /// Enough to visit every value of any document several times, but not for matches that multiply.
-  static func stepsMax(for document: JSONView) -> Int { 1_000_000 + 4 * document.textByteCount }
+  static func stepsMax(for document: JSONView) -> Int { min(1_000_000 + 4 * document.textByteCount, 100_000_000) }
+  /// Bounds the memory of commands, which collect their matches.
+  private static var matchesMax: Int { 10_000_000 }
   /// Bounds the stack: filters can start again at the root.
   private static var depthMax: Int { 200 }
 
@@ -20,6 +22,7 @@ struct PathEvaluator {
   private var location: Location = []
   /// Negative after a limit was reached.
   private var stepsLeft: Int
+  private var matchCount: Int = 0
   private var depth: Int = 0
   private var failure: CommandError?
 
@@ -29,7 +32,13 @@ struct PathEvaluator {
 
   /// Further calls share the limit.
   mutating func run(_ segments: [JSONPath.Segment], _ body: Visitor) throws(CommandError) {
-    _ = visit(root, segments, 0, body)
+    var count: Int = matchCount
+    _ = visit(root, segments, 0) {
+      count += 1
+      return count <= Self.matchesMax && body($0, $1)
+    }
+    matchCount = count
+    guard count <= Self.matchesMax else { throw CommandError("ERR the path has more than \(Self.matchesMax) matches") }
     guard stepsLeft < 0 else { return }
     throw failure ?? CommandError("ERR the path is too expensive: it needs more than \(Self.stepsMax(for: root)) steps in this document")
   }

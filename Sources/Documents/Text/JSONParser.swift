@@ -51,7 +51,7 @@ struct JSONParser: ~Copyable {
 
   @inline(never)
   private var error: CommandError {
-    if failure.utf8Start == Self.notUTF8.utf8Start { return CommandError("\(failure)") }
+    if "\(failure)" == "\(Self.notUTF8)" { return CommandError("\(failure)") }
     var (line, column): (Int, Int) = (1, 0)
     for byte in UnsafeBufferPointer(start: start, count: min(next + 1, end) - start) {
       (line, column) = byte == 10 ? (line + 1, 0) : (line, column + 1)
