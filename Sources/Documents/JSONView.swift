@@ -103,23 +103,26 @@ package struct JSONView {
   ///
   /// - Parameter isStrict: whether an integer differs from the float of the same value
   func equals(_ other: JSONView, isStrict: Bool) -> Bool {
-    guard kind == other.kind else { return false }
-    switch kind {
-    case .null, .boolean: return hasSameText(other)
-    case .number:
-      guard !isStrict, let a: JSONNumber = exactNumber, let b: JSONNumber = other.exactNumber else { return hasSameText(other) }
-      return !a.isLess(than: b) && !b.isLess(than: a)
-    case .string:
-      return large == nil && other.large == nil ? hasSameText(other) : textByteCount == other.textByteCount && text == other.text
-    case .array, .object:
-      guard childCount == other.childCount else { return false }
-      var (mine, theirs): (Children, Children) = (Children(self), Children(other))
-      while let child: JSONView = mine.next(), let next: JSONView = theirs.next() {
-        let partner: JSONView? = kind == .array || mine.name.hasSameText(theirs.name) ? next : other.member(mine.name)?.value
-        guard let partner, child.equals(partner, isStrict: isStrict) else { return false }
+    // A loop, since filters call this deep in the stack.
+    var (pair, pending): ((JSONView, JSONView)?, [(JSONView, JSONView)]) = ((self, other), [])
+    while let (a, b) = pair {
+      guard a.kind == b.kind else { return false }
+      if a.kind == .array || a.kind == .object {
+        guard a.childCount == b.childCount else { return false }
+        var (mine, theirs): (Children, Children) = (Children(a), Children(b))
+        while let child: JSONView = mine.next(), let next: JSONView = theirs.next() {
+          guard let partner: JSONView = a.kind == .array || mine.name.hasSameText(theirs.name) ? next : b.member(mine.name)?.value
+          else { return false }
+          if !child.hasSameText(partner) { pending.append((child, partner)) }
+        }
+      } else if !isStrict, let x: JSONNumber = a.exactNumber, let y: JSONNumber = b.exactNumber {
+        if x.isLess(than: y) || y.isLess(than: x) { return false }
+      } else if !a.hasSameText(b) {
+        guard a.large != nil || b.large != nil, a.textByteCount == b.textByteCount, a.text == b.text else { return false }
       }
-      return true
+      pair = pending.popLast()
     }
+    return true
   }
 
   // MARK: text

@@ -81,7 +81,7 @@ struct CommandTests {
         test.expect([
           "JSON.SET d $ {}": "OK", "JSON.MERGE d $ \(deep)": "OK", "JSON.SET d $ \(deep)": "OK", "JSON.OBJLEN d $..[?$==$].x": "[]",
         ])
-        test.expect(["JSON.GET d $\(repeated(".a", 126))[?$\(repeated(".a", 60))[?$==$]].x": "[]"])
+        test.expect(["JSON.GET d $\(repeated(".a", 126))[?$\(repeated(".a", 12))[?$==$]].x": "[]"])
         test.expect(["JSON.STRAPPEND d \(repeated(".a", 127)) \"y\"": "3001"])
         done.resume()
       }

@@ -14,8 +14,8 @@ struct PathEvaluator {
   static func stepsMax(for document: JSONView) -> Int { min(1_000_000 + 4 * document.textByteCount, 100_000_000) }
   /// Bounds the memory of commands, which collect their matches.
   private static var matchesMax: Int { 10_000_000 }
-  /// Bounds the stack: filters can start again at the root.
-  private static var depthMax: Int { 200 }
+  /// Bounds the stack, of which a level takes 2 KB unoptimized: filters can start again at the root.
+  private static var depthMax: Int { 144 }
 
   private let root: JSONView
   private var tracksLocation: Bool
