@@ -189,7 +189,8 @@ let package = Package(
     tests("RESPTests", ["TernEngine"]),
     tests("StructuresTests", ["TernEngine"]),
     tests("EngineTests", ["TernEngine", "TernDataTypes", "TernServerCommands", "TestSupport"]),
-    .target(name: "FuzzTargets", dependencies: ["TernPersistence"], path: "Tests/Fuzz/Targets", swiftSettings: settings),
+    .target(
+      name: "FuzzTargets", dependencies: ["TernPersistence", "TernQueryLanguage"], path: "Tests/Fuzz/Targets", swiftSettings: settings),
     program("tern-fuzz", "Tests/Fuzz/Run", ["FuzzTargets"], settings),
     tests("PersistenceTests", ["TernPersistence", "FuzzTargets", "TestSupport"]),
     .target(
@@ -212,7 +213,7 @@ let package = Package(
 
     tests("VectorTests", ["TernEngine", "TernVectors", "TestSupport"]),
 
-    tests("QueryLanguageTests", ["TernEngine", "TernQueryLanguage", "TestSupport"]),
+    tests("QueryLanguageTests", ["TernEngine", "TernWire", "TernQueryLanguage", "TestSupport"]),
 
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),

@@ -115,9 +115,11 @@ struct Pipeline {
   @inline(never)
   private func push(_ row: inout PendingRow, from first: Int, into table: inout RowTable, _ rowsMax: Int) throws(CommandError) -> Bool {
     try run.limit.spend(nanoseconds: 20 * (stages.count - first + 1))
+    var needsMore: Bool = true
     for i in first..<stages.count {
       let verdict: Verdict = try stages[i].take(&row)
-      if verdict != .pass { return verdict == .taken }
+      if verdict == .taken { return needsMore }
+      if verdict == .passLast { needsMore = false }
     }
     guard table.rows.count < rowsMax else { throw CommandError("The aggregation has more than \(rowsMax) rows: add a LIMIT") }
     var cells: RowTable.Row = []
@@ -136,7 +138,7 @@ struct Pipeline {
       cells.append((properties[position].name, value))
     }
     table.rows.append(cells)
-    return true
+    return needsMore
   }
 
   private func hold(_ bytes: Int, in table: inout RowTable) throws(CommandError) {

@@ -63,8 +63,8 @@ enum Verdict {
   case pass
   /// The row was kept or dropped.
   case taken
-  /// The stage needs no more rows.
-  case done
+  /// The row goes to the next stage, and this one needs no more.
+  case passLast
 }
 
 extension Stage {
@@ -118,6 +118,6 @@ final class LimitStage: Stage {
   func take(_ row: inout PendingRow) -> Verdict {
     seen += 1
     // `LIMIT 0 0` asks for the exact total, so the filters must see all rows.
-    return range.contains(seen - 1) ? .pass : seen <= range.lowerBound || range.isEmpty ? .taken : .done
+    return !range.contains(seen - 1) ? .taken : seen < range.upperBound ? .pass : .passLast
   }
 }

@@ -3,7 +3,7 @@ package import TernEngine
 extension Query {
   package static let bytesMax: Int = 1 << 20
   /// Of parentheses, negations, options and field limits.
-  package static let depthMax: Int = 100
+  package static let depthMax: Int = 40
   /// Clauses, tags and the words of phrases.
   package static let termsMax: Int = 65_536
   /// Of patterns whose matching takes time in proportion to their length.

@@ -5,7 +5,7 @@ import TernPersistence
 /// The parsers to test. Each must refuse or accept an input without a trap, and without more memory than an input of that size justifies;
 /// two ways to read the same input must agree. A finding is text.
 package final class FuzzTargets {
-  package enum Target: String, CaseIterable, Sendable { case payload, rdb, log, directory }
+  package enum Target: String, CaseIterable, Sendable { case payload, rdb, log, directory, search }
 
   private let records = Corpus.records()
   private let payloads: [[UInt8]]
@@ -34,6 +34,7 @@ package final class FuzzTargets {
     case .rdb: return rdb(&mutator)
     case .log: return log(&mutator)
     case .directory: return directory(&mutator)
+    case .search: return SearchTargets.run(&mutator)
     }
   }
 
