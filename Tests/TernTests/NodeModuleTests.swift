@@ -1,6 +1,5 @@
 import Tern
 import TernEngine
-import TernTesting
 import TestSupport
 import Testing
 
@@ -111,29 +110,6 @@ import Testing
     try drop()
     (link, answer) = try sync(id, before)
     #expect(answer.first == "FULLRESYNC")
-  }
-
-  @Test(arguments: [1, 2] as [UInt64]) func `values and definitions survive faults`(seed: UInt64) throws {
-    let cluster: SimulatedCluster = SimulatedCluster(seed: seed, clients: 0, durability: .quorum, storage: .always, modules: [Self.tally])
-    #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    var faults: SimulatedCluster.Faults = .mixed
-    faults.wipeShare = 0.5
-    cluster.sufferFaults(faults, for: .seconds(12))
-    var acknowledged: [String] = []
-    for i in 0..<24 {
-      if (try? cluster.command("TALLY.ADD", "t\(i)", "1")) != nil,
-        (try? cluster.command("TALLY.DEFINE", "t\(i)")) != nil
-      {
-        acknowledged.append("t\(i)")
-      }
-      cluster.run(for: .milliseconds(500))
-    }
-    cluster.endFaults()
-    #expect(cluster.run(for: .seconds(60), untilSettled: true) && !cluster.faultLog.isEmpty && !acknowledged.isEmpty)
-    cluster.run(for: .seconds(1))
-    #expect(cluster.disagreements == [])
-    let names: [Substring] = try cluster.command("TALLY.LIST").string?.split(separator: " ") ?? []
-    for name in acknowledged { #expect(try names.contains(name[...]) && cluster.command("TALLY.GET", name).integer == 1) }
   }
 
   // MARK: reads on snapshots

@@ -51,6 +51,39 @@ struct PageTests {
     }
   }
 
+  @Test func `a search is paged, and a hit opens as a tree whose parts are read on demand`() async throws {
+    let page: Int = try FreePorts.one()
+    let server: ServerProcess = try await ServerProcess.start(.tern, configuration: ["tern-console \(page)"])
+    let document: String = "{\"n\":25,\"<b>\\\"\":\"<b>x</b>\",\"id\":9007199254740993,\"long\":\(Array(1000..<1300))}"
+    _ = try await server.connect().pipeline(
+      [["FT.CREATE", "i", "ON", "JSON", "SCHEMA", "$.n", "AS", "n", "NUMERIC"], ["JSON.SET", "d", "$", document]]
+        + (0..<25).map { ["JSON.SET", "d\($0)", "$", "{\"n\":\($0)}"] })
+    let browser: Browser = try await Browser()
+    func search(_ query: String) async throws {
+      let input: String = "document.querySelector('.query input')"
+      try await browser.run("\(input).value = \(Browser.quote(query)), \(input).dispatchEvent(new Event('input'))")
+      try await browser.click(".query button")
+    }
+    try await browser.open("http://127.0.0.1:\(page)/#/search")
+    try await browser.shows("26 documents", in: ".about span")
+    try await search("*")
+    try await browser.shows("1 to 20 of 26", in: ".pager span")
+    try await browser.click(".pager button:last-of-type")
+    try await browser.shows("21 to 26 of 26", in: ".pager span")
+    try await search("@n:[")
+    try await browser.shows("Syntax error", in: "[role=alert]")
+    try await search("@n:[25 25]")
+    try await browser.shows("1 to 1 of 1", in: ".pager span")
+    try await browser.click(".hits a")
+    for text in ["<b>x</b>", "9007199254740993"] { try await browser.shows(text, in: ".document code") }
+    try await browser.click(".document [aria-expanded=false]")
+    try await browser.shows("200 more", in: ".document .more")
+    try await browser.click(".document .more")
+    try await browser.shows("1199", in: ".document code")
+    #expect(try await browser.run("document.querySelectorAll('main b').length") == "0")
+    try await server.kill()
+  }
+
   @Test func `every view shows the node's data while the leader is killed`() async throws {
     var trio = try await Trio()
     let first = try await trio.leader()
