@@ -32,7 +32,9 @@ import Testing
     }
   }
 
-  @Test(arguments: ["yes", "no"]) func `the indexes of Redis Stack's file reach a replica, and survive a crash`(preamble: String) async throws {
+  @Test(arguments: ["yes", "no"]) func `the indexes of Redis Stack's file reach a replica, and survive a crash`(preamble: String)
+    async throws
+  {
     let primary: ServerProcess = try await startFromStack([
       "loadmodule /opt/redis-stack/lib/redisearch.so MAXSEARCHRESULTS 10000", "loadmodule /opt/redis-stack/lib/rejson.so",
       "search-workers 4", "appendonly yes", "appendfsync always", "aof-use-rdb-preamble \(preamble)",
