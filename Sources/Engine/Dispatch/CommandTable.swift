@@ -165,7 +165,8 @@ package final class CommandTable: @unchecked Sendable {
     // There may be no multiplier that separates names chosen by a user. So these are compared one by one if the hash finds nothing.
     topLevel.removeAll { id in renamed.values.contains { $0.id == id } }
 
-    let bits = UInt64(12)
+    // With n names, about exp(n² / (2 × slots)) attempts are needed: 30 for 330 names, and half a million with a quarter of the slots.
+    let bits = UInt64(14)
     shift = 64 - bits
     let keys = topLevel.map { id in
       var name = "\(flat[id].spec.name)"
@@ -174,7 +175,7 @@ package final class CommandTable: @unchecked Sendable {
     names = .allocate(capacity: flat.count)
     names.initialize(repeating: NameKey(UnsafeRawPointer(slotlessName.utf8Start), 0), count: flat.count)
     slots = .allocate(capacity: 1 << Int(bits))
-    // This typically takes a thousand attempts. Other tables in this process had the same names, so their result comes first.
+    // Other tables in this process had the same names, so their result comes first.
     var multiplier = CommandTable.found.withLock { $0[keys.count] } ?? 0x9e37_79b9_7f4a_7c15
     search: while true {
       slots.initialize(repeating: -1, count: 1 << Int(bits))
