@@ -72,7 +72,9 @@ struct GraphEditor {
       for other in walk.search(level, from: start, width: repairWidth, graph, vectors) where other.id != node {
         if !targets.contains(other.id) { near.append(other.id) }
       }
-      bypass(node, level, targets: targets, near: near)
+      // With the inner product, the nodes that take this one's place in results may have had no links from it or from anywhere.
+      let successors: Int = kernel.metric == VectorLayout.Metric.innerProduct.rawValue ? degree : 0
+      bypass(node, level, targets: Array(near.prefix(targets.count + successors)), near: near)
       join(previous, next, level)
     }
     graph.free(node, heap)
@@ -80,6 +82,8 @@ struct GraphEditor {
 
   /// Replaces the paths through `node`: each node that led to it gets a link to one of its targets, and each target a link from nearby.
   private mutating func bypass(_ node: UInt32, _ level: Int, targets: [UInt32], near: [UInt32]) {
+    // Keeps the work from growing with the cube of a large M.
+    let choicesMax: Int = 64
     var sources: [UInt32] = []
     for other in near where hasLink(other, to: node, level) {
       let list: LinkList = editableList(other, level)
@@ -91,13 +95,14 @@ struct GraphEditor {
     var reached: [UInt32] = []
     for source in sources {
       let links: [UInt32] = graph.links(source, level, degree: degree)
-      let choices: [Candidate] = sorted(targets.filter { $0 != source && !links.contains($0) }, around: source)
+      let choices: [Candidate] = sorted(targets.prefix(choicesMax).filter { $0 != source && !links.contains($0) }, around: source)
       guard let best: Candidate = choices.prefix(8).first(where: { !isCovered($0, by: links) }) ?? choices.first else { continue }
       link(source, to: best.id, level)
       reached.append(best.id)
     }
     for target in targets where !reached.contains(target) {
-      let choices: [Candidate] = sorted(near.prefix(2 * degree).filter { $0 != target && !hasLink($0, to: target, level) }, around: target)
+      let choices: [Candidate] = sorted(
+        near.prefix(min(2 * degree, choicesMax)).filter { $0 != target && !hasLink($0, to: target, level) }, around: target)
       if let best: Candidate = choices.first { link(best.id, to: target, level) }
     }
   }

@@ -43,14 +43,15 @@ struct IndexSearch {
   private static var slotCost: Int { 2 }
   /// Of keeping and sorting a document of the result.
   private static var resultCost: Int { 100 }
-  private var scannedVectorCost: Int { 8 + layout.paddedBytes / 32 }
-  private var walkedVectorCost: Int { 25 + layout.paddedBytes / 24 }
+  private var scannedVectorCost: Int { scansNodes ? 5 + layout.paddedBytes / 24 : 20 + layout.paddedBytes / 14 }
+  private var walkedVectorCost: Int { 40 + layout.paddedBytes / 12 }
 
   var scanCost: Int {
     let documents: Double = Double(min(index.count, request.among?.count ?? .max))
     let vectors: Int = Int(documents * Double(index.vectorCount) / Double(max(index.count, 1)))
     let results: Int = radius == nil ? wanted : 0
-    return (request.among?.count ?? index.slotLimit) * Self.slotCost + vectors * scannedVectorCost + results * Self.resultCost
+    let positions: Int = scansNodes ? index.nodeLimit : request.among?.count ?? index.slotLimit
+    return positions * Self.slotCost + vectors * scannedVectorCost + results * Self.resultCost
   }
 
   var walkCost: Int {
@@ -70,7 +71,44 @@ struct IndexSearch {
   // MARK: scanning
 
   /// Compares the vectors of all documents that match. Nil if it was stopped.
-  mutating func scan(_ proceed: (Int) -> Bool) -> [Candidate]? {
+  mutating func scan(_ proceed: (Int) -> Bool) -> [Candidate]? { scansNodes ? scanNodes(proceed) : scanDocuments(proceed) }
+
+  /// Whether every node counts, and no document has two.
+  private var scansNodes: Bool { request.among == nil && index.vectorCount == index.count }
+
+  /// In the order of memory, which is twice as fast as any other.
+  private mutating func scanNodes(_ proceed: (Int) -> Bool) -> [Candidate]? {
+    let batch: Int = 64
+    var addresses: [UnsafeRawPointer?] = Array(repeating: nil, count: batch)
+    var firstEntries: [UInt32] = Array(repeating: 0, count: batch)
+    var distances: [Double] = Array(repeating: 0, count: batch)
+    var nearest: CandidateHeap = CandidateHeap()
+    var bound: Double = radius ?? .infinity
+    let (kernel, vectors): (DistanceKernel, RowArray) = (layout.kernel, index.vectors)
+    for first in stride(from: 0, to: index.nodeLimit, by: batch) {
+      // A page has whole batches.
+      guard let page: UnsafePointer<UInt32> = index.firstEntryOfNode.address(first) else { continue }
+      var count: Int = 0
+      for i in 0..<batch where page[i] != 0 {
+        (addresses[count], firstEntries[count]) = (UnsafeRawPointer(vectors[UInt32(truncatingIfNeeded: first &+ i)]), page[i])
+        count += 1
+      }
+      guard meter.spend(batch * Self.slotCost + count * scannedVectorCost, proceed) else { return nil }
+      tern_vector_distances(kernel, request.vector.bytes, addresses, count, &distances)
+      for i in 0..<count where distances[i] <= bound {
+        var number: UInt32 = firstEntries[i]
+        while let entry: VectorIndex.Entry = index.entry(number) {
+          guard meter.spend(Self.resultCost, proceed) else { return nil }
+          nearest.push(Candidate(distance: distances[i], id: entry.slot), limit: wanted)
+          number = entry.next
+        }
+        if nearest.count == wanted { bound = nearest.top.distance }
+      }
+    }
+    return nearest.drain()
+  }
+
+  private mutating func scanDocuments(_ proceed: (Int) -> Bool) -> [Candidate]? {
     let batch: Int = 64
     var addresses: [UnsafeRawPointer?] = Array(repeating: nil, count: batch)
     var slots: [UInt32] = Array(repeating: 0, count: batch)

@@ -2,12 +2,14 @@
 #include "CTernVectors.h"
 
 #include <float.h>
-#include <string.h>
 
 enum { FLOAT32, FLOAT64, BFLOAT16, FLOAT16, INT8, UINT8 };
 enum { L2, INNER_PRODUCT, COSINE };
+enum { WAYS = 4 };
 
 #define INLINE static inline __attribute__((always_inline))
+#define UNROLLED _Pragma("clang loop unroll(full)")
+#define NOT_UNROLLED _Pragma("clang loop unroll(disable)")
 #define LANES(type) type __attribute__((vector_size(TERN_VECTOR_LANES * sizeof(type)), aligned(1), may_alias))
 typedef LANES(float) floats;
 typedef LANES(double) doubles;
@@ -45,54 +47,61 @@ INLINE float total(const floats *lanes) {
   return (b[0] + b[2]) + (b[1] + b[3]);
 }
 
-INLINE void accumulate(int element, int metric, const char *a, const char *b, floats *sum, floats *squares) {
-  floats x, y;
-  load(element, a, &x);
-  load(element, b, &y);
-  if (metric == L2) x = y = x - y;
-  *sum += x * y;
-  if (metric == COSINE) squares[0] += x * x, squares[1] += y * y;
+// Compares `ways` vectors at once. Each has one sum, so its distance does not depend on `ways`.
+INLINE void compare(int element, int metric, int ways, const char *query, const void *const *vectors, long dimension, double *distances) {
+  const long step = TERN_VECTOR_LANES * size_of(element), bytes = dimension * size_of(element);
+  floats sums[WAYS], squares[WAYS], query_squares = {0}, x, y;
+  UNROLLED for (int w = 0; w < ways; w++) sums[w] = squares[w] = (floats){0};
+  NOT_UNROLLED for (long i = 0; i < bytes; i += step) {
+    load(element, query + i, &x);
+    if (metric == COSINE) query_squares += x * x;
+    UNROLLED for (int w = 0; w < ways; w++) {
+      load(element, (const char *)vectors[w] + i, &y);
+      if (metric == L2) sums[w] += (x - y) * (x - y);
+      if (metric != L2) sums[w] += x * y;
+      if (metric == COSINE) squares[w] += y * y;
+    }
+  }
+  UNROLLED for (int w = 0; w < ways; w++) {
+    float sum = total(&sums[w]);
+    if (metric == COSINE) {
+      double lengths = __builtin_sqrt((double)total(&query_squares) * total(&squares[w]));
+      sum = lengths > 0 ? (float)(sum / lengths) : 0;
+    }
+    distances[w] = metric == L2 ? sum : 1 - sum;
+  }
 }
 
-// A search waits for memory most of the time, so `next` is fetched while `b` is compared.
-INLINE double distance(int element, int metric, const char *a, const char *b, const char *next, long dimension) {
-  const long step = TERN_VECTOR_LANES * size_of(element), bytes = dimension * size_of(element);
-  if (element == FLOAT64) {
-    doubles sum = {0};
-    for (long i = 0; i < bytes; i += step) {
-      __builtin_prefetch(next + i), __builtin_prefetch(next + i + 64);
-      doubles x = *(const doubles *)(a + i), y = *(const doubles *)(b + i);
-      if (metric == L2) x = y = x - y;
-      sum += x * y;
-    }
-    double result = 0;
-    for (int i = 0; i < 4; i++) result += (sum[i] + sum[i + 4]) + (sum[i + 8] + sum[i + 12]);
-    return metric == L2 ? result : 1 - result;
+INLINE double compare_doubles(int metric, const doubles *a, const doubles *b, long dimension) {
+  doubles sums = {0};
+  NOT_UNROLLED for (long i = 0; i < dimension / TERN_VECTOR_LANES; i++) {
+    if (metric == L2) sums += (a[i] - b[i]) * (a[i] - b[i]);
+    if (metric != L2) sums += a[i] * b[i];
   }
-  // Two sums, so that an addition need not wait for the previous one.
-  floats even = {0}, odd = {0}, squares[2] = {{0}, {0}};
-  long i = 0;
-#pragma clang loop unroll(disable)
-  for (; i + step < bytes; i += 2 * step) {
-    __builtin_prefetch(next + i);
-    if (element == FLOAT32) __builtin_prefetch(next + i + step);
-    accumulate(element, metric, a + i, b + i, &even, squares);
-    accumulate(element, metric, a + i + step, b + i + step, &odd, squares);
-  }
-  if (i < bytes) __builtin_prefetch(next + i), accumulate(element, metric, a + i, b + i, &even, squares);
-  even += odd;
-  float sum = total(&even);
-  if (metric != COSINE) return metric == L2 ? sum : 1 - sum;
-  double lengths = __builtin_sqrt((double)total(&squares[0]) * total(&squares[1]));
-  return lengths > 0 ? 1 - (float)(sum / lengths) : 1;
+  double sum = 0;
+  for (int i = 0; i < 4; i++) sum += (sums[i] + sums[i + 4]) + (sums[i + 8] + sums[i + 12]);
+  return metric == L2 ? sum : 1 - sum;
 }
 
 #define PARAMETERS tern_vector_kernel kernel, const void *query, const void *const *vectors, long count, double *distances
 #define ARGUMENTS kernel, query, vectors, count, distances
 
+// A search waits for memory most of the time. Scattered vectors are read several at once, so that their waits overlap. Consecutive ones are
+// read in order, which the processor's prefetcher follows: that takes 0.6 of the time, and prefetch instructions only disturb it.
 INLINE void for_metric(int element, int metric, PARAMETERS) {
-  for (long i = 0; i < count; i++) {
-    distances[i] = distance(element, metric, query, vectors[i], vectors[i + 1 < count ? i + 1 : i], kernel.dimension);
+  const uintptr_t near = 2 * kernel.dimension * size_of(element);
+  NOT_UNROLLED for (long i = 0; i < count;) {
+    if (element == FLOAT64) {
+      distances[i] = compare_doubles(metric, query, vectors[i], kernel.dimension);
+      i++;
+    } else if (i + WAYS <= count && (uintptr_t)vectors[i + 1] - (uintptr_t)vectors[i] > near &&
+               (uintptr_t)vectors[i + 2] - (uintptr_t)vectors[i + 1] > near) {
+      compare(element, metric, WAYS, query, vectors + i, kernel.dimension, distances + i);
+      i += WAYS;
+    } else {
+      compare(element, metric, 1, query, vectors + i, kernel.dimension, distances + i);
+      i++;
+    }
   }
 }
 
@@ -136,14 +145,14 @@ uint8_t tern_vector_instructions(void) { return 0; }
 void tern_vector_numbers(uint8_t element, const void *vector, long count, double *numbers) {
   const long size = size_of(element);
   if (element == FLOAT64) {
-    memcpy(numbers, vector, count * size);
+    __builtin_memcpy(numbers, vector, count * size);
     return;
   }
   for (long i = 0; i < count; i += TERN_VECTOR_LANES) {
     const long lanes = count - i < TERN_VECTOR_LANES ? count - i : TERN_VECTOR_LANES;
     char padded[sizeof(floats)] = {0};
     floats values;
-    memcpy(padded, (const char *)vector + i * size, lanes * size);
+    __builtin_memcpy(padded, (const char *)vector + i * size, lanes * size);
     load(element, padded, &values);
     for (long j = 0; j < lanes; j++) {
       // `load` takes the exponent of infinity and NaN for an ordinary one.
@@ -178,4 +187,4 @@ void tern_vector_distances(PARAMETERS) {
   }
 }
 
-int tern_vector_compare(const void *a, const void *b, long bytes) { return memcmp(a, b, bytes); }
+int tern_vector_compare(const void *a, const void *b, long bytes) { return __builtin_memcmp(a, b, bytes); }
