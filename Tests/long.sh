@@ -10,7 +10,7 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
 cd "$tern_root"
 
-names=(debug plants seeds services collections release fuzz lua differential crash cluster restore deploy sanitizers soak debian)
+names=(debug plants seeds services collections release fuzz lua differential crash cluster restore deploy libraries sanitizers soak debian)
 
 # The tests of the modules without optimization: unsafe buffers are checked, and planted bugs are compiled in.
 check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=3600 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
@@ -31,6 +31,13 @@ check_crash() { Tests/crash.sh; }
 check_cluster() { Tests/cluster.sh; }
 check_restore() { swift_build --product tern-server && Tests/Faults/restore.py --tern .build/release/tern-server; }
 check_deploy() { need_packages python3-yaml iproute2 && swift_build --product tern-server && Tests/Faults/deploy.py --tern .build/release/tern-server; }
+# The libraries have an environment of their own, so that the other tests do not wait for their many dependencies.
+check_libraries() {
+  need_packages python3 python3-venv && python3 -m venv "$scratch/python" &&
+    "$scratch/python/bin/pip" install -q --disable-pip-version-check 'langgraph>=1.3,<2' 'langgraph-checkpoint-redis>=0.5,<0.6' \
+      'redisvl>=0.30,<0.31' 'langchain-redis>=0.2,<0.3' 'redis-om>=1.2,<2' &&
+    swift_build --product tern-server && "$scratch/python/bin/python" Tests/Clients/search_libraries.py .build/release/tern-server
+}
 check_sanitizers() { Tests/sanitizers.sh; }
 check_soak() { Tests/soak.sh; }
 check_debian() { Samples/Debian/build.sh "$scratch" && Tests/debian.sh "$scratch"/tern-server_*.deb; }
