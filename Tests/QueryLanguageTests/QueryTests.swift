@@ -126,9 +126,9 @@ import Testing
   }
 
   @Test func `limits give errors, and the deepest query fits a small stack`() async {
-    for (dialect, open) in [(1, "("), (2, "("), (1, "@f:"), (1, "-"), (2, "~")] {
+    for (dialect, open) in [(1, "(y "), (2, "(y "), (1, "@f:"), (1, "-"), (2, "~")] {
       let nested: @Sendable (Int) -> String = { depth in
-        let text: String = String(repeating: open, count: depth) + "x" + String(repeating: open == "(" ? ")" : "", count: depth)
+        let text: String = String(repeating: open, count: depth) + "x" + String(repeating: open == "(y " ? ")" : "", count: depth)
         return outcome { try Self.parse(bytes(text), dialect).nearest == nil ? "parsed" : "" }
       }
       #expect(await onSmallStack { nested(Query.depthMax) } == "parsed")

@@ -87,6 +87,15 @@ struct QueryTests {
     #expect(node.ask("FT.DROPINDEX i DD").hasPrefix("NOPERM"))
   }
 
+  @Test(arguments: [1, 2])
+  func `a long chain of filters is no deep nesting`(dialect: Int) {
+    node.ask("FT.CREATE i SCHEMA n NUMERIC")
+    for n in [1, 250, 900] { node.ask("HSET k\(n) n \(n)") }
+    func chain(_ join: (Int) -> String) -> String { (1...300).reduce("(@n:[0 0])") { "(\($0)\(join($1))(@n:[\($1) \($1)]))" } }
+    #expect(node.find(chain { _ in "|" }, "DIALECT \(dialect)") == "k1 k250")
+    #expect(node.find(chain { $0 % 2 == 0 ? "|" : " " }, "DIALECT \(dialect)") == "The query has more than 40 levels of nesting")
+  }
+
   @Test func `parameters are values`() {
     node.ask("FT.CREATE i SCHEMA t TAG")
     node.ask("HSET a t 'x} | @t:{y'")

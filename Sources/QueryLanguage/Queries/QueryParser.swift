@@ -4,6 +4,8 @@ extension Query {
   package static let bytesMax: Int = 1 << 20
   /// Of parentheses, negations, options and field limits.
   package static let depthMax: Int = 40
+  /// Of opening parentheses in a row.
+  package static let chainMax: Int = 1024
   /// Clauses, tags and the words of phrases.
   package static let termsMax: Int = 65_536
   /// Of patterns whose matching takes time in proportion to their length.
@@ -38,6 +40,10 @@ struct QueryParser {
   private var parametersByName: [[UInt8]: [UInt8]]?
   private let stopWords: StopWords
   private var depth: Int = 0
+  /// The levels that long chains have added to the tree.
+  private var chainLevels: Int = 0
+  /// A clause that `group` has parsed already, and that comes next.
+  private var parsed: QueryNode??
   private var terms: Int = 0
   private var parameterBytes: Int = 0
   /// The clauses outside of parentheses, and whether a field is among them.
@@ -77,7 +83,7 @@ struct QueryParser {
   private mutating func intersection(after sign: QueryLexer.Token? = nil) throws(CommandError) -> QueryNode? {
     var children: Children = Children()
     repeat {
-      let beginsWithWord: Bool = lexer.isPlainWord
+      let beginsWithWord: Bool = parsed == nil && lexer.isPlainWord
       let child: QueryNode? = lexer.isFirstDialect ? try union() : try clause()
       if beginsWithWord, case .all(let words)? = child?.kind { for word in words { children.append(word) } } else { children.append(child) }
     } while beginsClause && !endsOperand(of: sign)
@@ -92,7 +98,7 @@ struct QueryParser {
   private mutating func union(isInField: Bool = false) throws(CommandError) -> QueryNode? {
     var children: Children = Children()
     repeat {
-      children.append(!lexer.isFirstDialect ? try intersection() : lexer.isPlainWord ? try words() : try clause())
+      children.append(!lexer.isFirstDialect ? try intersection() : parsed == nil && lexer.isPlainWord ? try words() : try clause())
     } while lexer.token == .bar && !(isInField && lexer.following == .field) && lexer.take(.bar)
     return children.node(isUnion: true)
   }
@@ -103,7 +109,33 @@ struct QueryParser {
     return children.node(isUnion: false)
   }
 
+  /// Libraries combine a list of filters as `(((a | b) | c) | d)`. So parentheses that open together are parsed in a loop, and a long chain
+  /// of one operator becomes one node.
+  @inline(never)
+  private mutating func group() throws(CommandError) -> QueryNode? {
+    var levels: Int = 0
+    while lexer.take(.open) { levels += 1 }
+    guard levels <= Query.chainMax else { throw Self.tooLarge(Query.chainMax, "parentheses in a row") }
+    let nested: Int = levels <= 8 ? levels - 1 : 0
+    depth += nested
+    defer { depth -= nested }
+    var node: QueryNode? = try expression()
+    try lexer.expect(.close)
+    for _ in 1..<levels {
+      if lexer.token == .arrow { try attributes(of: &node) }
+      guard !lexer.take(.close) else { continue }
+      parsed = .some(node)
+      node = try expression()
+      try lexer.expect(.close)
+      guard levels > 8, node?.absorbFirstPart() == false else { continue }
+      chainLevels += 1
+      guard chainLevels <= Query.depthMax else { throw Self.tooLarge(Query.depthMax, "levels of nesting") }
+    }
+    return node
+  }
+
   private mutating func clause() throws(CommandError) -> QueryNode? {
+    if parsed != nil { return parsed.take() ?? nil }
     try countTerm()
     if depth == 0 { outermost = (outermost.count + 1, outermost.hasField || lexer.token == .field || lexer.token == .open) }
     guard depth <= Query.depthMax else { throw Self.tooLarge(Query.depthMax, "levels of nesting") }
@@ -112,10 +144,7 @@ struct QueryParser {
     var node: QueryNode?
     let token: QueryLexer.Token = lexer.token
     switch token {
-    case .open:
-      lexer.advance()
-      node = try expression()
-      try lexer.expect(.close)
+    case .open: node = try group()
     case .minus, .tilde:
       lexer.advance()
       node = lexer.isFirstDialect ? try intersection(after: token) : try clause()
@@ -258,4 +287,29 @@ private struct Children {
   }
 
   func node(isUnion: Bool) -> QueryNode? { all.isEmpty ? first : QueryNode(isUnion ? .any(all) : .all(all)) }
+}
+
+extension QueryNode {
+  /// Makes `(a | b) | c` into `a | b | c`, and the same for conjunctions. Returns false if it has another form.
+  @inline(never)
+  fileprivate mutating func absorbFirstPart() -> Bool {
+    guard case let parts = kind.parts, let first: QueryNode = parts.first, first.fields == nil, first.weight == 1, first.slop == nil,
+      first.isInOrder == nil
+    else { return false }
+    switch (kind, first.kind) {
+    case (.all, .all(let inner)): kind = .all(inner + parts.dropFirst())
+    case (.any, .any(let inner)): kind = .any(inner + parts.dropFirst())
+    default: return false
+    }
+    return true
+  }
+}
+
+extension QueryNode.Kind {
+  fileprivate var parts: [QueryNode] {
+    switch self {
+    case .all(let parts), .any(let parts): parts
+    default: []
+    }
+  }
 }
