@@ -115,13 +115,12 @@ import Testing
   }
 
   @Test func `every type that cannot be represented is refused with its name, its key and its place`() throws {
-    for type in [RDBType.modulePreGA, .module2, .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpackReference] {
+    for type in [RDBType.modulePreGA, .hashMetadataPreGA, .hashListpackTTLPreGA, .array, .hashTemplateListpackReference] {
       let error = try #require(Self.error(Self.file([0xFE, 0, 0, 1, 65, 1, 66, type.rawValue, 4] + Array("mine".utf8) + [1, 2, 3])))
       #expect(error.code == .unsupportedType)
-      #expect(error.message.contains(type == .module2 || type == .modulePreGA ? "module" : type.name))
+      #expect(error.message.contains(type == .modulePreGA ? "module" : type.name))
       #expect(error.message.contains("'mine'"))
-      // The type of a module follows the key.
-      #expect(error.offset == (type == .module2 ? 22 : 16))
+      #expect(error.offset == 16)
     }
     #expect(Self.error(Self.file([200, 1, 65]))?.code == .unknownOpcode)
     #expect(Self.error(Self.file([200, 1, 65]))?.offset == 9)

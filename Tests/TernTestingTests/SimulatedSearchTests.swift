@@ -36,7 +36,7 @@ import Testing
     for name in cluster.nodeNames {
       for i in acknowledged {
         let reply: Reply = try cluster.read(on: name) { try $0.command("FT.SEARCH", "i\(i)", "@n:[\(i + 1) \(i + 1)]", "NOCONTENT") }
-        #expect(reply[0].integer == 1 && reply[1].string == "d\(i)", "\(name)")
+        #expect(reply["total_results"].integer == 1 && reply["results"][0]["id"].string == "d\(i)", "\(name): \(reply)")
       }
     }
   }
