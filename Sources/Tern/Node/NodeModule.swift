@@ -2,12 +2,7 @@ package import TernEngine
 package import TernNode
 
 /// An optional family of commands, with its types of values: `.json` of the product TernJSON, or `.search` of TernSearch. A program that
-/// does not use a module does not compile it.
-///
-/// ```swift
-/// var configuration = Node.Configuration(port: 6379)
-/// configuration.modules = [.json, .search]
-/// ```
+/// does not use a module does not compile it. Name those that it uses in ``Node/Configuration/modules``.
 ///
 /// A node without a module refuses data that need it. So give the module to all nodes of a cluster before any of them uses it.
 public struct NodeModule: Sendable {
