@@ -3,4 +3,4 @@ builder:
   configs:
     # On Linux, where liblz4 is a system package.
     - platform: linux
-      documentation_targets: [Tern, TernServices, TernHummingbird, TernConsole, TernTesting]
+      documentation_targets: [Tern, TernServices, TernHummingbird, TernConsole, TernJSON, TernSearch, TernTesting]

@@ -26,7 +26,7 @@ let otherFolders = [
   "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "Index", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel",
   "Sharding", "Documents", "Vectors", "QueryLanguage", "QueryEngine",
   "Settings", "Storage", "Membership", "Node", "Mirror", "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices",
-  "TernHummingbird", "Web", "TernConsole", "tern-server", "Generator",
+  "TernHummingbird", "Web", "TernConsole", "tern-server", "Generator", "TernJSON", "TernSearch",
 ]
 
 func tern(_ folder: String, _ dependencies: [Target.Dependency], _ swiftSettings: [SwiftSetting], exclude: [String] = []) -> Target {
@@ -70,6 +70,8 @@ let package = Package(
     .library(name: "TernServices", targets: ["TernServices"]),
     .library(name: "TernHummingbird", targets: ["TernHummingbird"]),
     .library(name: "TernConsole", targets: ["TernConsole"]),
+    .library(name: "TernJSON", targets: ["TernJSON"]),
+    .library(name: "TernSearch", targets: ["TernSearch"]),
     // For Benchmarks/, which is a package of its own; no part of the API.
     .library(name: "_TernMicro", targets: ["TernMicro"]),
     .executable(name: "tern-server", targets: ["tern-server"]),
@@ -150,10 +152,12 @@ let package = Package(
     tern("TernServices", ["Tern", "TernWire", logging, metrics, lifecycle], hot),
     // The same for Swift programs, also in a Hummingbird application.
     tern("TernConsole", ["TernServices", "TernWeb", "TernDrivers", "TernNode", hummingbird, lifecycle], settings),
+    tern("TernJSON", ["Tern", "TernDocuments"], hot),
+    tern("TernSearch", ["Tern", "TernEngine", "TernIndex", "TernVectors", "TernQueryLanguage", "TernQueryEngine"], hot),
     tern("TernHummingbird", ["TernServices", hummingbird, logging], settings),
 
     // Writes the typed commands and the reference pages.
-    program("tern-generate", "Sources/Generator", ["TernEngine", "TernNode"]),
+    program("tern-generate", "Sources/Generator", ["TernEngine", "TernNode", "TernDocuments", "TernQueryEngine"]),
 
     // In this package, as they measure what has `package` access; the rest of Benchmarks/ is a package of its own.
     .target(name: "TernMicro", dependencies: ["TernEngine", "TernPersistence"], path: "Benchmarks/Operations", swiftSettings: hot),
@@ -217,6 +221,7 @@ let package = Package(
 
     tests("SearchTests", ["TernEngine", "TernServerCommands", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
+    tests("TernSearchTests", ["Tern", "TernJSON", "TernSearch", "TernTesting", "TestSupport"]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),
     // The slots, and clusters of real redis-servers.
     tests("RedisClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),

@@ -17,7 +17,8 @@ enum CommandDocument {
   private static let groups: [(group: String, title: String)] = [
     ("generic", "Keys"), ("string", "Strings"), ("bitmap", "Bitmaps"), ("list", "Lists"), ("hash", "Hashes"), ("set", "Sets"),
     ("sorted-set", "Sorted sets"), ("geo", "Geo"), ("stream", "Streams"), ("hyperloglog", "HyperLogLog"),
-    ("bf", "Bloom filters, as in Redis 8"), ("pubsub", "Pub/sub"),
+    ("bf", "Bloom filters, as in Redis 8"), ("ReJSON", "JSON, as in Redis 8"), ("search", "Search, as in Redis 8"),
+    ("pubsub", "Pub/sub"),
     ("transactions", "Transactions"), ("scripting", "Scripts and functions"), ("connection", "Connections"), ("server", "Server"),
     ("cluster", "Redis Cluster"),
   ]
@@ -40,7 +41,7 @@ enum CommandDocument {
   }
 
   /// Some commands are in the table only to be refused in Redis's way.
-  private static let rows: [Row] = Inputs.commands.flatMap { spec in
+  private static let rows: [Row] = (Inputs.commands + Inputs.json + Inputs.search).flatMap { spec in
     let name: String = spec.name.lowercased
     return ([(name, spec)] + spec.subcommands.map { ("\(name)|\($0.name.lowercased)", $0) }).map {
       Row(name: $0, group: spec.group.moduleName ?? spec.group.name, since: "\($1.since)", reason: reasons[$0] ?? reasons[name])

@@ -25,7 +25,7 @@ struct TypedCommandOptions {
   private var command: [String] { definitions.last?.command ?? [] }
   private var namespace: String { command.joined(separator: ".") }
   /// `SET.`, before the names of a command's types.
-  private var prefix: String { command.joined().replacing("_", with: "") + "." }
+  private var prefix: String { command.joined().filter(\.isLetter) + "." }
 
   mutating func begin(_ command: [String]) { definitions.append((command, [])) }
 
@@ -34,7 +34,7 @@ struct TypedCommandOptions {
       """
 
       /// Options of `\(command.joined(separator: " "))`.
-      public enum \(command.joined().replacing("_", with: "")) {
+      public enum \(command.joined().filter(\.isLetter)) {
       \(types.map(\.text).joined(separator: "\n\n"))
       }
 
@@ -49,7 +49,7 @@ struct TypedCommandOptions {
     var parameters: [Parameter] = []
     var encoding = ""
     var used: [String: Int] = [:]
-    for (i, argument) in arguments.enumerated() {
+    for (i, var argument) in arguments.enumerated() {
       let word = argument.token.flatMap { "\($0)".isEmpty ? nil : "\"\($0)\"" }
       if ["numkeys", "numfields", "numids"].contains("\(argument.name)"), i + 1 < arguments.count, arguments[i + 1].isMultiple {
         let counted = Self.escaped(TypedCommandWriter.label(arguments[i + 1], namespace))
@@ -63,7 +63,10 @@ struct TypedCommandOptions {
       var name = TypedCommandWriter.label(argument, namespace)
       used[name, default: 0] += 1
       if let count = used[name], count > 1 { name += "\(count)" }
+      let fallback: String? = ModuleCommands.defaultValue(of: argument, namespace)
+      if fallback != nil { argument.isOptional = false }
       var parameter = self.parameter(argument, name)
+      if let fallback { parameter.defaultValue = " = " + fallback }
       if case .key = argument.type, isMethod, name == "key", !argument.isMultiple { parameter.hidesLabel = true }
       parameters.append(parameter)
       encoding += Self.encoding(argument, parameter.escaped)
@@ -162,7 +165,7 @@ struct TypedCommandOptions {
       KeyspaceRequestPart, Hashable, Sendable {
       \(cases.joined(separator: "\n"))
 
-          func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+          package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
             switch self {
       \(branches.joined(separator: "\n"))
             }
@@ -187,7 +190,7 @@ struct TypedCommandOptions {
       lines.append("      self.\(value) = \(field.isConverted ? bytes : value)")
     }
     lines.append("    }")
-    lines.append("    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request\(encoding) }")
+    lines.append("    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request\(encoding) }")
     lines.append("  }")
     return lines.joined(separator: "\n")
   }

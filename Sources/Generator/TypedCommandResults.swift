@@ -17,10 +17,11 @@ struct TypedCommandResult: Equatable {
       nil, "",
       """
       flushall flushdb hmset ltrim mset pfmerge psetex rename restore setex swapdb xsetid xgroup|setid lset xgroup|create function|delete
-      function|flush function|restore script|flush xcfgset bf.reserve bf.loadchunk
+      function|flush function|restore script|flush xcfgset bf.reserve bf.loadchunk json.merge json.mset ft.aliasadd
+      ft.aliasdel ft.aliasupdate ft.cursor|del ft.dropindex
       """
     ),
-    ("Reply", "", "eval eval_ro evalsha evalsha_ro fcall fcall_ro"),
+    ("Reply", "", "eval eval_ro evalsha evalsha_ro fcall fcall_ro json.debug json.resp"),
     (
       "Int", ".asInteger()",
       """
@@ -29,7 +30,7 @@ struct TypedCommandResult: Equatable {
       pfcount pttl publish renamenx rpush rpushx sadd scard sdiffstore setbit setnx setrange sinterstore sintercard sismember smove
       spublish srem strlen sunionstore touch ttl unlink xack xdel xlen xtrim zcard zcount zdiffstore zintercard zinterstore
       zlexcount zrangestore zrem zremrangebylex zremrangebyrank zremrangebyscore zunionstore hsetex pubsub|numpat xgroup|createconsumer
-      xgroup|delconsumer xgroup|destroy delifeq delex msetex xnack bf.card
+      xgroup|delconsumer xgroup|destroy delifeq delex msetex xnack bf.card json.clear json.del json.forget
       """
     ),
     ("Int?", ".asOptionalInteger()", "memory|usage object|refcount object|idletime object|freq"),
@@ -78,6 +79,24 @@ struct TypedCommandResult: Equatable {
     ("BloomFilterInfo", ".asBloomFilterInfo()", "bf.info"),
     ("BloomFilterChunk?", ".asBloomFilterChunk()", "bf.scandump"),
     ("BoundedIncrement", ".asBoundedIncrement()", "increx"),
+
+    ("Bool", ".asJSONWasSet()", "json.set"),
+    ("Bytes?", ".asOptionalBytes()", "json.get"),
+    ("[Bytes?]", ".asOptionalBytesArray()", "json.mget"),
+    (
+      "[Int?]", ".asJSONIntegers()",
+      "json.arrappend json.arrindex json.arrinsert json.arrlen json.arrtrim json.objlen json.strappend json.strlen"
+    ),
+    ("[Double?]", ".asJSONNumbers()", "json.numincrby json.nummultby json.numpowby"),
+    ("[Bool?]", ".asJSONBooleans()", "json.toggle"),
+    ("[Bytes?]", ".asJSONTexts()", "json.arrpop"),
+    ("[[String]?]", ".asJSONNames(at: path)", "json.objkeys"),
+    ("[String]", ".asJSONTypes()", "json.type"),
+
+    ("[Bytes]", ".asBytesArray()", "ft._list ft.tagvals"),
+    ("Bytes", ".asBytes()", "ft.explain"),
+    ("SearchIndexInfo", ".asSearchIndexInfo()", "ft.info"),
+    ("AggregateRows", ".asAggregateRows(hasCursor: true)", "ft.cursor|read"),
 
     ("ScoreChange", ".asScoreChange()", "zadd"),
     ("MemberRank?", ".asMemberRank()", "zrank zrevrank"),

@@ -15,16 +15,20 @@ struct TypedCommandSource {
   private var waiting: [String] = []
   private var leading: [String] = []
 
-  init(_ commands: [(fullName: String, spec: CommandSpec)]) {
+  /// The source is that of another product than Tern. It has no overloads with the caller's place, and cannot link to Tern's documentation.
+  private let isOutside: Bool
+
+  init(_ commands: [(fullName: String, spec: CommandSpec)], isOutside: Bool = false) {
+    self.isOutside = isOutside
     for (fullName, spec) in commands { add(fullName, spec) }
   }
 
   var text: String {
     Self.file(
-      options.text,
+      (isOutside ? "\npublic import Tern\n" : "") + options.text,
       [
-        (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"), ("Node", waiting, "\n\n"), ("Leader", leading, "\n"),
-        ("KeyspaceCommand", values, "\n"),
+        (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"), ("Node", waiting, "\n\n"), 
+        (isOutside ? "KeyspaceLeading" : "Leader", leading, "\n"), ("KeyspaceCommand", values, "\n"),
       ])
   }
 
@@ -63,8 +67,8 @@ struct TypedCommandSource {
     let name = ".init(\"\(parts[0])\")" + parts.dropFirst().map { ".word(\"\($0)\")" }.joined()
     let isAlwaysWaiting = TypedCommandWriter.waiting.contains(fullName)
     // These have an overload that notes the caller's place. A command with one key can only meet another slot in a transaction.
-    let locatesValue: Bool = spec.usesKeys
-    let locatesMethods: Bool = spec.mayUseSeveralKeys
+    let locatesValue: Bool = spec.usesKeys && !isOutside
+    let locatesMethods: Bool = spec.mayUseSeveralKeys && !isOutside
     let marks: String = (locatesMethods ? "@_disfavoredOverload " : "") + discardable
 
     if !isAlwaysWaiting {
@@ -75,7 +79,7 @@ struct TypedCommandSource {
       signatures.append("\(function)(\(parameters.map(\.label).joined()))")
 
       let method =
-        Self.documentation(spec, fullName, waits: false)
+        Self.documentation(spec, fullName, waits: false).dropLast(isOutside ? 1 : 0)
         + ["\(marks)public func \(function)(\(list)) throws(TernError)\(returned) { try run(\(call)) }"]
       if isWrite { writing.append(Self.indented(method)) } else { reading.append(Self.indented(method)) }
 

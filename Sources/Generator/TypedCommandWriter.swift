@@ -69,9 +69,10 @@ enum TypedCommandWriter {
     let (ours, theirs): (Set<String>, [String]) = (Set(signatures), TypedCommandSignatures.all)
     // valkey-swift has these in other modules.
     let ofModules: [String] = TypedCommandSource(commands.flatMap(\.commands).filter { $0.spec.group.moduleName != nil }).signatures
-    let exposed: Set<String> = Set(commands.flatMap { $0.commands.map(\.fullName) })
-    let unexplained: [String] = Inputs.commands.map(\.name.lowercased).filter { name in
-      !exposed.contains { $0 == name || $0.hasPrefix(name + "|") } && !article.contains("`\(name.uppercased())`")
+    let exposed: Set<String> = Set((commands.flatMap(\.commands) + ModuleCommands.commands).map(\.fullName))
+    let unexplained: [String] = (Inputs.commands + Inputs.json + Inputs.search).map(\.name.lowercased).filter { name in
+      !exposed.contains { $0 == name || $0.hasPrefix(name + "|") } && !ModuleCommands.handWritten.contains(name)
+        && !article.contains("`\(name.uppercased())`")
     }
     return problem(
       "the article's table of differences from valkey-swift is wrong about",
@@ -96,6 +97,7 @@ enum TypedCommandWriter {
 
   /// The arguments as valkey-swift groups them. Our table follows Redis's, which groups some differently.
   static func shaped(_ arguments: [CommandArgument], _ fullName: String) -> [CommandArgument] {
+    if let own: [CommandArgument] = ModuleCommands.shaped(arguments, fullName) { return own }
     var shaped: [CommandArgument] = []
     for var argument in arguments where !isUntyped(argument, fullName) {
       if case .oneOf(let options) = argument.type { argument.type = .oneOf(options.filter { !isUntyped($0, fullName) }) }
@@ -146,6 +148,7 @@ enum TypedCommandWriter {
   private static func knownLabel(_ argument: CommandArgument, _ namespace: String) -> String? {
     if let token = argument.token, let known = TypedCommandSignatures.labels["\(argument.name) \(token)"] { return known }
     if let known = TypedCommandSignatures.labels["\(namespace) \(argument.name)"] { return known }
+    if let known = ModuleCommands.labels["\(namespace) \(argument.name)"] { return known }
     switch argument.type {
     case .oneOf, .block: return TypedCommandSignatures.labels["\(argument.name)()"] ?? TypedCommandSignatures.labels["\(argument.name)"]
     default: return TypedCommandSignatures.labels["\(argument.name)"]

@@ -20,7 +20,7 @@ func contents(_ path: String) -> String { (try? String(contentsOfFile: module + 
 /// The list of commands is the last section of a hand-written page.
 let commandPage: String = "Tern.docc/MovingFromRedis.md"
 let files: [(path: String, text: String)] =
-  TypedCommandWriter.files.map { (typed + $0.name, $0.text) } + [
+  TypedCommandWriter.files.map { (typed + $0.name, $0.text) } + ModuleCommands.files + [
     (commandPage, contents(commandPage).components(separatedBy: "\n" + CommandDocument.heading)[0] + "\n" + CommandDocument.text),
     ("Tern.docc/Directives.md", DirectiveDocument.text),
   ]

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernPersistence
 
 #if canImport(FoundationEssentials)
   public import FoundationEssentials
@@ -56,7 +57,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let tooOld = Code(rawValue: "tooOld")
     /// A value could not be encoded (``ValueCoder``).
     public static let notEncodable = Code(rawValue: "notEncodable")
-    /// The leader, or this node, does not know a command of the program (``Node/register(_:)``). Nothing was applied.
+    /// The leader, or this node, does not know a command of the program (``Node/register(_:)``) or of a ``NodeModule``. Nothing was applied.
     public static let unknownCommand = Code(rawValue: "unknownCommand")
     /// The data are on another server or a cluster now, which the message names (``Node/Mirror``). Nothing was applied.
     public static let moved = Code(rawValue: "moved")
@@ -138,12 +139,17 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
   package init(line: String) { self.init(CommandError(line)) }
 
   init(_ error: CommandError) {
+    if let explained: TernError = Self.missingModule(error.line) {
+      self = explained
+      return
+    }
     let code: Code =
       switch error.code {
       case "WRONGTYPE": .wrongType
       case "READONLY": .readOnly
       case "UNCERTAIN": .outcomeUnknown
       case "LOADING", NotLeading.indexing: .loading
+      case "TRYAGAIN" where error.line.hasPrefix("TRYAGAIN The index"): .loading
       case "DUPLICATE": .duplicate
       case "NOINDEX": .noIndex
       case "MOVED": .moved
@@ -156,6 +162,15 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     let word = error.code
     let isCode = !word.isEmpty && word.utf8.allSatisfy { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains($0) }
     self.init(code, error.line, serverCode: isCode ? String(word) : nil)
+  }
+
+  /// For a command of a module that the table of this process lacks. The error of another server also quotes the arguments.
+  private static func missingModule(_ line: String) -> TernError? {
+    let start: String = "ERR unknown command '"
+    guard line.hasPrefix(start), line.hasSuffix("'") else { return nil }
+    let remark: String = MissingModule.remark(onCommand: String(line.dropFirst(start.count)))
+    guard !remark.isEmpty else { return nil }
+    return TernError(.unknownCommand, line + remark + ", or to `modules:` of a SimulatedCluster or RedisClusterKeyspace", serverCode: "ERR")
   }
 }
 

@@ -1,7 +1,7 @@
 /// Every public symbol must have a documentation comment.
 enum DocumentationRules {
   /// The modules with the package's public symbols.
-  static let folders: Set<String> = ["Tern", "TernServices", "TernHummingbird", "TernConsole", "TernTesting"]
+  static let folders: Set<String> = ["Tern", "TernServices", "TernHummingbird", "TernConsole", "TernJSON", "TernSearch", "TernTesting"]
 
   private static let declarations: Set<String> = [
     "struct", "class", "enum", "protocol", "actor", "func", "var", "let", "init", "init?", "subscript", "typealias", "case",

@@ -49,11 +49,15 @@ enum ImportRules {
   static let notThese: [String: Set<String>] = [
     "Drivers": ["Tern", "TernTLS", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
     "TLS": ["Tern", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
-    "Tern": ["TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
+    "Tern": [
+      "TernServices", "TernTesting", "TernSimulation", "SampleSupport", "TernDocuments", "TernVectors", "TernQueryLanguage", "TernQueryEngine",
+    ],
     "TernServices": ["TernDrivers", "TernNode", "TernEngine", "TernTesting", "TernSimulation", "TernHummingbird", "SampleSupport"],
     "TernHummingbird": ["TernDrivers", "TernNode", "TernEngine", "TernTesting", "TernSimulation", "SampleSupport"],
     "Web": ["Tern", "TernTLS", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
     "TernConsole": ["TernHummingbird", "TernTesting", "TernSimulation", "SampleSupport"],
+    "TernJSON": ["TernQueryEngine", "TernSearch", "TernDrivers", "TernNode", "TernTesting", "TernSimulation", "SampleSupport"],
+    "TernSearch": ["TernJSON", "TernDrivers", "TernNode", "TernTesting", "TernSimulation", "SampleSupport"],
     "TernTesting": ["TernServices", "SampleSupport"],
     "Generator": ["Tern", "TernDrivers", "TernSimulation", "SampleSupport"],
     "tern-server": ["Tern", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],

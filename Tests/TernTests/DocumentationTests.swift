@@ -37,14 +37,15 @@ import Testing
 
   @Test func `the Swift of every article and documentation comment is compiled as it stands there`() throws {
     let sources =
-      ["TernTests", "TernTestingTests", "RedisClusterTests", "CollectionTests"].map {
+      ["TernTests", "TernTestingTests", "RedisClusterTests", "CollectionTests", "TernSearchTests"].map {
         Self.here.appending(path: "../\($0)/DocumentationSnippets.swift")
       }
       + Self.files("Tests/TernTests/Recipes", ".swift")
     let compiled = try sources.map { try lines(String(contentsOf: $0, encoding: .utf8)) }
     let services = try servicesLines()
     var count = 0
-    for file in Self.files("Sources/Tern", ".md") + Self.files("Sources/Tern", ".swift") + Self.files("Sources/TernTesting", ".swift") {
+    let code: [URL] = ["Tern", "TernTesting", "TernJSON", "TernSearch"].flatMap { Self.files("Sources/\($0)", ".swift") }
+    for file in Self.files("Sources/Tern", ".md") + code {
       for wanted in blocks(try String(contentsOf: file, encoding: .utf8)) {
         count += 1
         let isThere =

@@ -15,7 +15,7 @@ package struct QueryOptions: Sendable {
   /// INFIELDS
   var fields: [[UInt8]]?
   /// INKEYS
-  var keys: [[UInt8]]?
+  package var keys: [[UInt8]]?
   /// The shortest prefix, suffix or infix that matches anything.
   package var prefixMin: Int = 2
   /// An index that is being built answers with the documents that it has so far.

@@ -36,7 +36,10 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   package init(leader: any KeyspaceLeading, host: (any RecordHost)?) {
     (self.leader, instance, database) = (leader, host, (leader as? any NodeLeading)?.database ?? 0)
-    host?.declare(ObjectIdentifier(Value.self), command: PutRecord.self) { [schema] in IndexSet.declare(schema, in: $0) }
+    host?.declare(ObjectIdentifier(Value.self), command: PutRecord.self) { [schema] engine in
+      IndexSet.declare(schema, in: engine)
+      schema.search?.declare(in: engine)
+    }
   }
 
   /// nil on a Redis Cluster.
@@ -47,7 +50,7 @@ public struct RecordCollection<Value: Record>: Sendable {
     }
   }
 
-  var host: any RecordHost {
+  package var host: any RecordHost {
     get throws(TernError) {
       guard let host: any RecordHost = try hostIfAny else { throw schema.noIndexes }
       return host

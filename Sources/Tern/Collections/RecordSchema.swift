@@ -10,6 +10,8 @@ final class RecordSchema<Value: Record>: DocumentSchema {
   let uniqueIndexes: String
   /// Why the type cannot be used.
   private let problem: TernError?
+  /// The text and vector fields, if the type has any.
+  let search: (any RecordSearchFields)? = (Value.self as? any _SearchedRecord.Type)?._searchFields as? any RecordSearchFields
   private let idPaths: IDPaths = IDPaths()
 
   /// The one for this type.
@@ -47,7 +49,7 @@ final class RecordSchema<Value: Record>: DocumentSchema {
     let reason: String? =
       name.isEmpty
       ? "an empty collectionName" : declared.count > DocumentLayout.indexesMax ? "more than \(DocumentLayout.indexesMax) indexes" : nil
-    problem = reason.map { TernError(.configuration, "\(Value.self) has \($0)") }
+    problem = (reason ?? search?.problem).map { TernError(.configuration, "\(Value.self) has \($0)") }
   }
 
   /// The counter of generated ids. It has the hash tag of the collection's name, if that has one.
@@ -94,6 +96,7 @@ final class RecordSchema<Value: Record>: DocumentSchema {
   func encode(_ record: Value, at key: Key, replacing old: Bytes? = nil) throws(TernError) -> Bytes {
     do throws(DocumentError) {
       _ = try key.id.withKeyspaceBytes { (id) throws(DocumentError) in try Postings(values(of: record), id: id, expiry: 0, layout) }
+      if let reason: String = search?.problem(of: record) { throw DocumentError(reason) }
       let json: [UInt8]
       do {
         json = try old?.withKeyspaceBytes { try RecordJSON.encode(record, replacing: $0) } ?? RecordJSON.encode(record)
@@ -121,7 +124,7 @@ final class RecordSchema<Value: Record>: DocumentSchema {
   }
 
   /// Also checks that the record is at its own key.
-  private func read(_ value: RawBytes, id: RawBytes) throws(DocumentError) -> Value {
+  func read(_ value: RawBytes, id: RawBytes) throws(DocumentError) -> Value {
     let record: Value
     do { record = try RecordJSON.decode(Value.self, from: value) } catch {
       throw DocumentError("cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error)

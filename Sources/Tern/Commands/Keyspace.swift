@@ -32,7 +32,7 @@ public struct KeyspaceRequest: Sendable {
   private(set) var ends: [Int] = []
   var site: CallSite?
 
-  init(_ name: StaticString) {
+  package init(_ name: StaticString) {
     bytes.reserveCapacity(128)
     token(name)
   }

@@ -5,15 +5,15 @@
 #endif
 
 /// An option of a command: adds any number of arguments.
-protocol KeyspaceRequestPart {
+package protocol KeyspaceRequestPart {
   func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest
 }
 
 /// An option that is one word.
-protocol KeyspaceRequestWord: KeyspaceRequestPart, RawRepresentable where RawValue == String {}
+package protocol KeyspaceRequestWord: KeyspaceRequestPart, RawRepresentable where RawValue == String {}
 
 extension KeyspaceRequestWord {
-  func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(rawValue) }
+  package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(rawValue) }
 }
 
 extension Bytes: KeyspaceRequestPart {}
@@ -21,45 +21,45 @@ extension Int: KeyspaceRequestPart {}
 extension Double: KeyspaceRequestPart {}
 
 extension KeyspaceRequestPart where Self: KeyspaceBytes {
-  func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(self) }
+  package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(self) }
 }
 
 /// The typed commands are encoded with these, in one expression each. Every kind of argument has a name of its own, as the compiler takes long
 /// to choose between overloads.
 extension KeyspaceRequest {
   /// A word of the command's syntax.
-  consuming func word(_ word: StaticString, if isPresent: Bool = true) -> KeyspaceRequest {
+  package consuming func word(_ word: StaticString, if isPresent: Bool = true) -> KeyspaceRequest {
     if isPresent { token(word) }
     return self
   }
 
-  consuming func value(_ value: some KeyspaceBytes, after word: StaticString? = nil) -> KeyspaceRequest {
+  package consuming func value(_ value: some KeyspaceBytes, after word: StaticString? = nil) -> KeyspaceRequest {
     if let word { token(word) }
     add(value)
     return self
   }
 
-  consuming func values(_ values: [some KeyspaceBytes]) -> KeyspaceRequest {
+  package consuming func values(_ values: [some KeyspaceBytes]) -> KeyspaceRequest {
     for value in values { add(value) }
     return self
   }
 
   /// Adds nothing, not even the word, if there is no value.
-  consuming func part(_ part: (some KeyspaceRequestPart)?, after word: StaticString? = nil) -> KeyspaceRequest {
+  package consuming func part(_ part: (some KeyspaceRequestPart)?, after word: StaticString? = nil) -> KeyspaceRequest {
     guard let part else { return self }
     if let word { token(word) }
     return part.added(to: self)
   }
 
   /// Adds nothing, not even the word, if there are no values.
-  consuming func parts(_ parts: [some KeyspaceRequestPart], after word: StaticString? = nil) -> KeyspaceRequest {
+  package consuming func parts(_ parts: [some KeyspaceRequestPart], after word: StaticString? = nil) -> KeyspaceRequest {
     if let word, !parts.isEmpty { token(word) }
     var request = self
     for part in parts { request = part.added(to: request) }
     return request
   }
 
-  consuming func parts(_ parts: [some KeyspaceRequestPart], eachAfter word: StaticString) -> KeyspaceRequest {
+  package consuming func parts(_ parts: [some KeyspaceRequestPart], eachAfter word: StaticString) -> KeyspaceRequest {
     var request = self
     for part in parts { request = request.part(part, after: word) }
     return request

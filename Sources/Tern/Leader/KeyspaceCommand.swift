@@ -7,7 +7,7 @@ public struct KeyspaceCommand<Value>: Sendable {
   /// Throws only `TernError`. The compiler does not infer that for a closure, so it is not declared here.
   private let decode: @Sendable (Reply) throws -> Value
 
-  init(_ request: KeyspaceRequest, _ decode: @escaping @Sendable (Reply) throws -> Value) {
+  package init(_ request: KeyspaceRequest, _ decode: @escaping @Sendable (Reply) throws -> Value) {
     self.request = request
     self.decode = decode
   }
@@ -51,5 +51,7 @@ extension KeyspaceCommand {
 
 extension KeyspaceReading where Self: ~Copyable {
   /// The typed methods call this.
-  func run<Value>(_ command: KeyspaceCommand<Value>) throws(TernError) -> Value { try command.result(of: try execute(command.request)) }
+  package func run<Value>(_ command: KeyspaceCommand<Value>) throws(TernError) -> Value {
+    try command.result(of: try execute(command.request))
+  }
 }

@@ -37,6 +37,7 @@ public struct Leader: Sendable {
   ///   ``TernError/isOutcomeUnknown`` set if the command writes.
   @discardableResult
   public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
+    if command.request.isSearch { return try command.result(of: try await search(command.request)) }
     let outcome = try await perform(ForwardedBatch([command.request], node))
     return try decoded(command, outcome.replies.first).get()
   }

@@ -14,7 +14,7 @@ public struct Reader: ~Copyable {
   @usableFromInline let direct: DirectAccess
   /// The node's: ``Node/Configuration/coder``.
   public let coder: any ValueCoder
-  var database: TernEngine.Database { direct.database }
+  package var database: TernEngine.Database { direct.database }
 
   /// - Parameter watch: hears of the keys. The caller keeps it until the reader is gone.
   /// - Throws: ``TernError/Code/noSuchDatabase``.

@@ -11,7 +11,7 @@ package import TernEngine
 ///
 /// Every command is a method, by valkey-swift's names (``KeyspaceReading``, ``KeyspaceWriting``). The methods below are the fastest.
 public struct Writer: ~Copyable {
-  @usableFromInline let reader: Reader
+  @usableFromInline package let reader: Reader
   /// The node's: ``Node/Configuration/coder``.
   public var coder: any ValueCoder { reader.coder }
   var database: TernEngine.Database { reader.database }

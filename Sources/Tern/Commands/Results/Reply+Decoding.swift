@@ -8,7 +8,7 @@
 /// use RESP2, so both are understood. `call` is the typed command, for the error's text.
 extension Reply {
   /// - Parameter wanted: the expected shape, with an article
-  func unexpected(_ wanted: String, _ call: StaticString) -> TernError {
+  package func unexpected(_ wanted: String, _ call: StaticString) -> TernError {
     let name = "\(call)".prefix { $0 != "(" }
     return TernError(.notConvertible, "\(name): the reply has \(shape) where \(wanted) belongs")
   }
@@ -29,24 +29,24 @@ extension Reply {
 
   // MARK: one value
 
-  func asInteger(_ call: StaticString = #function) throws(TernError) -> Int {
+  package func asInteger(_ call: StaticString = #function) throws(TernError) -> Int {
     guard let integer else { throw unexpected("an integer", call) }
     return integer
   }
 
-  func asBytes(_ call: StaticString = #function) throws(TernError) -> Bytes {
+  package func asBytes(_ call: StaticString = #function) throws(TernError) -> Bytes {
     guard let bytes else { throw unexpected("a string", call) }
     return bytes
   }
 
-  func asDouble(_ call: StaticString = #function) throws(TernError) -> Double {
+  package func asDouble(_ call: StaticString = #function) throws(TernError) -> Double {
     guard let double else { throw unexpected("a number", call) }
     return double
   }
 
-  func asOptionalInteger(_ call: StaticString = #function) throws(TernError) -> Int? { isNull ? nil : try asInteger(call) }
-  func asOptionalBytes(_ call: StaticString = #function) throws(TernError) -> Bytes? { isNull ? nil : try asBytes(call) }
-  func asOptionalDouble(_ call: StaticString = #function) throws(TernError) -> Double? { isNull ? nil : try asDouble(call) }
+  package func asOptionalInteger(_ call: StaticString = #function) throws(TernError) -> Int? { isNull ? nil : try asInteger(call) }
+  package func asOptionalBytes(_ call: StaticString = #function) throws(TernError) -> Bytes? { isNull ? nil : try asBytes(call) }
+  package func asOptionalDouble(_ call: StaticString = #function) throws(TernError) -> Double? { isNull ? nil : try asDouble(call) }
 
   /// Seconds and microseconds.
   func asDate(_ call: StaticString = #function) throws(TernError) -> Date {
@@ -58,13 +58,13 @@ extension Reply {
   // MARK: arrays
 
   /// Null counts as an empty array: the key does not exist.
-  func asArray(_ call: StaticString = #function) throws(TernError) -> [Reply] {
+  package func asArray(_ call: StaticString = #function) throws(TernError) -> [Reply] {
     if isNull { return [] }
     guard let elements else { throw unexpected("an array", call) }
     return elements
   }
 
-  func list<One>(_ call: StaticString, _ one: (Reply) throws(TernError) -> One) throws(TernError) -> [One] {
+  package func list<One>(_ call: StaticString, _ one: (Reply) throws(TernError) -> One) throws(TernError) -> [One] {
     let elements = try asArray(call)
     var all: [One] = []
     all.reserveCapacity(elements.count)
@@ -72,11 +72,11 @@ extension Reply {
     return all
   }
 
-  func asBytesArray(_ call: StaticString = #function) throws(TernError) -> [Bytes] {
+  package func asBytesArray(_ call: StaticString = #function) throws(TernError) -> [Bytes] {
     try list(call) { (element) throws(TernError) in try element.asBytes(call) }
   }
 
-  func asOptionalBytesArray(_ call: StaticString = #function) throws(TernError) -> [Bytes?] {
+  package func asOptionalBytesArray(_ call: StaticString = #function) throws(TernError) -> [Bytes?] {
     try list(call) { (element) throws(TernError) in try element.asOptionalBytes(call) }
   }
 
@@ -113,7 +113,7 @@ extension Reply {
   // MARK: composite values
 
   /// An array with a fixed number of parts.
-  func exactly(_ count: Int, _ wanted: String, _ call: StaticString) throws(TernError) -> [Reply] {
+  package func exactly(_ count: Int, _ wanted: String, _ call: StaticString) throws(TernError) -> [Reply] {
     guard case .array(let parts) = self, parts.count == count else { throw unexpected(wanted, call) }
     return parts
   }
@@ -141,7 +141,7 @@ extension Reply {
   }
 
   /// The value for a name in a map, or in an array of alternating names and values.
-  func field(_ name: String, _ call: StaticString) throws(TernError) -> Reply {
+  package func field(_ name: String, _ call: StaticString) throws(TernError) -> Reply {
     let value = self[name]
     if value.isNull { throw unexpected("a map with '\(name)'", call) }
     return value

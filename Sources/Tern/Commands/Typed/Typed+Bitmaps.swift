@@ -21,7 +21,7 @@ public enum BITCOUNT {
       self.end = end
       self.unit = unit
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(end).part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(end).part(unit) }
   }
 
   /// `start end [BYTE | BIT]`
@@ -35,7 +35,7 @@ public enum BITCOUNT {
       self.start = start
       self.endUnitBlock = endUnitBlock
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(start).part(endUnitBlock) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(start).part(endUnitBlock) }
   }
 }
 
@@ -52,7 +52,7 @@ public enum BITFIELD {
       self.encoding = Bytes(encoding)
       self.offset = offset
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset) }
   }
 
   /// One of `WRAP | SAT | FAIL`.
@@ -79,7 +79,7 @@ public enum BITFIELD {
       self.offset = offset
       self.value = value
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset).value(value) }
   }
 
   /// `encoding offset increment`
@@ -96,7 +96,7 @@ public enum BITFIELD {
       self.offset = offset
       self.increment = increment
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset).value(increment) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset).value(increment) }
   }
 
   /// One of `SET encoding offset value | INCRBY encoding offset increment`.
@@ -106,7 +106,7 @@ public enum BITFIELD {
     /// `INCRBY encoding offset increment`
     case incrbyBlock(IncrbyBlock)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .setBlock(let value): request.part(value, after: "SET")
       case .incrbyBlock(let value): request.part(value, after: "INCRBY")
@@ -125,7 +125,7 @@ public enum BITFIELD {
       self.overflowBlock = overflowBlock
       self.writeOperation = writeOperation
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       request.part(overflowBlock, after: "OVERFLOW").part(writeOperation)
     }
   }
@@ -137,7 +137,7 @@ public enum BITFIELD {
     /// `[OVERFLOW <WRAP | SAT | FAIL>] <SET encoding offset value | INCRBY encoding offset increment>`
     case write(Write)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .getBlock(let value): request.part(value, after: "GET")
       case .write(let value): request.part(value)
@@ -159,7 +159,7 @@ public enum BITFIELDRO {
       self.encoding = Bytes(encoding)
       self.offset = offset
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(encoding).value(offset) }
   }
 }
 
@@ -199,7 +199,7 @@ public enum BITPOS {
       self.end = end
       self.unit = unit
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(end).part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(end).part(unit) }
   }
 
   /// `start [end [BYTE | BIT]]`
@@ -213,7 +213,7 @@ public enum BITPOS {
       self.start = start
       self.endUnitBlock = endUnitBlock
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(start).part(endUnitBlock) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(start).part(endUnitBlock) }
   }
 }
 

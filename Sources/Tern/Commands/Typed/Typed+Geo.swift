@@ -24,7 +24,7 @@ public enum GEOADD {
       self.latitude = latitude
       self.member = Bytes(member)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude).value(member) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude).value(member) }
   }
 }
 
@@ -56,7 +56,7 @@ public enum GEOSEARCH {
       self.longitude = longitude
       self.latitude = latitude
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude) }
   }
 
   /// One of `FROMMEMBER member | FROMLONLAT longitude latitude`.
@@ -66,7 +66,7 @@ public enum GEOSEARCH {
     /// `FROMLONLAT longitude latitude`
     case fromlonlat(Fromlonlat)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .member(let value): request.value(value, after: "FROMMEMBER")
       case .fromlonlat(let value): request.part(value, after: "FROMLONLAT")
@@ -97,7 +97,7 @@ public enum GEOSEARCH {
       self.radius = radius
       self.unit = unit
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(radius, after: "BYRADIUS").part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(radius, after: "BYRADIUS").part(unit) }
   }
 
   /// `BYBOX width height <M | KM | FT | MI>`
@@ -114,7 +114,7 @@ public enum GEOSEARCH {
       self.height = height
       self.unit = unit
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(width, after: "BYBOX").value(height).part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(width, after: "BYBOX").value(height).part(unit) }
   }
 
   /// One of `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M | KM | FT | MI>`.
@@ -124,7 +124,7 @@ public enum GEOSEARCH {
     /// `BYBOX width height <M | KM | FT | MI>`
     case box(Box)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .circle(let value): request.part(value)
       case .box(let value): request.part(value)
@@ -151,7 +151,7 @@ public enum GEOSEARCH {
       self.count = count
       self.any = any
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
   }
 }
 
@@ -168,7 +168,7 @@ public enum GEOSEARCHSTORE {
       self.longitude = longitude
       self.latitude = latitude
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(longitude).value(latitude) }
   }
 
   /// One of `FROMMEMBER member | FROMLONLAT longitude latitude`.
@@ -178,7 +178,7 @@ public enum GEOSEARCHSTORE {
     /// `FROMLONLAT longitude latitude`
     case fromlonlat(Fromlonlat)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .member(let value): request.value(value, after: "FROMMEMBER")
       case .fromlonlat(let value): request.part(value, after: "FROMLONLAT")
@@ -209,7 +209,7 @@ public enum GEOSEARCHSTORE {
       self.radius = radius
       self.unit = unit
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(radius, after: "BYRADIUS").part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(radius, after: "BYRADIUS").part(unit) }
   }
 
   /// `BYBOX width height <M | KM | FT | MI>`
@@ -226,7 +226,7 @@ public enum GEOSEARCHSTORE {
       self.height = height
       self.unit = unit
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(width, after: "BYBOX").value(height).part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(width, after: "BYBOX").value(height).part(unit) }
   }
 
   /// One of `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M | KM | FT | MI>`.
@@ -236,7 +236,7 @@ public enum GEOSEARCHSTORE {
     /// `BYBOX width height <M | KM | FT | MI>`
     case box(Box)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .circle(let value): request.part(value)
       case .box(let value): request.part(value)
@@ -263,7 +263,7 @@ public enum GEOSEARCHSTORE {
       self.count = count
       self.any = any
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
   }
 }
 

@@ -25,7 +25,7 @@ public enum GEORADIUS {
       self.count = count
       self.any = any
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
   }
 
   /// One of `ASC | DESC`.
@@ -43,7 +43,7 @@ public enum GEORADIUS {
     /// `STOREDIST storedistkey`
     case storedistkey(Bytes)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .storekey(let value): request.value(value, after: "STORE")
       case .storedistkey(let value): request.value(value, after: "STOREDIST")
@@ -77,7 +77,7 @@ public enum GEORADIUSRO {
       self.count = count
       self.any = any
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
   }
 
   /// One of `ASC | DESC`.
@@ -114,7 +114,7 @@ public enum GEORADIUSBYMEMBER {
       self.count = count
       self.any = any
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
   }
 
   /// One of `ASC | DESC`.
@@ -132,7 +132,7 @@ public enum GEORADIUSBYMEMBER {
     /// `STOREDIST storedistkey`
     case storedistkey(Bytes)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .storekey(let value): request.value(value, after: "STORE")
       case .storedistkey(let value): request.value(value, after: "STOREDIST")
@@ -166,7 +166,7 @@ public enum GEORADIUSBYMEMBERRO {
       self.count = count
       self.any = any
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
   }
 
   /// One of `ASC | DESC`.

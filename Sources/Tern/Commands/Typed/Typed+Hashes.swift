@@ -21,7 +21,7 @@ public enum HGETEX {
     /// `PERSIST`
     case persist
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
@@ -46,7 +46,7 @@ public enum HMSET {
       self.field = Bytes(field)
       self.value = Bytes(value)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(field).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(field).value(value) }
   }
 }
 
@@ -63,7 +63,7 @@ public enum HRANDFIELD {
       self.count = count
       self.withvalues = withvalues
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count).word("WITHVALUES", if: withvalues) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count).word("WITHVALUES", if: withvalues) }
   }
 }
 
@@ -80,7 +80,7 @@ public enum HSET {
       self.field = Bytes(field)
       self.value = Bytes(value)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(field).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(field).value(value) }
   }
 }
 
@@ -107,7 +107,7 @@ public enum HSETEX {
     /// `KEEPTTL`
     case keepttl
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
@@ -129,7 +129,7 @@ public enum HSETEX {
       self.field = Bytes(field)
       self.value = Bytes(value)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(field).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(field).value(value) }
   }
 }
 

@@ -13,7 +13,7 @@ public enum SORT {
       self.offset = offset
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
   }
 
   /// One of `ASC | DESC`.
@@ -38,7 +38,7 @@ public enum SORTRO {
       self.offset = offset
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
   }
 
   /// One of `ASC | DESC`.

@@ -21,7 +21,7 @@ public enum ZRANGE {
       self.offset = offset
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
   }
 }
 
@@ -38,7 +38,7 @@ public enum ZRANGEBYLEX {
       self.offset = offset
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
   }
 }
 
@@ -55,7 +55,7 @@ public enum ZRANGEBYSCORE {
       self.offset = offset
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
   }
 }
 
@@ -80,7 +80,7 @@ public enum ZRANGESTORE {
       self.offset = offset
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
   }
 }
 
@@ -97,7 +97,7 @@ public enum ZREVRANGEBYLEX {
       self.offset = offset
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
   }
 }
 
@@ -114,7 +114,7 @@ public enum ZREVRANGEBYSCORE {
       self.offset = offset
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(offset).value(count) }
   }
 }
 

@@ -40,7 +40,7 @@ public enum ZADD {
       self.score = score
       self.member = Bytes(member)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(score).value(member) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(score).value(member) }
   }
 }
 
@@ -68,7 +68,7 @@ public enum ZRANDMEMBER {
       self.count = count
       self.withscores = withscores
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count).word("WITHSCORES", if: withscores) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count).word("WITHSCORES", if: withscores) }
   }
 }
 

@@ -28,7 +28,7 @@ public enum XGROUPCREATE {
     /// `$`
     case newId
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .id(let value): request.value(value)
       case .newId: request.word("$")
@@ -46,7 +46,7 @@ public enum XGROUPSETID {
     /// `$`
     case newId
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .id(let value): request.value(value)
       case .newId: request.word("$")
@@ -90,7 +90,7 @@ public enum XPENDING {
       self.count = count
       self.consumer = consumer
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       request.part(minIdleTime, after: "IDLE").value(start).value(end).value(count).part(consumer)
     }
   }
@@ -109,7 +109,7 @@ public enum XREADGROUP {
       self.group = Bytes(group)
       self.consumer = Bytes(consumer)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(group).value(consumer) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(group).value(consumer) }
   }
 
   /// `key … id …`
@@ -123,7 +123,7 @@ public enum XREADGROUP {
       self.keys = keys.map { Bytes($0) }
       self.ids = ids.map { Bytes($0) }
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.values(keys).values(ids) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.values(keys).values(ids) }
   }
 }
 

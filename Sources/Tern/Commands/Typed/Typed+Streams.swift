@@ -50,7 +50,7 @@ public enum XADD {
       self.count = count
       self.condition = condition
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       request.part(strategy).part(`operator`).value(threshold).part(count, after: "LIMIT").part(condition)
     }
   }
@@ -62,7 +62,7 @@ public enum XADD {
     /// `id`
     case id(Bytes)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .autoId: request.word("*")
       case .id(let value): request.value(value)
@@ -81,7 +81,7 @@ public enum XADD {
       self.field = Bytes(field)
       self.value = Bytes(value)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(field).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(field).value(value) }
   }
 }
 
@@ -108,7 +108,7 @@ public enum XINFOSTREAM {
     public init(count: Int? = nil) {
       self.count = count
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.word("FULL").part(count, after: "COUNT") }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.word("FULL").part(count, after: "COUNT") }
   }
 }
 
@@ -125,7 +125,7 @@ public enum XREAD {
       self.keys = keys.map { Bytes($0) }
       self.ids = ids.map { Bytes($0) }
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.values(keys).values(ids) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.values(keys).values(ids) }
   }
 }
 
@@ -179,7 +179,7 @@ public enum XTRIM {
       self.count = count
       self.condition = condition
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       request.part(strategy).part(`operator`).value(threshold).part(count, after: "LIMIT").part(condition)
     }
   }

@@ -19,7 +19,7 @@ public enum MSET {
       self.key = Bytes(key)
       self.value = Bytes(value)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(key).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(key).value(value) }
   }
 }
 
@@ -36,7 +36,7 @@ public enum MSETEX {
       self.key = Bytes(key)
       self.value = Bytes(value)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(key).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(key).value(value) }
   }
 
   /// One of `NX | XX`.
@@ -60,7 +60,7 @@ public enum MSETEX {
     /// `KEEPTTL`
     case keepttl
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
@@ -85,7 +85,7 @@ public enum MSETNX {
       self.key = Bytes(key)
       self.value = Bytes(value)
     }
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(key).value(value) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(key).value(value) }
   }
 }
 
@@ -106,7 +106,7 @@ public enum SET {
     /// `IFDNE ifdne-digest`
     case ifdneDigest(Bytes)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .nx: request.word("NX")
       case .xx: request.word("XX")
@@ -131,7 +131,7 @@ public enum SET {
     /// `KEEPTTL`
     case keepttl
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")

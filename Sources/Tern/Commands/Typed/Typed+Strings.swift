@@ -19,7 +19,7 @@ public enum DELEX {
     /// `IFDNE ifdne-digest`
     case ifdneDigest(Bytes)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .comparisonValue(let value): request.value(value, after: "IFEQ")
       case .ifneValue(let value): request.value(value, after: "IFNE")
@@ -45,7 +45,7 @@ public enum GETEX {
     /// `PERSIST`
     case persist
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")
@@ -74,7 +74,7 @@ public enum INCREX {
     /// `BYINT integer`
     case integer(Int)
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .float(let value): request.value(value, after: "BYFLOAT")
       case .integer(let value): request.value(value, after: "BYINT")
@@ -95,7 +95,7 @@ public enum INCREX {
     /// `PERSIST`
     case persist
 
-    func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
       switch self {
       case .seconds(let value): request.value(value, after: "EX")
       case .milliseconds(let value): request.value(value, after: "PX")

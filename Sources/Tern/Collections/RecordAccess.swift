@@ -1,0 +1,67 @@
+package import TernEngine
+package import TernIndex
+
+/// A record type with text or vector fields: a `SearchableRecord` of the product TernSearch, which this module does not know.
+public protocol _SearchedRecord {
+  /// A new `RecordSearchFields`.
+  static var _searchFields: any Sendable { get }
+}
+
+/// The text and vector fields of a record type.
+package protocol RecordSearchFields: Sendable {
+  /// Why they cannot be used. It continues "Ticket has".
+  var problem: String? { get }
+  /// Why a record cannot be written. It continues "the record".
+  func problem(of record: Any) -> String?
+  /// Begins to index the records, unless the engine does that already.
+  func declare(in engine: Engine)
+}
+
+/// What TernSearch needs of a collection.
+package struct RecordAccess<Value: Record>: Sendable {
+  private let schema: RecordSchema<Value> = .shared
+
+  package init() {}
+
+  package var layout: DocumentLayout { schema.layout }
+  package var searchFields: (any RecordSearchFields)? { schema.search }
+  package var noIndexes: TernError { schema.noIndexes }
+
+  /// For a thread that takes the lock again and again.
+  package func yieldLock() { NodeRecordHost.yieldLock() }
+
+  /// nil if the key is not a readable record.
+  package func record(in entry: Entry) -> Value? {
+    guard entry.type == .string else { return nil }
+    return layout.id(of: entry.keyBytes)?.withUnsafeBytes { id in
+      entry.withStringBytes { $0.count <= DocumentLayout.documentBytesMax ? try? schema.read($0, id: id) : nil }
+    }
+  }
+
+  /// The ordered indexes, which may be incomplete.
+  package func indexes(in db: borrowing Reader) throws(TernError) -> IndexView {
+    guard db.database.index == 0 else { throw .collectionOutsideDatabase0 }
+    return try schema.indexes(in: db.database)
+  }
+
+  /// The keys that the ordered indexes have for a condition, and whether all of them meet it. nil if no index serves the condition, or if
+  /// that takes more than `entriesMax` entries.
+  ///
+  /// - Parameter proceed: is asked for each key, and may end the walk
+  package func candidates(
+    for condition: RecordCondition<Value>, entriesMax: Int, in view: IndexView, proceed: () -> Bool
+  ) throws(TernError) -> (keys: [[UInt8]], isExact: Bool)? {
+    let plan: Plan = try RecordSearch(Value.where(condition), schema).plan(limit: .max, isOrdered: false, in: view)
+    guard plan.isExact || !plan.scans, plan.entryCount(in: view) <= entriesMax else { return nil }
+    var keys: [[UInt8]] = []
+    for source in plan.sources {
+      view.walk(source, batch: .max) { hit in
+        keys.append(layout.key(of: hit.id))
+        return proceed()
+      }
+    }
+    return (keys, plan.isExact)
+  }
+
+  package func holds(_ condition: RecordCondition<Value>, for record: Value) -> Bool { condition.node.holds(for: record) }
+}

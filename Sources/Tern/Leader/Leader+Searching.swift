@@ -1,0 +1,38 @@
+internal import TernEngine
+
+extension KeyspaceRequest {
+  /// A query of the search module. Every command is asked, so its first byte usually decides.
+  var isSearch: Bool { bytes.first == UInt8(ascii: "F") && ["FT.SEARCH", "FT.AGGREGATE", "FT.TAGVALS"].contains(name) }
+}
+
+/// A node moves a client's long query to a snapshot, and lets the client wait for an index. A call within the process cannot be suspended by
+/// the engine, so it does the same for itself.
+extension Leader {
+  func search(_ request: KeyspaceRequest) async throws -> Reply {
+    let end: ContinuousClock.Instant = node.clock.after(limit)
+    let host: NodeRecordHost = NodeRecordHost(node: node)
+    // FT.TAGVALS has no option to limit its time.
+    var isLong: Bool = request.name == "FT.TAGVALS"
+    while true {
+      do throws(any Error) {
+        let left: Duration = end - node.clock.now
+        let leader: Leader = node.leader(database: database, within: left, durability: durability)
+        guard host.leads else { return try await leader.reply(to: request) }
+        // Most queries are brief, and a snapshot would make the next writes copy memory.
+        guard isLong else { return try await leader.reply(to: request.word("TIMEOUT").word("1")) }
+        let snapshot: Snapshot? = try await node.read(.leader, within: left) { host.snapshot(of: $0.database.engine) }
+        return try Node.result(snapshot).read(database: database) { try $0.execute(request) }
+      } catch let error as TernError {
+        let isBuilding: Bool = error.code == .loading && error.serverCode == "TRYAGAIN"
+        let needsSnapshot: Bool = !isLong && host.leads && error.message == "Timeout limit was reached"
+        guard isBuilding || needsSnapshot, node.clock.now + .milliseconds(20) < end else { throw error }
+        if isBuilding { try await node.clock.sleep(for: .milliseconds(10)) }
+        isLong = true
+      }
+    }
+  }
+
+  private func reply(to request: KeyspaceRequest) async throws -> Reply {
+    try Node.result(try await perform(ForwardedBatch([request], node)).replies.first).get()
+  }
+}
