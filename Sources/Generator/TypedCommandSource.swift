@@ -27,7 +27,7 @@ struct TypedCommandSource {
     Self.file(
       (isOutside ? "\npublic import Tern\n" : "") + options.text,
       [
-        (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"), ("Node", waiting, "\n\n"), 
+        (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"), ("Node", waiting, "\n\n"),
         (isOutside ? "KeyspaceLeading" : "Leader", leading, "\n"), ("KeyspaceCommand", values, "\n"),
       ])
   }
@@ -79,7 +79,7 @@ struct TypedCommandSource {
       signatures.append("\(function)(\(parameters.map(\.label).joined()))")
 
       let method =
-        Self.documentation(spec, fullName, waits: false).dropLast(isOutside ? 1 : 0)
+        Array(Self.documentation(spec, fullName, waits: false).dropLast(isOutside ? 1 : 0))
         + ["\(marks)public func \(function)(\(list)) throws(TernError)\(returned) { try run(\(call)) }"]
       if isWrite { writing.append(Self.indented(method)) } else { reading.append(Self.indented(method)) }
 

@@ -50,7 +50,8 @@ enum ImportRules {
     "Drivers": ["Tern", "TernTLS", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
     "TLS": ["Tern", "TernServices", "TernTesting", "TernSimulation", "SampleSupport"],
     "Tern": [
-      "TernServices", "TernTesting", "TernSimulation", "SampleSupport", "TernDocuments", "TernVectors", "TernQueryLanguage", "TernQueryEngine",
+      "TernServices", "TernTesting", "TernSimulation", "SampleSupport", "TernDocuments", "TernVectors", "TernQueryLanguage",
+      "TernQueryEngine",
     ],
     "TernServices": ["TernDrivers", "TernNode", "TernEngine", "TernTesting", "TernSimulation", "TernHummingbird", "SampleSupport"],
     "TernHummingbird": ["TernDrivers", "TernNode", "TernEngine", "TernTesting", "TernSimulation", "SampleSupport"],

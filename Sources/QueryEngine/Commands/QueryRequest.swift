@@ -118,7 +118,8 @@ struct QueryRequest: Sendable {
     let deadline: Int64 = timeoutMilliseconds == 0 ? .max : started + Int64(timeoutMilliseconds) * 1_000_000
     let place: DerivedPlace = derived.place(of: number)
     var steps: Int = mayLeave ? 0 : Self.buildStepsMax
-    while steps > 0, place.root.map(SearchRoot.init)?.isBuilt != true, derived.build(steps: 1), clock() < min(deadline, started + Self.buildNanosecondsMax)
+    while steps > 0, place.root.map(SearchRoot.init)?.isBuilt != true, derived.build(steps: 1),
+      clock() < min(deadline, started + Self.buildNanosecondsMax)
     { steps -= 1 }
     let limit: WorkLimit = WorkLimit { mayLeave ? clock() &+ Int64($0) > started + Self.lockedNanosecondsMax : clock() > deadline }
     do throws(CommandError) {

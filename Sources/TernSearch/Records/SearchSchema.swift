@@ -1,0 +1,92 @@
+internal import Tern
+internal import TernEngine
+internal import TernIndex
+internal import TernQueryEngine
+internal import TernVectors
+
+/// The text and vector fields of a record type, and their index in an engine. A field's name there is its position.
+struct SearchSchema<Value: SearchableRecord>: RecordSearchFields {
+  private static var fieldsMax: Int { 64 }
+
+  let fields: [SearchField<Value>] = Value.searchFields
+
+  var problem: String? {
+    guard (1...Self.fieldsMax).contains(fields.count) else { return "\(fields.count) searchFields, not 1 to \(Self.fieldsMax)" }
+    for (number, field) in fields.enumerated() {
+      guard position(of: field.path) == number else { return "\(field.path) twice in its searchFields" }
+      switch field.content {
+      case .text(let weight, _, _): if !(0...1e9).contains(weight) { return "the weight \(weight) for \(field.path), not 0 to 1e9" }
+      case .vector(let layout, _):
+        guard !(1...VectorLayout.dimensionMax).contains(layout.dimension) else { continue }
+        return "the dimension \(layout.dimension) for \(field.path), not 1 to \(VectorLayout.dimensionMax)"
+      }
+    }
+    return nil
+  }
+
+  func position(of path: AnyKeyPath) -> Int? { fields.firstIndex { $0.path == path } }
+
+  func problem(of record: Any) -> String? {
+    guard let record: Value = record as? Value else { return nil }
+    for field in fields {
+      guard case .vector(let layout, let read) = field.content, case let vector = read(record), !vector.isEmpty else { continue }
+      if let problem: String = layout.problem(of: vector) { return "has \(problem) in \(field.path)" }
+    }
+    return nil
+  }
+
+  func declare(in engine: Engine) {
+    guard problem == nil, index(in: engine) == nil else { return }
+    let reader: RecordReader<Value> = RecordReader(fields: fields)
+    let indexed: [TernQueryEngine.IndexField] = fields.enumerated().map { number, field in
+      switch field.content {
+      case .text(let weight, let stems, _):
+        TernQueryEngine.IndexField([UInt8(number)], .text(weight: weight), options: stems ? [] : .noStem)
+      case .vector(let layout, _): TernQueryEngine.IndexField([UInt8(number)], .vector(layout))
+      }
+    }
+    let prefix: [UInt8] = reader.records.layout.prefix
+    engine.derived.add(SearchIndex(IndexDefinition(name: prefix, source: .program(reader), prefixes: [prefix], fields: indexed)))
+  }
+
+  /// nil if the engine has not declared it.
+  func index(in engine: Engine) -> (index: SearchIndex, place: DerivedPlace)? {
+    for (number, follower) in engine.derived.followers.enumerated() {
+      guard let index: SearchIndex = follower as? SearchIndex, case .program(let reader) = index.definition.source,
+        type(of: reader) == RecordReader<Value>.self
+      else { continue }
+      return (index, engine.derived.place(of: number))
+    }
+    return nil
+  }
+}
+
+private struct RecordReader<Value: SearchableRecord>: DocumentReader {
+  let records: RecordAccess<Value> = RecordAccess()
+  let fields: [SearchField<Value>]
+
+  func read(_ entry: Entry, _ indexed: [TernQueryEngine.IndexField], into values: inout DocumentValues) throws(IndexingFailure) -> Bool {
+    // The collection's other indexes report such a key.
+    guard let record: Value = records.record(in: entry) else { return false }
+    for (number, field) in fields.enumerated() {
+      switch field.content {
+      case .text(_, _, let read):
+        for text in read(record) {
+          try text.separatedWords.withKeyspaceBytes { (text) throws(IndexingFailure) in
+            try values.add(text: text, to: number, indexed[number])
+          }
+        }
+      case .vector(let layout, let read):
+        if let vector: Vector = try? layout.vector(numbers: read(record).map(Double.init)) { try values.add(vector: vector, to: number) }
+      }
+    }
+    return true
+  }
+}
+
+extension VectorLayout {
+  func problem(of vector: [Float]) -> String? {
+    vector.count != dimension
+      ? "\(vector.count) numbers instead of \(dimension)" : vector.allSatisfy(\.isFinite) ? nil : "NaN or an infinity"
+  }
+}

@@ -1,0 +1,112 @@
+import Tern
+import TernSearch
+import Testing
+
+struct Note: SearchableRecord {
+  var id: Int, title: String
+  var body: String? = nil
+  @Default var labels: [String] = []
+  var group: Int = 0, rank: Int = 0
+  var place: [Float]? = nil
+  static let indexes = [index(\.group)]
+  static let searchFields = [
+    text(\.title, weight: 5), text(\.body), text(\.labels, stems: false), vector(\.place, dimension: 2, metric: .l2),
+  ]
+}
+
+@Suite struct RecordSearchTests {
+  private let node: Node
+  private let notes: RecordCollection<Note>
+
+  init() throws {
+    node = try runningNode([])
+    notes = node.collection(Note.self)
+  }
+
+  private func ids(_ selection: SearchSelection<Note>) throws -> [Int] { try selection.best(.max).map(\.record.id) }
+
+  @Test func `a search text is words, and never syntax`() throws {
+    defer { node.stop() }
+    try node.write { db in
+      try db.insert(Note(id: 1, title: "Birds", body: "Arctic terns\nmigrate\\far, “Über” theory"))
+      try db.insert(Note(id: 2, title: "The tern", labels: ["running", "sea"]))
+    }
+    let cases: [(SearchSelection<Note>, [Int])] = [
+      (notes.search("TERN"), [2, 1]), (notes.search("tern", in: [\.body]), [1]), (notes.search("the far migrating über"), [1]),
+      (notes.search("-tern | (@sea:*"), [2]), (notes.search("*"), []), (notes.search("the"), []), (notes.search("run"), []),
+      (notes.search("sea nothing"), []), (notes.search("sea nothing", matching: .anyWord), [2]), (notes.search("tern m"), []),
+      (notes.search("tern m", completesLastWord: true), [1]), (notes.search("sea the", completesLastWord: true), [2]),
+      (notes.search("the", completesLastWord: true), [1]), (notes.search("artic", typos: 1), [1]), (notes.search("tea", typos: 3), []),
+    ]
+    for (number, (selection, expected)) in cases.enumerated() { #expect(try ids(selection) == expected, "case \(number)") }
+    let second: SearchHits<Note> = try notes.search("tern").best(5, skipping: 1)
+    #expect(second.total == 2 && second.records.map(\.id) == [1] && second[0].score > 0 && second[0].distance == nil)
+  }
+
+  @Test func `conditions give the results of a scan, with and without an index, also during the build`() async throws {
+    defer { node.stop() }
+    let all: [Note] = (0..<1500).map {
+      Note(id: $0, title: $0 % 300 == 0 ? "rare" : "common", group: $0 % 7, rank: $0 % 3, place: [Float($0 * 37 % 1500), 0])
+    }
+    let late: Node = try runningNode([])
+    defer { late.stop() }
+    try late.write { db in for note in all { try db.insert(note) } }
+    let notes: RecordCollection<Note> = late.collection(Note.self)
+    let conditions: [(RecordCondition<Note>, (Note) -> Bool)] = [
+      (.all, { _ in true }), (\.group == 6, { $0.group == 6 }), (\.rank == 1, { $0.rank == 1 }), (\.group == 9, { _ in false }),
+      (\.group > 2 && \.rank == 0, { $0.group > 2 && $0.rank == 0 }), (\.group == 1 || \.id < 5, { $0.group == 1 || $0.id < 5 }),
+    ]
+    for (condition, holds) in conditions {
+      let nearest: [Int] = all.filter(holds).sorted { $0.id * 37 % 1500 < $1.id * 37 % 1500 }.prefix(6).dropFirst().map(\.id)
+      #expect(try await notes.nearest(\.place, to: [-1, 0]).where(condition).best(5, skipping: 1, .leader).map(\.record.id) == nearest)
+      #expect(try ids(notes.search("rare").where(condition)).sorted() == all.filter { holds($0) && $0.title == "rare" }.map(\.id))
+      #expect(try notes.search("common").where(condition).best(1).total == all.count { holds($0) && $0.title == "common" })
+    }
+    // Each record takes long, and a closure of the node could not call it.
+    let usesNode: RecordCondition<Note> = .satisfies { _ in (try? late.dbsize()) != nil }
+    #expect(try notes.search("common").where(usesNode).best(1).total == 1495, "a long search runs without the lock")
+  }
+
+  @Test func `a closure sees its own changes, and a snapshot none`() throws {
+    defer { node.stop() }
+    try node.write { try $0.insert(Note(id: 1, title: "old")) }
+    let snapshot: Snapshot = try node.snapshot()
+    #expect(throws: CancellationError.self) {
+      try node.write { db in
+        try db.update(Note.self, id: 1) { $0.title = "undone" }
+        if try db.best(1, of: Note.search("undone")).count == 1 { throw CancellationError() }
+      }
+    }
+    #expect(try ids(notes.search("old")) == [1] && ids(notes.search("undone")) == [])
+    try node.set("note:1", #"{"id":1,"title":"new","group":0,"rank":0,"place":[1,2,3]}"#)
+    try node.set("note:2", "new")
+    #expect(try ids(notes.search("new")) == [1] && ids(notes.nearest(\.place, to: [0, 0])) == [])
+    #expect(try snapshot.read { try $0.best(1, of: Note.search("old")).count } == 1)
+  }
+
+  @Test func `bad vectors, queries and declarations are refused`() throws {
+    defer { node.stop() }
+    struct Bad: SearchableRecord {
+      var id: Int, v: [Float]
+      static let indexes: [RecordIndex<Bad>] = []
+      static let searchFields = [vector(\.v, dimension: 0, algorithm: .hnsw())]
+    }
+    let cases: [(String, String)] = [
+      (
+        failure { try node.write { try $0.upsert(Note(id: 1, title: "", place: [1])) } },
+        "notEncodable: the record for 'note:1' has 1 numbers"
+      ),
+      (
+        failure { try node.write { try $0.upsert(Note(id: 1, title: "", place: [1, .nan])) } },
+        "notEncodable: the record for 'note:1' has NaN"
+      ),
+      (failure { try notes.nearest(\.place, to: []).best(1) }, "invalidQuery: a search of 'note' has 0 numbers instead of 2"),
+      (failure { try notes.search("a", in: [\.rank]).best(1) }, "invalidQuery"),
+      (failure { try notes.search("a").best(0) }, "invalidQuery"),
+      (failure { try notes.search(String(repeating: "x", count: 5000)).best(1) }, "invalidQuery"),
+      (failure { try node.collection(Bad.self).nearest(\.v, to: []).best(1) }, "configuration: Bad has the dimension 0"),
+      (failure { try node.read { try $0.best(1, of: DocumentationSnippets.Article.search("a")) } }, "noIndex"),
+    ]
+    for (error, start) in cases { #expect(error.hasPrefix(start)) }
+  }
+}
