@@ -221,7 +221,7 @@ let package = Package(
 
     tests("SearchTests", ["TernEngine", "TernServerCommands", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
-    tests("TernSearchTests", ["Tern", "TernJSON", "TernSearch", "TernTesting", "TestSupport"]),
+    tests("TernSearchTests", ["Tern", "TernJSON", "TernSearch", "TernTesting"]),
     tests("TernTestingTests", ["Tern", "TernTesting"]),
     // The slots, and clusters of real redis-servers.
     tests("RedisClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),

@@ -37,8 +37,8 @@ import Testing
   }
 }
 
-func runningNode(_ modules: [NodeModule] = [.json, .search]) throws -> Node {
-  var configuration: Node.Configuration = Node.Configuration()
+func runningNode(_ modules: [NodeModule] = [.json, .search], _ configuration: Node.Configuration = Node.Configuration()) throws -> Node {
+  var configuration: Node.Configuration = configuration
   configuration.modules = modules
   let node: Node = try Node(configuration: configuration)
   try node.start()

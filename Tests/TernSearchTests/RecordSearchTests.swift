@@ -1,3 +1,4 @@
+import Foundation
 import Tern
 import TernSearch
 import Testing
@@ -62,8 +63,12 @@ struct Note: SearchableRecord {
       #expect(try ids(notes.search("rare").where(condition)).sorted() == all.filter { holds($0) && $0.title == "rare" }.map(\.id))
       #expect(try notes.search("common").where(condition).best(1).total == all.count { holds($0) && $0.title == "common" })
     }
-    // Each record takes long, and a closure of the node could not call it.
-    let usesNode: RecordCondition<Note> = .satisfies { _ in (try? late.dbsize()) != nil }
+    // Under the lock, a call of the node fails.
+    let usesNode: RecordCondition<Note> = .satisfies { _ in
+      if (try? late.dbsize()) != nil { return true }
+      usleep(2000)
+      return false
+    }
     #expect(try notes.search("common").where(usesNode).best(1).total == 1495, "a long search runs without the lock")
   }
 
@@ -82,6 +87,23 @@ struct Note: SearchableRecord {
     try node.set("note:2", "new")
     #expect(try ids(notes.search("new")) == [1] && ids(notes.nearest(\.place, to: [0, 0])) == [])
     #expect(try snapshot.read { try $0.best(1, of: Note.search("old")).count } == 1)
+  }
+
+  @Test func `a graph finds the nearest records that have not expired`() throws {
+    defer { node.stop() }
+    struct Point: SearchableRecord {
+      var id: Int, v: [Float]
+      static let indexes: [RecordIndex<Point>] = []
+      static let searchFields = [vector(\.v, dimension: 2, metric: .l2, algorithm: .hnsw(m: 4, efConstruction: 20))]
+    }
+    let points: RecordCollection<Point> = node.collection(Point.self)
+    #expect(try points.nearest(\.v, to: [0, 0]).best(.max, skipping: .max).isEmpty)
+    try node.write { db in
+      for id in 0..<100 { try db.insert(Point(id: id, v: id == 50 ? [] : [Float(id), 0]), expiresIn: id == 51 ? .milliseconds(1) : nil) }
+    }
+    while try node.exists("point:51") { usleep(500) }
+    let hits: SearchHits<Point> = try points.nearest(\.v, to: [50.25, 0], efRuntime: .max).best(2)
+    #expect(hits.map(\.record.id) == [49, 52] && hits.map(\.distance) == [1.5625, 3.0625] && hits.total == nil)
   }
 
   @Test func `bad vectors, queries and declarations are refused`() throws {

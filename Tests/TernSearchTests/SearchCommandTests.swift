@@ -79,6 +79,22 @@ import Testing
     #expect(try await leader.ftInfo(indexName: "i").reply["number_of_uses"].integer ?? 0 > 2)
   }
 
+  @Test func `a replica and a client of another server send the commands there`() async throws {
+    let primary: Node = try runningNode([.json, .search], .init(port: 0, text: "repl-diskless-sync-delay 0"))
+    defer { primary.stop() }
+    let port: Int = try #require(primary.port)
+    let replica: Node = try runningNode([.json, .search], .init(replicaOf: .init(host: "127.0.0.1", port: port)))
+    defer { replica.stop() }
+    let client: RedisClusterKeyspace = try await RedisClusterKeyspace(["127.0.0.1:\(port)"], modules: [.json, .search])
+    try await replica.leader.ftCreate(indexName: "i", on: .json, schema: [.numeric("$[0]", as: "n")])
+    for (n, leader) in [replica.leader, client as any KeyspaceLeading].enumerated() {
+      try await leader.jsonSet("k\(n)", value: [n])
+      #expect(try await leader.jsonNumincrby("k\(n)", path: "$[0]", number: 10) == [Double(n + 10)])
+      let found: SearchResults = try await leader.ftSearch(index: "i", query: "@n:[$n +inf]", params: ["n": n + 10], timeout: .seconds(300))
+      #expect(try found.hits.map { try $0.document(as: [Int].self) } == [[n + 10]])
+    }
+  }
+
   @Test func `indexes and records are searchable after a failover`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, modules: [.json, .search])
     let notes: RecordCollection<Note> = cluster.collection(Note.self)

@@ -114,7 +114,9 @@ public enum GEOSEARCH {
       self.height = height
       self.unit = unit
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(width, after: "BYBOX").value(height).part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(width, after: "BYBOX").value(height).part(unit)
+    }
   }
 
   /// One of `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M | KM | FT | MI>`.
@@ -151,7 +153,9 @@ public enum GEOSEARCH {
       self.count = count
       self.any = any
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(count, after: "COUNT").word("ANY", if: any)
+    }
   }
 }
 
@@ -226,7 +230,9 @@ public enum GEOSEARCHSTORE {
       self.height = height
       self.unit = unit
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(width, after: "BYBOX").value(height).part(unit) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(width, after: "BYBOX").value(height).part(unit)
+    }
   }
 
   /// One of `BYRADIUS radius <M | KM | FT | MI> | BYBOX width height <M | KM | FT | MI>`.
@@ -263,7 +269,9 @@ public enum GEOSEARCHSTORE {
       self.count = count
       self.any = any
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(count, after: "COUNT").word("ANY", if: any)
+    }
   }
 }
 

@@ -25,7 +25,9 @@ public enum GEORADIUS {
       self.count = count
       self.any = any
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(count, after: "COUNT").word("ANY", if: any)
+    }
   }
 
   /// One of `ASC | DESC`.
@@ -77,7 +79,9 @@ public enum GEORADIUSRO {
       self.count = count
       self.any = any
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(count, after: "COUNT").word("ANY", if: any)
+    }
   }
 
   /// One of `ASC | DESC`.
@@ -114,7 +118,9 @@ public enum GEORADIUSBYMEMBER {
       self.count = count
       self.any = any
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(count, after: "COUNT").word("ANY", if: any)
+    }
   }
 
   /// One of `ASC | DESC`.
@@ -166,7 +172,9 @@ public enum GEORADIUSBYMEMBERRO {
       self.count = count
       self.any = any
     }
-    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest { request.value(count, after: "COUNT").word("ANY", if: any) }
+    package func added(to request: consuming KeyspaceRequest) -> KeyspaceRequest {
+      request.value(count, after: "COUNT").word("ANY", if: any)
+    }
   }
 
   /// One of `ASC | DESC`.
