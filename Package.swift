@@ -194,7 +194,9 @@ let package = Package(
     tests("RESPTests", ["TernEngine"]),
     tests("StructuresTests", ["TernEngine"]),
     tests("EngineTests", ["TernEngine", "TernDataTypes", "TernServerCommands", "TestSupport"]),
-    .target(name: "FuzzTargets", dependencies: ["TernPersistence"], path: "Tests/Fuzz/Targets", swiftSettings: settings),
+    .target(
+      name: "FuzzTargets", dependencies: ["TernPersistence", "TernDocuments", "TernQueryLanguage"], path: "Tests/Fuzz/Targets",
+      swiftSettings: settings),
     program("tern-fuzz", "Tests/Fuzz/Run", ["FuzzTargets"], settings),
     tests("PersistenceTests", ["TernPersistence", "FuzzTargets", "TestSupport"]),
     .target(
@@ -217,12 +219,12 @@ let package = Package(
 
     tests("VectorTests", ["CTernVectors", "TernEngine", "TernIndex", "TernVectors", "TestSupport"]),
 
-    tests("QueryLanguageTests", ["TernEngine", "TernQueryLanguage", "TestSupport"]),
+    tests("QueryLanguageTests", ["TernEngine", "TernWire", "TernQueryLanguage", "TestSupport"]),
 
     tests("SearchTests", ["TernEngine", "TernServerCommands", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernSearchTests", ["Tern", "TernJSON", "TernSearch", "TernTesting"]),
-    tests("TernTestingTests", ["Tern", "TernTesting"]),
+    tests("TernTestingTests", ["Tern", "TernTesting", "TernDocuments", "TernQueryEngine"]),
     // The slots, and clusters of real redis-servers.
     tests("RedisClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),
     // Compiled as a program of somebody else: it sees what is public, and may use what is deprecated.
