@@ -111,12 +111,10 @@ let package = Package(
     tern("DataTypes", ["CTern", "TernEngine"], hot),
     tern("Index", ["CTern", "TernEngine"], hot),
     tern("Documents", ["CTern", "TernEngine"], hot),
-
     .target(name: "CTernVectors", path: "Sources/Vectors/Kernels"),
     tern("Vectors", ["CTernVectors", "TernEngine", "TernIndex"], hot, exclude: ["Kernels"]),
 
     tern("QueryLanguage", ["CTern", "TernEngine"], hot),
-
     tern("QueryEngine", ["CTern", "TernEngine", "TernDataTypes", "TernIndex", "TernDocuments", "TernVectors", "TernQueryLanguage"], hot),
     tern("ServerCommands", ["TernEngine"], cold),
     tern("Storage", ["TernWire", "CLZ4"], hot),
@@ -216,11 +214,8 @@ let package = Package(
     tests("TernTests", ["Tern", "TernTesting", "TestSupport", "VirtualClock"] + traitTools),
     tests("CollectionTests", ["Tern", "TernIndex", "TernTesting", "TestSupport", "VirtualClock", logging]),
     tests("DocumentTests", ["TernEngine", "TernDocuments", "TestSupport"]),
-
     tests("VectorTests", ["CTernVectors", "TernEngine", "TernIndex", "TernVectors", "TestSupport"]),
-
     tests("QueryLanguageTests", ["TernEngine", "TernWire", "TernQueryLanguage", "TestSupport"]),
-
     tests("SearchTests", ["TernEngine", "TernServerCommands", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernSearchTests", ["Tern", "TernJSON", "TernSearch", "TernTesting"]),

@@ -19,7 +19,7 @@ check_seeds() { Tests/simulate.sh 2000 0 1 2 && Tests/simulate-replication.sh 20
 check_membership() { swift_build --product tern-simulate && .build/release/tern-simulate --membership --seeds 1000 &&
   .build/release/tern-simulate --mirror --seeds 2000; }
 check_services() { Tests/services.sh; }
-check_collections() { TERN_SEEDS=1-200 Tests/run.sh --no-parallel --filter '^CollectionTests\.(QueryModel|ByteTree)Tests'; }
+check_collections() { TERN_SEEDS=1-200 Tests/run.sh --no-parallel --filter '^(Collection|Search|Document)Tests\.(QueryModel|ByteTree|ScanModel|EditModel|Parser)Tests'; }
 # The budget in a plain `swift build -c release`, which is how other packages compile Tern.
 check_release() {
   swift build -c release --scratch-path .build/plain --product tern-budget && Benchmarks/budget.sh --program .build/plain/release/tern-budget
