@@ -75,6 +75,7 @@ import Testing
     @title:(the)  ->  nothing
     @b:(x y) => { $slop: $k; $inorder: true; $phonetic: false; }  ->  @b:(x y)=>{$slop:3;$inorder:true}
     @prefix:("A\.b") "x, the y" @w:""  ->  (@prefix:"a\.b" "x the y" @w:"")
+    @w:'' 'x "y' @t:{'a-b'} ann's bo's 'tis  ->  (@w:"" "x y" @t:{a\-b} ann s bo s tis)
     *tic *ate* *\.old w'G?ll*' %%artik%% %$k% $k* $the  ->  (*tic *ate* *\.old w'g?ll*' %%artik%% %3% 3* the)
     @t:{ Shore|north sea|42|-1.5|sh*|*rsh|w'?a'|"a@b\""|""}  ->  @t:{Shore|north\ sea|42|\-1\.5|sh*|*rsh|w'?a'|a\@b\"|""}
     @t:{$v} $v  ->  (@t:{A\|b\}\ \*} a\|b\}\ \*)

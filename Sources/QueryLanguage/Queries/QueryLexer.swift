@@ -113,6 +113,8 @@ struct QueryLexer {
       isInBrackets = text[start].character == "["
       return isInBrackets ? .openBracket : .closeBracket
     case "\"": return scanQuoted(at: start) ? .quoted : .unclosedQuote
+    // After a letter it is an apostrophe.
+    case "'": return !isFirstDialect && (start == 0 || !text[start - 1].isPartOfWord) && scanQuoted(at: start) ? .quoted : nil
     case "(": return .open
     case ")": return .close
     case "{": return .openBrace
