@@ -9,7 +9,7 @@ package enum SearchCommands {
   /// Commands of Redis's module that are refused by name.
   package static let unsupported: [StaticString] = [
     "FT.SUGADD", "FT.SUGGET", "FT.SUGDEL", "FT.SUGLEN", "FT.SYNUPDATE", "FT.SYNDUMP", "FT.SPELLCHECK", "FT.DICTADD", "FT.DICTDEL",
-    "FT.DICTDUMP", "FT.PROFILE",
+    "FT.DICTDUMP", "FT.PROFILE", "FT.HYBRID", "FT.ADD", "FT.DEL", "FT.GET", "FT.MGET",
   ]
 
   /// Each node needs its own, as they share its cursors and settings.
