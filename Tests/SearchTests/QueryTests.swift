@@ -20,12 +20,20 @@ struct QueryTests {
     #expect(node.ask("FT.SEARCH i hunting RETURN 1 body HIGHLIGHT") == "[1, b, [body, owl <b>hunts</b> rat]]")
   }
 
+  @Test func `a word in one of two documents counts double`() {
+    node.ask("FT.CREATE i SCHEMA w TEXT")
+    node.ask("HSET a w owl")
+    node.ask("HSET b w rat")
+    #expect(node.ask("FT.SEARCH i owl WITHSCORES NOCONTENT") == "[1, a, 2]")
+  }
+
   @Test func `words stand together within one value`() {
     node.ask("FT.CREATE i ON JSON SCHEMA $.a AS a TEXT $.b AS b TEXT")
     node.ask(#"JSON.SET one $ '{"a":"grey heron in flight","b":["Große MÖWE","river"]}'"#)
     #expect(node.find(#""heron flight""#) == "one")
     #expect([#""flight große""#, #""möwe river""#, #""heron grey""#].map { node.find($0) } == ["", "", ""])
     #expect(["SLOP 0", "SLOP 1", "SLOP 1 INORDER"].map { node.find("flight grey", $0) } == ["", "one", ""])
+    #expect(["SLOP 0", "SLOP 1"].map { node.find("heron möwe", $0) + node.find("heron große", $0) } == ["", "one"])
     #expect(["möwe", "%heran%", "*ligh*", "w'r?v*'"].map { node.find($0) } == ["one", "one", "one", "one"])
   }
 

@@ -2,7 +2,7 @@ internal import TernQueryLanguage
 
 /// The documents that match all parts, whose words may have to stand close to each other.
 final class AllMatcher: Matcher {
-  /// Keeps a phrase within one field.
+  /// Keeps a phrase within one field. With a slop, positions continue from one field to the next, as in Redis Stack.
   private static let fieldGap: Int = 1 << 32
 
   private let parts: [Matcher]
@@ -65,7 +65,7 @@ final class AllMatcher: Matcher {
   /// Whether one word of each part can be chosen with at most `slop` others between them all.
   private func isClose(_ slot: UInt32) -> Bool {
     guard let (slop, isInOrder) = proximity else { return true }
-    findPositions(slot, fieldGap: Self.fieldGap)
+    findPositions(slot, fieldGap: slop == 0 ? Self.fieldGap : 0)
     guard lists.count > 1 else { return true }
     while limit.allows(nanoseconds: 3 * lists.count) {
       var (first, last, earliest): (Int, Int, Int) = (.max, .min, 0)

@@ -29,9 +29,9 @@ package struct Scorer {
     documentScore = reader.index.definition.scoreField == nil ? reader.index.definition.score : nil
   }
 
-  /// The inverse document frequency of a term that this many documents have.
+  /// The inverse document frequency of a term that this many documents have. Except for BM25STD, Redis Stack counts one more in the index.
   func rarity(_ count: Int) -> Double {
-    guard kind == .standardBM25 else { return Double((1 + Double(root.count) / Double(max(1, count))).exponent) }
+    guard kind == .standardBM25 else { return Double((1 + Double(root.count + 1) / Double(max(1, count))).exponent) }
     return tern_log(Double(1 + (Float(root.count - count) + 0.5) / (Float(count) + 0.5)))
   }
 
