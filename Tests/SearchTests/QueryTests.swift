@@ -17,6 +17,7 @@ struct QueryTests {
     #expect(node.ask("FT.SEARCH i 'owl | (bush)=>{$weight:3}' WITHSCORES NOCONTENT DIALECT 2") == "[3, c, 3, a, 1, b, 0.5]")
     // ln 2 × 2 × 2.2 / (2 + 1.2 × (0.5 + 0.5 × 5 / 4))
     #expect(node.ask("FT.SEARCH i @title:owl WITHSCORES NOCONTENT SCORER BM25STD").hasPrefix("[1, a, 0.91040"))
+    #expect(node.ask("FT.SEARCH i owl WITHSCORES NOCONTENT SCORER BM25STD.NORM").hasPrefix("[2, a, 1, b, 0.7"))
     #expect(node.ask("FT.SEARCH i hunting RETURN 1 body HIGHLIGHT") == "[1, b, [body, owl <b>hunts</b> rat]]")
   }
 

@@ -72,7 +72,9 @@ struct QueryRequest: Sendable {
     case "WITHCOUNT", "WITHOUTCOUNT": break
     case "SCORER":
       let wanted: String = printable(try reader.view(for: "SCORER"))
-      guard let kind: Scorer.Kind = Scorer.Kind.names.first(where: { $0.1 == wanted.uppercased() })?.0 else {
+      options.normalizesScores = wanted.uppercased() == "BM25STD.NORM"
+      let base: String = options.normalizesScores ? "BM25STD" : wanted.uppercased()
+      guard let kind: Scorer.Kind = Scorer.Kind.names.first(where: { $0.1 == base })?.0 else {
         throw CommandError("No such scorer \(wanted)")
       }
       options.scorer = kind

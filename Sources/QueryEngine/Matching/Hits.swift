@@ -9,6 +9,8 @@ package struct QueryOptions: Sendable {
   static let expansionsMax: Int = 1_000_000
 
   package var scorer: Scorer.Kind = .tfidf
+  /// BM25STD.NORM: scores are divided by the highest.
+  var normalizesScores: Bool = false
   package var stems: Bool = true
   var slop: Int?
   var isInOrder: Bool = false
@@ -99,7 +101,8 @@ package final class Hits {
     guard nearest == nil || type(of: matcher) != Matcher.self else { return slots.map { _ in 0 } }
     let scores: [Double] = Scorer(options.scorer, reader).scores(of: slots, matcher, limit)
     try limit.spend(nanoseconds: 0)
-    return scores
+    guard options.normalizesScores, let highest: Double = scores.max(), highest > 0, highest.isFinite else { return scores }
+    return scores.map { $0 / highest }
   }
 
   /// The first `count` rows by ascending keys; among equal ones, by their last writes.
