@@ -17,7 +17,15 @@ struct QueryTests {
     #expect(node.ask("FT.SEARCH i 'owl | (bush)=>{$weight:3}' WITHSCORES NOCONTENT DIALECT 2") == "[3, c, 3, a, 1, b, 0.5]")
     // ln 2 × 2 × 2.2 / (2 + 1.2 × (0.5 + 0.5 × 5 / 4))
     #expect(node.ask("FT.SEARCH i @title:owl WITHSCORES NOCONTENT SCORER BM25STD").hasPrefix("[1, a, 0.91040"))
+    #expect(node.ask("FT.SEARCH i owl WITHSCORES NOCONTENT SCORER BM25STD.NORM").hasPrefix("[2, a, 1, b, 0.7"))
     #expect(node.ask("FT.SEARCH i hunting RETURN 1 body HIGHLIGHT") == "[1, b, [body, owl <b>hunts</b> rat]]")
+  }
+
+  @Test func `a word in one of two documents counts double`() {
+    node.ask("FT.CREATE i SCHEMA w TEXT")
+    node.ask("HSET a w owl")
+    node.ask("HSET b w rat")
+    #expect(node.ask("FT.SEARCH i owl WITHSCORES NOCONTENT") == "[1, a, 2]")
   }
 
   @Test func `words stand together within one value`() {
@@ -26,6 +34,7 @@ struct QueryTests {
     #expect(node.find(#""heron flight""#) == "one")
     #expect([#""flight große""#, #""möwe river""#, #""heron grey""#].map { node.find($0) } == ["", "", ""])
     #expect(["SLOP 0", "SLOP 1", "SLOP 1 INORDER"].map { node.find("flight grey", $0) } == ["", "one", ""])
+    #expect(["SLOP 0", "SLOP 1"].map { node.find("heron möwe", $0) + node.find("heron große", $0) } == ["", "one"])
     #expect(["möwe", "%heran%", "*ligh*", "w'r?v*'"].map { node.find($0) } == ["one", "one", "one", "one"])
   }
 
