@@ -84,8 +84,9 @@ import Testing
     #expect(try await client.command("WAITAOF", "1", "1", "10000").elements == [.integer(1), .integer(1)])
     // Both count for WAIT.
     #expect(try await client.command("WAIT", "2", "10000") == .integer(2))
-    // While a replica's file is being rewritten, none of it is on disk.
+    // The file is closed in the background, with a last sync that must not contain the write.
     _ = try await replica.ask("CONFIG", "SET", "appendonly", "no")
+    try await waitUntil("the file is closed") { try await replica.info("persistence")["aof_current_size"] == nil }
     _ = try await client.command("INCR", "a")
     #expect(try await client.command("WAITAOF", "0", "1", "100").elements == [.integer(1), .integer(0)])
     _ = try await replica.ask("CONFIG", "SET", "appendonly", "yes")
