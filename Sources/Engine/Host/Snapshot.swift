@@ -52,7 +52,10 @@ extension Entry: Equatable {
 
 extension Engine {
   package func takeSnapshot() -> Snapshot {
-    let trees = tables.map(\.tree)
+    let trees: [KeyTree] = Array(unsafeUninitializedCapacity: tables.count) { trees, count in
+      for i in tables.indices { trees.initializeElement(at: i, to: tables[i].tree) }
+      count = tables.count
+    }
     return Snapshot(
       number: heap.takeSnapshot(), databases: trees, logOffset: log.endOffset, time: now, hash: byteHash, derived: derived.state)
   }
