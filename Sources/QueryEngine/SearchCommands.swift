@@ -18,7 +18,10 @@ package enum SearchCommands {
     let state: SearchState = SearchState()
     return queries(state) + definitions(state) + replays(state)
       + unsupported.map { name in
-        spec(name, -1, [.systemCommand], "Not supported.", "O(1)", []) { _ throws(CommandError) in throw .unsupported("\(name)") }
+        spec(name, -1, [.systemCommand], "Not supported.", "O(1)", []) { _ throws(CommandError) in
+          // Libraries detect a missing feature by the first words.
+          throw CommandError("ERR unknown command '\(name)': it is not supported by Tern's search")
+        }
       }
   }
 
@@ -40,6 +43,8 @@ package enum SearchCommands {
     var set: CommandSpec = spec(
       "SET", 4, [.noScript], "Changes a setting of search on this node.", "O(1)", [option, CommandArgument("value", .string)], state.set)
     set.categories.formUnion([.admin, .dangerous])
+    var list: CommandSpec = spec("FT._LIST", 1, [.readonly], "Lists the indexes.", "O(N) in the indexes", [], IndexCommands.list)
+    list.categories.insert(.admin)
     return [
       spec("FT.SEARCH", -2, [.readonly], "Finds the documents that match a query.", perHit, query) { call throws(CommandError) in
         try SearchRequest.answer(call, state)
@@ -62,10 +67,11 @@ package enum SearchCommands {
         call throws(CommandError) in
         try QueryOutline.answer(call, state, asLines: true)
       },
-      spec("FT.INFO", 2, [.readonly], "Describes an index.", "O(1)", [index]) { call throws(CommandError) in
+      // As in Redis 8, `@read` does not grant it.
+      spec("FT.INFO", 2, [.showsData], "Describes an index.", "O(1)", [index]) { call throws(CommandError) in
         try IndexReport.answer(call, state)
       },
-      spec("FT._LIST", 1, [.readonly], "Lists the indexes.", "O(N) in the indexes", [], IndexCommands.list),
+      list,
       container(
         "FT.CONFIG", "Reads and changes the settings of search.",
         [spec("GET", 3, [], "Returns settings of search.", "O(1)", [option], state.get), set]),

@@ -59,7 +59,9 @@ struct DefinitionTests {
   @Test func `what Tern lacks is refused by name, unless a primary has accepted it`() {
     let create: String = "FT._CREATEIFNX i SCHEMA shape GEOSHAPE FLAT w TEXT PHONETIC dm:en"
     #expect(node.ask(create) == "ERR GEOSHAPE is not supported by Tern's search")
-    for name in ["FT.SUGADD", "FT.HYBRID"] { #expect(node.ask("\(name) a b 1") == "ERR \(name) is not supported by Tern's search") }
+    for name in ["FT.SUGADD", "FT.HYBRID"] {
+      #expect(node.ask("\(name) a b 1") == "ERR unknown command '\(name)': it is not supported by Tern's search")
+    }
     node.session.gates.insert(.loader)
     node.ask(create)
     node.session.gates.remove(.loader)

@@ -96,6 +96,16 @@ struct QueryTests {
     #expect(node.ask("FT.DROPINDEX i DD").hasPrefix("NOPERM"))
   }
 
+  @Test func `describing and listing indexes need the categories of Redis 8`() {
+    node.ask("FT.CREATE i SCHEMA t TAG")
+    node.ask("ACL SETUSER reader on nopass ~* +@read")
+    node.ask("ACL SETUSER app on nopass ~* +@all -@admin")
+    for (user, allowed, refused) in [("reader", "FT.SEARCH i *", "FT.INFO i"), ("app", "FT.INFO i", "FT._LIST")] {
+      node.ask("AUTH \(user) any")
+      #expect(node.ask(allowed).hasPrefix("[") && node.ask(refused).hasPrefix("NOPERM"))
+    }
+  }
+
   @Test(arguments: [1, 2])
   func `a long chain of filters is no deep nesting`(dialect: Int) {
     node.ask("FT.CREATE i SCHEMA n NUMERIC")

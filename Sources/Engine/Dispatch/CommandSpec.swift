@@ -111,7 +111,7 @@ package struct CommandFlags: OptionSet, Sendable {
   static let ofScripting = Self(rawValue: 1 << 27)
 
   /// The reply depends on data, although Redis does not call the command `readonly`. It passes the same gates as a read.
-  static let showsData: Self = Self(rawValue: 1 << 28)
+  package static let showsData: Self = Self(rawValue: 1 << 28)
   /// Any of these means that a command needs a node that can vouch for its data.
   static let touchesData: Self = [.write, .readonly, .showsData]
 

@@ -52,7 +52,7 @@ struct CommandPolicy: Sendable {
   private func changes(_ record: UnsafeMutablePointer<CommandRecord>, _ arguments: [[UInt8]]) -> Bool {
     let flags = record.pointee.flags
     let name = record.pointee.fullName
-    if flags.contains(.readonly) || name == "command" || name.hasPrefix("command|") { return false }
+    if flags.contains(.readonly) || name == "ft.info" || name == "command" || name.hasPrefix("command|") { return false }
     guard Self.harmless.contains(name) else { return true }
     // ACL LOG RESET, TERN MEMBERS ADD
     return (name == "acl|log" || name == "tern|members") && arguments.count > 2 && Int(String(decoding: arguments[2], as: UTF8.self)) == nil
