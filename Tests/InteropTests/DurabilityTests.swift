@@ -86,7 +86,7 @@ import Testing
     #expect(try await client.command("WAIT", "2", "10000") == .integer(2))
     // The file is closed in the background, with a last sync that must not contain the write.
     _ = try await replica.ask("CONFIG", "SET", "appendonly", "no")
-    try await waitUntil("the file is closed") { try await replica.info("persistence")["aof_current_size"] == nil }
+    try await waitUntil("the file is closed") { try await replica.info("persistence")["aof_current_size"].isEmpty }
     _ = try await client.command("INCR", "a")
     #expect(try await client.command("WAITAOF", "0", "1", "100").elements == [.integer(1), .integer(0)])
     _ = try await replica.ask("CONFIG", "SET", "appendonly", "yes")
