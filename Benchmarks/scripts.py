@@ -24,6 +24,7 @@ CALLS = {
     "get": (["1", "key:__rand_int__"], 400_000),
     "limit": (["1", "limit:__rand_int__", "60", "1000000"], 400_000),
     "queue": (["1", "jobs:", "1700000000", JOB, "token"], 40_000),
+    "floats": (["1", "floats", "1000.1"], 20_000),
 }
 CONNECTIONS, PIPELINE, KEYS = 50, 16, 10_000
 

@@ -63,18 +63,21 @@ package enum DoubleText {
     var exponent = 0
     var isFraction = false
     // Swift's own text has the right digits. Only its form is another: 1e-07, 12345678901234567000.0.
-    var text = value.description.utf8[...]
-    while let byte = text.popFirst() {
-      switch byte {
-      case UInt8(ascii: "."): isFraction = true
-      case UInt8(ascii: "e"):
-        exponent += Int(Substring(text)) ?? 0
-        text = text.suffix(0)
-      default:
-        if isFraction { exponent -= 1 }
-        guard count > 0 || byte != UInt8(ascii: "0"), count < digits.count else { continue }
-        digits[count] = byte
-        count += 1
+    var text: String = value.description
+    text.withUTF8 { text in
+      for (i, byte) in text.enumerated() {
+        switch byte {
+        case UInt8(ascii: "."): isFraction = true
+        case UInt8(ascii: "e"):
+          let power: Int = text.dropFirst(i + 2).reduce(0) { $0 * 10 + Int($1 & 15) }
+          exponent += text.dropFirst(i + 1).first == UInt8(ascii: "-") ? -power : power
+          return
+        default:
+          if isFraction { exponent &-= 1 }
+          guard count > 0 || byte != UInt8(ascii: "0"), count < digits.count else { continue }
+          digits[count] = byte
+          count &+= 1
+        }
       }
     }
     while count > 1, digits[count - 1] == UInt8(ascii: "0") {

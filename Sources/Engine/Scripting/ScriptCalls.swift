@@ -48,7 +48,11 @@ extension Scripts {
     guard a.count > 0 else { return refuse("ERR Please specify at least one argument for this redis lib call") }
     for i in 0..<a.count where !a[i].isText {
       guard let number = a[i].asNumber else { return refuse("ERR Lua redis lib command arguments must be strings or integers") }
-      a.replace(i, try lua.makeString(ScriptNumber.text(number)))
+      // `viewArguments` converts integers.
+      if Int64(exactly: number) != nil { continue }
+      let text: Result<LuaValue, LuaError> = DoubleText.with(number) { bytes in Result { () throws(LuaError) in try lua.makeString(bytes) }
+      }
+      a.replace(i, try text.get())
     }
     _ = try viewArguments(&lua, a)
     return nil
