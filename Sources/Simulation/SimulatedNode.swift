@@ -254,6 +254,7 @@ package final class SimulatedNode: SimulatedProcess {
       pausedBytes[token, default: []].append(bytes)
     } else {
       bytes.withUnsafeBytes { core?.primaryReceived(link: token, $0, now: now) }
+      while core?.hasUnappliedInput == true { core?.continueInput(now: now) }
     }
     settle()
   }
@@ -398,6 +399,7 @@ package final class SimulatedNode: SimulatedProcess {
       pausedLinks.remove(link)
       for bytes in pausedBytes.removeValue(forKey: link) ?? [] {
         bytes.withUnsafeBytes { core.primaryReceived(link: link, $0, now: now) }
+        while core.hasUnappliedInput { core.continueInput(now: now) }
       }
     case .peer(let effect): carryOut(effect)
     case .pump(let session):

@@ -51,6 +51,30 @@ struct ReplicaLinkTests {
     #expect(field(host, "connected_slaves") == "0")
   }
 
+  @Test(arguments: ["nothing", "a pause", "a promotion", "a disconnect"])
+  func `a compressed stream is applied in steps`(interruptedBy event: String) throws {
+    let host: FailoverTests.Host = FailoverTests.Host()
+    let client: Session = host.connect()
+    let link: Int = try Self.sync(host, client)
+    let compressor: LinkCompressor = try #require(LinkCompressor())
+    var wire: [UInt8] = []
+    _ = Array(String(repeating: "*2\r\n$4\r\nINCR\r\n$1\r\na\r\n", count: 90_000).utf8).withUnsafeBytes {
+      compressor.compress($0, into: &wire)
+    }
+    Self.receive(host, link, wire[...])
+    let firstStep: String = "$4\r\n\(LinkExpander.pieceBytes / 21)\r\n"
+    #expect(host.send(client, "GET", "a") == firstStep)
+    if event == "a pause" { _ = host.send(client, "CLIENT", "PAUSE", "5000", "WRITE") }
+    if event == "a promotion" { _ = host.send(client, "REPLICAOF", "NO", "ONE") }
+    if event == "a disconnect" { host.core.primaryDisconnected(link: link, reason: nil, now: host.now) }
+    while host.core.hasUnappliedInput { host.core.continueInput(now: host.now) }
+    if event != "nothing" { #expect(host.send(client, "GET", "a") == firstStep) }
+    guard event == "nothing" || event == "a pause" else { return }
+    for _ in 0..<3 { host.tick(5000) }
+    #expect(host.send(client, "GET", "a") == "$5\r\n90000\r\n")
+    #expect(field(host, "slave_repl_offset") == field(host, "slave_read_repl_offset"))
+  }
+
   @Test(arguments: ["WRITE", "ALL"])
   func `a pause of the clients holds the primary's stream as well`(mode: String) throws {
     let host = FailoverTests.Host()

@@ -13,6 +13,8 @@ final class PrimaryLink: @unchecked Sendable {
   private var socket: LinkSocket?
   private var isClosed = false
   private var isReading = true
+  /// Input that waits while the core applies earlier, compressed input.
+  private var backlog: [UInt8]?
   /// Bytes sent since data was last received. INFO counts them then, when the lock is taken anyway.
   private var uncountedBytes = 0
 
@@ -54,7 +56,7 @@ final class PrimaryLink: @unchecked Sendable {
 
   func setReading(_ isOn: Bool) {
     isReading = isOn
-    socket?.setReading(isOn)
+    socket?.setReading(isOn && backlog == nil)
   }
 
   /// Ends the connection as if it had failed, so that the core reconnects.
@@ -72,15 +74,36 @@ final class PrimaryLink: @unchecked Sendable {
     var isLogged: Bool = false
     for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) where !isClosed {
       let piece = UnsafeRawBufferPointer(rebasing: bytes[start...].prefix(Self.pieceBytes))
-      host.withCore { core in
+      let isUnfinished: Bool = host.withCore { core in
         core.engine.statistics.replicationInputBytes &+= Int64(piece.count)
         core.engine.statistics.outputBytes &+= Int64(uncountedBytes)
         uncountedBytes = 0
         core.primaryReceived(link: link, piece, now: now)
         isLogged = core.aof.isOn
+        return core.hasUnappliedInput
       }
+      guard isUnfinished else { continue }
+      backlog = Array(bytes.dropFirst(start + piece.count))
+      setReading(isReading)
+      host.mainLoop.execute { self.continueInput() }
+      break
     }
     if isLogged { host.persistence?.logAdvanced() }
+  }
+
+  /// Takes one step in each pass of the loop.
+  private func continueInput() {
+    guard !isClosed else { return }
+    let now: Int64 = host.clock.wallMilliseconds()
+    let isUnfinished: Bool = host.withCore { core in
+      core.continueInput(now: now)
+      return core.hasUnappliedInput
+    }
+    host.persistence?.logAdvanced()
+    if isUnfinished { return host.mainLoop.execute { self.continueInput() } }
+    let rest: [UInt8] = backlog.take() ?? []
+    rest.withUnsafeBytes(received)
+    setReading(isReading)
   }
 
   private func ended(_ error: SystemError?) {

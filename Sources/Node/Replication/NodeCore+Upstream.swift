@@ -44,6 +44,18 @@ extension NodeCore {
     afterLinkEvent()
   }
 
+  /// Compressed input is applied in steps, as it may expand 255-fold. The driver calls `continueInput` while this is true, and serves clients
+  /// in between. It passes no further input meanwhile.
+  package var hasUnappliedInput: Bool { syncs.staged?.hasMore ?? (stream.hasMore && upstream.isConnected) }
+
+  package func continueInput(now: Int64) {
+    guard hasUnappliedInput else { return }
+    setTime(now)
+    let nothing: UnsafeRawBufferPointer = UnsafeRawBufferPointer(start: nil, count: 0)
+    if syncs.staged != nil { load(nothing) } else { apply(nothing) }
+    afterLinkEvent()
+  }
+
   private func afterLinkEvent() {
     updateSource()
     updateGates()
@@ -123,7 +135,7 @@ extension NodeCore {
         }
         applyCommands(piece)
         // A command may have closed or replaced the link.
-        return stream.expander === expander && stream.session != nil
+        return !expander.isCompressed && stream.expander === expander && stream.session != nil
       }
     } catch {
       return closeStream(because: "malformed compressed stream from the primary: \(error)")
@@ -203,19 +215,21 @@ extension NodeCore {
       return
     }
     let link = upstream.link
-    let held = stream.held
+    var held: HeldStream = stream.held
     stream.held = HeldStream()
     var bytes = 0
     var next = 0
     while next < held.pieces.count, bytes < HeldStream.stepBytes, upstream.link == link, upstream.isConnected {
-      bytes += held.pieces[next].count
-      held.pieces[next].withUnsafeBytes { apply($0) }
-      next += 1
+      let piece: [UInt8] = exchange(&held.pieces[next], with: [])
+      piece.withUnsafeBytes { apply($0) }
+      held.byteCount -= piece.count
+      bytes += stream.expander.hasMore ? LinkExpander.pieceBytes : piece.count
+      if !stream.expander.hasMore { next += 1 }
     }
     // The held input may have closed the link.
     guard upstream.link == link, upstream.isConnected else { return }
     stream.held.pieces = Array(held.pieces[next...])
-    stream.held.byteCount = held.byteCount - bytes
+    stream.held.byteCount = held.byteCount
     stream.held.isFull = held.isFull && next < held.pieces.count
     if held.isFull, !stream.held.isFull { effects.append(.resumePrimary(link: link)) }
   }

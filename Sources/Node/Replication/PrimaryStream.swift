@@ -21,6 +21,9 @@ struct PrimaryStream {
   private var unloggedErrors = 0
   private var errorLoggedAt: Int64 = .min / 2
 
+  /// Compressed input is partly applied. After a pause, the rest is released with the held input.
+  var hasMore: Bool { expander.hasMore && held.pieces.isEmpty }
+
   /// The live stream of a link begins.
   mutating func begin() { (expander, heldWireBytes) = (LinkExpander(.stream), 0) }
 

@@ -27,14 +27,16 @@ final class StagedLoad: NodePart {
     super.init(engine, effects)
   }
 
-  /// Takes bytes of the link. Returns an error.
+  var hasMore: Bool { expander.hasMore }
+
+  /// Takes bytes of the link, but only one piece of their content if they are compressed. Returns an error.
   func take(_ bytes: UnsafeRawBufferPointer) -> String? {
     var failure: String?
     do throws(LinkExpander.Malformed) {
       try expander.expand(bytes) { piece in
         reader.append(piece)
         failure = drain()
-        return failure == nil
+        return false
       }
     } catch { return "the compressed RDB is malformed: \(error)" }
     return failure
@@ -42,6 +44,7 @@ final class StagedLoad: NodePart {
 
   /// All bytes have arrived. Returns an error.
   func finish() -> String? {
+    while hasMore { if let failure: String = take(UnsafeRawBufferPointer(start: nil, count: 0)) { return failure } }
     do throws(LinkExpander.Malformed) {
       try expander.finish {
         reader.append($0)

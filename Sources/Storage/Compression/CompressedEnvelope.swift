@@ -84,13 +84,17 @@ package final class EnvelopeReader: @unchecked Sendable {
   private var context: OpaquePointer?
   private var input: [UInt8] = []
   private var start = 0
-  private var output = [UInt8](repeating: 0, count: 256 << 10)
+  private var output: [UInt8]
   /// LZ4 may hold more output than had room.
   private var mayHoldMore = false
   /// Between two frames: the file may end here.
   private(set) var isAtFrameEnd = false
 
-  package init?() {
+  /// `next` may have another piece without further input.
+  var hasMore: Bool { start < input.count || mayHoldMore }
+
+  package init?(pieceBytes: Int = 256 << 10) {
+    output = [UInt8](repeating: 0, count: pieceBytes)
     guard LZ4F_isError(LZ4F_createDecompressionContext(&context, UInt32(LZ4F_VERSION))) == 0, context != nil else { return nil }
   }
 
@@ -111,7 +115,7 @@ package final class EnvelopeReader: @unchecked Sendable {
   }
 
   package func next() -> Step {
-    while start < input.count || mayHoldMore {
+    while hasMore {
       var produced = output.count
       var consumed = input.count - start
       let result = input.withUnsafeBufferPointer { input in

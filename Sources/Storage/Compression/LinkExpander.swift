@@ -17,6 +17,8 @@ package final class LinkExpander: @unchecked Sendable {
     case compressed(EnvelopeReader)
   }
 
+  package static let pieceBytes: Int = 32 << 10
+
   private let content: Content
   private var state = State.unknown([])
 
@@ -24,8 +26,11 @@ package final class LinkExpander: @unchecked Sendable {
 
   package var isCompressed: Bool { if case .compressed = state { true } else { false } }
 
-  /// Calls `body` with pieces of at most 256 KB, as often as necessary: the content may be 255 times as long as the input. `body` returns
-  /// whether to continue.
+  /// `body` has stopped `expand` early. The next call continues, also without new bytes.
+  package var hasMore: Bool { if case .compressed(let reader) = state { reader.hasMore } else { false } }
+
+  /// Calls `body` with pieces of at most `pieceBytes`, as often as necessary: the content may be 255 times as long as the input.
+  /// `body` returns whether to continue.
   package func expand(_ bytes: UnsafeRawBufferPointer, _ body: (UnsafeRawBufferPointer) -> Bool) throws(Malformed) {
     switch state {
     case .plain: _ = body(bytes)
@@ -48,7 +53,7 @@ package final class LinkExpander: @unchecked Sendable {
       guard begin == CompressedEnvelope.header(content) else {
         throw Malformed(description: "an unreadable compression envelope: \(begin)")
       }
-      guard let reader = EnvelopeReader() else { throw Malformed(description: "no memory for LZ4") }
+      guard let reader = EnvelopeReader(pieceBytes: Self.pieceBytes) else { throw Malformed(description: "no memory for LZ4") }
       state = .compressed(reader)
       try expand(UnsafeRawBufferPointer(rebasing: bytes.dropFirst(missing)), reader, body)
     }
@@ -61,7 +66,7 @@ package final class LinkExpander: @unchecked Sendable {
     while true {
       switch reader.next() {
       case .bytes(let piece):
-        guard piece.withUnsafeBytes(body) else { return }
+        guard piece.withUnsafeBytes(body) || !reader.hasMore else { return }
       case .needsMore:
         // A live stream has no end.
         if content == .stream, reader.isAtFrameEnd { throw Malformed(description: "the LZ4 frame of the stream has ended") }
