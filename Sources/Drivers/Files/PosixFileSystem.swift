@@ -82,7 +82,7 @@ package struct PosixFileSystem: FileSystem {
   /// The last user of a file waits until its blocks are freed, which takes a second for several gigabytes. So long files are closed on
   /// another thread.
   package func remove(_ path: String) throws(FileSystemError) {
-    let isLong = (try? status(of: path)).map { !$0.isDirectory && $0.byteCount > 64 << 20 } ?? false
+    let isLong = (try? status(of: path)).map { !$0.isDirectory && $0.byteCount > 1 << 20 } ?? false
     let descriptor = isLong ? posixOpen(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC, 0) : -1
     let isRemoved = unlink(path) == 0
     let code = errno

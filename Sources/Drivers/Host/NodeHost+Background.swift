@@ -29,12 +29,20 @@ extension BackgroundThread {
   }
 }
 
-/// `rdb-key-save-delay`, with which tests slow down an encoder.
+/// Paces the encoder of a full sync: it yields to event loops, and tests slow it down with `rdb-key-save-delay`.
 enum BackgroundPace {
   static func next<Failure: Error>(
     _ encoder: inout RDBEncoder, atLeast bytes: Int, delayMicroseconds: Int, _ body: (UnsafeRawBufferPointer) throws(Failure) -> Void
   ) throws(Failure) {
-    guard delayMicroseconds != 0 else { return try encoder.next(atLeast: bytes, body) }
+    guard delayMicroseconds != 0 else {
+      var yieldPoint: YieldPoint = YieldPoint()
+      let end: Int = encoder.byteCount + bytes
+      while encoder.byteCount < end, !encoder.isFinished {
+        yieldPoint.pass()
+        try encoder.next(atLeast: min(end - encoder.byteCount, 64 << 10), body)
+      }
+      return
+    }
     let keys = encoder.keys
     try encoder.next(atLeast: 1, body)
     let slept = encoder.keys - keys

@@ -18,6 +18,7 @@ final class SavePace {
   private let core: CoreAccess
   private let cancellations: [Flag]
   private var progress: SaveProgress
+  private var yieldPoint: YieldPoint = YieldPoint()
   private var limiter = RateLimiter()
   private var keyDelayMicroseconds = 0
   private let startedAt = FileClock.monotonicNanoseconds()
@@ -43,6 +44,7 @@ final class SavePace {
     let newKeys = keys - progress.keys
     progress.keys = keys
     progress.bytes = bytes
+    yieldPoint.pass()
     if keyDelayMicroseconds != 0, newKeys > 0 {
       // As in Redis, a negative delay is one microsecond per that many keys.
       sleep(microseconds: keyDelayMicroseconds > 0 ? newKeys * keyDelayMicroseconds : newKeys / -keyDelayMicroseconds)
