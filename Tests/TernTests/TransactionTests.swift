@@ -36,6 +36,37 @@ import Testing
     #expect(try client.command("MGET", "balance:a", "balance:b").elements?.map(\.text) == ["50", "50"])
   }
 
+  @Test(arguments: [1, 2000]) func `short changes are undone, also more than the journal holds`(count: Int) throws {
+    let node: Node = try started()
+    defer { node.stop() }
+    try node.set("text", "old", expiresIn: .seconds(1000))
+    try node.rpush("list", elements: ["x"])
+    #expect(throws: Refusal()) {
+      try node.write { db in
+        db.persist("text")
+        _ = try db.popFirst("list", as: String.self)
+        for i in 0..<count { try db.hset("hash:\(i)", field: "f", value: "v") }
+        try db.append("text", "er")
+        throw Refusal()
+      }
+    }
+    #expect(try node.get("text", as: String.self) == "old" && node.lifetime(of: "text") != .unlimited)
+    #expect(try node.lrange("list", start: 0, stop: -1) == ["x"] && node.count == 2)
+  }
+
+  @Test func `bytes that a closure reads in place survive its write to their key`() throws {
+    let node: Node = try started()
+    defer { node.stop() }
+    try node.set("k", "old")
+    let seen: [UInt8]? = try node.write { db in
+      try db.withBytes(at: "k") { bytes in
+        try? db.set("k", "new")
+        return Array(bytes)
+      }
+    }
+    #expect(try seen == Array("old".utf8) && node.get("k", as: String.self) == "new")
+  }
+
   private func replicationOffset(_ info: String) -> String? {
     info.split(separator: "\r\n").first { $0.hasPrefix("master_repl_offset") }.map(String.init)
   }

@@ -53,6 +53,16 @@ extension Database {
     return SetView(entry).contains(member)
   }
 
+  /// Like `Engine.willChange`, for a change of only this key.
+  package func willChange(_ name: UnsafeRawBufferPointer) {
+    guard engine.hostTransaction.isUndoable, !table.heap.state.pointee.isTracking else { return }
+    let key: KeyView = key(name)
+    Unmanaged.passUnretained(engine)._withUnsafeGuaranteedRef { $0.noteChange(key, in: index) }
+  }
+
+  /// See `HostTransaction.loans`.
+  package func countLoan(_ change: Int) { engine.hostTransaction.loans += change }
+
   /// Entries store lengths in 32 bits. Input from clients is checked when it is parsed.
   @inline(__always)
   private func checkSize(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(CommandError) {

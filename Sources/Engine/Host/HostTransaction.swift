@@ -2,7 +2,7 @@
 /// program's closure throws.
 ///
 /// Undoing uses a savepoint of the heap, which is opened at the first change (`Engine.willChange`), the roots of the tables, a few
-/// counters, and a mark in the collected effects. Scripts need no savepoint as long as they make few short changes (`KeyJournal`).
+/// counters, and a mark in the collected effects. A few short changes need no savepoint (`KeyJournal`).
 /// Notifications of changes (watches, caches, blocked clients, events, messages) cannot be undone, so they wait for the commit.
 struct HostTransaction {
   /// The state before the first change.
@@ -28,6 +28,8 @@ struct HostTransaction {
   var states: [(table: KeyTable, state: KeyTable.State)] = []
   /// The earlier function libraries, after a change. They are not on the heap.
   var libraries: [[UInt8]]?
+  /// The number of values whose bytes the program is reading in place. A savepoint keeps them from being overwritten.
+  var loans: Int = 0
   /// The closure can throw, so changes must be undoable.
   var isUndoable = false
   /// Nothing had been written when the script within the closure began.
@@ -86,7 +88,7 @@ extension Engine {
     if hostTransaction.isUndoable, !heap.state.pointee.isTracking { openSavepoint() }
   }
 
-  /// Like `willChange`, before a command of a script.
+  /// Like `willChange`, before a command.
   @inline(__always)
   func willChange(_ call: Call) {
     if hostTransaction.isUndoable, !heap.state.pointee.isTracking { noteChange(call) }
@@ -95,9 +97,13 @@ extension Engine {
   @inline(never)
   private func noteChange(_ call: Call) {
     guard let index = call.command.pointee.changedKey?.index(call.count) else { return openSavepoint() }
+    noteChange(call.key(index), in: call.session.databaseIndex)
+  }
+
+  @inline(__always)
+  func noteChange(_ key: KeyView, in database: Int) {
     if hostTransaction.restorable == nil { beginChanges() }
-    let database = call.session.databaseIndex
-    if !hostTransaction.journal.note(call.key(index), in: tables[database], database: database) { openSavepoint() }
+    if hostTransaction.loans > 0 || !hostTransaction.journal.note(key, in: tables[database], database: database) { openSavepoint() }
   }
 
   /// Precedes changes without a command: reading removes expired keys and fields.

@@ -117,8 +117,7 @@ extension Writer {
     guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
     let (record, json): (Value, Bytes) = try schema.update(old, at: key, change)
     let value: Bytes = try checked(json, at: key, schema)
-    let database: DirectAccess = changing
-    try key.name.withKeyspaceBytes { name in try value.withKeyspaceBytes { try database.replace(name, $0) } }
+    try key.name.withKeyspaceBytes { name in try value.withKeyspaceBytes { try changing(name).replace(name, $0) } }
     return record
   }
 

@@ -22,12 +22,15 @@ public struct Writer: ~Copyable {
     reader = try Reader(engine, index, coder: coder, watch: watch)
   }
 
-  /// The database, marked as about to change.
+  /// The database, with one key marked as about to change.
   @usableFromInline
-  var changing: DirectAccess {
-    reader.database.engine.willChange()
+  func changing(_ key: UnsafeRawBufferPointer) -> DirectAccess {
+    database.willChange(key)
     return reader.direct
   }
+
+  @usableFromInline
+  func countLoan(_ change: Int) { database.countLoan(change) }
 
   /// See ``Reader/now``.
   public var now: Date { reader.now }
@@ -49,7 +52,9 @@ public struct Writer: ~Copyable {
   public borrowing func withBytes<Result>(
     at key: some KeyspaceBytes, _ body: (UnsafeRawBufferPointer) -> Result
   ) throws(TernError) -> Result? {
-    try reader.withBytes(at: key, body)
+    countLoan(1)
+    defer { countLoan(-1) }
+    return try reader.withBytes(at: key, body)
   }
 
   /// See ``Reader/hget(_:field:as:)``.
@@ -96,9 +101,8 @@ public struct Writer: ~Copyable {
   public borrowing func set(
     _ key: some KeyspaceBytes, _ value: some KeyspaceBytes, expiresIn lifetime: Duration? = nil
   ) throws(TernError) {
-    let database = changing
-    return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try value.withKeyspaceBytes { (value) throws(TernError) in try database.set(key, value, lifetime) }
+    try key.withKeyspaceBytes { (key) throws(TernError) in
+      try value.withKeyspaceBytes { (value) throws(TernError) in try changing(key).set(key, value, lifetime) }
     }
   }
 
@@ -108,17 +112,15 @@ public struct Writer: ~Copyable {
   @discardableResult
   @inlinable
   public borrowing func increment(_ key: some KeyspaceBytes, by amount: Int = 1) throws(TernError) -> Int {
-    let database = changing
-    return try key.withKeyspaceBytes { (key) throws(TernError) in try database.increment(key, amount) }
+    try key.withKeyspaceBytes { (key) throws(TernError) in try changing(key).increment(key, amount) }
   }
 
   /// Appends bytes to the string at `key` (empty if there is none), and returns its new length in bytes. O(1) amortised.
   @discardableResult
   @inlinable
   public borrowing func append(_ key: some KeyspaceBytes, _ value: some KeyspaceBytes) throws(TernError) -> Int {
-    let database = changing
-    return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try value.withKeyspaceBytes { (value) throws(TernError) in try database.append(key, value) }
+    try key.withKeyspaceBytes { (key) throws(TernError) in
+      try value.withKeyspaceBytes { (value) throws(TernError) in try changing(key).append(key, value) }
     }
   }
 
@@ -128,10 +130,9 @@ public struct Writer: ~Copyable {
   @discardableResult
   @inlinable
   public borrowing func hset(_ key: some KeyspaceBytes, field: some KeyspaceBytes, value: some KeyspaceBytes) throws(TernError) -> Bool {
-    let database = changing
-    return try key.withKeyspaceBytes { (key) throws(TernError) in
+    try key.withKeyspaceBytes { (key) throws(TernError) in
       try field.withKeyspaceBytes { (field) throws(TernError) in
-        try value.withKeyspaceBytes { (value) throws(TernError) in try database.hset(key, field, value) }
+        try value.withKeyspaceBytes { (value) throws(TernError) in try changing(key).hset(key, field, value) }
       }
     }
   }
@@ -140,9 +141,8 @@ public struct Writer: ~Copyable {
   @discardableResult
   @inlinable
   public borrowing func zadd(_ key: some KeyspaceBytes, score: Double, member: some KeyspaceBytes) throws(TernError) -> Bool {
-    let database = changing
-    return try key.withKeyspaceBytes { (key) throws(TernError) in
-      try member.withKeyspaceBytes { (member) throws(TernError) in try database.zadd(key, score, member) }
+    try key.withKeyspaceBytes { (key) throws(TernError) in
+      try member.withKeyspaceBytes { (member) throws(TernError) in try changing(key).zadd(key, score, member) }
     }
   }
 
@@ -151,8 +151,7 @@ public struct Writer: ~Copyable {
   @inlinable
   public borrowing func lpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
     let elements = PackedElements(elements)
-    let database = changing
-    return try key.withKeyspaceBytes { (key) throws(TernError) in try database.lpush(key, elements) }
+    return try key.withKeyspaceBytes { (key) throws(TernError) in try changing(key).lpush(key, elements) }
   }
 
   /// Appends elements to the list at `key`. Returns the list's length. O(1) an element.
@@ -160,8 +159,7 @@ public struct Writer: ~Copyable {
   @inlinable
   public borrowing func rpush(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) throws(TernError) -> Int {
     let elements = PackedElements(elements)
-    let database = changing
-    return try key.withKeyspaceBytes { (key) throws(TernError) in try database.rpush(key, elements) }
+    return try key.withKeyspaceBytes { (key) throws(TernError) in try changing(key).rpush(key, elements) }
   }
 
   /// Removes and returns the first element of the list at `key`; nil if there is none. O(1).
@@ -171,8 +169,7 @@ public struct Writer: ~Copyable {
   public borrowing func popFirst<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
   ) throws(TernError) -> Value? {
-    let database = changing
-    return try Search.value(at: key) { (name, take) throws(TernError) in try database.popFirst(name, take) }
+    try Search.value(at: key) { (name, take) throws(TernError) in try changing(name).popFirst(name, take) }
   }
 
   /// Removes and returns the last element of the list at `key`; nil if there is none. O(1).
@@ -182,8 +179,7 @@ public struct Writer: ~Copyable {
   public borrowing func popLast<Value: KeyspaceValue>(
     _ key: some KeyspaceBytes, as type: Value.Type = Value.self
   ) throws(TernError) -> Value? {
-    let database = changing
-    return try Search.value(at: key) { (name, take) throws(TernError) in try database.popLast(name, take) }
+    try Search.value(at: key) { (name, take) throws(TernError) in try changing(name).popLast(name, take) }
   }
 
   /// Adds members to the set at `key`. Returns how many are new. O(1) a member.
@@ -191,8 +187,7 @@ public struct Writer: ~Copyable {
   @inlinable
   public borrowing func sadd(_ key: some KeyspaceBytes, members: [some KeyspaceBytes]) throws(TernError) -> Int {
     let members = PackedElements(members)
-    let database = changing
-    return try key.withKeyspaceBytes { (key) throws(TernError) in try database.sadd(key, members) }
+    return try key.withKeyspaceBytes { (key) throws(TernError) in try changing(key).sadd(key, members) }
   }
 
   // MARK: keys
@@ -201,26 +196,26 @@ public struct Writer: ~Copyable {
   @discardableResult
   @inlinable
   public borrowing func delete(_ key: some KeyspaceBytes) -> Bool {
-    let database = changing
-    return key.withKeyspaceBytes { (key) in database.delete(key) }
+    key.withKeyspaceBytes { (key) in changing(key).delete(key) }
   }
 
   /// Lets `key` expire after `lifetime`; one that is not positive removes it at once. Returns whether the key existed. O(1).
   @discardableResult
   @inlinable
   public borrowing func expire(_ key: some KeyspaceBytes, in lifetime: Duration) -> Bool {
-    let database = changing
-    return key.withKeyspaceBytes { (key) in database.expire(key, lifetime) }
+    key.withKeyspaceBytes { (key) in changing(key).expire(key, lifetime) }
   }
 
   /// Removes the expiry of `key`. Returns whether it had one. O(1).
   @discardableResult
   @inlinable
   public borrowing func persist(_ key: some KeyspaceBytes) -> Bool {
-    let database = changing
-    return key.withKeyspaceBytes { (key) in database.persist(key) }
+    key.withKeyspaceBytes { (key) in changing(key).persist(key) }
   }
 
   /// Removes all keys of this database. O(1); the memory comes back in the background.
-  public borrowing func removeAll() { changing.database.removeAll() }
+  public borrowing func removeAll() {
+    database.engine.willChange()
+    database.removeAll()
+  }
 }

@@ -165,9 +165,8 @@ extension Writer {
       return nil
     }
     let bytes = try coder.bytes(of: value, replacing: old, at: key.name)
-    let database = changing
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try bytes.withKeyspaceBytes { (bytes) throws(TernError) in try database.replace(key, bytes) }
+      try bytes.withKeyspaceBytes { (bytes) throws(TernError) in try changing(key).replace(key, bytes) }
     }
     return value
   }
