@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests of the script interpreter and of the engine's side of it under AddressSanitizer and then under ThreadSanitizer, and with them
-# those of event loops, long scripts and readers on several threads.
+# those of event loops, long scripts, compaction and readers on several threads.
 #
 #   Tests/sanitizers.sh [address | thread]
 #
@@ -22,7 +22,7 @@ for sanitizer in ${1:-address thread}; do
   swift build --product ternPackageTests "${flags[@]}"
   note "testing"
   swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" \
-    --filter '^LuaTests\.' --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead)[A-Za-z]*Tests' \
+    --filter '^LuaTests\.' --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead|Compaction)[A-Za-z]*Tests' \
     --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads)Tests' || status=$?
 done
 exit "$status"

@@ -128,6 +128,7 @@ package final class Engine {
   let eviction: Eviction
   let expiry: ActiveExpiry
   let reclaimer: Reclaimer
+  package let compactor: Compactor
   package let derived: DerivedData
   package var pubsub: PubSub = PubSub()
   package var pause: Pause = Pause()
@@ -180,7 +181,7 @@ package final class Engine {
     let databases: Databases = Databases(tables: tables, hot: hot)
     let notices: PendingNotices = PendingNotices()
     hostTransaction = HostTransaction(notices: notices)
-    reclaimer = Reclaimer(heap)
+    (reclaimer, compactor) = (Reclaimer(heap), Compactor(heap, databases))
     derived = DerivedData(databases)
     expiry = ActiveExpiry(databases)
     watches = Watches(databases, notices)
@@ -249,7 +250,7 @@ package final class Engine {
   }
   package var consumedBytes: Int { hot.pointee.consumedBytes }
   package var usedBytes: Int { heap.usedBytes }
-  /// Memory that the heap has reserved but not used yet.
+  /// Resident memory of the heap that is free for new data.
   package var sparedBytes: Int { heap.sparedBytes }
 
   /// Sets the time for commands. Called at the start of every batch and tick.

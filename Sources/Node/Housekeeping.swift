@@ -17,14 +17,15 @@ final class Housekeeping: NodePart {
     ticks += 1
     engine.expireLocalKeys(limit: 2_000)
     segmentsLeft = 6_000 * effort
+    engine.compactor.tick()
     removeExpired(now: now)
     engine.renewEpochsIfNeeded()
     engine.measureMemory(inParts: true)
     if engine.isEvicting { _ = engine.relieveMemory() }
   }
 
-  /// Removes expired keys and frees removed data. Both take time in proportion to the data, and clients wait for the lock meanwhile. So the
-  /// work stops after a time limit, and continues a millisecond later.
+  /// Removes expired keys, frees removed data and compacts the heap. These take time in proportion to the data, and clients wait for the
+  /// lock meanwhile. So the work stops after a time limit, and continues a millisecond later.
   func removeExpired(now: Int64) {
     let started = engine.monotonicNanoseconds()
     let end = started + Self.removalNanosecondsMax
@@ -36,9 +37,9 @@ final class Housekeeping: NodePart {
     engine.statistics.expiry.noteCycle(
       nanoseconds: elapsed, removed: engine.expiredKeys - expiredBefore, expiring: expiring, isCutShort: isUnfinished)
     var steps = 20_000
-    while steps > 0, engine.reclaim(steps: 500) {
+    while engine.reclaim(steps: 500) || engine.compactor.step() {
       steps -= 500
-      if engine.monotonicNanoseconds() >= end {
+      if steps == 0 || engine.monotonicNanoseconds() >= end {
         isUnfinished = true
         return
       }

@@ -63,17 +63,26 @@ func load4(_ p: UnsafeRawPointer, _ offset: Int) -> UInt64 { UInt64(p.loadUnalig
 @inline(__always)
 func bytesEqual(_ a: UnsafeRawPointer, _ b: UnsafeRawPointer, _ count: Int) -> Bool {
   if count >= 8 {
-    var i = 0
-    while i &+ 8 <= count {
+    var i: Int = count &- 8
+    while i > 0 {
       if load8(a, i) != load8(b, i) { return false }
-      i &+= 8
+      i &-= 8
     }
-    return load8(a, count &- 8) == load8(b, count &- 8)
+    return load8(a, 0) == load8(b, 0)
   }
+  if count >= 4 { return load4(a, 0) == load4(b, 0) && load4(a, count &- 4) == load4(b, count &- 4) }
   var i = 0
   while i < count {
     if a.load(fromByteOffset: i, as: UInt8.self) != b.load(fromByteOffset: i, as: UInt8.self) { return false }
     i &+= 1
   }
   return true
+}
+
+/// Copies the usual lengths of keys without a call. The ranges must not overlap.
+@inline(__always)
+func copyBytes(to target: UnsafeMutableRawPointer, from source: UnsafeRawPointer, _ count: Int) {
+  guard count >= 8, count <= 16 else { return target.copyMemory(from: source, byteCount: count) }
+  target.storeBytes(of: load8(source, 0), as: UInt64.self)
+  target.storeBytes(of: load8(source, count &- 8), toByteOffset: count &- 8, as: UInt64.self)
 }

@@ -58,7 +58,7 @@ extension KeyTable {
     var bytes = 0
     _ = sample(min(count, max(1, samples)), expiringOnly: false, from: 0, seed: 0, segments: 1 << 20) { entry in
       sampled += 1
-      bytes += Heap.rounded(entry.byteCount)
+      bytes += entry.byteCount
       if entry.layout == .block { bytes += Heap.sizedBytes(entry.valueBlock) }
     }
     return state.pointee.segmentCount * Heap.segmentBytes + (sampled > 0 ? bytes * count / sampled : 0)

@@ -72,7 +72,7 @@ extension Heap {
     var taken = 0
     while taken < steps, value.next != nil, tree.root != nil {
       table.dismantle(tree, from: &value.next)
-      taken += KeyTable.buckets * KeyTable.slotsPerBucket / 2
+      taken += KeyTable.slotsPerSegment / 2
     }
     if tree.root == nil { value.next = nil }
     if value.next == nil { discard(value.root, .sized) }

@@ -50,6 +50,14 @@ final class TestHost {
     }
   }
 
+  @Test func `the host purges the memory of deleted keys`() async throws {
+    let server: TestHost = try TestHost()
+    let client: TestClient = try TestClient(port: server.port)
+    for i in 0..<500 { _ = try client.command("SETRANGE", "k\(i)", i % 2 == 0 ? "3000" : "30000", "x") }
+    _ = try client.command("FLUSHALL")
+    try await waitUntil("the purge") { server.host.withCore { $0.engine.usedBytes + $0.engine.sparedBytes } == 0 }
+  }
+
   @Test func `a value of many reads arrives whole, and so does what follows it`() throws {
     let server = try TestHost()
     let client = try TestClient(port: server.port)

@@ -265,6 +265,7 @@ struct MemoryUsageTests {
     var memory = MemorySettings()
     memory.policy = EvictionPolicy(.recency)
     memory.tenacity = 100
+    server.engine.measureMemory()
     memory.bytesMax = server.engine.usedMemory - 1000
     server.engine.settings.memory = memory
     #expect(server.engine.relieveMemory() == .fits)

@@ -59,6 +59,27 @@ private func contents(_ tree: KeyTree) -> [[UInt8]: [UInt8]] {
 }
 
 @Suite struct KeyTableTests {
+  @Test func `keys and values keep their lengths at the limits of an entry's header`() {
+    let pair: Pair = Pair(seed: 1)
+    let keys: [[UInt8]] = (Array(0...17) + [4080, 65_534, 65_535, 65_536, 200_000]).map { Array(repeating: 7, count: $0) }
+    for length in [0, 1, 2, 5, 1023, 1024, 1025, 2048, 3] {
+      for key in keys { pair.set(key, Array(repeating: 120, count: length), expiry: length == 5 ? 99 : nil) }
+      #expect(contents(pair.table.tree) == pair.model && keys.allSatisfy { pair.value($0)?.count == length })
+    }
+    for key in keys { pair.remove(key) }
+    #expect(pair.heap.usedBytes == 0)
+  }
+
+  @Test func `removing displaced keys makes misses short again`() throws {
+    let pair: Pair = Pair(seed: 1)
+    for i in 0..<230 { pair.set(Array("key\(i)".utf8), []) }
+    let segment: Block = try #require(pair.table.tree.segment(at: 0)).segment
+    func overflows() -> Int { (0..<KeyTable.buckets).count { Bucket(segment, $0).overflowCount > 0 } }
+    try #require(KeyTable.entryCount(segment) == 230 && overflows() > 0)
+    for i in 1..<230 { pair.remove(Array("key\(i)".utf8)) }
+    #expect(overflows() == 0)
+  }
+
   @Test(arguments: [1, 2, 3] as [UInt64])
   func `random sets and removals agree with a dictionary, through growth and shrinking`(seed: UInt64) {
     let pair = Pair(seed: seed)

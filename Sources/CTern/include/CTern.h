@@ -10,20 +10,24 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <unistd.h>
 
 #include "CTernSockets.h"
 
 static inline void tern_prefetch(const void *p) { __builtin_prefetch(p, 0, 3); }
 
+// For a loop that reads a word until it changes.
+static inline void tern_pause(void) {
+#if defined(__x86_64__) || defined(__i386__)
+  __builtin_ia32_pause();
+#elif defined(__aarch64__)
+  __asm__ volatile("isb");
+#endif
+}
+
 // A short pause between two attempts to take a lock, which leaves the lock's cache line to its holder.
 static inline void tern_relax(void) {
-  for (int i = 0; i < 4; i++) {
-#if defined(__x86_64__) || defined(__i386__)
-    __builtin_ia32_pause();
-#elif defined(__aarch64__)
-    __asm__ volatile("isb");
-#endif
-  }
+  for (int i = 0; i < 4; i++) tern_pause();
 }
 
 static inline int tern_memcmp(const void *a, const void *b, size_t n) { return n == 0 ? 0 : memcmp(a, b, n); }
@@ -34,6 +38,44 @@ static inline void *tern_pages_map(size_t bytes) {
   return p == MAP_FAILED ? NULL : p;
 }
 static inline void tern_pages_unmap(void *p, size_t bytes) { munmap(p, bytes); }
+
+/// Like `tern_pages_map`, but aligned to `bytes`, a power of two. Huge pages would save 3 % of a GET's time, but the system may stop a
+/// writer for milliseconds to provide one, and they would undo `tern_pages_discard`.
+static inline void *tern_pages_map_aligned(size_t bytes) {
+  char *start = tern_pages_map(2 * bytes);
+  if (start == NULL) return NULL;
+  // The upper part, so that successive regions adjoin and count as one mapping.
+  size_t after = (uintptr_t)start & (bytes - 1);
+  char *region = start + bytes - after;
+  munmap(start, bytes - after);
+  if (after > 0) munmap(region + bytes, after);
+#if defined(MADV_NOHUGEPAGE)
+  madvise(region, bytes, MADV_NOHUGEPAGE);
+#endif
+  return region;
+}
+
+/// Gives the whole pages within a range back to the system. They stay mapped, with any content.
+static inline void tern_pages_discard(void *p, size_t bytes) {
+  uintptr_t mask = (uintptr_t)sysconf(_SC_PAGESIZE) - 1, start = ((uintptr_t)p + mask) & ~mask, end = ((uintptr_t)p + bytes) & ~mask;
+#if defined(__linux__)
+  if (start < end) madvise((void *)start, end - start, MADV_DONTNEED);
+#else
+  if (start < end) madvise((void *)start, end - start, MADV_FREE);
+#endif
+}
+
+/// A bit for each of 16 bytes that equals `byte`.
+static inline uint32_t tern_equal_bytes(const void *bytes, uint8_t byte) {
+  typedef char lanes __attribute__((ext_vector_type(16)));
+  typedef _Bool bits __attribute__((ext_vector_type(16)));
+  lanes all;
+  memcpy(&all, bytes, 16);
+  bits equal = __builtin_convertvector(all == (char)byte, bits);
+  uint16_t mask;
+  memcpy(&mask, &equal, 2);
+  return mask;
+}
 
 /// Parses all of `text` (NUL-terminated, `length` bytes) as a double. Returns 0, or -1 if it is not one, as Redis's getDoubleFromObject:
 /// no leading space, nothing behind the number, no NaN; an overflow to infinity or an underflow to zero is refused.

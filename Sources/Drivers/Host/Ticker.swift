@@ -1,3 +1,4 @@
+internal import TernEngine
 package import TernNode
 
 /// Calls the core ten times a second, and earlier if it has a deadline.
@@ -5,6 +6,7 @@ package final class Ticker: @unchecked Sendable {
   static let periodMilliseconds: Int64 = 100
 
   private unowned let host: NodeHost
+  private let purger: PagePurger = PagePurger()
   // Used on the main loop.
   private(set) var isStopped: Bool = false
   private var timer: ReactorTimer?
@@ -68,6 +70,7 @@ package final class Ticker: @unchecked Sendable {
     let usage = isPeriodic ? measuredUsage(now: now) : nil
     let memoryLeft = isPeriodic && host.lock.withLock({ host.core.isReceivingSync }) ? ProcessUsage.memoryLeft() : nil
     let forwards = !host.effects.leaderLinks.isEmpty
+    var hasIdlePages: Bool = false
     let (next, isReplica, leader, watchdogPeriod) = host.withCore { core in
       if let usage {
         var cpu = usage.cpu
@@ -76,6 +79,7 @@ package final class Ticker: @unchecked Sendable {
         core.process.memory = usage.memory
         core.process.idleMigrationConnections = host.effects.idleMigrations.count
         core.tick(now: now)
+        hasIdlePages = core.engine.compactor.hasIdlePages
         if let memoryLeft { core.memoryLeft(memoryLeft.bytes, of: memoryLeft.total, now: now) }
         for handler in handlers.values { handler(core) }
       } else {
@@ -85,6 +89,7 @@ package final class Ticker: @unchecked Sendable {
     }
     if isPeriodic {
       host.options.restartWatchdog(watchdogPeriod)
+      if hasIdlePages { purger.start(host) }
       if host.options.encryption.shared == nil, host.security.isCheckDue(now: now) { host.listeners.renewCertificates() }
     }
     host.limits.isReplica = isReplica

@@ -178,5 +178,5 @@ package final class DerivedData {
     isIncomplete = !followers.isEmpty
   }
 
-  var state: State { roots.isEmpty ? State() : State(followers: followers, roots: roots.map(\.pointee)) }
+  var state: State { State(followers: followers, roots: roots.map(\.pointee)) }
 }

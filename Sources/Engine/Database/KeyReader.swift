@@ -16,7 +16,7 @@ package struct KeyReader: Sendable {
   /// Begins to load what `entry` reads first, so that the cache misses of several keys overlap.
   package func prefetch(_ name: UnsafeRawBufferPointer) {
     let hash: UInt64 = hash.of(name)
-    if let root: Block = tree.root { tern_prefetch(KeyTable.bucket(KeyTable.segment(in: root, for: hash), KeyTable.home(hash))) }
+    if let root: Block = tree.root { tern_prefetch(Bucket(KeyTable.segment(in: root, for: hash), KeyTable.home(hash)).line) }
   }
 }
 

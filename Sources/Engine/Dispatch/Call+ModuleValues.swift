@@ -51,6 +51,6 @@ extension Entry {
   /// The root; nil if the value has another type.
   @inline(__always)
   package func value(of wanted: any DataType.Type) -> ValueBlock? {
-    type == .module && ObjectIdentifier(ValueHeap.type(of: valueBlock)) == ObjectIdentifier(wanted) ? valueBlock : nil
+    type == .module && ValueHeap.typeID(of: valueBlock) == ObjectIdentifier(wanted) ? valueBlock : nil
   }
 }

@@ -1,8 +1,8 @@
 /// Copies of keys before their change, with which a few short changes can be undone.
 ///
 /// A savepoint makes the whole keyspace undoable, but costs some microseconds, as the next writes copy their blocks, segments and
-/// directories. Most scripts only change a few short values. Their keys are copied here, and a savepoint is opened only for a command that
-/// changes several keys or a long value.
+/// directories. Most scripts and closures only change a few short values. Their keys are copied here, and a savepoint is opened only for a
+/// command that changes several keys or a long value.
 ///
 /// ```
 /// record   database UInt32 │ key's length UInt32 │ entry's length UInt32 │ value block's length UInt32
@@ -27,13 +27,14 @@ struct KeyJournal {
   mutating func removeAll() { used = 0 }
 
   /// Saves the present state of the key. Returns false if its value is too long, or the journal is full.
+  @inline(__always)
   mutating func note(_ key: KeyView, in table: KeyTable, database: Int) -> Bool {
     let entry = table.locate(key.hash, key.bytes, key.count)?.entry
     var entryBytes = 0
     var valueBytes = 0
     if let entry {
       entryBytes = entry.byteCount
-      if !entry.isWhole {
+      if entry.hasValueBlock {
         guard let block = entry.shortValueBlock else { return false }
         valueBytes = Heap.sizedBytes(block)
       }
@@ -114,15 +115,6 @@ struct ChangedKey {
 }
 
 extension Entry {
-  /// The entry contains the complete value.
-  fileprivate var isWhole: Bool {
-    switch layout {
-    case .inline, .integer: true
-    case .inlineRaw: type == .string
-    case .block, .flat, .flatLarge, .integers, .tree: false
-    }
-  }
-
   /// The block of a small collection, which contains no pointers.
   fileprivate var shortValueBlock: Block? {
     guard layout == .flat || layout == .flatLarge || layout == .integers, Heap.sizedBytes(valueBlock) <= 1024 else { return nil }

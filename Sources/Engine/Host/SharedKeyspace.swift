@@ -43,8 +43,8 @@ extension Entry {
   /// end. An equal value is not stored, as that would take the cache line from the other readers.
   @inline(__always)
   fileprivate func noteSharedAccess(_ time: UInt32) {
-    let low: UnsafeMutablePointer<Atomic<UInt8>> = (block + 13).assumingMemoryBound(to: Atomic<UInt8>.self)
-    let high: UnsafeMutablePointer<Atomic<UInt16>> = (block + 14).assumingMemoryBound(to: Atomic<UInt16>.self)
+    let low: UnsafeMutablePointer<Atomic<UInt8>> = (block + 9).assumingMemoryBound(to: Atomic<UInt8>.self)
+    let high: UnsafeMutablePointer<Atomic<UInt16>> = (block + 10).assumingMemoryBound(to: Atomic<UInt16>.self)
     let (lowBits, highBits): (UInt8, UInt16) = (UInt8(truncatingIfNeeded: time), UInt16(truncatingIfNeeded: time &>> 8))
     if low.pointee.load(ordering: .relaxed) != lowBits { low.pointee.store(lowBits, ordering: .relaxed) }
     if high.pointee.load(ordering: .relaxed) != highBits { high.pointee.store(highBits, ordering: .relaxed) }

@@ -10,7 +10,10 @@ package struct Snapshot: @unchecked Sendable {
   /// Milliseconds since 1970.
   package let time: Int64
   let hash: ByteHash
-  package let derived: DerivedData.State
+  /// nil without followers, which saves counting references.
+  fileprivate let followed: DerivedData.State?
+
+  package var derived: DerivedData.State { followed ?? DerivedData.State() }
 
   package func reader(of database: Int) -> KeyReader { KeyReader(tree: databases[database], hash: hash, now: time) }
 
@@ -52,12 +55,10 @@ extension Entry: Equatable {
 
 extension Engine {
   package func takeSnapshot() -> Snapshot {
-    let trees: [KeyTree] = Array(unsafeUninitializedCapacity: tables.count) { trees, count in
-      for i in tables.indices { trees.initializeElement(at: i, to: tables[i].tree) }
-      count = tables.count
-    }
+    let trees = tables.map(\.tree)
     return Snapshot(
-      number: heap.takeSnapshot(), databases: trees, logOffset: log.endOffset, time: now, hash: byteHash, derived: derived.state)
+      number: heap.takeSnapshot(), databases: trees, logOffset: log.endOffset, time: now, hash: byteHash,
+      followed: derived.followers.isEmpty ? nil : derived.state)
   }
 
   package func release(_ snapshot: Snapshot) { heap.dropSnapshot(snapshot.number) }

@@ -38,7 +38,7 @@ extension EngineInfo {
     info.field("total_forks", forks)
     info.field("migrate_cached_sockets", process.idleMigrationConnections)
     info.field("slave_expires_tracked_keys", engine.expiry.localCount)
-    info.field("active_defrag_hits", 0)
+    info.field("active_defrag_hits", engine.heap.state.pointee.movedBlocks)
     info.field("active_defrag_misses", 0)
     info.field("active_defrag_key_hits", 0)
     info.field("active_defrag_key_misses", 0)

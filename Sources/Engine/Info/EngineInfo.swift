@@ -60,7 +60,7 @@ package enum EngineInfo {
     info.field("used_memory_dataset", dataset)
     info.field("used_memory_dataset_perc", decimals: percent(dataset, of: net), suffix: "%")
     info.field("allocator_allocated", used)
-    info.field("allocator_active", used)
+    info.field("allocator_active", used + engine.sparedBytes)
     info.field("allocator_resident", process.residentBytes)
     info.bytes("total_system_memory", process.systemBytes)
     scripts(engine, into: &info)
@@ -68,10 +68,10 @@ package enum EngineInfo {
     info.field("maxmemory_policy", process.maxMemoryPolicy)
     let fragmentation = process.residentBytes - used
     let ratio = used > 0 ? Double(process.residentBytes) / Double(used) : 0
-    info.field("allocator_frag_ratio", decimals: 1)
-    info.field("allocator_frag_bytes", 0)
-    info.field("allocator_rss_ratio", decimals: ratio)
-    info.field("allocator_rss_bytes", fragmentation)
+    info.field("allocator_frag_ratio", decimals: 1 + percent(engine.sparedBytes, of: used) / 100)
+    info.field("allocator_frag_bytes", engine.sparedBytes)
+    info.field("allocator_rss_ratio", decimals: percent(process.residentBytes, of: used + engine.sparedBytes) / 100)
+    info.field("allocator_rss_bytes", fragmentation - engine.sparedBytes)
     info.field("rss_overhead_ratio", decimals: 1)
     info.field("rss_overhead_bytes", 0)
     info.field("mem_fragmentation_ratio", decimals: ratio)
@@ -84,7 +84,7 @@ package enum EngineInfo {
     info.field("mem_cluster_links", 0)
     info.field("mem_aof_buffer", process.aofBufferBytes)
     info.field("mem_allocator", "tern-slabs")
-    info.field("active_defrag_running", 0)
+    info.field("active_defrag_running", engine.compactor.isMoving ? 1 : 0)
     info.field("lazyfree_pending_objects", engine.reclaimer.pendingCount)
     info.field("lazyfreed_objects", engine.reclaimer.freedCount)
   }

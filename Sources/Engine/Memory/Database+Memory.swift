@@ -17,7 +17,7 @@ extension Database {
   /// The memory of a key and its value: the entry's block, the value's blocks, and the place in the table. Large collections are sampled,
   /// and the others are exact.
   package func memoryUsage(of entry: Entry, samples: Int) -> Int {
-    var bytes = Heap.rounded(entry.byteCount) + tableBytesPerKey
+    var bytes = entry.byteCount + tableBytesPerKey
     switch entry.layout {
     case .inlineRaw where entry.type == .hash:
       bytes += Heap.valueBytes(entry.type, entry.layout, entry.valueBlock, samples: samples)

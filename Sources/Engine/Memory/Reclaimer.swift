@@ -27,6 +27,7 @@ final class Reclaimer {
   func resetStatistics() {
     lazyCount = 0
     heap.state.pointee.finishedDeferredFrees = 0
+    heap.state.pointee.movedBlocks = 0
   }
 
   /// Takes over the keys of a tree. `table` must outlive them: see `replaceTables`.
@@ -49,7 +50,7 @@ final class Reclaimer {
       let before: Int = heap.state.pointee.promptSteps
       flushed[0].table.dismantle(flushed[0].tree, from: &flushed[0].position)
       // The collections in a segment count by the work that they need.
-      left -= KeyTable.buckets * KeyTable.slotsPerBucket / 2 + (heap.state.pointee.promptSteps &- before)
+      left -= KeyTable.slotsPerSegment / 2 + (heap.state.pointee.promptSteps &- before)
       if flushed[0].position == nil { noteFreed(flushed.removeFirst().tree.count) }
     }
     if left > 0 { left = heap.continueDeferredFrees(steps: left) }

@@ -132,13 +132,14 @@ enum MemoryCommands {
 
   static func allocator(_ call: Call) throws(CommandError) {
     call.reply.verbatim(
-      "Slabs of 16 to 4096 bytes on mapped regions: \(call.engine.usedBytes) bytes in use, of them \(call.engine.retiredBytes) held by "
+      "Slabs of 12 to 4096 bytes on mapped regions: \(call.engine.usedBytes) bytes in use, of them \(call.engine.retiredBytes) held by "
         + "snapshots only.\n")
   }
 
-  /// Frees flushed data and the data of old snapshots at once, rather than in steps. The allocator keeps the pages.
+  /// Frees flushed data and the data of old snapshots at once, rather than in steps. Compaction follows in the background.
   static func purge(_ call: Call) throws(CommandError) {
     call.engine.reclaim(steps: 100_000)
+    call.engine.compactor.start()
     call.reply.ok()
   }
 

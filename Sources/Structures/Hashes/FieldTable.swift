@@ -45,7 +45,7 @@ package struct FieldTable {
     let copy = FieldTable.create(heap, source.state.pointee.hash)
     source.tree.forEach { entry in
       let key = KeyView(bytes: entry.key, count: entry.keyCount, hash: source.hash(entry.key, entry.keyCount))
-      copy.table.insertCopy(key, of: entry, access: 0)
+      copy.table.insertCopy(key, of: entry, access: nil)
     }
     return copy
   }

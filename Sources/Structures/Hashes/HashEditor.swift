@@ -79,7 +79,7 @@ struct HashEditor {
     let root = FieldTable(block).writable(heap)
     block = root.root
     let position = root.table.locate(key.hash, key.bytes, key.count)
-    root.table.setString(key, at: position, value, expiry: expiry, access: 0)
+    root.table.setString(key, at: position, value, expiry: expiry, access: nil)
     return position == nil
   }
 
@@ -307,7 +307,7 @@ struct HashEditor {
       field.withBytes { field in
         let base = field.baseAddress ?? emptyBytes
         let key = KeyView(bytes: base, count: field.count, hash: hash(base, field.count))
-        value.withBytes { table.setString(key, at: nil, $0, expiry: expiry, access: 0) }
+        value.withBytes { table.setString(key, at: nil, $0, expiry: expiry, access: nil) }
       }
       if let expiry { least = min(least, expiry) }
       return true

@@ -1,7 +1,7 @@
 /// Savepoints: everything that happened to the heap since one was opened can be undone.
 ///
 /// A savepoint is a snapshot without readers: existing blocks are immutable until it is closed, so undoing means returning to the old
-/// roots. New blocks are listed. For that, the allocator's inline path is disabled (an empty table of free lists, no bump region), so that
+/// roots. New blocks are listed. For that, the allocator's inline path is disabled (an empty table of free lists), so that
 /// each allocation takes the slow path, which lists it, and other code needs no check. If a listed block is discarded, it is only marked
 /// (birth 0), since the list still refers to it.
 ///
@@ -16,10 +16,9 @@
 /// hours.
 extension Heap {
   struct Savepoint {
-    /// The free lists and bump region for the other state of `isTracking`; empty while there is no savepoint.
+    /// The free lists for the other state of `isTracking`; empty while there is no savepoint.
     var otherFree: UnsafeMutablePointer<Block?>? = nil
-    var otherBumpBytes = 0
-    /// Address and size of each block born since, in this order; a segment's size has bit 0 set.
+    /// Address and size of each block born since, in this order.
     var born = DeadList()
     /// An empty list for the next savepoint.
     var spare = DeadList()
@@ -55,7 +54,7 @@ extension Heap {
     let epoch = self.epoch
     while let size = state.pointee.savepoint.born.popLast(), let word = state.pointee.savepoint.born.popLast() {
       guard let block = Block(bitPattern: word) else { continue }
-      if block.load(as: UInt32.self) == 0 { releaseBorn(block, size) } else { block.storeBytes(of: epoch, as: UInt32.self) }
+      if block.load(as: UInt32.self) == 0 { free(block, Int(size)) } else { block.storeBytes(of: epoch, as: UInt32.self) }
     }
     settle(&dead)
   }
@@ -67,7 +66,7 @@ extension Heap {
     while dead.popLast() != nil {}
     keep(&dead)
     while let size = state.pointee.savepoint.born.popLast(), let word = state.pointee.savepoint.born.popLast() {
-      if let block = Block(bitPattern: word) { releaseBorn(block, size) }
+      if let block = Block(bitPattern: word) { free(block, Int(size)) }
     }
     state.pointee.retiredBytes = state.pointee.savepoint.retiredBytes
     state.pointee.deferredFrees.removeLast(state.pointee.deferredFrees.count - state.pointee.savepoint.deferredFreeCount)
@@ -78,7 +77,6 @@ extension Heap {
     guard let other = state.pointee.savepoint.otherFree else { return }
     state.pointee.savepoint.otherFree = state.pointee.free
     state.pointee.free = other
-    swap(&state.pointee.bumpBytes, &state.pointee.savepoint.otherBumpBytes)
   }
 
   /// Removes the savepoint's snapshot and restores the epoch. Returns the blocks that died since.
@@ -125,15 +123,6 @@ extension Heap {
     return block
   }
 
-  @inline(never)
-  func allocateTrackedSegment() -> Block {
-    exchange()
-    let block = allocateSegment()
-    exchange()
-    noteBorn(block, Heap.segmentBytes | 1)
-    return block
-  }
-
   private func noteBorn(_ block: Block, _ size: Int) {
     // Until the caller has written the header, the block must not look like a discarded one.
     block.storeBytes(of: .max, as: UInt32.self)
@@ -143,8 +132,4 @@ extension Heap {
 
   @inline(never)
   func markDead(_ block: Block) { block.storeBytes(of: 0, as: UInt32.self) }
-
-  private func releaseBorn(_ block: Block, _ size: UInt) {
-    if size & 1 == 1 { freeSegment(block) } else { free(block, Int(size)) }
-  }
 }

@@ -1,9 +1,7 @@
-internal import CTern
-
 typealias Block = UnsafeMutableRawPointer
 
 /// The kind of a block on a dead list, which tells how to read its size from its header. Stored in the pointer's low bits (blocks are
-/// aligned to 8 bytes).
+/// aligned to 4 bytes).
 enum BlockKind: Int {
   case entry = 0
   case segment = 1
@@ -11,7 +9,7 @@ enum BlockKind: Int {
   case sized = 2
 }
 
-/// The memory of one keyspace: size-class slabs on mapped pages, birth epochs, dead lists.
+/// The memory of one keyspace: free lists in front of `Slabs` and `LargeBlocks`, birth epochs, dead lists.
 ///
 /// Every block that a snapshot can reach begins with the epoch of its birth (UInt32). Taking a snapshot is `frozen = epoch; epoch += 1`.
 /// A block with `birth <= frozen` is immutable: a writer copies it, and puts the old block on the newest snapshot's dead list. When a
@@ -27,8 +25,7 @@ enum BlockKind: Int {
 ///
 /// A handle; copies share the memory. All calls are made under the node's lock; frozen blocks may be read from any thread.
 struct Heap {
-  /// Blocks up to this size come from slabs, larger ones from malloc.
-  static let slabBytesMax = 4096
+  /// 31 fill a slab, so each is aligned to a cache line.
   static let segmentBytes = 64 + 32 * 64
 
   struct State {
@@ -38,16 +35,8 @@ struct Heap {
     var usedBytes = 0
     /// The part of `usedBytes` in dead blocks that only snapshots still reach.
     var retiredBytes = 0
+    /// A free list for each size of small blocks, divided by 4.
     var free: UnsafeMutablePointer<Block?>
-    var bump: Block? = nil
-    var bumpBytes = 0
-    var freeSegments: Block? = nil
-    var segmentBump: Block? = nil
-    var segmentBumpCount = 0
-    var nextRegionBytes = 64 << 10
-    var regions: [(Block, Int)] = []
-    /// Head of the doubly linked list of blocks beyond the slabs; each has two words before it.
-    var large: Block? = nil
     var snapshots: [Held] = []
     /// Added to an epoch to get a snapshot's number; grows when epochs restart.
     var numberBase: UInt64 = 0
@@ -64,6 +53,10 @@ struct Heap {
     /// A savepoint is open: see Heap+Savepoint.
     var isTracking = false
     var savepoint = Savepoint()
+    var slabs: Slabs = Slabs()
+    var large: LargeBlocks = LargeBlocks()
+    /// By compaction, since the statistics were last reset.
+    var movedBlocks: Int = 0
   }
 
   /// A live snapshot.
@@ -85,11 +78,8 @@ struct Heap {
 
   /// Gives all memory back. No handle, snapshot or pointer may be used afterwards.
   func destroy() {
-    for (region, bytes) in state.pointee.regions { tern_pages_unmap(region, bytes) }
-    while let block = state.pointee.large {
-      unlinkLarge(block)
-      (block - 16).deallocate()
-    }
+    state.pointee.slabs.destroy()
+    state.pointee.large.destroy()
     for i in state.pointee.snapshots.indices { state.pointee.snapshots[i].dead.deallocate() }
     for i in state.pointee.reclaiming.indices { state.pointee.reclaiming[i].dead.deallocate() }
     state.pointee.free.deallocate()
@@ -100,7 +90,7 @@ struct Heap {
 
   /// One for each size of the slabs, all empty.
   static func newFreeLists() -> UnsafeMutablePointer<Block?> {
-    let classes = slabBytesMax / 8 + 1
+    let classes = Slabs.blockBytesMax / 4 + 1
     let free = UnsafeMutablePointer<Block?>.allocate(capacity: classes)
     free.initialize(repeating: nil, count: classes)
     return free
@@ -108,14 +98,12 @@ struct Heap {
 
   /// A word of a dead list, taken apart.
   static func retired(_ tagged: UInt) -> (block: Block, kind: BlockKind)? {
-    guard let block = Block(bitPattern: tagged & ~7), let kind = BlockKind(rawValue: Int(tagged & 7)) else { return nil }
+    guard let block = Block(bitPattern: tagged & ~3), let kind = BlockKind(rawValue: Int(tagged & 3)) else { return nil }
     return (block, kind)
   }
 
   @inline(__always) var epoch: UInt32 { state.pointee.epoch }
   @inline(__always) var usedBytes: Int { state.pointee.usedBytes }
-  /// Free memory in the regions for slabs; less if there are larger blocks.
-  var sparedBytes: Int { max(0, state.pointee.regions.reduce(0) { $0 + $1.1 } - state.pointee.usedBytes) }
   /// The memory of the present content, without old versions that only snapshots hold.
   @inline(__always) var liveBytes: Int { state.pointee.usedBytes &- state.pointee.retiredBytes }
 
@@ -124,113 +112,41 @@ struct Heap {
 
   // MARK: allocation
 
+  /// The size of a `sized` block for this many bytes.
   @inline(__always)
   static func rounded(_ bytes: Int) -> Int { (bytes &+ 7) & ~7 }
 
-  /// At least `bytes` (rounded up to 8: half a step less to lose for each key and each small collection), aligned to 8, not zeroed.
+  /// `size` is a multiple of 4, and at least 8. The block is aligned to 8 if its size is a multiple of that. It is not zeroed.
   @inline(__always)
-  func allocate(_ bytes: Int) -> Block {
-    let size = Heap.rounded(bytes)
+  func allocate(_ size: Int) -> Block {
     state.pointee.usedBytes &+= size
-    if size <= Heap.slabBytesMax {
-      let slot = state.pointee.free + (size &>> 3)
+    if size <= Slabs.blockBytesMax {
+      let slot = state.pointee.free + (size &>> 2)
       if let block = slot.pointee {
-        slot.pointee = block.load(as: Block?.self)
+        slot.pointee = block.nextFree
         return block
-      }
-      if state.pointee.bumpBytes >= size, let bump = state.pointee.bump {
-        state.pointee.bump = bump + size
-        state.pointee.bumpBytes &-= size
-        return bump
       }
     }
     return allocateSlow(size)
   }
 
   @inline(__always)
-  func free(_ block: Block, _ bytes: Int) {
+  func free(_ block: Block, _ size: Int) {
     if state.pointee.isTracking { return markDead(block) }
-    let size = Heap.rounded(bytes)
     state.pointee.usedBytes &-= size
-    if size > Heap.slabBytesMax { return freeLarge(block) }
-    let slot = state.pointee.free + (size &>> 3)
-    block.storeBytes(of: slot.pointee, as: Block?.self)
+    if size > Slabs.blockBytesMax { return state.pointee.large.free(block) }
+    let slot = state.pointee.free + (size &>> 2)
+    block.nextFree = slot.pointee
     slot.pointee = block
   }
 
   @inline(never)
   private func allocateSlow(_ size: Int) -> Block {
     if state.pointee.isTracking { return allocateTracked(size) }
-    if size > Heap.slabBytesMax {
-      let block = Block.allocate(byteCount: size + 16, alignment: 16) + 16
-      (block - 16).storeBytes(of: nil, as: Block?.self)
-      (block - 8).storeBytes(of: state.pointee.large, as: Block?.self)
-      if let next = state.pointee.large { (next - 16).storeBytes(of: block, as: Block?.self) }
-      state.pointee.large = block
-      return block
-    }
-    // The rest of the old region goes to the free list of its size, so that nothing is lost.
-    if let bump = state.pointee.bump, state.pointee.bumpBytes >= 8 {
-      let slot = state.pointee.free + (state.pointee.bumpBytes >> 3)
-      bump.storeBytes(of: slot.pointee, as: Block?.self)
-      slot.pointee = bump
-    }
-    let region = mapRegion()
-    state.pointee.bump = region.start + size
-    state.pointee.bumpBytes = region.bytes - size
-    return region.start
-  }
-
-  /// Regions double from 64 KB to 32 MB: a small keyspace stays small, a large one makes few calls. Pages of 2 MB would save 3 % of a GET's
-  /// time, but the system may stop a writer for milliseconds to provide one.
-  private func mapRegion() -> (start: Block, bytes: Int) {
-    let bytes = state.pointee.nextRegionBytes
-    state.pointee.nextRegionBytes = min(bytes * 2, 32 << 20)
-    guard let region = tern_pages_map(bytes) else {
-      // No caller could handle this; the standard library's allocation traps as well.
-      preconditionFailure("out of memory: cannot map \(bytes) bytes")
-    }
-    state.pointee.regions.append((region, bytes))
-    return (region, bytes)
-  }
-
-  @inline(never)
-  private func freeLarge(_ block: Block) {
-    unlinkLarge(block)
-    (block - 16).deallocate()
-  }
-
-  private func unlinkLarge(_ block: Block) {
-    let previous = (block - 16).load(as: Block?.self)
-    let next = (block - 8).load(as: Block?.self)
-    if let previous { (previous - 8).storeBytes(of: next, as: Block?.self) } else { state.pointee.large = next }
-    if let next { (next - 16).storeBytes(of: previous, as: Block?.self) }
-  }
-
-  /// A segment, aligned to a cache line, not zeroed.
-  func allocateSegment() -> Block {
-    if state.pointee.isTracking { return allocateTrackedSegment() }
-    state.pointee.usedBytes &+= Heap.segmentBytes
-    if let block = state.pointee.freeSegments {
-      state.pointee.freeSegments = block.load(as: Block?.self)
-      return block
-    }
-    if state.pointee.segmentBumpCount == 0 {
-      let region = mapRegion()
-      state.pointee.segmentBump = region.start
-      state.pointee.segmentBumpCount = region.bytes / Heap.segmentBytes
-    }
-    guard let block = state.pointee.segmentBump else { preconditionFailure("a region without a start") }
-    state.pointee.segmentBump = block + Heap.segmentBytes
-    state.pointee.segmentBumpCount -= 1
+    if size > Slabs.blockBytesMax { return state.pointee.large.allocate(size) }
+    let block: Block = state.pointee.slabs.takeList(size: size)
+    state.pointee.free[size &>> 2] = block.nextFree
     return block
-  }
-
-  func freeSegment(_ block: Block) {
-    if state.pointee.isTracking { return markDead(block) }
-    state.pointee.usedBytes &-= Heap.segmentBytes
-    block.storeBytes(of: state.pointee.freeSegments, as: Block?.self)
-    state.pointee.freeSegments = block
   }
 
   /// A block of the `sized` kind: birth and size are written, the rest is not.
@@ -260,21 +176,16 @@ struct Heap {
     state.pointee.snapshots[state.pointee.snapshots.count - 1].dead.append(UInt(bitPattern: block) | UInt(kind.rawValue))
   }
 
+  @inline(__always)
   func byteCount(_ block: Block, _ kind: BlockKind) -> Int {
     switch kind {
-    case .entry: Heap.rounded(Entry(block).byteCount)
+    case .entry: Entry(block).byteCount
     case .segment: Heap.segmentBytes
     case .sized: Heap.sizedBytes(block)
     }
   }
 
-  func release(_ block: Block, _ kind: BlockKind) {
-    switch kind {
-    case .entry: free(block, Entry(block).byteCount)
-    case .segment: freeSegment(block)
-    case .sized: free(block, Heap.sizedBytes(block))
-    }
-  }
+  func release(_ block: Block, _ kind: BlockKind) { free(block, byteCount(block, kind)) }
 
   // MARK: snapshots
 
@@ -291,7 +202,7 @@ struct Heap {
   /// O(1). `reclaim` frees the memory.
   func dropSnapshot(_ number: UInt64) {
     guard let i = state.pointee.snapshots.firstIndex(where: { $0.number == number }) else { return }
-    var dropped = state.pointee.snapshots.remove(at: i)
+    var dropped: Held = i == snapshotCount - 1 ? state.pointee.snapshots.removeLast() : state.pointee.snapshots.remove(at: i)
     state.pointee.frozen = state.pointee.snapshots.last?.epoch ?? 0
     // Nothing has changed during its lifetime, so there is nothing to free.
     if dropped.dead.isEmpty { dropped.dead.deallocate() } else { state.pointee.reclaiming.append((dropped.epoch, dropped.dead)) }

@@ -47,25 +47,52 @@ package enum ValueLayout: UInt8, Sendable {
 ///
 /// ```
 ///  0  birth epoch            UInt32
-///  4  key length             UInt32
-///  8  value length           UInt32   bytes of the value area behind the key (8 for integers and pointers)
-/// 12  type | layout | expiry 4 + 3 + 1 bits
-/// 13  access                 24 bits  LRU clock (seconds, wraps) or LFU (minutes 16, counter 8)
-/// 16  expiry time            Int64, ms since 1970; only with the expiry bit
+///  4  key length             UInt16   65535: the length is the note of the block, a large one
+///  6  value length           11 bits  bytes of the value area after the key (8 for integers and pointers)
+///     header length          5 bits   9, 12 or 20
+///  8  type | layout | expiry 4 + 3 + 1 bits
+///  9  access                 24 bits  LRU clock (seconds, wraps) or LFU (minutes 16, counter 8); not in members of collections
+/// 12  expiry time            Int64, ms since 1970; only with the expiry bit
 ///  .  key
 ///  .  value area
 /// ```
 ///
 /// A reference without ownership of the block.
 package struct Entry {
-  static let headerBytes = 16
   let block: Block
 
   @inline(__always) init(_ block: Block) { self.block = block }
 
-  @inline(__always) package var keyCount: Int { Int(block.load(fromByteOffset: 4, as: UInt32.self)) }
-  @inline(__always) var valueAreaCount: Int { Int(block.load(fromByteOffset: 8, as: UInt32.self)) }
-  @inline(__always) private var tag: UInt8 { block.load(fromByteOffset: 12, as: UInt8.self) }
+  /// A new entry. The caller fills the value area, which has at most `KeyTable.inlineBytesMax` bytes.
+  ///
+  /// - Parameter access: nil for a member of a collection
+  @inline(__always)
+  init(_ heap: Heap, _ key: KeyView, _ type: ValueType, _ layout: ValueLayout, valueArea: Int, expiry: Int64?, access: UInt32?) {
+    let header: Int = expiry != nil ? 20 : access != nil ? 12 : 9
+    block = heap.allocate(Self.rounded(header &+ key.count &+ valueArea))
+    block.storeBytes(of: heap.epoch, as: UInt32.self)
+    block.storeBytes(of: UInt16(truncatingIfNeeded: key.count), toByteOffset: 4, as: UInt16.self)
+    if _slowPath(key.count >= UInt16.max) {
+      block.storeBytes(of: .max, toByteOffset: 4, as: UInt16.self)
+      LargeBlocks.setNote(of: block, key.count)
+    }
+    block.storeBytes(of: UInt16(truncatingIfNeeded: header &<< 11 | valueArea), toByteOffset: 6, as: UInt16.self)
+    let tag: UInt8 = type.rawValue | layout.rawValue &<< 4 | (expiry != nil ? 0x80 : 0)
+    block.storeBytes(of: (access ?? 0) &<< 8 | UInt32(tag), toByteOffset: 8, as: UInt32.self)
+    if let expiry { setExpiry(expiry) }
+    copyBytes(to: block + header, from: key.bytes, key.count)
+  }
+
+  @inline(__always) private static func rounded(_ bytes: Int) -> Int { (bytes &+ 3) & ~3 }
+
+  @inline(__always) package var keyCount: Int {
+    let count: UInt16 = block.load(fromByteOffset: 4, as: UInt16.self)
+    return _fastPath(count != .max) ? Int(count) : LargeBlocks.note(of: block)
+  }
+  @inline(__always) private var lengths: Int { Int(block.load(fromByteOffset: 6, as: UInt16.self)) }
+  @inline(__always) private var headerBytes: Int { lengths &>> 11 }
+  @inline(__always) var valueAreaCount: Int { lengths & 0x7ff }
+  @inline(__always) private var tag: UInt8 { block.load(fromByteOffset: 8, as: UInt8.self) }
 
   @inline(__always) package var type: ValueType { ValueType(rawValue: tag & 0x0f) ?? .string }
   @inline(__always) package var layout: ValueLayout { ValueLayout(rawValue: (tag &>> 4) & 7) ?? .inline }
@@ -76,6 +103,9 @@ package struct Entry {
   /// A hash in one of the layouts whose fields may expire.
   @inline(__always) var holdsTimedFields: Bool { tag & 0x6f == ValueType.hash.rawValue | ValueLayout.inlineRaw.rawValue &<< 4 }
 
+  /// The value area has the address of a `sized` block.
+  @inline(__always) var hasValueBlock: Bool { layout.rawValue >= ValueLayout.block.rawValue || (layout == .inlineRaw && type != .string) }
+
   /// A large hash, set or sorted set, whose members are in a `FieldTable`.
   @inline(__always) var holdsFieldTable: Bool {
     let (type, layout) = (type, layout)
@@ -84,37 +114,47 @@ package struct Entry {
 
   /// Milliseconds since 1970; nil without an expiry.
   @inline(__always) package var expiry: Int64? {
-    hasExpiry ? block.loadUnaligned(fromByteOffset: 16, as: Int64.self) : nil
+    hasExpiry ? block.loadUnaligned(fromByteOffset: 12, as: Int64.self) : nil
   }
 
   @inline(__always) package func isExpired(at now: Int64) -> Bool {
-    hasExpiry && block.loadUnaligned(fromByteOffset: 16, as: Int64.self) <= now
+    hasExpiry && block.loadUnaligned(fromByteOffset: 12, as: Int64.self) <= now
   }
 
-  @inline(__always) package var key: UnsafeMutableRawPointer { block + (hasExpiry ? 24 : 16) }
+  @inline(__always) package var key: UnsafeMutableRawPointer { block + headerBytes }
   @inline(__always) package var keyBytes: UnsafeRawBufferPointer { UnsafeRawBufferPointer(start: key, count: keyCount) }
   @inline(__always) var valueArea: Block { key + keyCount }
-  @inline(__always) var byteCount: Int { (hasExpiry ? 24 : 16) &+ keyCount &+ valueAreaCount }
+  /// The size of the block.
+  @inline(__always) var byteCount: Int { Self.rounded(headerBytes &+ keyCount &+ valueAreaCount) }
 
-  /// 24 bits, whose meaning depends on the eviction policy.
+  /// 24 bits, whose meaning depends on the eviction policy. Only for the keys of a database.
   @inline(__always) package var access: UInt32 {
-    get { block.load(fromByteOffset: 12, as: UInt32.self) &>> 8 }
+    get { block.load(fromByteOffset: 8, as: UInt32.self) &>> 8 }
     nonmutating set {
       let tagged = (newValue &<< 8) | UInt32(tag)
-      block.storeBytes(of: tagged, toByteOffset: 12, as: UInt32.self)
+      block.storeBytes(of: tagged, toByteOffset: 8, as: UInt32.self)
     }
   }
 
   @inline(__always) func setLayout(_ layout: ValueLayout) {
-    block.storeBytes(of: (tag & 0x8f) | (layout.rawValue &<< 4), toByteOffset: 12, as: UInt8.self)
+    block.storeBytes(of: (tag & 0x8f) | (layout.rawValue &<< 4), toByteOffset: 8, as: UInt8.self)
   }
-  @inline(__always) func setTag(_ type: ValueType, _ layout: ValueLayout, hasExpiry: Bool) {
-    block.storeBytes(of: type.rawValue | (layout.rawValue &<< 4) | (hasExpiry ? 0x80 : 0), toByteOffset: 12, as: UInt8.self)
+  /// Returns false, and changes nothing, if the block would need another size.
+  @inline(__always) func resizeValueArea(to count: Int) -> Bool {
+    if count == valueAreaCount { return true }
+    guard count <= KeyTable.inlineBytesMax, Self.rounded(headerBytes &+ keyCount &+ count) == byteCount else { return false }
+    block.storeBytes(of: UInt16(truncatingIfNeeded: headerBytes &<< 11 | count), toByteOffset: 6, as: UInt16.self)
+    return true
   }
-  @inline(__always) func setValueAreaCount(_ count: Int) {
-    block.storeBytes(of: UInt32(truncatingIfNeeded: count), toByteOffset: 8, as: UInt32.self)
+
+  /// A new entry with the same value area and access time.
+  func copy(_ heap: Heap, key: KeyView, expiry: Int64?) -> Entry {
+    let new: Entry = Entry(heap, key, type, layout, valueArea: valueAreaCount, expiry: expiry, access: headerBytes > 9 ? access : nil)
+    new.valueArea.copyMemory(from: valueArea, byteCount: valueAreaCount)
+    return new
   }
-  @inline(__always) func setExpiry(_ time: Int64) { block.storeBytes(of: time, toByteOffset: 16, as: Int64.self) }
+
+  @inline(__always) func setExpiry(_ time: Int64) { block.storeBytes(of: time, toByteOffset: 12, as: Int64.self) }
 
   @inline(__always) var integer: Int64 { valueArea.loadUnaligned(as: Int64.self) }
   @inline(__always) func setInteger(_ value: Int64) { valueArea.storeBytes(of: value, as: Int64.self) }

@@ -8,9 +8,8 @@ extension KeyTable {
 
   @inline(__always)
   private func newCollectionEntry(_ key: KeyView, _ value: CollectionValue, expiry: Int64?, access: UInt32) -> Entry {
-    let entry = newEntry(key, type: value.type, layout: value.layout, valueArea: 8, expiry: expiry)
+    let entry = Entry(heap, key, value.type, value.layout, valueArea: 8, expiry: expiry, access: access)
     entry.setValueBlock(value.block)
-    entry.access = access
     return entry
   }
 

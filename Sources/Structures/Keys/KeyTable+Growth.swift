@@ -21,7 +21,7 @@ extension KeyTable {
   }
 
   /// The directory with the segment of `hash`, and the number of hash bits above it. Nil without a root.
-  private func directory(for hash: UInt64) -> (directory: Block, skip: Int)? {
+  func directory(for hash: UInt64) -> (directory: Block, skip: Int)? {
     guard let root = state.pointee.root else { return nil }
     let word = Self.slot(root, Self.index(hash, skip: 0, depth: Self.directoryDepth(root))).load(as: UInt.self)
     if word & 1 == 1, let directory = Block(bitPattern: word & ~1) { return (directory, Self.rootDepthMax) }
@@ -46,7 +46,7 @@ extension KeyTable {
     }
     let segment = Self.segment(in: root, for: hash)
     guard heap.isFrozen(segment) else { return segment }
-    let fresh = heap.allocateSegment()
+    let fresh = heap.allocate(Heap.segmentBytes)
     fresh.copyMemory(from: segment, byteCount: Heap.segmentBytes)
     fresh.storeBytes(of: heap.epoch, as: UInt32.self)
     setSlots(of: segment, hash, to: fresh)
@@ -55,7 +55,7 @@ extension KeyTable {
   }
 
   /// All slots of the directory that lead to `segment` lead to `new` from now on. The directory is writable.
-  private func setSlots(of segment: Block, _ hash: UInt64, to new: Block) {
+  func setSlots(of segment: Block, _ hash: UInt64, to new: Block) {
     guard let (directory, skip) = directory(for: hash) else { return }
     let (base, span) = range(of: segment, hash, in: directory, skip: skip)
     for i in base..<base + span { Self.slot(directory, i).storeBytes(of: new, as: Block.self) }
@@ -97,10 +97,10 @@ extension KeyTable {
     heap.discard(segment, .segment)
   }
 
-  /// The depth of segments in a table with this many keys: 75 to 150 in each.
+  /// The depth of segments in a table with this many keys: 125 to 250 in each.
   static func depth(for count: Int) -> Int {
     var depth = 0
-    while depth < 40, count >> depth > 150 { depth += 1 }
+    while depth < 40, count >> depth > 250 { depth += 1 }
     return depth
   }
 
@@ -123,7 +123,7 @@ extension KeyTable {
     heap.discard(directory, .sized)
   }
 
-  private func install(_ directory: Block, _ hash: UInt64, skip: Int) {
+  func install(_ directory: Block, _ hash: UInt64, skip: Int) {
     guard skip > 0, let root = state.pointee.root else {
       state.pointee.root = directory
       return

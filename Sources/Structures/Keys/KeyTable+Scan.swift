@@ -54,14 +54,13 @@ extension KeyTable {
   private func visit(home: Int, of segment: Block, _ body: (UInt64, Entry) -> Void) {
     var index = home
     for _ in 0..<Self.buckets {
-      let bucket = Self.bucket(segment, index)
-      let word = bucket.load(as: UInt64.self)
-      for i in 0..<Self.slotsPerBucket where (word >> UInt64(i * 8)) & 0xff != 0 {
-        let entry = Entry((bucket + (8 + i * 8)).load(as: Block.self))
+      let bucket: Bucket = Bucket(segment, index)
+      bucket.forEachSlot { slot in
+        let entry: Entry = slot.entry
         let hash = self.hash(entry.key, entry.keyCount)
         if Self.home(hash) == home { body(hash, entry) }
       }
-      if word >> 56 == 0 { return }
+      if bucket.overflowCount == 0 { return }
       index = (index + 1) & (Self.buckets - 1)
     }
   }
@@ -101,10 +100,8 @@ extension KeyTable {
       }
       // Looks at as many buckets as there are slots per entry, which is less work than visiting the whole segment.
       for _ in 0..<4096 {
-        let slot = Int(truncatingIfNeeded: draws.below(UInt64(Self.buckets * Self.slotsPerBucket)))
-        let bucket = Self.bucket(segment, slot / Self.slotsPerBucket)
-        let place = slot % Self.slotsPerBucket
-        if bucket.load(fromByteOffset: place, as: UInt8.self) != 0 { return Entry((bucket + (8 + place * 8)).load(as: Block.self)) }
+        let slot = Int(truncatingIfNeeded: draws.below(UInt64(Self.slotsPerSegment)))
+        if let entry: Entry = Bucket(segment, slot / Bucket.slots).entry(at: slot % Bucket.slots) { return entry }
       }
     }
     // Practically unreachable.
@@ -131,25 +128,23 @@ extension KeyTable {
 
   /// Visits up to `count` neighbouring entries from `position` on, optionally only those with an expiry. Visits up to `segments` segments.
   /// Returns the position to continue from if there were fewer entries; nil if all were found. Keys are placed by their hash, so neighbours
-  /// are as random as single draws. `seed` chooses where to begin in a segment: with one slot (1 of 7) of each bucket, so that every entry
+  /// are as random as single draws. `seed` chooses where to begin in a segment: with one slot (1 of 9) of each bucket, so that every entry
   /// has the same chance.
   func sample(
     _ count: Int, expiringOnly: Bool, from position: UInt64, seed: UInt64, segments: Int, _ body: (Entry) -> Void
   ) -> UInt64? {
     let tree = self.tree
     let firstBucket = Int(truncatingIfNeeded: seed & 31)
-    let firstSlot = Int(truncatingIfNeeded: (seed >> 5) % UInt64(Self.slotsPerBucket))
+    let firstSlot = Int(truncatingIfNeeded: (seed >> 5) % UInt64(Bucket.slots))
     var at = position
     var left = count
     for _ in 0..<segments {
       guard let (segment, next) = tree.segment(at: at) else { return 0 }
       if expiringOnly ? Self.expiryCount(segment) > 0 : Self.entryCount(segment) > 0 {
-        for slotStep in 0..<Self.slotsPerBucket {
-          let slot = (firstSlot + slotStep) % Self.slotsPerBucket
+        for slotStep in 0..<Bucket.slots {
+          let slot = (firstSlot + slotStep) % Bucket.slots
           for bucketStep in 0..<Self.buckets {
-            let bucket = Self.bucket(segment, (firstBucket + bucketStep) & (Self.buckets - 1))
-            guard bucket.load(fromByteOffset: slot, as: UInt8.self) != 0 else { continue }
-            let entry = Entry((bucket + (8 + slot * 8)).load(as: Block.self))
+            guard let entry: Entry = Bucket(segment, (firstBucket + bucketStep) & (Self.buckets - 1)).entry(at: slot) else { continue }
             if expiringOnly, !entry.hasExpiry { continue }
             body(entry)
             left -= 1

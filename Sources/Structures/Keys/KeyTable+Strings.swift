@@ -27,41 +27,29 @@ extension KeyTable {
 
   // MARK: making entries
 
-  @inline(__always)
-  func newEntry(_ key: KeyView, type: ValueType, layout: ValueLayout, valueArea: Int, expiry: Int64?) -> Entry {
-    let header = expiry == nil ? 16 : 24
-    let block = heap.allocate(header &+ key.count &+ valueArea)
-    block.storeBytes(of: heap.epoch, as: UInt32.self)
-    block.storeBytes(of: UInt32(truncatingIfNeeded: key.count), toByteOffset: 4, as: UInt32.self)
-    block.storeBytes(of: UInt64(truncatingIfNeeded: valueArea), toByteOffset: 8, as: UInt64.self)
-    let entry = Entry(block)
-    entry.setTag(type, layout, hasExpiry: expiry != nil)
-    if let expiry { entry.setExpiry(expiry) }
-    (block + header).copyMemory(from: key.bytes, byteCount: key.count)
-    return entry
-  }
-
   private func newStringBlock(count: Int, capacity: Int) -> StringBlock {
     let block = StringBlock(heap.allocateSized(StringBlock.headerBytes + capacity))
     block.setCount(count)
     return block
   }
 
-  private func newStringEntry(_ key: KeyView, _ value: UnsafeRawBufferPointer, raw: Bool, expiry: Int64?) -> Entry {
+  @inline(never)
+  private func newStringEntry(_ key: KeyView, _ value: UnsafeRawBufferPointer, raw: Bool, expiry: Int64?, access: UInt32?) -> Entry {
     guard value.count <= Self.inlineBytesMax else {
       let block = newStringBlock(count: value.count, capacity: value.count)
       if let base = value.baseAddress { block.bytes.copyMemory(from: base, byteCount: value.count) }
-      let entry = newEntry(key, type: .string, layout: .block, valueArea: 8, expiry: expiry)
+      let entry = Entry(heap, key, .string, .block, valueArea: 8, expiry: expiry, access: access)
       entry.valueArea.storeBytes(of: block.block, as: Block.self)
       return entry
     }
-    let entry = newEntry(key, type: .string, layout: raw ? .inlineRaw : .inline, valueArea: value.count, expiry: expiry)
+    let entry = Entry(heap, key, .string, raw ? .inlineRaw : .inline, valueArea: value.count, expiry: expiry, access: access)
     if let base = value.baseAddress { entry.valueArea.copyMemory(from: base, byteCount: value.count) }
     return entry
   }
 
-  private func newIntegerEntry(_ key: KeyView, _ value: Int64, expiry: Int64?) -> Entry {
-    let entry = newEntry(key, type: .string, layout: .integer, valueArea: 8, expiry: expiry)
+  @inline(never)
+  private func newIntegerEntry(_ key: KeyView, _ value: Int64, expiry: Int64?, access: UInt32?) -> Entry {
+    let entry = Entry(heap, key, .string, .integer, valueArea: 8, expiry: expiry, access: access)
     entry.setInteger(value)
     return entry
   }
@@ -69,9 +57,7 @@ extension KeyTable {
   /// Releases the block that the entry points to, but not the entry.
   @inline(__always)
   func discardValue(of entry: Entry) {
-    if entry.layout.rawValue >= ValueLayout.block.rawValue || (entry.layout == .inlineRaw && entry.type != .string) {
-      discardBlock(of: entry)
-    }
+    if entry.hasValueBlock { discardBlock(of: entry) }
   }
 
   @inline(never)
@@ -86,24 +72,23 @@ extension KeyTable {
   // MARK: whole values
 
   /// Sets `key` to a string, or to an integer if the bytes are its canonical form. `position` is the key's present position, nil for a new
-  /// key.
-  @inline(__always)
-  func setString(_ key: KeyView, at position: Position?, _ value: UnsafeRawBufferPointer, expiry: Int64?, access: UInt32) {
+  /// key. `access` must be nil for the field of a hash, and only then.
+  @_transparent
+  func setString(_ key: KeyView, at position: Position?, _ value: UnsafeRawBufferPointer, expiry: Int64?, access: UInt32?) {
     if value.count <= 20, let base = value.baseAddress, let integer = Decimal.parse(base, value.count) {
       return setInteger(key, at: position, integer, expiry: expiry, access: access)
     }
-    if let position {
-      let entry = position.entry
-      if expiry == nil, entry.isPlainInline, !entry.hasExpiry, !heap.isFrozen(entry.block),
-        Heap.rounded(16 &+ key.count &+ value.count) == Heap.rounded(entry.byteCount), value.count <= Self.inlineBytesMax
-      {
-        if let base = value.baseAddress { entry.valueArea.copyMemory(from: base, byteCount: value.count) }
-        entry.setValueAreaCount(value.count)
-        entry.access = access
-        return
-      }
-    }
-    put(newStringEntry(key, value, raw: false, expiry: expiry), key, at: position, access: access)
+    if expiry == nil, let entry: Entry = position?.entry, overwrite(entry, keyCount: key.count, value, access: access) { return }
+    put(newStringEntry(key, value, raw: false, expiry: expiry, access: access), key, at: position)
+  }
+
+  /// Replaces a string without an expiry in place, if the block fits. The value must not be an integer.
+  @inline(__always)
+  private func overwrite(_ entry: Entry, keyCount: Int, _ value: UnsafeRawBufferPointer, access: UInt32?) -> Bool {
+    guard entry.isPlainInline, !entry.hasExpiry, !heap.isFrozen(entry.block), entry.resizeValueArea(to: value.count) else { return false }
+    if let access { entry.access = access }
+    if let base = value.baseAddress { (entry.key + keyCount).copyMemory(from: base, byteCount: value.count) }
+    return true
   }
 
   /// Whether the entry is an integer that can be changed in place.
@@ -112,27 +97,26 @@ extension KeyTable {
 
   /// Changes a counter. Its expiry stays.
   @inline(__always)
-  func count(_ counter: Entry, _ value: Int64, access: UInt32) {
+  func count(_ counter: Entry, _ value: Int64, access: UInt32?) {
     counter.setInteger(value)
-    counter.access = access
+    if let access { counter.access = access }
   }
 
   @inline(__always)
-  func setInteger(_ key: KeyView, at position: Position?, _ value: Int64, expiry: Int64?, access: UInt32) {
+  func setInteger(_ key: KeyView, at position: Position?, _ value: Int64, expiry: Int64?, access: UInt32?) {
     if let entry = position?.entry, isCounter(entry), entry.expiry == expiry { return count(entry, value, access: access) }
-    put(newIntegerEntry(key, value, expiry: expiry), key, at: position, access: access)
+    put(newIntegerEntry(key, value, expiry: expiry, access: access), key, at: position)
   }
 
   /// Bytes that stay bytes, even if they look like an integer: the result of SETRANGE (raw) and of INCRBYFLOAT.
   func setByteString(
     _ key: KeyView, at position: Position?, _ value: UnsafeRawBufferPointer, isRaw: Bool, expiry: Int64?, access: UInt32
   ) {
-    put(newStringEntry(key, value, raw: isRaw, expiry: expiry), key, at: position, access: access)
+    put(newStringEntry(key, value, raw: isRaw, expiry: expiry, access: access), key, at: position)
   }
 
   @inline(__always)
-  private func put(_ entry: Entry, _ key: KeyView, at position: Position?, access: UInt32) {
-    entry.access = access
+  func put(_ entry: Entry, _ key: KeyView, at position: Position?) {
     guard let position else { return insert(entry, key.hash) }
     discardValue(of: position.entry)
     replace(position, key.hash, with: entry)
@@ -167,12 +151,12 @@ extension KeyTable {
     let new: Entry
     let bytes: UnsafeMutableRawPointer
     if count <= Self.inlineBytesMax {
-      new = newEntry(key, type: .string, layout: .inlineRaw, valueArea: count, expiry: old.expiry)
+      new = Entry(heap, key, .string, .inlineRaw, valueArea: count, expiry: old.expiry, access: access)
       bytes = new.valueArea
     } else {
       let capacity = old.layout == .inlineRaw && old.valueAreaCount == 0 ? count : count + min(count, 1 << 20)
       let block = newStringBlock(count: count, capacity: capacity)
-      new = newEntry(key, type: .string, layout: .block, valueArea: 8, expiry: old.expiry)
+      new = Entry(heap, key, .string, .block, valueArea: 8, expiry: old.expiry, access: access)
       new.valueArea.storeBytes(of: block.block, as: Block.self)
       bytes = block.bytes
     }
@@ -186,7 +170,7 @@ extension KeyTable {
         bytes.copyMemory(from: base, byteCount: min(count, Decimal.write(value, to: base)))
       }
     }
-    put(new, key, at: position, access: access)
+    put(new, key, at: position)
     return UnsafeMutableRawBufferPointer(start: bytes, count: count)
   }
 
@@ -206,34 +190,28 @@ extension KeyTable {
       return rewriteExpiry(position, expiry)
     }
     if expiry == nil, !old.hasExpiry { return }
-    let new = newEntry(key, type: old.type, layout: old.layout, valueArea: old.valueAreaCount, expiry: expiry)
-    new.valueArea.copyMemory(from: old.valueArea, byteCount: old.valueAreaCount)
-    new.access = old.access
-    replace(position, key.hash, with: new)
+    replace(position, key.hash, with: old.copy(heap, key: key, expiry: expiry))
   }
 
   /// Moves the value at `source` (the position of `key` in `other`) to `destination`, with its expiry, and removes the source's key.
   /// `destination` must not exist in this table.
   func adopt(_ destination: KeyView, from source: Position, _ sourceHash: UInt64, of other: KeyTable) {
     let old = source.entry
-    let new = newEntry(destination, type: old.type, layout: old.layout, valueArea: old.valueAreaCount, expiry: old.expiry)
-    new.valueArea.copyMemory(from: old.valueArea, byteCount: old.valueAreaCount)
-    new.access = old.access
+    let new: Entry = old.copy(heap, key: destination, expiry: old.expiry)
     other.remove(source, sourceHash)
     insert(new, destination.hash)
   }
 
   /// A copy of `entry`'s value under another key, which must not exist in this table.
-  func insertCopy(_ destination: KeyView, of entry: Entry, access: UInt32) {
+  func insertCopy(_ destination: KeyView, of entry: Entry, access: UInt32?) {
     guard entry.type == .string else {
-      return insertCollection(destination, copiedCollection(entry), expiry: entry.expiry, access: access)
+      return insertCollection(destination, copiedCollection(entry), expiry: entry.expiry, access: access ?? 0)
     }
     let copy: Entry
     switch Self.string(entry) {
-    case .integer(let value): copy = newIntegerEntry(destination, value, expiry: entry.expiry)
-    case .bytes(let bytes): copy = newStringEntry(destination, bytes, raw: entry.layout == .inlineRaw, expiry: entry.expiry)
+    case .integer(let value): copy = newIntegerEntry(destination, value, expiry: entry.expiry, access: access)
+    case .bytes(let bytes): copy = newStringEntry(destination, bytes, raw: entry.layout == .inlineRaw, expiry: entry.expiry, access: access)
     }
-    copy.access = access
     insert(copy, destination.hash)
   }
 

@@ -6,24 +6,22 @@ internal import CTern
 /// root directory (≤ 1024 slots, top bits of the hash)
 ///   slot ──────────────► segment: header line + 32 buckets of one cache line each
 ///   slot ─► directory ─► segments that share the slot's top 10 bits    (only in large tables)
-///
-/// bucket: 7 tag bytes │ overflow byte │ 7 entry pointers                (tag 0: slot is free)
 /// ```
 ///
 /// A key's home bucket is its hash's low 5 bits, its tag the next 8. The key is in the first bucket from there on that had room. Each full
-/// bucket on the way has its overflow byte set, so a miss usually reads one cache line. A segment without room splits in two by the next
+/// bucket on the way counts it (as in F14), so a miss usually reads one cache line. A segment without room splits in two by the next
 /// hash bit, and two thin ones merge; the whole table is never rehashed. A lookup costs one cache miss for the bucket and one for the
 /// entry.
 ///
 /// An empty table owns no memory. A handle; calls are made under the node's lock.
 struct KeyTable {
   static let buckets = 32
-  static let slotsPerBucket = 7
+  static let slotsPerSegment: Int = 32 * 9
   static let rootDepthMax = 10
   /// The longest prefix of a segment; the bits below it are for bucket, tag and a margin.
   static let depthMax = 48
-  /// How far an entry may be from its home bucket before the segment splits instead.
-  private static let probesBeforeSplit = 4
+  /// How far an entry may be from its home bucket before the segment splits instead. It is then about nine tenths full.
+  private static let probesBeforeSplit = 11
 
   struct State {
     let heap: Heap
@@ -101,25 +99,13 @@ struct KeyTable {
   @inline(__always) static func setEarliestExpiry(_ segment: Block, _ time: Int64) {
     segment.storeBytes(of: time, toByteOffset: 16, as: Int64.self)
   }
-  @inline(__always) static func bucket(_ segment: Block, _ index: Int) -> Block { segment + (64 &+ index &* 64) }
   @inline(__always) static func home(_ hash: UInt64) -> Int { Int(truncatingIfNeeded: hash) & (buckets - 1) }
 
   @inline(__always)
-  static func tag(_ hash: UInt64) -> UInt64 {
-    let tag = (hash &>> 5) & 0xff
-    return tag == 0 ? 1 : tag
-  }
-
-  /// A word with the top bit of each of the seven tag bytes that equal `tag`.
-  @inline(__always)
-  static func match(_ word: UInt64, _ tag: UInt64) -> UInt64 {
-    let x = word ^ (tag &* 0x0101_0101_0101_0101)
-    let low: UInt64 = 0x7f7f_7f7f_7f7f_7f7f
-    return ~(((x & low) &+ low) | x | low) & 0x00ff_ffff_ffff_ffff
-  }
+  static func tag(_ hash: UInt64) -> UInt8 { max(1, UInt8(truncatingIfNeeded: hash &>> 5)) }
 
   func newSegment(depth: Int) -> Block {
-    let segment = heap.allocateSegment()
+    let segment = heap.allocate(Heap.segmentBytes)
     segment.initializeMemory(as: UInt8.self, repeating: 0, count: Heap.segmentBytes)
     segment.storeBytes(of: heap.epoch, as: UInt32.self)
     segment.storeBytes(of: UInt8(truncatingIfNeeded: depth), toByteOffset: 4, as: UInt8.self)
@@ -140,8 +126,8 @@ struct KeyTable {
   /// The place of an entry's pointer. Valid until the table changes.
   struct Position {
     let segment: Block
-    let slot: Block
-    @inline(__always) var entry: Entry { Entry(slot.load(as: Block.self)) }
+    let slot: Bucket.Slot
+    @inline(__always) var entry: Entry { slot.entry }
   }
 
   @inline(__always)
@@ -157,16 +143,15 @@ struct KeyTable {
     var index = Self.home(hash)
     var left = Self.buckets
     while true {
-      let bucket = Self.bucket(segment, index)
-      let word = bucket.load(as: UInt64.self)
-      var matches = Self.match(word, tag)
+      let bucket: Bucket = Bucket(segment, index)
+      var matches: UInt32 = bucket.matches(tag)
       while matches != 0 {
-        let slot = bucket + (8 &+ (matches.trailingZeroBitCount &>> 3) &* 8)
-        let entry = Entry(slot.load(as: Block.self))
+        let slot: Bucket.Slot = bucket[matches.trailingZeroBitCount]
+        let entry = slot.entry
         if entry.keyCount == count && bytesEqual(entry.key, key, count) { return Position(segment: segment, slot: slot) }
         matches &= matches &- 1
       }
-      if word &>> 56 == 0 { return nil }
+      if bucket.overflowCount == 0 { return nil }
       left &-= 1
       if left == 0 { return nil }
       index = (index &+ 1) & (Self.buckets - 1)
@@ -188,7 +173,7 @@ struct KeyTable {
   @discardableResult
   func prefetchBucket(_ hash: UInt64) -> Block? {
     guard let root = state.pointee.root else { return nil }
-    let bucket = Self.bucket(Self.segment(in: root, for: hash), Self.home(hash))
+    let bucket = Bucket(Self.segment(in: root, for: hash), Self.home(hash)).line
     tern_prefetch(bucket)
     return bucket
   }
@@ -197,15 +182,15 @@ struct KeyTable {
   @inline(__always)
   func prefetchEntry(_ hash: UInt64) {
     guard let root = state.pointee.root else { return }
-    Self.prefetchEntry(hash, in: Self.bucket(Self.segment(in: root, for: hash), Self.home(hash)))
+    Self.prefetchEntry(hash, in: Bucket(Self.segment(in: root, for: hash), Self.home(hash)).line)
   }
 
   /// The third step.
   @inline(__always)
   static func prefetchEntry(_ hash: UInt64, in bucket: Block) {
-    let matches = match(bucket.load(as: UInt64.self), tag(hash))
-    if matches == 0 { return }
-    let entry = (bucket + (8 &+ (matches.trailingZeroBitCount &>> 3) &* 8)).load(as: Block.self)
+    let matches: UInt32 = Bucket(line: bucket).matches(tag(hash))
+    if matches == 0 { return tern_prefetch(bucket + 64) }
+    let entry: Block = Bucket(line: bucket)[matches.trailingZeroBitCount].entry.block
     // Entries are not aligned to cache lines: one of 64 bytes spans two.
     tern_prefetch(entry)
     tern_prefetch(entry + 56)
@@ -217,9 +202,8 @@ struct KeyTable {
   @inline(__always)
   func writable(_ position: Position, _ hash: UInt64) -> Position {
     if !heap.isFrozen(position.segment) { return position }
-    let offset = position.slot - position.segment
     let segment = writableSegment(hash)
-    return Position(segment: segment, slot: segment + offset)
+    return Position(segment: segment, slot: position.slot.moved(from: position.segment, to: segment))
   }
 
   /// Replaces the entry at `position` by `new`. Discards the old entry's block, but not a value block that it pointed to.
@@ -227,7 +211,7 @@ struct KeyTable {
   func replace(_ position: Position, _ hash: UInt64, with new: Entry) {
     let position = writable(position, hash)
     let old = position.entry
-    position.slot.storeBytes(of: new.block, as: Block.self)
+    position.slot.entry = new
     if old.hasExpiry || new.hasExpiry { noteExpiry(position.segment, old: old.hasExpiry, new: new) }
     if old.holdsTimedFields { state.pointee.timedHashCount &-= 1 }
     if new.holdsTimedFields { addTimedHash(position.segment, new) }
@@ -273,7 +257,7 @@ struct KeyTable {
       let segment = writableSegment(hash)
       let probes = Self.depth(segment) < Self.depthMax ? Self.probesBeforeSplit : Self.buckets
       if Self.put(segment, hash, entry, probes: probes) { return added(segment, entry) }
-      // 224 keys with the same 48 bits of a hash with secret random seeds cannot happen.
+      // 288 keys with the same 48 bits of a hash with secret random seeds cannot happen.
       precondition(Self.depth(segment) < Self.depthMax, "a segment of equal hashes")
       split(hash)
     }
@@ -281,20 +265,25 @@ struct KeyTable {
 
   @inline(__always)
   static func put(_ segment: Block, _ hash: UInt64, _ entry: Entry, probes: Int) -> Bool {
-    var index = home(hash)
-    var left = probes
-    while true {
-      let bucket = bucket(segment, index)
-      let free = match(bucket.load(as: UInt64.self), 0)
-      if free != 0 {
-        let i = free.trailingZeroBitCount &>> 3
-        (bucket + (8 &+ i &* 8)).storeBytes(of: entry.block, as: Block.self)
-        (bucket + i).storeBytes(of: UInt8(truncatingIfNeeded: tag(hash)), as: UInt8.self)
-        return true
-      }
-      left &-= 1
-      if left == 0 { return false }
-      (bucket + 7).storeBytes(of: 1, as: UInt8.self)
+    Bucket(segment, home(hash)).add(entry, tag: tag(hash)) || putBeyondHome(segment, hash, entry, probes: probes)
+  }
+
+  @inline(never)
+  private static func putBeyondHome(_ segment: Block, _ hash: UInt64, _ entry: Entry, probes: Int) -> Bool {
+    for distance in 1..<probes {
+      let index: Int = (home(hash) &+ distance) & (buckets - 1)
+      guard Bucket(segment, index).add(entry, tag: tag(hash)) else { continue }
+      forEachBucket(in: segment, from: home(hash), before: index) { $0.overflowCount &+= 1 }
+      return true
+    }
+    return false
+  }
+
+  @inline(__always)
+  private static func forEachBucket(in segment: Block, from start: Int, before end: Int, _ body: (Bucket) -> Void) {
+    var index: Int = start
+    while index != end {
+      body(Bucket(segment, index))
       index = (index &+ 1) & (buckets - 1)
     }
   }
@@ -304,10 +293,9 @@ struct KeyTable {
   func remove(_ position: Position, _ hash: UInt64) {
     let position = writable(position, hash)
     let entry = position.entry
-    let address = UInt(bitPattern: position.slot)
-    let bucket = Block(bitPattern: address & ~63).unsafelyUnwrapped
-    (bucket + (Int(address & 63) &>> 3 &- 1)).storeBytes(of: 0, as: UInt8.self)
-    position.slot.storeBytes(of: 0, as: UInt.self)
+    position.slot.clear()
+    let index: Int = position.slot.bucketIndex(in: position.segment)
+    Self.forEachBucket(in: position.segment, from: Self.home(hash), before: index) { $0.overflowCount &-= 1 }
     let hadExpiry = entry.hasExpiry
     Self.addCounts(position.segment, entries: -1, expiries: hadExpiry ? -1 : 0)
     state.pointee.count &-= 1
@@ -321,14 +309,7 @@ struct KeyTable {
   static func forEachEntry(in segment: Block, _ body: (Entry) -> Void) {
     var i = 0
     while i < buckets {
-      let bucket = bucket(segment, i)
-      var tags = bucket.load(as: UInt64.self) & 0x00ff_ffff_ffff_ffff
-      var offset = 8
-      while tags != 0 {
-        if tags & 0xff != 0 { body(Entry((bucket + offset).load(as: Block.self))) }
-        tags &>>= 8
-        offset &+= 8
-      }
+      Bucket(segment, i).forEachSlot { body($0.entry) }
       i &+= 1
     }
   }

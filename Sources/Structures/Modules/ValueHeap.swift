@@ -6,7 +6,7 @@
 package struct ValueHeap {
   @inlinable package static var headerBytes: Int { 8 }
   /// A root also names its type.
-  @inlinable package static var rootHeaderBytes: Int { 24 }
+  @inlinable package static var rootHeaderBytes: Int { 16 }
 
   private let heap: Heap
   /// A copy of the heap's, so that other modules can inline `editable`. It does not change during a command.
@@ -31,11 +31,21 @@ package struct ValueHeap {
   package func allocateRoot(of type: any DataType.Type, _ bytes: Int, isZeroed: Bool = true) -> ValueBlock {
     let size: Int = Self.rootHeaderBytes - Self.headerBytes + bytes
     let root: Block = isZeroed ? allocate(size) : allocateUninitialized(size)
-    root.storeBytes(of: type, toByteOffset: Self.headerBytes, as: (any DataType.Type).self)
+    root.storeBytes(of: type, toByteOffset: Self.headerBytes, as: Any.Type.self)
     return root
   }
 
-  static func type(of root: Block) -> any DataType.Type { root.load(fromByteOffset: headerBytes, as: (any DataType.Type).self) }
+  @inline(__always) static func typeID(of root: Block) -> ObjectIdentifier {
+    root.load(fromByteOffset: headerBytes, as: ObjectIdentifier.self)
+  }
+
+  /// Looks up the conformance, which would take another word in each root.
+  static func type(of root: Block) -> any DataType.Type {
+    guard let type = root.load(fromByteOffset: headerBytes, as: Any.Type.self) as? any DataType.Type else {
+      preconditionFailure("the block is not a root")
+    }
+    return type
+  }
 
   /// The size of a block, with its header.
   @inlinable package static func byteCount(_ block: ValueBlock) -> Int { Int(block.load(fromByteOffset: 4, as: UInt32.self)) &<< 3 }

@@ -92,7 +92,7 @@ struct SetEditor {
   private mutating func insertIntoTable(_ key: KeyView) {
     let table = FieldTable(block).writable(heap)
     block = table.root
-    table.table.insert(table.table.newEntry(key, type: .string, layout: .inline, valueArea: 0, expiry: nil), key.hash)
+    table.table.insert(Entry(heap, key, .string, .inline, valueArea: 0, expiry: nil, access: nil), key.hash)
   }
 
   @inline(never)
@@ -136,7 +136,7 @@ struct SetEditor {
       member.withBytes { bytes in
         let base = bytes.baseAddress ?? emptyBytes
         let key = KeyView(bytes: base, count: bytes.count, hash: hash(base, bytes.count))
-        table.table.insert(table.table.newEntry(key, type: .string, layout: .inline, valueArea: 0, expiry: nil), key.hash)
+        table.table.insert(Entry(heap, key, .string, .inline, valueArea: 0, expiry: nil, access: nil), key.hash)
       }
     }
     heap.discard(block, .sized)

@@ -36,7 +36,7 @@ struct LargeSortedSet {
 
   @inline(__always)
   func newEntry(_ key: KeyView, _ score: Double) -> Entry {
-    let entry = table.newEntry(key, type: .string, layout: .integer, valueArea: 8, expiry: nil)
+    let entry = Entry(table.heap, key, .string, .integer, valueArea: 8, expiry: nil, access: nil)
     Self.setScore(entry, score)
     return entry
   }

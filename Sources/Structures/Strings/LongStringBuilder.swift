@@ -31,11 +31,8 @@ extension KeyTable {
       setString(key, at: position, bytes, expiry: expiry, access: access)
       return string.discard()
     }
-    let entry = newEntry(key, type: .string, layout: .block, valueArea: 8, expiry: expiry)
+    let entry = Entry(heap, key, .string, .block, valueArea: 8, expiry: expiry, access: access)
     entry.setValueBlock(string.block.block)
-    entry.access = access
-    guard let position else { return insert(entry, key.hash) }
-    discardValue(of: position.entry)
-    replace(position, key.hash, with: entry)
+    put(entry, key, at: position)
   }
 }

@@ -42,7 +42,7 @@ extension DebugCommands {
   }
 
   private static func slots(_ table: KeyTable) -> Int {
-    table.state.pointee.segmentCount * KeyTable.buckets * KeyTable.slotsPerBucket
+    table.state.pointee.segmentCount * KeyTable.slotsPerSegment
   }
 
   private static func statistics(slots: Int, count: Int) -> String {

@@ -1,0 +1,94 @@
+import TernWire
+import Testing
+
+@testable import TernEngine
+
+@Suite struct CompactionTests {
+  private let server: ServerTestEngine = ServerTestEngine()
+  private let client: ServerTestClient
+  private var engine: Engine { server.engine }
+
+  init() { client = server.connect() }
+
+  /// Does what a node and its driver do in three seconds.
+  private func settle(betweenSteps: () -> Void = {}) {
+    for _ in 0..<30 {
+      engine.compactor.tick()
+      while engine.reclaim(steps: 500) || engine.compactor.step() { betweenSteps() }
+      while let pages: IdlePages = engine.compactor.takeIdlePages() {
+        pages.purge()
+        engine.compactor.didPurge(pages)
+      }
+    }
+  }
+
+  /// `#` stands for the number, and `@` for a long text with it.
+  private func run(_ command: String, for numbers: some Sequence<Int>, on other: ServerTestClient? = nil) {
+    let words: [Substring] = command.split(separator: " ")
+    let padding: String = String(repeating: "x", count: 400)
+    for i in numbers {
+      let arguments: [[UInt8]] = words.map { Array(($0 == "#" ? "\(i)" : $0 == "@" ? "\(i)\(padding)" : String($0)).utf8) }
+      if (other ?? client).sendAll(arguments).first?.isError != false { Issue.record("\(command) fails for \(i)") }
+    }
+  }
+
+  @Test(arguments: [
+    ("SET # @", "DEL #"), ("SET # @ EX 1000", "SET # short"), ("RPUSH # @", "DEL #"), ("HSET h # @", "HDEL h #"), ("SADD s @", "SREM s @"),
+    ("ZADD z # @", "ZREM z @"), ("ZADD z 0 @", "ZREM z @"),
+  ])
+  func `the memory of every second element goes back, and the others stay intact`(add: String, remove: String) {
+    client.send("SELECT", "3")
+    run(add, for: 0..<12_000)
+    run(remove, for: stride(from: 0, to: 12_000, by: 2))
+    let (digest, used, spared): ([UInt8], Int, Int) = (engine.datasetDigest(), engine.usedBytes, engine.sparedBytes)
+    settle()
+    #expect(spared > 2 << 20 && engine.sparedBytes < spared / 5)
+    #expect(engine.datasetDigest() == digest && engine.usedBytes == used)
+    if let set: Entry = server.withKey("z", in: 3, { $0.peek($1) }) {
+      #expect(LargeSortedSet(set.valueBlock).violation(engine.heap) == nil)
+    }
+  }
+
+  @Test func `nothing moves while there is a snapshot`() {
+    run("SET # @", for: 0..<12_000)
+    run("DEL #", for: stride(from: 0, to: 12_000, by: 2))
+    let snapshot: Snapshot = engine.takeSnapshot()
+    settle()
+    #expect(engine.heap.state.pointee.movedBlocks == 0)
+    engine.release(snapshot)
+    settle()
+    #expect(engine.heap.state.pointee.movedBlocks > 1000)
+  }
+
+  @Test func `freed large blocks are reused or purged`() {
+    for i in 0..<100 { server.set("k", String(repeating: "x", count: 100_000 + i)) }
+    #expect((100_000..<300_000).contains(engine.heap.state.pointee.large.freedBytes))
+    settle()
+    #expect(engine.heap.state.pointee.large.freedBytes == 0)
+    #expect(client.text("GET", "k") == String(repeating: "x", count: 100_099))
+  }
+
+  @Test(arguments: [1, 2, 3] as [UInt64])
+  func `commands between the steps have the same results as without compaction`(seed: UInt64) {
+    let model: ServerTestClient = ServerTestEngine().connect()
+    var random: SplitMix64 = SplitMix64(seed: seed)
+    let adds: [String] = ["SET # @", "HSET h # @", "SADD s @", "ZADD z # @", "XADD @ * f v"]
+    let removals: [String] = ["DEL #", "HDEL h #", "SREM s @", "ZREM z @", "DEL @"]
+    func both(_ command: String, _ numbers: [Int]) { for each in [client, model] { run(command, for: numbers, on: each) } }
+    for _ in 0..<3 {
+      for command in adds + removals { both(command, (0..<1500).map { _ in Int.random(in: 0..<2000, using: &random) }) }
+      engine.compactor.start()
+      settle {
+        let choices: [String] = random.next() % 40 == 0 ? ["SWAPDB 0 1", "DEL z", "DEL h"] : adds + removals
+        let snapshot: Snapshot? = random.next() % 4 == 0 ? engine.takeSnapshot() : nil
+        both(choices.randomElement(using: &random) ?? "", [Int.random(in: 0..<2000, using: &random)])
+        snapshot.map(engine.release)
+      }
+      #expect(engine.datasetDigest() == model.server.engine.datasetDigest())
+    }
+    #expect(engine.heap.state.pointee.movedBlocks > 1000)
+    client.send("FLUSHALL")
+    settle()
+    #expect(engine.usedBytes == 0 && engine.sparedBytes == 0)
+  }
+}
