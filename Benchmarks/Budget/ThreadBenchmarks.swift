@@ -1,21 +1,41 @@
 import Dispatch
 import Foundation
 import Tern
+import TernMicro
 
 /// Gets and sets of 32 bytes from several threads. The numbers of threads take turns in short rounds, so that other load affects all alike.
 enum ThreadBenchmarks {
   private static let rounds: Int = 15
-  private static let operations: Int = 600_000
+  private static let operations: Int = 1_200_000
 
   static func run() throws {
     let running = try RunningNode(NodeBenchmarks.keys, [], NodeBenchmarks.value)
     print("| operations | one thread, ns | two threads / one | eight threads / one |\n|---|---|---|---|")
-    let mixes: [(name: String, period: Int)] = [("only gets", .max), ("1 set in 1000", 1000), ("1 in 100", 100), ("1 in 10", 10)]
+    let mixes: [(name: String, period: Int)] = [
+      ("only gets", .max), ("1 set in 1000", 1000), ("1 in 100", 100), ("1 in 50", 50), ("1 in 30", 30), ("1 in 10", 10), ("1 in 2", 2),
+      ("only sets", 1),
+    ]
     for (name, period) in mixes {
       let times: [[Double]] = (0..<rounds).map { _ in [1, 2, 8].map { nanoseconds(running.node, threads: $0, period) } }
       let columns: [String] = [spread(times.map { $0[0] }, "%.0f")] + [1, 2].map { i in spread(times.map { $0[0] / $0[i] }, "%.2f") }
       print("| \(name) | \(columns.joined(separator: " | ")) |")
     }
+  }
+
+  /// Compares a closure with its two operations alone.
+  static func compareClosure() {
+    let names: [String] = ["set of 32 bytes", "increment", "transaction of a set and an increment"]
+    let runs: [MicroRun] = names.compactMap { name in NodeBenchmarks.all.first { $0.name == "node: " + name }?.prepare() }
+    let ratios: [Double] = (0..<rounds).map { _ in
+      var times: [Double] = [0, 0, 0]
+      for turn in 0..<300 {
+        let began: Int = threadNanoseconds()
+        guard runs[turn % 3].run() != 0 else { fail("'\(names[turn % 3])' did nothing") }
+        times[turn % 3] += Double(threadNanoseconds() - began)
+      }
+      return times[2] / (times[0] + times[1])
+    }
+    print("\nA `write` closure with a set and an increment takes \(spread(ratios, "%.2f")) times as long as the two alone.")
   }
 
   /// The elapsed time for each operation of all threads together.

@@ -12,7 +12,7 @@ import TernMicro
 // With --time as the first argument, it prints nanoseconds per operation instead: the minimum and the median of many runs, in CPU time of
 // this thread, so that other load matters little. Without names, it runs the operations on a node and on a Dictionary.
 //
-// With --threads, it compares the throughput of a node on several threads with that on one.
+// With --threads, it compares the throughput of a node on several threads with that on one, and a closure with single operations.
 
 /// The benchmarking tool looks for this symbol name.
 @inline(never)
@@ -26,6 +26,7 @@ guard CommandLine.arguments.count > 1 else {
 }
 if CommandLine.arguments[1] == "--threads" {
   try ThreadBenchmarks.run()
+  ThreadBenchmarks.compareClosure()
   exit(0)
 }
 let isTimed = CommandLine.arguments[1] == "--time"

@@ -99,6 +99,21 @@ import Testing
     #expect(host.withCore { Int($0.engine.keyspaceHits) } == reads)
   }
 
+  @Test func `a rare write opens the keyspace again, and a series of writes does not`() throws {
+    let server: TestHost = try TestHost()
+    let host: NodeHost = server.host
+    host.isServing.store(true, ordering: .relaxed)
+    // A tick would close it.
+    host.mainLoop.executeAndWait { host.effects.ticker.stop() }
+    for _ in 0..<20_000 { Self.read(Self.keys[0], from: host) }
+    _ = try #require(host.beginOperation(writes: true, isTimed: false))
+    #expect(!host.lock.sharedReads.isOpen)
+    _ = host.endOperation()
+    #expect(host.lock.sharedReads.isOpen)
+    try Self.write(1, to: host)
+    #expect(!host.lock.sharedReads.isOpen && !host.lock.sharedReads.isPaused)
+  }
+
   @Test func `reads that alternate with writes seldom open the keyspace`() throws {
     let server = try TestHost()
     server.host.isServing.store(true, ordering: .relaxed)

@@ -1,9 +1,10 @@
 internal import CTern
+internal import Synchronization
 
 /// The lock of a node's core.
 ///
 /// With one event loop it is a plain mutex. Several loops often find it taken, but only for some microseconds, which is less than sleeping
-/// and being woken would take. So they try for a moment before they sleep.
+/// and being woken would take. So they try for a moment before they sleep. So do threads of the program, which also back off.
 ///
 /// Taking the lock also waits for the threads that read without it.
 struct CoreLock: ~Copyable, @unchecked Sendable {
@@ -14,6 +15,11 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   private let mutex = HostLock()
   private let isContested: Bool
   private let loops: [ClientLoop]
+  /// By `SharedReads.home`. Threads rarely share one.
+  private let contenders: [Contender] = (0..<SharedReads.slotCount).map { _ in Contender() }
+  private let sleepers: Atomic<Int> = Atomic(0)
+
+  private final class Contender: Sendable { let backoff: Mutex<Backoff> = Mutex(Backoff()) }
 
   init(_ loops: [ClientLoop]) {
     isContested = loops.count > 1
@@ -28,11 +34,20 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     sharedReads.close()
   }
 
+  /// For a call of the program.
+  ///
+  /// - Parameter reopens: see `SharedReads.close`
+  @inline(__always)
+  func lockForProgram(reopens: Bool = false) {
+    if !mutex.tryLock() { _ = contend(isReader: false) }
+    sharedReads.close(reopens: reopens)
+  }
+
   /// For a reader. Returns false, without the lock, if the keyspace was opened to readers while it waited. Otherwise those that are already
   /// waiting would close it again each time.
   @inline(__always)
   func lockUnlessShared() -> Bool {
-    lockMutex()
+    guard mutex.tryLock() || contend(isReader: true) else { return false }
     guard sharedReads.isOpen else { return true }
     mutex.unlock()
     return false
@@ -57,6 +72,29 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
       if mutex.tryLock() { return }
       tern_relax()
     }
+    sleepUntilLocked()
+  }
+
+  /// Returns false, without the lock, if a reader no longer needs it.
+  @inline(never)
+  private func contend(isReader: Bool) -> Bool {
+    let contender: Contender = contenders[SharedReads.home(of: HostThread.current)]
+    let start: Int64 = FileClock.monotonicNanoseconds()
+    if contender.backoff.withLock({ $0.collide(now: start) }) {
+      FileClock.sleep(microseconds: Backoff.microseconds(sleepers: sleepers.add(1, ordering: .relaxed).newValue))
+      sleepers.subtract(1, ordering: .relaxed)
+    }
+    defer { contender.backoff.withLock { $0.noteWait(since: start, now: FileClock.monotonicNanoseconds()) } }
+    for _ in 0..<Self.attemptsMax {
+      if isReader, sharedReads.isOpen { return false }
+      if mutex.tryLock() { return true }
+      tern_relax()
+    }
+    sleepUntilLocked()
+    return true
+  }
+
+  private func sleepUntilLocked() {
     let loop: ClientLoop? = loops.first { $0.reactor.isCurrent }
     loop?.isWaitingForLock = true
     mutex.lock()

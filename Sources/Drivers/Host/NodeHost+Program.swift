@@ -35,7 +35,7 @@ extension NodeHost {
 
   /// Takes the lock. The caller must not block, and must call `exitCore` on the same thread.
   package func enterCore() -> NodeCore {
-    lock.lock()
+    lock.lockForProgram()
     return core
   }
 
@@ -47,9 +47,16 @@ extension NodeHost {
 
   /// Like `enterCore`, for work that writes.
   package func enterCoreToWrite() -> NodeCore {
-    lock.lock()
+    lock.lockForProgram()
     if core.engine.mayDelayWriters { waitForLag() }
     return core
+  }
+
+  /// Like `enterCore` or `enterCoreToWrite`, for a closure of the program. The caller uses `core` meanwhile.
+  package func enterClosure(writes: Bool, thread: UInt) {
+    lock.lockForProgram()
+    if writes, engine._withUnsafeGuaranteedRef({ $0.mayDelayWriters }) { waitForLag() }
+    holder.store(thread, ordering: .relaxed)
   }
 
   /// Called under the lock, which it releases meanwhile.
@@ -71,7 +78,7 @@ extension NodeHost {
   package func beginOperation(writes: Bool, isTimed: Bool) -> Database? {
     let thread = HostThread.current
     guard !isInUse(by: thread), isServing.load(ordering: .relaxed) else { return nil }
-    lock.lock()
+    lock.lockForProgram(reopens: true)
     return beginLocked(writes: writes, isTimed: isTimed, thread: thread)
   }
 
@@ -95,6 +102,7 @@ extension NodeHost {
     holder.store(0, ordering: .relaxed)
     // Earlier effects are already being carried out.
     if engine._withUnsafeGuaranteedRef({ $0.isHostOperationOver }) {
+      if lock.sharedReads.isPaused { openToReaders() }
       lock.unlock()
       return nil
     }
@@ -108,9 +116,12 @@ extension NodeHost {
       return
     }
     holder.store(0, ordering: .relaxed)
-    lock.sharedReads.open(engine._withUnsafeGuaranteedRef { $0.sharedKeyspace })
+    openToReaders()
     lock.unlock()
   }
+
+  @inline(never)
+  private func openToReaders() { lock.sharedReads.open(engine._withUnsafeGuaranteedRef { $0.sharedKeyspace }) }
 
   package enum Read {
     case shared(SharedRead)
@@ -124,7 +135,7 @@ extension NodeHost {
   package func beginRead(_ key: UnsafeRawBufferPointer, _ type: ValueType?) -> Read? {
     guard isServing.load(ordering: .relaxed) else { return nil }
     let thread: UInt = HostThread.current
-    if !lock.sharedReads.isOpen {
+    if !lock.sharedReads.isOpen, !lock.sharedReads.isPaused || !lock.sharedReads.awaitReopening() {
       guard !isInUse(by: thread) else { return nil }
       if lock.lockUnlessShared() { return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked) }
     }
@@ -135,6 +146,7 @@ extension NodeHost {
   private func endConsequentialOperation() -> DiskWait? {
     core.endHostOperation()
     let wait = core.syncsAlways ? DiskWait(core, core.now) : nil
+    if lock.sharedReads.isPaused { openToReaders() }
     leave()
     logAdvanced()
     return wait

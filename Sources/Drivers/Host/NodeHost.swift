@@ -42,11 +42,15 @@ package final class NodeHost: @unchecked Sendable {
     package init(identity: NodeCore.Identity) { self.identity = identity }
   }
 
+  /// The thread that is running a closure of the embedding program; 0 for none. Only that thread looks for its own number, so no memory
+  /// ordering is needed. It comes first, so that it shares no cache line with the properties that parallel readers use.
+  package let holder = Atomic<UInt>(0)
   let options: Options
   package var clock: HostClock { options.clock }
   package var modules: NodeModules { options.commands.modules }
   var fileSystem: any FileSystem { PosixFileSystem(elsewhere: { BackgroundThread.run($0) }) }
-  let core: NodeCore
+  /// Guarded by the lock.
+  package let core: NodeCore
   /// The core's engine. Reference counting would take a fifth of the time of the shortest calls.
   let engine: Unmanaged<Engine>
   let lock: CoreLock
@@ -57,15 +61,12 @@ package final class NodeHost: @unchecked Sendable {
   let limits: ConnectionLimits
   let security: HostSecurity
   /// Set once, before the first connection.
-  private(set) var persistence: PersistenceDriver?
+  @exclusivity(unchecked) private(set) var persistence: PersistenceDriver?
   // These two refer back to the host. `init` creates them, before another thread can ask.
   package private(set) lazy var listeners: Listeners = Listeners(self)
   package private(set) lazy var effects: EffectRunner = EffectRunner(self)
   package let companions: Companions = Companions()
 
-  /// The thread that is running a closure of the embedding program; 0 for none. Only that thread looks for its own number, so no memory
-  /// ordering is needed.
-  package let holder = Atomic<UInt>(0)
   /// Whether the embedding program may use the data; read without the lock.
   package let isServing = Atomic(false)
 

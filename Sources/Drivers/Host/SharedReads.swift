@@ -21,15 +21,21 @@ package import TernEngine
 /// - A reader sees all earlier writes, as it reads the phase that was stored after them. The holder sees a reader's counters, as it reads
 ///   the slot that was released after them.
 ///
+/// While writes are rare, a single write of the program only pauses the readers: it opens the keyspace again itself, and they wait for that
+/// without touching the lock.
+///
 /// A handle; its owner calls `destroy`.
 struct SharedReads {
-  private static let slotCount: Int = 64
+  static let slotCount: Int = 64
+  private static let slotsTried: Int = 4
   /// Processors fetch cache lines in pairs.
   private static let lineBytes: Int = 128
   /// Closing costs about as much as this many shared reads save.
-  private static let worthwhileReads: Int64 = 16
+  private static let worthwhileReads: Int64 = 40
+  /// Writes come in bursts, so earlier reads make up for a few of them.
+  private static let creditMax: Int64 = 200
   /// The number of reads under the lock before the keyspace is opened. It doubles whenever opening was not worthwhile.
-  private static let delays: ClosedRange<Int> = 2...4096
+  private static let delays: ClosedRange<Int> = 2...16_384
 
   /// Not an enum, whose raw value would be checked at each load.
   private struct Phase: RawRepresentable, AtomicRepresentable {
@@ -37,6 +43,8 @@ struct SharedReads {
     static var closed: Phase { Phase(rawValue: 0) }
     static var open: Phase { Phase(rawValue: 1) }
     static var closing: Phase { Phase(rawValue: 2) }
+    /// Closing or closed, and probably open again in a moment.
+    static var paused: Phase { Phase(rawValue: 3) }
   }
 
   private struct Control: ~Copyable {
@@ -47,7 +55,8 @@ struct SharedReads {
 
   /// Only the lock's holder changes this, while no reader is inside.
   private struct Opening {
-    var keyspace: SharedKeyspace?
+    /// The shared reads beyond `worthwhileReads` for each closing.
+    var credit: Int64 = 0
     var delay: Int = SharedReads.delays.lowerBound
     var lockedReads: Int = 0
   }
@@ -60,16 +69,17 @@ struct SharedReads {
     var misses: Int64 = 0
   }
 
-  /// The first line has `Control` and `Opening`, and each further one a `Slot` and its `Counts`. Atomics share no structure with plain
-  /// values, since Swift counts a change of one property as a change of the whole.
+  /// The first line has `Control` and the keyspace, the second `Opening`, and each further one a `Slot` and its `Counts`. Atomics share no
+  /// structure with plain values, since Swift counts a change of one property as a change of the whole.
   private let control: UnsafeMutablePointer<Control>
 
   init() {
-    let memory = UnsafeMutableRawPointer.allocate(byteCount: (1 + Self.slotCount) * Self.lineBytes, alignment: Self.lineBytes)
+    let memory = UnsafeMutableRawPointer.allocate(byteCount: (2 + Self.slotCount) * Self.lineBytes, alignment: Self.lineBytes)
     control = memory.bindMemory(to: Control.self, capacity: 1)
     control.initialize(to: Control())
-    UnsafeMutableRawPointer(control + 1).initializeMemory(as: Opening.self, to: Opening())
-    for i in 1...Self.slotCount {
+    UnsafeMutableRawPointer(control + 1).initializeMemory(as: SharedKeyspace?.self, to: nil)
+    (memory + Self.lineBytes).initializeMemory(as: Opening.self, to: Opening())
+    for i in 2..<2 + Self.slotCount {
       let slot: UnsafeMutablePointer<Slot> = (memory + i * Self.lineBytes).bindMemory(to: Slot.self, capacity: 1)
       slot.initialize(to: Slot(0))
       UnsafeMutableRawPointer(slot + 1).initializeMemory(as: Counts.self, to: Counts())
@@ -79,11 +89,18 @@ struct SharedReads {
   func destroy() { control.deallocate() }
 
   @inline(__always)
-  private var opening: UnsafeMutablePointer<Opening> { UnsafeMutableRawPointer(control + 1).assumingMemoryBound(to: Opening.self) }
+  private var opening: UnsafeMutablePointer<Opening> {
+    (UnsafeMutableRawPointer(control) + Self.lineBytes).assumingMemoryBound(to: Opening.self)
+  }
+
+  @inline(__always)
+  private var keyspace: UnsafeMutablePointer<SharedKeyspace?> {
+    UnsafeMutableRawPointer(control + 1).assumingMemoryBound(to: SharedKeyspace?.self)
+  }
 
   @inline(__always)
   private func slot(_ index: Int) -> UnsafeMutablePointer<Slot> {
-    (UnsafeMutableRawPointer(control) + (1 &+ index) &* Self.lineBytes).assumingMemoryBound(to: Slot.self)
+    (UnsafeMutableRawPointer(control) + (2 &+ index) &* Self.lineBytes).assumingMemoryBound(to: Slot.self)
   }
 
   @inline(__always)
@@ -105,33 +122,60 @@ struct SharedReads {
   @inline(__always)
   var isOpen: Bool { control.pointee.phase.load(ordering: .relaxed) == .open }
 
+  @inline(__always)
+  var isPaused: Bool { control.pointee.phase.load(ordering: .relaxed) == .paused }
+
+  /// Waits for some microseconds at most. Returns whether the keyspace is open.
+  @inline(never)
+  func awaitReopening() -> Bool {
+    var attempts: Int = 4 * CoreLock.attemptsMax
+    while isPaused, attempts > 0 {
+      tern_pause()
+      attempts -= 1
+    }
+    return isOpen
+  }
+
+  /// The first slot that a thread tries. Threads are numbered by the addresses of their stacks, which Fibonacci hashing spreads evenly.
+  @inline(__always)
+  static func home(of thread: UInt) -> Int { Int(truncatingIfNeeded: (UInt64(thread) &* 0x9e37_79b9_7f4a_7c15) &>> 58) }
+
   /// Looks up a key. Returns nil if the caller has to take the lock.
   ///
   /// - Parameter type: see `SharedKeyspace.find`
   @inline(__always)
   func begin(_ key: UnsafeRawBufferPointer, _ type: ValueType?, thread: UInt, clock: () -> Int64) -> SharedRead? {
     guard let slot: UnsafeMutablePointer<Slot> = takeSlot(thread) else { return nil }
-    if control.pointee.phase.load(ordering: .sequentiallyConsistent) == .open {
-      switch opening.pointee.keyspace?.find(key, type, clock: clock) {
-      case .found(let entry)?:
-        counts(of: slot).pointee.hits &+= 1
-        return SharedRead(entry: entry, slot: slot)
-      case .missing?:
-        counts(of: slot).pointee.misses &+= 1
-        return SharedRead(entry: nil, slot: slot)
-      case .needsEngine?, nil: break
-      }
+    if _slowPath(control.pointee.phase.load(ordering: .sequentiallyConsistent) != .open), !reenter(slot, thread) { return nil }
+    switch keyspace.pointee?.find(key, type, clock: clock) {
+    case .found(let entry)?:
+      counts(of: slot).pointee.hits &+= 1
+      return SharedRead(entry: entry, slot: slot)
+    case .missing?:
+      counts(of: slot).pointee.misses &+= 1
+      return SharedRead(entry: nil, slot: slot)
+    case .needsEngine?, nil:
+      slot.pointee.store(0, ordering: .releasing)
+      return nil
     }
-    slot.pointee.store(0, ordering: .releasing)
-    return nil
+  }
+
+  /// Lets a writer pass, since taking the lock would close the keyspace once more. The slot is released if this returns false.
+  @inline(never)
+  private func reenter(_ slot: UnsafeMutablePointer<Slot>, _ thread: UInt) -> Bool {
+    repeat {
+      slot.pointee.store(0, ordering: .releasing)
+      guard awaitReopening(), slot.pointee.compareExchange(expected: 0, desired: thread, ordering: .sequentiallyConsistent).exchanged
+      else { return false }
+    } while control.pointee.phase.load(ordering: .sequentiallyConsistent) != .open
+    return true
   }
 
   /// Returns nil if the thread is reading already, or if several slots in a row are taken.
   @inline(__always)
   private func takeSlot(_ thread: UInt) -> UnsafeMutablePointer<Slot>? {
-    // Threads are numbered by the addresses of their stacks, which Fibonacci hashing spreads evenly.
-    let home = Int(truncatingIfNeeded: (UInt64(thread) &* 0x9e37_79b9_7f4a_7c15) &>> 58)
-    for attempt in 0..<4 {
+    let home: Int = Self.home(of: thread)
+    for attempt in 0..<Self.slotsTried {
       let index: Int = (home &+ attempt) & (Self.slotCount - 1)
       let bit: UInt64 = 1 &<< UInt64(truncatingIfNeeded: index)
       if control.pointee.usedSlots.load(ordering: .sequentiallyConsistent) & bit == 0 {
@@ -150,9 +194,7 @@ struct SharedReads {
 
   @inline(never)
   private func hasSlot(_ thread: UInt) -> Bool {
-    var isFound: Bool = false
-    forEachUsedSlot { if $0.pointee.load(ordering: .relaxed) == thread { isFound = true } }
-    return isFound
+    (0..<Self.slotsTried).contains { slot((Self.home(of: thread) &+ $0) & (Self.slotCount - 1)).pointee.load(ordering: .relaxed) == thread }
   }
 
   // MARK: the lock's holder
@@ -169,26 +211,30 @@ struct SharedReads {
     opening.pointee.lockedReads = 0
     guard let keyspace else {
       opening.pointee.delay = Self.delays.upperBound
-      return
+      return control.pointee.phase.store(.closed, ordering: .relaxed)
     }
-    opening.pointee.keyspace = keyspace
-    control.pointee.phase.store(.open, ordering: .sequentiallyConsistent)
+    self.keyspace.pointee = keyspace
+    control.pointee.phase.store(.open, ordering: .releasing)
   }
 
   /// This must be the first step after the lock is taken.
+  ///
+  /// - Parameter reopens: the caller will call `open` if it finds `isPaused` at its end. If it does not, readers only lose time.
   @inline(__always)
-  func close() { if isOpen { waitForReaders() } }
+  func close(reopens: Bool = false) {
+    if control.pointee.phase.load(ordering: .relaxed) != .closed { waitForReaders(reopens: reopens) }
+  }
 
   @inline(never)
-  private func waitForReaders() {
-    control.pointee.phase.store(.closing, ordering: .sequentiallyConsistent)
+  private func waitForReaders(reopens: Bool) {
+    control.pointee.phase.store(reopens ? .paused : .closing, ordering: .sequentiallyConsistent)
     var (hits, misses): (Int64, Int64) = (0, 0)
     forEachUsedSlot { slot in
       var attempts: Int = 0
       while slot.pointee.load(ordering: .sequentiallyConsistent) != 0 {
         attempts &+= 1
         // A reader that takes longer has lost its processor, or runs a closure of the program.
-        if attempts < CoreLock.attemptsMax { tern_relax() } else { usleep(20) }
+        if attempts < 4 * CoreLock.attemptsMax { tern_pause() } else { usleep(20) }
       }
       let own: Counts = counts(of: slot).pointee
       guard own.hits | own.misses != 0 else { return }
@@ -196,10 +242,11 @@ struct SharedReads {
       hits &+= own.hits
       misses &+= own.misses
     }
-    opening.pointee.keyspace?.count(hits: hits, misses: misses)
-    let wasWorthwhile: Bool = hits &+ misses >= Self.worthwhileReads
+    keyspace.pointee?.count(hits: hits, misses: misses)
+    opening.pointee.credit = max(0, min(opening.pointee.credit &+ hits &+ misses &- Self.worthwhileReads, Self.creditMax))
+    let wasWorthwhile: Bool = opening.pointee.credit > 0
     opening.pointee.delay = wasWorthwhile ? Self.delays.lowerBound : min(2 * opening.pointee.delay, Self.delays.upperBound)
-    control.pointee.phase.store(.closed, ordering: .relaxed)
+    if !reopens || !wasWorthwhile { control.pointee.phase.store(.closed, ordering: .relaxed) }
   }
 }
 

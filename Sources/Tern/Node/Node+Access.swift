@@ -22,11 +22,22 @@ extension Node {
   func enter<Value, Failure: Error>(
     writes: Bool, isUndoable: Bool, at site: CallSite? = nil, _ body: (Engine) throws(Failure) -> Value
   ) throws -> Value {
+    // Counting references to these would take a sixth of the time of a short closure.
+    try Unmanaged.passUnretained(host.core)._withUnsafeGuaranteedRef { core in
+      try Unmanaged.passUnretained(core.engine)._withUnsafeGuaranteedRef { engine in
+        try enter(core, engine, writes: writes, isUndoable: isUndoable, at: site, body)
+      }
+    }
+  }
+
+  @inline(never)
+  private func enter<Value, Failure: Error>(
+    _ core: NodeCore, _ engine: Engine, writes: Bool, isUndoable: Bool, at site: CallSite?, _ body: (Engine) throws(Failure) -> Value
+  ) throws -> Value {
     let thread = HostThread.current
     try check(thread)
     let now = host.clock.coarseWallMilliseconds()
-    let core = writes ? host.enterCoreToWrite() : host.enterCore()
-    host.holder.store(thread, ordering: .relaxed)
+    host.enterClosure(writes: writes, thread: thread)
     let started = site == nil ? 0 : closures.time
     if let failure = core.beginTransaction(writes: writes, isUndoable: isUndoable, now: now) {
       host.holder.store(0, ordering: .relaxed)
@@ -36,10 +47,11 @@ extension Node {
     let result: Result<Value, Failure>
     var undone: CommandError?
     var sync: DiskWait?
+    let isLogged: Bool = writes && engine.log.isActive
     do throws(Failure) {
-      result = .success(try body(core.engine))
+      result = .success(try body(engine))
       do throws(CommandError) { try core.commitTransaction() } catch { undone = error }
-      if writes, core.syncsAlways { sync = DiskWait(core, now) }
+      if isLogged, core.syncsAlways { sync = DiskWait(core, now) }
     } catch {
       result = .failure(error)
       core.rollBackTransaction()
@@ -51,7 +63,7 @@ extension Node {
     if let undone { throw refusal(undone) }
     switch result {
     case .success(let value):
-      if writes { host.logAdvanced() }
+      if isLogged { host.logAdvanced() }
       if let sync { try finish(sync) }
       return value
     case .failure(let error):
