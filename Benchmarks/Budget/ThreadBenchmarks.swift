@@ -5,14 +5,14 @@ import TernMicro
 
 /// Gets and sets of 32 bytes from several threads. The numbers of threads take turns in short rounds, so that other load affects all alike.
 enum ThreadBenchmarks {
-  private static let rounds: Int = 15
+  private static let rounds: Int = 45
   private static let operations: Int = 1_200_000
 
   static func run() throws {
     let running = try RunningNode(NodeBenchmarks.keys, [], NodeBenchmarks.value)
     print("| operations | one thread, ns | two threads / one | eight threads / one |\n|---|---|---|---|")
     let mixes: [(name: String, period: Int)] = [
-      ("only gets", .max), ("1 set in 1000", 1000), ("1 in 100", 100), ("1 in 50", 50), ("1 in 30", 30), ("1 in 10", 10), ("1 in 2", 2),
+      ("only gets", .max), ("1 set in 1000", 1000), ("1 in 100", 100), ("1 in 30", 30), ("1 in 10", 10), ("1 in 2", 2),
       ("only sets", 1),
     ]
     for (name, period) in mixes {

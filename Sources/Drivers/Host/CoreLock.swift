@@ -80,7 +80,7 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   private func contend(isReader: Bool) -> Bool {
     let contender: Contender = contenders[SharedReads.home(of: HostThread.current)]
     let start: Int64 = FileClock.monotonicNanoseconds()
-    if contender.backoff.withLock({ $0.collide(now: start) }) {
+    if contender.backoff.withLock({ $0.collide(now: start) }), !loops.contains(where: \.reactor.isCurrent) {
       FileClock.sleep(microseconds: Backoff.microseconds(sleepers: sleepers.add(1, ordering: .relaxed).newValue))
       sleepers.subtract(1, ordering: .relaxed)
     }

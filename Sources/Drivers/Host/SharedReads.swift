@@ -31,9 +31,9 @@ struct SharedReads {
   /// Processors fetch cache lines in pairs.
   private static let lineBytes: Int = 128
   /// Closing costs about as much as this many shared reads save.
-  private static let worthwhileReads: Int64 = 40
+  private static let worthwhileReads: Int64 = 25
   /// Writes come in bursts, so earlier reads make up for a few of them.
-  private static let creditMax: Int64 = 200
+  private static let creditMax: Int64 = 150
   /// The number of reads under the lock before the keyspace is opened. It doubles whenever opening was not worthwhile.
   private static let delays: ClosedRange<Int> = 2...16_384
 

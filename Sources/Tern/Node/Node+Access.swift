@@ -196,10 +196,8 @@ extension Node {
   ) throws(TernError) -> Value {
     do {
       return try enter(writes: writes, isUndoable: isUndoable, body)
-    } catch let error as TernError {
-      throw error
     } catch {
-      throw TernError(.other, "\(error)")
+      throw error as? TernError ?? TernError(.other, "\(error)")
     }
   }
 }
@@ -227,10 +225,8 @@ extension Node {
       return try enter(writes: writes, isUndoable: closures.slotCheck == .refuse) { engine in
         try checkingSlots(of: [request]) { watch in try request.run(engine, database: 0, mayWrite: true, watch: watch) }
       }
-    } catch let error as TernError {
-      throw error
     } catch {
-      throw TernError(.other, "\(error)")
+      throw error as? TernError ?? TernError(.other, "\(error)")
     }
   }
 }
