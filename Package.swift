@@ -160,6 +160,7 @@ let package = Package(
     // In this package, as they measure what has `package` access; the rest of Benchmarks/ is a package of its own.
     .target(name: "TernMicro", dependencies: ["TernEngine", "TernPersistence"], path: "Benchmarks/Operations", swiftSettings: hot),
     program("tern-jobs", "Benchmarks/Jobs", ["Tern", "TernServices"], settings),
+    program("tern-writer", "Benchmarks/Writer", ["Tern"], hot),
     program("tern-budget", "Benchmarks/Budget", ["TernMicro", "Tern"], hot),
 
     .target(

@@ -19,7 +19,7 @@ import sys
 import time
 
 from resp import encode
-from servers import Servers, add_server_options, exit_on_sigterm, machine, need, servers_of, spread_text, version_of, write_report
+from servers import Servers, add_server_options, exit_on_sigterm, machine, servers_of, spread_text, version_of, write_report
 
 SCRIPT = "return redis.call('get', KEYS[1])"
 LIBRARY = """#!lua name=library
@@ -182,7 +182,8 @@ def main():
     header = "%s / %s %s, %d rounds; medians (least-greatest). %s." % (*names, version_of(paths[1]), arguments.rounds, machine())
     cases, data, results = read_cases(), dataset(), {}
     with Servers() as servers:
-        for path in (*paths, need("redis-server")):
+        # The third is the target of MIGRATE, which must read the payloads of both.
+        for path in (*paths, paths[1]):
             servers.start(path, arguments.options.split())
         subjects = [Subject(server, target=servers[2]) for server in servers[:2]]
         missing = missing_commands(cases, subjects[1].client)

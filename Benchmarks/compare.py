@@ -12,7 +12,8 @@ everything works: its figures say nothing.
 
 Tests are redis-benchmark's names (ping_inline ping_mbulk set get incr lpush rpush lpop rpop sadd hset spop zadd zpopmin mset lrange_N) and
 xadd. Both servers hold the same keys, and what a test takes from is filled before its clock starts. Figures are the medians of the rounds,
-ratios are A / B within a round, with the least and the greatest. Latencies are the client's own: of a whole pipeline, if there is one.
+ratios are A / B within a round, with the least and the greatest. If --b names several servers, with commas, B is the one with the
+better median of each figure. Latencies are the client's own: of a whole pipeline, if there is one.
 The client shares the machine with the servers, and often limits both; the last column says whether it or the server did. --light takes
 pipeline.c instead, which sends the same requests for a fraction of the client's time. --options "--appendonly yes" and --replica show what
 persistence and replication cost. With --tls the connections that are measured are encrypted.
@@ -31,7 +32,7 @@ import tempfile
 
 import chart
 from servers import (Certificate, Servers, add_server_options, children_cpu, compiled, die_with_parent, exit_on_sigterm, machine, need,
-                     raise_file_limit, servers_of, spread, spread_text, version_of, write_report)
+                     raise_file_limit, servers_of, spread, spread_text, title_of, write_report)
 
 TESTS = ["ping_inline", "ping_mbulk", "set", "get", "incr", "lpush", "rpush", "lpop", "rpop", "sadd", "hset", "spop", "zadd", "zpopmin",
          "lrange_100", "lrange_300", "lrange_500", "lrange_600", "mset", "xadd"]
@@ -60,14 +61,16 @@ class Cell:
 
     def __init__(self, test, pipeline, clients, size):
         self.test, self.pipeline, self.clients, self.size = test, pipeline, clients, size
-        self.figures = [[], []]
+        self.figures = []
 
     def __str__(self):
         connections = "%d connection%s" % (self.clients, "" if self.clients == 1 else "s")
         return "%s -P %d, %s, %s" % (self.test.upper(), self.pipeline, connections, size_text(self.size))
 
     def ratios(self, what):
-        return [a[what] / b[what] for a, b in zip(*self.figures) if b[what] > 0]
+        """Of the first server to the peer with the better median."""
+        better = (max if what == "rate" else min)(range(1, len(self.figures)), key=lambda server: self.median(server, what))
+        return [a[what] / b[what] for a, b in zip(self.figures[0], self.figures[better]) if b[what] > 0]
 
     def median(self, server, what):
         return statistics.median(figure[what] for figure in self.figures[server])
@@ -177,9 +180,9 @@ class Bench:
 
     def timed(self, server, n, *words):
         """The figures of one run."""
-        before, clients_before = server.cpu(), children_cpu()
+        before, clients_before = server.cpu_nanoseconds(), children_cpu()
         out = self.run(server, "-n", n, *words, is_timed=True)
-        spent = server.cpu() - before
+        spent = (server.cpu_nanoseconds() - before) / 1e9
         rate = float(re.findall(r"throughput summary: ([0-9.]+)", out)[-1])
         latency = re.findall(r"avg +min +p50 +p95 +p99 +max\n +([0-9. ]+)", out)[-1].split()
         # Among the steps of the distribution that it prints is 99.902 %.
@@ -189,9 +192,9 @@ class Bench:
                 "p99.9": min(tail) if tail else float(latency[5]), "client cpu": (children_cpu() - clients_before) * 1e6 / n}
 
     def timed_light(self, server, n, words):
-        before, clients_before = server.cpu(), children_cpu()
+        before, clients_before = server.cpu_nanoseconds(), children_cpu()
         rate, *latencies = [float(word) for word in self.output(words).split()]
-        return {"rate": rate, "cpu": (server.cpu() - before) * 1e6 / n, **dict(zip(("p50", "p99", "p99.9"), latencies)),
+        return {"rate": rate, "cpu": (server.cpu_nanoseconds() - before) / 1e3 / n, **dict(zip(("p50", "p99", "p99.9"), latencies)),
                 "client cpu": (children_cpu() - clients_before) * 1e6 / n}
 
     def requests(self, cell):
@@ -208,17 +211,17 @@ class Bench:
 
 
 def report(cells, arguments, header, names, out):
-    a, b = names
-    lines = [header, "Latencies: %s, %s; their ratio." % (a, b), "", "| test | -P | connections | value | throughput %s / %s | "
-             "CPU per operation %s / %s | requests/s %s, %s | p50 ms | p99 ms | p99.9 ms | limit |" % (a, b, a, b, a, b), "|---" * 11 + "|"]
+    servers = range(len(names))
+    lines = [header, "Lists are in the order %s." % ", ".join(names), "",
+             "| test | -P | connections | value | throughput | CPU per operation | requests/s | p50 ms | p99 ms | p99.9 ms | limit |", "|---" * 11 + "|"]
     for cell in cells:
-        if not cell.figures[1]:
+        if not cell.figures:
             continue
-        pair = ["%.0f, %.0f" % (cell.median(0, "rate"), cell.median(1, "rate"))]
+        pair = [", ".join("%.0f" % cell.median(server, "rate") for server in servers)]
         for what in ("p50", "p99", "p99.9"):
             ratios = cell.ratios(what)
-            pair.append("%.3f, %.3f; %s" % (cell.median(0, what), cell.median(1, what), spread_text(ratios) if ratios else "-"))
-        pair.append("%s, %s" % (cell.limit(0), cell.limit(1)))
+            pair.append("%s; %s" % (", ".join("%.3f" % cell.median(server, what) for server in servers), spread_text(ratios) if ratios else "-"))
+        pair.append(", ".join(map(cell.limit, servers)))
         cpu = cell.ratios("cpu")
         lines.append("| %s | %d | %d | %s | %s | %s | %s |" % (
             cell.test.upper(), cell.pipeline, cell.clients, size_text(cell.size), spread_text(cell.ratios("rate")),
@@ -229,13 +232,13 @@ def report(cells, arguments, header, names, out):
             for cell in cells for server, figures in enumerate(cell.figures) for number, figure in enumerate(figures)]
     name = "compare-light" if arguments.light else "compare"
     if write_report(out, name, "\n".join(lines), columns, rows):
-        write_chart(cells, header, names, os.path.join(out, name + ".svg"))
+        write_chart(cells, header, names if len(names) == 2 else [names[0], "the better peer"], os.path.join(out, name + ".svg"))
 
 
 def write_chart(cells, header, names, path):
     """The tests at 50 connections and 32 bytes, by pipeline, and beside it, as compare-settings.svg, the others, by setting; of another
     selection, all of it."""
-    measured = [cell for cell in cells if cell.figures[1]]
+    measured = [cell for cell in cells if cell.figures]
     chosen = [cell for cell in measured if cell.clients == 50 and cell.size == 32]
     others = [cell for cell in measured if cell not in chosen]
     bars(path, chosen or others, header, names, lambda cell: "-P %d" % cell.pipeline if chosen else setting(cell))
@@ -294,12 +297,12 @@ def main():
         parser.error("there is no test %s" % ", ".join(sorted(set(unknown))))
     need("redis-benchmark")
     exit_on_sigterm()
-    paths, names = servers_of(arguments)
+    paths, names = servers_of(arguments, several=True)
     raise_file_limit()
     if arguments.out:
         os.makedirs(arguments.out, exist_ok=True)
-    header = "%s / %s %s, %d round%s, up to %d keys; medians (least-greatest). %s." % (
-        names[0], names[1], version_of(paths[1]), arguments.rounds, "" if arguments.rounds == 1 else "s", arguments.keys, machine())
+    header = "%s, %d round%s, up to %d keys; medians (least-greatest). %s." % (
+        title_of(paths), arguments.rounds, "" if arguments.rounds == 1 else "s", arguments.keys, machine())
     servers, replicas = Servers(), Servers()
     folder = tempfile.TemporaryDirectory(prefix="tern-benchmark-")
     certificate = Certificate(folder.name) if arguments.tls else None
@@ -312,9 +315,7 @@ def main():
         for number, cell in enumerate(cells):
             bench.fill(cell.size)
             n = bench.requests(cell)
-            for _ in range(arguments.rounds):
-                for i, server in enumerate(servers):
-                    cell.figures[i].append(bench.measure(server, cell, n))
+            cell.figures = list(zip(*([bench.measure(server, cell, n) for server in servers] for _ in range(arguments.rounds))))
             print("%d/%d %s: %s" % (number + 1, len(cells), cell, spread_text(cell.ratios("rate"))), file=sys.stderr, flush=True)
     except KeyboardInterrupt:
         print("stopped; what was measured until then:", file=sys.stderr)

@@ -16,7 +16,7 @@ status 1) when one is gone, or when the median of either way is above 100 ms; ro
 """
 import argparse, os, shutil, signal, statistics, sys, tempfile, threading, time
 from resp import Client, ask, fields, pairs
-from servers import RELEASE_SERVER, kill, spawn, spread, wait_until
+from servers import RELEASE_SERVER, kill, names_of, need, spawn, spread, wait_until
 
 # What a planned failover may take: milliseconds without an accepted write, in the median of the rounds of each way.
 PLANNED_LIMIT = 100
@@ -218,6 +218,7 @@ def planned(cluster, options):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
+    parser.add_argument("--peers", default="redis-server", help="programs, with commas between them")
     parser.add_argument("--rounds", type=int, default=20)
     parser.add_argument("--down-after", type=int, default=1000, dest="down_after")
     parser.add_argument("--failover-timeout", type=int, default=2000, dest="failover_timeout")
@@ -228,10 +229,10 @@ def main():
     parser.add_argument("--keep", action="store_true", help="keep the logs")
     options = parser.parse_args()
     tern = ("tern", options.tern, [options.tern])
-    redis = ("redis", shutil.which("redis-server"), [shutil.which("redis-server")])
+    peers = [(names_of(path)[0], path, [path]) for path in (os.path.abspath(need(peer)) for peer in options.peers.split(","))]
     results = {}
-    for n, (name, server, sentinel) in enumerate([tern, redis]):
-        if options.only not in (None, name) or (options.planned and name == "redis"):
+    for n, (name, server, sentinel) in enumerate([tern, *peers]):
+        if options.only not in (None, name) or (options.planned and name != "tern"):
             continue
         cluster = Cluster(name, server, sentinel, options.base + 20 * n, options)
         try:

@@ -1,45 +1,65 @@
-// A closed loop of SETs over many connections: each connection has one request under way. With `wait` 1, a request is SET and WAIT 1 0 in one
-// write, and over when both are answered. Prints one line: requests a second, microseconds at p50 and p99, and errors.
+// A closed loop of writes over many connections: each connection has one request under way. Prints one line: requests a second, microseconds
+// at p50 and p99, and errors.
 //
-//   cc -O2 -o load load.c && ./load PORT CONNECTIONS SECONDS WAIT VALUE_BYTES
-#include "client.h"
+//   cc -O2 -o load load.c && ./load PORT CONNECTIONS SECONDS WAY VALUE_BYTES
+//
+// The ways: 0 is SET. 1 adds WAIT 1 0 and 2 adds WAITAOF 1 1 0, in the same write; the request is over when both are answered. 3 is etcd's Put.
+#include "etcd.h"
 
-enum { connections_max = 10000, value_max = 65536, slots = 1 << 22 };
+enum { connections_max = 10000, value_max = 65536, slots = 1 << 22, way_etcd = 3 };
 
 typedef struct {
   int file;
   int lines;        // of the answer that are still to come
   int line_begins;  // the next byte is the first of a line
   uint64_t sent;
+  etcd_connection etcd;
 } connection;
 
 static connection all[connections_max];
 static uint32_t *times;  // microseconds of each request
 static char request[value_max + 256];
 static char value[value_max];
-static int value_bytes, waits;
+static int value_bytes, way;
 
 static void send_request(connection *c) {
-  int length = snprintf(request, sizeof request, "*3\r\n$3\r\nSET\r\n$16\r\nkey:%012llu\r\n$%d\r\n%.*s\r\n%s",
-                        (unsigned long long)(next_random() % 100000), value_bytes, value_bytes, value,
-                        waits ? "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n" : "");
-  c->lines = waits ? 2 : 1;
+  static const char *const waits[] = {"", "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n", "*4\r\n$7\r\nWAITAOF\r\n$1\r\n1\r\n$1\r\n1\r\n$1\r\n0\r\n"};
+  char key[17];
+  snprintf(key, sizeof key, "key:%012u", (unsigned)(next_random() % 100000));
+  int length = way == way_etcd ? (int)etcd_request(&c->etcd, key, value, value_bytes, request)
+                               : sprintf(request, "*3\r\n$3\r\nSET\r\n$16\r\n%s\r\n$%d\r\n%.*s\r\n%s", key, value_bytes, value_bytes, value, waits[way]);
+  c->lines = way == 2 ? 4 : 1 + way;
   c->line_begins = 1;
   c->sent = now();
   // One small request under way for each connection: the socket's buffer has room.
   if (write(c->file, request, (size_t)length) != length) fail("write");
 }
 
+// Reads once. Returns whether the request is over.
+static int receive(connection *c, uint64_t *errors) {
+  if (way == way_etcd) return etcd_receive(&c->etcd, c->file, errors);
+  char bytes[4096];
+  ssize_t length = read(c->file, bytes, sizeof bytes);
+  if (length <= 0) fail("read");
+  for (ssize_t i = 0; i < length; i++) {
+    if (c->line_begins && (bytes[i] == '-' || (bytes[i] == ':' && i + 1 < length && bytes[i + 1] == '0'))) ++*errors;
+    c->line_begins = bytes[i] == '\n';
+    c->lines -= c->line_begins;
+  }
+  return c->lines <= 0;
+}
+
 int main(int count, char **arguments) {
   if (count != 6) {
-    fprintf(stderr, "usage: load PORT CONNECTIONS SECONDS WAIT VALUE_BYTES\n");
+    fprintf(stderr, "usage: load PORT CONNECTIONS SECONDS WAY VALUE_BYTES\n");
     return 2;
   }
   int port = atoi(arguments[1]), connections = atoi(arguments[2]);
   double seconds = atof(arguments[3]);
-  waits = atoi(arguments[4]);
+  way = atoi(arguments[4]);
   value_bytes = atoi(arguments[5]);
-  if (port < 1 || port > 65535 || connections < 1 || connections > connections_max || seconds <= 0 || value_bytes < 1 || value_bytes > value_max) {
+  if (port < 1 || port > 65535 || connections < 1 || connections > connections_max || seconds <= 0 || value_bytes < 1 ||
+      value_bytes > (way == way_etcd ? 127 : value_max) || way < 0 || way > way_etcd) {
     fprintf(stderr, "load: an argument is out of range\n");
     return 2;
   }
@@ -64,21 +84,13 @@ int main(int count, char **arguments) {
     }
     for (int e = 0; e < ready; e++) {
       connection *c = &all[events[e].data.u32];
-      char bytes[4096];
-      ssize_t length = read(c->file, bytes, sizeof bytes);
-      if (length <= 0) fail("read");
-      for (ssize_t i = 0; i < length; i++) {
-        if (c->line_begins && (bytes[i] == '-' || (bytes[i] == ':' && i + 1 < length && bytes[i + 1] == '0'))) errors++;
-        c->line_begins = bytes[i] == '\n';
-        if (bytes[i] != '\n' || --c->lines > 0) continue;
-        uint64_t done = now();
-        if (done >= begin && done < end) {
-          if (finished < slots) times[finished] = (uint32_t)(done - c->sent);
-          finished++;
-        }
-        send_request(c);
-        break;
+      if (!receive(c, &errors)) continue;
+      uint64_t done = now();
+      if (done >= begin && done < end) {
+        if (finished < slots) times[finished] = (uint32_t)(done - c->sent);
+        finished++;
       }
+      send_request(c);
     }
   }
   uint64_t kept = finished < slots ? finished : slots;

@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# Measures tern-server next to redis-server, in one run on one machine, and writes a report with charts.
+# Measures tern-server next to Valkey 9.1 and Redis 8.8, in one run on one machine, and writes a report with charts.
 #
-#   Benchmarks/report.sh [--quick | --short | --full] [--documentation] [--out DIRECTORY] [--a TERN_SERVER] [--b REDIS_SERVER]
+#   Benchmarks/report.sh [--quick | --short | --full] [--documentation] [--out DIRECTORY] [--a TERN_SERVER] [--b PEER[,PEER]]
 #
-# Runs compare.py (with redis-benchmark, with a light client, and with large values), commands.py, loops.py, memory.py, persistence.py,
-# replication.py, failover.py, stress.py and scale.py, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report).
-# If one script fails, the others still run.
+# Runs most scripts of this folder, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report). If one script fails,
+# the others still run. Throughput, memory, waits, durable writes and failovers are compared with all peers, and the rest with the first.
+#
+# Without --b, micromamba installs the peers and etcd from conda-forge into .build/peers. The rows of Swift need tern-writer and tern-budget
+# next to TERN_SERVER.
 #
 #   (no option)      more than an hour
-#   --short          fewer rounds and smaller sizes: half an hour
+#   --short          fewer rounds and smaller sizes: 40 minutes
 #   --full           also 10 million keys and elements in stress.py: half an hour more
 #   --quick          only checks that everything works
 #   --documentation  also updates Benchmarks/Measurements.md and the table in README.md
@@ -33,27 +35,42 @@ need_packages redis-server redis-tools python3
 if [ -z "$a" ]; then
   need_swift
   need_build_packages
-  build_programs tern-server
+  build_programs tern-server tern-writer tern-budget
   a=$binaries/tern-server
 fi
-b=${b:-$(command -v redis-server)}
+# conda_package NAME SPECIFICATION: each has its own folder, so that their dependencies cannot conflict.
+conda_package() {
+  [ ! -x ".build/peers/$1/bin/$1" ] || return 0
+  command -v micromamba >/dev/null 2>&1 || fail "micromamba is missing. Install it, or name the servers to compare with by --b."
+  micromamba create -q -y -p "$PWD/.build/peers/$1" --override-channels -c conda-forge "$2"
+}
+durable=()
+if [ -z "$b" ]; then
+  conda_package valkey-server valkey-server=9.1
+  conda_package redis-server redis-server=8.8
+  conda_package etcd etcd
+  b=$PWD/.build/peers/valkey-server/bin/valkey-server,$PWD/.build/peers/redis-server/bin/redis-server
+  durable+=(--etcd .build/peers/etcd/bin/etcd)
+fi
+first=${b%%,*} programs=$(dirname "$a")
+[ ! -x "$programs/tern-writer" ] || durable+=(--writer "$programs/tern-writer")
 mkdir -p "$out"
 
-compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks) scale=()
+compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks --awake --rounds 5) scale=() scripts=()
 large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() failover=(--durability quorum)
 if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
-  compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16" --rounds 5 --seconds 0.5)
-  light=(--tests "ping_mbulk set get incr lpush rpop sadd hset spop zadd zpopmin xadd" --pipelines "1 16" --rounds 3 --seconds 0.5)
-  large+=(--seconds 0.3) failover+=(--rounds 7)
+  compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
+  light=(--tests "set get lpush hset zadd" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
+  large+=(--seconds 0.3) failover+=(--rounds 3) commands=(--rounds 3) durable+=(--seconds 1.5)
   memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 1) replication+=(--size 256mb --rounds 1)
-  stress+=(--rounds 1 --keys 300000 --elements 300000 --expiring 100000 --idle 2)
+  stress+=(--keys 300000 --elements 300000 --expiring 100000 --idle 1)
   scale=(--only connections sizes keys replicas locks --minutes 1 --rounds 1 --seconds 0.2)
 fi
 if [ "$quick" = yes ]; then
-  compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
+  compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick --rounds 1) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
-  large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1)
+  large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1) durable+=(--rounds 1 --seconds 1.5) scripts=(--rounds 1)
 fi
 
 status=0
@@ -76,21 +93,24 @@ part() { # heading charts command…
   note "$heading: $((SECONDS - started)) s"
 }
 
-printf '# tern-server beside redis-server\n\n%s, commit %s.\n' "$(date -u +%F)" "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" \
+printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" \
   >"$out/report.md"
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Throughput with a client that costs little" compare-light.svg \
   python3 Benchmarks/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"
 part "Large values" "" python3 Benchmarks/compare.py --a "$a" --b "$b" "${large[@]}"
-part "Several event loops" "" python3 Benchmarks/loops.py --a "$a" --b "$b" "${loops[@]}"
-part "Every command" "" python3 Benchmarks/commands.py --a "$a" --b "$b" --out "$out" "${commands[@]}"
+part "Several event loops" "" python3 Benchmarks/loops.py --a "$a" --b "$first" "${loops[@]}"
+part "Every command" "" python3 Benchmarks/commands.py --a "$a" --b "$first" --out "$out" "${commands[@]}"
 part "Memory" memory.svg python3 Benchmarks/memory.py --a "$a" --b "$b" --out "$out" "${memory[@]}"
-part "Saving and loading" "" python3 Benchmarks/persistence.py --tern "$a" --redis "$b" "${persistence[@]}"
-part "Full sync" "" python3 Benchmarks/replication.py --tern "$a" --redis "$b" "${replication[@]}"
-part "Failover" "" python3 Benchmarks/failover.py --tern "$a" "${failover[@]}"
+part "Saving and loading (redis stands for $(basename "$first"))" "" python3 Benchmarks/persistence.py --tern "$a" --redis "$first" "${persistence[@]}"
+part "Full sync (redis stands for $(basename "$first"))" "" python3 Benchmarks/replication.py --tern "$a" --redis "$first" "${replication[@]}"
+part "Durable writes" "" python3 Benchmarks/durable.py --a "$a" --b "$b" "${durable[@]}"
+part "Scripts" "" python3 Benchmarks/scripts.py --calls --a "$a" --b "$first" "${scripts[@]}"
+[ ! -x "$programs/tern-budget" ] || part "Threads" "" "$programs/tern-budget" --threads
+part "Failover" "" python3 Benchmarks/failover.py --tern "$a" --peers "$b" "${failover[@]}"
 part "What other clients wait" stress.svg python3 Benchmarks/stress.py --a "$a" --b "$b" --out "$out" "${stress[@]}"
 # This script adds its charts itself.
-part "Scale" "" python3 Benchmarks/scale.py --a "$a" --b "$b" --out "$out" "${scale[@]}"
+part "Scale" "" python3 Benchmarks/scale.py --a "$a" --b "$first" --out "$out" "${scale[@]}"
 if [ "$documentation" = yes ]; then
   python3 Benchmarks/summary.py "$out"
 fi

@@ -68,18 +68,26 @@ def add_server_options(parser):
     parser.add_argument("--options", default="", help="for both servers, as on their command lines")
 
 
-def servers_of(arguments):
-    """Their paths and names."""
+def servers_of(arguments, several=False):
+    """Their paths and names. With `several`, --b may have more than one, with commas between them."""
     a = os.path.abspath(arguments.a) if arguments.a else release_server()
-    b = os.path.abspath(arguments.b) if os.sep in arguments.b else need(arguments.b or "redis-server")
-    if not os.access(a, os.X_OK):
-        sys.exit("%s is no program" % a)
-    return (a, b), names_of(a, b)
+    peers = [os.path.abspath(b) if os.sep in b else need(b or "redis-server") for b in (arguments.b.split(",") if several else [arguments.b])]
+    for path in (a, *peers):
+        if not os.access(path, os.X_OK):
+            sys.exit("%s is not a program" % path)
+    return (a, *peers), names_of(a, *peers)
 
 
 def names_of(*paths):
-    names = [{"tern-server": "tern", "redis-server": "redis"}.get(name, name) for name in map(os.path.basename, paths)]
-    return ["A", "B"] if names[0] == names[1] else names
+    names = [os.path.basename(path).removesuffix("-server") for path in paths]
+    return names if len(set(names)) == len(names) else [chr(ord("A") + i) for i in range(len(names))]
+
+
+def title_of(paths):
+    """Says what the ratios of a table are."""
+    names = names_of(*paths)
+    peers = " and ".join("%s %s" % (name, version_of(path)) for name, path in zip(names[1:], paths[1:]))
+    return "%s / %s%s" % (names[0], "the better of " if len(paths) > 2 else "", peers)
 
 
 def version_of(path):
@@ -238,7 +246,7 @@ class Server:
         """More precise than `cpu`, but counts only the threads that still exist."""
         total = 0
         for path in glob.glob("/proc/%d/task/*/schedstat" % self.process.pid):
-            with open(path) as file:
+            with contextlib.suppress(OSError), open(path) as file:
                 total += int(file.read().split()[0])
         return total
 

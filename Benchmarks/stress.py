@@ -19,6 +19,7 @@ at which it was due: a server that stalls for 100 ms delays all that were due me
   idle clients --connections connections are opened, say PING, and then do nothing
 
 For each: p50, p99, p99.9 and the greatest, in ms; the ratios A / B of the last two are the medians of the rounds, with least and greatest.
+If --b names several servers, with commas, B is the one with the better median.
 For idle clients also the bytes that each takes, and the server's CPU while all are idle. --locks adds a run of the first server alone, under
 a meter (locks.py): how long its lock was held meanwhile. As root, the
 probe has real-time priority; otherwise it waits for a core as well, which on a small machine is longer than for the server.
@@ -39,7 +40,7 @@ import chart
 import locks
 from resp import Client, encode
 from servers import (Servers, add_server_options, exit_on_sigterm, kill, machine, need, output_of, quantile, raise_file_limit, servers_of, spawn,
-                     spread, spread_text, version_of, wait_until, write_report)
+                     spread, spread_text, title_of, wait_until, write_report)
 
 CASES = ["idle", "growth", "keys", "bgsave", "aof rewrite", "full sync", "expiry", "del", "unlink", "flushall", "idle clients"]
 VALUE = b"x" * 32
@@ -110,6 +111,15 @@ class Probe:
         if self.process.returncode:
             raise RuntimeError("the probe failed")
         return sorted(value / 1000 for value in json.loads(text))
+
+
+def keep_cores_awake():
+    """A virtual machine may need many milliseconds to wake an idle core, which hides all other waits. So each core gets a busy loop that any
+    other thread preempts. They end with this process."""
+    for core in os.sched_getaffinity(0):
+        pid = spawn(["sh", "-c", "while :; do :; done"]).pid
+        os.sched_setaffinity(pid, {core})
+        os.sched_setscheduler(pid, os.SCHED_IDLE, os.sched_param(0))
 
 
 # MARK: the cases
@@ -316,27 +326,30 @@ def locks_table(run, name):
 
 
 def report(runs, metered, names, header, out):
-    a, b = names
-    lines = [header, "", "| case | p99.9 %s / %s | greatest %s / %s | %s: p50, p99, p99.9, greatest (ms) | %s: the same | lasted s: %s, %s |"
-             % (a, b, a, b, a, b, a, b), "|---|---|---|---|---|---|"]
-    rows = []
+    lines = [header, "", "| case | p99.9, ratio | greatest, ratio | %s | lasted s |" % " | ".join(name + ": p50, p99, p99.9, greatest (ms)" for name in names),
+             "|---" * (4 + len(names)) + "|"]
+    rows, sides = [], range(len(names))
     for case in CASES:
-        pairs = [(x.results[case], y.results[case]) for x, y in zip(*runs) if case in x.results and case in y.results]
+        pairs = [[run.results[case] for run in each] for each in zip(*runs) if all(case in run.results for run in each)]
         if not pairs:
             continue
-        ratios = {what: [x[what] / y[what] for x, y in pairs] for what in ("p99.9", "max")}
 
-        def figures(side):
-            return ", ".join("%.2f" % spread([pair[side][what] for pair in pairs])[0] for what in ("p50", "p99", "p99.9", "max"))
+        def median(side, what):
+            return spread([pair[side][what] for pair in pairs])[0]
 
-        lasted = ", ".join("%.1f" % spread([pair[side]["seconds"] for pair in pairs])[0] for side in (0, 1))
-        lines.append("| %s | %s | %s | %s | %s | %s |" % (case, spread_text(ratios["p99.9"]), spread_text(ratios["max"]), figures(0), figures(1), lasted))
+        def ratio(what):
+            better = min(sides[1:], key=lambda side: median(side, what))
+            return spread_text([pair[0][what] / pair[better][what] for pair in pairs])
+
+        figures = " | ".join(", ".join("%.2f" % median(side, what) for what in ("p50", "p99", "p99.9", "max")) for side in sides)
+        lasted = ", ".join("%.1f" % median(side, "seconds") for side in sides)
+        lines.append("| %s | %s | %s | %s | %s |" % (case, ratio("p99.9"), ratio("max"), figures, lasted))
         rows.append((case, pairs))
-    for note in sorted({note for run in runs[0] + runs[1] for note in run.notes}):
+    for note in sorted({note for side in runs for run in side for note in run.notes}):
         values = [", ".join("%.1f" % run.notes[note] for run in side if note in run.notes) for side in runs]
-        lines.append("\n%s: %s %s; %s %s" % (note, a, values[0], b, values[1]))
+        lines.append("\n%s: %s" % (note, "; ".join("%s %s" % each for each in zip(names, values))))
     if metered:
-        lines += locks_table(metered, a)
+        lines += locks_table(metered, names[0])
     columns = ["case", "server", "round", "p50_ms", "p99_ms", "p99.9_ms", "max_ms", "seconds", "samples"]
     table = [[case, server, number + 1] + [figures[what] for what in ("p50", "p99", "p99.9", "max", "seconds", "samples")]
              for side, server in zip(runs, names) for number, run in enumerate(side) for case, figures in run.results.items()]
@@ -344,9 +357,9 @@ def report(runs, metered, names, header, out):
         return
     panels = []
     for what, heading in (("p99.9", "p99.9, ms"), ("max", "the greatest, ms")):
-        panels.append((heading, None, [(case, [(names[side],) + spread([pair[side][what] for pair in pairs]) for side in (0, 1)])
+        panels.append((heading, None, [(case, [(names[side],) + spread([pair[side][what] for pair in pairs]) for side in sides])
                                        for case, pairs in rows]))
-    chart.bars(os.path.join(out, "stress.svg"), "What other clients wait, %s beside %s" % (a, b), header, panels, is_logarithmic=True)
+    chart.bars(os.path.join(out, "stress.svg"), "How long other clients wait", header, panels, is_logarithmic=True)
 
 
 def main():
@@ -364,6 +377,7 @@ def main():
     parser.add_argument("--idle", type=float, default=None, help="seconds of doing nothing")
     parser.add_argument("--only", nargs="+", choices=CASES, default=CASES, metavar="NAME")
     parser.add_argument("--locks", action="store_true", help="a further run of the first server, in which it is measured how long its lock is held")
+    parser.add_argument("--awake", action="store_true", help="keeps the cores from going idle; for virtual machines")
     parser.add_argument("--quick", action="store_true")
     parser.add_argument("--out", default=None, help="a directory for the table, the figures and the chart")
     arguments = parser.parse_args()
@@ -377,16 +391,18 @@ def main():
         print("this process may open %d files: fewer idle clients" % limit, file=sys.stderr)
         arguments.connections = limit - 200
     exit_on_sigterm()
-    paths, names = servers_of(arguments)
+    paths, names = servers_of(arguments, several=True)
     if arguments.out:
         os.makedirs(arguments.out, exist_ok=True)
-    header = "%s / %s %s, %d round%s, %d keys, a %s of %d elements, %d keys expire, %d idle clients, the probe at %.0f a second. %s." % (
-        names[0], names[1], version_of(paths[1]), arguments.rounds, "" if arguments.rounds == 1 else "s", arguments.keys, arguments.type,
+    header = "%s, %d round%s, %d keys, a %s of %d elements, %d keys expire, %d idle clients, the probe at %.0f a second. %s." % (
+        title_of(paths), arguments.rounds, "" if arguments.rounds == 1 else "s", arguments.keys, arguments.type,
         arguments.elements, arguments.expiring, arguments.connections, arguments.rate, machine())
-    runs, metered = [[], []], None
+    if arguments.awake:
+        keep_cores_awake()
+    runs, metered = [[] for _ in paths], None
     try:
         for number in range(arguments.rounds):
-            for i in range(2):
+            for i in range(len(paths)):
                 print("round %d, %s" % (number + 1, names[i]), file=sys.stderr, flush=True)
                 runs[i].append(Run(paths[i], arguments).all())
         if arguments.locks:

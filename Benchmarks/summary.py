@@ -8,6 +8,7 @@ Replaces what stands between the two marks there. The rest of Measurements.md ha
 import os
 import re
 import shutil
+import statistics
 import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -43,20 +44,22 @@ def table(columns, rows):
     return "\n".join(lines + ["| " + " | ".join(row) + " |" for row in rows]) + "\n"
 
 
-RATE, CPU = "throughput tern / redis", "CPU per operation tern / redis"
+RATE, CPU = "throughput", "CPU per operation"
+MAIN = ("SET", "GET", "LPUSH", "HSET", "ZADD")
 USUAL, LIGHT = "Throughput, CPU and latency", "Throughput with a client that costs little"
 
 
 def ratios(row):
-    return [row[RATE], row[CPU], row["limit"]]
+    return [row[RATE], row[CPU], row["limit"].split(", ")[0]]
 
 
 def by_pipeline(rows, name):
     """Tests down, pipelines across."""
     cells = {(name(row), row["-P"]): ratios(row) for row in rows}
     tests = list(dict.fromkeys(test for test, _ in cells))
-    return table(["test", "`-P 1`", "CPU", "limit", "`-P 16`", "CPU", "limit"],
-                 [[test] + cells.get((test, "1"), [""] * 3) + cells.get((test, "16"), [""] * 3) for test in tests])
+    pipelines = list(dict.fromkeys(pipeline for _, pipeline in cells))
+    return table(["test"] + [column for pipeline in pipelines for column in ("`-P %s`" % pipeline, "CPU", "limit")],
+                 [[test] + [cell for pipeline in pipelines for cell in cells.get((test, pipeline), [""] * 3)] for test in tests])
 
 
 def short_values(parts, part):
@@ -68,15 +71,16 @@ def throughput(parts, part):
 
 
 def longest_waits(row):
-    return [next(row[name] for name in row if name.startswith(server + ":")).split(", ")[-1] for server in ("tern", "redis")]
+    """By server, Tern first."""
+    return {column.split(":")[0]: cell.split(", ")[-1] for column, cell in row.items() if ":" in column}
 
 
 def waits(parts):
     """The longest wait of another client, and the longest time under the lock."""
     latencies, locks = (tables(parts["What other clients wait"]) + [[]])[:2]
     held = {row["case"]: row["the longest, ms"] for row in locks}
-    rows = [[row["case"], *longest_waits(row), held.get(row["case"], "")] for row in latencies]
-    return table(["meanwhile", "Tern, ms", "Redis, ms", "Tern's lock held, ms"], rows)
+    rows = [[row["case"], *longest_waits(row).values(), held.get(row["case"], "")] for row in latencies]
+    return table(["meanwhile", *(name + ", ms" for name in longest_waits(latencies[0])), "Tern's lock held, ms"], rows)
 
 
 def method(lines):
@@ -89,24 +93,46 @@ def whole(lines):
 
 
 def headlines(parts):
-    """The table of README.md."""
+    """The table of README.md. It has every wait that is longer with Tern, and losses are bold."""
     def find(rows, **cells):
         return next(row for row in rows if all(row[column] == cell for column, cell in cells.items()))
 
-    def sets(part, pipeline):
-        return find(short_values(parts, part), **{"test": "SET", "-P": pipeline})[RATE].split(" ")[0]
+    def number(cell):
+        return float(cell.split(" ")[0])
 
-    failovers = [row["median, ms"] + " ms" for row in tables(parts["Failover"])[0]]
-    strings = find(tables(parts["Memory"])[0], dataset="string, 16 + 32 B")
-    deletion = find(tables(parts["What other clients wait"])[0], case="del")
-    sync = find(tables(parts["What other clients wait"])[0], case="full sync")
-    return table(["", "Tern", "Redis"], [
-        ["time without writes after kill -9 of the primary; Tern with a quorum", *failovers],
-        ["SETs a second with redis-benchmark, one at a time", sets(USUAL, "1") + " ×", "1"],
-        ["… in pipelines of 16", sets(USUAL, "16") + " ×", "1"],
-        ["memory for a key of 16 bytes with a value of 32", strings["tern"] + " bytes", strings["redis"] + " bytes"],
-        ["longest wait of other clients while a large hash is deleted", *(wait + " ms" for wait in longest_waits(deletion))],
-        ["… during a full sync", *(wait + " ms" for wait in longest_waits(sync))]])
+    def line(text, ratio, figures="", is_more_better=False):
+        is_lost = round(ratio, 2) < 1 if is_more_better else round(ratio, 2) > 1
+        return [text, ("**%.2f**" if is_lost else "%.2f") % ratio, figures]
+
+    def least(text, cells, unit):
+        own, *others = cells
+        best = min(others, key=float)
+        return line(text, float(own) / float(best), "%s and %s %s" % (own, best, unit))
+
+    def mean(column, pipeline):
+        return statistics.geometric_mean(number(row[column]) for row in short_values(parts, USUAL) if row["-P"] == pipeline and row["test"] in MAIN)
+
+    def durable(text, count):
+        rows = [row for row in tables(parts["Durable writes"])[0] if row["connections or tasks"] == count]
+        return line(text, number(rows[0]["ratio"]), "%s and %s" % (rows[0]["writes a second"], find(rows, ratio="1")["writes a second"]), True)
+
+    memory = tables(parts["Memory"])[0]
+    largest = max(memory[:-1], key=lambda row: number(row["ratio"]))
+    rows = [
+        line("requests a second (%s), one at a time" % ", ".join(MAIN), mean(RATE, "1"), is_more_better=True),
+        *(line("… in pipelines of " + pipeline, mean(RATE, pipeline), is_more_better=True) for pipeline in ("16", "64")),
+        line("processor time of these, one at a time", mean(CPU, "1")),
+        line("… of a SET of 1 MB", number(find(tables(parts["Large values"])[0], test="SET", value="1024 KB")[CPU])),
+        durable("writes a second that two of three nodes have synced, 50 connections", "50"), durable("… 500 connections", "500"),
+        least("memory for a key of 16 bytes with a value of 32", list(memory[0].values())[2:-1], "bytes"),
+        line("… for twelve datasets, geometric mean", number(memory[-1]["ratio"])),
+        line("… for the worst of them, a " + largest["dataset"], number(largest["ratio"])),
+        least("time without writes after kill -9 of the primary; Tern with a quorum", [row["median, ms"] for row in tables(parts["Failover"])[0]], "ms")]
+    for row in tables(parts["What other clients wait"])[0]:
+        cells = least("longest wait of other clients: " + row["case"], longest_waits(row).values(), "ms")
+        if row["case"] in ("bgsave", "full sync") or cells[1].startswith("**"):
+            rows.append(cells)
+    return table(["", "Tern / peer", "Tern and peer"], rows)
 
 
 def replace(path, text):
@@ -129,8 +155,8 @@ def main():
 
 {method(parts[USUAL])}
 
-Requests a second, and processor time for each, as a ratio of Tern to Redis. *limit* names the process that was busy
-nearly all the time, first with Tern and then with Redis. With *waiting*, neither was. The client is redis-benchmark:
+Requests a second, and processor time for each, as a ratio of Tern to the peer. *limit* names the process that was busy
+nearly all the time with Tern. With *waiting*, neither was. The client is redis-benchmark:
 
 {throughput(parts, USUAL)}
 ![Throughput, CPU and latency](charts/compare.svg)
@@ -151,7 +177,8 @@ the value fits into the processor's cache.
 {whole(parts["Every command"])}
 
 RESTORE always validates every element; Redis does so only with `sanitize-dump-payload yes`. MIGRATE lets other clients
-run while it waits, and so answers each request of a pipeline separately. CONFIG SET applies all settings again.
+run while it waits, and so answers each request of a pipeline separately. CONFIG SET applies all settings again, and
+the commands about the server are compiled without optimization.
 
 ### Several event loops
 
@@ -172,11 +199,34 @@ is the rest of its lease.
 
 ### Memory
 
-{chr(10).join(line for line in parts["Memory"] if line.startswith("|") or "Linux" in line)}
+{whole(line for line in parts["Memory"] if not line.startswith("!["))}
+
+After churn, the bytes are for each of the original keys, and the peers run with `activedefrag yes`. Small collections, lists and streams
+are in Redis's own compact formats, so they can differ only in the overhead of keys and blocks.
+
+### Durable writes
+
+Three nodes with `appendfsync always` share the cores and the disk with the client. The peers get `SET` and `WAITAOF 1 1 0`; with `WAIT 1 0`
+the replica need not have synced. On a single connection their `WAITAOF` takes up to a second, so that ratio is to `WAIT`. The rows of Swift
+call `node.leader.set`, and all others have the same client.
+
+{whole(parts["Durable writes"])}
+
+### Short scripts
+
+{whole(parts["Scripts"])}
+
+### Threads of your program
+
+Operations a second of all threads together, 45 rounds.
+
+{whole(parts["Threads"])}
 
 ### The longest wait of another client
 
 {method(parts["What other clients wait"])}
+
+The medians of each round's longest wait, with cores that are kept from going idle (`--awake`). *idle* shows what the machine adds by itself.
 
 {waits(parts)}
 ### Scale
