@@ -69,6 +69,20 @@ import Testing
     #expect(shard.call([words("INCR {3}n")]).isEmpty)
   }
 
+  /// The longer delay exceeds the time limit of the command.
+  @Test(arguments: [1500, 12_000] as [Int64])
+  func `a late FLUSHALL does not erase a newer key that has moved to its server`(delay: Int64) {
+    for other in scene.cluster.shards.dropFirst() { scene.stall(other, milliseconds: delay) }
+    for command in ["FLUSHALL", "INCR {3}n"] {
+      scene.write(command)
+      scene.time.run(for: 100)
+    }
+    for _ in 0..<20 { scene.cluster.reshard(HashSlot.of(Scene.key)) }
+    scene.time.run(for: delay + 3000)
+    scene.write("INCR {3}n")
+    #expect(scene.switchOver() && scene.targetValue == "2")
+  }
+
   @Test func `a key that moves between servers does not survive FLUSHALL`() {
     scene.stall(shard, milliseconds: 500)
     scene.write("FLUSHALL")

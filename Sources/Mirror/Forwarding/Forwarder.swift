@@ -212,6 +212,6 @@ final class Forwarder: @unchecked Sendable {
     let name: String = String(decoding: effect.words[0], as: UTF8.self).uppercased()
     guard name != "SWAPDB" else { return }
     let command: [[UInt8]] = [context.isRedisCluster ? "FLUSHALL" : name, "ASYNC"].map { Array($0.utf8) }
-    for pipeline in servers.connectAll() { pipeline.ask(command, in: context.isRedisCluster ? nil : effect.database) { _ in } }
+    servers.empty(by: command, in: context.isRedisCluster ? nil : effect.database)
   }
 }

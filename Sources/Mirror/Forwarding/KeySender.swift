@@ -102,7 +102,7 @@ final class KeySender {
   /// Returns whether there may be more to send.
   func sendSnapshotPart() -> Bool {
     // While a server is missing, its keys would fill the memory.
-    guard let snapshot = walk?.snapshot, servers.areReady else { return false }
+    guard let snapshot = walk?.snapshot, servers.areReady || snapshot.keyCount == 0 else { return false }
     for _ in 0..<context.limits.stepKeys {
       guard let (entry, database) = walk?.next() else {
         walk = nil

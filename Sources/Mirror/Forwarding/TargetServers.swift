@@ -13,6 +13,8 @@ final class TargetServers: @unchecked Sendable {
   private var asked: [MirrorKey: ServerAddress] = [:]
   /// Servers whose connections have ended, with the ids of these connections. They get nothing until the owners of their slots are known.
   private var lost: [ServerAddress: Int64] = [:]
+  /// A server for each flush that may still be executed. No key is sent meanwhile: it could move there with its slot, and be erased.
+  private var flushing: [ServerAddress] = []
   private var isRefreshing: Bool = false
   private var isClosed: Bool = false
   /// Grows when the node's functions or indexes change. 0: neither side has ever had any.
@@ -36,7 +38,7 @@ final class TargetServers: @unchecked Sendable {
   private var all: [Pipeline] { pipelines.byAddress.map(\.value) }
   var areConnected: Bool { lost.isEmpty }
   var haveRoom: Bool { pipelines.values.allSatisfy(\.hasRoom) }
-  var areReady: Bool { context.primaries.allSatisfy { lost[$0] == nil && pipelines[$0]?.isReady != false } }
+  var areReady: Bool { flushing.isEmpty && context.primaries.allSatisfy { lost[$0] == nil && pipelines[$0]?.isReady != false } }
 
   func flush() { for pipeline in all { pipeline.flush() } }
 
@@ -68,6 +70,19 @@ final class TargetServers: @unchecked Sendable {
     (pipelines, moved) = ([:], [:])
   }
 
+  /// Sends FLUSHALL or FLUSHDB to all primaries.
+  func empty(by command: [[UInt8]], in database: Int?) {
+    for pipeline in connectAll() where !pipeline.connection.isOver {
+      flushing.append(pipeline.address)
+      pipeline.ask(command, in: database) { [self] reply in
+        // The command can run until `reconnect` has killed its connection.
+        guard reply != nil else { return context.environment.soon { pipeline.connection.close("\(pipeline.address) does not answer") } }
+        if let i: Int = flushing.firstIndex(of: pipeline.address) { flushing.remove(at: i) }
+        onProgress()
+      }
+    }
+  }
+
   // MARK: routes
 
   func pipeline(to address: ServerAddress) -> Pipeline {
@@ -89,7 +104,7 @@ final class TargetServers: @unchecked Sendable {
 
   /// Nil while the slot's server can take nothing, or while its former server still has commands to answer: they must not be overtaken.
   func readyPipeline(for slot: Int) -> Pipeline? {
-    guard let pipeline = pipeline(for: slot), pipeline.isReady else { return nil }
+    guard flushing.isEmpty, let pipeline = pipeline(for: slot), pipeline.isReady else { return nil }
     if let (former, batch) = moved[slot] {
       guard former.connection.isOver || former.batches.answered >= batch || former === pipeline else { return nil }
       moved[slot] = nil
@@ -223,6 +238,7 @@ final class TargetServers: @unchecked Sendable {
 
   private func found(_ server: ServerAddress) {
     lost[server] = nil
+    flushing.removeAll { $0 == server }
     if lost.isEmpty { context.status.problem = nil }
     onProgress()
   }
