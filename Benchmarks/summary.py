@@ -116,11 +116,12 @@ def headlines(parts):
         rows = [row for row in tables(parts["Durable writes"])[0] if row["connections or tasks"] == count]
         return line(text, number(rows[0]["ratio"]), "%s and %s" % (rows[0]["writes a second"], find(rows, ratio="1")["writes a second"]), True)
 
+    pipelines = list(dict.fromkeys(row["-P"] for row in short_values(parts, USUAL)))
     memory = tables(parts["Memory"])[0]
     largest = max(memory[:-1], key=lambda row: number(row["ratio"]))
     rows = [
         line("requests a second (%s), one at a time" % ", ".join(MAIN), mean(RATE, "1"), is_more_better=True),
-        *(line("… in pipelines of " + pipeline, mean(RATE, pipeline), is_more_better=True) for pipeline in ("16", "64")),
+        *(line("… in pipelines of " + pipeline, mean(RATE, pipeline), is_more_better=True) for pipeline in pipelines[1:]),
         line("processor time of these, one at a time", mean(CPU, "1")),
         line("… of a SET of 1 MB", number(find(tables(parts["Large values"])[0], test="SET", value="1024 KB")[CPU])),
         durable("writes a second that two of three nodes have synced, 50 connections", "50"), durable("… 500 connections", "500"),
