@@ -76,8 +76,8 @@ struct IndexSearch {
   /// Whether every node counts, and no document has two.
   private var scansNodes: Bool { request.among == nil && index.vectorCount == index.count }
 
-  /// In the order of memory, which is twice as fast as any other. The four quarters of a batch are read side by side: the processor
-  /// prefetches each, which gains another fifth.
+  /// In the order of memory, which is twice as fast as any other. The four quarters of a batch are read side by side, which keeps more
+  /// loads in flight.
   private mutating func scanNodes(_ proceed: (Int) -> Bool) -> [Candidate]? {
     let batch: Int = layout.dimension <= 2048 ? 256 : 64
     var addresses: [UnsafeRawPointer?] = Array(repeating: nil, count: batch)

@@ -47,8 +47,9 @@ INLINE float total(const floats *lanes) {
   return (b[0] + b[2]) + (b[1] + b[3]);
 }
 
-// Compares `ways` vectors at once. Each has one sum, so its distance does not depend on `ways`.
-INLINE void compare(int element, int metric, int ways, const char *query, const void *const *vectors, long dimension, double *distances) {
+// Compares `ways` vectors at once. Each has one sum, so its distance does not depend on `ways`. With several, it prefetches as many
+// from the index `next` on.
+INLINE void compare(int element, int metric, int ways, const char *query, const void *const *vectors, int next, long dimension, double *distances) {
   const long step = TERN_VECTOR_LANES * size_of(element), bytes = dimension * size_of(element);
   floats sums[WAYS], squares[WAYS], query_squares = {0}, x, y;
   UNROLLED for (int w = 0; w < ways; w++) sums[w] = squares[w] = (floats){0};
@@ -56,6 +57,7 @@ INLINE void compare(int element, int metric, int ways, const char *query, const 
     load(element, query + i, &x);
     if (metric == COSINE) query_squares += x * x;
     UNROLLED for (int w = 0; w < ways; w++) {
+      if (ways > 1) __builtin_prefetch((const char *)vectors[next + w] + i);
       load(element, (const char *)vectors[w] + i, &y);
       if (metric == L2) sums[w] += (x - y) * (x - y);
       if (metric != L2) sums[w] += x * y;
@@ -96,10 +98,10 @@ INLINE void for_metric(int element, int metric, PARAMETERS) {
       i++;
     } else if (i + WAYS <= count && (uintptr_t)vectors[i + 1] - (uintptr_t)vectors[i] > near &&
                (uintptr_t)vectors[i + 2] - (uintptr_t)vectors[i + 1] > near) {
-      compare(element, metric, WAYS, query, vectors + i, kernel.dimension, distances + i);
+      compare(element, metric, WAYS, query, vectors + i, i + 2 * WAYS <= count ? WAYS : 0, kernel.dimension, distances + i);
       i += WAYS;
     } else {
-      compare(element, metric, 1, query, vectors + i, kernel.dimension, distances + i);
+      compare(element, metric, 1, query, vectors + i, 0, kernel.dimension, distances + i);
       i++;
     }
   }
