@@ -198,7 +198,7 @@ class Bench:
                 "client cpu": (children_cpu() - clients_before) * 1e6 / n}
 
     def requests(self, cell):
-        """As many as take about --seconds, by a short run against the second server."""
+        """As many as take about --seconds, by two short runs against the second server."""
         arguments = self.arguments
         limit = max(2000, BYTES_MAX // (cell.size + 64)) if cell.test in GROWING else 1 << 40
         if arguments.requests:
@@ -206,7 +206,9 @@ class Bench:
             return min(limit, max(cell.clients, arguments.requests // heavier))
         n = max(2000, 2 * cell.clients * cell.pipeline)
         n = min(n, limit)
+        # The first run mostly measures connecting.
         rate = self.measure(self.servers[1], cell, n)["rate"]
+        rate = self.measure(self.servers[1], cell, int(min(limit, max(n, rate * arguments.seconds / 2))))["rate"]
         return int(min(limit, max(n, rate * arguments.seconds)))
 
 

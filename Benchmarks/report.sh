@@ -13,18 +13,20 @@
 #   --short          fewer rounds and smaller sizes: 40 minutes
 #   --full           also 10 million keys and elements in stress.py: half an hour more
 #   --quick          only checks that everything works
+#   --again PATTERN  repeats only the parts whose headings match, in an existing report: for those that other load has disturbed
 #   --documentation  also updates Benchmarks/Measurements.md and the table in README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
 
-quick=no short=no full=no documentation=no out=benchmark-report a="" b=""
+quick=no short=no full=no documentation=no out=benchmark-report a="" b="" again=""
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) quick=yes && shift ;;
     --short) short=yes && shift ;;
     --full) full=yes && shift ;;
     --documentation) documentation=yes && shift ;;
+    --again) again=$2 && shift 2 ;;
     --out) out=$2 && shift 2 ;;
     --a) a=$2 && shift 2 ;;
     --b) b=$2 && shift 2 ;;
@@ -77,6 +79,9 @@ status=0
 part() { # heading charts command…
   local heading=$1 charts=$2 chart started=$SECONDS
   shift 2
+  [[ $heading =~ ${again:-.} ]] || return 0
+  awk -v heading="## $heading" '/^## / { skips = $0 == heading } !skips' "$out/report.md" >"$out/part"
+  mv "$out/part" "$out/report.md"
   note "$heading: $*"
   for chart in $charts; do rm -f "$out/$chart"; done
   if ! "$@" >"$out/part"; then
@@ -93,8 +98,8 @@ part() { # heading charts command…
   note "$heading: $((SECONDS - started)) s"
 }
 
-printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" \
-  >"$out/report.md"
+[ -n "$again" ] || printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" \
+  "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" >"$out/report.md"
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Throughput with a client that costs little" compare-light.svg \
   python3 Benchmarks/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"

@@ -205,6 +205,12 @@ is the rest of its lease.
 After churn, the bytes are for each of the original keys, and the peers run with `activedefrag yes`. Small collections, lists and streams
 are in Redis's own compact formats, so they can differ only in the overhead of keys and blocks.
 
+### Saves
+
+In this table, *redis* stands for the first peer.
+
+{whole(next(lines for heading, lines in parts.items() if heading.startswith("Saving")))}
+
 ### Durable writes
 
 Three nodes with `appendfsync always` share the cores and the disk with the client. The peers get `SET` and `WAITAOF 1 1 0`; with `WAIT 1 0`
