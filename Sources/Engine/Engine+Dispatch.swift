@@ -36,7 +36,7 @@ extension Engine {
         session,
         Call(engine: self, session: session, command: found, arguments: arguments, count: count, firstHash: hash, reply: session.reply))
     }
-    if session.gates.contains(.deferring) { return setAside(session, found, arguments, count) }
+    if session.gates.contains(.deferring) { return routing.setAside(session, found, arguments, count) }
     let wasSkipped = session.gates.contains(.replySkipped)
     defer { endCommandOfSkippedReply(session, wasSkipped: wasSkipped) }
     var found = found
@@ -66,7 +66,7 @@ extension Engine {
     if record.pointee.flags.contains(.protected), !settings.debugCommand.isAllowed(to: session) {
       return reject(session, record, .debugNotAllowed)
     }
-    if gates.contains(.notLeader), defers(call) { return }
+    if gates.contains(.notLeader), routing.defers(call) { return }
     // While a script runs, nothing is postponed, since it would be executed in the middle of the script.
     let isPaused = gates.contains(.paused) && !gates.contains(.busy)
     let awaitsSuccessor = isPaused && pause.isOn(.failover) && belongsToPrimary(call, flags(of: call).any)

@@ -208,6 +208,7 @@ package final class Engine {
 
   package var databaseCount: Int { tables.count }
   var databases: Databases { Databases(tables: tables, hot: hot) }
+  @inline(__always) package var routing: Routing { Routing(engine: self) }
   @inline(__always) package var log: Log { effects.log }
   package var random: RandomSource {
     get { hot.pointee.random }

@@ -1,0 +1,135 @@
+/// Decides where a client's command runs in a cluster: here, here after the leader has named its position, or on the leader.
+package struct Routing {
+  unowned(unsafe) let engine: Engine
+
+  private var rules: DeferralRules { engine.deferring }
+
+  /// Besides data commands and scripts, these need the leader's state.
+  private static let leadersCommands: Set<String> = ["watch", "wait", "waitaof", "script|load", "script|exists", "script|flush"]
+  /// These may be part of a forwarded transaction.
+  private static let harmlessCommands: Set<String> = ["multi", "exec", "unwatch", "select", "ping", "echo", "time"]
+
+  /// Sets the command aside if it needs the leader. Returns false if it is executed or refused as usual.
+  func defers(_ call: Call) -> Bool {
+    let session: Session = call.session
+    guard let deferral = session.deferral, !engine.gates.contains(.busy),
+      session.gates.isDisjoint(with: [.unauthenticated, .subscribed, .monitor, .replica, .primaryLink, .undeferred]),
+      let kind = kind(of: call, deferral), !engine.belongsToPrimary(call, engine.flags(of: call).any), !engine.gates.contains(.moved)
+    else { return false }
+    let flags: CommandFlags = call.command.pointee.flags
+    let isQueued: Bool = session.gates.contains(.inMulti) && !flags.contains(.notQueued)
+    guard !isQueued || !flags.contains(.noMulti),
+      !session.gates.contains(.restricted) || engine.isAllowed(session, call.command, call.arguments, call.count)
+    else { return false }
+    if isQueued {
+      engine.queue(call)
+      return true
+    }
+    guard kind != .read || !session.gates.contains(.confirmed) else { return false }
+    (deferral.kind, deferral.count, deferral.isMuted) = (kind, 1, session.gates.contains(.replySkipped))
+    if kind != .read {
+      let name: String = call.command.pointee.fullName
+      (deferral.watches, deferral.blocks) = (name == "watch", flags.contains(.blocking) || name.hasPrefix("wait"))
+      deferral.writes = !deferral.watches && (!flags.contains(.readonly) || flags.contains(.write))
+      deferral.isOpen = kind == .forward && Self.joinsRun(flags) && !deferral.isMuted
+    }
+    Self.encode(call.arguments, call.count, into: &deferral.run)
+    session.gates.insert(.deferring)
+    engine.deferring.arrivals.append(session)
+    return true
+  }
+
+  private func kind(of call: Call, _ deferral: Deferral) -> Deferral.Kind? {
+    let session: Session = call.session
+    let record: UnsafeMutablePointer<CommandRecord> = call.command
+    let read: Deferral.Kind? = rules.reads && !session.isAsynchronous ? .read : nil
+    let flags: CommandFlags = record.pointee.flags
+    if flags.contains(.runsScript) { return rules.writes && record.pointee.fullName != "fcall_ro" ? .forward : read }
+    if flags.contains(.write) { return rules.writes ? .forward : nil }
+    if !flags.isDisjoint(with: .touchesData) { return read }
+    if flags.contains(.mayReplicate) { return rules.writes && !call.isSentinelHello ? .forward : nil }
+    if flags.contains(.admin) { return rules.reads && call.isOrder ? .forward : nil }
+    guard session.gates.contains(.inMulti), flags.contains(.notQueued) else {
+      return rules.writes && Self.leadersCommands.contains(record.pointee.fullName) ? .forward : nil
+    }
+    guard record.pointee.fullName == "exec" else { return nil }
+    let queued: CommandFlags = session.transaction.flags
+    if rules.writes, deferral.watchesAtLeader || !queued.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
+      // Watches from the time when this node led are unknown to the leader.
+      if session.transaction.watchCount > 0 { session.gates.insert(.watchBroken) }
+      if session.gates.isDisjoint(with: [.watchBroken, .execAborted]) { return .transaction }
+      // It fails without running anything.
+      session.transaction.flags = []
+      return read
+    }
+    return !queued.isDisjoint(with: [.touchesData, .runsScript]) || session.transaction.watchCount > 0 ? read : nil
+  }
+
+  private static func joinsRun(_ flags: CommandFlags) -> Bool {
+    !flags.isDisjoint(with: [.touchesData, .runsScript, .mayReplicate]) && flags.isDisjoint(with: [.blocking, .admin])
+  }
+
+  /// Takes a command that has arrived after a deferred one.
+  @inline(never)
+  func setAside(_ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
+  {
+    guard let deferral = session.deferral else { return }
+    // The leader does not know which keys a client tracks.
+    if deferral.isOpen, let record, Self.joinsRun(record.pointee.flags), !record.pointee.hasSubcommands,
+      record.pointee.flags.contains(.write) || !session.gates.contains(.tracking),
+      record.pointee.arity > 0 ? count == record.pointee.arity : count >= 0 - record.pointee.arity,
+      !session.gates.contains(.restricted) || engine.isAllowed(session, record, arguments, count)
+    {
+      deferral.count += 1
+      deferral.writes = true
+      return Self.encode(arguments, count, into: &deferral.run)
+    }
+    deferral.isOpen = false
+    Self.encode(arguments, count, into: &deferral.later)
+  }
+
+  /// The session's transaction from MULTI to EXEC.
+  package func encodedTransaction(of session: Session) -> [UInt8] {
+    var bytes: [UInt8] = RESPCommand.encode("MULTI")
+    for item in session.transaction.queued {
+      RESPCommand.encode(item.arguments.map { Array(item.bytes[$0.offset..<$0.offset + $0.count]) }, into: &bytes)
+    }
+    return bytes + RESPCommand.encode("EXEC")
+  }
+
+  private static func encode(_ arguments: UnsafePointer<ArgumentView>, _ count: Int, into bytes: inout [UInt8]) {
+    bytes.reserveCapacity(max(bytes.count, 112))
+    RESPCommand.header("*", count, into: &bytes)
+    for i in 0..<count { RESPCommand.bulk(arguments[i].buffer, into: &bytes) }
+  }
+
+  // MARK: on the leader
+
+  /// Gives a forwarded session the rights of its client's user. Without that user here, it has none.
+  ///
+  /// - Parameter name: nil for the other server itself
+  package func impersonate(_ name: [UInt8]?, in session: Session) {
+    guard session.user?.name != name || !session.gates.contains(.forwarded) || session.gates.contains(.unauthenticated) else { return }
+    session.gates.insert(.forwarded)
+    engine.logIn(session, asFirstOf: [name ?? AccessControl.defaultName])
+    if session.user?.name != name ?? AccessControl.defaultName || session.user?.rights.isOn != true {
+      session.gates.insert(.unauthenticated)
+    }
+  }
+
+  /// A member vouches for the names of its clients' users. That must not give it the leader's administration.
+  func refusal(ofForwarded call: Call) -> CommandError? {
+    let flags: CommandFlags = call.command.pointee.flags
+    if Self.joinsRun(flags.subtracting(.blocking)) {
+      return rules.writes ? nil : CommandError("READONLY The leader does not have 'tern-forward yes'.")
+    }
+    let name: String = call.command.pointee.fullName
+    if call.isOrder || Self.leadersCommands.contains(name) || Self.harmlessCommands.contains(name) { return nil }
+    return CommandError("ERR '\(name)' cannot be forwarded to the leader")
+  }
+}
+
+extension Call {
+  /// A change of the members or of the leader.
+  fileprivate var isOrder: Bool { command.pointee.fullName == "tern|handover" || command.pointee.fullName == "tern|members" && count > 2 }
+}
