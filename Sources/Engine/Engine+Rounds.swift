@@ -157,6 +157,7 @@ extension Engine {
     let at = input.pointee.consumed
     guard at < input.pointee.count, session.gates.isDisjoint(with: [.blocked, .closing]) else { return false }
     let rest = UnsafeRawBufferPointer(start: input.pointee.bytes + at, count: input.pointee.count - at)
+    if session.gates.contains(.deferring), !Routing.beginsWithWholeRequest(rest, limits: requestLimits(session)) { return false }
     let consumed = executeIrregular(session, rest)
     input.pointee.consumed += consumed
     if session.reply.count > input.pointee.replyCountMax { input.pointee.isFull = true }

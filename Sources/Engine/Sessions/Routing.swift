@@ -88,6 +88,18 @@ package struct Routing {
     Self.encode(arguments, count, into: &deferral.later)
   }
 
+  /// Only whole requests are set aside. Anything else stays with the driver until the deferred commands have run: they must not meet the
+  /// parser's state of a later request, and a protocol error must follow their replies.
+  static func beginsWithWholeRequest(_ input: UnsafeRawBufferPointer, limits: RequestParser.Limits) -> Bool {
+    guard input.first == UInt8(ascii: "*") else {
+      guard let newline: Int = input.firstIndex(of: 10), newline <= RequestParser.inlineBytesMax else { return false }
+      return QuotedArguments.split(input[..<(newline > 0 && input[newline - 1] == 13 ? newline - 1 : newline)]) != nil
+    }
+    var request: PartialRequest = PartialRequest()
+    if case .complete = request.resume(input, limits: limits, bulkBytesMax: limits.bulkBytes) { return true }
+    return false
+  }
+
   /// The session's transaction from MULTI to EXEC.
   package func encodedTransaction(of session: Session) -> [UInt8] {
     var bytes: [UInt8] = RESPCommand.encode("MULTI")

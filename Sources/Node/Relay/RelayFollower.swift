@@ -129,7 +129,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     guard !session.gates.contains(.deferring) else { return }
     deferral.since = nil
     let goOn: () -> Void = { [unowned self, unowned session] in
-      session.gates.insert(.deferring)
+      // A command that CLIENT PAUSE has held back may have been deferred again.
+      guard session.gates.insert(.deferring).inserted else { return }
       engine.deferring.arrivals.append(session)
       engine.sessions.touch(session)
     }
