@@ -141,6 +141,7 @@ extension Call {
     guard session.gates.isDisjoint(with: [.primaryLink, .loader]) else { return }
     if let refusal: CommandError = engine.dataRefusal(.showsData, session) { throw refusal }
     if let relocation: Relocation = engine.relocation { throw relocation.error(slot: 0) }
+    if session.gates.contains(.confirmed), !engine.isExecutingTransaction { session.deferral?.note(.reads, from: reply.count) }
     session.hot.pointee.commandFlags |= CommandFlags.showsData.rawValue
   }
 }

@@ -21,6 +21,16 @@ package final class Deferral {
     case rest
   }
 
+  /// What a stretch of a session's replies depends on.
+  package enum Replies {
+    /// Nothing that a failover could take back.
+    case final
+    /// They show this node's data, and their commands have changed nothing.
+    case reads
+    /// A transaction that shows this node's data, and may have changed something else, such as the selected database.
+    case readsAndMore
+  }
+
   package var kind: Kind = .rest
   /// Encoded commands, and the number of their replies.
   package var run: [UInt8] = []
@@ -39,12 +49,17 @@ package final class Deferral {
   var isOpen: Bool = false
   /// The leader has this session's watches.
   package var watchesAtLeader: Bool = false
-  /// Its next reply shows this node's data.
-  package var hasRead: Bool = false
+  /// Where stretches of the reply buffer begin. Empty unless one of them shows this node's data.
+  @exclusivity(unchecked) package var stretches: [(start: Int, replies: Replies)] = []
   /// When the first command began to wait, by the node's steady clock.
   package var since: Int64?
 
   package init() {}
+
+  /// The replies from `offset` on are of this kind.
+  package func note(_ replies: Replies, from offset: Int) {
+    if replies != stretches.last?.replies ?? .final { stretches.append((offset, replies)) }
+  }
 
   /// Removes and returns all commands.
   package func take() -> [UInt8] {

@@ -7,10 +7,14 @@ package final class HeldOutput {
   package final class Part {
     package fileprivate(set) var bytes: [UInt8]
     /// The part can be sent when the log up to this offset is durable.
-    package let offset: Int64
+    package fileprivate(set) var offset: Int64
     /// Messages and invalidations caused by others, without replies.
     package let isPush: Bool
+    /// The error for its replies, if the usual one would not be true of them.
+    package var failure: String?
     fileprivate var isOver = false
+    /// It waits only for the parts before it, and never fails.
+    fileprivate var isFinal: Bool { offset == .min }
 
     fileprivate init(_ bytes: [UInt8], offset: Int64, isPush: Bool) {
       self.bytes = bytes
@@ -34,7 +38,6 @@ package final class HeldOutput {
 
   package var isWaiting: Bool { first < parts.count }
   package var isEmpty: Bool { !isWaiting && ready.isEmpty }
-  package var holdsPushes: Bool { parts[first...].contains { $0.isPush && !$0.bytes.isEmpty } }
 
   package func add(_ bytes: UnsafeRawBufferPointer, offset: Int64, isPush: Bool) -> Part {
     let part = Part(Array(bytes), offset: offset, isPush: isPush)
@@ -43,12 +46,16 @@ package final class HeldOutput {
     return part
   }
 
-  /// Appends output that need not wait itself, but must follow output that does.
+  /// Appends output that need not wait itself, but must follow output that does. It stays as it is if that output fails.
   package func follow(_ bytes: UnsafeRawBufferPointer) {
-    guard isWaiting, let last = parts.last else { return ready.append(contentsOf: bytes) }
+    guard isWaiting || awaitsFile else { return ready.append(contentsOf: bytes) }
+    guard isWaiting, let last = parts.last, last.isFinal else { return _ = add(bytes, offset: .min, isPush: false) }
     last.bytes.append(contentsOf: bytes)
     waitingBytes += bytes.count
   }
+
+  /// From now on, the part waits only for those before it.
+  package func settle(_ part: Part) { part.offset = .min }
 
   /// Releases everything up to `offset`. Returns whether there is any output.
   package func release(upTo offset: Int64) -> Bool {
@@ -73,8 +80,14 @@ package final class HeldOutput {
   /// Replaces the replies of `part` with errors, which can be sent at once. Pushes between them continue to wait.
   package func fail(_ part: Part, _ line: String) {
     guard !part.isOver, !part.isPush else { return }
+    // Earlier replies may be waiting for pushes. The errors must not overtake them.
+    for earlier in parts[first...].prefix(while: { $0 !== part }) where earlier.isFinal {
+      ready.append(contentsOf: earlier.bytes)
+      waitingBytes -= earlier.bytes.count
+      earlier.bytes = []
+    }
     var pushes: [UInt8] = []
-    let error = Array("-\(line)\r\n".utf8)
+    let error = Array("-\(part.failure ?? line)\r\n".utf8)
     part.bytes.withUnsafeBytes { bytes in
       var at = 0
       while at < bytes.count, let end = ReplyScan.end(of: bytes, from: at) {

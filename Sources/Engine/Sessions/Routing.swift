@@ -12,12 +12,16 @@ package struct Routing {
   /// Sets the command aside if it needs the leader. Returns false if it is executed or refused as usual.
   func defers(_ call: Call) -> Bool {
     let session: Session = call.session
-    guard let deferral = session.deferral, !engine.gates.contains(.busy),
-      session.gates.isDisjoint(with: [.unauthenticated, .subscribed, .monitor, .replica, .primaryLink, .undeferred]),
-      let kind = kind(of: call, deferral), !engine.belongsToPrimary(call, engine.flags(of: call).any), !engine.gates.contains(.moved)
-    else { return false }
+    guard let deferral = session.deferral, !engine.gates.contains(.busy) else { return false }
+    let isOrdinary: Bool = session.gates.isDisjoint(with: [.unauthenticated, .subscribed, .monitor, .replica, .primaryLink, .undeferred])
+    let kind: Deferral.Kind? = isOrdinary ? kind(of: call, deferral) : nil
     let flags: CommandFlags = call.command.pointee.flags
     let isQueued: Bool = session.gates.contains(.inMulti) && !flags.contains(.notQueued)
+    if session.gates.contains(.confirmed) {
+      let onlyReads: Bool = !session.gates.contains(.inMulti) || session.transaction.commonFlags.contains(.readonly)
+      deferral.note(kind != .read || isQueued ? .final : onlyReads ? .reads : .readsAndMore, from: session.reply.count)
+    }
+    guard let kind, !engine.belongsToPrimary(call, engine.flags(of: call).any), !engine.gates.contains(.moved) else { return false }
     guard !isQueued || !flags.contains(.noMulti),
       !session.gates.contains(.restricted) || engine.isAllowed(session, call.command, call.arguments, call.count)
     else { return false }

@@ -40,7 +40,7 @@ extension NodeCore {
     holdReads()
     holding.holdMessages(beyond: quorum.following.knownCommit)
     holding.release(upTo: quorum.following.knownCommit)
-    relay?.follower.releaseReads(upTo: quorum.following.knownCommit)
+    relay?.follower.held.release(upTo: quorum.following.knownCommit)
   }
 
   /// The log up to `offset` is durable.
@@ -50,7 +50,7 @@ extension NodeCore {
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
     if program.subscriptions.isWaiting { deliverMessages(stamps: false) }
-    if leads { relay?.follower.releaseReads(upTo: offset) }
+    if leads { relay?.follower.held.release(upTo: offset) }
     holding.release(upTo: offset)
   }
 
@@ -79,7 +79,7 @@ extension NodeCore {
   }
 
   func fileIsWritten(for session: Session) {
-    let followsCommit: Bool = offersQuorum && !leads && relay?.follower.holdsReads == true
+    let followsCommit: Bool = offersQuorum && !leads && relay?.follower.held.isEmpty == false
     holding.fileIsWritten(for: session, durable: followsCommit ? quorum?.following.knownCommit ?? -1 : holding.releasedOffset)
   }
 

@@ -32,7 +32,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// Blocked sessions for which nothing has been sent.
   private var waiting: [Session] = []
   /// Replies that have seen more of the log than `confirmed`.
-  private var held: HoldQueue = HoldQueue()
+  let held: HeldReads
   /// The present leader has committed all data up to here.
   private var confirmed: Int64 = -1
   /// Messages for the embedding program wait until the log is committed up to here.
@@ -41,11 +41,11 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   init(_ member: Member, _ holding: Holding) {
     (self.member, self.holding) = (member, holding)
+    held = HeldReads(holding)
     super.init(holding.engine, holding.effects)
   }
 
   private var current: RelayLink? { links.last.flatMap { $0.closesAt == nil ? $0 : nil } }
-  var holdsReads: Bool { !held.isEmpty }
   /// The log is known to be committed up to here.
   var committed: Int64 { max(confirmed, knownCommit) }
   private var awaitsCommit: Bool { !held.isEmpty || awaitedOffset >= 0 && awaitedOffset > committed }
@@ -118,11 +118,12 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     guard let deferral = session.deferral, !session.gates.contains(.closing) else { return }
     let bytes: [UInt8] = deferral.take()
     if !gates.isEmpty { deferral.since = nil }
-    deferral.hasRead = deferral.hasRead || gates == .confirmed
+    deferral.note(.final, from: session.reply.count)
     session.blocked = nil
     session.gates = session.gates.subtracting(.blocked).union(gates)
     let consumed: Int = bytes.isEmpty ? 0 : bytes.withUnsafeBytes { engine.execute(session, $0, now: member.now) }
     session.gates.subtract(gates)
+    if !session.gates.contains(.blocked) { deferral.note(.final, from: session.reply.count) }
     engine.sessions.touch(session)
     deferral.later += bytes[consumed...]
     if session.gates.contains(.closing) { return engine.sessions.killed.append(session) }
@@ -166,25 +167,14 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       return waiting += question.readers
     }
     confirmed = max(confirmed, logEnd)
-    releaseReads(upTo: logEnd)
+    held.release(upTo: logEnd)
     if !question.readers.isEmpty { link.catchingUp.append((dataEnd, question.readers)) }
   }
 
   /// Holds the replies of reads that have seen more than is known to be committed.
   func holdReads() {
     guard !engine.sessions.touched.isEmpty else { return }
-    let offset: Int64 = engine.log.endOffset
-    let isCommitted: Bool = member.leads || offset <= committed || plants(.showsUncommitted)
-    for session in engine.sessions.touched {
-      guard let deferral = session.deferral, deferral.hasRead else { continue }
-      // A read that waits, such as XREAD or KEYS, has its reply later.
-      deferral.hasRead = session.gates.contains(.blocked) && deferral.kind == .rest
-      guard !isCommitted, session.reply.count > 0 else { continue }
-      let part: HeldOutput.Part = holding.heldOutput(of: session).add(session.reply.bytes, offset: offset, isPush: false)
-      session.reply.removeAll()
-      held.append(.output(session, part), offset: offset, since: steadyTime)
-      holding.keepOpenWhileHeld(session)
-    }
+    held.hold(isCommitted: member.leads || engine.log.endOffset <= committed || plants(.showsUncommitted))
   }
 
   /// Where two copies are a quorum, a voter need not ask: it has the second, unless copies count only on disk.
@@ -194,22 +184,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     return max(quorum.following.knownCommit, isSecondCopy ? quorum.following.lastAcknowledgement.offset : -1)
   }
 
-  /// The log is committed up to `offset`. That may be under a later leader, if it has continued this node's log.
-  func releaseReads(upTo offset: Int64) {
-    while case .output(let session, _)? = held.next(upTo: offset) { holding.release(session, upTo: offset) }
-  }
-
-  /// Replaces the replies that have waited since `time` by errors.
-  private func expireReads(since time: Int64) {
-    while held.oldest ?? .max <= time, case .output(let session, let part)? = held.next(upTo: .max) {
-      holding.fail(part, of: session, "NOLEADER no leader has confirmed the data that were read; try again")
-    }
-  }
-
   /// The data were replaced, or belong to no epoch any more.
   func failReads() {
     confirmed = -1
-    expireReads(since: .max - 1)
+    held.expire(since: .max - 1)
   }
 
   // MARK: the link
@@ -236,7 +214,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       effects.append(.peer(.close(link: link.id)))
       linkEnded(link.id)
     }
-    expireReads(since: clock - timeout)
+    held.expire(since: clock - timeout)
   }
 
   /// The leader has been silent for long, so its replies are not worth any more waiting.
