@@ -64,7 +64,7 @@ extension Configuration {
     memory.lfuLogFactor = lfuLogFactor
     memory.lfuDecayMinutes = lfuDecayTime
     memory.evictsLazily = lazyfreeLazyEviction
-    memory.isIgnored = isReplica && replicaIgnoreMaxmemory
+    memory.isIgnored = isReplica && (replicaIgnoreMaxmemory || ternDurability == .quorum)
     memory.clientsBytesMax = clientMemoryMax
     memory.backlogBytes = replBacklogSize
     return memory

@@ -57,6 +57,10 @@ package final class QuorumNode: NodePart {
   func historyEpoch(at offset: Int64) -> UInt64 { markers.epoch(at: offset, newest: historyEpoch) }
 
   func adopt(_ new: Configuration) {
+    if !new.replicaIgnoreMaxmemory, !refusals.hasNotedEviction {
+      log(.warning, "replica-ignore-maxmemory no is ignored: a member of a quorum must have all keys, so only the leader evicts")
+    }
+    refusals.hasNotedEviction = !new.replicaIgnoreMaxmemory
     configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     machine?.configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     relay?.follower.memberLogin = new.memberLogin
@@ -103,6 +107,8 @@ package struct Refusals {
   var unacknowledgedLoggedAt: Int64 = .min
   /// Addresses of replicas that are not members, since each is logged once.
   var notedReplicas: Set<String> = []
+  /// The log has said that `replica-ignore-maxmemory no` is ignored.
+  var hasNotedEviction: Bool = false
 
   /// For INFO.
   var text: String? {
