@@ -50,7 +50,7 @@ package struct Routing {
     let flags: CommandFlags = record.pointee.flags
     if flags.contains(.runsScript) { return rules.writes && record.pointee.fullName != "fcall_ro" ? .forward : read }
     if flags.contains(.write) { return rules.writes ? .forward : nil }
-    if !flags.isDisjoint(with: .touchesData) { return read }
+    if !flags.isDisjoint(with: .touchesData) { return read != nil && rules.writes && call.usesCursor ? .forward : read }
     if flags.contains(.mayReplicate) { return rules.writes && !call.isSentinelHello ? .forward : nil }
     if flags.contains(.admin) { return rules.reads && call.isOrder ? .forward : nil }
     guard session.gates.contains(.inMulti), flags.contains(.notQueued) else {
@@ -58,7 +58,11 @@ package struct Routing {
     }
     guard record.pointee.fullName == "exec" else { return nil }
     let queued: CommandFlags = session.transaction.flags
-    if rules.writes, deferral.watchesAtLeader || !queued.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
+    // The leader would refuse some commands that a follower can run, and does not know which keys a client tracks.
+    let scans: Bool =
+      read != nil && queued.contains(.usesCursor) && session.transaction.commonFlags.contains(.readonly)
+      && !session.gates.contains(.tracking) && session.transaction.watchCount == 0
+    if rules.writes, scans || deferral.watchesAtLeader || !queued.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
       // Watches from the time when this node led are unknown to the leader.
       if session.transaction.watchCount > 0 { session.gates.insert(.watchBroken) }
       if session.gates.isDisjoint(with: [.watchBroken, .execAborted]) { return .transaction }
@@ -85,7 +89,7 @@ package struct Routing {
       !session.gates.contains(.restricted) || engine.isAllowed(session, record, arguments, count)
     {
       deferral.count += 1
-      deferral.writes = true
+      if !record.pointee.flags.contains(.readonly) || record.pointee.flags.contains(.write) { deferral.writes = true }
       return Self.encode(arguments, count, into: &deferral.run)
     }
     deferral.isOpen = false
@@ -146,6 +150,12 @@ package struct Routing {
 }
 
 extension Call {
+  /// FT.AGGREGATE opens a cursor only on request.
+  fileprivate var usesCursor: Bool {
+    command.pointee.flags.contains(.usesCursor)
+      && (command.pointee.fullName != "ft.aggregate" || (1..<count).contains { self.is($0, "WITHCURSOR") })
+  }
+
   /// A change of the members or of the leader.
   fileprivate var isOrder: Bool { command.pointee.fullName == "tern|handover" || command.pointee.fullName == "tern|members" && count > 2 }
 }

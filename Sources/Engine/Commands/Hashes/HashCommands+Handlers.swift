@@ -124,7 +124,7 @@ extension HashCommands {
   }
 
   static func scan(_ call: Call) throws(CommandError) {
-    let cursor = try KeyCommands.cursor(call[2].buffer)
+    let cursor = try call.cursor(2)
     guard let (view, horizon) = try call.database.hashView(call.key(1)) else { return call.reply.emptyScan() }
     let options = try call.scanOptions(from: 3, allowsNoValues: true)
     var found: [(field: ListpackElement, value: ListpackElement)] = []
@@ -132,7 +132,7 @@ extension HashCommands {
       if options.matches(field) { found.append((field, value)) }
     }
     call.reply.array(2)
-    call.reply.cursor(next)
+    call.writeCursor(next)
     call.reply.array(options.omitsValues ? found.count : found.count * 2)
     for pair in found {
       call.reply.bulk(pair.field)

@@ -18,7 +18,7 @@ extension KeyCommands {
   }
 
   static func scan(_ call: Call) throws(CommandError) {
-    let cursor = try cursor(call[1].buffer)
+    let cursor = try call.cursor(1)
     var pattern: UnsafeRawBufferPointer?
     var type: UnsafeRawBufferPointer?
     var count = 10
@@ -44,7 +44,7 @@ extension KeyCommands {
       matching: { key in pattern.map { Glob.matches($0, key, ignoringCase: false) } ?? true },
       ofType: type.map { name in { isNamed($0, name) } })
     call.reply.array(2)
-    call.reply.bulk(String(next))
+    call.writeCursor(next)
     call.reply.array(keys.count)
     for key in keys { call.reply.bulk(key) }
   }
@@ -52,24 +52,5 @@ extension KeyCommands {
   private static func isNamed(_ type: StaticString, _ name: UnsafeRawBufferPointer) -> Bool {
     name.count == type.utf8CodeUnitCount
       && zip(name, UnsafeBufferPointer(start: type.utf8Start, count: name.count)).allSatisfy { uppercased($0) == uppercased($1) }
-  }
-
-  /// Parses like strtoul, as Redis does: a sign is allowed, -1 is the greatest number, and an empty text is 0.
-  static func cursor(_ text: UnsafeRawBufferPointer) throws(CommandError) -> UInt64 {
-    // strtoul stops at a zero byte.
-    let text = UnsafeRawBufferPointer(rebasing: text.prefix { $0 != 0 })
-    var digits = text[...]
-    let isNegative = digits.first == UInt8(ascii: "-")
-    if isNegative || digits.first == UInt8(ascii: "+") { digits = digits.dropFirst() }
-    // strtoul does not accept a sign without digits.
-    if digits.isEmpty, !text.isEmpty { throw CommandError("ERR invalid cursor") }
-    var value: UInt64 = 0
-    for byte in digits {
-      let (product, overflow) = value.multipliedReportingOverflow(by: 10)
-      let (sum, carry) = product.addingReportingOverflow(UInt64(byte &- 48))
-      guard byte &- 48 <= 9, !overflow, !carry else { throw CommandError("ERR invalid cursor") }
-      value = sum
-    }
-    return isNegative ? 0 &- value : value
   }
 }

@@ -87,7 +87,7 @@ extension SetCommands {
   }
 
   static func scan(_ call: Call) throws(CommandError) {
-    let cursor = try KeyCommands.cursor(call[2].buffer)
+    let cursor = try call.cursor(2)
     guard let entry = try call.database.collection(call.key(1), .set) else { return call.reply.emptyScan() }
     let options = try call.scanOptions(from: 3)
     // The members do not move before the command ends.
@@ -96,7 +96,7 @@ extension SetCommands {
       if options.matches(member) { found.append(member) }
     }
     call.reply.array(2)
-    call.reply.cursor(next)
+    call.writeCursor(next)
     call.reply.array(found.count)
     for member in found { call.reply.bulk(member) }
   }

@@ -78,9 +78,6 @@ extension Call {
 }
 
 extension ReplyBuffer {
-  /// The cursor of SCAN and similar commands, as a bulk string.
-  func cursor(_ cursor: UInt64) { bulk(String(cursor)) }
-
   func emptyScan() {
     array(2)
     bulk("0" as StaticString)

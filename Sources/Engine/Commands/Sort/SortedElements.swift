@@ -84,6 +84,14 @@ struct SortedElements {
 
   // MARK: sorting
 
+  /// Orders the elements by their bytes, if `sort` would leave some of them in the order of loading.
+  mutating func forgetTableOrder() {
+    guard request.isUnsorted || request.isAlphabetic else { return }
+    items = bytes.withUnsafeBytes { bytes in
+      items.sorted { Self.binary(Self.slice(bytes, $0.start, $0.count), Self.slice(bytes, $1.start, $1.count)) < 0 }
+    }
+  }
+
   mutating func sort(in database: Database) throws(CommandError) {
     guard !request.isUnsorted else { return }
     // Numbers are checked even if the result is empty.

@@ -43,7 +43,7 @@ extension SortedSetCommands {
   }
 
   static func scan(_ call: Call) throws(CommandError) {
-    let cursor = try KeyCommands.cursor(call[2].buffer)
+    let cursor = try call.cursor(2)
     guard let set = try call.database.sortedSet(call.key(1)) else { return call.reply.emptyScan() }
     let options = try call.scanOptions(from: 3)
     // The number of members is known at the end.
@@ -57,7 +57,7 @@ extension SortedSetCommands {
       count += 2
     }
     call.reply.array(2)
-    call.reply.cursor(next)
+    call.writeCursor(next)
     call.reply.array(count)
     call.reply.raw(aside.bytes)
   }
