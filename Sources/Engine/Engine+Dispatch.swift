@@ -116,6 +116,8 @@ extension Engine {
     hot.pointee.sparesExpired = !session.gates.isDisjoint(with: [.primaryLink, .loader])
     let isSpecial = !session.gates.isDisjoint(with: [.tracking, .noTouch])
     if isSpecial { tracking.beginSpecial(call) }
+    let isObservedReplay: Bool = hot.pointee.isObservedByClients && session.gates.contains(.primaryLink) && effects.marksEvents
+    if isObservedReplay { effects.replayedMark = EventMark.find(spelling: call[0].buffer) }
     let started = monotonicNanoseconds()
     round.startedAt = started
     do throws(CommandError) {
@@ -125,6 +127,7 @@ extension Engine {
       fail(call, error)
     }
     hot.pointee.sparesExpired = spared
+    if isObservedReplay { effects.replayedMark = nil }
     if gates.contains(.localWrites), flags.contains(.write) { expiry.noteLocalWrite(call) }
     var elapsed = monotonicNanoseconds() &- started
     if isSpecial { tracking.endSpecial(call, isInTransaction: isInTransaction) }

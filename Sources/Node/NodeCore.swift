@@ -143,6 +143,7 @@ package final class NodeCore {
     engine.expiresKeys = !role.isReplica
     // The log of a replica contains its primary's bytes, not effects of its own.
     engine.effects.isFollowing = role.isReplica
+    engine.effects.marksEvents = offersQuorum
     updateSource()
   }
 

@@ -253,16 +253,16 @@ extension GeoCommands {
       set?.forEach(match.rank..<match.rank + 1, withScores: false) { member, _ in builder.append(member, score) }
     }
     let existed = database.peek(key) != nil
-    database.replaceSortedSet(key, builder.finish(), event: event) { recordWhole(key, in: database, replacing: existed) }
+    database.replaceSortedSet(key, builder.finish(), event: event) { recordWhole(key, in: database, replacing: existed, event: event) }
     if found.count > 1 { call.engine.dirty &+= Int64(found.count - 1) }
     call.reply.integer(found.count)
   }
 
   /// Logs the new sorted set with ZADD commands. Searches could have other results elsewhere, as the sines of machines differ.
-  private static func recordWhole(_ key: KeyView, in database: Database, replacing: Bool) {
+  private static func recordWhole(_ key: KeyView, in database: Database, replacing: Bool, event: StaticString) {
     let (effects, index): (Effects, Int) = (database.effects, database.index)
     if replacing {
-      effects.begin(index, 2, "DEL")
+      effects.begin(index, 2, "DEL", event: "")
       effects.argument(key)
     }
     guard let entry = database.peek(key) else { return }
@@ -270,7 +270,7 @@ extension GeoCommands {
     let partMax = 1024
     for start in stride(from: 0, to: set.count, by: partMax) {
       let end = min(start + partMax, set.count)
-      effects.begin(index, 2 + (end - start) * 2, "ZADD")
+      effects.begin(index, 2 + (end - start) * 2, "ZADD", event: start == 0 ? event : "")
       effects.argument(key)
       set.forEach(start..<end) { member, score in
         DoubleText.with(score) { effects.argument($0) }

@@ -41,16 +41,17 @@ extension Database {
       remove(key)
       return (value, applied)
     }
+    let event: StaticString = if case .integer = change.amount { "incrby" } else { "incrbyfloat" }
     value.withUnsafeBytes { bytes in
       if case .integer = change.amount, let base = bytes.baseAddress, let integer = Decimal.parse(base, bytes.count) {
         table.setInteger(key, at: position, integer, expiry: expiry, access: accessClock)
       } else {
         table.setByteString(key, at: position, bytes, isRaw: false, expiry: expiry, access: accessClock)
       }
-      recordSum(key, bytes, expiry: setsExpiry ? expiry : nil, keepsExpiry: !change.persists)
+      recordSum(key, bytes, expiry: setsExpiry ? expiry : nil, keepsExpiry: !change.persists, event: event)
     }
     if position == nil { added(key) }
-    if case .integer = change.amount { changed(key, .string, "incrby") } else { changed(key, .string, "incrbyfloat") }
+    changed(key, .string, event)
     guard hot.pointee.notifies else { return (value, applied) }
     if setsExpiry { engine.notify(.generic, "expire", key, in: index) }
     if change.persists, present != nil { engine.notify(.generic, "persist", key, in: index) }
@@ -76,9 +77,9 @@ extension Database {
     }
   }
 
-  private func recordSum(_ key: KeyView, _ value: UnsafeRawBufferPointer, expiry: Int64?, keepsExpiry: Bool) {
+  func recordSum(_ key: KeyView, _ value: UnsafeRawBufferPointer, expiry: Int64?, keepsExpiry: Bool, event: StaticString) {
     guard effects.isRecording else { return }
-    effects.begin(index, expiry != nil ? 5 : keepsExpiry ? 4 : 3, "SET")
+    effects.begin(index, expiry != nil ? 5 : keepsExpiry ? 4 : 3, "SET", event: event)
     effects.argument(key)
     effects.argument(value)
     if let expiry {

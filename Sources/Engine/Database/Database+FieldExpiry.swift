@@ -81,7 +81,7 @@ extension Database {
   private func noteExpired(_ key: KeyView, _ count: Int, isEmpty: Bool, _ field: (Int) -> UnsafeRawBufferPointer) {
     if effects.isRecording, hot.pointee.expiresKeys {
       for start in stride(from: 0, to: count, by: Self.fieldsPerEffect) {
-        recordRemoval(key, min(Self.fieldsPerEffect, count - start)) { field(start + $0) }
+        recordRemoval(key, min(Self.fieldsPerEffect, count - start), event: start == 0 ? "hexpired" : "") { field(start + $0) }
       }
     }
     engine.statistics.expiredFields += Int64(count)
@@ -115,8 +115,8 @@ extension Database {
     case removed = 2
   }
 
-  func recordExpiry(_ key: KeyView, _ time: Int64, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer) {
-    effects.begin(index, 5 + count, "HPEXPIREAT")
+  func recordExpiry(_ key: KeyView, _ time: Int64, _ count: Int, event: StaticString? = nil, _ field: (Int) -> UnsafeRawBufferPointer) {
+    effects.begin(index, 5 + count, "HPEXPIREAT", event: event)
     effects.argument(key)
     effects.argument(time)
     effects.argument("FIELDS")

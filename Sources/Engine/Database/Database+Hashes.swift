@@ -107,8 +107,8 @@ extension Database {
     return removed
   }
 
-  func recordRemoval(_ key: KeyView, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer) {
-    effects.begin(index, 2 + count, "HDEL")
+  func recordRemoval(_ key: KeyView, _ count: Int, event: StaticString? = nil, _ field: (Int) -> UnsafeRawBufferPointer) {
+    effects.begin(index, 2 + count, "HDEL", event: event)
     effects.argument(key)
     for i in 0..<count { effects.argument(field(i)) }
   }
@@ -116,7 +116,7 @@ extension Database {
   /// Logs the expiry times again, as the logged HSET removes them.
   private func recordExpiries(_ key: KeyView, _ view: HashView, _ count: Int, _ field: (Int) -> UnsafeRawBufferPointer) {
     for i in 0..<count {
-      if let time = view.field(field(i))?.expiry { recordExpiry(key, time, 1) { _ in field(i) } }
+      if let time = view.field(field(i))?.expiry { recordExpiry(key, time, 1, event: "") { _ in field(i) } }
     }
   }
 
@@ -177,12 +177,12 @@ extension Database {
     sum.withUnsafeBytes { _ = editor.set(field, $0, .keep) }
     put(&editor, key, at: position)
     if effects.isRecording {
-      effects.begin(index, 4, "HSET")
+      effects.begin(index, 4, "HSET", event: "hincrbyfloat")
       effects.argument(key)
       effects.argument(field)
       effects.argument(sum)
       // HSET removes the expiry.
-      if let time = old?.expiry { recordExpiry(key, time, 1) { _ in field } }
+      if let time = old?.expiry { recordExpiry(key, time, 1, event: "") { _ in field } }
     }
     changed(key, .hash, "hincrbyfloat")
     return sum

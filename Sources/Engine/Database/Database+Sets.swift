@@ -118,7 +118,7 @@ extension Database {
       editor.view.forEach(body)
       signal(key, .set, "spop")
       if effects.isRecording {
-        effects.begin(index, 2, "DEL")
+        effects.begin(index, 2, "DEL", event: "spop")
         effects.argument(key)
       }
       return removeEmptied(key)
@@ -126,7 +126,7 @@ extension Database {
     let isRecording = effects.isRecording
     for i in 0..<taken {
       if isRecording, i % Self.poppedPerEffect == 0 {
-        effects.begin(index, 2 + min(Self.poppedPerEffect, taken - i), "SREM")
+        effects.begin(index, 2 + min(Self.poppedPerEffect, taken - i), "SREM", event: i == 0 ? "spop" : "")
         effects.argument(key)
       }
       editor.removeRandom(using: &engine.random) { member in

@@ -81,8 +81,8 @@ extension Database {
     return (added, updated)
   }
 
-  private func recordAdd(_ key: KeyView, _ count: Int, _ pair: (Int) -> ScoredMember) {
-    effects.begin(index, 2 + count * 2, "ZADD")
+  private func recordAdd(_ key: KeyView, _ count: Int, event: StaticString? = nil, _ pair: (Int) -> ScoredMember) {
+    effects.begin(index, 2 + count * 2, "ZADD", event: event)
     effects.argument(key)
     for i in 0..<count {
       let (member, score) = pair(i)
@@ -112,7 +112,7 @@ extension Database {
     if isNaN { throw CommandError("ERR resulting score is not a number (NaN)") }
     guard hasChanged, let sum else { return sum }
     store(key, at: position, editor)
-    if effects.isRecording { recordAdd(key, 1) { _ in (member, sum) } }
+    if effects.isRecording { recordAdd(key, 1, event: "zincr") { _ in (member, sum) } }
     changed(key, .sortedSet, "zincr")
     return sum
   }
@@ -154,7 +154,7 @@ extension Database {
       store(key, at: position, editor)
     }
     if effects.isRecording {
-      effects.begin(index, 4, "ZREMRANGEBYRANK")
+      effects.begin(index, 4, "ZREMRANGEBYRANK", event: event)
       effects.argument(key)
       effects.argument(Int64(ranks.lowerBound))
       effects.argument(Int64(ranks.upperBound - 1))

@@ -117,7 +117,7 @@ extension Database {
     let expiry = position?.entry.expiry
     sum.withUnsafeBytes { bytes in
       table.setByteString(key, at: position, bytes, isRaw: false, expiry: expiry, access: accessClock)
-      if effects.isRecording { recordSet(key, bytes, expiry: nil, keepsExpiry: true) }
+      recordSum(key, bytes, expiry: nil, keepsExpiry: true, event: "incrbyfloat")
     }
     if position == nil { added(key) }
     changed(key, .string, "incrbyfloat")

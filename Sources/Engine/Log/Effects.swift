@@ -10,6 +10,8 @@ package struct Effects: @unchecked Sendable {
     /// The log of a replica is exactly the primary's stream. Effects of its own clients (PUBLISH, or writes to a writable replica) are not
     /// logged, as the offsets would differ.
     var isFollowing = false
+    var marksEvents: Bool = false
+    var replayedMark: EventMark?
   }
 
   package let log: Log
@@ -48,6 +50,18 @@ package struct Effects: @unchecked Sendable {
     nonmutating set { state.pointee.isFollowing = newValue }
   }
 
+  /// The log is that of a quorum, and has `EventMark`s.
+  package var marksEvents: Bool {
+    get { state.pointee.marksEvents }
+    nonmutating set { state.pointee.marksEvents = newValue }
+  }
+
+  /// That of the leader's effect that is being applied, until it has caused its event.
+  var replayedMark: EventMark? {
+    get { state.pointee.replayedMark }
+    nonmutating set { state.pointee.replayedMark = newValue }
+  }
+
   /// The next effect selects its database, as a new reader starts at the end of the log.
   package func forgetDatabase() { state.pointee.selectedDatabase = -1 }
   /// Sets the database that is selected after a stream was appended to the log.
@@ -61,6 +75,15 @@ package struct Effects: @unchecked Sendable {
     state.pointee.count &+= 1
     staging.array(count)
     staging.bulk(UnsafeRawPointer(name.utf8Start), name.utf8CodeUnitCount)
+  }
+
+  /// Begins an effect whose cause has published another keyspace event than the effect would.
+  ///
+  /// - Parameter event: empty for none; nil if it is the effect's own after all
+  @inline(__always)
+  package func begin(_ database: Int, _ count: Int, _ name: StaticString, event: StaticString?) {
+    guard let event, marksEvents else { return begin(database, count, name) }
+    begin(database, count, EventMark.spelling(of: name, for: event))
   }
 
   /// Adds a complete effect with a key and a value. This takes a third less time than separate calls.

@@ -38,6 +38,11 @@ extension Engine {
   @inline(never)
   func notify(_ kind: KeyEventKind, _ event: StaticString, _ key: KeyView, in database: Int) {
     if hot.pointee.keepsNotices { return keep(.event(kind, event, key: key.copy, database: database)) }
+    if kind != .new, let mark: EventMark = effects.replayedMark {
+      effects.replayedMark = nil
+      if mark.event.utf8CodeUnitCount > 0 { notify(mark.kind, mark.event, key, in: database) }
+      if !mark.isAdditional { return }
+    }
     guard let classes = settings.notifications, classes.includes(kind) else { return }
     let name = Array(UnsafeBufferPointer(start: event.utf8Start, count: event.utf8CodeUnitCount))
     if classes.keyspace { publish(name, to: Array("__keyspace@\(database)__:".utf8) + key.copy) }

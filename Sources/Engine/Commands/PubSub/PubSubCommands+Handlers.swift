@@ -49,6 +49,8 @@ extension PubSubCommands {
         throw CommandError("ERR channels that begin with __tern: are reserved")
       }
       engine.delegate?.report(.reservedMessage(call.session, channel: call[1].buffer, message: call[2].buffer))
+      // A client with a pattern such as `*` does not get these on the leader either.
+      return call.reply.integer(0)
     }
     // A replica delivers a client's message to its own subscribers only. One that a follower's program has sent is meant for all nodes.
     if engine.effects.isFollowing, call.session.name.elementsEqual("tern-forward".utf8) {

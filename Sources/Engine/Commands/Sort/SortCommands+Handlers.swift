@@ -122,7 +122,7 @@ extension Database {
   private func recordList(_ key: KeyView, _ count: Int, replacing: Bool) {
     guard engine.effects.isRecording, let position = table.locate(key.hash, key.bytes, key.count) else { return }
     if replacing {
-      engine.effects.begin(index, 2, "DEL")
+      engine.effects.begin(index, 2, "DEL", event: "")
       engine.effects.argument(key)
     }
     var left = count
@@ -130,7 +130,7 @@ extension Database {
     position.entry.forEachElement { element in
       if open == 0 {
         open = min(left, Database.elementsOfEffectMax)
-        engine.effects.begin(index, 2 + open, "RPUSH")
+        engine.effects.begin(index, 2 + open, "RPUSH", event: left == count ? "sortstore" : "")
         engine.effects.argument(key)
       }
       engine.effects.argument(element)
