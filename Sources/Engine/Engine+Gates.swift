@@ -32,6 +32,9 @@ extension Engine {
     }
     if writes, deferring.writes, gates.contains(.notLeader) { return CommandError(settings.notLeaderText) }
     if gates.contains(.readOnlyReplica), writes { return CommandError("READONLY You can't write against a read only replica.") }
+    if session.gates.contains(.superseded), !flags.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
+      return CommandError(Origin.refusal + "; nothing was applied")
+    }
     if session.gates.contains(.subscribed), !PubSub.allowedWhileSubscribed.contains(call.command.pointee.fullName) {
       return CommandError(
         "ERR Can't execute '\(call.command.pointee.fullName)': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context"

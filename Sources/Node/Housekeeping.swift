@@ -61,7 +61,8 @@ final class Housekeeping: NodePart {
     guard ticks % 10 == 0, seconds > 0 else { return }
     let limit = Int64(seconds) * 1000
     let idle = engine.sessions.values.filter { session in
-      now - session.lastInteraction > limit && session.gates.isDisjoint(with: [.replica, .primaryLink, .monitor, .blocked, .loader])
+      now - session.lastInteraction > limit && session.origin == nil
+        && session.gates.isDisjoint(with: [.replica, .primaryLink, .monitor, .blocked, .loader, .forwarded])
         && session.subscriptions.count == 0 && !replicas.contains(session)
     }
     for session in idle.sorted(by: { $0.id < $1.id }) { disconnect(session) }

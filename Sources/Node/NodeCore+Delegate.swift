@@ -29,9 +29,10 @@ extension NodeCore: EngineDelegate {
 
   // MARK: limits on the memory that clients use
 
-  /// The limit for unsent output of this client. It is nil for replicas, whose lag in the log is limited by `downstream`.
+  /// The limit for unsent output of this client. It is nil for replicas, whose lag in the log is limited by `downstream`, and for
+  /// connections that many clients share.
   package func outputLimit(of session: Session) -> OutputBufferLimits.Limit? {
-    if session.gates.contains(.replica) { return nil }
+    if session.gates.contains(.replica) || session.origin != nil { return nil }
     let limits = configuration.clientOutputBufferLimits
     return session.subscriptions.isEmpty ? limits.normal : limits.pubsub
   }

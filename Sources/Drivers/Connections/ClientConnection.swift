@@ -288,7 +288,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   }
 
   private func checkInput(_ session: Session) {
-    if pending.count > host.limits.queryBytes {
+    // A follower has applied the limit to each of its clients.
+    if pending.count > host.limits.queryBytes, host.lock.withLock({ session.origin == nil }) {
       host.log(
         .warning,
         "Closing client that reached max query buffer length: id=\(session.id) addr=\(session.address) "

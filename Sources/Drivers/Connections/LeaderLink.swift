@@ -14,6 +14,9 @@ package enum LeaderLinkKind: Hashable, Sendable {
 }
 
 /// The connections to the present leader and to former ones. Used on the main loop.
+///
+/// A request whose caller has given up may still arrive. It must not overwrite what the caller writes next. On the same connection it cannot;
+/// before another one is used, a new generation of connections supersedes all earlier ones (`Origin`).
 final class LeaderLinks: @unchecked Sendable {
   /// Requests with the same target share a connection.
   private struct Target: Hashable {
@@ -22,6 +25,16 @@ final class LeaderLinks: @unchecked Sendable {
     let database: Int
   }
 
+  /// A request that was sent, and whose outcome is unknown.
+  private struct Lost {
+    let request: LinkRequest
+    let link: ServerLink
+    /// By the monotonic clock, in nanoseconds.
+    let sentAt: Int64
+  }
+
+  /// A connection that has not answered for this long may have been dropped silently, and is replaced.
+  private static let silenceNanosecondsMax: Int64 = 2_000_000_000
   /// How long a former leader may take to answer requests that were already sent. During a handover it answers at once.
   private static let lastRepliesMilliseconds: Int64 = 500
 
@@ -29,20 +42,47 @@ final class LeaderLinks: @unchecked Sendable {
   /// Links that take no new requests, and end after their last reply. An abandoned one also ends after `lastRepliesMilliseconds`.
   private var leaving: [(link: ServerLink, isAbandoned: Bool)] = []
   private var isClosed = false
+  private var generation: Int64 = 0
+  /// Those of the present generation.
+  private var lost: [Lost] = []
 
   var isEmpty: Bool { links.isEmpty && leaving.isEmpty }
 
-  func link(_ host: NodeHost, _ address: ServerAddress, _ kind: LeaderLinkKind, _ database: Int) -> ServerLink? {
+  /// Returns the connection on which the request must be sent; nil if the node is stopping.
+  func link(for request: LinkRequest, _ host: NodeHost, _ address: ServerAddress, _ kind: LeaderLinkKind, _ database: Int) -> ServerLink? {
     guard !isClosed else { return nil }
     let target = Target(address: address, kind: kind, database: database)
+    let now: Int64 = host.clock.monotonicNanoseconds()
+    if needsNewGeneration(for: links[target], now: now) {
+      generation += 1
+      lost = []
+      for (old, link) in links { retire(link, at: old) }
+    }
+    let link: ServerLink = link(to: target, host)
+    request.onLoss = { [unowned self, generation] request in
+      if generation == self.generation { lost.append(Lost(request: request, link: link, sentAt: now)) }
+    }
+    return link
+  }
+
+  private func needsNewGeneration(for link: ServerLink?, now: Int64) -> Bool {
+    if link?.isSuperseded == true { return true }
+    lost.removeAll(where: \.request.isAnswered)
+    return lost.contains { $0.link !== link || $0.link.isOver || now - $0.sentAt > Self.silenceNanosecondsMax }
+  }
+
+  private func link(to target: Target, _ host: NodeHost) -> ServerLink {
+    let (address, kind): (ServerAddress, LeaderLinkKind) = (target.address, target.kind)
     if kind != .disk, let link = links[target], !link.isOver { return link }
     leaving.removeAll(where: \.link.isOver)
     // Links to former leaders.
     for (old, link) in links where old.address != address || link.isOver { retire(link, at: old) }
-    let (login, source) = host.withCore { ($0.primaryLogin, $0.configuration.bindSourceAddress) }
+    let (login, source, run) = host.withCore { ($0.primaryLogin, $0.configuration.bindSourceAddress, $0.process.identity.runID) }
     var access = ServerAccess(name: "tern-forward", user: login?.user, password: login?.password, identity: host.security.linkIdentity)
     access.source = source
-    let link = ServerLink(host.mainLoop, address, access, greetings: Self.greetings(target, access))
+    // Redis and earlier releases ignore this.
+    let origin: ServerLink.Greeting = .optional("CLIENT", "CAPA", "tern-from", run + "/program", "\(generation)")
+    let link = ServerLink(host.mainLoop, address, access, greetings: Self.greetings(target, access) + [origin])
     links[target] = link
     if kind == .disk { retire(link, at: target) }
     return link
@@ -83,6 +123,7 @@ final class LeaderLinks: @unchecked Sendable {
   /// Called at every tick. A former leader may have vanished silently: a power failure, a partition or a suspended process closes no
   /// connection.
   func follow(_ leader: NodeCore.LeaderPlace) {
+    for (link, _) in leaving where !link.isAwaited { link.close("nobody waits for its replies") }
     // The leader may turn out to be the same.
     if case .unknown = leader { return }
     func isFormer(_ link: ServerLink) -> Bool { leader != .at(host: link.address.host, port: link.address.port) }
@@ -126,7 +167,7 @@ extension NodeHost {
     }
     mainLoop.execute { [self] in
       guard !request.isOver else { return }
-      guard let link = effects.leaderLinks.link(self, ServerAddress(host: name, port: port), kind, database) else {
+      guard let link = effects.leaderLinks.link(for: request, self, ServerAddress(host: name, port: port), kind, database) else {
         return request.finish(.failure(.notSent("the node is stopping")))
       }
       link.send(request, withinMilliseconds: limit, else: "the leader at \(link.address) did not answer in time")

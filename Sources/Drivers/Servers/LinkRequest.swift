@@ -6,6 +6,10 @@ package final class LinkRequest: @unchecked Sendable {
   let replyCount: Int
   var replies: [RESPValue] = []
   var isSent: Bool = false
+  /// All replies have arrived, even if nobody waits for them any more.
+  var isAnswered: Bool = false
+  /// Called before the completion if the request was sent, and ends without its replies.
+  var onLoss: ((LinkRequest) -> Void)?
   /// By the monotonic clock, in nanoseconds.
   var deadline: Int64 = .max
   var timer: ReactorTimer?
@@ -22,6 +26,7 @@ package final class LinkRequest: @unchecked Sendable {
   /// Reports the result once. Later calls do nothing.
   func finish(_ outcome: Result<[RESPValue], LeaderLinkFailure>) {
     exchange(&timer, with: nil)?.cancel()
+    if let onLoss = exchange(&onLoss, with: nil), case .failure(.lost) = outcome { onLoss(self) }
     exchange(&completion, with: nil)?(outcome)
   }
 

@@ -67,6 +67,8 @@ final class ServerLink: @unchecked Sendable {
   private var sent: [LinkRequest] = []
   private var firstSent = 0
   private(set) var isOver = false
+  /// The server takes no more writes on this connection: see `Origin`.
+  private(set) var isSuperseded: Bool = false
   /// The server's id for this connection, if it is known.
   private(set) var clientID: Int64?
   /// The size of requests without a reply.
@@ -107,6 +109,8 @@ final class ServerLink: @unchecked Sendable {
   }
 
   var isIdle: Bool { waiting.isEmpty && firstSent == sent.count }
+  /// A caller still waits for a reply.
+  var isAwaited: Bool { waiting.contains { !$0.isOver } || sent[firstSent...].contains { !$0.isOver } }
   private var isReady: Bool { socket != nil && greetings.isEmpty }
 
   /// The limit relies on `checkTime`.
@@ -246,6 +250,7 @@ final class ServerLink: @unchecked Sendable {
       return scheduleSend()
     }
     guard firstSent < sent.count else { return close("\(address) sent an unexpected reply") }
+    if reply.isError, reply.text?.contains(Origin.refusal) == true { isSuperseded = true }
     sent[firstSent].replies.append(reply)
     finishAnswered()
   }
@@ -260,6 +265,7 @@ final class ServerLink: @unchecked Sendable {
         firstSent = 0
       }
       openBytes -= request.bytes.count
+      request.isAnswered = true
       request.finish(.success(exchange(&request.replies, with: [])))
     }
     endIfRetired()

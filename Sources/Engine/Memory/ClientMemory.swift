@@ -108,8 +108,10 @@ final class ClientMemory {
 
   // MARK: maxmemory-clients
 
-  /// Replicas, the primary's link and clients with CLIENT NO-EVICT are exempt, and do not count.
-  static func isLimited(_ session: Session) -> Bool { session.gates.isDisjoint(with: [.replica, .primaryLink, .loader, .noEvict]) }
+  /// Links to other nodes and clients with CLIENT NO-EVICT are exempt, and do not count.
+  static func isLimited(_ session: Session) -> Bool {
+    session.gates.isDisjoint(with: [.replica, .primaryLink, .loader, .noEvict]) && session.origin == nil
+  }
 
   /// The connections that may be evicted, those with the most memory first.
   func largest() -> [(session: Session, bytes: Int)] {

@@ -65,7 +65,8 @@ extension Engine {
   func holdsBack(_ call: Call) -> Bool {
     let session = call.session
     guard !session.gates.contains(.primaryLink), !session.gates.contains(.replica), !session.gates.contains(.loader) else { return false }
-    if pause.allCommands { return true }
+    // The commands that a relay carries wait one by one.
+    if pause.allCommands { return session.origin == nil || call.command.pointee.fullName != "replconf" }
     if pause.isForLag, call.isSentinelHello { return false }
     return !flags(of: call).any.isDisjoint(with: [.write, .mayReplicate])
   }

@@ -4,6 +4,9 @@ package struct Routing {
 
   private var rules: DeferralRules { engine.deferring }
 
+  private static let neverDeferred: Session.Gates = [
+    .unauthenticated, .subscribed, .monitor, .replica, .primaryLink, .undeferred, .superseded,
+  ]
   /// Besides data commands and scripts, these need the leader's state.
   private static let leadersCommands: Set<String> = ["watch", "wait", "waitaof", "script|load", "script|exists", "script|flush"]
   /// These may be part of a forwarded transaction.
@@ -13,8 +16,7 @@ package struct Routing {
   func defers(_ call: Call) -> Bool {
     let session: Session = call.session
     guard let deferral = session.deferral, !engine.gates.contains(.busy) else { return false }
-    let isOrdinary: Bool = session.gates.isDisjoint(with: [.unauthenticated, .subscribed, .monitor, .replica, .primaryLink, .undeferred])
-    let kind: Deferral.Kind? = isOrdinary ? kind(of: call, deferral) : nil
+    let kind: Deferral.Kind? = session.gates.isDisjoint(with: Self.neverDeferred) ? kind(of: call, deferral) : nil
     let flags: CommandFlags = call.command.pointee.flags
     let isQueued: Bool = session.gates.contains(.inMulti) && !flags.contains(.notQueued)
     if session.gates.contains(.confirmed) {

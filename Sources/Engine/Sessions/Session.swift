@@ -49,6 +49,8 @@ package final class Session {
     package static let undeferred: Self = Self(rawValue: 1 << 23)
     /// It stands for a client of a follower.
     package static let forwarded: Self = Self(rawValue: 1 << 24)
+    /// It must not write any more: see `Origin`.
+    package static let superseded: Self = Self(rawValue: 1 << 25)
   }
 
   /// Data that every request uses. They are behind a pointer, which avoids exclusivity checks.
@@ -148,6 +150,8 @@ package final class Session {
   package var held: HeldOutput?
   /// Only for clients of a member of a quorum.
   @exclusivity(unchecked) package var deferral: Deferral?
+  /// Only for a connection that carries the commands of another member's clients, or of its program.
+  package var origin: Origin?
   /// Pushes that arrived while `isAnswering` was set.
   @exclusivity(unchecked) var latePushes: ReplyBuffer?
   /// The blocked command, for the statistics.

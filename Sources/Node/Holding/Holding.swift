@@ -114,7 +114,7 @@ final class Holding: NodePart {
     queue.append(.output(session, part), offset: offset, since: clock)
     keepOpenWhileHeld(session)
     let limit = session.subscriptions.isEmpty ? limits.normal : limits.pubsub
-    if limit.hardBytes > 0, held.waitingBytes > limit.hardBytes {
+    if limit.hardBytes > 0, held.waitingBytes > limit.hardBytes, session.origin == nil {
       log(.warning, NodeCore.overLimitText(session, held.waitingBytes))
       engine.statistics.outputLimitDisconnections += 1
       cutOff(session)

@@ -42,6 +42,8 @@ extension ClientCommands {
 
     func matches(_ session: Session, caller: Session) -> Bool {
       if let id, session.id != id { return false }
+      // It carries the commands of many clients, who have other types and users.
+      if session.origin != nil, id == nil, address == nil { return false }
       if let type, ClientType(session) != type { return false }
       if let address, session.address != address { return false }
       if let localAddress, session.localAddress != localAddress { return false }

@@ -100,6 +100,9 @@ extension ClientCommands {
     for i in 2..<call.count {
       if call.is(i, "REDIRECT") { call.session.referral.isWanted = true }
       if call.is(i, "TERN-SCRIPT-WRITES") { call.session.referral.tellsScriptWrites = true }
+      if call.is(i, "TERN-FROM"), i + 2 < call.count, call.engine.access.isMember(call.session) {
+        call.engine.sessions.introduce(call.session, as: Origin(name: call.bytes(i + 1), number: try call.integer(i + 2)))
+      }
     }
     call.reply.ok()
   }
