@@ -8,6 +8,8 @@ package final class Engine {
     let effects: Effects
     /// Milliseconds since 1970, for the present batch.
     var now: Int64 = 0
+    /// See `Databases.now`.
+    var leaderClockOffset: Int64 = 0
     /// The value that an access writes to the entry: the LRU clock, or the LFU field of the entry that was looked up last.
     var accessClock: UInt32 = 0
     var accessMode = AccessMode.clock
@@ -224,6 +226,12 @@ package final class Engine {
   package func hash(_ bytes: UnsafeRawPointer, _ count: Int) -> UInt64 { byteHash(bytes, count) }
 
   @inline(__always) package var now: Int64 { hot.pointee.now }
+  /// The time by which keys expire: see `Databases.now`.
+  @inline(__always) package var dataTime: Int64 { databases.now }
+  package var leaderClockOffset: Int64 {
+    get { hot.pointee.leaderClockOffset }
+    set { hot.pointee.leaderClockOffset = newValue }
+  }
   @inline(__always) package var gates: Gates {
     get { hot.pointee.gates }
     set { hot.pointee.gates = newValue }

@@ -139,7 +139,8 @@ package final class NodeCore {
     coordination?.nextStep = .min
     backup.roleChanged(logEnd: engine.log.endOffset)
     // Its data are the group's from now on.
-    if role.isReplica { engine.sessions.supersedeAll() } else { syncs.divergence = nil }
+    if !role.isReplica { syncs.divergence = nil }
+    if role.isReplica { engine.sessions.supersedeAll() } else { engine.leaderClockOffset = 0 }
     engine.expiresKeys = !role.isReplica
     // The log of a replica contains its primary's bytes, not effects of its own.
     engine.effects.isFollowing = role.isReplica

@@ -21,7 +21,7 @@ package struct Database {
   package var expiryCount: Int { table.expiryCount }
   /// Hashes that have, or once had, expiring fields.
   var timedHashCount: Int { table.timedHashCount }
-  package var now: Int64 { @inline(__always) get { hot.pointee.now } }
+  package var now: Int64 { @inline(__always) get { hot.pointee.now &+ hot.pointee.leaderClockOffset } }
   var accessClock: UInt32 { @inline(__always) get { hot.pointee.accessClock } }
 
   @inline(__always)

@@ -57,7 +57,7 @@ extension Engine {
   package func takeSnapshot() -> Snapshot {
     let trees = tables.map(\.tree)
     return Snapshot(
-      number: heap.takeSnapshot(), databases: trees, logOffset: log.endOffset, time: now, hash: byteHash,
+      number: heap.takeSnapshot(), databases: trees, logOffset: log.endOffset, time: dataTime, hash: byteHash,
       followed: derived.followers.isEmpty ? nil : derived.state)
   }
 

@@ -33,7 +33,7 @@ enum AggregateCommands {
     var reader: ArgumentReader = ArgumentReader(call, from: 4)
     let count: Int? = reader.take("COUNT") ? try reader.integer(for: "COUNT") : nil
     guard reader.isAtEnd else { throw .syntax }
-    try state.cursors.read(id, count: count, user: call.session.user?.name, now: call.engine.now, reply: call.reply)
+    try state.cursors.read(id, count: count, user: call.session.user?.name, now: call.engine.dataTime, reply: call.reply)
   }
 
   /// Only the tags of documents that the client may read.

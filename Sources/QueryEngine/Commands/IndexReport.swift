@@ -55,7 +55,7 @@ struct IndexReport {
     let place: DerivedPlace = call.engine.derived.place(of: number)
     let report: IndexReport = IndexReport(
       index: index, root: IndexReader(index, root: place.root, keys: place.reader)?.root, readableKeys: call.readableKeys)
-    let cursors: [Int] = [nil, index.definition.name].map { state.cursors.count(of: $0, now: call.engine.now) }
+    let cursors: [Int] = [nil, index.definition.name].map { state.cursors.count(of: $0, now: call.engine.dataTime) }
     Value.map(report.definition() + report.sizes() + report.activity(cursors: cursors, cursorsMax: state.cursors.countMax)).write(
       to: call.reply)
   }

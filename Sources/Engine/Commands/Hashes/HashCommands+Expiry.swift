@@ -16,7 +16,7 @@ extension HashCommands {
       guard time <= latestExpiry / 1000 else { throw .invalidExpire(call.name) }
       time *= 1000
     }
-    let base = form == .seconds || form == .milliseconds ? call.engine.now : 0
+    let base = form == .seconds || form == .milliseconds ? call.engine.dataTime : 0
     guard time <= latestExpiry - base else { throw .invalidExpire(call.name) }
     return time + base
   }
@@ -94,7 +94,7 @@ extension HashCommands {
         call.reply.integer(-1)
         continue
       }
-      let milliseconds = isRelative ? max(0, time - call.engine.now) : time
+      let milliseconds = isRelative ? max(0, time - call.engine.dataTime) : time
       call.reply.integer(inSeconds ? (milliseconds + 999) / 1000 : milliseconds)
     }
   }

@@ -45,7 +45,7 @@ extension KeyCommands {
     case .noKey: call.reply.integer(-2)
     case .never: call.reply.integer(-1)
     case .at(let time):
-      let milliseconds = isRelative ? max(0, time &- call.engine.now) : time
+      let milliseconds = isRelative ? max(0, time &- call.engine.dataTime) : time
       call.reply.integer(inSeconds ? milliseconds / 1000 + (milliseconds % 1000 >= 500 ? 1 : 0) : milliseconds)
     }
   }

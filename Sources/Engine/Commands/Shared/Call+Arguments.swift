@@ -47,7 +47,7 @@ extension Call {
       time = milliseconds
     }
     if form == .seconds || form == .milliseconds {
-      let (sum, overflow) = time.addingReportingOverflow(engine.now)
+      let (sum, overflow) = time.addingReportingOverflow(engine.dataTime)
       if overflow { throw .invalidExpire(name) }
       time = sum
     }

@@ -120,7 +120,7 @@ extension StreamCommands {
     let count = Int(clamping: max(0, try call.integer(first + 2)))
     let (start, end) = try interval(call, first, first + 1)
     guard let group = try call.database.stream(call.key(1))?.group(call[2].buffer) else { throw .noGroup(call.key(1), call[2].buffer) }
-    var walk = PendingWalk(group: group, start: start, end: end, count: count, minIdleTime: minIdleTime, now: call.engine.now)
+    var walk = PendingWalk(group: group, start: start, end: end, count: count, minIdleTime: minIdleTime, now: call.engine.dataTime)
     if first + 3 < call.count {
       guard let consumer = group.consumer(call[first + 3].buffer) else { return call.reply.array(0) }
       walk.consumer = consumer.view
@@ -134,7 +134,7 @@ extension StreamCommands {
       call.reply.streamID(item.id)
       let owner: UnsafeRawBufferPointer? = group.ownerName(of: item)
       call.reply.bulk(owner ?? UnsafeRawBufferPointer(start: nil, count: 0))
-      call.reply.integer(owner == nil ? -1 : max(0, call.engine.now &- item.deliveryTime))
+      call.reply.integer(owner == nil ? -1 : max(0, call.engine.dataTime &- item.deliveryTime))
       call.reply.integer(Int64(bitPattern: item.deliveryCount))
     }
   }
@@ -215,7 +215,7 @@ extension StreamCommands {
         claim.isSilent = true
       } else if hasMore, call.is(i, "IDLE") {
         i += 1
-        claim.deliveryTime = call.engine.now &- (try call.integer(i, or: CommandError("ERR Invalid IDLE option argument for XCLAIM")))
+        claim.deliveryTime = call.engine.dataTime &- (try call.integer(i, or: CommandError("ERR Invalid IDLE option argument for XCLAIM")))
       } else if hasMore, call.is(i, "TIME") {
         i += 1
         claim.deliveryTime = try call.integer(i, or: CommandError("ERR Invalid TIME option argument for XCLAIM"))

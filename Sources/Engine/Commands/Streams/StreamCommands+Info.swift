@@ -114,7 +114,7 @@ extension StreamCommands {
     let stream = try infoSubject(call)
     guard let group = stream.group(call[3].buffer) else { throw .noGroup(call[3].buffer, of: call.key(2)) }
     let reply = call.reply
-    let now = call.engine.now
+    let now = call.engine.dataTime
     reply.array(group.shownConsumerCount)
     group.forEachShownConsumer { consumer in
       reply.map(4)
