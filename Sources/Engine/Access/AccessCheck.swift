@@ -51,6 +51,13 @@ package enum AccessDenial: Equatable {
   }
 }
 
+extension Call {
+  /// The users whose rights count for this call.
+  var users: [User] { [session.user, session.secondUser].compactMap { $0 } }
+  /// nil if they all allow it.
+  var denial: AccessDenial? { session.user?.denial(of: self) ?? session.secondUser?.denial(of: self) }
+}
+
 extension User {
   /// nil if one set of rules allows the command with all of its keys and channels.
   package func denial(of call: Call) -> AccessDenial? {

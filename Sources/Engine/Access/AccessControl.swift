@@ -91,6 +91,12 @@ package final class AccessControl {
     for (name, rights) in described where name != Self.defaultName { set(name, to: rights) }
   }
 
+  /// A user of another member, by its `User.limits`. Rules about commands that do not exist here are left out.
+  package func foreignUser(limits: [UInt8]) -> User {
+    let words: [[UInt8]] = limits.split(separator: UInt8(ascii: " ")).map { Array($0) }
+    return User(name: [], rights: newRights(Self.joinSelectors(words).rules) { _ in }, table)
+  }
+
   /// Returns rights that depend on these rules alone.
   func newRights(_ rules: [[UInt8]], _ report: (AccessRuleProblem) -> Void) -> UserRights {
     var rights = newRights

@@ -2,9 +2,9 @@
 extension Engine {
   /// Updates a session's gates after a change of its user or of the server's rules.
   func updateAccess(of session: Session) {
-    if let user = session.user, user.isRestricted {
+    if let user = session.user, user.isRestricted || session.secondUser != nil {
       session.gates.insert(.restricted)
-      session.hot.pointee.rights = user.compiledRights
+      session.hot.pointee.rights = session.secondUser == nil ? user.compiledRights : nil
     } else {
       session.gates.remove(.restricted)
       session.hot.pointee.rights = nil
@@ -55,7 +55,7 @@ extension Engine {
   func accessRefusal(_ call: Call) -> CommandError? {
     // A replica sends only acknowledgements, and an error would end up in its replication stream.
     guard call.session.gates.contains(.restricted), !call.session.gates.contains(.replica), let user = call.session.user,
-      let denial = user.denial(of: call), !access.implies(call, user)
+      let denial = call.denial, !access.implies(call, user)
     else { return nil }
     // The client's line in ACL LOG names this command.
     call.session.lastCommand = call.command
@@ -114,10 +114,10 @@ extension Engine {
   func isAllowed(
     _ session: Session, _ record: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafePointer<ArgumentView>, _ count: Int
   ) -> Bool {
-    guard let user = session.user else { return false }
+    guard session.user != nil else { return false }
     let call = Call(
       engine: self, session: session, command: record, arguments: arguments, count: count, firstHash: 0, reply: session.reply)
-    return user.denial(of: call) == nil
+    return call.denial == nil
   }
 
   /// Makes the users those of another server, as far as this one has their commands. Connections of users who remain stay open.

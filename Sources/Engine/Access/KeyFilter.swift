@@ -1,9 +1,10 @@
 /// The keys that a user may access with a command that finds its keys while it runs. It can be used on any thread.
 package struct KeyFilter: Sendable {
-  fileprivate let rights: [KeyRights]
+  /// For each user, those of its sets of rules.
+  fileprivate let rights: [[KeyRights]]
   fileprivate let needed: KeyPermissions
 
-  package func allows(_ key: UnsafeRawBufferPointer) -> Bool { rights.contains { $0.allows(key, needed) } }
+  package func allows(_ key: UnsafeRawBufferPointer) -> Bool { rights.allSatisfy { $0.contains { $0.allows(key, needed) } } }
 }
 
 extension Call {
@@ -14,8 +15,10 @@ extension Call {
 
   /// Only the sets of rules that allow the command count.
   private func keyFilter(_ needed: KeyPermissions) -> KeyFilter? {
-    guard let user: User = session.user, user.isRestricted, session.gates.isDisjoint(with: [.primaryLink, .loader]) else { return nil }
-    let rights: [KeyRights] = user.rights.all.filter { $0.commands.allows(command, arguments, count) }.map(\.keys)
-    return rights.contains { $0.allowsEveryKey(needed) } ? nil : KeyFilter(rights: rights, needed: needed)
+    guard session.user?.isRestricted == true || session.secondUser != nil, session.gates.isDisjoint(with: [.primaryLink, .loader]) else {
+      return nil
+    }
+    let rights: [[KeyRights]] = users.map { $0.rights.all.filter { $0.commands.allows(command, arguments, count) }.map(\.keys) }
+    return rights.allSatisfy { $0.contains { $0.allowsEveryKey(needed) } } ? nil : KeyFilter(rights: rights, needed: needed)
   }
 }

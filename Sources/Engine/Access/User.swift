@@ -5,6 +5,7 @@ package final class User {
   package var rights: UserRights {
     didSet {
       isRestricted = !rights.own.allowsEverything
+      knownLimits = nil
       compiled?.update(rights.own, table)
     }
   }
@@ -13,6 +14,7 @@ package final class User {
 
   private let table: CommandTable
   private var compiled: CompiledRights?
+  private var knownLimits: [UInt8]?
 
   init(name: [UInt8], rights: UserRights, _ table: CommandTable) {
     self.name = name
@@ -29,6 +31,14 @@ package final class User {
     let new = CompiledRights(rights.own, table)
     compiled = new
     return new
+  }
+
+  /// The rules for commands, keys and channels; empty if everything is allowed.
+  package var limits: [UInt8] {
+    guard isRestricted else { return [] }
+    let text: [UInt8] = knownLimits ?? rights.permissionsText
+    knownLimits = text
+    return text
   }
 
   /// The name as a string.

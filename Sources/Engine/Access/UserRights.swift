@@ -91,8 +91,13 @@ package struct UserRights {
   var text: [UInt8] {
     var words = flags.map { Array("\($0)".utf8) }
     words += passwords.map { [UInt8(ascii: "#")] + $0 }
-    words.append(own.text)
-    words += selectors.map { [UInt8(ascii: "(")] + $0.text + [UInt8(ascii: ")")] }
+    words.append(permissionsText)
+    return Array(words.joined(separator: [UInt8(ascii: " ")]))
+  }
+
+  /// The part of `text` that is not about logging in.
+  var permissionsText: [UInt8] {
+    let words: [[UInt8]] = [own.text] + selectors.map { [UInt8(ascii: "(")] + $0.text + [UInt8(ascii: ")")] }
     return Array(words.joined(separator: [UInt8(ascii: " ")]))
   }
 }

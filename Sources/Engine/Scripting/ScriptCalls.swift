@@ -107,7 +107,7 @@ extension Scripts {
   /// The script's commands have the permissions of its caller.
   @inline(never)
   private func accessRefusal(_ call: Call) -> CommandError? {
-    guard let user = session.user, let denial = user.denial(of: call) else { return nil }
+    guard let user = session.user, let denial = call.denial else { return nil }
     engine.note(denial, call, user, .lua, client: run?.call.session)
     return CommandError("ERR ACL failure in script: \(denial.error(user, call.command).line.dropFirst("NOPERM ".count))")
   }

@@ -68,7 +68,7 @@ extension Scripts {
     guard let arguments = views.baseAddress.map({ UnsafePointer($0) }), let record = engine.table.find(arguments, count) else { return nil }
     let call = Call(
       engine: engine, session: session, command: record, arguments: arguments, count: count, firstHash: 0, reply: session.reply)
-    return session.user?.denial(of: call) == nil
+    return call.denial == nil
   }
 
   private func makeTableOfConstants() throws(LuaError) -> LuaValue {

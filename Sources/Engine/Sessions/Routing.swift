@@ -129,12 +129,17 @@ package struct Routing {
 
   /// Gives a forwarded session the rights of its client's user. Without that user here, it has none.
   ///
-  /// - Parameter name: nil for the other server itself
-  package func impersonate(_ name: [UInt8]?, in session: Session) {
-    guard session.user?.name != name || !session.gates.contains(.forwarded) || session.gates.contains(.unauthenticated) else { return }
+  /// - Parameters:
+  ///   - name: nil for the other server itself
+  ///   - foreign: that user on the other server, if it is restricted there
+  package func impersonate(_ name: [UInt8]?, foreign: User?, in session: Session) {
+    let isKnown: Bool = session.user?.name == name && session.gates.intersection([.forwarded, .unauthenticated]) == .forwarded
+    if isKnown, foreign == nil, session.secondUser == nil { return }
     session.gates.insert(.forwarded)
-    engine.logIn(session, asFirstOf: [name ?? AccessControl.defaultName])
-    if session.user?.name != name ?? AccessControl.defaultName || session.user?.rights.isOn != true {
+    if !isKnown { engine.logIn(session, asFirstOf: [name ?? AccessControl.defaultName]) }
+    session.secondUser = foreign?.limits == session.user?.limits ? nil : foreign
+    engine.updateAccess(of: session)
+    if session.user?.name != name ?? AccessControl.defaultName || !isKnown && session.user?.rights.isOn != true {
       session.gates.insert(.unauthenticated)
     }
   }

@@ -96,6 +96,8 @@ package final class Session {
   package var libraryVersion: [UInt8] = []
   /// nil for the server itself: calls of the embedding program and the primary's stream.
   @exclusivity(unchecked) package var user: User? { didSet { hot.pointee.rights = nil } }
+  /// For a forwarded client: its user on its own member, if that has other rights than `user`. Both must allow a command.
+  @exclusivity(unchecked) var secondUser: User?
   /// By AUTH, or because no login was required when the client connected.
   var hasLoggedIn = false
   @exclusivity(unchecked) package var referral = ReplicaReferral()
@@ -192,6 +194,7 @@ extension Session {
   /// Adopts the user and the database of `other`.
   func becomeAnother(of other: Session) {
     if user !== other.user { user = other.user }
+    if secondUser !== other.secondUser { secondUser = other.secondUser }
     hot.pointee.rights = other.hot.pointee.rights
     missingDatabase = other.missingDatabase
   }

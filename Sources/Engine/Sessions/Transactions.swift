@@ -129,7 +129,7 @@ extension Engine {
 
   /// The user had permission when the command was queued.
   private func refusalInExec(_ call: Call) -> CommandError? {
-    guard let user = call.session.user, let denial = user.denial(of: call), !access.implies(call, user) else { return nil }
+    guard let user = call.session.user, let denial = call.denial, !access.implies(call, user) else { return nil }
     note(denial, call, user, .multi)
     return denial.changedError
   }

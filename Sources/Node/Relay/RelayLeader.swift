@@ -77,7 +77,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         let known: Proxy? = proxyIDs[request.carrier.id]?[client].flatMap { proxies[$0] }
         let proxy: Proxy = known ?? openProxy(for: client, at: address, request.carrier)
         let session: Session = proxy.session
-        engine.routing.impersonate(user, in: session)
+        engine.routing.impersonate(user, foreign: nil, in: session)
         (session.databaseIndex, session.isAsynchronous) = (database, flags.contains(UInt8(ascii: "a")))
         session.reply.isRESP3 = flags.first == UInt8(ascii: "3")
         if flags.contains(UInt8(ascii: "w")) {

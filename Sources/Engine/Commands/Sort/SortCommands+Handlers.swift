@@ -54,7 +54,7 @@ extension SortCommands {
 
   /// Patterns may lead to any key, so the user must be allowed to read all of them.
   private static func checkPattern(_ call: Call, _ option: StaticString) throws(CommandError) {
-    guard let user = call.session.user, !user.mayAccessEveryKey(with: call.command) else { return }
+    guard call.users.contains(where: { !$0.mayAccessEveryKey(with: call.command) }) else { return }
     throw CommandError("ERR \(option) option of SORT denied due to insufficient ACL permissions.")
   }
 
