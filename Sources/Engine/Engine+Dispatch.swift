@@ -114,7 +114,7 @@ extension Engine {
     let isOutermost = session.beginAnswer()
     let spared = hot.pointee.sparesExpired
     hot.pointee.sparesExpired = !session.gates.isDisjoint(with: [.primaryLink, .loader])
-    let isSpecial = !session.gates.isDisjoint(with: [.tracking, .noTouch])
+    let isSpecial = !session.gates.isDisjoint(with: .special)
     if isSpecial { tracking.beginSpecial(call) }
     let isObservedReplay: Bool = hot.pointee.isObservedByClients && session.gates.contains(.primaryLink) && effects.marksEvents
     if isObservedReplay { effects.replayedMark = EventMark.find(spelling: call[0].buffer) }
@@ -127,7 +127,10 @@ extension Engine {
       fail(call, error)
     }
     hot.pointee.sparesExpired = spared
-    if isObservedReplay { effects.replayedMark = nil }
+    if isObservedReplay {
+      effects.replayedMark = nil
+      if !isInTransaction { tracking.endReplay(of: call) }
+    }
     if gates.contains(.localWrites), flags.contains(.write) { expiry.noteLocalWrite(call) }
     var elapsed = monotonicNanoseconds() &- started
     if isSpecial { tracking.endSpecial(call, isInTransaction: isInTransaction) }

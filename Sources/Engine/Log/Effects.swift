@@ -12,6 +12,7 @@ package struct Effects: @unchecked Sendable {
     var isFollowing = false
     var marksEvents: Bool = false
     var replayedMark: EventMark?
+    var signature: [UInt8]?
   }
 
   package let log: Log
@@ -61,6 +62,9 @@ package struct Effects: @unchecked Sendable {
     get { state.pointee.replayedMark }
     nonmutating set { state.pointee.replayedMark = newValue }
   }
+
+  /// Precedes each unit from now on: see `Session.signature`.
+  func sign(with signature: [UInt8]?) { state.pointee.signature = signature }
 
   /// The next effect selects its database, as a new reader starts at the end of the log.
   package func forgetDatabase() { state.pointee.selectedDatabase = -1 }
@@ -143,12 +147,16 @@ package struct Effects: @unchecked Sendable {
   }
 
   private func commitSlow() {
+    if state.pointee.signature != nil { appendSignature() }
     if state.pointee.count > 1 { Effects.multi.withUnsafeBytes { log.append($0) } }
     log.append(staging.bytes)
     if state.pointee.count > 1 { Effects.exec.withUnsafeBytes { log.append($0) } }
     staging.removeAll()
     state.pointee.count = 0
   }
+
+  @inline(never)
+  private func appendSignature() { log.append(state.pointee.signature ?? []) }
 
   private static let multi = RESPCommand.encode("MULTI")
   private static let exec = RESPCommand.encode("EXEC")

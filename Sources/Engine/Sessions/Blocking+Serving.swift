@@ -114,7 +114,7 @@ extension Engine {
 
   /// Like `perform`, for a command whose statistics are updated when its wait ends.
   private func tryAgain(_ call: Call, _ wait: KeyWait, _ key: KeyView?) -> KeyWait.Outcome? {
-    let isSpecial = !call.session.gates.isDisjoint(with: [.tracking, .noTouch])
+    let isSpecial = !call.session.gates.isDisjoint(with: .special)
     let isOutermost = call.session.beginAnswer()
     if isSpecial { tracking.beginSpecial(call) }
     let outcome = outcomeOf { () throws(CommandError) -> Bool in

@@ -51,6 +51,10 @@ package final class Session {
     package static let forwarded: Self = Self(rawValue: 1 << 24)
     /// It must not write any more: see `Origin`.
     package static let superseded: Self = Self(rawValue: 1 << 25)
+    /// It has a `signature`.
+    static let signsWrites: Self = Self(rawValue: 1 << 26)
+    /// The commands of such sessions need `Tracking.beginSpecial`.
+    static let special: Self = [.tracking, .noTouch, .signsWrites]
   }
 
   /// Data that every request uses. They are behind a pointer, which avoids exclusivity checks.
@@ -154,6 +158,11 @@ package final class Session {
   @exclusivity(unchecked) package var deferral: Deferral?
   /// Only for a connection that carries the commands of another member's clients, or of its program.
   package var origin: Origin?
+  /// For a forwarded client with CLIENT TRACKING NOLOOP: a message that precedes each of its writes in the log, so that its own member
+  /// recognizes them.
+  package var signature: [UInt8]? {
+    didSet { if signature == nil { gates.remove(.signsWrites) } else { gates.insert(.signsWrites) } }
+  }
   /// Pushes that arrived while `isAnswering` was set.
   @exclusivity(unchecked) var latePushes: ReplyBuffer?
   /// The blocked command, for the statistics.

@@ -10,6 +10,8 @@ package final class Tracking {
   private var keysMax: Int = EngineSettings().trackingKeysMax
   /// The session whose command is being executed, if it tracks keys. It is notified of its own changes after the reply.
   unowned(unsafe) var tracker: Session?
+  /// On a follower: the session with NOLOOP that has caused the next unit of the stream; 0 for none. See `Session.signature`.
+  package var writer: Int64 = 0
 
   init(_ sessions: SessionTable, _ memory: ClientMemory, _ notices: PendingNotices, _ hot: UnsafeMutablePointer<Engine.Hot>) {
     (self.sessions, self.memory, self.notices, self.hot) = (sessions, memory, notices, hot)
@@ -32,15 +34,17 @@ package final class Tracking {
     session.gates.remove(.tracking)
     hot.pointee.trackers -= 1
     if tracker === session { tracker = nil }
+    if writer == session.id { writer = 0 }
     // There are no clients left to notify.
     if hot.pointee.trackers == 0 { table.forgetAll() }
   }
 
-  // MARK: commands of sessions with tracking or no-touch
+  // MARK: commands of sessions with special gates
 
   func beginSpecial(_ call: Call) {
     if call.session.gates.contains(.noTouch), call.command.pointee.fullName != "touch" { hot.pointee.accessMode = .untouched }
     if call.session.tracking != nil { tracker = call.session }
+    if call.session.gates.contains(.signsWrites) { hot.pointee.effects.sign(with: call.session.signature) }
   }
 
   /// - Parameter session: the reader, which differs from the call's session in a script
@@ -58,6 +62,10 @@ package final class Tracking {
   func endSpecial(_ call: Call, isInTransaction: Bool) {
     let session = call.session
     if hot.pointee.accessMode == .untouched { hot.pointee.resetAccessMode() }
+    if session.gates.contains(.signsWrites), !isInTransaction {
+      hot.pointee.effects.commit()
+      hot.pointee.effects.sign(with: nil)
+    }
     guard let state = session.tracking else { return }
     rememberKeys(of: call, for: session)
     guard !isInTransaction else { return }
@@ -67,6 +75,12 @@ package final class Tracking {
     if state.isCachingGiven, !session.gates.contains(.inMulti), !call.command.pointee.fullName.hasPrefix("client|") {
       session.tracking?.isCachingGiven = false
     }
+  }
+
+  /// A command of the stream has run outside of a transaction. Unless it only leads up to a unit, that unit is complete.
+  func endReplay(of call: Call) {
+    guard writer != 0, !["select", "multi"].contains(call.command.pointee.fullName), !call.isReservedMessage else { return }
+    writer = 0
   }
 
   // MARK: changes
@@ -79,14 +93,14 @@ package final class Tracking {
     for id in table.forget(name) {
       guard let session = sessions[id], let state = session.tracking, !state.isBroadcasting else { continue }
       let isOwn = session === tracker
-      if isOwn, state.isNoLoop, !byLimit { continue }
+      if isOwn || id == writer, state.isNoLoop, !byLimit { continue }
       if isOwn { session.tracking?.ownChanges.append(.keys([name])) } else { sendInvalidation(.keys([name]), to: session) }
     }
   }
 
   private func noteBroadcast(_ key: UnsafeRawBufferPointer) {
     for i in table.prefixes.indices where key.starts(with: table.prefixes[i].bytes) {
-      table.prefixes[i].changed[Array(key)] = tracker?.id ?? 0
+      table.prefixes[i].changed[Array(key)] = tracker?.id ?? writer
       table.hasBroadcasts = true
       for id in table.prefixes[i].sessions {
         guard let session = sessions[id] else { continue }
@@ -116,6 +130,7 @@ package final class Tracking {
   /// A database was emptied, which invalidates all caches completely.
   func invalidateAll() {
     guard hot.pointee.trackers > 0 else { return }
+    writer = 0
     if hot.pointee.keepsNotices { return notices.append(.invalidationOfAll) }
     for session in sessions.inOrder where session.tracking != nil {
       if session === tracker { session.tracking?.ownChanges.append(.all) } else { sendInvalidation(.all, to: session) }

@@ -44,10 +44,11 @@ extension PubSubCommands {
 
   private static func publish(_ call: Call, sharded: Bool) throws(CommandError) {
     let engine = call.engine
-    if call[1].count > 6, call[1].buffer.starts(with: Engine.reservedChannelPrefix) {
+    if call.isReservedMessage {
       guard !call.session.gates.isDisjoint(with: [.primaryLink, .loader]) else {
         throw CommandError("ERR channels that begin with __tern: are reserved")
       }
+      engine.tracking.writer = 0
       engine.delegate?.report(.reservedMessage(call.session, channel: call[1].buffer, message: call[2].buffer))
       // A client with a pattern such as `*` does not get these on the leader either.
       return call.reply.integer(0)
@@ -103,6 +104,13 @@ extension PubSubCommands {
         ("SHARDCHANNELS [<pattern>]", ["As CHANNELS, of the shard channels."]),
         ("SHARDNUMSUB [<shardchannel> ...]", ["As NUMSUB, of the shard channels."]),
       ])
+  }
+}
+
+extension Call {
+  /// A message between members.
+  var isReservedMessage: Bool {
+    count == 3 && command.pointee.flags.contains(.pubsub) && self[1].buffer.starts(with: Engine.reservedChannelPrefix)
   }
 }
 
