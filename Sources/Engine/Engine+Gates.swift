@@ -30,7 +30,9 @@ extension Engine {
     if gates.contains(.tooFewReplicas), !gates.contains(.readOnlyReplica), writes {
       return CommandError("NOREPLICAS Not enough good replicas to write.")
     }
-    if writes, deferring.writes, gates.contains(.notLeader) { return CommandError(settings.notLeaderText) }
+    if gates.contains(.notLeader), writes && deferring.writes || !session.gates.contains(.monitor) && routing.concernsAllSubscribers(call) {
+      return CommandError(settings.notLeaderText)
+    }
     if gates.contains(.readOnlyReplica), writes { return CommandError("READONLY You can't write against a read only replica.") }
     if session.gates.contains(.superseded), !flags.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
       return CommandError(Origin.refusal + "; nothing was applied")

@@ -73,6 +73,7 @@ extension NodeCore {
   /// Ten times a second.
   private func runPeriodicTasks() {
     updateSource()
+    relay?.tick(committed: isMixed ? nil : leads ? quorum?.machine?.committed ?? -1 : quorum?.following.knownCommit)
     housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, now: now)
     checkDiskLag()
     aof.noteBoundary(engine)

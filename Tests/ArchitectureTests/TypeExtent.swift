@@ -6,7 +6,7 @@ struct TypeExtent {
   /// Types with more lines, and how many each may have. A number may only fall, and no entry is added: `violations` reports one that has
   /// more than a hundred lines to spare.
   static let ceilings: [String: Int] = [
-    "LuaInterpreter": 3300, "NodeCore": 3550, "Database": 3400, "Engine": 2800, "MonitoredGroup": 2300, "Node": 2100,
+    "LuaInterpreter": 3300, "NodeCore": 3550, "Database": 3400, "Engine": 2700, "MonitoredGroup": 2300, "Node": 2100,
     "StreamCommands": 1700,
   ]
 

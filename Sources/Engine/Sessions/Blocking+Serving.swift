@@ -208,7 +208,9 @@ extension Engine {
     referBlocked()
     for session in sessions.inOrder where !waitsHere(session) {
       switch session.blocked {
-      case .keys(let wait): end(wait, .failed(error))
+      case .keys(let wait):
+        if routing.continues(wait) { continue }
+        end(wait, .failed(error))
       case .wait:
         statistics.noteError(error.code)
         unblock(session) { $0.error(error) }

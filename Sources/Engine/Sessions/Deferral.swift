@@ -4,6 +4,8 @@ package struct DeferralRules {
   package var reads: Bool = false
   /// `tern-forward`: writes go to the leader.
   package var writes: Bool = false
+  /// The leader counts the subscribers of all members, so PUBSUB goes there with the writes.
+  package var subscribers: Bool = false
   /// Sessions with a new `Deferral`. The node blocks them after their input.
   package var arrivals: [Session] = []
 }

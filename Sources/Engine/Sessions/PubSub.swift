@@ -13,6 +13,16 @@ package struct PubSub {
   private var listeners: [Int64: Listener] = [:]
   private var lastListenerID: Int64 = 0
 
+  /// nil unless this node reports its subscribers to a leader, which counts those of all members.
+  private var changes: [Change]?
+
+  package struct Change {
+    package let sessionID: Int64
+    package let kind: SubscriptionKind
+    package let name: [UInt8]
+    package let isSubscribed: Bool
+  }
+
   package typealias Listener = (_ message: [UInt8], _ channel: [UInt8]) -> Void
 
   package var channelCount: Int { channels.count }
@@ -25,8 +35,9 @@ package struct PubSub {
 
   /// Returns false if the session was already subscribed.
   @discardableResult
-  mutating func subscribe(_ session: Session, _ kind: SubscriptionKind, _ name: [UInt8]) -> Bool {
+  package mutating func subscribe(_ session: Session, _ kind: SubscriptionKind, _ name: [UInt8]) -> Bool {
     guard session.subscriptions[kind].insert(name) else { return false }
+    changes?.append(Change(sessionID: session.id, kind: kind, name: name, isSubscribed: true))
     switch kind {
     case .channel: channels[ByteName(name), default: []].append(session)
     case .shard: shardChannels[ByteName(name), default: []].append(session)
@@ -36,8 +47,9 @@ package struct PubSub {
   }
 
   @discardableResult
-  mutating func unsubscribe(_ session: Session, _ kind: SubscriptionKind, _ name: [UInt8]) -> Bool {
+  package mutating func unsubscribe(_ session: Session, _ kind: SubscriptionKind, _ name: [UInt8]) -> Bool {
     guard session.subscriptions[kind].remove(name) else { return false }
+    changes?.append(Change(sessionID: session.id, kind: kind, name: name, isSubscribed: false))
     switch kind {
     case .channel: PubSub.remove(session, name, from: &channels)
     case .shard: PubSub.remove(session, name, from: &shardChannels)
@@ -60,7 +72,9 @@ package struct PubSub {
   }
 
   /// Subscribes for the embedding program. The session is not in the engine's table, so CLIENT KILL and the limits of clients do not end it.
-  package mutating func addListener(to names: [[UInt8]], _ kind: SubscriptionKind, _ listener: @escaping Listener) -> Session {
+  ///
+  /// - Parameter listener: nil for a subscriber of another member, which is only counted here
+  package mutating func addListener(to names: [[UInt8]], _ kind: SubscriptionKind, _ listener: Listener?) -> Session {
     lastListenerID -= 1
     let session: Session = Session(id: lastListenerID, address: "in-process", localAddress: "", now: 0)
     listeners[session.id] = listener
@@ -81,9 +95,10 @@ package struct PubSub {
     // All listeners share one copy.
     var shared: (message: [UInt8], channel: [UInt8])?
     func tell(_ session: Session) {
+      guard let listener: Listener = listeners[session.id] else { return }
       let copy: (message: [UInt8], channel: [UInt8]) = shared ?? (Array(message), Array(channel))
       shared = copy
-      listeners[session.id]?(copy.message, copy.channel)
+      listener(copy.message, copy.channel)
     }
     if let sessions = (sharded ? shardChannels : channels)[ByteName(Array(channel))] {
       var copies = EncodedPush { reply in
@@ -120,6 +135,28 @@ package struct PubSub {
 }
 
 extension PubSub {
+  package var hasChanges: Bool { changes?.isEmpty == false }
+
+  /// The changes from now on will be taken, or not.
+  package mutating func recordChanges(_ isOn: Bool) { changes = isOn ? [] : nil }
+
+  package mutating func takeChanges() -> [Change] {
+    defer { changes?.removeAll() }
+    return changes ?? []
+  }
+
+  /// The changes that lead to the present subscriptions, in the order of their sessions.
+  package var presentSubscriptions: [Change] {
+    let lists: [[Session]] = Array(channels.values) + Array(shardChannels.values) + patterns.entries.map(\.sessions)
+    var sessions: [Int64: Session] = [:]
+    for session in lists.joined() { sessions[session.id] = session }
+    return sessions.sorted { $0.key < $1.key }.flatMap { id, session in
+      SubscriptionKind.allCases.flatMap { kind in
+        session.subscriptions[kind].items.map { Change(sessionID: id, kind: kind, name: $0, isSubscribed: true) }
+      }
+    }
+  }
+
   /// The number of deliveries for a message to this channel.
   func receiverCount(_ channel: UnsafeRawBufferPointer, sharded: Bool) -> Int {
     let direct = (sharded ? shardChannels : channels)[ByteName(Array(channel))]?.count ?? 0
@@ -155,7 +192,8 @@ private struct SubscribedPatterns {
   }
 }
 
-package enum SubscriptionKind: CaseIterable, Sendable {
+/// Members send the raw values to each other.
+package enum SubscriptionKind: Int64, CaseIterable, Sendable {
   case channel, pattern, shard
 }
 

@@ -36,7 +36,7 @@ package struct Routing {
     if kind != .read {
       let name: String = call.command.pointee.fullName
       (deferral.watches, deferral.blocks) = (name == "watch", flags.contains(.blocking) || name.hasPrefix("wait"))
-      deferral.writes = !deferral.watches && (!flags.contains(.readonly) || flags.contains(.write))
+      deferral.writes = !deferral.watches && !call.countsSubscribers && (!flags.contains(.readonly) || flags.contains(.write))
       deferral.isOpen = kind == .forward && Self.joinsRun(flags) && !deferral.isMuted
     }
     Self.encode(call.arguments, call.count, into: &deferral.run)
@@ -53,6 +53,7 @@ package struct Routing {
     if flags.contains(.runsScript) { return rules.writes && record.pointee.fullName != "fcall_ro" ? .forward : read }
     if flags.contains(.write) { return rules.writes ? .forward : nil }
     if !flags.isDisjoint(with: .touchesData) { return read != nil && rules.writes && call.usesCursor ? .forward : read }
+    if concernsAllSubscribers(call) { return .forward }
     if flags.contains(.mayReplicate) { return rules.writes && !call.isSentinelHello ? .forward : nil }
     if flags.contains(.admin) { return rules.reads && call.isOrder ? .forward : nil }
     guard session.gates.contains(.inMulti), flags.contains(.notQueued) else {
@@ -73,6 +74,12 @@ package struct Routing {
       return read
     }
     return !queued.isDisjoint(with: [.touchesData, .runsScript]) || session.transaction.watchCount > 0 ? read : nil
+  }
+
+  /// A follower's own answer would leave out the subscribers of the other members.
+  func concernsAllSubscribers(_ call: Call) -> Bool {
+    guard rules.writes, call.command.pointee.flags.contains(.pubsub) else { return false }
+    return call.command.pointee.flags.contains(.mayReplicate) ? !call.isSentinelHello : rules.subscribers && call.countsSubscribers
   }
 
   private static func joinsRun(_ flags: CommandFlags) -> Bool {
@@ -125,6 +132,27 @@ package struct Routing {
     for i in 0..<count { RESPCommand.bulk(arguments[i].buffer, into: &bytes) }
   }
 
+  /// The leader has changed. Returns whether a client that waits for keys goes on: a reader here, and any other at the next leader, as it
+  /// has taken nothing so far.
+  func continues(_ wait: KeyWait) -> Bool {
+    let session: Session = wait.session
+    if session.gates.contains(.deferring) { return true }
+    guard rules.writes, engine.gates.contains(.notLeader), let deferral = session.deferral, let command = wait.command,
+      let arguments = wait.arguments, session.gates.isDisjoint(with: Self.neverDeferred), !session.referral.isWanted
+    else { return false }
+    guard command.pointee.flags.contains(.write) else {
+      if !session.isAsynchronous { deferral.note(.reads, from: session.reply.count) }
+      return true
+    }
+    arguments.withCall(of: engine, session, command) { Self.encode($0.arguments, $0.count, into: &deferral.run) }
+    engine.abandonWait(of: session)
+    session.unfinished = nil
+    session.onWake = nil
+    session.gates.insert(.deferring)
+    engine.deferring.arrivals.append(session)
+    return true
+  }
+
   // MARK: on the leader
 
   /// Gives a forwarded session the rights of its client's user. Without that user here, it has none.
@@ -151,12 +179,16 @@ package struct Routing {
       return rules.writes ? nil : CommandError("READONLY The leader does not have 'tern-forward yes'.")
     }
     let name: String = call.command.pointee.fullName
-    if call.isOrder || Self.leadersCommands.contains(name) || Self.harmlessCommands.contains(name) { return nil }
+    if call.isOrder || call.countsSubscribers || Self.leadersCommands.contains(name) || Self.harmlessCommands.contains(name) { return nil }
     return CommandError("ERR '\(name)' cannot be forwarded to the leader")
   }
 }
 
 extension Call {
+  fileprivate var countsSubscribers: Bool {
+    command.pointee.flags.contains(.pubsub) && command.pointee.fullName.utf8.starts(with: "pubsub|".utf8)
+  }
+
   /// FT.AGGREGATE opens a cursor only on request.
   fileprivate var usesCursor: Bool {
     command.pointee.flags.contains(.usesCursor)

@@ -105,7 +105,7 @@ final class Holding: NodePart {
       guard let held = session.held else { return false }
       held.follow(session.reply.bytes)
       session.reply.removeAll()
-      if !held.isWaiting { engine.sessions.touch(session) }
+      if held.isWaiting { keepOpenWhileHeld(session) } else { engine.sessions.touch(session) }
       return false
     }
     let held: HeldOutput = heldOutput(of: session)

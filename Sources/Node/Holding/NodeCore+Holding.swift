@@ -111,27 +111,14 @@ extension NodeCore {
     if program.subscriptions.isWaiting { deliverMessages() }
   }
 
-  /// Called after each event.
-  func settleRelay() {
-    guard let relay, !relay.isSettling else { return }
-    let isFollowerBusy: Bool = relay.follower.isBusy
-    guard isFollowerBusy || relay.leader.isBusy else { return }
-    relay.isSettling = true
-    defer { relay.isSettling = false }
-    if isFollowerBusy { relay.follower.serveDeferred() }
-    relay.leader.serveRequests()
-    afterCommands()
-    relay.follower.holdReads()
-    if holding.isOn { holdOutput(nil) }
-    relay.leader.collectOutput()
-    relay.follower.flush()
-  }
+  func settleRelay() { relay?.settle(holdOutput: holdNewOutput) }
 
   /// A client that has disconnected must not take an element out of a list. Its driver knows the state by this name.
   package static let endlessRelay: String = Relay.endlessWait
 }
 
 extension NodeCore: FollowerContext, LeaderContext {
+  var runID: String { process.identity.runID }
   var streamLink: Int { upstream.link }
   var isStopping: Bool { shutdown.isUnderWay }
 

@@ -6,7 +6,7 @@ internal import TernEngine
 /// follow the rule of the change feeds: a message waits until its place in the log is committed, under whichever leader. If a full sync
 /// replaces the log first, the message is dropped and the subscriber gets a gap (rule 10).
 package final class ProgramSubscriptions: NodePart {
-  private static let sentinelChannel: [UInt8] = Array("__sentinel__:hello".utf8)
+  static let sentinelChannel: [UInt8] = Array("__sentinel__:hello".utf8)
 
   private var listeners: [ObjectIdentifier: (inbox: MessageInbox, session: Session)] = [:]
   /// Inboxes with entries that are not committed.
@@ -22,8 +22,8 @@ package final class ProgramSubscriptions: NodePart {
   package func add(_ inbox: MessageInbox) {
     let isPattern: Bool = inbox.isPattern
     let session: Session = engine.pubsub.addListener(to: inbox.names, isPattern ? .pattern : .channel) { [unowned self] message, channel in
-      // A pattern such as `*` is not meant for what members and sentinels say to each other.
-      if isPattern, channel.starts(with: Engine.reservedChannelPrefix) || channel == Self.sentinelChannel { return }
+      // A pattern such as `*` is not meant for what sentinels say to each other.
+      if isPattern, channel == Self.sentinelChannel { return }
       append(.message(message, channel: channel), to: inbox)
     }
     listeners[ObjectIdentifier(inbox)] = (inbox, session)

@@ -142,7 +142,6 @@ extension NodeCore {
     case .relink:
       perform(upstream.relink(now: steadyTime))
       updateSource()
-      relay?.follower.abandonLink()
     case .drain(let isOn):
       coordination.isDraining = isOn
       if isOn { engine.startPause(.election, until: .max, allCommands: false) } else { engine.endPause(.election) }

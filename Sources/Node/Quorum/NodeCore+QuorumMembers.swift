@@ -153,6 +153,7 @@ extension NodeCore {
       quorum.ancestry.committed = max(quorum.ancestry.committed, committed)
       return
     }
+    if channel.elementsEqual(Relay.writerChannel.utf8) { return relay?.follower.noteWriter(message) ?? () }
     if channel.elementsEqual(Self.timeChannel.utf8) {
       if !configuration.backup.directory.isEmpty { backup.noteStamp(message) }
       return

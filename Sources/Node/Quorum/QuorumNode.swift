@@ -63,8 +63,7 @@ package final class QuorumNode: NodePart {
     refusals.hasNotedEviction = !new.replicaIgnoreMaxmemory
     configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     machine?.configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
-    relay?.follower.memberLogin = new.memberLogin
-    relay?.follower.forwardsWrites = new.membership.forwards
+    relay?.adopt(new)
     guard let coordination else { return }
     var settings: CoordinatorSettings = new.coordinatorSettings
     settings.plants = coordination.coordinator.settings.plants

@@ -42,7 +42,9 @@ final class HeldReads: NodePart {
         output.follow(stretch)
       } else if !stretch.isEmpty {
         let part: HeldOutput.Part = output.add(stretch, offset: offset, isPush: false)
-        if replies == .readsAndMore { part.failure = "UNCERTAIN the transaction has run, but no leader has confirmed the data that it read" }
+        if replies == .readsAndMore {
+          part.failure = "UNCERTAIN the transaction has run, but no leader has confirmed the data that it read"
+        }
         queue.append(.output(session, part), offset: offset, since: steadyTime)
       }
       (start, replies) = (end, next.replies)

@@ -2,28 +2,98 @@ internal import TernEngine
 
 /// Lets a follower answer every client (rule 14). It has one connection to its leader besides the stream, for all of its clients:
 ///
-///     REPLCONF TERN-RELAY                                        ◀─ +OK
-///     REPLCONF TERN-READ                                         ◀─ [position, epoch, end of the data, end of the log] or [noPosition]
-///     REPLCONF TERN-RUN client database flags user address bytes… ◀─ [output, client, database, bytes] …, [retry, client] or [lost, client]
+///     REPLCONF TERN-FROM run number                      ◀─ +OK: see `Origin`
+///     REPLCONF TERN-RELAY                                ◀─ +OK
+///     REPLCONF TERN-READ                                 ◀─ [position, epoch, end of the data, end of the log, time] or [noPosition]
+///     REPLCONF TERN-RUN client database flags user address bytes…
+///                                                        ◀─ [output, client, database, bytes] …, [retry, client] or [lost, client]
 ///     REPLCONF TERN-END client
+///     REPLCONF TERN-LIMITS client rules                  the rights of its user on the follower
+///     REPLCONF TERN-LISTEN client kind name 0|1          a subscription ends or begins
+///     REPLCONF TERN-PING number time                     ◀─ [pong, number, that time, the leader's time]; [beat] comes unasked
 ///
 /// The leader keeps a session for each client, so transactions, WATCH and blocking commands are those of the engine.
-final class Relay {
+///
+/// Both ends send a sign of life at every tick, and count the ticks without one. The leader stops serving a silent link before the follower
+/// gives it up, so a client that has got UNCERTAIN for BLPOP takes no later element. A pause of a process does not count as silence.
+///
+/// Earlier releases refuse TERN-FROM, and know neither the last three requests nor signs of life.
+final class Relay: NodePart {
   enum Frame: Int64 {
-    case position = 1, noPosition, output
+    case position = 1
+    /// The follower needs a new link. This also comes unasked.
+    case noPosition
+    case output
     /// Nothing was executed.
     case retry
     /// The leader has closed the client's session.
     case lost
+    case pong, beat
+  }
+
+  /// The letters in the flags of TERN-RUN, after the version of the protocol.
+  enum Flag {
+    static let isAsynchronous: UInt8 = UInt8(ascii: "a")
+    static let hasWatches: UInt8 = UInt8(ascii: "w")
+    static let isNoTouch: UInt8 = UInt8(ascii: "t")
+    static let isNoLoop: UInt8 = UInt8(ascii: "n")
   }
 
   static let endlessWait: String = "relay-blocking"
-  /// How long a former leader may take to answer what it has got, in milliseconds. After a handover it answers at once.
-  static let closingTimeout: Int64 = 400
+  /// The message on this channel is `run client`: see `Session.signature`.
+  static let writerChannel: String = "__tern:writer"
+  static let tickMilliseconds: Int64 = 100
 
   let follower: RelayFollower<NodeCore>
   let leader: RelayLeader<NodeCore>
-  var isSettling: Bool = false
+  private(set) var isSettling: Bool = false
+  /// The follower gives up a link after this many silent ticks, and the leader after three quarters of them.
+  private var silentTicksMax: Int = 0
+  /// The commit offset at the last tick, and the number of ticks since it has changed.
+  private var progress: (committed: Int64, stillTicks: Int) = (-1, 0)
 
-  init(_ node: NodeCore) { (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding)) }
+  init(_ node: NodeCore) {
+    (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding))
+    super.init(node.engine, node.effects)
+  }
+
+  func adopt(_ configuration: Configuration) {
+    follower.memberLogin = configuration.memberLogin
+    follower.forwardsWrites = configuration.membership.forwards
+    silentTicksMax = max(configuration.electionTimeout, configuration.ternLease, 600) / Int(Self.tickMilliseconds)
+  }
+
+  /// Called after each event.
+  ///
+  /// - Parameter holdOutput: holds the replies that wait for a commit
+  func settle(holdOutput: () -> Void) {
+    guard !isSettling else { return }
+    let isFollowerBusy: Bool = follower.isBusy
+    guard isFollowerBusy || leader.isBusy else { return }
+    isSettling = true
+    defer { isSettling = false }
+    if isFollowerBusy { follower.serveDeferred() }
+    leader.serveRequests()
+    follower.holdReads()
+    holdOutput()
+    leader.collectOutput()
+    follower.flush()
+  }
+
+  /// - Parameter committed: the commit offset as this member knows it, which a working leader's beats keep moving; nil in mixed company
+  func tick(committed: Int64?) {
+    let hasMoved: Bool = committed != progress.committed
+    progress = (committed ?? -1, hasMoved ? 0 : progress.stillTicks + 1)
+    follower.tick(hasStreamMoved: hasMoved, silentTicksMax: silentTicksMax)
+    leader.tick(silentTicksMax: silentTicksMax * 3 / 4)
+    guard progress.stillTicks >= silentTicksMax else { return }
+    progress.stillTicks = 0
+    disconnectCaches()
+  }
+
+  /// The others may go on without this member. A client must then not trust its cache, and learns that by the end of its connection.
+  private func disconnectCaches() {
+    guard engine.tracking.sessionCount > 0 else { return }
+    for session in engine.sessions.inOrder where !session.gates.isDisjoint(with: [.tracking, .hearsInvalidations]) { engine.kill(session) }
+  }
 }

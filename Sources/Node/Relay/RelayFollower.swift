@@ -5,6 +5,7 @@ internal import TernReplication
 /// The facts that the follower's end of the relay reads. A replayed command can change them, so they are not passed as values.
 protocol FollowerContext: AnyObject {
   var now: Int64 { get }
+  var runID: String { get }
   var leads: Bool { get }
   var isMixed: Bool { get }
   var quorum: QuorumNode? { get }
@@ -20,15 +21,18 @@ protocol FollowerContext: AnyObject {
 /// follower applies writes before they are committed, so the reply may have to wait for a later position.
 final class RelayFollower<Member: FollowerContext>: NodePart {
   private unowned(unsafe) let member: Member
-  private let holding: Holding
+  private let subscribers: SubscriberReports
   var memberLogin: [[UInt8]]?
   var forwardsWrites: Bool = false
   /// The present one comes last, if there is one. The others only wait for their last replies.
   private var links: [RelayLink] = []
   private var nextLink: Int = -1
-  private var opensAt: Int64 = .min
+  /// The earliest times for the next link, with and without clients that wait for it.
+  private var opensAt: (urgent: Int64, idle: Int64) = (.min, .min)
   /// The link of the stream whose leader does not relay: it is of an earlier release, or refuses this member.
   private var refusedStream: Int?
+  /// The link of the stream for which a failure of the relay was logged.
+  private var loggedStream: Int?
   /// Blocked sessions for which nothing has been sent.
   private var waiting: [Session] = []
   /// Replies that have seen more of the log than `confirmed`.
@@ -40,18 +44,23 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private(set) var counts: (reads: Int, forwards: Int) = (0, 0)
 
   init(_ member: Member, _ holding: Holding) {
-    (self.member, self.holding) = (member, holding)
-    held = HeldReads(holding)
+    self.member = member
+    (held, subscribers) = (HeldReads(holding), SubscriberReports(holding))
     super.init(holding.engine, holding.effects)
   }
 
-  private var current: RelayLink? { links.last.flatMap { $0.closesAt == nil ? $0 : nil } }
+  private var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
   /// The log is known to be committed up to here.
   var committed: Int64 { max(confirmed, knownCommit) }
   private var awaitsCommit: Bool { !held.isEmpty || awaitedOffset >= 0 && awaitedOffset > committed }
-  var isBusy: Bool { !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || !links.isEmpty || awaitsCommit }
+  var isBusy: Bool {
+    !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit || member.isConnectedToPrimary
+  }
   /// By the steady clock.
-  var nextDeadline: Int64? { current == nil && !waiting.isEmpty && member.isConnectedToPrimary ? max(opensAt, steadyTime + 1) : nil }
+  var nextDeadline: Int64? {
+    current == nil && !waiting.isEmpty && member.isConnectedToPrimary ? max(opensAt.urgent, steadyTime + 1) : nil
+  }
+  private var timeout: Int64 { member.quorum?.configuration.timeoutMilliseconds ?? 0 }
 
   private func plants(_ plant: Plant) -> Bool { member.quorum?.plants.has(plant) ?? false }
 
@@ -63,7 +72,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   func forget(_ session: Session) {
     if session.deferral != nil { session.onWake = nil }
-    for link in links where link.clients.remove(session.id) != nil {
+    for link in links where link.clients.removeValue(forKey: session.id) != nil {
       link.runs[session.id] = nil
       link.output += RESPCommand.encode("REPLCONF", "TERN-END", "\(session.id)")
     }
@@ -88,7 +97,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       blockArrivals()
       (sessions, engine.deferring.arrivals) = (engine.deferring.arrivals, [])
     } while !sessions.isEmpty
-    if current == nil, !waiting.isEmpty || awaitsCommit { openLink() }
+    if current == nil { openLink() }
   }
 
   private func advance(_ session: Session, _ clock: Int64) {
@@ -97,16 +106,17 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     deferral.since = since
     let isOutdated: Bool = deferral.kind == .transaction && session.gates.contains(.watchBroken)
     if deferral.kind == .rest || isOutdated || !engine.gates.contains(.notLeader) { return replay(session, with: []) }
-    if !engine.deferring.reads || clock - since > member.quorum?.configuration.timeoutMilliseconds ?? 0 {
+    if !engine.deferring.reads || clock - since > timeout {
       return replay(session, with: .undeferred)
     }
-    guard deferral.kind != .read, let link = current, link.isReady else { return waiting.append(session) }
+    guard deferral.kind != .read, let link = current, link.phase == .ready else { return waiting.append(session) }
     link.forward(session, deferral, engine)
     counts.forwards += deferral.count
   }
 
   /// The input of these sessions has ended, so they wait from here on.
   func blockArrivals() {
+    if engine.pubsub.hasChanges, let link = current { subscribers.reportChanges(on: link) }
     for session in engine.deferring.arrivals where session.gates.contains(.deferring) {
       session.gates.remove(.deferring)
       engine.block(session, .host(session.deferral?.blocks == true && session.deferral?.kind == .forward ? Relay.endlessWait : "relay"))
@@ -116,6 +126,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// Executes the session's deferred commands, until one of them must wait.
   private func replay(_ session: Session, with gates: Session.Gates) {
     guard let deferral = session.deferral, !session.gates.contains(.closing) else { return }
+    invariant(session.neededBytes == 0, "deferred commands meet the parser's state of a later request")
+    invariant(links.allSatisfy { $0.runs[session.id] == nil }, "a client's commands run while the leader has earlier ones")
     let bytes: [UInt8] = deferral.take()
     if !gates.isEmpty { deferral.since = nil }
     deferral.note(.final, from: session.reply.count)
@@ -190,46 +202,76 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     held.expire(since: .max - 1)
   }
 
+  /// Corrects the time by which keys expire, if it disagrees with the leader's. The leader has read its clock since `askedAt`.
+  private func takeLeaderTime(_ time: Int64, askedAt: Int64) {
+    let least: Int64 = time &- member.now
+    // Both clocks have whole milliseconds.
+    let uncertainty: Int64 = steadyTime &- askedAt &+ 2
+    let excess: Int64 = engine.leaderClockOffset &- least
+    if excess < 0 || excess > uncertainty, !member.leads { engine.leaderClockOffset = least }
+  }
+
+  /// A message on `Relay.writerChannel`.
+  func noteWriter(_ message: UnsafeRawBufferPointer) {
+    let prefix: String = member.runID + " "
+    guard message.starts(with: prefix.utf8), let id: Int64 = Decimal.parse(Array(message.dropFirst(prefix.utf8.count))) else { return }
+    if engine.sessions[id]?.tracking != nil { engine.tracking.writer = id }
+  }
+
   // MARK: the link
 
   private func openLink() {
-    guard member.isConnectedToPrimary, !member.isMixed, let leader = member.primaryEndpoint, steadyTime >= opensAt,
-      refusedStream != member.streamLink
+    guard member.isConnectedToPrimary, !member.isMixed, refusedStream != member.streamLink, let leader = member.primaryEndpoint,
+      steadyTime >= (waiting.isEmpty && !awaitsCommit ? opensAt.idle : opensAt.urgent)
     else { return }
     links.append(RelayLink(id: nextLink, stream: member.streamLink))
     effects.append(.peer(.open(link: nextLink, ServerAddress(host: leader.host, port: leader.port))))
     nextLink -= 1
+    subscribers.begin()
   }
 
-  /// Gives up links to former leaders, and one that has gone silent.
+  /// Retires the link to a former leader, and closes those that have got their last reply.
   private func reviewLinks() {
     let clock: Int64 = steadyTime
-    let timeout: Int64 = member.quorum?.configuration.timeoutMilliseconds ?? 0
     if let link = current,
       !member.isConnectedToPrimary || link.stream != member.streamLink || clock - (link.question?.at ?? clock) > timeout
     {
       retire(link)
     }
-    for link in links where link.closesAt.map({ clock >= $0 || link.runs.isEmpty }) == true {
-      effects.append(.peer(.close(link: link.id)))
-      linkEnded(link.id)
-    }
+    for link in links where link.phase == .retired && link.runs.isEmpty { close(link) }
     held.expire(since: clock - timeout)
   }
 
-  /// The leader has been silent for long, so its replies are not worth any more waiting.
-  func abandonLink() {
-    guard let link = current else { return }
-    retire(link)
-    link.closesAt = steadyTime
+  /// Sends a sign of life, and gives up silent links. If the whole leader is silent, an election decides whether to wait for it.
+  func tick(hasStreamMoved: Bool, silentTicksMax: Int) {
+    for link in links {
+      link.silence.ticks += 1
+      if hasStreamMoved { link.silence.besideStream += 1 }
+      let isOverdue: Bool = Int64(link.silence.ticks) * Relay.tickMilliseconds > timeout && link.silence.ticks >= silentTicksMax
+      switch link.phase {
+      case .connecting, .greeting: if isOverdue { retire(link) }
+      case .ready where link.isLegacy: link.silence = RelayLink.Silence()
+      case .ready: if isOverdue || link.silence.besideStream > silentTicksMax / 2 { retire(link) } else { link.ping(at: steadyTime) }
+      case .retired: if link.silence.ticks >= silentTicksMax { close(link) }
+      }
+    }
   }
 
   private func retire(_ link: RelayLink) {
-    guard link.closesAt == nil else { return }
-    (link.closesAt, opensAt, confirmed) = (steadyTime + Relay.closingTimeout, steadyTime + 10, -1)
+    guard link.phase != .retired else { return }
+    let clock: Int64 = steadyTime
+    opensAt = (urgent: clock + 10, idle: clock + (link.phase == .ready ? 10 : 1000))
+    link.phase = .retired
+    confirmed = -1
     waiting += (link.question?.readers ?? []) + link.catchingUp.flatMap(\.readers)
     (link.question, link.catchingUp) = (nil, [])
-    for id in link.clients { if let session = engine.sessions[id] { loseWatches(of: session) } }
+    for id in link.clients.keys { if let session = engine.sessions[id] { loseWatches(of: session) } }
+    subscribers.end(committed: committed)
+  }
+
+  private func close(_ link: RelayLink) {
+    effects.append(.peer(.close(link: link.id)))
+    linkEnded(link.id)
   }
 
   private func loseWatches(of session: Session) {
@@ -237,7 +279,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   func flush() {
-    guard let link = current, link.isReady else { return }
+    guard let link = current, link.phase == .ready else { return }
     askPosition(link)
     guard !link.output.isEmpty else { return }
     effects.append(.peer(.send(link: link.id, link.output)))
@@ -247,10 +289,11 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   // MARK: events
 
   func linkOpened(_ id: Int) {
-    guard let link = links.first(where: { $0.id == id }) else { return }
+    guard let link = current, link.id == id else { return }
     let login: [UInt8] = memberLogin.map { RESPCommand.encode([Array("AUTH".utf8)] + $0) } ?? []
-    link.greetings = login.isEmpty ? 1 : 2
-    effects.append(.peer(.send(link: id, login + RESPCommand.encode("REPLCONF", "TERN-RELAY"))))
+    link.phase = .greeting(login.isEmpty ? 2 : 3)
+    let origin: [UInt8] = RESPCommand.encode("REPLCONF", "TERN-FROM", member.runID, String(-id))
+    effects.append(.peer(.send(link: id, login + origin + RESPCommand.encode("REPLCONF", "TERN-RELAY"))))
   }
 
   func linkEnded(_ id: Int) {
@@ -262,28 +305,41 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   func linkReceived(_ id: Int, _ bytes: UnsafeRawBufferPointer) {
     guard let link = links.first(where: { $0.id == id }) else { return }
+    link.silence = RelayLink.Silence()
     link.parser.append(bytes)
     do throws(RESPReplyParser.Malformed) {
-      while let frame = try link.parser.next() { try take(frame, link) }
+      while let frame = try link.parser.next() {
+        if case .greeting(let count) = link.phase { try takeGreeting(frame, left: count - 1, link) } else { try take(frame, link) }
+      }
     } catch {
-      log(.notice, "The leader does not relay the commands of this member's clients: \(error)")
-      effects.append(.peer(.close(link: id)))
-      linkEnded(id)
-      opensAt = steadyTime + 50
+      if loggedStream != link.stream { log(.notice, "The leader does not relay the commands of this member's clients: \(error)") }
+      loggedStream = link.stream
+      close(link)
+      opensAt.urgent = steadyTime + 50
     }
   }
 
-  private func take(_ frame: RESPValue, _ link: RelayLink) throws(RESPReplyParser.Malformed) {
-    if frame.isError {
-      let text: String = printable((frame.text ?? "").utf8, count: 120)
-      // Other errors will not end before the stream does.
-      if link.greetings != 0, !["NOLEADER", "LOADING", "BUSY", "ERR max number"].contains(where: { text.hasPrefix($0) }) {
+  /// - Parameter left: the number of replies after this one
+  private func takeGreeting(_ reply: RESPValue, left: Int, _ link: RelayLink) throws(RESPReplyParser.Malformed) {
+    if reply.isError {
+      let text: String = printable((reply.text ?? "").utf8, count: 120)
+      if ["NOLEADER", "LOADING", "BUSY", "ERR max number"].contains(where: { text.hasPrefix($0) }) { throw .init(text) }
+      guard left == 1 else {
+        // Other errors will not end before the stream does.
         refusedStream = link.stream
         updateDeferralRules()
+        throw .init(text)
       }
-      throw .init(text)
+      link.isLegacy = true
     }
-    if let greetings = link.greetings, greetings > 0 { return link.greetings = greetings - 1 }
+    link.phase = left > 0 ? .greeting(left) : .ready
+    guard left == 0 else { return }
+    engine.deferring.subscribers = !link.isLegacy
+    if link.isLegacy { subscribers.end(committed: committed) } else { subscribers.reportAll(on: link) }
+  }
+
+  private func take(_ frame: RESPValue, _ link: RelayLink) throws(RESPReplyParser.Malformed) {
+    if frame.isError { throw .init(printable((frame.text ?? "").utf8, count: 120)) }
     guard let fields = frame.elements, let kind = fields.first?.integerValue.flatMap({ Relay.Frame(rawValue: $0) }) else {
       throw .init("a malformed reply")
     }
@@ -292,7 +348,14 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       return value
     }
     switch kind {
-    case .position: takePosition(epoch: UInt64(try number(1)), dataEnd: try number(2), logEnd: try number(3), link)
+    case .position:
+      if fields.count > 4, let question = link.question { takeLeaderTime(try number(4), askedAt: question.at) }
+      takePosition(epoch: UInt64(try number(1)), dataEnd: try number(2), logEnd: try number(3), link)
+    case .pong:
+      guard link.phase == .ready else { return }
+      takeLeaderTime(try number(3), askedAt: try number(2))
+      subscribers.release(upTo: try number(1), committed: committed)
+    case .beat: break
     case .noPosition: retire(link)
     case .output: takeOutput(fields.last?.bytes ?? [], of: try number(1), database: Int(try number(2)), link)
     case .lost: lose(try number(1), on: link)
@@ -323,14 +386,13 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if database < engine.databaseCount { run.session.databaseIndex = database }
     if deferral.kind == .forward, deferral.watches, bytes.first == UInt8(ascii: "+") {
       deferral.watchesAtLeader = true
-      if link.closesAt != nil { loseWatches(of: run.session) }
+      if link.phase == .retired { loseWatches(of: run.session) }
     }
     endRun(of: run.session, deferral)
   }
 
   /// The outcome of the client's commands will not become known. Writes are never sent again.
   private func lose(_ client: Int64, on link: RelayLink) {
-    link.clients.remove(client)
     if let session = engine.sessions[client] { loseWatches(of: session) }
     guard let run = link.runs.removeValue(forKey: client), let deferral = run.session.deferral else { return }
     guard deferral.writes || run.missing < deferral.count, !plants(.repeatsForwarded) else { return waiting.append(run.session) }
@@ -343,6 +405,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   private func endRun(of session: Session, _ deferral: Deferral) {
     if deferral.kind == .transaction { engine.abandonTransaction(session) }
+    // CLIENT CACHING was meant for this command.
+    if session.gates.contains(.tracking) { session.tracking?.isCachingGiven = false }
     (deferral.run, deferral.isMuted, deferral.since) = ([], false, nil)
     replay(session, with: [])
   }

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 
 /// The services that the leader's end of the relay needs from its node.
 protocol LeaderContext: AnyObject {
@@ -15,10 +16,11 @@ protocol LeaderContext: AnyObject {
 final class RelayLeader<Member: LeaderContext>: NodePart {
   private unowned(unsafe) let member: Member
   private let holding: Holding
-  private var requests: [RelayRequest] = []
-  /// By the ids of their sessions, and by the ids of the relay's session and the follower's client.
+  /// They run after the batch in which they have arrived.
+  private var requests: [(carrier: Carrier, request: RelayRequest)] = []
+  /// Both by the ids of their sessions.
+  private var carriers: [Int64: Carrier] = [:]
   private var proxies: [Int64: Proxy] = [:]
-  private var proxyIDs: [Int64: [Int64: Int64]] = [:]
 
   init(_ member: Member, _ holding: Holding) {
     (self.member, self.holding) = (member, holding)
@@ -26,102 +28,172 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
   }
 
   var isBusy: Bool { !requests.isEmpty || !proxies.isEmpty }
+  private var carriersInOrder: [Carrier] { carriers.sorted { $0.key < $1.key }.map(\.value) }
 
-  /// `REPLCONF TERN-RELAY`, `TERN-READ`, `TERN-RUN` and `TERN-END`. Returns false for other options.
+  /// Takes the options of REPLCONF that belong to the relay. Returns false for others.
   func take(_ call: Call) throws(CommandError) -> Bool {
-    let kind: RelayRequest.Kind?
-    if call.count > 7, call.is(1, "TERN-RUN") {
-      var bytes: [UInt8] = call.bytes(7)
-      for index in 8..<call.count { bytes += call[index].buffer }
-      let database: Int = Int(try call.integer(3, in: 0...Int64(engine.databaseCount - 1), or: .databaseOutOfRange))
-      kind = .run(
-        client: try call.integer(2, in: 0...Int64.max, or: .notInteger), database: database, flags: call.bytes(4),
-        user: call[5].count == 0 ? nil : call.bytes(5), address: call[6].count == 0 ? "" : printable(call.bytes(6)), bytes: bytes)
-    } else if call.count == 2, call.is(1, "TERN-READ") {
-      kind = .read
-    } else if call.count == 3, call.is(1, "TERN-END") {
-      kind = .end(client: try call.integer(2, or: .notInteger))
-    } else if call.count == 2, call.is(1, "TERN-RELAY") {
-      kind = nil
-    } else {
-      return false
-    }
-    guard engine.access.isMember(call.session), !engine.isExecutingTransaction else { throw ReplicationCommands.notMember }
-    guard let kind else {
-      guard member.leads else { throw CommandError(engine.settings.notLeaderText) }
-      // The replies of its clients are held before they get here.
-      (call.session.isAsynchronous, call.session.name) = (true, Array("tern-relay".utf8))
-      call.session.gates.insert(.noEvict)
+    guard let request = try RelayRequest(call) else { return false }
+    let session: Session = call.session
+    guard engine.access.isMember(session), !engine.isExecutingTransaction else { throw ReplicationCommands.notMember }
+    switch request {
+    case .from(let origin):
+      engine.sessions.introduce(session, as: origin)
       call.reply.ok()
-      return true
+    case .begin:
+      guard member.leads else { throw CommandError(engine.settings.notLeaderText) }
+      let carrier: Carrier = carriers[session.id] ?? Carrier(session, isLegacy: session.origin == nil)
+      carriers[session.id] = carrier
+      if carrier.isLegacy { engine.sessions.introduce(session, as: Origin(name: [], number: 0)) }
+      // The replies of its clients are held before they get here.
+      (session.isAsynchronous, session.name) = (true, Array("tern-relay".utf8))
+      call.reply.ok()
+      requests.append((carrier, request))
+    default:
+      guard let carrier = carriers[session.id] else { throw CommandError("ERR REPLCONF TERN-RELAY must come first") }
+      requests.append((carrier, request))
     }
-    requests.append(RelayRequest(carrier: call.session, kind: kind))
     return true
   }
 
   func serveRequests() {
     guard !requests.isEmpty else { return }
-    let batch: [RelayRequest] = requests
+    let batch: [(carrier: Carrier, request: RelayRequest)] = requests
     requests = []
-    for request in batch where !request.carrier.gates.contains(.closing) {
-      switch request.kind {
+    for (carrier, request) in batch where !carrier.session.gates.contains(.closing) {
+      switch request {
+      case .from, .begin: windDownSuperseded()
       case .read:
-        member.confirmPosition { [unowned self, carrier = request.carrier] in send($1 ? .position : .noPosition, $0, to: carrier) }
-      case .end(let client):
-        requests.removeAll { if case .run(client, _, _, _, _, _) = $0.kind { $0.carrier === request.carrier } else { false } }
-        if let id = proxyIDs[request.carrier.id]?[client] { closeProxy(id) }
-      case .run(let client, _, _, _, _, _) where !member.leads || member.isStopping: send(.retry, [client], to: request.carrier)
-      // In the engine's own pause, a change of the leader would answer it with an error.
-      case .run where engine.gates.contains(.paused): requests.append(request)
-      case .run(let client, let database, let flags, let user, let address, let bytes):
-        let known: Proxy? = proxyIDs[request.carrier.id]?[client].flatMap { proxies[$0] }
-        let proxy: Proxy = known ?? openProxy(for: client, at: address, request.carrier)
-        let session: Session = proxy.session
-        engine.routing.impersonate(user, foreign: nil, in: session)
-        (session.databaseIndex, session.isAsynchronous) = (database, flags.contains(UInt8(ascii: "a")))
-        session.reply.isRESP3 = flags.first == UInt8(ascii: "3")
-        if flags.contains(UInt8(ascii: "w")) {
-          if known == nil { session.gates.insert(.watchBroken) }
-        } else if session.transaction.watchCount > 0 || session.gates.contains(.watchBroken) {
-          engine.watches.removeAll(of: session)
+        member.confirmPosition { [unowned self, time = member.now] position, isCommitted in
+          send(isCommitted ? .position : .noPosition, position + [time], to: carrier)
         }
-        proxy.rest += bytes
-        run(proxy)
+      case .end(let client):
+        requests.removeAll { if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false } }
+        carrier.users[client] = nil
+        if let proxy = carrier.proxies[client] { close(proxy) }
+      case .run(let run) where !member.leads || member.isStopping || carrier.isSuperseded: send(.retry, [run.client], to: carrier)
+      // In the engine's own pause, a change of the leader would answer it with an error.
+      case .run where engine.gates.contains(.paused): requests.append((carrier, request))
+      case .run(let run): begin(run, carrier)
+      case .limits(let client, let limits): carrier.users[client] = limits.isEmpty ? nil : engine.access.foreignUser(limits: limits)
+      case .listen(let client, let kind, let name, let isSubscribed): listen(client, kind, name, isSubscribed, carrier)
+      case .ping(let number, let time):
+        carrier.hasPinged = true
+        send(.pong, [number, time, member.now], to: carrier)
       }
     }
   }
 
-  private func send(_ frame: Relay.Frame, _ numbers: [Int64], bytes: [UInt8]? = nil, to carrier: Session) {
-    guard !carrier.gates.contains(.closing) else { return }
-    carrier.reply.array(1 + numbers.count + (bytes == nil ? 0 : 1))
-    carrier.reply.integer(frame.rawValue)
-    for number in numbers { carrier.reply.integer(number) }
-    if let bytes { carrier.reply.bulk(bytes) }
-    engine.sessions.touch(carrier)
+  private func send(_ frame: Relay.Frame, _ numbers: [Int64], bytes: [UInt8]? = nil, to carrier: Carrier) {
+    let session: Session = carrier.session
+    guard !session.gates.contains(.closing) else { return }
+    session.reply.array(1 + numbers.count + (bytes == nil ? 0 : 1))
+    session.reply.integer(frame.rawValue)
+    for number in numbers { session.reply.integer(number) }
+    if let bytes { session.reply.bulk(bytes) }
+    engine.sessions.touch(session)
+  }
+
+  // MARK: links
+
+  /// Sends signs of life, and stops serving silent links.
+  func tick(silentTicksMax: Int) {
+    guard !carriers.isEmpty else { return }
+    for carrier in carriersInOrder where carrier.hasPinged {
+      carrier.silentTicks = carrier.session.lastInteraction == carrier.heardAt ? carrier.silentTicks + 1 : 0
+      carrier.heardAt = carrier.session.lastInteraction
+      if carrier.silentTicks >= silentTicksMax { carrier.session.gates.insert(.superseded) }
+      // A follower that can still be reached closes the link itself, after the last reply.
+      let isAbandoned: Bool = carrier.silentTicks >= silentTicksMax * 10 && !holdsOutput(for: carrier)
+      if isAbandoned { disconnect(carrier.session) } else { send(.beat, [], to: carrier) }
+    }
+    windDownSuperseded()
+  }
+
+  private func holdsOutput(for carrier: Carrier) -> Bool {
+    carrier.session.unsentBytes > 0 || carrier.proxies.values.contains { $0.session.held != nil || $0.session.gates.contains(.blocked) }
+  }
+
+  /// The clients of a superseded link get the replies that are due, and change nothing more. A command that waits for a key or for replicas
+  /// has done nothing so far, so it can go on waiting on the next link.
+  func windDownSuperseded() {
+    for carrier in carriersInOrder where carrier.isSuperseded && !carrier.isWoundDown {
+      carrier.isWoundDown = true
+      removeSubscribers(of: carrier)
+      for (client, proxy) in carrier.proxies.sorted(by: { $0.key < $1.key }) {
+        proxy.session.gates.insert(.superseded)
+        switch proxy.session.blocked {
+        case .keys?, .wait?:
+          send(.retry, [client], to: carrier)
+          close(proxy)
+        default: break
+        }
+      }
+      send(.noPosition, [], to: carrier)
+    }
+  }
+
+  /// A connection has closed.
+  func forget(_ session: Session) {
+    guard let carrier = carriers.removeValue(forKey: session.id) else { return }
+    removeSubscribers(of: carrier)
+    for (_, proxy) in carrier.proxies.sorted(by: { $0.key < $1.key }) { close(proxy) }
+  }
+
+  // MARK: subscribers
+
+  private func listen(_ client: Int64, _ kind: SubscriptionKind, _ name: [UInt8], _ isSubscribed: Bool, _ carrier: Carrier) {
+    guard !carrier.isSuperseded else { return }
+    let session: Session = carrier.subscribers[client] ?? engine.pubsub.addListener(to: [], kind, nil)
+    if isSubscribed { engine.pubsub.subscribe(session, kind, name) } else { engine.pubsub.unsubscribe(session, kind, name) }
+    carrier.subscribers[client] = session.subscriptions.isEmpty ? nil : session
+  }
+
+  private func removeSubscribers(of carrier: Carrier) {
+    for session in carrier.subscribers.values { engine.pubsub.removeListener(session) }
+    carrier.subscribers = [:]
   }
 
   // MARK: sessions
 
-  private func openProxy(for client: Int64, at address: String, _ carrier: Session) -> Proxy {
-    let session: Session = engine.openSession(address: address.isEmpty ? carrier.address : address, localAddress: carrier.localAddress)
+  private func begin(_ run: RelayRequest.Run, _ carrier: Carrier) {
+    let known: Proxy? = carrier.proxies[run.client]
+    let proxy: Proxy = known ?? openProxy(for: run.client, at: run.address, carrier)
+    let session: Session = proxy.session
+    invariant(proxy.rest.isEmpty && session.blocked == nil, "a follower sends a client's commands before the earlier ones are answered")
+    engine.routing.impersonate(run.user, foreign: carrier.users.isEmpty ? nil : carrier.users[run.client], in: session)
+    (session.databaseIndex, session.isAsynchronous) = (run.database, run.flags.contains(Relay.Flag.isAsynchronous))
+    session.reply.isRESP3 = run.flags.first == UInt8(ascii: "3")
+    if run.flags.contains(Relay.Flag.isNoTouch) { session.gates.insert(.noTouch) } else { session.gates.remove(.noTouch) }
+    if run.flags.contains(Relay.Flag.isNoLoop) != (session.signature != nil) {
+      session.signature = session.signature == nil ? carrier.signature(of: run.client) : nil
+    }
+    if run.flags.contains(Relay.Flag.hasWatches) {
+      if known == nil { session.gates.insert(.watchBroken) }
+    } else if session.transaction.watchCount > 0 || session.gates.contains(.watchBroken) {
+      engine.watches.removeAll(of: session)
+    }
+    proxy.rest += run.bytes
+    execute(proxy)
+  }
+
+  private func openProxy(for client: Int64, at address: String, _ carrier: Carrier) -> Proxy {
+    let link: Session = carrier.session
+    let session: Session = engine.openSession(address: address.isEmpty ? link.address : address, localAddress: link.localAddress)
     session.libraryName = Array("tern-forwarded".utf8)
     let proxy: Proxy = Proxy(session, carrier: carrier, client: client)
     proxies[session.id] = proxy
-    proxyIDs[carrier.id, default: [:]][client] = session.id
+    carrier.proxies[client] = proxy
     return proxy
   }
 
-  /// The connection of a follower has closed.
-  func forget(_ carrier: Session) { for id in proxyIDs.removeValue(forKey: carrier.id)?.values.sorted() ?? [] { closeProxy(id) } }
-
-  private func closeProxy(_ id: Int64) {
-    guard let proxy = proxies.removeValue(forKey: id) else { return }
-    proxyIDs[proxy.carrier.id]?[proxy.client] = nil
+  private func close(_ proxy: Proxy) {
+    guard proxies.removeValue(forKey: proxy.session.id) != nil else { return }
+    proxy.carrier.proxies[proxy.client] = nil
     member.forgetWaits(of: proxy.session)
     engine.closeSession(proxy.session)
   }
 
-  private func run(_ proxy: Proxy) {
+  private func execute(_ proxy: Proxy) {
     while !proxy.rest.isEmpty, !proxy.session.gates.contains(.blocked) {
       let consumed: Int = proxy.rest.withUnsafeBytes { engine.execute(proxy.session, $0, now: member.now) }
       // A follower sends whole commands.
@@ -137,7 +209,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     let resumed: [Proxy] = engine.sessions.resumed.compactMap { proxies[$0.id] }
     if !resumed.isEmpty {
       engine.sessions.resumed.removeAll { proxies[$0.id] != nil }
-      for proxy in resumed { run(proxy) }
+      for proxy in resumed { execute(proxy) }
       member.holdNewOutput()
     }
     for session in engine.sessions.touched where session.gates.contains(.forwarded) {
@@ -146,39 +218,44 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     }
     for proxy in engine.sessions.killed.compactMap({ proxies[$0.id] }) {
       send(.lost, [proxy.client], to: proxy.carrier)
-      closeProxy(proxy.session.id)
-    }
-  }
-
-  /// This node no longer leads. A command that waits for a key has taken nothing, so it can go on waiting at the next leader.
-  func returnBlockedProxies() {
-    for (id, proxy) in proxies.sorted(by: { $0.key < $1.key }) {
-      guard case .keys? = proxy.session.blocked else { continue }
-      send(.retry, [proxy.client], to: proxy.carrier)
-      closeProxy(id)
+      close(proxy)
     }
   }
 }
 
-/// A request of a follower. It runs after the batch in which it has arrived.
-private struct RelayRequest {
-  enum Kind {
-    case read
-    case run(client: Int64, database: Int, flags: [UInt8], user: [UInt8]?, address: String, bytes: [UInt8])
-    case end(client: Int64)
-  }
+/// The leader's end of a follower's link. Its dictionaries have the follower's ids of clients as keys.
+private final class Carrier {
+  let session: Session
+  /// The follower is of a release without TERN-FROM.
+  let isLegacy: Bool
+  var proxies: [Int64: Proxy] = [:]
+  /// Their users, if these are restricted on the follower.
+  var users: [Int64: User] = [:]
+  /// Sessions that stand for the follower's subscribers, so that they are counted.
+  var subscribers: [Int64: Session] = [:]
+  /// Silence counts from the first ping.
+  var hasPinged: Bool = false
+  /// `Session.lastInteraction` at the last tick.
+  var heardAt: Int64 = 0
+  var silentTicks: Int = 0
+  var isWoundDown: Bool = false
 
-  let carrier: Session
-  let kind: Kind
+  init(_ session: Session, isLegacy: Bool) { (self.session, self.isLegacy) = (session, isLegacy) }
+
+  var isSuperseded: Bool { session.gates.contains(.superseded) }
+
+  func signature(of client: Int64) -> [UInt8] {
+    RESPCommand.encode([Array("PUBLISH".utf8), Array(Relay.writerChannel.utf8), (session.origin?.name ?? []) + Array(" \(client)".utf8)])
+  }
 }
 
 /// The session on the leader for a client of a follower.
 private final class Proxy {
   let session: Session
-  let carrier: Session
+  let carrier: Carrier
   let client: Int64
   /// Commands that are queued after a blocked command.
   var rest: [UInt8] = []
 
-  init(_ session: Session, carrier: Session, client: Int64) { (self.session, self.carrier, self.client) = (session, carrier, client) }
+  init(_ session: Session, carrier: Carrier, client: Int64) { (self.session, self.carrier, self.client) = (session, carrier, client) }
 }

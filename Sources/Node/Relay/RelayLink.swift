@@ -1,6 +1,6 @@
 internal import TernEngine
 
-/// A follower's connection to one leader.
+/// A follower's connection to one leader, and the requests on it.
 final class RelayLink {
   /// Commands of a client that the leader has, without all of their replies.
   struct Run {
@@ -10,42 +10,75 @@ final class RelayLink {
     var missing: Int
   }
 
+  enum Phase: Equatable {
+    case connecting
+    /// This many replies are still to come.
+    case greeting(Int)
+    case ready
+    /// It takes no more requests, and ends after the last reply.
+    case retired
+  }
+
+  /// Ticks since the leader has last sent anything here.
+  struct Silence {
+    var ticks: Int = 0
+    /// Those in which its stream has moved, so that only this connection can be at fault.
+    var besideStream: Int = 0
+  }
+
   let id: Int
   /// `UpstreamMachine.link`. The relay lasts as long as the stream.
   let stream: Int
+  var phase: Phase = .connecting
+  /// The leader is of a release without TERN-FROM.
+  var isLegacy: Bool = false
+  var silence: Silence = Silence()
   var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
-  /// Replies to the greeting that are still to come; nil before the connection is open.
-  var greetings: Int?
-  /// Set when the link takes no more requests.
-  var closesAt: Int64?
   var output: [UInt8] = []
   /// The readers for which the position was asked, and when; nil if no question is open.
   var question: (readers: [Session], at: Int64)?
   /// Readers that wait until the log has reached the position.
   var catchingUp: [(offset: Int64, readers: [Session])] = []
   var runs: [Int64: Run] = [:]
-  /// The clients for which the leader keeps a session.
-  var clients: Set<Int64> = []
+  /// The clients for which the leader keeps a session, with the `User.limits` that it knows.
+  var clients: [Int64: [UInt8]] = [:]
+  /// The number of the latest ping.
+  private(set) var pings: Int64 = 0
 
   init(id: Int, stream: Int) { (self.id, self.stream) = (id, stream) }
 
-  var isReady: Bool { greetings == 0 && closesAt == nil }
-
   /// Below the lowest `proto-max-bulk-len`.
   private static let pieceBytes: Int = 512 << 10
+
+  func ping(at time: Int64) {
+    pings += 1
+    output += RESPCommand.encode("REPLCONF", "TERN-PING", String(pings), String(time))
+  }
+
+  func report(_ change: PubSub.Change) {
+    let words: [String] = ["REPLCONF", "TERN-LISTEN", String(change.sessionID), String(change.kind.rawValue)]
+    RESPCommand.encode(words.map { Array($0.utf8) } + [change.name, Array((change.isSubscribed ? "1" : "0").utf8)], into: &output)
+  }
 
   func forward(_ session: Session, _ deferral: Deferral, _ engine: Engine) {
     let isTransaction: Bool = deferral.kind == .transaction
     let bytes: [UInt8] = isTransaction ? engine.routing.encodedTransaction(of: session) : deferral.run
     var flags: [UInt8] = [session.reply.isRESP3 ? UInt8(ascii: "3") : UInt8(ascii: "2")]
-    if session.isAsynchronous { flags.append(UInt8(ascii: "a")) }
-    if deferral.watchesAtLeader { flags.append(UInt8(ascii: "w")) }
+    if session.isAsynchronous { flags.append(Relay.Flag.isAsynchronous) }
+    if deferral.watchesAtLeader { flags.append(Relay.Flag.hasWatches) }
+    if session.gates.contains(.noTouch) { flags.append(Relay.Flag.isNoTouch) }
+    if session.gates.contains(.tracking), session.tracking?.isNoLoop == true { flags.append(Relay.Flag.isNoLoop) }
+    let limits: [UInt8] = session.gates.contains(.restricted) ? session.user?.limits ?? [] : []
+    let known: [UInt8]? = clients.updateValue(limits, forKey: session.id)
+    if limits != known ?? [], !isLegacy {
+      RESPCommand.encode(["REPLCONF", "TERN-LIMITS", String(session.id)].map { Array($0.utf8) } + [limits], into: &output)
+    }
     let pieces: Int = (bytes.count + Self.pieceBytes - 1) / Self.pieceBytes
     RESPCommand.header("*", 7 + pieces, into: &output)
     for var word in ["REPLCONF", "TERN-RUN", String(session.id), String(session.databaseIndex)] {
       word.withUTF8 { RESPCommand.bulk(UnsafeRawBufferPointer($0), into: &output) }
     }
-    let address: [UInt8] = clients.insert(session.id).inserted ? Array(session.address.utf8) : []
+    let address: [UInt8] = known == nil ? Array(session.address.utf8) : []
     for word in [flags, session.user?.name ?? [], address] { word.withUnsafeBytes { RESPCommand.bulk($0, into: &output) } }
     for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) {
       bytes[start...].prefix(Self.pieceBytes).withUnsafeBytes { RESPCommand.bulk($0, into: &output) }

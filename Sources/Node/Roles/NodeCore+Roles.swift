@@ -59,7 +59,7 @@ extension NodeCore {
   }
 
   private func disconnectBlocked() {
-    relay?.leader.returnBlockedProxies()
+    relay?.leader.windDownSuperseded()
     engine.disconnectBlocked(
       CommandError("UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"))
     waits.forgetAll()

@@ -72,7 +72,9 @@ extension SortCommands {
     var elements = SortedElements(request)
     if let entry { elements.load(entry) }
     // Pages of a result must fit together, whichever members of a cluster answer.
-    if call.engine.settings.offersQuorum, entry?.type == .set, entry?.layout == .table { elements.forgetTableOrder() }
+    if call.engine.settings.offersQuorum, let entry, entry.type == .set, entry.layout != .flat, entry.layout != .integers {
+      elements.forgetTableOrder()
+    }
     try elements.sort(in: database)
     guard let destination = request.destination else { return reply(call, elements, request) }
     let stored = database.storeSorted(call.key(destination), elements, request)

@@ -1,0 +1,49 @@
+internal import TernEngine
+
+/// A request of a follower to its leader: see `Relay`.
+enum RelayRequest {
+  struct Run {
+    let client: Int64
+    let database: Int
+    let flags: [UInt8]
+    /// nil for the follower itself.
+    let user: [UInt8]?
+    /// Empty unless the client is new.
+    let address: String
+    let bytes: [UInt8]
+  }
+
+  case from(Origin)
+  case begin
+  case read
+  case run(Run)
+  case end(client: Int64)
+  case limits(client: Int64, [UInt8])
+  case listen(client: Int64, SubscriptionKind, name: [UInt8], isSubscribed: Bool)
+  case ping(number: Int64, time: Int64)
+
+  /// nil for other options of REPLCONF.
+  init?(_ call: Call) throws(CommandError) {
+    func number(_ index: Int) throws(CommandError) -> Int64 { try call.integer(index, or: .notInteger) }
+    switch call.count {
+    case 8... where call.is(1, "TERN-RUN"):
+      var bytes: [UInt8] = call.bytes(7)
+      for index in 8..<call.count { bytes += call[index].buffer }
+      let database: Int64 = try call.integer(3, in: 0...Int64(call.engine.databaseCount - 1), or: .databaseOutOfRange)
+      self = .run(
+        Run(
+          client: try call.integer(2, in: 0...Int64.max, or: .notInteger), database: Int(database), flags: call.bytes(4),
+          user: call[5].count == 0 ? nil : call.bytes(5), address: call[6].count == 0 ? "" : printable(call.bytes(6)), bytes: bytes))
+    case 2 where call.is(1, "TERN-READ"): self = .read
+    case 2 where call.is(1, "TERN-RELAY"): self = .begin
+    case 3 where call.is(1, "TERN-END"): self = .end(client: try number(2))
+    case 4 where call.is(1, "TERN-PING"): self = .ping(number: try number(2), time: try number(3))
+    case 4 where call.is(1, "TERN-FROM"): self = .from(Origin(name: call.bytes(2), number: try number(3)))
+    case 4 where call.is(1, "TERN-LIMITS"): self = .limits(client: try number(2), call.bytes(3))
+    case 6 where call.is(1, "TERN-LISTEN"):
+      guard let kind = SubscriptionKind(rawValue: try number(3)) else { throw .syntax }
+      self = .listen(client: try number(2), kind, name: call.bytes(4), isSubscribed: try number(5) != 0)
+    default: return nil
+    }
+  }
+}
