@@ -6,42 +6,30 @@ import Testing
 
 /// Clients of a follower: linearizable reads, and forwarded writes.
 @Suite struct RelayTests {
-  private let world: World = .discovering(3)
-  private let leader: SimulatedNode
-  private let follower: SimulatedNode
-  private let other: SimulatedNode
-  /// Clients of the follower, and of the leader.
-  private let client: Terminal
-  private let direct: Terminal
+  private let cluster: RelayCluster
+  private var world: World { cluster.world }
+  private var leader: SimulatedNode { cluster.leader }
+  private var follower: SimulatedNode { cluster.follower }
+  private var other: SimulatedNode { cluster.other }
+  private var client: Terminal { cluster.client }
+  private var direct: Terminal { cluster.direct }
 
-  init() throws {
-    let settled: (leader: SimulatedNode, others: [SimulatedNode]) = try world.settle()
-    (leader, follower, other) = (settled.leader, settled.others[0], settled.others[1])
-    (client, direct) = (Terminal(world, to: follower), Terminal(world, to: leader))
-  }
-
-  private func everywhere(_ command: String) {
-    for node in [leader, follower, other] { #expect(Terminal(world, to: node)(command) == "OK") }
-  }
-
-  /// The terminal's own connection would be closed by a follower without forwarding.
-  private func handOver(to node: SimulatedNode) { #expect(Terminal(world, to: leader)("TERN HANDOVER \(node.address):6379") == "OK") }
+  init() throws { cluster = try RelayCluster() }
 
   @Test func `a follower that is behind answers with the latest value, and with old ones only on request`() {
-    everywhere("CONFIG SET tern-forward no")
+    cluster.everywhere("CONFIG", "SET", "tern-forward", "no")
     #expect(direct("SET k old") == "OK" && client("GET k") == "old")
     world.cut(from: [leader.host], to: [follower.host])
     #expect(direct("SET k new") == "OK")
     #expect(Terminal(world, to: follower).pipeline("CLIENT DURABILITY async", "GET k") == ["OK", "old"])
     client.send(["GET k", "KEYS *", "EVAL return(redis.call('GET','k')) 0", "MULTI", "GET k", "EXEC", "SET k x"])
     #expect(client.replies(1, within: 300) == [])
-    world.faults.resetShare = 0
     world.heal()
     #expect(client.replies(7) == ["new", "[k]", "new", "OK", "QUEUED", "[new]", "-READONLY You can't write against a read only replica."])
   }
 
   @Test func `a follower without a leader says so`() {
-    everywhere("CONFIG SET tern-forward no")
+    cluster.everywhere("CONFIG", "SET", "tern-forward", "no")
     for node in [leader, other] { world.crash(node.host) }
     #expect(client("GET k").hasPrefix("-NOLEADER"))
     #expect(client.pipeline("CONFIG SET tern-forward yes", "SET k v", "PING").map { $0.prefix(9) } == ["OK", "-NOLEADER", "PONG"])
@@ -84,7 +72,7 @@ import Testing
     #expect(client.pipeline("WATCH k", "UNWATCH") == ["OK", "OK"] && direct("SET k 3") == "OK")
     #expect(client.pipeline("MULTI", "INCR k", "EXEC", "WATCH k").suffix(2) == ["[4]", "OK"])
     #expect(direct("WATCH k") == "OK")
-    handOver(to: other)
+    cluster.handOver(to: other)
     for terminal in [client, direct] { #expect(terminal.pipeline("MULTI", "INCR k", "EXEC", "GET k") == ["OK", "QUEUED", "nil", "4"]) }
     #expect(client.pipeline("MULTI", "INCR", "INCR k", "EXEC").last?.hasPrefix("-EXECABORT") == true)
   }
@@ -105,7 +93,7 @@ import Testing
     client.send(["BLPOP q 0", "LLEN q"])
     gone.close()
     world.run(for: 50)
-    handOver(to: other)
+    cluster.handOver(to: other)
     world.run(for: 500)
     #expect(direct("RPUSH q a b") == "2")
     #expect(client.replies(2) == ["[q a]", "1"])
@@ -113,7 +101,7 @@ import Testing
   }
 
   @Test func `a command runs with the rights of its user on both members`() {
-    everywhere("ACL SETUSER shop on >secret ~shop:* +@all")
+    cluster.everywhere("ACL", "SETUSER", "shop", "on", ">secret", "~shop:*", "+@all")
     #expect(client("AUTH shop secret") == "OK")
     #expect(client.pipeline("SET shop:a 1", "SET other 1", "SET shop:b 1").map { $0.prefix(7) } == ["OK", "-NOPERM", "OK"])
     #expect(client("EVAL return(redis.call('SET','other',1)) 0").contains("ACL failure in script"))
@@ -125,7 +113,9 @@ import Testing
     #expect(direct.pipeline("GET shop:a", "EXISTS other shop:n") == ["1", "0"])
   }
 
-  @Test(arguments: ["TERN-RELAY", "TERN-READ", "TERN-RUN 1 0 2 default here FLUSHALL", "TERN-PEER run=1"])
+  @Test(arguments: [
+    "TERN-RELAY", "TERN-READ", "TERN-RUN 1 0 2 default here FLUSHALL", "TERN-PEER run=1", "TERN-FROM run 1", "TERN-LISTEN 1 0 news 1",
+  ])
   func `only a member may relay or take part`(option: String) {
     #expect(direct.pipeline("ACL SETUSER copy on >secret +replconf +psync", "AUTH copy secret") == ["OK", "OK"])
     #expect(direct("REPLCONF " + option).hasPrefix("-NOPERM"))

@@ -23,10 +23,10 @@ final class Terminal: SimulatedProcess {
 
   /// Sends the commands together. Their words are separated by spaces.
   func send(_ commands: [String]) {
-    guard let connection = link.connection else { return }
-    world.send(
-      commands.flatMap { RESPCommand.encode(words: $0.split(separator: " ").map { String($0) }) }, on: connection, fromClient: true)
+    send(bytes: commands.flatMap { RESPCommand.encode(words: $0.split(separator: " ").map { String($0) }) })
   }
+
+  func send(bytes: [UInt8]) { if let connection = link.connection { world.send(bytes, on: connection, fromClient: true) } }
 
   /// Fewer than `count` if they do not come in time.
   func replies(_ count: Int, within limit: Int64 = 8000) -> [String] {

@@ -278,6 +278,28 @@ import VirtualClock
     }
   }
 
+  @Test func `a write with an unknown outcome is not applied after a later one on another connection`() async throws {
+    try await withPair { primary, replica in
+      let client = try client(primary)
+      #expect(try await replica.leader.incr("n") == 1)
+      #expect(try client.command("CLIENT", "PAUSE", "60000", "WRITE").text == "OK")
+      #expect(await code { try await replica.leader(within: .milliseconds(200)).incr("n") } == .outcomeUnknown)
+      #expect(try await replica.leader(durability: .async).get("n", as: Int.self) == 1)
+      #expect(try client.command("CLIENT", "UNPAUSE").text == "OK")
+      #expect(try await replica.leader.incr("n") == 2)
+    }
+  }
+
+  @Test func `a connection from before the leader's last change of role is replaced`() async throws {
+    try await withPair { primary, replica in
+      let client = try client(primary)
+      #expect(try await replica.leader.incr("n") == 1)
+      #expect(try client.command("REPLICAOF", "127.0.0.1", "\(try #require(replica.port))").text == "OK")
+      #expect(try client.command("REPLICAOF", "NO", "ONE").text == "OK")
+      #expect(try await replica.leader.incr("n") == 2)
+    }
+  }
+
   @Test func `durabilities that the leader cannot promise are refused, and nothing is applied`() async throws {
     try await withPair { primary, replica in
       for node in [primary, replica] {
