@@ -36,15 +36,11 @@ def trio(mode, program, member=None):
     """Yields the cluster and the host of its primary."""
     # A rewrite would fall into one of the short runs, and not into the others.
     lines = ["auto-aof-rewrite-percentage 0"]
-    cluster = lab.Cluster(lab.Network("abc", namespaces=False), mode, "abc", "abc", program, 5000, 10000, BASE_PORT, lines, member, lambda *_: None)
-    try:
-        cluster.start()
-        primary = cluster.settle() or sys.exit("%s does not start: %s" % (program, cluster.why))
+    with lab.Cluster(program, mode, nodes="abc", down_after=5000, failover_timeout=10000, base=BASE_PORT, lines=lines, member=member) as cluster:
+        primary = cluster.leader()
         yield cluster, primary
         if cluster.primary() != primary:
             sys.exit("%s: there was a failover during the measurement" % program)
-    finally:
-        cluster.stop(False)
 
 
 @contextlib.contextmanager

@@ -1,96 +1,40 @@
 #!/usr/bin/env python3
-"""How long a cluster of three nodes and three sentinels is without a writable primary.
+"""How long a cluster of three nodes is without a writable primary.
 
-  failover.py [--tern PATH] [--rounds 20] [--down-after 1000] [--only tern|redis] [--planned] [--durability async|quorum]
+  failover.py [--tern PATH] [--rounds 20] [--down-after 1000] [--only tern|redis] [--planned] [--durability quorum|async] [--sentinels]
               [--base-port 21000]
 
-Unplanned (default): kill -9 of the primary, until a replica accepts a write. Both replicas are tried every 2 ms, so the figure is that of
-the servers and sentinels, not of a client library. The same settings for Tern and for redis-server with redis-sentinel, one after the
-other, in one run.
+Tern's members use tern-join and tern-forward. With --sentinels they have a fixed list and three separate sentinels. redis-server and
+`--durability async` always use sentinels. --down-after is the sentinels' down-after-milliseconds, or else tern-election-timeout.
 
-Planned (--planned, Tern only): SENTINEL FAILOVER … COORDINATED and SIGTERM of the primary in turn, under a writer that asks the sentinels
-for the primary when it is refused: the longest time without an accepted write, and acknowledged writes that are gone afterwards. Fails (exit
-status 1) when one is gone, or when the median of either way is above 100 ms; rounds above that are named in any case.
+Unplanned (default): kill -9 of the primary, until another node accepts a write. Both are tried every 2 ms, so the figure is that of
+the servers and sentinels, not of a client library. Tern and redis-server run one after the other, with the same settings.
 
---durability is that of Tern's nodes.
+Planned (--planned, Tern only): TERN HANDOVER or SENTINEL FAILOVER … COORDINATED, and SIGTERM of the primary, in turn. Each member has a
+writer, which moves to the next member after an error; with sentinels, one writer asks them for the primary. Prints the longest time without
+an accepted write, and acknowledged writes that are gone afterwards. Fails (exit status 1) when one is gone, or when the median of either way
+is above 100 ms; rounds above that are named in any case.
 """
-import argparse, os, shutil, signal, statistics, sys, tempfile, threading, time
-from resp import Client, ask, fields, pairs
-from servers import RELEASE_SERVER, kill, names_of, need, spawn, spread, wait_until
+import argparse, itertools, os, signal, statistics, sys, threading, time
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Tests", "Faults"))
+import lab
+from resp import Client, ask, pairs
+from servers import RELEASE_SERVER, exit_on_sigterm, names_of, need, spread, wait_until
 
 # What a planned failover may take: milliseconds without an accepted write, in the median of the rounds of each way.
 PLANNED_LIMIT = 100
 
 
-class Cluster:
-    def __init__(self, name, server, sentinel, base, options):
-        self.name, self.server, self.sentinel, self.options = name, server, sentinel, options
-        self.directory = tempfile.mkdtemp(prefix="failover-%s-" % name)
-        self.ports = [base, base + 1, base + 2]
-        self.sentinels = [base + 10, base + 11, base + 12]
-        self.processes = {}
+def settled(cluster: lab.Cluster) -> str:
+    """Returns the primary's host when the sentinels have also seen the replicas follow it, which can take ten seconds longer."""
+    primary = cluster.leader()
 
-    def launch(self, port, command):
-        self.processes[port] = spawn(command, os.path.join(self.directory, "%d.log" % port), cwd=self.directory)
+    def are_linked() -> bool:
+        replicas = [pairs(replica) for address in cluster.sentinel_addresses() for replica in ask(address, "SENTINEL", "REPLICAS", lab.GROUP)]
+        return all(replica["master-link-status"] == "ok" and replica["master-port"] == str(cluster.node(primary)[1]) for replica in replicas)
 
-    def start_node(self, port, primary=None):
-        folder = os.path.join(self.directory, str(port))
-        os.makedirs(folder, exist_ok=True)
-        words = [self.server, "--port", port, "--bind", "127.0.0.1", "--dir", folder, "--save", "", "--repl-diskless-sync-delay", 0]
-        if self.name == "tern" and self.options.durability == "quorum":
-            words += ["--tern-durability", "quorum", "--tern-members", " ".join("127.0.0.1:%d" % member for member in self.ports)]
-        elif primary:
-            words += ["--replicaof", "127.0.0.1 %d" % primary]
-        self.launch(port, words)
-
-    def start(self):
-        for port in self.ports:
-            self.start_node(port, None if port == self.ports[0] else self.ports[0])
-        for port in self.sentinels:
-            path = os.path.join(self.directory, "sentinel-%d.conf" % port)
-            with open(path, "w") as file:
-                file.write("port %d\nbind 127.0.0.1\ndir %s\n" % (port, self.directory))
-                file.write("sentinel monitor mymaster 127.0.0.1 %d 2\n" % self.ports[0])
-                file.write("sentinel down-after-milliseconds mymaster %d\n" % self.options.down_after)
-                file.write("sentinel failover-timeout mymaster %d\nsentinel parallel-syncs mymaster 2\n" % self.options.failover_timeout)
-            self.launch(port, self.sentinel + [path, "--sentinel"])
-
-    def primary(self):
-        """The port that all sentinels report as the primary; None if they differ."""
-        ports = {int(ask(port, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")[1]) for port in self.sentinels}
-        return ports.pop() if len(ports) == 1 else None
-
-    def settle(self, timeout=90):
-        end = time.monotonic() + timeout
-        why = ""
-        while time.monotonic() < end:
-            try:
-                primary = self.primary()
-                why = self.unsettled(primary)
-                if not why:
-                    return primary
-            except (OSError, TypeError, ValueError, KeyError) as error:
-                why = repr(error)
-            time.sleep(0.1)
-        raise SystemExit("%s does not settle: %s (logs in %s)" % (self.name, why, self.directory))
-
-    def unsettled(self, primary):
-        if primary is None:
-            return "the sentinels disagree"
-        for port in self.sentinels:
-            state = pairs(ask(port, "SENTINEL", "MASTER", "mymaster"))
-            if state["flags"] != "master" or state["num-other-sentinels"] != "2" or state["num-slaves"] != "2":
-                return "sentinel %d: %s" % (port, state)
-            for replica in map(pairs, ask(port, "SENTINEL", "REPLICAS", "mymaster")):
-                if replica["flags"] != "slave" or replica["master-link-status"] != "ok" or replica["master-port"] != str(primary):
-                    return "sentinel %d: %s" % (port, replica)
-        info = fields(ask(primary, "INFO", "replication"))
-        return "" if info["role"] == "master" and info["connected_slaves"] == "2" else "primary: %s" % info
-
-    def stop(self):
-        kill(*self.processes.values())
-        if not self.options.keep:
-            shutil.rmtree(self.directory, ignore_errors=True)
+    wait_until(are_linked, 90, 0.1, SystemExit("the sentinels do not see the replicas follow"), OSError)
+    return primary
 
 
 def probe(port, found, stop):
@@ -107,96 +51,97 @@ def probe(port, found, stop):
         time.sleep(0.002)
 
 
-def unplanned(cluster, options):
+def unplanned(name: str, cluster: lab.Cluster, options: argparse.Namespace) -> list[float]:
     times = []
     for number in range(options.rounds):
-        primary = cluster.settle()
+        primary = settled(cluster)
         # Sentinels do not begin two failovers in short order.
-        time.sleep(options.failover_timeout * 2 / 1000 + 1.2 if number else 1)
+        time.sleep(options.failover_timeout * 2 / 1000 + 1.2 if number and cluster.sentinels else 1)
         found, stop = [], threading.Event()
-        threads = [threading.Thread(target=probe, args=(port, found, stop)) for port in cluster.ports if port != primary]
+        threads = [threading.Thread(target=probe, args=(cluster.node(host)[1], found, stop)) for host in cluster.nodes if host != primary]
+        start = time.monotonic()
+        cluster.signal("node", primary, signal.SIGKILL)
+        # Only now, or a follower would forward the probe to the old primary.
         for thread in threads:
             thread.start()
-        process = cluster.processes[primary]
-        start = time.monotonic()
-        process.kill()
         wait_until(lambda: found, 60, 0.001)
         stop.set()
         for thread in threads:
             thread.join()
-        process.wait()
         if not found:
-            raise SystemExit("%s: no new primary within 60 s (logs in %s)" % (cluster.name, cluster.directory))
+            raise SystemExit("%s: no new primary within 60 s" % name)
         taken, successor = min(found)
         times.append((taken - start) * 1000)
-        print("%s round %d: %.0f ms" % (cluster.name, number + 1, times[-1]), file=sys.stderr)
-        cluster.start_node(primary, successor)
+        print("%s round %d: %.0f ms" % (name, number + 1, times[-1]), file=sys.stderr)
+        restart(cluster, primary, successor)
     return times
 
 
-def writer(cluster, stop, accepted, gaps):
-    connection, port, value, latest = None, None, 0, time.monotonic()
-    while not stop.is_set():
+def restart(cluster: lab.Cluster, host: str, successor_port: int) -> None:
+    cluster.start_one("node", host, *([] if cluster.is_quorum else ["--replicaof", "127.0.0.1 %d" % successor_port]))
+
+
+def writer(cluster: lab.Cluster, home: int, stop: threading.Event, accepted: list[str], gaps: list[float]) -> None:
+    """Begins with the member or sentinel number `home`."""
+    connection, turn, latest = None, home, time.monotonic()
+    for number in itertools.count():
+        if stop.is_set():
+            break
+        value = "%d:%d" % (home, number)
         try:
-            if connection is None:
-                for sentinel in cluster.sentinels:
-                    try:
-                        port = int(ask(sentinel, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster", timeout=0.2)[1])
-                        break
-                    except (OSError, TypeError):
-                        continue
-                connection = Client(port, 2, raises=False)
-            reply = connection("RPUSH", "written", value)
-            if isinstance(reply, int):
+            if connection is None and cluster.sentinels:
+                named = ask(cluster.sentinel_addresses()[turn % 3], "SENTINEL", "GET-MASTER-ADDR-BY-NAME", lab.GROUP, timeout=0.2)
+                connection = Client(int(named[1]), 2, raises=False)
+            connection = connection or Client(cluster.node_addresses()[turn % 3], 2, raises=False)
+            if isinstance(connection("RPUSH", "written", value), int):
                 accepted.append(value)
                 now = time.monotonic()
                 gaps.append((now - latest) * 1000)
                 latest = now
-            else:
-                connection.close()
-                connection = None
-            value += 1
-        except OSError:
-            connection, value = None, value + 1
+                continue
+            connection.close()
+        except (OSError, TypeError):
             time.sleep(0.001)
+        connection, turn = None, turn + 1
     # What was not over yet counts as well.
     gaps.append((time.monotonic() - latest) * 1000)
 
 
 def planned(cluster, options):
     """Returns the problems that were found."""
-    longest = {"COORDINATED": [], "SIGTERM": []}
+    request = "COORDINATED" if cluster.sentinels else "HANDOVER"
+    longest = {request: [], "SIGTERM": []}
     lost = 0
     for number in range(options.rounds):
-        primary = cluster.settle()
+        primary = settled(cluster)
         time.sleep(0.5)
-        ask(primary, "DEL", "written")
+        cluster.ask(primary, "DEL", "written")
         stop, accepted, gaps = threading.Event(), [], []
-        thread = threading.Thread(target=writer, args=(cluster, stop, accepted, gaps))
-        thread.start()
+        threads = [threading.Thread(target=writer, args=(cluster, home, stop, accepted, gaps), daemon=True)
+                   for home in range(1 if cluster.sentinels else 3)]
+        for thread in threads:
+            thread.start()
         time.sleep(0.5)
         del gaps[:]
-        way = "SIGTERM" if number % 2 else "COORDINATED"
+        way = "SIGTERM" if number % 2 else request
         if way == "SIGTERM":
-            cluster.processes[primary].send_signal(signal.SIGTERM)
-        else:
-            reply = ask(cluster.sentinels[number // 2 % 3], "SENTINEL", "FAILOVER", "mymaster", "COORDINATED")
-            if reply != "OK":
-                raise SystemExit("COORDINATED: %s" % reply)
+            cluster.signal("node", primary, signal.SIGTERM)
+        elif (reply := cluster.hand_over(number // 2 % 3, "COORDINATED")) != "OK":
+            raise SystemExit("%s: %s" % (way, reply))
         successor = wait_until(lambda: (named := cluster.primary()) != primary and named, 20, ignoring=(OSError, TypeError))
         time.sleep(0.5)
         stop.set()
-        thread.join()
+        for thread in threads:
+            thread.join()
         if successor is None:
-            raise SystemExit("%s: no handover within 20 s (logs in %s)" % (way, cluster.directory))
-        kept = {int(value) for value in ask(successor, "LRANGE", "written", 0, -1, timeout=10)}
+            raise SystemExit("%s: no handover within 20 s" % way)
+        kept = set(cluster.ask(successor, "LRANGE", "written", 0, -1, timeout=10))
         gone = [value for value in accepted if value not in kept]
         lost += len(gone)
         longest[way].append((number + 1, max(gaps)))
         print("%s round %d: %.0f ms without a write, %d acknowledged, %d lost" % (way, number + 1, max(gaps), len(accepted), len(gone)), flush=True)
         if way == "SIGTERM":
-            cluster.processes[primary].wait()
-            cluster.start_node(primary, successor)
+            restart(cluster, primary, cluster.node(successor)[1])
     failures = []
     for way, rounds in longest.items():
         if not rounds:
@@ -224,28 +169,27 @@ def main():
     parser.add_argument("--failover-timeout", type=int, default=2000, dest="failover_timeout")
     parser.add_argument("--base-port", type=int, default=21000, dest="base")
     parser.add_argument("--only", choices=["tern", "redis"])
-    parser.add_argument("--durability", choices=["async", "quorum"], default="async")
+    parser.add_argument("--durability", choices=["async", "quorum"], default="quorum")
+    parser.add_argument("--sentinels", action="store_true")
     parser.add_argument("--planned", action="store_true")
     parser.add_argument("--keep", action="store_true", help="keep the logs")
     options = parser.parse_args()
-    tern = ("tern", options.tern, [options.tern])
-    peers = [(names_of(path)[0], path, [path]) for path in (os.path.abspath(need(peer)) for peer in options.peers.split(","))]
+    exit_on_sigterm()
+    tern = ("tern", options.tern, "async" if options.durability == "async" else "sentinels" if options.sentinels else "quorum")
+    peers = [(names_of(path)[0], path, "redis") for path in (os.path.abspath(need(peer)) for peer in options.peers.split(","))]
     results = {}
-    for n, (name, server, sentinel) in enumerate([tern, *peers]):
+    for n, (name, server, mode) in enumerate([tern, *peers]):
         if options.only not in (None, name) or (options.planned and name != "tern"):
             continue
-        cluster = Cluster(name, server, sentinel, options.base + 20 * n, options)
-        try:
-            cluster.start()
-            results[name] = planned(cluster, options) if options.planned else unplanned(cluster, options)
-        finally:
-            cluster.stop()
+        with lab.Cluster(server, mode, down_after=options.down_after, failover_timeout=options.failover_timeout, base=options.base + 20 * n,
+                         lines=["appendonly no"], keep=options.keep) as cluster:
+            results[name] = planned(cluster, options) if options.planned else unplanned(name, cluster, options)
     if options.planned:
         failures = results.get("tern")
         sys.stdout.flush()
         sys.exit("failed: " + "; ".join(failures) if failures else 0)
-    print("From kill -9 of the primary until a write is accepted: %d rounds, `down-after-milliseconds` %d, `tern-durability %s`." % (
-        options.rounds, options.down_after, options.durability))
+    print("From kill -9 of the primary until a write is accepted: %d rounds, `down-after-milliseconds` %d, Tern with %s." % (
+        options.rounds, options.down_after, "`tern-join`" if tern[2] == "quorum" else "sentinels and `tern-durability %s`" % options.durability))
     print("\n| server | median, ms | least | greatest |\n|---|---|---|---|")
     for name, times in results.items():
         print("| %s | %.0f | %.0f | %.0f |" % (name, *spread(times)))

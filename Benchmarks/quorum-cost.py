@@ -3,7 +3,7 @@
 
   quorum-cost.py [--tern PATH] [--rounds 3] [--seconds 4] [--connections 1,50,500] [--value 64] [--appendfsync no|everysec|always]
 
-  quorum      tern-server, tern-durability quorum: SET, answered when two of three members hold it
+  quorum      tern-server with tern-join: SET, answered when two of three members hold it
   async       tern-server with two replicas: SET
   async+WAIT  the same: SET and WAIT 1 0 in one write, over when both are answered
   redis       redis-server with two replicas: SET
@@ -52,17 +52,12 @@ def main():
     seen = {}
     try:
         load = compiled("load.c", folder)
-        network = lab.Network(["a", "b", "c"], namespaces=False)
         for number in range(options.rounds):
             modes = list(WAYS)
             for mode in modes[number % 3:] + modes[:number % 3]:
                 program = shutil.which("redis-server") if mode == "redis" else options.tern
-                cluster = lab.Cluster(network, mode, "abc", "abc", program, 5000, 10000, options.base, lines)
-                try:
-                    cluster.start()
-                    primary = cluster.settle()
-                    if primary is None:
-                        raise SystemExit("%s does not start: %s" % (mode, cluster.why))
+                with lab.Cluster(program, mode, down_after=5000, failover_timeout=10000, base=options.base, lines=lines) as cluster:
+                    primary = cluster.leader()
                     time.sleep(0.5)
                     for connections in counts:
                         for way, waits in WAYS[mode]:
@@ -71,8 +66,6 @@ def main():
                             print("round %d %4d connections %-11s %8.0f a second, p50 %.3f ms, p99 %.3f ms" % ((number + 1, connections, way) + result), flush=True)
                     if cluster.primary() != primary:
                         raise SystemExit("%s: there was a failover during the measurement" % mode)
-                finally:
-                    cluster.stop(False)
     except KeyboardInterrupt:
         print("interrupted")
     finally:

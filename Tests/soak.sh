@@ -3,6 +3,8 @@
 #
 #   Tests/soak.sh [options of Tests/Faults/rounds.py]…
 #
+# The modes are tern-join with clients on all members, a quorum with separate sentinels, Tern without a quorum, and redis-server.
+# TERN_SEED sets the seed. With TERN_MINUTES only the first two modes run, since only they can fail, and they share that many minutes.
 # --locks also measures the nodes' locks, which slows Tern down. Needs root for the network namespaces.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -13,5 +15,10 @@ case " $* " in
   *" --tern "*) ;;
   *) need_swift && need_build_packages && build_programs tern-server ;;
 esac
-exec .build/python/bin/python Tests/Faults/rounds.py --modes quorum,async,redis --minutes 10 --load 2000 --loops 2 --appendfsync everysec \
-  --line 'save 5 1' --line 'auto-aof-rewrite-min-size 256kb' --line 'auto-aof-rewrite-percentage 20' "$@"
+modes=quorum,sentinels,async,redis minutes=10
+if [ -n "${TERN_MINUTES:-}" ]; then
+  modes=quorum,sentinels minutes=$(LC_ALL=C awk -v total="$TERN_MINUTES" 'BEGIN { if (total + 0 <= 0) exit 1; print total / 2 }') ||
+    fail "TERN_MINUTES must be a number above 0."
+fi
+exec .build/python/bin/python Tests/Faults/rounds.py --modes "$modes" --minutes "$minutes" --seed "${TERN_SEED:-1}" --load 2000 --loops 2 \
+  --appendfsync everysec --line 'save 5 1' --line 'auto-aof-rewrite-min-size 256kb' --line 'auto-aof-rewrite-percentage 20' "$@"

@@ -1,16 +1,19 @@
-"""A network of namespaces on one machine, and clusters of data nodes and sentinels in it; for rounds.py and partition.py.
+"""The launcher of clusters for the scripts in Tests and Benchmarks, and a network of namespaces on one machine to run them in.
 
 Each host is a network namespace with one link to a router, which is a namespace too. A cut is a routing rule that silently drops packets
 from one host to another, so it can be one-way. Without the right to create namespaces, or without iproute2, all hosts are 127.0.0.1 with
 different ports, and nothing can be cut.
 """
 import ctypes, os, shutil, signal, subprocess, sys, tempfile, threading, time
+from typing import Any, Callable, Optional, Sequence
 sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Benchmarks"))
 from resp import ask, fields, pairs
-from servers import kill, spawn, wait_until
+from servers import free_port, kill, spawn, wait_until
 
 GROUP = "mymaster"
-MODES = ("quorum", "swift", "async", "redis")
+QUORUM_MODES = ("quorum", "swift", "sentinels")
+MODES = (*QUORUM_MODES, "async", "redis")
+Address = tuple[str, int]
 
 
 def ip(*words, check=True, batch=None):
@@ -102,28 +105,54 @@ class Network:
 
 
 class Cluster:
-    """Data nodes and sentinels, each on a host. The modes quorum and async use tern-server; redis uses redis-server and redis-sentinel. In the
-    mode swift the data nodes run in `member`, a Swift program whose own tasks write and read (Tests/Member)."""
+    """Data nodes of `program`, each on a host of `network`, or on loopback without one. The modes:
 
-    def __init__(self, network, mode, nodes, sentinels, program, down_after=1500, failover_timeout=3000, base=23000,
-                 lines=(), member=None, on_member=None):
-        self.network, self.mode, self.program = network, mode, program
-        # `on_member(host, process)` is called for each start of one.
-        self.member, self.on_member = member, on_member
+      quorum      tern-join and tern-forward: the members elect their leader, and clients may use any of them
+      swift       the same, but the nodes run in `member`, a Swift program whose own tasks write and read (Tests/Member)
+      sentinels   a quorum with a fixed list of members; sentinels in processes of their own hold the elections
+      async       a primary and its replicas, with such sentinels
+      redis       the same, where `program` is redis-server or Valkey
+
+    The sentinels run on the hosts `sentinels`, or beside the nodes. `down_after` is also the members' election timeout, in milliseconds.
+    On loopback the nodes, and then the sentinels, have consecutive ports from `base`. `lines` override the nodes' directives.
+    A `with` block starts the cluster, and stops it. The files stay if the block fails, or with `keep`."""
+
+    def __init__(self, program: str, mode: str = "quorum", *, network: Optional[Network] = None, nodes: Sequence[str] = ("n1", "n2", "n3"),
+                 sentinels: Sequence[str] = (), down_after: int = 1500, failover_timeout: int = 3000, base: Optional[int] = None,
+                 lines: Sequence[str] = (), password: Optional[str] = None, member: Optional[str] = None, keep: bool = False) -> None:
+        self.program, self.mode, self.member, self.password, self.keep = program, mode, member, password, keep
+        self.network = network or Network(nodes, namespaces=False)
+        # Called with the host and the process for each start of a `member`.
+        self.on_member: Callable[[str, subprocess.Popen], None] = lambda host, process: None
         # Called for each start of a data node. Returns the words to put before its command, such as `env`.
         self.prefix = list
-        self.is_quorum = mode in ("quorum", "swift")
-        self.nodes, self.sentinels = list(nodes), list(sentinels)
+        self.is_quorum = mode in QUORUM_MODES
+        self.nodes = list(nodes)
+        self.sentinels = [] if mode in ("quorum", "swift") else list(sentinels or nodes)
         self.down_after, self.failover_timeout = down_after, failover_timeout
         self.directory = tempfile.mkdtemp(prefix="tern-lab-%s-" % mode)
         self.processes = {}
-        on_loopback = network.setup_error is not None
-        self.addresses = {}
-        for n, host in enumerate(self.nodes):
-            self.addresses["node", host] = (network.hosts[host].address, base + n if on_loopback else 6379)
-        for n, host in enumerate(self.sentinels):
-            self.addresses["sentinel", host] = (network.hosts[host].address, base + 100 + n if on_loopback else 26379)
+        keys = [("node", host) for host in self.nodes] + [("sentinel", host) for host in self.sentinels]
+        if self.network.setup_error:
+            base = base or free_port(range(24000, 25000, 10), offsets=range(len(keys)))
+            ports = range(base, base + len(keys))
+        else:
+            ports = [6379 if kind == "node" else 26379 for kind, _ in keys]
+        self.addresses = {(kind, host): (self.network.hosts[host].address, port) for (kind, host), port in zip(keys, ports)}
         self.write_files(lines)
+
+    def __enter__(self) -> "Cluster":
+        self.start()
+        return self
+
+    def __exit__(self, failure: Optional[type], *_: Any) -> None:
+        self.stop(self.keep or failure is not None)
+
+    def ask(self, host: str, *words: Any, timeout: float = 5) -> Any:
+        return ask(self.node(host), *words, timeout=timeout, password=self.password)
+
+    def node_addresses(self) -> list[Address]:
+        return [self.node(host) for host in self.nodes]
 
     def node(self, host):
         return self.addresses["node", host]
@@ -134,47 +163,56 @@ class Cluster:
     def host_of(self, address):
         return next((host for host in self.nodes if self.node(host) == address), None)
 
+    def redis_py(self, turn: int, sentinels: Sequence[Address], **options: Any) -> Any:
+        """A redis-py client with short timeouts and no retries. It asks `sentinels` for the primary, or else uses member number `turn`."""
+        import redis.backoff, redis.retry, redis.sentinel
+        once = dict(retry=redis.retry.Retry(redis.backoff.NoBackoff(), 0))
+        options.update(socket_timeout=1.0, socket_connect_timeout=0.5, **once)
+        if not sentinels:
+            return redis.Redis(*self.node(self.nodes[turn % len(self.nodes)]), **options)
+        lookup = dict(socket_timeout=0.3, socket_connect_timeout=0.3, **once)
+        return redis.sentinel.Sentinel(sentinels, sentinel_kwargs=lookup, **options).master_for(GROUP)
+
     def note(self, text):
         now = time.time()
         line = "%s.%03d %s" % (time.strftime("%H:%M:%S", time.localtime(now)), now % 1 * 1000, text)
         with open(os.path.join(self.directory, "faults.log"), "a") as file:
             file.write(line + "\n")
 
-    def write_files(self, lines):
+    def write_files(self, lines: Sequence[str]) -> None:
         first = self.node(self.nodes[0])
+        members = " ".join("%s:%d" % address for address in self.node_addresses())
         for host in self.nodes:
-            address, port = self.node(host)
-            folder = os.path.join(self.directory, "node-" + host)
-            os.makedirs(folder)
-            text = ["port %d" % port, "bind %s" % address, "protected-mode no", "dir %s" % folder, 'save ""', "appendonly yes",
-                    "appendfsync always", "repl-diskless-sync-delay 0", "repl-timeout 5", "repl-ping-replica-period 1",
-                    "enable-debug-command yes", *lines]
-            if self.is_quorum:
-                text += ["tern-durability quorum", "tern-quorum-timeout 2000",
-                         "tern-members " + " ".join("%s:%d" % self.node(member) for member in self.nodes)]
+            text = ['save ""', "appendonly yes", "appendfsync always", "repl-diskless-sync-delay 0", "enable-debug-command yes"]
+            if self.password:
+                text += ["requirepass " + self.password, "masterauth " + self.password]
+            if not self.sentinels:
+                text += ["tern-join " + members, "tern-size %d" % len(self.nodes), "tern-forward yes", "tern-election-timeout %d" % self.down_after]
+            elif self.is_quorum:
+                text += ["tern-durability quorum", "tern-members " + members]
             elif self.node(host) != first:
                 text.append("replicaof %s %d" % first)
-            self.write("node-" + host, text)
+            self.write("node", host, [*text, *lines])
         for host in self.sentinels:
-            address, port = self.addresses["sentinel", host]
-            folder = os.path.join(self.directory, "sentinel-" + host)
-            os.makedirs(folder)
-            self.write("sentinel-" + host, [
-                "port %d" % port, "bind %s" % address, "protected-mode no", "dir %s" % folder,
+            self.write("sentinel", host, [
                 "sentinel monitor %s %s %d %d" % (GROUP, first[0], first[1], len(self.sentinels) // 2 + 1),
                 "sentinel down-after-milliseconds %s %d" % (GROUP, self.down_after),
                 "sentinel failover-timeout %s %d" % (GROUP, self.failover_timeout),
-                "sentinel parallel-syncs %s %d" % (GROUP, len(self.nodes) - 1)])
+                "sentinel parallel-syncs %s %d" % (GROUP, len(self.nodes) - 1),
+                *(["sentinel auth-pass %s %s" % (GROUP, self.password)] if self.password else [])])
 
-    def write(self, name, lines):
-        with open(os.path.join(self.directory, name, "conf"), "w") as file:
-            file.write("\n".join(lines) + "\n")
+    def write(self, kind: str, host: str, lines: Sequence[str]) -> None:
+        address, port = self.addresses[kind, host]
+        folder = os.path.join(self.directory, "%s-%s" % (kind, host))
+        os.makedirs(folder)
+        with open(os.path.join(folder, "conf"), "w") as file:
+            print("port %d" % port, "bind " + address, "protected-mode no", 'dir "%s"' % folder, *lines, sep="\n", file=file)
 
-    def start_one(self, kind, host):
+    def start_one(self, kind: str, host: str, *options: str) -> None:
         name = "%s-%s" % (kind, host)
         is_member = kind == "node" and self.member is not None
         words = [self.member if is_member else self.program, os.path.join(self.directory, name, "conf")]
-        words += [host] if is_member else ["--sentinel"] if kind == "sentinel" else []
+        words += [host] if is_member else ["--sentinel"] if kind == "sentinel" else options
         if kind == "node":
             words = self.prefix() + words
         pipes = dict(stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1) if is_member else {}
@@ -188,12 +226,19 @@ class Cluster:
         for kind, host in self.addresses:
             self.start_one(kind, host)
 
-    def signal(self, kind, host, number):
+    def signal(self, kind: str, host: str, number: int) -> None:
+        """After SIGKILL or SIGTERM, waits until the process has ended."""
         self.note("%s to %s-%s" % (signal.Signals(number).name, kind, host))
         process = self.processes[kind, host]
         process.send_signal(number)
-        if number == signal.SIGKILL:
-            process.wait()
+        if number in (signal.SIGKILL, signal.SIGTERM):
+            process.wait(60)
+
+    def hand_over(self, number: int, *options: str) -> Any:
+        """Asks a sentinel, or else a member, for a planned failover. `number` chooses it; `options` are those of SENTINEL FAILOVER."""
+        if self.sentinels:
+            return ask(self.sentinel_addresses()[number], "SENTINEL", "FAILOVER", GROUP, *options, timeout=30)
+        return self.ask(self.nodes[number], "TERN", "HANDOVER", timeout=30)
 
     def empty(self, host):
         """Deletes a data node's files, except for its configuration."""
@@ -203,17 +248,27 @@ class Cluster:
             if name != "conf":
                 shutil.rmtree(path) if os.path.isdir(path) else os.remove(path)
 
-    def running(self, kind, host):
-        process = self.processes.get((kind, host))
-        return process is not None and process.poll() is None
-
-    def primary(self):
-        """The host that all sentinels report as the primary; None if they differ."""
+    def primary(self) -> Optional[str]:
+        """The host that all sentinels report as the primary, or else the only member that claims to lead; None if they differ."""
+        if not self.sentinels:
+            leaders = [host for host in self.nodes if self.replication(host).get("tern_state") == "leader"]
+            return leaders[0] if len(leaders) == 1 else None
         replies = {tuple(ask(address, "SENTINEL", "GET-MASTER-ADDR-BY-NAME", GROUP)) for address in self.sentinel_addresses()}
         if len(replies) != 1:
             return None
         address, port = replies.pop()
         return self.host_of((address, int(port)))
+
+    def replication(self, host: str) -> dict[str, str]:
+        """INFO replication; empty if the node does not answer."""
+        try:
+            return fields(self.ask(host, "INFO", "replication"))
+        except OSError:
+            return {}
+
+    def leader(self) -> str:
+        """Like `settle`, but a failure ends the program."""
+        return self.settle() or sys.exit("%s does not settle: %s" % (self.program, self.why))
 
     def settle(self, timeout=90):
         """Waits until all nodes and sentinels agree. Returns the primary's host; or None, with the reason in `self.why`."""
@@ -233,9 +288,9 @@ class Cluster:
 
     def unsettled(self, primary):
         if primary is None:
-            return "the sentinels name different primaries"
+            return "there is no agreement on the primary"
         others = len(self.nodes) - 1
-        leader = fields(ask(self.node(primary), "INFO", "replication"))
+        leader = self.replication(primary)
         if leader.get("role") != "master" or leader.get("connected_slaves") != str(others):
             return "primary %s: %s" % (primary, leader)
         if self.is_quorum and leader.get("tern_state") != "leader":
@@ -243,26 +298,29 @@ class Cluster:
         for host in self.nodes:
             if host == primary:
                 continue
-            info = fields(ask(self.node(host), "INFO", "replication"))
+            info = self.replication(host)
             if info.get("role") != "slave" or info.get("master_link_status") != "up" or info.get("master_host") != self.node(primary)[0] \
                     or info.get("master_port") != str(self.node(primary)[1]) or info.get("master_sync_in_progress") != "0":
                 return "replica %s: %s" % (host, info)
             if self.is_quorum and (info.get("tern_state") != "follower" or info.get("tern_trusted") != "1"):
                 return "replica %s: %s" % (host, info)
+        if not self.sentinels:
+            diagnosis = self.ask(primary, "TERN", "DOCTOR")
+            return "" if isinstance(diagnosis, list) and diagnosis[0].startswith("SAFE") else str(diagnosis)
         for address in self.sentinel_addresses():
             state = pairs(ask(address, "SENTINEL", "MASTER", GROUP))
             if state["flags"] != "master" or state["num-other-sentinels"] != str(len(self.sentinels) - 1) or state["num-slaves"] != str(others):
                 return "sentinel %s: %s" % (address[0], state)
-            for replica in ask(address, "SENTINEL", "REPLICAS", GROUP):
-                if pairs(replica)["flags"] != "slave":
-                    return "sentinel %s: %s" % (address[0], pairs(replica))
+            for replica in map(pairs, ask(address, "SENTINEL", "REPLICAS", GROUP)):
+                if replica["flags"] != "slave":
+                    return "sentinel %s: %s" % (address[0], replica)
         return ""
 
     def digests(self, timeout=10):
         """The set of the nodes' digests: only one if they have the same data."""
         end = time.monotonic() + timeout
         while True:
-            replies = {str(ask(self.node(host), "DEBUG", "DIGEST", timeout=10)) for host in self.nodes}
+            replies = {str(self.ask(host, "DEBUG", "DIGEST", timeout=10)) for host in self.nodes}
             if len(replies) == 1 or time.monotonic() > end:
                 return replies
             time.sleep(0.2)
@@ -273,6 +331,11 @@ class Cluster:
             print("logs, files and the times of the faults are in %s" % self.directory, flush=True)
         else:
             shutil.rmtree(self.directory, ignore_errors=True)
+
+
+def fault_lines(mode: str) -> list[str]:
+    """Directives that let nodes give up on a silent peer within one round of faults."""
+    return ["repl-timeout 5", "repl-ping-replica-period 1"] + (["tern-quorum-timeout 2000"] if mode in QUORUM_MODES else [])
 
 
 def need_redis_py():

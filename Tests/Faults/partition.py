@@ -1,17 +1,17 @@
 #!/usr/bin/env python3
-"""The classic partition experiment: five hosts, each with a data node, a sentinel, and a client that asks its host's sentinel for the primary.
+"""The classic partition experiment: five hosts, each with a data node and a client of that node. In the modes sentinels, async and redis,
+each host also has a sentinel, which its client asks for the primary.
 The primary and one replica are cut off from the other three hosts for half a minute, while all clients write. How many acknowledged writes are
 still there after the partition has healed?
 
-  partition.py [--modes quorum,async,redis] [--rounds 3] [--seconds 30] [--tern PATH] [--down-after 2000] [--keep]
+  partition.py [--modes quorum,async,redis] [--rounds 3] [--seconds 30] [--seed 1] [--tern PATH] [--down-after 2000] [--keep]
 
-Needs redis-py, and root for network namespaces. Exits with 1 if quorum loses anything."""
-import argparse, os, shutil, statistics, sys, threading, time
+The seed chooses the replica. Needs redis-py, and root for network namespaces. Exits with 1 if a mode with a quorum loses anything."""
+import argparse, os, random, shutil, statistics, sys, threading, time
 import lab  # Also puts Benchmarks on the import path.
-from resp import ask
 from servers import RELEASE_SERVER
 
-MODES = ("quorum", "async", "redis")
+MODES = ("quorum", "sentinels", "async", "redis")
 HOSTS = ["h1", "h2", "h3", "h4", "h5"]
 
 
@@ -26,15 +26,9 @@ class Client:
 
     def run(self):
         import redis
-        from redis.backoff import NoBackoff
-        from redis.retry import Retry
-        from redis.sentinel import Sentinel
         self.network.enter(self.host)
-        once = dict(retry=Retry(NoBackoff(), 0))
-        sentinel = Sentinel([self.cluster.addresses["sentinel", self.host]],
-                            sentinel_kwargs=dict(socket_timeout=0.5, socket_connect_timeout=0.5, **once),
-                            socket_timeout=1.0, socket_connect_timeout=0.5, **once)
-        client = sentinel.master_for(lab.GROUP)
+        sentinels = [self.cluster.addresses["sentinel", self.host]] if self.cluster.sentinels else []
+        client = self.cluster.redis_py(HOSTS.index(self.host), sentinels)
         while not self.gate.is_set():
             with self.gate as goes_on:
                 if not goes_on:
@@ -49,22 +43,21 @@ class Client:
             time.sleep(0.01)
 
 
-def experiment(mode, options, network):
+def experiment(mode: str, options: argparse.Namespace, network: lab.Network, rng: random.Random) -> dict[str, float]:
     program = shutil.which("redis-server") if mode == "redis" else options.tern
-    cluster = lab.Cluster(network, mode, HOSTS, HOSTS, program, options.down_after, options.failover_timeout)
+    cluster = lab.Cluster(program, mode, network=network, nodes=HOSTS, down_after=options.down_after, failover_timeout=options.failover_timeout,
+                          lines=lab.fault_lines(mode))
     gate = lab.PauseGate()
     clients = [Client(network, cluster, host, gate) for host in HOSTS]
     keep = True
     try:
         cluster.start()
-        primary = cluster.settle()
-        if primary is None:
-            raise SystemExit("%s does not start: %s" % (mode, cluster.why))
+        primary = cluster.leader()
         for client in clients:
             client.thread.start()
         gate.open.set()
         time.sleep(5)
-        minority = [primary, next(host for host in HOSTS if host != primary)]
+        minority = [primary, rng.choice([host for host in HOSTS if host != primary])]
         majority = [host for host in HOSTS if host not in minority]
         cut = time.monotonic()
         cluster.note("cut %s from %s" % (minority, majority))
@@ -74,12 +67,10 @@ def experiment(mode, options, network):
         network.heal()
         cluster.note("heal")
         time.sleep(5)
-        primary = cluster.settle()
-        if primary is None:
-            raise SystemExit("%s does not recover: %s" % (mode, cluster.why))
+        primary = cluster.leader()
         if not gate.pause():
             raise SystemExit("%s: a client hangs" % mode)
-        held = ask(cluster.node(primary), "SMEMBERS", "written", timeout=20)
+        held = cluster.ask(primary, "SMEMBERS", "written", timeout=20)
         if not isinstance(held, list):
             raise SystemExit("%s: SMEMBERS: %s" % (mode, held))
         held = set(held)
@@ -89,7 +80,7 @@ def experiment(mode, options, network):
                   for side, hosts in (("minority", minority), ("majority", majority))}
         times = [cut] + sorted(moment for _, moment in inside["majority"]) + [healed]
         lost = [member for member, _ in acknowledged if member not in held]
-        keep = options.keep or (mode == "quorum" and bool(lost)) or len(digests) != 1
+        keep = options.keep or (cluster.is_quorum and bool(lost)) or len(digests) != 1
         return dict(attempted=sum(client.attempts for client in clients), acknowledged=len(acknowledged), lost=len(lost),
                     minority=len(inside["minority"]), majority=len(inside["majority"]), equal=len(digests) == 1,
                     gap=1000 * max(b - a for a, b in zip(times, times[1:])))
@@ -106,6 +97,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
     parser.add_argument("--modes", default="quorum,async,redis")
+    parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=float, default=30)
     parser.add_argument("--down-after", type=int, default=2000, dest="down_after")
@@ -125,9 +117,9 @@ def main():
         network.enter("control")
         for number in range(options.rounds):
             for mode in modes:
-                result = experiment(mode, options, network)
+                result = experiment(mode, options, network, random.Random("%d:%d" % (options.seed, number)))
                 results.setdefault(mode, []).append(result)
-                print("%-7s round %d: " % (mode, number + 1) + ", ".join("%s %s" % (name, round(value) if name == "gap" else value)
+                print("%-9s round %d: " % (mode, number + 1) + ", ".join("%s %s" % (name, round(value) if name == "gap" else value)
                                                                          for name, value in result.items()), flush=True)
     except KeyboardInterrupt:
         print("interrupted")
@@ -139,7 +131,7 @@ def main():
         print("%-10s %13d %13d %8d (%4.1f %%) %26d %13d %24.0f" % (
             mode, total["attempted"], total["acknowledged"], total["lost"], 100 * total["lost"] / max(1, total["acknowledged"]),
             total["minority"], total["majority"], statistics.median(row["gap"] for row in rows)))
-    sys.exit(1 if any(row["lost"] or not row["equal"] for row in results.get("quorum", [])) else 0)
+    sys.exit(1 if any(row["lost"] or not row["equal"] for mode in lab.QUORUM_MODES for row in results.get(mode, [])) else 0)
 
 
 if __name__ == "__main__":

@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
-"""Rounds of faults for three data nodes and three sentinels, each on its own host, while clients record every reply.
+"""Rounds of faults for three data nodes, and three sentinels in the modes that have them, each on its own host. Clients record every reply.
 
-  rounds.py [--modes quorum,swift,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH] [--down-after 1500]
-            [--minutes N] [--load RATE] [--loops N] [--line DIRECTIVE]… [--locks] [--keep]
+  rounds.py [--modes quorum,swift,sentinels,async,redis] [--rounds 50] [--seed 1] [--faults NAME,…] [--tern PATH] [--member PATH]
+            [--down-after 1500] [--minutes N] [--load RATE] [--loops N] [--line DIRECTIVE]… [--locks] [--keep]
 
 Needs redis-py, and root for network namespaces; without them nothing is cut, and only processes are killed and stopped.
 
-Each mode gets the same faults, in an order that the seed decides, each kind as often as the others:
+In the modes quorum and swift the members use tern-join and tern-forward. The mode sentinels is a quorum with a fixed list and separate
+sentinels; async and redis have such sentinels and no quorum. Each mode gets the same faults, in an order that the seed decides, each kind
+as often as the others:
 
   kill        kill -9 of the primary, which is started again after a time
   sleep       SIGSTOP of the primary for longer than down-after-milliseconds, then SIGCONT
@@ -15,16 +17,17 @@ Each mode gets the same faults, in an order that the seed decides, each kind as 
   deaf        the primary receives nothing from the others, but they receive what it sends
   mute        the others receive nothing from the primary, but it receives what they send
   minority    the primary, one sentinel and a host with clients are cut off from the rest
-  all         kill -9 of all six processes at once, which are started again; appendfsync is `always` by default
+  all         kill -9 of all processes at once, which are started again; appendfsync is `always` by default
 and, if named with --faults,
-  planned     SENTINEL FAILOVER, with COORDINATED or without, or SIGTERM of the primary, which is started again
+  planned     TERN HANDOVER, or SENTINEL FAILOVER with COORDINATED or without; or SIGTERM of the primary, which is started again
   mixed       for some seconds, at random: any process is killed or stopped, any hosts are cut off from any others, one way or both
   wipe        kill -9 of the primary, whose disk is lost: it is started again, empty
 
-Clients: on each of three hosts, a writer and a reader find the primary through redis-py's Sentinel client. Two more clients are connected to
-the current primary and stay with it, whatever happens. Writers add unique members to a set, and set a register to unique values, which all
-clients read, a third of the time through a script. In the mode swift the data nodes are Swift programs (Tests/Member) with more clients in the same process: two that use the leader,
-wherever it is, and one that writes and reads with closures on its own node.
+Clients: each of three hosts has a writer and a reader. They begin each round spread over all members, and move to the next member after an
+error. If there are sentinels, they find the primary through redis-py's Sentinel client instead. Two more clients are connected to the
+current primary and stay with it, whatever happens. Writers add unique members to a set, and set a register to unique values, which all
+clients read, a third of the time through a script. In the mode swift the data nodes are Swift programs (Tests/Member) with more clients in
+the same process: two that use the leader, wherever it is, and one that writes and reads with closures on its own node.
 
 The results of each mode:
   lost        acknowledged members that are missing from the set after the cluster has recovered, at the end of their round or of the last one
@@ -34,12 +37,12 @@ The results of each mode:
   load        with --load: the latencies of a further client, which sends many kinds of commands at a steady rate (mixed.py)
   lock        with --locks: the longest time that a data node has held its lock (Benchmarks/locks.py). The checks between the rounds are left
               out, as DEBUG DIGEST reads all data at once.
-Exits with 1 if quorum or swift loses a write, returns a stale read, or does not recover."""
+Exits with 1 if a mode with a quorum loses a write, applies one that it refused, returns a stale read, or does not recover."""
 import argparse, json, os, random, shutil, signal, statistics, subprocess, sys, threading, time
+from typing import Any, Optional
 import lab  # Also puts Benchmarks on the import path.
 import locks
 from mixed import MixedLoad
-from resp import ask
 from servers import RELEASE_SERVER, ROOT
 
 FAULTS = ["kill", "sleep", "cut", "peers", "deaf", "mute", "minority", "all"]
@@ -183,7 +186,6 @@ class Load:
         import redis
         from redis.backoff import NoBackoff
         from redis.retry import Retry
-        from redis.sentinel import Sentinel
         self.redis, self.network, self.cluster = redis, network, cluster
         self.gate = lab.PauseGate()
         self.round = None
@@ -195,16 +197,11 @@ class Load:
         self.threads = []
         # No retry by the library: each attempt is one operation, with a result of its own.
         self.once = dict(retry=Retry(NoBackoff(), 0))
-        for host in CLIENTS:
-            for role in ("writer", "reader"):
-                def make(host=host):
-                    sentinel = Sentinel(cluster.sentinel_addresses(), sentinel_kwargs=dict(socket_timeout=0.3, socket_connect_timeout=0.3, **self.once),
-                                        socket_timeout=1.0, socket_connect_timeout=0.5, decode_responses=True, **self.once)
-                    return sentinel.master_for(lab.GROUP)
-                self.threads.append(threading.Thread(target=self.run, args=("%s-%s" % (host, role), host, role, make), daemon=True))
+        for n, host in enumerate(CLIENTS):
+            for role, home in (("writer", n), ("reader", n + 1)):
+                self.threads.append(threading.Thread(target=self.run, args=("%s-%s" % (host, role), host, role, home), daemon=True))
         for n in range(2):
             self.threads.append(threading.Thread(target=self.run, args=("c1-direct%d" % n, "c1", "both", None), daemon=True))
-
         self.members = {}  # host: the Member that runs there
 
     def start(self):
@@ -238,35 +235,33 @@ class Load:
             if thread.ident is not None:
                 thread.join(15)
 
-    def connect_direct(self):
-        address, port = self.direct
-        return self.redis.Redis(host=address, port=port, socket_timeout=10, socket_connect_timeout=1, decode_responses=True,
-                                single_connection_client=False, **self.once)
+    def connect(self, turn: Optional[int]) -> Any:
+        """A client of the member whose turn it is, or of the sentinels. Without a turn, one that stays with the current primary."""
+        if turn is not None:
+            return self.cluster.redis_py(turn, self.cluster.sentinel_addresses(), decode_responses=True)
+        return self.redis.Redis(*self.direct, socket_timeout=10, socket_connect_timeout=1, decode_responses=True, **self.once)
 
-    def run(self, name, host, role, make):
+    def run(self, name: str, host: str, role: str, home: Optional[int]) -> None:
         self.network.enter(host)
-        client, address, n = None, None, 0
+        client, now, turn, n = None, None, home, 0
         while not self.gate.is_set():
             with self.gate as goes_on:
                 if not goes_on:
                     return
-                now = self.round
-                if make is None and address != self.direct:
-                    client, address = None, self.direct
-                try:
-                    client = client or (self.connect_direct() if make is None else make())
-                except (OSError, self.redis.RedisError):
-                    client = None
-                    continue
+                if now is not self.round:
+                    client, now, turn = None, self.round, home
+                client = client or self.connect(turn)
                 n += 1
                 # The readers read only; the others set the register, add a member, and read if they do both.
                 verb = {"reader": ("GET",), "writer": ("SET", "SADD"), "both": ("GET", "SET", "SADD")}[role]
                 done = self.operate(client, verb[n % len(verb)], now, name)
             if not done:
-                if make is None:
+                if home is None:
                     time.sleep(0.02)
                 else:
                     client.connection_pool.disconnect()
+                    if not self.cluster.sentinels:
+                        client, turn = None, turn + 1
                     time.sleep(0.01)
             time.sleep(0.004)
 
@@ -327,18 +322,16 @@ def inject(fault, cluster, network, primary, random):
     elif fault == "planned":
         way = random.choice(["COORDINATED", "", "SIGTERM"])
         if way == "SIGTERM":
-            cluster.signal("node", primary, signal.SIGTERM)
             try:
-                cluster.processes["node", primary].wait(15)
+                cluster.signal("node", primary, signal.SIGTERM)
             except subprocess.TimeoutExpired:
-                cluster.note("SIGTERM did not end the primary in 15 s")
+                cluster.note("SIGTERM did not end the primary in time")
                 cluster.signal("node", primary, signal.SIGKILL)
             cluster.start_one("node", primary)
         else:
             # redis-sentinel does not support COORDINATED.
-            words = ["SENTINEL", "FAILOVER", lab.GROUP] + ([way] if way and cluster.mode != "redis" else [])
-            reply = ask(random.choice(cluster.sentinel_addresses()), *words)
-            cluster.note("%s: %s" % (" ".join(words), reply))
+            options = [way] if way and cluster.mode != "redis" else []
+            cluster.note("planned failover %s: %s" % (way, cluster.hand_over(random.randrange(len(NODES)), *options)))
         time.sleep(down)
     elif fault == "mixed":
         mix(cluster, network, random, random.uniform(6, 12))
@@ -377,7 +370,7 @@ def mix(cluster, network, random, seconds):
     """Overlapping faults. At the end all processes run, and nothing is cut."""
     down = cluster.down_after / 1000
     due = []  # (time, kind, host, number): when a process is continued or started again
-    everywhere = NODES + SENTINELS + CLIENTS
+    everywhere = NODES + cluster.sentinels + CLIENTS
 
     def finish(all_of_them=False):
         for entry in sorted(due):
@@ -428,7 +421,7 @@ def longest_gap(now, begin, end):
 def members_on(cluster, primary, key):
     """Reads the set from the primary. If the reply takes longer than down-after, there is a failover; then the next primary is asked."""
     for _ in range(5):
-        reply = ask(cluster.node(primary), "SMEMBERS", key, timeout=20)
+        reply = cluster.ask(primary, "SMEMBERS", key, timeout=20)
         if isinstance(reply, list):
             return set(reply)
         primary = cluster.settle() or primary
@@ -459,8 +452,9 @@ class Mode:
         # Redis's threads spin, which would harm it on a machine without spare cores.
         loops = [] if self.mode == "redis" else ["io-threads %d" % options.loops]
         self.random = random.Random(options.seed)
-        self.cluster = lab.Cluster(self.network, self.mode, NODES, SENTINELS, program, options.down_after, options.failover_timeout, options.base,
-                                   ["appendfsync " + options.appendfsync, *loops, *options.lines], member)
+        lines = [*lab.fault_lines(self.mode), "appendfsync " + options.appendfsync, *loops, *options.lines]
+        self.cluster = lab.Cluster(program, self.mode, network=self.network, nodes=NODES, sentinels=SENTINELS, down_after=options.down_after,
+                                   failover_timeout=options.failover_timeout, base=options.base, lines=lines, member=member)
         cluster, keep = self.cluster, options.keep
         load = Load(self.network, cluster)
         cluster.on_member = load.member_started
@@ -544,7 +538,10 @@ class Mode:
         self.results.append((fault, len(acknowledged), len(lost), len(stale), 1 if odd else 0, gap, writes, reads))
         if self.cluster.is_quorum and (lost or stale or odd):
             self.problems.append("round %d (%s): lost %s, stale %s, %s" % (number, fault, lost[:3], stale[:3], odd))
-        if lost or stale or odd or self.options.histories:
+        applied = [entry[0] for entry in now.members if entry[3] == REFUSED and entry[0] in held]
+        if applied:
+            self.problems.append("round %d (%s): refused, but applied: %s" % (number, fault, applied[:3]))
+        if lost or stale or odd or applied or self.options.histories:
             self.save(now, lost=lost, stale=stale, odd=odd)
         return primary
 
@@ -572,15 +569,15 @@ class Mode:
                 continue
             gaps = [row[5] * 1000 for row in rows if row[5] is not None]
             total = [sum(row[n] for row in rows) for n in (6, 1, 2, 7, 3, 4)]
-            lines.append("%-7s %-9s %6d %8d %8d %7d %8d %6d %10d %8s %8s" % (
+            lines.append("%-9s %-9s %6d %8d %8d %7d %8d %6d %10d %8s %8s" % (
                 self.mode, fault, len(rows), *total, "%.0f" % statistics.median(gaps) if gaps else "", "%.0f" % max(gaps) if gaps else ""))
         return lines
 
     def times(self):
-        lines = ["%-7s load: %s" % (self.mode, self.latencies)] if self.latencies else []
+        lines = ["%-9s load %s" % (self.mode, line) for line in self.latencies or []]
         if self.holds:
             long = sum(count for holds in self.holds for step, count in enumerate(holds.counts) if locks.least_of(step + 1) > 1e6)
-            lines.append("%-7s lock: %d holds; processor time at most %.3f ms, over 1 ms in %d; by the clock at most %.3f ms, over 1 ms in %d" % (
+            lines.append("%-9s lock: %d holds; processor time at most %.3f ms, over 1 ms in %d; by the clock at most %.3f ms, over 1 ms in %d" % (
                 self.mode, sum(holds.count for holds in self.holds), max(holds.cpu_max for holds in self.holds) / 1e6,
                 sum(holds.cpu_long for holds in self.holds), max(holds.wall_max for holds in self.holds) / 1e6, long))
         return lines
@@ -590,7 +587,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
     parser.add_argument("--member", default=os.path.join(ROOT, ".build/release/tern-member"), help="for the mode swift")
-    parser.add_argument("--modes", default="quorum,swift,async,redis")
+    parser.add_argument("--modes", default="quorum,swift,sentinels,async,redis")
     parser.add_argument("--rounds", type=int, default=50)
     parser.add_argument("--minutes", type=float, default=0, help="of each mode, instead of a number of rounds")
     parser.add_argument("--load", type=int, default=0, help="requests a second of a client that measures latencies")
@@ -615,6 +612,7 @@ def main():
     lab.end_on_signals()
     network = lab.Network(NODES + SENTINELS + CLIENTS)
     done = []
+    print("seed %d" % options.seed, flush=True)
     try:
         if network.setup_error:
             print("No network namespaces here (%s): nothing is cut." % network.setup_error)
@@ -630,12 +628,12 @@ def main():
         print("interrupted")
     finally:
         network.close()
-    print("\n%-7s %-9s %6s %8s %8s %7s %8s %6s %10s %17s" % ("", "fault", "rounds", "writes", "members", "lost", "reads", "stale", "not linear", "ms without: median, max"))
+    print("\n%-9s %-9s %6s %8s %8s %7s %8s %6s %10s %17s" % ("", "fault", "rounds", "writes", "members", "lost", "reads", "stale", "not linear", "ms without: median, max"))
     for mode in done:
         print("\n".join(mode.table()))
     for line in [line for mode in done for line in mode.times()]:
         print(line)
-    sys.exit(1 if any(mode.mode in ("quorum", "swift") and (mode.problems or not mode.is_complete) for mode in done) else 0)
+    sys.exit(1 if any(mode.mode in lab.QUORUM_MODES and (mode.problems or not mode.is_complete) for mode in done) else 0)
 
 
 if __name__ == "__main__":
