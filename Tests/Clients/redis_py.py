@@ -2,22 +2,29 @@
 parts or `all`, and a folder of certificates if the connections are to be encrypted.
 
 Each part is what an application does; the first thing that is not as expected ends the program with a traceback.
+If the port leads to a cluster, TERN_MEMBER_PORTS names its members, and the manual's table of differences applies (places.py).
 """
 
 import asyncio
+import itertools
+import os
 import sys
 import threading
 import time
+from typing import Any
 
 import redis
 import redis.asyncio
 from redis.utils import HIREDIS_AVAILABLE
+
+import differences
 
 port, password, protocol = int(sys.argv[1]), sys.argv[2], int(sys.argv[3])
 encryption = {}
 if len(sys.argv) > 5:
     files = {"ssl_ca_certs": "ca.crt", "ssl_certfile": "client.crt", "ssl_keyfile": "client.key"}
     encryption = {name: f"{sys.argv[5]}/{file}" for name, file in files.items()} | {"ssl": True, "ssl_check_hostname": False}
+member_ports = [int(word) for word in os.environ.get("TERN_MEMBER_PORTS", "").split(",") if word]
 parts = []
 
 
@@ -26,10 +33,27 @@ def part(function):
     return function
 
 
-def connect(**options):
+def connect(port: int = port, **options: Any) -> redis.Redis:
     return redis.Redis(
         host="127.0.0.1", port=port, password=password, protocol=protocol, socket_timeout=10, **encryption, **options
     )
+
+
+def differs(command: str) -> bool:
+    return bool(member_ports) and differences.differs(*command.split())
+
+
+def several() -> list[redis.Redis]:
+    """Three connections that are opened in a row, so that a balancer gives one to each member."""
+    return [connect(single_connection_client=True) for _ in range(3)]
+
+
+def wait_for_blocked_client(r: redis.Redis) -> None:
+    servers = [connect(member) for member in member_ports] if differs("INFO") else [r]
+    deadline = time.monotonic() + 30
+    while not any(server.info("clients")["blocked_clients"] for server in servers):
+        assert time.monotonic() < deadline, "no client is blocked"
+        time.sleep(0.005)
 
 
 def fails(kind, function, *arguments, **options):
@@ -159,8 +183,7 @@ def lists(r):
     waiting = connect()
     worker = threading.Thread(target=lambda: got.append(waiting.brpop("later", timeout=10)))
     worker.start()
-    while r.info("clients")["blocked_clients"] == 0:
-        time.sleep(0.005)
+    wait_for_blocked_client(r)
     r.lpush("later", "now")
     worker.join(10)
     assert [list(pair) for pair in got] == [[b"later", b"now"]]
@@ -233,8 +256,7 @@ def streams(r):
     waiting = connect()
     worker = threading.Thread(target=lambda: got.append(waiting.xread({"events": "$"}, block=10000)))
     worker.start()
-    while r.info("clients")["blocked_clients"] == 0:
-        time.sleep(0.005)
+    wait_for_blocked_client(r)
     fresh = r.xadd("events", {"kind": "late"})
     worker.join(10)
     entries = got[0][b"events"][0] if isinstance(got[0], dict) else got[0][0][1]
@@ -254,6 +276,65 @@ def whole_keyspace(r):
     assert r.restore("again", 0, packed) and r.get("again") == b"1"
     r.rpush("numbers", 3, 1, 2)
     assert r.sort("numbers", desc=True) == [b"3", b"2", b"1"] and r.object("encoding", "numbers") in (b"quicklist", b"listpack")
+
+
+@part
+def cursors(r: redis.Redis) -> None:
+    names = {b"name:%d" % i for i in range(1000)}
+    assert r.mset(dict.fromkeys(names, 1)) and r.hset("hash", mapping=dict.fromkeys(names, 1))
+    assert r.sadd("set", *names) and r.zadd("ranking", dict.fromkeys(names, 1))
+    # A pool may send each call on another connection, and a call may follow a write in a pipeline.
+    clients = itertools.cycle(several())
+    for scan, key in ("scan", []), ("hscan", ["hash"]), ("sscan", ["set"]), ("zscan", ["ranking"]):
+        if differs(scan.upper()):
+            continue
+        cursor, seen = 0, set()
+        for turn in range(1000):
+            pipe = next(clients).pipeline(transaction=False) if turn % 4 == 3 else None
+            if pipe is not None:
+                cursor, page = getattr(pipe.set("written", turn), scan)(*key, cursor, match="name:*", count=50).execute()[1]
+            else:
+                cursor, page = getattr(next(clients), scan)(*key, cursor, match="name:*", count=50)
+            seen.update(item if isinstance(item, bytes) else item[0] for item in page)
+            if cursor == 0:
+                break
+        assert cursor == 0 and seen == names, f"{scan} returned {len(seen)} of {len(names)} names"
+
+
+@part
+def events(r: redis.Redis) -> None:
+    # Each member has its own settings.
+    servers = [connect(member) for member in member_ports] if differs("CONFIG SET") else [r]
+    assert all(server.config_set("notify-keyspace-events", "Ex") for server in servers)
+    listeners = [connect().pubsub() for _ in range(3)]
+    for listener in listeners:
+        listener.subscribe("everyone", "__keyevent@0__:expired")
+        assert [listener.get_message(timeout=10)["type"] for _ in range(2)] == ["subscribe"] * 2
+    for client in several():
+        assert client.publish("everyone", "hello") == 3 or differs("PUBLISH")
+        assert client.pubsub_numsub("everyone") == [(b"everyone", 3)] or differs("PUBSUB NUMSUB")
+    r.set("brief", 1, px=1)
+    for listener in listeners:
+        messages = [listener.get_message(timeout=10) for _ in range(4)]
+        assert [message and message["data"] for message in messages] == [b"hello"] * 3 + [b"brief"], messages
+        listener.close()
+    assert all(server.config_set("notify-keyspace-events", "") for server in servers)
+
+
+@part
+def shared_state(_: redis.Redis) -> None:
+    """What one connection does to the server, the others see."""
+    one, *others = several()
+    assert one.client_setname("one") and one.config_set("slowlog-max-len", 77) and one.acl_setuser("guest", enabled=False)
+    script = one.script_load("return 'shared'")
+    for other in others:
+        assert other.script_exists(script) == [True] or differs("SCRIPT EXISTS")
+        assert other.evalsha(script, 0) == b"shared"
+        assert "one" in [client["name"] for client in other.client_list()] or differs("CLIENT LIST")
+        assert other.config_get("slowlog-max-len") == {"slowlog-max-len": "77"} or differs("CONFIG GET")
+        assert other.acl_getuser("guest") is not None or differs("ACL GETUSER")
+        assert other.info("server")["run_id"] == one.info("server")["run_id"] or differs("INFO")
+    assert one.config_set("slowlog-max-len", 128) and one.acl_deluser("guest") == 1
 
 
 @part
@@ -321,6 +402,14 @@ def invalidations(_):
     while not dropped and time.time() < deadline:
         cached.ping()
     assert dropped == [[b"invalidate", [b"cached"]]]
+    # With NOLOOP its own write is not reported, so the next message is about the other client's.
+    dropped.clear()
+    assert cached.execute_command("CLIENT", "TRACKING", "ON", "NOLOOP") == b"OK"
+    assert cached.mget("own", "cached") == [None, b"2"] and cached.set("own", 1) and other.set("cached", 3)
+    deadline = time.time() + 10
+    while not dropped and time.time() < deadline:
+        cached.ping()
+    assert dropped == [[b"invalidate", [b"cached"]]], dropped
     cached.close()
     other.close()
 

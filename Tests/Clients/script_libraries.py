@@ -1,6 +1,8 @@
 """Libraries that do their work in Lua scripts, as applications use them: jobs with BullMQ and Celery, channels with Django's layer.
 
 usage: script_libraries.py PORT PASSWORD
+
+places.py also runs it against the members of a cluster.
 """
 
 import asyncio

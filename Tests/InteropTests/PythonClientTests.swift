@@ -15,7 +15,7 @@ import Testing
   @Test(arguments: ServerProgram.allCases, ["2", "3"])
   func `redis-py works as an application uses it`(program: ServerProgram, protocolVersion: String) async throws {
     let output = try await run("redis_py.py", [protocolVersion], on: program)
-    #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 14, "\(output)")
+    #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 17, "\(output)")
   }
 
   @Test func `redis-py works with TLS`() async throws {
@@ -23,12 +23,25 @@ import Testing
     try certificates.make("server")
     try certificates.make("client")
     let output = try await run("redis_py.py", ["3"], on: .tern, certificates)
-    #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 14, "\(output)")
+    #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 17, "\(output)")
   }
 
   @Test func `libraries that are made of scripts work as applications use them`() async throws {
     let output = try await run("script_libraries.py", [], on: .tern)
     #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 3, "\(output)")
+  }
+
+  @Test func `a leader, a follower and all members in turn answer as one server does`() async throws {
+    let directory = try TemporaryDirectory()
+    let log = directory.file("output")
+    let script = Self.folder.appendingPathComponent("Clients/places.py").path
+    let server: String = try ServerProgram.tern.path()
+    let port: Int = try FreePorts.consecutive(12)
+    let child = try ChildProcess(executable: Self.python, arguments: ["-u", script, "--tern", server, "--base-port", "\(port)"], log: log)
+    let status = await child.waitForExit(within: .seconds(600))
+    if status == nil { await child.terminate(grace: .zero) }
+    let output = (try? String(contentsOfFile: log, encoding: .utf8)) ?? ""
+    #expect(status == .exited(0), "\(output)")
   }
 
   /// Runs a program of Tests/Clients with its own server; returns its output.
