@@ -1,20 +1,22 @@
 """Libraries that need JSON and search, as applications use them, through a failover: LangGraph, RedisVL, LangChain and Redis OM.
 
-usage: search_libraries.py SERVER-PROGRAM
+usage: search_libraries.py SERVER-PROGRAM [--seed 1] [--places leader,follower,spread,sentinels]
 
-Each library writes numbered items on a thread of its own, to a quorum of three that it finds by the sentinels, and looks for each item at once.
+Each library writes numbered items on a thread of its own to a quorum of three, and looks for each item at once. It connects through a proxy
+that cuts requests at random bytes: to the first leader, to a follower, or to all members in turn. Or it finds the leader by sentinels.
 The leader is killed (kill -9) meanwhile. Afterwards the new leader must find every acknowledged item, and the restarted member must have
 the same indexes. The first violation ends the program with status 1; the data stay in the folder that is named.
 """
 
+import argparse
+import contextlib
+import itertools
 import operator
 import os
 import random
-import shutil
 import signal
 import struct
 import sys
-import tempfile
 import threading
 import traceback
 from typing import Annotated, Optional, TypedDict
@@ -35,10 +37,11 @@ from redisvl.query.filter import Geo, GeoRadius, Num, Tag, Text
 from redisvl.redis.connection import RedisConnectionFactory
 from redisvl.utils.vectorize import CustomVectorizer
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Faults"))
-from restore import Trio  # It adds Benchmarks to the path.
+from differences import differs
+from proxy import PLACES, Proxy, targets  # Also puts Tests/Faults and Benchmarks on the import path.
+import lab
 from resp import ask, pairs
-from servers import exit_on_sigterm, kill, wait_until
+from servers import exit_on_sigterm, wait_until
 
 DIMENSION = 32
 # Items that each library has to write before the kill, and again after it.
@@ -295,6 +298,8 @@ class Models:
 def is_outage(error):
     """The libraries wrap the errors of redis-py in their own."""
     while error and not isinstance(error, (redis.ConnectionError, redis.TimeoutError, AssertionError)):
+        if isinstance(error, redis.ResponseError) and any(word in str(error) for word in ("UNCERTAIN", "NOLEADER")):
+            return True
         error = error.__cause__ or error.__context__
     return error is not None and not isinstance(error, AssertionError)
 
@@ -335,28 +340,42 @@ def proceed(runners):
     wait_until(is_done, 180, error=SystemExit("the libraries make no progress"))
 
 
-def indexes(port):
+def indexes(address: lab.Address) -> dict[str, tuple]:
     """The definition and the number of documents of each, as this member has them."""
-    reports = {name: pairs(ask(port, "FT.INFO", name, timeout=30)) for name in ask(port, "FT._LIST", timeout=30)}
+    reports = {name: pairs(ask(address, "FT.INFO", name, timeout=30)) for name in ask(address, "FT._LIST", timeout=30)}
     return {name: (report["index_definition"], report["attributes"], report["num_docs"]) for name, report in reports.items()}
 
 
-def run(program, trio):
-    for port in trio.ports:
-        trio.start(port, program)
-    first = trio.leader()
-    url = "redis+sentinel://%s/trio" % ",".join("127.0.0.1:%d" % (port + 3) for port in trio.ports)
+def check_pages(addresses: list[lab.Address], index: str, count: int) -> None:
+    """Asks the next member for each page. All documents have the same score, so only the order of ties keeps the pages apart."""
+    members = itertools.cycle(addresses)
+    keys = {key for offset in range(0, count, 5) for key in ask(next(members), "FT.SEARCH", index, "*", "NOCONTENT", "LIMIT", offset, 5, timeout=30)[1:]}
+    assert len(keys) == count or differs("FT.SEARCH"), "pages of FT.SEARCH have %d of %d documents" % (len(keys), count)
+    if differs("FT.CURSOR", "READ"):
+        return
+    reply, rows = ask(next(members), "FT.AGGREGATE", index, "*", "LOAD", 1, "@__key", "WITHCURSOR", "COUNT", 5, timeout=30), []
+    while True:
+        assert isinstance(reply, list), reply
+        rows += [row[1] for row in reply[0][1:]]
+        if reply[1] == 0:
+            break
+        reply = ask(next(members), "FT.CURSOR", "READ", index, reply[1], timeout=30)
+    assert len(set(rows)) == len(rows) == count, "FT.CURSOR returned %d of %d documents" % (len(set(rows)), count)
+
+
+def run(cluster: lab.Cluster, url: str) -> None:
+    first = cluster.leader()
     killed, stopping = threading.Event(), threading.Event()
     runners = [Runner(kind(url), killed, stopping) for kind in (Checkpoints, Memories, HashIndex, DocumentIndex, Cache, Router, Chains, Models)]
     for runner in runners:
         runner.start()
     proceed(runners)
-    before = indexes(first)
+    before = indexes(cluster.node(first))
     killed.set()
-    trio.end(first, signal.SIGKILL)
+    cluster.signal("node", first, signal.SIGKILL)
     proceed(runners)
-    trio.start(first, program)
-    leader = trio.leader()
+    cluster.start_one("node", first)
+    leader = cluster.node(cluster.leader())
     stopping.set()
     for runner in runners:
         runner.join()
@@ -374,24 +393,35 @@ def run(program, trio):
             runner.workload.check(n)
         runner.workload.finish(runner.acknowledged)
         print("passed: %s (%d items, %d failed calls)" % (runner.workload.name, len(runner.acknowledged), runner.outages), flush=True)
-    for port in trio.ports:
-        wait_until(lambda: indexes(port) == indexes(leader), 60, error=SystemExit("the member at port %d has other indexes" % port))
+    for host in cluster.nodes:
+        wait_until(lambda: indexes(cluster.node(host)) == indexes(leader), 60, error=SystemExit("the member %s has other indexes" % host))
     print("passed: %d indexes are the same on all members" % len(after))
+    if not cluster.sentinels:
+        check_pages(cluster.node_addresses(), "shops-hash", indexes(leader)["shops-hash"][2])
+        print("passed: pages and cursors across the members", flush=True)
 
 
-def main():
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
+def main() -> None:
+    places = [*PLACES, "sentinels"]
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("program", type=os.path.abspath)
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--places", type=lambda text: text.split(","), default=places)
+    options = parser.parse_args()
+    if not set(options.places) <= set(places):
+        parser.error("places are " + ",".join(places))
     exit_on_sigterm()
-    trio = Trio(tempfile.mkdtemp(prefix="tern-libraries-"))
-    try:
-        run(os.path.abspath(sys.argv[1]), trio)
-    except BaseException:
-        print("data and logs in " + trio.folder, file=sys.stderr)
-        raise
-    finally:
-        kill(*trio.processes.values())
-    shutil.rmtree(trio.folder)
+    for place in options.places:
+        print("place: " + place, flush=True)
+        with contextlib.ExitStack() as stack:
+            cluster = stack.enter_context(lab.Cluster(options.program, "sentinels" if place == "sentinels" else "quorum"))
+            if cluster.sentinels:
+                url = "redis+sentinel://%s/%s" % (",".join("%s:%d" % address for address in cluster.sentinel_addresses()), lab.GROUP)
+            else:
+                # The other members take over while the chosen one is down.
+                proxy = Proxy(targets(cluster, place), options.seed, spares=cluster.node_addresses())
+                url = "redis://127.0.0.1:%d" % stack.enter_context(proxy).port
+            run(cluster, url)
 
 
 main()
