@@ -30,7 +30,7 @@ extension Engine {
     if gates.contains(.tooFewReplicas), !gates.contains(.readOnlyReplica), writes {
       return CommandError("NOREPLICAS Not enough good replicas to write.")
     }
-    if gates.contains(.notLeader), writes && deferring.writes || !session.gates.contains(.monitor) && routing.concernsAllSubscribers(call) {
+    if gates.contains(.notLeader), deferring.writes, writes || session.gates.contains(.undeferred) && routing.needsLeader(call) {
       return CommandError(settings.notLeaderText)
     }
     if gates.contains(.readOnlyReplica), writes { return CommandError("READONLY You can't write against a read only replica.") }

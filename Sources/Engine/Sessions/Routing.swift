@@ -50,10 +50,14 @@ package struct Routing {
     let record: UnsafeMutablePointer<CommandRecord> = call.command
     let read: Deferral.Kind? = rules.reads && !session.isAsynchronous ? .read : nil
     let flags: CommandFlags = record.pointee.flags
-    if flags.contains(.runsScript) { return rules.writes && record.pointee.fullName != "fcall_ro" ? .forward : read }
+    if flags.contains(.runsScript) {
+      // The leader has the right error for a function that may write.
+      let onlyReads: Bool = record.pointee.fullName == "fcall_ro" && !engine.flags(of: call).any.contains(.write)
+      return rules.writes && !onlyReads ? .forward : read
+    }
     if flags.contains(.write) { return rules.writes ? .forward : nil }
     if !flags.isDisjoint(with: .touchesData) { return read != nil && rules.writes && call.usesCursor ? .forward : read }
-    if concernsAllSubscribers(call) { return .forward }
+    if call.countsSubscribers { return rules.writes && rules.subscribers ? .forward : nil }
     if flags.contains(.mayReplicate) { return rules.writes && !call.isSentinelHello ? .forward : nil }
     if flags.contains(.admin) { return rules.reads && call.isOrder ? .forward : nil }
     guard session.gates.contains(.inMulti), flags.contains(.notQueued) else {
@@ -76,10 +80,11 @@ package struct Routing {
     return !queued.isDisjoint(with: [.touchesData, .runsScript]) || session.transaction.watchCount > 0 ? read : nil
   }
 
-  /// A follower's own answer would leave out the subscribers of the other members.
-  func concernsAllSubscribers(_ call: Call) -> Bool {
-    guard rules.writes, call.command.pointee.flags.contains(.pubsub) else { return false }
-    return call.command.pointee.flags.contains(.mayReplicate) ? !call.isSentinelHello : rules.subscribers && call.countsSubscribers
+  /// For a command that has waited in vain for a leader. This member's own answer would be partial, or an error that clients do not retry.
+  func needsLeader(_ call: Call) -> Bool {
+    let (session, flags): (Session, CommandFlags) = (call.session, call.command.pointee.flags)
+    guard let deferral = session.deferral, !session.gates.contains(.inMulti), !flags.contains(.admin) else { return false }
+    return !(session.isAsynchronous && flags.contains(.readonly)) && kind(of: call, deferral) == .forward
   }
 
   private static func joinsRun(_ flags: CommandFlags) -> Bool {
