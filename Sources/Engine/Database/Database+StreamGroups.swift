@@ -55,13 +55,13 @@ extension Database {
     let (group, stream) = try groupForWrite(key, name)
     group.view.lastID = id ?? stream.view.lastID
     group.view.entriesRead = entriesRead
-    if effects.isRecording { recordGroup(key, group.view) }
+    if effects.isRecording { recordGroup(key, group.view, event: nil) }
     streamChanged(key, "xgroup-setid")
   }
 
-  /// Logs the position of the group with XGROUP SETID.
-  func recordGroup(_ key: KeyView, _ group: StreamGroupView) {
-    effects.begin(index, 7, "XGROUP")
+  /// Logs the position of the group with XGROUP SETID. Reads and claims move it without an event.
+  func recordGroup(_ key: KeyView, _ group: StreamGroupView, event: StaticString? = "") {
+    effects.begin(index, 7, "XGROUP", event: event)
     effects.argument("SETID")
     effects.argument(key)
     effects.argument(group.name)

@@ -35,6 +35,7 @@ struct EventMark: Sendable {
     EventMark(name: "ZADD", spelling: "zadD", event: "", kind: .sortedSet),
     EventMark(name: "ZREMRANGEBYRANK", spelling: "Zremrangebyrank", event: "zremrangebyscore", kind: .sortedSet),
     EventMark(name: "ZREMRANGEBYRANK", spelling: "zRemrangebyrank", event: "zremrangebylex", kind: .sortedSet),
+    EventMark(name: "XGROUP", spelling: "Xgroup", event: "", kind: .stream),
   ]
 
   /// The name itself if the effect causes this event anyway.
