@@ -21,6 +21,7 @@ protocol FollowerContext: AnyObject {
 /// follower applies writes before they are committed, so the reply may have to wait for a later position.
 final class RelayFollower<Member: FollowerContext>: NodePart {
   private unowned(unsafe) let member: Member
+  private let holding: Holding
   private let subscribers: SubscriberReports
   var memberLogin: [[UInt8]]?
   var forwardsWrites: Bool = false
@@ -44,7 +45,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private(set) var counts: (reads: Int, forwards: Int) = (0, 0)
 
   init(_ member: Member, _ holding: Holding) {
-    self.member = member
+    (self.member, self.holding) = (member, holding)
     (held, subscribers) = (HeldReads(holding), SubscriberReports(holding))
     super.init(holding.engine, holding.effects)
   }
@@ -52,7 +53,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
   /// The log is known to be committed up to here.
   var committed: Int64 { max(confirmed, knownCommit) }
-  private var awaitsCommit: Bool { !held.isEmpty || awaitedOffset >= 0 && awaitedOffset > committed }
+  private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset >= 0 && awaitedOffset > committed }
+  private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
     !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit || member.isConnectedToPrimary
   }
@@ -82,6 +84,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   func serveDeferred() {
     reviewLinks()
+    if holdsMessages { holding.release(upTo: committed) }
     if let link = current {
       while let batch = link.catchingUp.first, batch.offset <= engine.log.endOffset || plants(.readsBehindLeader) {
         link.catchingUp.removeFirst()
