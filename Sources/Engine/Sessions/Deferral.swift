@@ -29,7 +29,7 @@ package final class Deferral {
     case final
     /// They show this node's data, and their commands have changed nothing.
     case reads
-    /// A transaction that shows this node's data, and may have changed something else, such as the selected database.
+    /// They show this node's data, and may have changed something else, such as the selected database or a cursor of a search.
     case readsAndMore
   }
 

@@ -20,7 +20,7 @@ package struct Routing {
     let flags: CommandFlags = call.command.pointee.flags
     let isQueued: Bool = session.gates.contains(.inMulti) && !flags.contains(.notQueued)
     if session.gates.contains(.confirmed) {
-      let onlyReads: Bool = !session.gates.contains(.inMulti) || session.transaction.commonFlags.contains(.readonly)
+      let onlyReads: Bool = session.gates.contains(.inMulti) ? session.transaction.commonFlags.contains(.readonly) : !call.movesCursor
       deferral.note(kind != .read || isQueued ? .final : onlyReads ? .reads : .readsAndMore, from: session.reply.count)
     }
     guard let kind, !engine.belongsToPrimary(call, engine.flags(of: call).any), !engine.gates.contains(.moved) else { return false }
@@ -36,7 +36,7 @@ package struct Routing {
     if kind != .read {
       let name: String = call.command.pointee.fullName
       (deferral.watches, deferral.blocks) = (name == "watch", flags.contains(.blocking) || name.hasPrefix("wait"))
-      deferral.writes = !deferral.watches && !call.countsSubscribers && (!flags.contains(.readonly) || flags.contains(.write))
+      deferral.writes = !deferral.watches && !call.countsSubscribers && (!flags.contains(.readonly) || flags.contains(.write) || call.movesCursor)
       deferral.isOpen = kind == .forward && Self.joinsRun(flags) && !deferral.isMuted
     }
     Self.encode(call.arguments, call.count, into: &deferral.run)
@@ -193,6 +193,9 @@ extension Call {
   fileprivate var countsSubscribers: Bool {
     command.pointee.flags.contains(.pubsub) && command.pointee.fullName.utf8.starts(with: "pubsub|".utf8)
   }
+
+  /// The server keeps this cursor, so a second attempt would skip rows.
+  fileprivate var movesCursor: Bool { command.pointee.flags.contains(.usesCursor) && command.pointee.fullName == "ft.cursor|read" }
 
   /// FT.AGGREGATE opens a cursor only on request.
   fileprivate var usesCursor: Bool {

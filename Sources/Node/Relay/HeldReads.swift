@@ -43,7 +43,7 @@ final class HeldReads: NodePart {
       } else if !stretch.isEmpty {
         let part: HeldOutput.Part = output.add(stretch, offset: offset, isPush: false)
         if replies == .readsAndMore {
-          part.failure = "UNCERTAIN the transaction has run, but no leader has confirmed the data that it read"
+          part.failure = "UNCERTAIN the command has run, but no leader has confirmed the data that it read"
         }
         queue.append(.output(session, part), offset: offset, since: steadyTime)
       }

@@ -48,6 +48,9 @@ struct ForwardedBatch {
     isTransaction = waits
   }
 
+  /// Whether a second run could have another result because of the first. That includes a cursor of a search, which would skip rows.
+  var hasEffects: Bool { writes || commands.contains { $0.name == "FT.CURSOR" } }
+
   // MARK: over a connection
 
   /// The encoded commands, and the number of their replies.
@@ -83,7 +86,7 @@ struct ForwardedBatch {
     for value in values {
       guard let line = value.errorLine, line.hasPrefix("UNCERTAIN") else { continue }
       if isRepeatable { return .unclear(line) }
-      if writes { throw TernError(.outcomeUnknown, line) }
+      if hasEffects { throw TernError(.outcomeUnknown, line) }
       return .again(line)
     }
     var replies: [RESPValue]

@@ -103,7 +103,7 @@ extension Leader {
     } catch let error as TernError {
       if NotLeading.isSaid(by: error.message), !error.isOutcomeUnknown { return .again(error.message) }
       // An unconfirmed read has changed nothing.
-      if error.isOutcomeUnknown, !batch.writes { return .again(error.message) }
+      if error.isOutcomeUnknown, !batch.hasEffects { return .again(error.message) }
       throw error
     }
   }
@@ -138,7 +138,7 @@ extension Leader {
       }
       throw kind == .plain || kind == .asynchronous ? said : TernError(.refused, line, serverCode: said.serverCode)
     case .failure(.lost(let reason)):
-      guard batch.writes else {
+      guard batch.hasEffects else {
         try Task.checkCancellation()
         return .again(reason)
       }
