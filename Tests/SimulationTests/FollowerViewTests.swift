@@ -94,10 +94,21 @@ import Testing
     #expect(client("PUBLISH news b") == "1")
   }
 
+  @Test func `a subscriber is disconnected if its member misses messages`() {
+    #expect(client("SUBSCRIBE news") == "[subscribe news 1]" && direct("CONFIG SET repl-backlog-size 16384") == "OK")
+    world.partition([cluster.follower.host], from: cluster.members.map(\.host))
+    world.run(for: 2000)
+    direct("PUBLISH news missed")
+    direct.pipeline("CLIENT KILL TYPE replica", "SET long " + String(repeating: "x", count: 3 << 20), "BGREWRITEAOF")
+    world.run(for: 2000)
+    world.heal()
+    #expect(world.run(for: 5000) { _ in client.isClosed })
+  }
+
   @Test func `a member without a leader refuses PUBLISH, but still takes subscribers`() {
     for node in [cluster.leader, cluster.other] { world.crash(node.host) }
     #expect(cluster.connect(to: cluster.follower)("SUBSCRIBE news") == "[subscribe news 1]")
-    #expect(client("PUBLISH news a").hasPrefix("-NOLEADER"))
+    for command in ["PUBLISH news a", "EVAL return(redis.call('SET','k',1)) 0", "WAIT 1 0"] { #expect(client(command).hasPrefix("-NOLEADER")) }
   }
 
   @Test(arguments: ["", " BCAST"])

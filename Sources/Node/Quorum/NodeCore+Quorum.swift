@@ -187,7 +187,7 @@ extension NodeCore {
     guard let quorum else { return }
     quorum.following.awaitsDisk = true
     quorum.following.knownCommit = -1
-    relay?.follower.failReads()
+    relay?.dataReplaced(hasFollowed: quorum.historyEpoch > 0 && !isMixed)
     quorum.markers = EpochMarkers()
     let epoch = isMixed ? 0 : historyEpoch
     stepQuorum {

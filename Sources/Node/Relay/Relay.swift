@@ -91,6 +91,15 @@ final class Relay: NodePart {
     disconnectCaches()
   }
 
+  /// A full sync has replaced the log. Subscribers may have missed messages, and learn that as they would from one server.
+  func dataReplaced(hasFollowed: Bool) {
+    follower.failReads()
+    guard hasFollowed else { return }
+    for session in engine.sessions.inOrder where !session.subscriptions.isEmpty {
+      if !session.subscriptions.channels.contains(ProgramSubscriptions.sentinelChannel) { engine.kill(session) }
+    }
+  }
+
   /// The others may go on without this member. A client must then not trust its cache, and learns that by the end of its connection.
   private func disconnectCaches() {
     guard engine.tracking.sessionCount > 0 else { return }

@@ -282,11 +282,12 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   func flush() {
-    guard let link = current, link.phase == .ready else { return }
-    askPosition(link)
-    guard !link.output.isEmpty else { return }
-    effects.append(.peer(.send(link: link.id, link.output)))
-    link.output = []
+    if let link = current, link.phase == .ready { askPosition(link) }
+    // A retired link still reports clients that have gone.
+    for link in links where !link.output.isEmpty {
+      effects.append(.peer(.send(link: link.id, link.output)))
+      link.output = []
+    }
   }
 
   // MARK: events
