@@ -108,7 +108,9 @@ import Testing
   @Test func `a member without a leader refuses PUBLISH, but still takes subscribers`() {
     for node in [cluster.leader, cluster.other] { world.crash(node.host) }
     #expect(cluster.connect(to: cluster.follower)("SUBSCRIBE news") == "[subscribe news 1]")
-    for command in ["PUBLISH news a", "EVAL return(redis.call('SET','k',1)) 0", "WAIT 1 0"] { #expect(client(command).hasPrefix("-NOLEADER")) }
+    for command in ["PUBLISH news a", "EVAL return(redis.call('SET','k',1)) 0", "WAIT 1 0"] {
+      #expect(client(command).hasPrefix("-NOLEADER"))
+    }
   }
 
   @Test(arguments: ["", " BCAST"])

@@ -36,7 +36,8 @@ package struct Routing {
     if kind != .read {
       let name: String = call.command.pointee.fullName
       (deferral.watches, deferral.blocks) = (name == "watch", flags.contains(.blocking) || name.hasPrefix("wait"))
-      deferral.writes = !deferral.watches && !call.countsSubscribers && (!flags.contains(.readonly) || flags.contains(.write) || call.movesCursor)
+      deferral.writes =
+        !deferral.watches && !call.countsSubscribers && (!flags.contains(.readonly) || flags.contains(.write) || call.movesCursor)
       deferral.isOpen = kind == .forward && Self.joinsRun(flags) && !deferral.isMuted
     }
     Self.encode(call.arguments, call.count, into: &deferral.run)
