@@ -225,7 +225,8 @@ let package = Package(
     tests("RedisClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),
     // Compiled as a program of somebody else: it sees what is public, and may use what is deprecated.
     .testTarget(
-      name: "APITests", dependencies: ["Tern", "TernTesting"], path: "Tests/APITests", packageAccess: false, swiftSettings: settings),
+      name: "APITests", dependencies: ["Tern", "TernJSON", "TernSearch", "TernTesting"], path: "Tests/APITests", packageAccess: false,
+      swiftSettings: settings),
     // It starts tern-server and the samples, which every build of the tests includes.
     tests("InteropTests", ["TernEngine", "Tern", "TernServices", "SampleSupport", "TestSupport", nio("NIOCore"), nio("NIOPosix")]),
     tests("TLSTests", ["TernTLS", "TernDrivers", "TernNode", "TernEngine", "TestSupport"]),

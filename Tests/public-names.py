@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that programs which use the public API of commits b95f921 and 0161af38 still compile.
+"""Checks that programs which use the public API of commits b95f921, 0161af38 and 2de9dd34 still compile.
 
     Tests/public-names.py MODULE FOLDER             FOLDER: the module's symbol graphs
     Tests/public-names.py MODULE FOLDER --record    adds the module's present API to the record
