@@ -1,16 +1,19 @@
 #!/usr/bin/env bash
 # Writes the files of small servers into a folder, from where OlderFilesTests start servers again.
 #
-#   Tests/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES]
+#   Tests/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS]]
 #
 # Each folder was written by the programs of its commit. SERVICES is services.swift, built there as the main file of Samples/Trio. Without it,
-# only the files that b95f921 had are written.
+# only the files that b95f921 had are written. RECORDS is records.swift, built as the main file of Samples/Embedding. Without it, only the
+# files that 0161af38 had are written.
 #
-#   git worktree add ../old 0161af38 && cp Tests/DataFiles/services.swift ../old/Samples/Trio/main.swift
-#   swift build --package-path ../old --product tern-server && swift build --package-path ../old --product Trio
-#   Tests/DataFiles/make.sh ../old/.build/debug/tern-server Tests/DataFiles/0161af38 ../old/.build/debug/Trio
+#   git worktree add ../old 2de9dd34
+#   cp Tests/DataFiles/services.swift ../old/Samples/Trio/main.swift && cp Tests/DataFiles/records.swift ../old/Samples/Embedding/main.swift
+#   for product in tern-server Trio Embedding; do swift build --package-path ../old --product $product; done
+#   Tests/DataFiles/make.sh ../old/.build/debug/tern-server Tests/DataFiles/2de9dd34 ../old/.build/debug/{Trio,Embedding}
 set -euo pipefail
 services=${3:+$(realpath "$3")}
+records=${4:+$(realpath "$4")}
 server=$(realpath "$1")
 mkdir -p "$2"
 folder=$(cd "$2" && pwd)
@@ -61,6 +64,26 @@ fill() {
   must xreadgroup group group consumer count 1 streams stream '>'
   must xdel stream 2-1
   ask -n 3 set elsewhere 1 >/dev/null
+}
+
+fill_modules() {
+  must json.set bike:1 '$' '{"name":"Trail bike","price":900,"kind":"mountain","shape":[1,0],"parts":{"bell":null,"new":true,"kg":12.5}}'
+  must json.set bike:2 '$' '{"name":"City bike","price":400,"kind":"road","shape":[0,1]}'
+  must hset shop:1 city Palermo place 13.361389,38.115556
+  must ft.create bikes on json prefix 1 bike: schema '$.name' as name text '$.price' as price numeric sortable '$.kind' as kind tag \
+    '$.shape' as shape vector hnsw 6 type float32 dim 2 distance_metric l2
+  must ft.create shops on hash prefix 1 shop: schema city text place geo
+  must ft.aliasadd cycles bikes
+  must bf.reserve seen 0.01 4
+  must bf.madd seen a b c d e f
+}
+
+# What follows `fill_modules` in a log.
+change_modules() {
+  must json.numincrby bike:1 '$.price' -50
+  must ft.alter shops schema add owner tag
+  must hset shop:1 owner ada
+  must bf.add seen later
 }
 
 start rdb $'save ""\nenable-debug-command local'
@@ -128,6 +151,68 @@ if [ -n "$services" ]; then
   mkdir "$folder/services"
   (cd "$folder/services" && "$services")
 fi
+
+if [ -n "$records" ]; then
+  # A snapshot at the start of the log, and commands after it.
+  start modules $'save ""\nappendonly yes\nappendfsync always\nenable-debug-command local'
+  fill_modules
+  must bgrewriteaof
+  until ask info persistence | grep -q 'aof_rewrite_in_progress:0'; do sleep 0.1; done
+  change_modules
+  stop
+
+  # The backup has a snapshot, and a log that ends with a mistake. The moment before that is in the file `moment`.
+  rm -rf "$folder/backup"
+  start backed-up $'save ""\nenable-debug-command local'
+  fill
+  fill_modules
+  must shutdown save
+  wait "${pids[-1]}" || true
+  mkdir -p "$folder/backup/place"
+  "$server" server.conf --port "$port" --tern-backup-dir "$folder/backup/place" >"$folder/backed-up.log" 2>&1 &
+  pids+=($!)
+  until grep -qs . "$folder"/backup/place/*; do sleep 0.1; done
+  sleep 2
+  change_modules
+  ask debug digest >"$folder/backup/digest-at-moment"
+  sleep 1
+  date -u +%Y-%m-%dT%H:%M:%SZ >"$folder/backup/moment"
+  sleep 1
+  must del string
+  stop
+  mv digest "$folder/backup"
+
+  # Three members that have found each other, and were stopped one after the other.
+  members=("127.0.0.1:$((port + 1))" "127.0.0.1:$((port + 2))" "127.0.0.1:$((port + 3))")
+  for number in 0 1 2; do
+    start "discovered-$number" $'save ""\nappendonly yes\nappendfsync always\ntern-forward yes\nenable-debug-command local' --tern-join "${members[@]}"
+  done
+  until [ "$(ask set founded 1)" = OK ]; do sleep 0.1; done
+  fill
+  sleep 2
+  ask debug digest >"$folder/discovered-0/digest"
+  for pid in "${pids[@]: -3}"; do
+    kill -TERM "$pid"
+    wait "$pid" || true
+  done
+
+  # One of them after it has lost its log. Only then does the file with its promise have version 3.
+  rm -rf "$folder/owing"
+  cp -R "$folder/discovered-2" "$folder/owing"
+  cd "$folder/owing"
+  rm tern-quorum.origin appendonlydir/*.incr.aof
+  "$server" server.conf --port "$port" --tern-join "${members[@]}" >"$folder/owing.log" 2>&1 &
+  pids+=($!)
+  until grep -q '^owed' tern-quorum.state && ask ping >/dev/null 2>&1; do sleep 0.1; done
+  kill -TERM "${pids[-1]}"
+  wait "${pids[-1]}" || true
+  rm -rf tern-aside
+
+  rm -rf "$folder/records"
+  mkdir "$folder/records"
+  (cd "$folder/records" && "$records")
+fi
 cd "$folder"
-rm -rf primary replica ./*.log ./*/.*.lock
+# With its origin, a member would notice that the tests have copied its directory. They start it as an upgrade in place does.
+rm -rf primary replica backed-up ./*.log ./*/.*.lock ./*/tern-quorum.origin
 du -sb "$folder"
