@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
-# Kills tern-server under load (kill -9) a hundred times, or as often as the argument says, with each appendfsync.
-# All acknowledged writes must be there after the restart. TERN_SERVER selects another program than the release build;
-# TERN_CRASH_SEED repeats a run.
+# Kills tern-server under load (kill -9), with each appendfsync. All acknowledged writes must be there after the restart.
+#
+#   Tests/crash.sh [rounds] [seed]        by default 100, and a fresh one
+#
+# TERN_SERVER selects another program than the release build.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 rounds=${1:-100}
+seed=${2:-${TERN_CRASH_SEED:-}}
 case $rounds in '' | *[!0-9]* | 0)
-  echo "usage: Tests/crash.sh [rounds]" >&2
+  echo "usage: Tests/crash.sh [rounds] [seed]" >&2
   exit 2 ;;
 esac
 . "$root/Samples/setup.sh"
@@ -18,4 +21,4 @@ if [ -z "${TERN_SERVER:-}" ]; then
 fi
 note "every disk operation fails once, in part, or permanently (in memory)"
 TERN_CRASH_STRIDE=1 "$root/Tests/run.sh" --no-parallel --filter CrashTests
-exec python3 "$root/Tests/Clients/crash.py" "$TERN_SERVER" "$rounds" ${TERN_CRASH_SEED:+"$TERN_CRASH_SEED"}
+exec python3 "$root/Tests/Clients/crash.py" "$TERN_SERVER" "$rounds" ${seed:+"$seed"}

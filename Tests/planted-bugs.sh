@@ -5,7 +5,7 @@
 #   Tests/planted-bugs.sh                             all with a recorded number of seeds
 #   Tests/planted-bugs.sh SEEDS [plant ...]           all, or these, with SEEDS each
 #
-# The record is `Plant.seedsToFind` in Tests/Simulate/Trials/Plant.swift.
+# TERN_SEED is the first seed, by default 1. The record is `Plant.seedsToFind` in Tests/Simulate/Trials/Plant.swift.
 set -eu
 cd "$(dirname "$0")/.."
 . Tests/Simulate/simulator.sh
@@ -20,14 +20,14 @@ missed=0
 for entry in $plants; do
   plant=${entry%%:*}
   reach=${entry##*:}
-  if output=$("$simulate" --seeds "$reach" --plant "$plant"); then
+  if output=$("$simulate" --seeds "$reach" --from "${TERN_SEED:-1}" --plant "$plant"); then
     echo "$plant: NOT FOUND within $reach seeds"
     missed=$((missed + 1))
     continue
   fi
   seed=$(echo "$output" | sed -n 's/^seed \([0-9]*\) breaks a promise.*/\1/p')
   what=$(echo "$output" | sed -n 's/^ *VIOLATION \([a-z ]*\):.*/\1/p' | sort -u | tr '\n' ',' | sed 's/,$//; s/,/, /g')
-  echo "$plant: found by seed $seed of $reach ($what)"
+  echo "$plant: found by seed $seed, one of $reach ($what)"
   if ! output=$("$simulate" --seed "$seed" --plant "$plant" --kept); then
     echo "$plant: WRONGLY FOUND, seed $seed fails with the rule kept as well: $(echo "$output" | grep VIOLATION | cut -c 1-1000)"
     missed=$((missed + 1))

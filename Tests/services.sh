@@ -2,7 +2,7 @@
 # Runs the modules of TernServices on simulated clusters with random faults, with many more seeds than the tests, and checks that the
 # planted mistakes are found.
 #
-#   Tests/services.sh [seeds] [first seed] [processes]        by default 1000, 1 and 2
+#   Tests/services.sh [seeds] [first seed] [processes] [--no-plants]        by default 1000, 1 and 2
 #
 # A failing seed is printed with the broken promise. TERN_SERVICE_TRIALS names an existing build of tern-service-trials.
 set -eu
@@ -22,5 +22,5 @@ while [ "$i" -lt "$processes" ]; do
 done
 status=0
 for pid in $pids; do wait "$pid" || status=1; done
-"$trials" --plants || status=1
+[ "${4:-}" = --no-plants ] || "$trials" --plants || status=1
 exit $status

@@ -6,11 +6,12 @@ import Testing
 struct RandomProgramTests {
   /// More with a larger number in the environment: Tests/lua.sh.
   private static let rounds = ProcessInfo.processInfo.environment["TERN_LUA_ROUNDS"].flatMap { Int($0) } ?? 1
+  private static let firstSeed = ProcessInfo.processInfo.environment["TERN_LUA_SEED"].flatMap { UInt64($0) } ?? 1
 
   @Test func `random programs print what lua5.1 prints`() throws {
     var machine = try Machine()
-    for round in 0..<Self.rounds {
-      var programs = RandomPrograms(seed: UInt64(round + 1))
+    for seed in Self.firstSeed..<Self.firstSeed + UInt64(Self.rounds) {
+      var programs = RandomPrograms(seed: seed)
       var text = RandomPrograms.prelude
       for i in 0..<300 { text += "print('program \(i)', pcall(loadstring([==[\(programs.program())]==], '=program')))\n" }
       let expected = try ReferenceLua.run(Array(text.utf8)).split(separator: "\n", omittingEmptySubsequences: false)
@@ -22,7 +23,7 @@ struct RandomProgramTests {
       }
       let program = expected[..<line].filter { $0.hasPrefix("program ") }.count
       Issue.record(
-        "round \(round), program \(program), printed \(actual[line]), not \(expected[line]):\n\(text.split(separator: "\n")[program + 3])")
+        "seed \(seed), program \(program), printed \(actual[line]), not \(expected[line]):\n\(text.split(separator: "\n")[program + 3])")
       return
     }
   }
@@ -36,7 +37,7 @@ struct RandomProgramTests {
     let sources = try CorpusTests.programs.filter { $0 != "patterns.lua" && $0 != "limits.lua" }.map {
       try Array(Data(contentsOf: CorpusTests.folder.appendingPathComponent($0)))
     }
-    var random = RandomPrograms(seed: 42)
+    var random = RandomPrograms(seed: Self.firstSeed + 41)
     for i in 0..<(1500 * Self.rounds) {
       let program = Self.changed(sources, &random)
       machine.lua.stepsLeft = 10_000
