@@ -107,6 +107,12 @@ swift_build() {
     -Xswiftc -no-emit-module-separately-wmo ${linker[@]+"${linker[@]}"} "$@"
 }
 
+# swift_build_checked ARGUMENT…: no optimization, with the standard library's checks of unsafe buffers, and with the bugs that some tests plant.
+swift_build_checked() {
+  TERN_PLANTED_BUGS=1 SWIFT_DETERMINISTIC_HASHING=1 \
+    swift build --package-path "$tern_root" --scratch-path "$tern_root/.build/checked" --enable-all-traits "$@"
+}
+
 # build_programs PROGRAM…: builds these and nothing else, and sets `binaries` to their folder. Shows the progress, and the compiler's output
 # only if the build fails.
 build_programs() {

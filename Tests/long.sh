@@ -1,57 +1,229 @@
 #!/usr/bin/env bash
-# The checks that take too long for every change: several hours in all. A scheduled workflow runs them, and so should you before a release.
+# The checks that take too long for every change. They run in slices of a few minutes with fresh seeds, and LongChecks.md has the last result
+# of each. A scheduled workflow runs them, and so should you before a release.
 #
-#   Tests/long.sh             all of them
-#   Tests/long.sh NAME…       only these
-#   Tests/long.sh --list      their names
+#   Tests/long.sh [NAME…]                all slices of these checks, or of all: several hours
+#   Tests/long.sh --minutes N [NAME…]    those that passed longest ago, for at most N minutes
+#   Tests/long.sh --seed N …             each check begins with this seed
+#   Tests/long.sh --list                 the names
 #
-# `soak` and `debian` need root.
+# A check that has failed runs with the same seeds until it passes. The checks are in long-checks.sh.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
 cd "$tern_root"
 
-names=(debug plants seeds services collections release fuzz lua differential crash cluster restore deploy libraries sanitizers soak debian)
+now() { echo "$SECONDS"; }
+. Tests/long-checks.sh
 
-# The tests of the modules without optimization: unsafe buffers are checked, and planted bugs are compiled in.
-check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=3600 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
-check_plants() { Tests/planted-bugs.sh; }
-check_seeds() { Tests/simulate.sh 2000 0 1 2 && Tests/simulate-replication.sh 2000 0 2 && check_membership; }
-check_membership() { swift_build --product tern-simulate && .build/release/tern-simulate --membership --seeds 1000 &&
-  .build/release/tern-simulate --mirror --seeds 2000; }
-check_services() { Tests/services.sh; }
-check_collections() { TERN_SEEDS=1-200 Tests/run.sh --no-parallel --filter '^(Collection|Search|Document)Tests\.(QueryModel|ByteTree|ScanModel|EditModel|Parser)Tests'; }
-# The budget in a plain `swift build -c release`, which is how other packages compile Tern.
-check_release() {
-  swift build -c release --scratch-path .build/plain --product tern-budget && Benchmarks/budget.sh --program .build/plain/release/tern-budget
-}
-check_fuzz() { Tests/fuzz.sh; }
-check_lua() { Tests/lua.sh; }
-check_differential() { Tests/differential.sh 10; }
-check_crash() { Tests/crash.sh; }
-check_cluster() { Tests/cluster.sh; }
-check_restore() { swift_build --product tern-server && Tests/Faults/restore.py --tern .build/release/tern-server; }
-check_deploy() { need_packages python3-yaml iproute2 && swift_build --product tern-server && Tests/Faults/deploy.py --tern .build/release/tern-server; }
-# The libraries have an environment of their own, so that the other tests do not wait for their many dependencies.
-check_libraries() {
-  need_packages python3 python3-venv && python3 -m venv "$scratch/python" &&
-    "$scratch/python/bin/pip" install -q --disable-pip-version-check 'langgraph>=1.3,<2' 'langgraph-checkpoint-redis>=0.5,<0.6' \
-      'redisvl>=0.30,<0.31' 'langchain-redis>=0.2,<0.3' 'redis-om>=1.2,<2' &&
-    swift_build --product tern-server && "$scratch/python/bin/python" Tests/Clients/search_libraries.py .build/release/tern-server
-}
-check_sanitizers() { Tests/sanitizers.sh; }
-check_soak() { Tests/soak.sh; }
-check_debian() { Samples/Debian/build.sh "$scratch" && Tests/debian.sh "$scratch"/tern-server_*.deb; }
+record=Tests/LongChecks.md
+# The seconds that each check's slice takes on this machine.
+durations=.build/long
+# A slice that is cut off gets this long for each of two signals, to stop its servers.
+grace_seconds=5
 
-if [ "${1:-}" = --list ]; then
-  printf '%s\n' "${names[@]}"
-  exit 0
-fi
-[ $# -gt 0 ] || set -- "${names[@]}"
-for name in "$@"; do
-  [[ " ${names[*]} " == *" $name "* ]] || fail "There is no check '$name'. These exist: ${names[*]}"
+# MARK: the record
+
+# recorded NAME COLUMN: 2 is the commit, 3 the date, 4 the seeds, and 5 the result.
+recorded() { awk -F ' *[|] *' -v name="$1" -v column="$2" '$2 == name { print $(column + 1) }' "$record"; }
+
+# The first seed of the check's failure, or nothing.
+failed_seed() { [ "$(recorded "$1" 5)" != FAILED ] || recorded "$1" 4 | sed 's/-.*//'; }
+
+# write_row NAME SEEDS RESULT: other seeds do not replace a failure, which would then be forgotten.
+write_row() {
+  local failed
+  failed=$(failed_seed "$1")
+  [ -z "$failed" ] || [ "$failed" = "${2%%-*}" ] || return 0
+  {
+    sed '/^|---/q' "$record"
+    {
+      sed '1,/^|---/d' "$record" | grep -v "^| $1 |" || true
+      echo "| $1 | $commit | $(date -u '+%Y-%m-%d %H:%M:%S') | $2 | $3 |"
+    } | LC_ALL=C sort
+  } >"$scratch/record"
+  cp "$scratch/record" "$record"
+}
+
+# by_age NAME…: first those that have not passed, in the given order, and then the oldest.
+by_age() {
+  local name passed
+  for name in "$@"; do
+    passed=0
+    [ "$(recorded "$name" 5)" != passed ] || passed=$(recorded "$name" 3 | tr -d ' :-')
+    echo "$passed $name"
+  done | sort -s -n -k 1,1 | cut -d ' ' -f 2
+}
+
+# MARK: the budget
+
+# field TABLE NAME COLUMN
+field() { awk -v name="$2" -v column="$3" '$1 == name { print $column }' <<<"$1"; }
+has() { [[ " $1 " == *" $2 "* ]]; }
+
+# The seconds that a slice needs, with its build.
+estimate() {
+  local build product seconds=$(($(field "$checks" "$1" 4) * 60))
+  [ ! -s "$durations/$1" ] || seconds=$(($(cat "$durations/$1") * 11 / 10))
+  build=$(field "$checks" "$1" 3)
+  product=$(field "$builds" "$build" 3)
+  if ! has "$built" "$build" && { [ ! -e "$product" ] || [ -n "$(find Sources -type f -name '*.swift' -newer "$product")" ]; }; then
+    seconds=$((seconds + $(field "$builds" "$build" 2) * 60))
+  fi
+  echo "$seconds"
+}
+
+# SwiftPM ends its compilers only on SIGINT, which the background processes of a script ignore.
+stop_job() {
+  local signal tick
+  [ -n "$job" ] || return 0
+  for signal in INT TERM; do
+    kill "-$signal" -- "-$job" 2>/dev/null || break
+    for ((tick = 0; tick < grace_seconds * 10; tick++)); do
+      kill -0 -- "-$job" 2>/dev/null || break
+      sleep 0.1
+    done
+  done
+  kill -KILL -- "-$job" 2>/dev/null || true
+  wait "$job" 2>/dev/null || true
+  job=
+}
+
+# limited COMMAND…: sets `is_cut` and succeeds if the time is over first.
+limited() {
+  local result=0
+  is_cut=
+  if [ -z "$deadline" ]; then
+    ("$@")
+    return
+  fi
+  # With job control it is a process group, which can be ended as a whole. It cannot ask for a password.
+  set -m
+  (sudo_command=(sudo -n) && "$@") </dev/null &
+  job=$!
+  set +m
+  while kill -0 "$job" 2>/dev/null; do
+    if [ "$(now)" -ge "$deadline" ]; then
+      is_cut=1
+      stop_job
+      echo "cut off by --minutes" | tee -a "$TERN_PHASES"
+      return 0
+    fi
+    sleep 0.1
+  done
+  wait "$job" || result=$?
+  job=
+  return "$result"
+}
+
+# MARK: slices
+
+# step TITLE COMMAND…: a phase that sets `outcome` to passed, FAILED or cut.
+step() {
+  local before=$status
+  status=0
+  phase "$1" limited "${@:2}"
+  outcome=passed
+  [ "$status" = 0 ] || outcome=FAILED
+  [ -z "$is_cut" ] || outcome='cut'
+  [ "$status" != 0 ] || status=$before
+}
+
+# slice NAME NUMBER: builds what it needs, runs it, and records it. Adds the check to `finished` if more slices would be pointless.
+slice() {
+  local name=$1 build count first=0 last=0 seeds=none began
+  build=$(field "$checks" "$name" 3)
+  if ! has "$built" "$build"; then
+    outcome=FAILED
+    has "$broken" "$build" || step "building: $build" build "$build"
+    if [ "$outcome" != passed ]; then
+      broken="$broken $build" finished="$finished $name"
+      return
+    fi
+    built="$built $build"
+  fi
+
+  count=$(field "$checks" "$name" 5)
+  if [ "$count" != 0 ]; then
+    first=$(failed_seed "$name")
+    [ -z "$seed" ] || first=$((seed + $2 * count))
+    [ -n "$first" ] || first=$(($(od -An -N4 -tu4 /dev/urandom) % 2000000000 + 1))
+    last=$((first + count - 1)) seeds=$first
+    [ "$count" = 1 ] || seeds=$first-$last
+  fi
+
+  began=$(now)
+  step "$name, seeds: $seeds" "check_$name" "$first" "$last"
+  mkdir -p "$durations"
+  case $outcome in
+    passed) echo $(($(now) - began)) >"$durations/$name" ;;
+    # Otherwise the same check would use up the next run as well.
+    cut) echo $((($(now) - began) * 3 / 2)) >"$durations/$name" ;;
+    FAILED) echo "To repeat it: Tests/long.sh $([ "$count" = 0 ] || echo "--seed $first ")$name" ;;
+  esac
+  [ "$outcome" = cut ] || write_row "$name" "$seeds" "$outcome"
+  [ "$outcome" = passed ] && [ "$count" != 0 ] || finished="$finished $name"
+}
+
+run_in_full() {
+  local name number
+  for name in $selected; do
+    for ((number = 0; number < $(field "$checks" "$name" 6); number++)); do
+      has "$finished" "$name" || slice "$name" "$number"
+    done
+  done
+}
+
+# Each pass gives one slice to every check that fits.
+run_until_deadline() {
+  local name needed number=0 has_run=1
+  while [ -n "$has_run" ]; do
+    has_run=
+    for name in $(by_age $selected); do
+      ! has "$finished" "$name" || continue
+      needed=$(estimate "$name")
+      if [ "$(field "$checks" "$name" 7)" = root ] && [ "$(id -u)" != 0 ]; then
+        [ "$number" != 0 ] || note "skipping $name, which needs root"
+      elif [ $(($(now) + needed)) -ge "$deadline" ]; then
+        [ "$number" != 0 ] || note "skipping $name, which needs about $((needed / 60 + 1)) minutes"
+      else
+        slice "$name" "$number"
+        has_run=1
+      fi
+    done
+    number=$((number + 1))
+  done
+}
+
+# MARK: arguments
+
+names=$(awk 'NF { printf "%s ", $1 }' <<<"$checks")
+selected='' deadline='' seed='' built='' broken='' finished='' job='' is_cut='' outcome=''
+while [ $# -gt 0 ]; do
+  case $1 in
+    --list)
+      printf '%s\n' $names
+      exit 0 ;;
+    --minutes | --seed)
+      case ${2:-} in '' | *[!0-9]* | 0*) fail "$1 needs a positive whole number." ;; esac
+      if [ "$1" = --seed ]; then seed=$2; else deadline=$(($2 * 60 - 3 * grace_seconds)); fi
+      shift ;;
+    *)
+      found=$(awk -v name="$1" 'NF && name != "-" && ($1 == name || $2 == name) { print $1 }' <<<"$checks")
+      [ -n "$found" ] || fail "There is no check '$1'. These exist: $names"
+      for name in $found; do has "$selected" "$name" || selected="$selected $name"; done ;;
+  esac
+  shift
 done
-need_swift
-need_build_packages
-for name in "$@"; do phase "$name" "check_$name"; done
+selected=${selected:-$names}
+
+commit=$(git rev-parse --short=8 HEAD 2>/dev/null || echo unknown)
+[ -z "$(git status --porcelain -- . ":!$record" 2>/dev/null)" ] || commit=$commit+
+
+# An interrupted slice has neither passed nor failed.
+trap 'exit 130' INT TERM HUP
+trap 'stop_job; end_phases' EXIT
+need_tools
+if [ -n "$deadline" ]; then run_until_deadline; else run_in_full; fi
+[ -n "$built$broken" ] || fail "No check fits into that time."
 print_phases
 exit "$status"

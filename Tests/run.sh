@@ -34,13 +34,9 @@ if [ -n "${TERN_TEST_TARGETS:-}" ]; then
 fi
 products=$tern_root/.build/release
 build() { swift_build "${goal[@]}" 2>&1 | tee "$scratch/build"; }
-# TERN_TEST_DEBUG=1: no optimization, with the standard library's checks of unsafe buffers, and with the bugs that some tests plant.
 if [ -n "${TERN_TEST_DEBUG:-}" ]; then
   products=$tern_root/.build/checked/debug
-  build() {
-    TERN_PLANTED_BUGS=1 SWIFT_DETERMINISTIC_HASHING=1 swift build --scratch-path .build/checked --enable-all-traits "${goal[@]}" 2>&1 |
-      tee "$scratch/build"
-  }
+  build() { swift_build_checked "${goal[@]}" 2>&1 | tee "$scratch/build"; }
 fi
 
 # Warnings are errors here, and not in the manifest, where a newer compiler's would stop every user. APITests uses deprecated names on purpose.

@@ -1,4 +1,4 @@
-# Tests/long.sh, every night, with one job for each of its checks.
+# Tests/long.sh, every night, with fresh seeds. The summary has the record, from which a failure can be replayed.
 name: Long checks
 on:
   schedule:
@@ -9,23 +9,9 @@ permissions:
   contents: read
 
 jobs:
-  list:
+  checks:
     runs-on: ubuntu-24.04
-    outputs:
-      names: ${{ steps.list.outputs.names }}
-    steps:
-      - uses: actions/checkout@v4
-      - id: list
-        run: echo "names=$(Tests/long.sh --list | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
-
-  check:
-    needs: list
-    runs-on: ubuntu-24.04
-    timeout-minutes: 180
-    strategy:
-      fail-fast: false
-      matrix:
-        name: ${{ fromJSON(needs.list.outputs.names) }}
+    timeout-minutes: 355
     container:
       image: swift:6.3.1-bookworm
       # Some checks create network namespaces, or a new root.
@@ -33,4 +19,12 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: Tests/long.sh "${{ matrix.name }}"
+      # Enough for all builds and a slice of every check. The rest goes to more seeds.
+      - run: Tests/long.sh --minutes 340
+      - if: always()
+        run: cat Tests/LongChecks.md >>"$GITHUB_STEP_SUMMARY"
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: LongChecks
+          path: Tests/LongChecks.md
