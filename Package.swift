@@ -8,11 +8,16 @@ let settings: [SwiftSetting] = [
   .enableUpcomingFeature("InternalImportsByDefault"),
 ]
 
+/// `TERN_POISON_HEAP=1 swift build --sanitize address`: the heap poisons what it frees. See Tests/sanitizers.sh. Without optimization, a load
+/// from a raw pointer is a call into the standard library, where the sanitizer does not see it.
+let poison: [SwiftSetting] =
+  Context.environment["TERN_POISON_HEAP"] == nil ? [] : [.define("TERN_POISON_HEAP"), .unsafeFlags(["-Xfrontend", "-O"])]
+
 // Optimizing a module takes three to five times as long as compiling it, so only hot modules are optimized: see Sources/README.md.
 // A manifest cannot say that of other packages. The project's scripts therefore pass -Onone for everything, and set TERN_OPTIMIZE_HOT_ONLY.
 // SwiftPM puts that option after a target's own, so hot targets pass -O, and what the driver would derive from it, to the frontend.
 let optimized: [String] = ["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"]
-let hot: [SwiftSetting] = settings + (Context.environment["TERN_OPTIMIZE_HOT_ONLY"] == nil ? [] : [.unsafeFlags(optimized)])
+let hot: [SwiftSetting] = settings + poison + (Context.environment["TERN_OPTIMIZE_HOT_ONLY"] == nil ? [] : [.unsafeFlags(optimized)])
 // If several modules contain a helper, the linker keeps the first in the alphabet. So the names of cold modules come after TernPersistence.
 let cold: [SwiftSetting] = settings + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
 
@@ -191,7 +196,7 @@ let package = Package(
     .testTarget(
       name: "LuaTests", dependencies: ["TernLua"], path: "Tests/LuaTests", exclude: ["Programs"], swiftSettings: settings),
     tests("RESPTests", ["TernEngine"]),
-    tests("StructuresTests", ["TernEngine"]),
+    tests("StructuresTests", ["TernEngine"], settings + poison),
     tests("EngineTests", ["TernEngine", "TernDataTypes", "TernServerCommands", "TestSupport"]),
     .target(
       name: "FuzzTargets", dependencies: ["TernPersistence", "TernDocuments", "TernQueryLanguage"], path: "Tests/Fuzz/Targets",

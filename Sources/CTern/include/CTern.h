@@ -16,6 +16,22 @@
 
 static inline void tern_prefetch(const void *p) { __builtin_prefetch(p, 0, 3); }
 
+// For builds with TERN_POISON_HEAP; no others call these. Swift does not tell its C importer of -sanitize=address, so the macros
+// ASAN_POISON_MEMORY_REGION and ASAN_UNPOISON_MEMORY_REGION would be empty here.
+#if __has_include(<sanitizer/asan_interface.h>)
+#include <sanitizer/asan_interface.h>
+
+static inline void tern_poison(void *p, size_t bytes) { __asan_poison_memory_region(p, bytes); }
+static inline void tern_unpoison(void *p, size_t bytes) { __asan_unpoison_memory_region(p, bytes); }
+
+// The allocator's own access to the link of a free block, which stays poisoned for all other code.
+struct __attribute__((packed, may_alias)) tern_link { void *next; };
+__attribute__((no_sanitize("address"), noinline)) static inline void *tern_link_load(void *p) { return ((struct tern_link *)p)->next; }
+__attribute__((no_sanitize("address"), noinline)) static inline void tern_link_store(void *p, void *next) {
+  ((struct tern_link *)p)->next = next;
+}
+#endif
+
 // For a loop that reads a word until it changes.
 static inline void tern_pause(void) {
 #if defined(__x86_64__) || defined(__i386__)

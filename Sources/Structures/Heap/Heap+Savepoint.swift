@@ -131,5 +131,9 @@ extension Heap {
   }
 
   @inline(never)
-  func markDead(_ block: Block) { block.storeBytes(of: 0, as: UInt32.self) }
+  func markDead(_ block: Block) {
+    // The commit reads the mark.
+    block.unpoison(4)
+    block.storeBytes(of: 0, as: UInt32.self)
+  }
 }

@@ -124,6 +124,7 @@ struct Heap {
       let slot = state.pointee.free + (size &>> 2)
       if let block = slot.pointee {
         slot.pointee = block.nextFree
+        block.unpoison(size)
         return block
       }
     }
@@ -132,6 +133,7 @@ struct Heap {
 
   @inline(__always)
   func free(_ block: Block, _ size: Int) {
+    block.poison(size)
     if state.pointee.isTracking { return markDead(block) }
     state.pointee.usedBytes &-= size
     if size > Slabs.blockBytesMax { return state.pointee.large.free(block) }
@@ -146,6 +148,7 @@ struct Heap {
     if size > Slabs.blockBytesMax { return state.pointee.large.allocate(size) }
     let block: Block = state.pointee.slabs.takeList(size: size)
     state.pointee.free[size &>> 2] = block.nextFree
+    block.unpoison(size)
     return block
   }
 

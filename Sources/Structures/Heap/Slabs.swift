@@ -49,7 +49,13 @@ struct Slabs {
   var emptyBytes: Int { empty.count * Self.slabBytes }
   var hasIdle: Bool { idleCount > 0 }
 
-  func destroy() { for region in regions { tern_pages_unmap(region, Self.regionBytes) } }
+  func destroy() {
+    for region in regions {
+      // The system may give the addresses to other code.
+      region.unpoison(Self.regionBytes)
+      tern_pages_unmap(region, Self.regionBytes)
+    }
+  }
 
   /// Large sizes of which a slab holds equally many share a class. A multiple of 8 stays one, and so does the size of a segment.
   private static func stride(for size: Int) -> Int { size <= 512 ? size : (slabBytes / (slabBytes / Heap.rounded(size))) & ~7 }
@@ -97,6 +103,7 @@ struct Slabs {
   mutating func putBack(_ block: Block, size: Int) {
     let slab: Slab = Self.slab(of: block)
     if slab.pointee.taken == slab.pointee.capacity { link(slab) }
+    block.poison(size)
     block.nextFree = slab.pointee.free
     slab.pointee.free = block
     slab.pointee.taken -= 1
@@ -122,6 +129,7 @@ struct Slabs {
     let slab: Slab = Self.slab(of: empty.popLast() ?? unused.removeLast())
     (unneededCount, idleCount) = (min(unneededCount, empty.count), min(idleCount, empty.count))
     slab.initialize(to: Descriptor(next: slab, previous: slab, stride: UInt16(stride), capacity: UInt16(Self.slabBytes / stride)))
+    Self.start(of: slab).poison(Self.slabBytes)
     link(slab)
     return slab
   }
@@ -163,13 +171,4 @@ struct Slabs {
   }
 
   mutating func addUnused(_ slabs: [Block]) { unused += slabs }
-}
-
-extension Block {
-  /// The link of a block on a free list.
-  @inline(__always)
-  var nextFree: Block? {
-    get { loadUnaligned(as: Block?.self) }
-    nonmutating set { storeBytes(of: newValue, as: Block?.self) }
-  }
 }
