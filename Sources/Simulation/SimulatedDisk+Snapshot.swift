@@ -10,6 +10,7 @@ extension SimulatedDisk {
     var database = 0
     var id = ""
     var offset: Int64 = -1
+    var streamDatabase: Int = 0
     do {
       while let event = try loader.next() {
         try staged.simulateDefinitions(event)
@@ -19,6 +20,7 @@ extension SimulatedDisk {
         case .aux(let name, let value):
           if name == Array("repl-id".utf8) { id = String(decoding: value, as: UTF8.self) }
           if name == Array("repl-offset".utf8) { offset = Int64(String(decoding: value, as: UTF8.self)) ?? -1 }
+          if name == Array("repl-stream-db".utf8) { streamDatabase = Int(String(decoding: value, as: UTF8.self)) ?? 0 }
           core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
         default: break
         }
@@ -28,7 +30,7 @@ extension SimulatedDisk {
       throw error
     }
     core.engine.install(staged)
-    core.adoptSavedHistory(id: id, offset: offset)
+    core.adoptSavedHistory(id: id, offset: offset, streamDatabase: streamDatabase)
   }
 }
 

@@ -12,12 +12,22 @@ extension SimulatedNode {
     var reader = RDBReader()
     reader.append(Self.encode(job).bytes)
     var contents: [String: String] = [:]
+    var prefix: String = ""
     while let event = try? reader.next() {
       if case .moduleAux(let aux) = event { contents["the definitions of \(aux.name)"] = "\(aux.items ?? [])" }
+      if case .selectDB(let index) = event { prefix = index == 0 ? "" : "database \(index): " }
       guard case .key(let key) = event else { continue }
-      contents[String(decoding: key.name, as: UTF8.self)] = "\(key.value) until \(key.expireAt ?? -1)"
+      contents[prefix + String(decoding: key.name, as: UTF8.self)] = "\(Self.text(of: key.value)) until \(key.expireAt ?? -1)"
     }
     return contents
+  }
+
+  /// The default description of a list includes the unused part of its buffer, so equal lists would differ.
+  private static func text(of value: RDBValue) -> String {
+    guard case .list(let elements) = value else { return "\(value)" }
+    var texts: [String] = []
+    elements.forEachString { texts.append(String(decoding: $0, as: UTF8.self)) }
+    return "\(texts)"
   }
 
   /// The keys whose values differ from those of `other`.
