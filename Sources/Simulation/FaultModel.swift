@@ -5,6 +5,8 @@
 package struct FaultModel: Sendable {
   /// One way of a message over the network, uniform.
   package var latency: ClosedRange<Int64> = 0...3
+  /// The share of messages that arrive in two pieces.
+  package var fragmentShare: Double = 0
   /// Mean time between crashes of any process; 0: none. A crashed node loses its memory and keeps its files.
   package var crashPeriod: Int64 = 0
   package var restartDelay: ClosedRange<Int64> = 500...8_000
@@ -119,4 +121,5 @@ package enum Fault: String, CaseIterable, Sendable {
   case halfReset = "half reset", duplicate = "request sent twice", ambush
   case firewall = "rejecting firewall", halfOpen = "half-open connection", proxy = "proxy for a dead server"
   case unmounted = "unmounted volume", swappedLog = "log of another member"
+  case lateDelivery = "late delivery", droppedConnection = "dropped connection"
 }

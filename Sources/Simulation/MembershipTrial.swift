@@ -12,6 +12,7 @@ package struct MembershipTrial: Sendable {
   package let seed: UInt64
   package var setup: DiscoverySetup = DiscoverySetup()
   package var workload: Workload = Workload()
+  package var untidiness: Untidiness = .all
   /// At the first start, the network is cut in two.
   package var startsPartitioned: Bool
   /// The mean time between two events, and how long they go on.
@@ -35,6 +36,7 @@ package struct MembershipTrial: Sendable {
     (workload.usesAnyMember, workload.readers, workload.keysPerKind, workload.period) = (true, 2, 1, [10, 40][draw(0...1)])
     (workload.generationPeriod, workload.timeout) = (1500, 2500)
     if draw(0...1) == 0 { workload.kinds = [.register, .counter] }
+    setup.timeout = [1000, 2000, 2000, 5000][draw(0...3)]
   }
 
   package func run(keepsTranscript: Bool = false) -> Trial.Report {
@@ -49,6 +51,8 @@ package struct MembershipTrial: Sendable {
     begin(world)
     if !world.run(for: 20_000, until: { $0.workingLeader != nil }) { fail(.convergence, "no cluster has formed: \(Self.waits(world))") }
     world.startWorkload(clients: 4, workload)
+    let application: UntidyClient? = untidiness.isEmpty ? nil : UntidyClient(world, untidiness)
+    SocketFaults.inject(untidiness, into: world, for: duration)
     var size: Int = setup.size
     var progress: ProgressWatch = ProgressWatch(bound: 2000 + 16 * latency.upperBound + (losesPackets ? 4 * Self.stallMax : 0))
     let end: Int64 = world.now + duration
@@ -59,7 +63,7 @@ package struct MembershipTrial: Sendable {
       progress.look(at: world)
     }
     if let violation = progress.violation { fail(.progress, violation) }
-    if report.violations.isEmpty, world.ledger.violations.isEmpty { conclude(world, size, fail) }
+    if report.violations.isEmpty, world.ledger.violations.isEmpty { conclude(world, size, application, fail) }
     if let first = world.ledger.violations.first { fail(.ledger, first) }
     report.take(world)
     return report
@@ -129,7 +133,8 @@ package struct MembershipTrial: Sendable {
   }
 
   /// Without faults, the cluster must reach its size with instances that are up, and the clients' replies must be consistent.
-  private func conclude(_ world: World, _ size: Int, _ fail: (Trial.Kind, String) -> Void) {
+  private func conclude(_ world: World, _ size: Int, _ application: UntidyClient?, _ fail: (Trial.Kind, String) -> Void) {
+    application?.stop()
     world.run(for: 3500)
     world.heal()
     world.wakeAll()
@@ -149,6 +154,7 @@ package struct MembershipTrial: Sendable {
     for violation in world.history.violations() { fail(.history, violation) }
     let lost: Int = world.history.lostWrites { states[$0] }
     if lost > 0 { fail(.lostWrites, "\(lost) acknowledged writes were lost") }
+    for finding in application?.conclude() ?? [] { fail(finding.kind, finding.text) }
   }
 
   private static func waits(_ world: World) -> [String] {

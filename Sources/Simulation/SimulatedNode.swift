@@ -30,8 +30,7 @@ package final class SimulatedNode: SimulatedProcess {
   package var plants: QuorumPlants = []
   /// Which committed data of this run of the node were checked.
   var watched = QuorumWatch()
-  /// `fences`: epochs that it was asked to promise, and has not answered.
-  private var sessions: [Int: (session: Session, connection: Int, pending: [UInt8], fences: [UInt64])] = [:]
+  private var sessions: [Int: ServedConnection] = [:]
   private var links: [Int: Int] = [:]
   var peerLinks: [Int: Int] = [:]
   private var pausedLinks: Set<Int> = []
@@ -82,6 +81,11 @@ package final class SimulatedNode: SimulatedProcess {
   var now: Int64 { world.wall(host) }
   /// As the machine that counts leases knows it.
   var steadyTime: Int64 { VirtualClock(world, host).milliseconds }
+
+  /// Whether it follows, and holds a reply to a client whose next command waits for the leader.
+  var isFollowerInMidPipeline: Bool {
+    core?.isReplica == true && sessions.values.contains { $0.session.held != nil && $0.session.gates.contains(.blocked) }
+  }
 
   /// Sends requests on a new connection, and lets time pass until this number of replies has arrived. Returns nil after 2 s.
   package func ask(_ request: [UInt8], replies count: Int) -> [RESPValue]? {
@@ -239,7 +243,7 @@ package final class SimulatedNode: SimulatedProcess {
       case .success(let session) = core.openSession(
         address: "\(address):\(40_000 + connection % 20_000)", localAddress: "\(self.address):\(port)", now: now)
     else { return -1 }
-    sessions[Int(session.id)] = (session, connection, [], [])
+    sessions[Int(session.id)] = ServedConnection(session, connection: connection)
     return Int(session.id)
   }
 
@@ -260,10 +264,11 @@ package final class SimulatedNode: SimulatedProcess {
   }
 
   private func execute(_ id: Int) {
-    guard let core, let entry = sessions[id], !entry.session.gates.contains(.blocked), !entry.pending.isEmpty else { return }
-    let consumed = entry.pending.withUnsafeBytes { core.receive(entry.session, $0, now: now) }
-    sessions[id]?.pending.removeFirst(min(consumed, entry.pending.count))
-    flush(entry.session)
+    while let core, let entry = sessions[id], entry.hasInput {
+      let hasConsumed: Bool = entry.takeTurn(core, now: now)
+      flush(entry.session)
+      guard hasConsumed else { return }
+    }
   }
 
   func ended(_ connection: Int, token: Int, asServer: Bool, reason: String?) {
@@ -347,7 +352,10 @@ package final class SimulatedNode: SimulatedProcess {
       for session in killed { flush(session); close(session) }
       let resumed = core.engine.sessions.resumed
       core.engine.sessions.resumed = []
-      for session in resumed { execute(Int(session.id)) }
+      for session in resumed {
+        sessions[Int(session.id)]?.isBlocked = false
+        execute(Int(session.id))
+      }
       for effect in effects { carryOut(effect, core) }
     }
   }

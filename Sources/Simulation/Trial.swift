@@ -17,6 +17,20 @@ package struct Trial: Sendable {
     case disaster
     /// A majority could talk, and nothing was committed in time.
     case progress
+    /// A command was applied although its reply was a refusal.
+    case refusal
+    /// The writes of one connection took effect in another order, or twice.
+    case order
+    /// The final data contradict what a connection sent or was told.
+    case effect
+    /// A job has vanished, or was taken for a worker that had given up.
+    case jobs
+    /// A SCAN has missed keys without an error.
+    case scan
+    /// A reply is malformed, has the wrong shape, or belongs to no request.
+    case reply
+    /// A request has no reply, although its connection works and the cluster has recovered.
+    case silence
   }
 
   package struct Violation: Sendable, CustomStringConvertible {
@@ -53,6 +67,7 @@ package struct Trial: Sendable {
   package var faults = FaultModel()
   package var workload = Workload()
   package var clients = 3
+  package var untidiness: Untidiness = .all
   /// How long faults are injected.
   package var duration: Int64 = 8_000
 
@@ -161,6 +176,8 @@ package struct Trial: Sendable {
     if !world.run(for: 20_000, until: { $0.settledPrimary != nil }) { fail(.convergence, "never began: \(world.divergences())") }
     world.faults = faults
     world.sufferFaults(among: world.faultyHosts, for: duration)
+    let application: UntidyClient? = untidiness.isEmpty ? nil : UntidyClient(world, untidiness)
+    SocketFaults.inject(untidiness, into: world, for: duration)
     var left = duration
     while left > 0, report.violations.isEmpty {
       world.run(for: 1_000)
@@ -168,7 +185,7 @@ package struct Trial: Sendable {
       for conflict in world.digestConflicts() { fail(.digest, conflict) }
       checkLedger(world, fail)
     }
-    if report.violations.isEmpty { conclude(world, fail) }
+    if report.violations.isEmpty { conclude(world, application, fail) }
     report.take(world)
     return report
   }
@@ -181,8 +198,9 @@ package struct Trial: Sendable {
   }
 
   /// After the last fault the cluster must settle and become equal, and the clients' replies must be consistent.
-  private func conclude(_ world: World, _ fail: (Kind, String) -> Void) {
+  private func conclude(_ world: World, _ application: UntidyClient?, _ fail: (Kind, String) -> Void) {
     world.endFaults()
+    application?.stop()
     let settles = world.run(for: 120_000) { $0.isWhole }
     if !settles { fail(.convergence, "\(world.absences + world.divergences())") }
     var end: [String: KeyState] = [:]
@@ -198,6 +216,8 @@ package struct Trial: Sendable {
       if lost > 0 { fail(.lostWrites, "\(lost) acknowledged writes were lost") }
     }
     guard settles else { return }
+    let findings: [Violation] = application?.conclude() ?? []
+    if world.ledger.disasters == 0 || faults.sparesQuorum { for finding in findings { fail(finding.kind, finding.text) } }
     if !world.run(for: 10_000, until: { $0.divergences().isEmpty }) { fail(.convergence, "\(world.divergences())") }
   }
 }

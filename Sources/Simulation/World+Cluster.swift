@@ -8,7 +8,7 @@ internal import TernSentinel
 extension World {
   package var clients: [SimulatedClient] { processes.compactMap { $0 as? SimulatedClient } }
   package var hosts: [Int] { Array(processes.indices) }
-  package var faultyHosts: [Int] { processes.indices.filter { !(processes[$0] is SimulatedClient) } }
+  package var faultyHosts: [Int] { processes.indices.filter { !(processes[$0] is SimulatedClient || processes[$0] is UntidyClient) } }
 
   /// Starts `nodes` data nodes (the first is the primary), `sentinels`, and `clients` that count.
   package func startCluster(

@@ -10,6 +10,8 @@ package struct DiscoverySetup: Sendable {
   package var machines: Int = 7
   package var size: Int = 3
   package var replaceAfter: Int = 2000
+  /// `tern-quorum-timeout`
+  package var timeout: Int = 5000
   package var forwards: Bool = true
   package var syncsAlways: Bool = true
   /// The number of availability zones; 0 for none.
@@ -30,6 +32,7 @@ extension World {
         tern-join service
         tern-size \(setup.size)
         tern-replace-after \(setup.replaceAfter)
+        tern-quorum-timeout \(setup.timeout)
         tern-forward \(setup.forwards ? "yes" : "no")
         availability-zone "\(setup.zones > 0 ? "zone-\(index % setup.zones)" : "")"
         repl-diskless-sync-delay 0

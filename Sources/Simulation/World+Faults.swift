@@ -199,7 +199,7 @@ extension World {
   }
 
   /// Again and again, every `period` in the mean.
-  private func recur(_ period: Int64, until end: Int64, _ body: @escaping (World) -> Void) {
+  func recur(_ period: Int64, until end: Int64, _ body: @escaping (World) -> Void) {
     guard period > 0 else { return }
     after(Int64.random(in: 1...(period * 2), using: &random)) { world in
       guard world.now < end else { return }

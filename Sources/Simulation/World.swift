@@ -226,7 +226,13 @@ package final class World {
     schedule(.connectResult(connection: id, failure: nil), after: latency())
   }
 
-  func send(_ bytes: [UInt8], on id: Int, fromClient: Bool) { enqueue(.bytes(bytes), on: id, toServer: fromClient) }
+  func send(_ bytes: [UInt8], on id: Int, fromClient: Bool) {
+    // The checks of fences, and the repetition of orders, need the whole messages of sentinels.
+    guard bytes.count > 1, draws(faults.fragmentShare), let client = connections[id]?.client, !(processes[client] is SimulatedSentinel)
+    else { return enqueue(.bytes(bytes), on: id, toServer: fromClient) }
+    let cut: Int = Int.random(in: 1..<bytes.count, using: &random)
+    for piece in [bytes[..<cut], bytes[cut...]] { enqueue(.bytes(Array(piece)), on: id, toServer: fromClient) }
+  }
 
   /// This end closes; the other end learns of it after all data that was sent before.
   func close(_ id: Int, byClient: Bool, reason: String? = nil) {

@@ -13,6 +13,8 @@ import TernSimulation
 //
 // --membership runs clusters with discovery, whose instances come and go. The plants of those imply it.
 // --ambush SHARE hits members shortly after their role has changed; no mixture does so by itself.
+// --without KIND,… omits kinds of untidiness of clients and sockets, to see a fault that another one masks.
+// --spin-seconds COUNT is the processor time after which a seed counts as a node that spins; 0 for no limit.
 // --all continues after a seed that breaks a promise, and prints their number at the end.
 // --plant breaks a rule, with faults that make it matter; --kept runs the same faults with the rule intact.
 // --plants lists the rules; --recorded lists those that are found, with the number of seeds to try.
@@ -29,6 +31,8 @@ var ambush: Double?
 var isReplication = false
 var isMirror: Bool = false
 var isMembership: Bool = false
+var omitted: Untidiness = []
+var spinSeconds: Int = 60
 let plantNames: [String] = Plant.allCases.map(\.name)
 
 func usage() -> Never {
@@ -36,6 +40,8 @@ func usage() -> Never {
   print("       tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT] [--all]")
   print("       tern-simulate --mirror, with the same options or --seed")
   print("       tern-simulate --membership, with the options of the first line")
+  print("       the first and the last also take [--without KIND,…] [--spin-seconds COUNT]")
+  print("kinds: \(Untidiness.names.map(\.key).joined(separator: " "))")
   print("plants: \(plantNames.joined(separator: " "))")
   exit(2)
 }
@@ -77,6 +83,12 @@ while let word = arguments.popFirst() {
   case "--ambush": ambush = Double(value)
   case "--minutes": minutes = Double(value) ?? 0
   case "--seed": single = UInt64(value)
+  case "--spin-seconds": spinSeconds = Int(value) ?? spinSeconds
+  case "--without":
+    for name in value.split(separator: ",") {
+      guard let kind = Untidiness.names.first(where: { $0.key == name })?.value else { usage() }
+      omitted.formUnion(kind)
+    }
   case "--plant":
     guard plantNames.contains(value) else { usage() }
     guard QuorumPlants.areCompiledIn else {
@@ -89,13 +101,33 @@ while let word = arguments.popFirst() {
 }
 
 @MainActor
+func replayCommand(_ seed: UInt64) -> String {
+  var words: [String] = ["tern-simulate --seed \(seed)"]
+  if let plant { words.append("--plant \(plant.name)") } else if isMembership { words.append("--membership") }
+  if keepsRule { words.append("--kept") }
+  if let ambush { words.append("--ambush \(ambush)") }
+  let kinds: [String] = Untidiness.names.filter { omitted.contains($0.value) }.map(\.key)
+  if !kinds.isEmpty { words.append("--without \(kinds.joined(separator: ","))") }
+  return words.joined(separator: " ")
+}
+
+@MainActor
 func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
-  if isMembership || plant?.needsDiscovery == true {
-    return MembershipTrial(seed: seed, plant: plant, isKept: keepsRule).run(keepsTranscript: keepsTranscript)
+  let spinReport: String = """
+      VIOLATION spin: the seed has not ended after \(spinSeconds) s of processor time
+    seed \(seed) breaks a promise. To see it again: \(replayCommand(seed))
+    """
+  return Watchdog.watch(seconds: spinSeconds, report: spinReport) {
+    if isMembership || plant?.needsDiscovery == true {
+      var trial = MembershipTrial(seed: seed, plant: plant, isKept: keepsRule)
+      trial.untidiness.subtract(omitted)
+      return trial.run(keepsTranscript: keepsTranscript)
+    }
+    var trial = Trial(seed: seed, plant: plant, isKept: keepsRule)
+    trial.untidiness.subtract(omitted)
+    if let ambush { trial.faults.ambushShare = ambush }
+    return trial.run(keepsTranscript: keepsTranscript)
   }
-  var trial = Trial(seed: seed, plant: plant, isKept: keepsRule)
-  if let ambush { trial.faults.ambushShare = ambush }
-  return trial.run(keepsTranscript: keepsTranscript)
 }
 
 if let single, isMirror {
@@ -149,10 +181,7 @@ for seed in first..<(first + seeds) {
     broken += 1
     if !isBroken, !goesOn { for line in run(seed, keepsTranscript: true).transcript.suffix(400) { print(line) } }
     print(report.summary)
-    let words =
-      (plantName.map { " --plant \($0)" } ?? (isMembership ? " --membership" : "")) + (keepsRule ? " --kept" : "")
-      + (ambush.map { " --ambush \($0)" } ?? "")
-    print("seed \(seed) breaks a promise, the \(totals.seeds). that was run. To see it again: tern-simulate --seed \(seed)\(words)")
+    print("seed \(seed) breaks a promise, the \(totals.seeds). that was run. To see it again: \(replayCommand(seed))")
     if !goesOn { exit(1) }
   }
   if clock.now - shownAt > .seconds(60) {

@@ -35,6 +35,7 @@ extension Trial {
     self.init(seed: seed)
     guard let plant else { return }
     if !isKept { setup.plants = [plant] }
+    untidiness = []
     setup.members = 3
     setup.sentinels = 3
     setup.observers = 0
@@ -161,6 +162,7 @@ extension MembershipTrial {
     self.init(seed: seed)
     guard let plant else { return }
     if !isKept { setup.plants = [plant] }
+    (untidiness, setup.timeout) = ([], DiscoverySetup().timeout)
     switch plant {
     case .foundsInMinority: (setup.size, startsPartitioned, duration) = (1, true, 2000)
     case .keepsSilentLeader: (setup.size, setup.machines, period, events) = (3, 3, 1000, [.cut, .suspend])
