@@ -44,6 +44,10 @@ package struct MembershipTrial: Sendable {
     (calm.latency, calm.diskLatency) = (latency, 0...5)
     let world: World = World(seed: seed, faults: calm)
     if !keepsTranscript { world.transcriptLinesMax = 0 }
+    return Trial.Report.watchingInvariants(in: world) { run(in: world) }
+  }
+
+  private func run(in world: World) -> Trial.Report {
     world.addMachines(setup)
     var report: Trial.Report = Trial.Report(seed: seed)
     (report.setup.members, report.setup.storage) = (setup.size, setup.syncsAlways ? .always : .everysec)

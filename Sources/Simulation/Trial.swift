@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernNode
+import TernQuorum
 internal import TernReplication
 
 /// One seed: it determines a cluster, a workload and faults. The trial runs them and checks the result.
@@ -31,6 +32,8 @@ package struct Trial: Sendable {
     case reply
     /// A request has no reply, although its connection works and the cluster has recovered.
     case silence
+    /// An `invariant` of a machine does not hold. Only builds with `TERN_PLANTED_BUGS` check them.
+    case invariant
   }
 
   package struct Violation: Sendable, CustomStringConvertible {
@@ -52,6 +55,18 @@ package struct Trial: Sendable {
     package var virtualMilliseconds: Int64 = 0
     package var events = 0
     package var transcript: [String] = []
+
+    /// Runs a trial, and adds the first invariant that it violates to its report.
+    static func watchingInvariants(in world: World, _ trial: () -> Report) -> Report {
+      var first: Violation?
+      func note(_ what: StaticString) {
+        world.note("violated: \(what)")
+        first = first ?? Violation(kind: .invariant, text: "\"\(what)\" does not hold at \(world.now - World.beginning)")
+      }
+      var report: Report = Invariants.watch(note, during: trial)
+      if let first { report.violations.insert(first, at: 0) }
+      return report
+    }
 
     mutating func take(_ world: World) {
       (acknowledgedWrites, operations, unknownOutcomes) = (
@@ -167,6 +182,10 @@ package struct Trial: Sendable {
     calm.diskLatency = faults.diskLatency
     let world = World(seed: seed, faults: calm)
     if !keepsTranscript { world.transcriptLinesMax = 0 }
+    return Report.watchingInvariants(in: world) { run(in: world) }
+  }
+
+  private func run(in world: World) -> Report {
     world.startQuorumCluster(setup)
     world.startWorkload(clients: clients, workload)
     var report = Report(seed: seed)

@@ -85,6 +85,7 @@ extension Coordinator {
 
   mutating func beginCampaign(favourite: MemberName?, founders: [MemberName] = []) {
     let epoch: UInt64 = nextEpoch
+    invariant(epoch > max(state.promise, candidacy.latestEpoch), "each campaign has a new epoch")
     own.campaign = Campaign(epoch: epoch, isPreparing: state.role == .leader && state.isWorking, founders: founders)
     (candidacy.latestEpoch, candidacy.favourite, candidacy.phaseSince) = (epoch, favourite, now)
     (candidacy.dueSince, candidacy.sufficientSince) = (nil, nil)
@@ -165,6 +166,8 @@ extension Coordinator {
       let awaitsFavourite: Bool = candidacy.favourite.map { reply(of: $0) == .awaited } ?? false
       guard isComplete || now - since >= (awaitsFavourite ? 500 : Self.graceMilliseconds) else { return false }
       let run: String? = status(of: name)?.run
+      invariant(campaign.winner == nil, "a campaign has one winner")
+      invariant(status(of: name)?.vote?.candidate == own.run, "the winner has voted in this campaign")
       own.campaign?.winner = run
       candidacy.phaseSince = now
       let caveat: String =

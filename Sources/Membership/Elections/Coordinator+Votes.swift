@@ -33,6 +33,7 @@ extension Coordinator {
       actions.append(.prepare(epoch: campaign.epoch))
       return true
     }
+    invariant(campaign.epoch > max(own.vote?.epoch ?? 0, state.promise), "a member votes once in each epoch")
     own.vote = Vote(epoch: campaign.epoch, candidate: candidate.run)
     order(.fence(epoch: campaign.epoch, released: candidate.state.report.lastLed), campaign.epoch)
     return true
@@ -41,6 +42,7 @@ extension Coordinator {
   /// The result of `.fence`; nil if the node has refused. It also takes the refusal of `.promote`.
   package mutating func fenceEnded(epoch: UInt64, _ answer: FenceAnswer?) {
     guard own.vote?.epoch == epoch else { return }
+    invariant(answer == nil || own.vote?.answer == nil || own.vote?.answer?.position == answer?.position, "a vote never changes")
     if let answer { own.vote?.answer = answer } else { own.vote = Vote(epoch: epoch, candidate: "-") }
   }
 

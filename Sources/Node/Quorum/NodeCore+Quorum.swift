@@ -82,7 +82,7 @@ extension NodeCore {
     guard let quorum, var machine = quorum.machine else { return }
     // Taken out during the call, so that the machine is not copied.
     quorum.machine = nil
-    let actions = ask(&machine)
+    let actions = machine.step(ask)
     quorum.machine = machine
     for action in actions { perform(action) }
     quorum.refreshLease()

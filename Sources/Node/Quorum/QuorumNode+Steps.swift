@@ -62,6 +62,7 @@ extension QuorumNode {
 
   /// Begins an epoch, and returns its marker. The id is needed when the log is loaded from a file.
   func marker(_ epoch: UInt64, _ replid: ReplicationID) -> String {
+    invariant(epoch == 0 || epoch > historyEpoch, "the epochs of the markers in a log increase")
     markers.note(epochBefore: historyEpoch)
     let data: QuorumPosition = QuorumPosition(historyEpoch: historyEpoch, offset: engine.log.endOffset)
     var random: SplitMix64 = SplitMix64(seed: engine.random.next())
@@ -76,6 +77,7 @@ extension QuorumNode {
 
   func appendBeat() {
     let start = engine.log.endOffset
+    invariant(machine?.logEnd == start, "the machine knows the end of its leader's log")
     let committed = machine?.committed ?? -1
     ancestry.committed = max(ancestry.committed, committed)
     engine.log.append(RESPCommand.encode("PUBLISH", Self.beatChannel, "\(committed)"))
@@ -162,6 +164,7 @@ extension QuorumNode {
     let clock = steadyTime
     guard let vouched = machine?.acknowledgement(now: clock) else { return }
     let offset = min(vouched, applied)
+    invariant(offset <= engine.log.endOffset, "a follower acknowledges only what is in its log")
     // Until the disk has finished, applying more data changes nothing.
     let last = following.lastAcknowledgement
     if configuration.acknowledgesDisk, offset == last.offset, clock - last.at < 300 { return }

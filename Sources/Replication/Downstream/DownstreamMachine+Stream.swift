@@ -1,3 +1,4 @@
+import TernQuorum
 import TernWire
 
 // The live stream: cursors in the log, acknowledgements, and what counts them.
@@ -25,6 +26,7 @@ extension DownstreamMachine {
     let start = replicas[index].handed
     let end = min(logEnd, start + Int64(bytesMax))
     replicas[index].handed = end
+    checkCursors(at: index)
     return start..<end
   }
 
@@ -71,6 +73,14 @@ extension DownstreamMachine {
   package mutating func sent(_ id: Int, upTo position: Int64) {
     guard let index = index(of: id) else { return }
     replicas[index].sent = min(max(replicas[index].sent, position), replicas[index].handed)
+    checkCursors(at: index)
+  }
+
+  /// An acknowledgement may arrive before the driver has reported `sent`, so both are bounded by `handed`.
+  private func checkCursors(at index: Int) {
+    invariant(replicas[index].acknowledged <= replicas[index].handed, "a replica acknowledges only what it was given")
+    invariant(replicas[index].sent <= replicas[index].handed, "only what was given to the driver is sent")
+    invariant(replicas[index].handed <= logEnd, "a replica's cursor is within the log")
   }
 
   /// `REPLCONF ACK offset`.
@@ -80,6 +90,7 @@ extension DownstreamMachine {
     replicas[index].isOnTrial = false
     // A replica cannot have applied what it was not sent. Such an offset must not satisfy WAIT or a quorum.
     if offset <= replicas[index].handed { replicas[index].acknowledged = max(replicas[index].acknowledged, offset) }
+    checkCursors(at: index)
     guard replicas[index].phase == .online(streams: false) else { return [] }
     replicas[index].phase = .online(streams: true)
     return replicas[index].handed < logEnd ? [.logAvailable(id)] : []

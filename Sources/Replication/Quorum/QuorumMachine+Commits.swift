@@ -45,6 +45,7 @@ extension QuorumMachine {
     guard held.count >= membership.copies else { return [] }
     let upTo = plants.has(.acknowledgesBeforeQuorum) ? logEnd : held[membership.copies - 1]
     guard upTo >= markerEnd || plants.has(.commitsBeforeMarker), upTo > committed ?? -1 else { return [] }
+    invariant(held.count { $0 >= upTo } >= self.membership.copies, "a quorum has everything that is committed")
     leadership.committed = upTo
     return [.release(upTo: upTo)]
   }

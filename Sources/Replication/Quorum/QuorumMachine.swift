@@ -150,6 +150,16 @@ package struct QuorumMachine {
     return persist(.nothing)
   }
 
+  /// Handles one event. Test builds check the invariants afterwards.
+  @inlinable @inline(__always)
+  package mutating func step(_ event: (inout QuorumMachine) -> [QuorumAction]) -> [QuorumAction] {
+    #if TERN_PLANTED_BUGS
+      let before: Marks = marks
+      defer { checkInvariants(since: before) }
+    #endif
+    return event(&self)
+  }
+
   // MARK: fence, promote, follow
 
   /// `TERN PREPARE epoch`: a planned failover will fence into this epoch. Members store it while the leader still leads, so that no client
@@ -204,6 +214,9 @@ package struct QuorumMachine {
     guard answered == position || plants.has(.promotesRestarted) else {
       return refuse(request, "ERR promote \(epoch): the data have changed since they were reported")
     }
+    invariant(epoch > lastLed ?? 0, "a member leads an epoch only once")
+    invariant(epoch > historyEpoch, "a new epoch is later than that of the leader's data")
+    invariant(disk.storedEpoch >= epoch, "a leader's promise is on disk")
     role = .leading(epoch: epoch, markerEnd: nil)
     becomeTrusted()
     if !plants.has(.keepsProgress) { leadership.progress = [:] }
@@ -407,6 +420,7 @@ package struct QuorumMachine {
     case .follow(let request, _, let host, let port):
       return [.follow(host: host, port: port)] + (request.map { [.accept($0)] } ?? [])
     case .handshake(let request, let epoch):
+      invariant(epoch == promise.epoch, "a member follows only the epoch that it has promised")
       role = .following(epoch: epoch)
       if plants.has(.raisesHistoryEarly) { historyEpoch = max(historyEpoch, epoch) }
       regainTrust()
@@ -424,6 +438,8 @@ package struct QuorumMachine {
 
   private mutating func reply(toFence request: QuorumRequest, _ epoch: UInt64) -> [QuorumAction] {
     guard epoch == promise.epoch else { return refuse(request, "STALEEPOCH fence \(epoch): promise is \(promise.epoch)") }
+    invariant(disk.storedEpoch >= epoch, "a fence is answered after the promise is on disk")
+    invariant(role == .idle || self.epoch == epoch, "a fenced member has left all earlier epochs")
     return [.answer(request, report)]
   }
 
