@@ -48,7 +48,7 @@ import Testing
 
   @Test func `a write that arrives late on a link that was given up does not overwrite a newer one`() throws {
     let old = try cluster.relayConnection()
-    world.cut(from: [cluster.follower.host], to: [cluster.leader.host])
+    world.partition([cluster.follower.host], from: [cluster.leader.host])
     #expect(client("SET x older").hasPrefix("-UNCERTAIN"))
     let late = try #require(world.connections[old]?.toServer)
     world.connections[old]?.toServer = []
@@ -57,6 +57,14 @@ import Testing
     for piece in late { world.enqueue(piece, on: old, toServer: true) }
     world.run(for: 500)
     #expect(direct("GET x") == "newer")
+  }
+
+  @Test func `a write that has not reached the leader is sent again, and runs once`() {
+    world.cut(from: [cluster.follower.host], to: [cluster.leader.host])
+    client.send(["INCR n"])
+    world.run(for: 2000)
+    world.heal()
+    #expect(client.replies(1) == ["1"] && direct("GET n") == "1")
   }
 
   @Test func `a connection of a member stops writing when a newer one arrives, or the leadership ends`() {

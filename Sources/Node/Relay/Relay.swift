@@ -10,7 +10,8 @@ internal import TernEngine
 ///     REPLCONF TERN-END client
 ///     REPLCONF TERN-LIMITS client rules                  the rights of its user on the follower
 ///     REPLCONF TERN-LISTEN client kind name 0|1          a subscription ends or begins
-///     REPLCONF TERN-PING number time                     ◀─ [pong, number, that time, the leader's time]; [beat] comes unasked
+///     REPLCONF TERN-PING number time                     ◀─ [pong, number, that time, the leader's time]
+///                                                        ◀─ [beat] or [superseded, runs], unasked
 ///
 /// The leader keeps a session for each client, so transactions, WATCH and blocking commands are those of the engine.
 ///
@@ -21,14 +22,18 @@ internal import TernEngine
 final class Relay: NodePart {
   enum Frame: Int64 {
     case position = 1
-    /// The follower needs a new link. This also comes unasked.
+    /// The follower needs a new link.
     case noPosition
     case output
     /// Nothing was executed.
     case retry
     /// The leader has closed the client's session.
     case lost
-    case pong, beat
+    case pong
+    /// The leader receives something on this link. Pings can wait behind a long request.
+    case beat
+    /// The link takes no more commands. Only so many TERN-RUN have arrived, and later ones will never be executed.
+    case superseded
   }
 
   /// The letters in the flags of TERN-RUN, after the version of the protocol.

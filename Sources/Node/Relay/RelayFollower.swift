@@ -309,12 +309,13 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   func linkReceived(_ id: Int, _ bytes: UnsafeRawBufferPointer) {
     guard let link = links.first(where: { $0.id == id }) else { return }
-    link.silence = RelayLink.Silence()
     link.parser.append(bytes)
     do throws(RESPReplyParser.Malformed) {
       while let frame = try link.parser.next() {
         if case .greeting(let count) = link.phase { try takeGreeting(frame, left: count - 1, link) } else { try take(frame, link) }
       }
+      // A long reply is under way.
+      if link.parser.bufferedByteCount > 0 { link.silence = RelayLink.Silence() }
     } catch {
       if loggedStream != link.stream { log(.notice, "The leader does not relay the commands of this member's clients: \(error)") }
       loggedStream = link.stream
@@ -336,6 +337,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       }
       link.isLegacy = true
     }
+    link.silence = RelayLink.Silence()
     link.phase = left > 0 ? .greeting(left) : .ready
     guard left == 0 else { return }
     engine.deferring.subscribers = !link.isLegacy
@@ -351,6 +353,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       guard index < fields.count, case .integer(let value) = fields[index], value >= 0 else { throw .init("a malformed reply") }
       return value
     }
+    // These also come from a leader that cannot hear this member.
+    if kind != .superseded, kind != .retry { link.silence = RelayLink.Silence() }
     switch kind {
     case .position:
       if fields.count > 4, let question = link.question { takeLeaderTime(try number(4), askedAt: question.at) }
@@ -365,13 +369,22 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     case .lost: lose(try number(1), on: link)
     case .retry:
       retire(link)
-      guard let session = link.runs.removeValue(forKey: try number(1))?.session else { return }
-      session.deferral?.since = nil
-      waiting.append(session)
+      retry(try number(1), on: link)
+    case .superseded:
+      retire(link)
+      let arrived: Int64 = try number(1)
+      for client in link.runs.filter({ $0.value.number > arrived }).keys.sorted() { retry(client, on: link) }
     }
   }
 
   // MARK: forwarded commands
+
+  /// The leader has not executed the client's commands, and never will.
+  private func retry(_ client: Int64, on link: RelayLink) {
+    guard let session = link.runs.removeValue(forKey: client)?.session else { return }
+    session.deferral?.since = nil
+    waiting.append(session)
+  }
 
   private func takeOutput(_ bytes: [UInt8], of client: Int64, database: Int, _ link: RelayLink) {
     guard var run = link.runs[client], let deferral = run.session.deferral else { return }

@@ -50,6 +50,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       requests.append((carrier, request))
     default:
       guard let carrier = carriers[session.id] else { throw CommandError("ERR REPLCONF TERN-RELAY must come first") }
+      if case .run = request { carrier.runCount += 1 }
       requests.append((carrier, request))
     }
     return true
@@ -102,15 +103,11 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       carrier.silentTicks = carrier.session.lastInteraction == carrier.heardAt ? carrier.silentTicks + 1 : 0
       carrier.heardAt = carrier.session.lastInteraction
       if carrier.silentTicks >= silentTicksMax { carrier.session.gates.insert(.superseded) }
-      // A follower that can still be reached closes the link itself, after the last reply.
-      let isAbandoned: Bool = carrier.silentTicks >= silentTicksMax * 10 && !holdsOutput(for: carrier)
-      if isAbandoned { disconnect(carrier.session) } else { send(.beat, [], to: carrier) }
+      if carrier.silentTicks == 0 { send(.beat, [], to: carrier) }
+      // The follower has given it up long ago, unless its whole process has paused. Then it finds all replies in its socket.
+      if carrier.silentTicks >= silentTicksMax * 10, carrier.session.unsentBytes == 0 { disconnect(carrier.session) }
     }
     windDownSuperseded()
-  }
-
-  private func holdsOutput(for carrier: Carrier) -> Bool {
-    carrier.session.unsentBytes > 0 || carrier.proxies.values.contains { $0.session.held != nil || $0.session.gates.contains(.blocked) }
   }
 
   /// The clients of a superseded link get the replies that are due, and change nothing more. A command that waits for a key or for replicas
@@ -128,7 +125,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         default: break
         }
       }
-      send(.noPosition, [], to: carrier)
+      send(carrier.isLegacy ? .noPosition : .superseded, [carrier.runCount], to: carrier)
     }
   }
 
@@ -238,6 +235,8 @@ private final class Carrier {
   /// `Session.lastInteraction` at the last tick.
   var heardAt: Int64 = 0
   var silentTicks: Int = 0
+  /// The number of TERN-RUN that have arrived.
+  var runCount: Int64 = 0
   var isWoundDown: Bool = false
 
   init(_ session: Session, isLegacy: Bool) { (self.session, self.isLegacy) = (session, isLegacy) }

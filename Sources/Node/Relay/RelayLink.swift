@@ -5,6 +5,8 @@ final class RelayLink {
   /// Commands of a client that the leader has, without all of their replies.
   struct Run {
     let session: Session
+    /// Counts the runs of this link, from 1.
+    let number: Int64
     /// Replies that the client does not expect: those to MULTI and the queued commands.
     var skips: Int
     var missing: Int
@@ -19,7 +21,7 @@ final class RelayLink {
     case retired
   }
 
-  /// Ticks since the leader has last sent anything here.
+  /// Ticks since the leader has last shown that it hears this link.
   struct Silence {
     var ticks: Int = 0
     /// Those in which its stream has moved, so that only this connection can be at fault.
@@ -44,6 +46,7 @@ final class RelayLink {
   var clients: [Int64: [UInt8]] = [:]
   /// The number of the latest ping.
   private(set) var pings: Int64 = 0
+  private var runCount: Int64 = 0
 
   init(id: Int, stream: Int) { (self.id, self.stream) = (id, stream) }
 
@@ -83,6 +86,8 @@ final class RelayLink {
     for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) {
       bytes[start...].prefix(Self.pieceBytes).withUnsafeBytes { RESPCommand.bulk($0, into: &output) }
     }
-    runs[session.id] = .init(session: session, skips: isTransaction ? 1 + session.transaction.count : 0, missing: deferral.count)
+    runCount += 1
+    let skips: Int = isTransaction ? 1 + session.transaction.count : 0
+    runs[session.id] = Run(session: session, number: runCount, skips: skips, missing: deferral.count)
   }
 }
