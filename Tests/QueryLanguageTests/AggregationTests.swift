@@ -133,8 +133,9 @@ private func result(_ steps: String, _ hits: Hits = Hits(), bytesMax: Int = 64 <
     let cursors: Cursors = Cursors(countMax: 2)
     let options: CursorOptions = try #require(try parse("WITHCURSOR COUNT 1 MAXIDLE 100").cursor)
     let rows: RowTable = try table("LOAD 1 u")
-    func open(in cursors: Cursors, index: UInt8 = 1, now: Int64 = 0) -> Int64? {
-      Int64(written { try cursors.open(rows, options, index: [index], user: [7], now: now, reply: $0) }.split(separator: ":").last!)
+    func open(in cursors: Cursors, index: UInt8 = 1, seed: UInt64 = 1) -> Int64? {
+      let reply: String = written { try cursors.open(rows, options, index: [index], user: [7], seed: seed, now: 0, reply: $0) }
+      return Int64(reply.split(separator: ":").last!)
     }
     func read(_ id: Int64, count: Int? = nil, user: UInt8 = 7, now: Int64) -> String {
       written { try cursors.read(id, count: count, user: [user], now: now, reply: $0) }
@@ -151,7 +152,7 @@ private func result(_ steps: String, _ hits: Hits = Hits(), bytesMax: Int = 64 <
     #expect(Set(ids).count == 2)
     cursors.removeAll(of: [1])
     #expect([cursors.count(of: [1], now: 100), cursors.count(of: nil, now: 100), cursors.count(of: nil, now: 101)] == [0, 1, 0])
-    #expect(open(in: Cursors(), now: 1) != id)
+    #expect(open(in: Cursors(), seed: 2) != id)
     #expect(open(in: Cursors(bytesMax: 100)) == nil)
   }
 }

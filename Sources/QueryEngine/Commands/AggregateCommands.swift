@@ -15,11 +15,13 @@ enum AggregateCommands {
       }
     }
     let user: [UInt8]? = call.session.user?.name
+    let seed: UInt64 = aggregation.cursor == nil ? 0 : call.engine.random.next()
     try request.run(call) { [request, aggregation, addsScores] (reader, limit, reply) throws(CommandError) in
       let rows: HitRows = try HitRows(try request.hits(in: reader, limit), addsScores: addsScores, listsMatches: request.dialect > 2)
       let table: RowTable = try aggregation.run(rows, rowsMax: request.settings.rowsMax, limit)
       guard let options: CursorOptions = aggregation.cursor else { return table.write(to: reply) }
-      try state.cursors.open(table, options, index: reader.index.definition.name, user: user, now: reader.keys.now, reply: reply)
+      let index: [UInt8] = reader.index.definition.name
+      try state.cursors.open(table, options, index: index, user: user, seed: seed, now: reader.keys.now, reply: reply)
     }
   }
 

@@ -34,7 +34,6 @@ package final class Cursors: Sendable {
 
   private struct State {
     var cursors: [Cursor] = []
-    var opened: UInt64 = 0
   }
 
   private let state: Mutex<State> = Mutex(State())
@@ -44,8 +43,10 @@ package final class Cursors: Sendable {
   package init(countMax: Int = 1024, bytesMax: Int = 512 << 20) { (self.countMax, self.bytesMax) = (countMax, bytesMax) }
 
   /// Writes the first page.
+  ///
+  /// - Parameter seed: random, so that the cursor's id means nothing to another node, or after a restart
   package func open(
-    _ table: RowTable, _ options: CursorOptions, index: [UInt8], user: [UInt8]?, now: Int64, reply: ReplyBuffer
+    _ table: RowTable, _ options: CursorOptions, index: [UInt8], user: [UInt8]?, seed: UInt64, now: Int64, reply: ReplyBuffer
   ) throws(CommandError) {
     var cursor: Cursor = Cursor(table: table, index: index, user: user, options: options, lastUse: now)
     let (rows, isLast) = cursor.nextPage()
@@ -56,10 +57,10 @@ package final class Cursors: Sendable {
         guard state.cursors.reduce(table.bytes, { $0 + $1.table.bytes }) <= bytesMax else {
           throw CommandError("Too many cursors allocated: their rows would take more than \(bytesMax) bytes")
         }
+        var random: SplitMix64 = SplitMix64(seed: seed)
         while cursor.id == 0 || state.cursors.contains(where: { $0.id == cursor.id }) {
-          state.opened &+= 1
           // 53 bits, as some clients read integers as doubles.
-          cursor.id = Int64(((UInt64(truncatingIfNeeded: now) &* 0xBF58_476D_1CE4_E5B9 &+ state.opened) &* 0x9E37_79B9_7F4A_7C15) >> 11)
+          cursor.id = Int64(random.next() >> 11)
         }
         state.cursors.append(cursor)
         return cursor.id
