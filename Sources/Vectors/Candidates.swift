@@ -71,6 +71,34 @@ struct CandidateHeap: ~Copyable {
   }
 }
 
+/// The nearest documents so far.
+struct NearestDocuments: ~Copyable {
+  private var heap: CandidateHeap = CandidateHeap()
+  /// Those beyond the limit that are as near as the heap's top.
+  private var ties: [Candidate] = []
+  private let limit: Int
+  private let includesTies: Bool
+
+  /// The limit is at least 1.
+  init(limit: Int, includesTies: Bool) { (self.limit, self.includesTies) = (limit, includesTies) }
+
+  var isFull: Bool { heap.count == limit }
+  /// There is at least one document.
+  var greatestDistance: Double { heap.top.distance }
+
+  mutating func push(_ new: Candidate) {
+    guard includesTies, isFull else { return heap.push(new, limit: limit) }
+    let last: Candidate = heap.top
+    if new.distance == last.distance { ties.append(new) }
+    guard new.distance < last.distance else { return }
+    heap.push(new, limit: limit)
+    if heap.top.distance == last.distance { ties.append(last) } else { ties.removeAll(keepingCapacity: true) }
+  }
+
+  /// Nearest first.
+  mutating func drain() -> [Candidate] { heap.drain() + ties }
+}
+
 /// A set of nodes or slots. It is a bitmap if that is small, and otherwise a hash table, so its cost does not grow with the index.
 struct NumberSet: ~Copyable {
   /// The bits; or the numbers plus 1, by linear probing.

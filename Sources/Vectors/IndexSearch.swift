@@ -24,7 +24,7 @@ struct IndexSearch {
   private let index: VectorIndex
   private let request: VectorSearch
   private let layout: VectorLayout
-  /// The most documents that the result can have.
+  /// The most documents that the result can have, apart from ties.
   let wanted: Int
   private let radius: Double?
   private var meter: Meter = Meter()
@@ -83,7 +83,7 @@ struct IndexSearch {
     var addresses: [UnsafeRawPointer?] = Array(repeating: nil, count: batch)
     var firstEntries: [UInt32] = Array(repeating: 0, count: batch)
     var distances: [Double] = Array(repeating: 0, count: batch)
-    var nearest: CandidateHeap = CandidateHeap()
+    var nearest: NearestDocuments = NearestDocuments(limit: wanted, includesTies: request.includesTies)
     var bound: Double = radius ?? .infinity
     let (kernel, vectors): (DistanceKernel, RowArray) = (layout.kernel, index.vectors)
     for first in stride(from: 0, to: index.nodeLimit, by: batch) {
@@ -102,10 +102,10 @@ struct IndexSearch {
         var number: UInt32 = firstEntries[i]
         while let entry: VectorIndex.Entry = index.entry(number) {
           guard meter.spend(Self.resultCost, proceed) else { return nil }
-          nearest.push(Candidate(distance: distances[i], id: entry.slot), limit: wanted)
+          nearest.push(Candidate(distance: distances[i], id: entry.slot))
           number = entry.next
         }
-        if nearest.count == wanted { bound = nearest.top.distance }
+        if nearest.isFull { bound = nearest.greatestDistance }
       }
     }
     return nearest.drain()
@@ -116,7 +116,7 @@ struct IndexSearch {
     var addresses: [UnsafeRawPointer?] = Array(repeating: nil, count: batch)
     var slots: [UInt32] = Array(repeating: 0, count: batch)
     var distances: [Double] = Array(repeating: 0, count: batch)
-    var nearest: CandidateHeap = CandidateHeap()
+    var nearest: NearestDocuments = NearestDocuments(limit: wanted, includesTies: request.includesTies)
     var bound: Double = radius ?? .infinity
     // Its vectors can span batches. The NaN is within no bound.
     var document: Candidate = Candidate(distance: .nan, id: 0)
@@ -140,14 +140,14 @@ struct IndexSearch {
       for i in 0..<count where distances[i] <= bound {
         if slots[i] == document.id, distances[i] >= document.distance { continue }
         if slots[i] != document.id, document.distance <= bound {
-          nearest.push(document, limit: wanted)
-          if nearest.count == wanted { bound = nearest.top.distance }
+          nearest.push(document)
+          if nearest.isFull { bound = nearest.greatestDistance }
           meter.spent += Self.resultCost
         }
         document = Candidate(distance: distances[i], id: slots[i])
       }
     }
-    if document.distance <= bound { nearest.push(document, limit: wanted) }
+    if document.distance <= bound { nearest.push(document) }
     return meter.isStopped ? nil : nearest.drain()
   }
 
@@ -167,7 +167,7 @@ struct IndexSearch {
       while true {
         let nodes: [Candidate] = nodes(&walk, from: start, width: width, filter, budget: budget, proceed)
         guard !meter.isStopped, meter.spent <= budget, let found: [Candidate] = documents(of: nodes, filter, proceed) else { return nil }
-        if radius != nil || found.count == wanted || nodes.count < width { return found }
+        if radius != nil || found.count >= wanted || nodes.count < width { return found }
         // Documents have several of the nodes.
         width *= max(2, wanted / max(found.count, 1))
         width = min(width, index.nodeLimit)
@@ -201,11 +201,11 @@ struct IndexSearch {
   }
 
   private mutating func documents(of nodes: [Candidate], _ filter: borrowing NumberSet, _ proceed: (Int) -> Bool) -> [Candidate]? {
-    var nearest: CandidateHeap = CandidateHeap()
+    var nearest: NearestDocuments = NearestDocuments(limit: wanted, includesTies: request.includesTies)
     var seen: NumberSet = NumberSet(limit: index.slotLimit, expectedCount: min(nodes.count, wanted))
     let hasSiblings: Bool = index.vectorCount > index.count
     for node in nodes {
-      if nearest.count == wanted, node.distance > nearest.top.distance { break }
+      if nearest.isFull, node.distance > nearest.greatestDistance { break }
       var number: UInt32 = index.firstEntryOfNode[node.id]
       while let entry: VectorIndex.Entry = index.entry(number) {
         number = entry.next
@@ -214,7 +214,7 @@ struct IndexSearch {
         // The walk may have missed a nearer vector of the document.
         let least: Double? = hasSiblings ? index.distance(from: request.vector, to: entry.slot, layout) : nil
         if hasSiblings { meter.spent += index.vectorCount / index.count * walkedVectorCost }
-        nearest.push(Candidate(distance: least ?? node.distance, id: entry.slot), limit: wanted)
+        nearest.push(Candidate(distance: least ?? node.distance, id: entry.slot))
       }
     }
     return nearest.drain()

@@ -29,6 +29,8 @@ package struct VectorSearch: Sendable {
   package var among: [UInt32]?
   /// Whether to compare all documents even if there is a graph, for an exact result.
   package var isExhaustive: Bool = false
+  /// Whether a count is exceeded by all documents that are as near as the last. Slots differ between nodes, so they should not choose among those.
+  package var includesTies: Bool = false
 
   package init(_ vector: Vector, limit: Limit) {
     self.vector = vector
@@ -37,7 +39,7 @@ package struct VectorSearch: Sendable {
 }
 
 extension VectorIndex {
-  /// One neighbor for each document that is found, nearest first, ties by slot.
+  /// One neighbor for each document that is found, nearest first. Ties are by slot, except with `includesTies`.
   ///
   /// A graph is walked only if that is expected to take less time than a scan, which is exact. A walk that has taken as long as the scan
   /// would is given up for it. That happens if the filter's documents are far from the query, or if a radius includes most documents.

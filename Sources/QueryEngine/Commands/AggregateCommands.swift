@@ -63,7 +63,7 @@ enum AggregateCommands {
   }
 }
 
-/// Hits as the rows of an aggregation, in the order of their last writes, or nearest first.
+/// Hits as the rows of an aggregation, in the order of their keys, or nearest first.
 private final class HitRows: RowSource {
   private let hits: Hits
   private let order: [Int]
@@ -76,7 +76,7 @@ private final class HitRows: RowSource {
 
   init(_ hits: Hits, addsScores: Bool, listsMatches: Bool) throws(CommandError) {
     (self.hits, self.listsMatches) = (hits, listsMatches)
-    order = hits.nearest == nil ? try hits.first(.max) { _ in 0 } : Array(hits.slots.indices)
+    order = hits.nearest == nil ? try hits.rowsByKey() : Array(hits.slots.indices)
     scores = addsScores ? try hits.scores() : []
     computedNames = hits.distanceNames + (addsScores ? [Array("__score".utf8)] : [])
   }

@@ -115,7 +115,7 @@ struct SearchRequest: Sendable {
     for row in rows {
       if reply.isRESP3 { reply.map(parts + 1) }
       label("id")
-      reply.bulk(reader.root.record(hits.slots[row])?.key ?? RawBytes(start: nil, count: 0))
+      reply.bulk(reader.root.key(hits.slots[row]))
       if hasScores {
         label("score")
         reply.double(scores[row])
@@ -155,7 +155,7 @@ struct SearchRequest: Sendable {
         }
         sortKey = { values[$0] }
         func compare(_ a: Int, _ b: Int) -> Int { values[a].flatMap { values[b].map($0.compare) }.map { isDescending ? -$0 : $0 } ?? 0 }
-        return try hits.first(count, isNewestFirst: isDescending, compare: compare) { values[$0] == nil ? 1 : 0 }
+        return try hits.first(count, reversesTies: isDescending, compare: compare) { values[$0] == nil ? 1 : 0 }
       }
       try request.options.requireReady(field, in: root)
       key = { row in
@@ -165,7 +165,7 @@ struct SearchRequest: Sendable {
     }
     sortKey = { key($0) == ValueKey.none ? nil : .number(ValueKey.number(key($0))) }
     // `none` is 0, and so becomes the greatest key either way.
-    return try hits.first(count, isNewestFirst: isDescending) { isDescending ? ~key($0) : key($0) &- 1 }
+    return try hits.first(count, reversesTies: isDescending) { isDescending ? ~key($0) : key($0) &- 1 }
   }
 
   /// Distances come first, then the field of the order.

@@ -7,6 +7,8 @@ internal import TernVectors
 /// its graph when another field changes.
 struct IndexWriter {
   var values: DocumentValues
+  /// All keys of the index have this many leading bytes in common.
+  private let prefixLength: Int
   private var record: RecordBuilder = RecordBuilder()
   /// The terms of the document with their frequencies: a table with open addressing, whose size is a power of two.
   private var counts: Scratch<TermCount> = Scratch()
@@ -16,7 +18,10 @@ struct IndexWriter {
     var frequency: Float = 0
   }
 
-  init(stopWords: StopWords) { values = DocumentValues(stopWords: stopWords) }
+  init(stopWords: StopWords, prefixes: [[UInt8]]) {
+    values = DocumentValues(stopWords: stopWords)
+    prefixLength = prefixes.map { zip($0, prefixes[0]).prefix { $0 == $1 }.count }.min() ?? 0
+  }
 
   func deallocate() {
     values.deallocate()
@@ -71,11 +76,11 @@ struct IndexWriter {
     }
     if let old {
       removeLostTerms(of: old, at: slot, fields, header, heap)
-      header.pointee.totalLength -= Double(old.length)
+      header.pointee.totalLength.subtract(old.length)
       header.pointee.recordBytes -= ValueHeap.byteCount(old.block)
     }
     let document: UnsafeMutablePointer<SearchRoot.Document> = header.pointee.documents.editable(Int(slot), heap)
-    guard key != nil else {
+    guard let key else {
       if let old { heap.discard(old.block) }
       document.pointee.block = nil
       header.pointee.slots.remove(slot, heap)
@@ -83,9 +88,10 @@ struct IndexWriter {
     }
     let block: ValueBlock = record.finish(length: length, replacing: old, heap).block
     header.pointee.sequence &+= 1
-    header.pointee.totalLength += Double(length)
+    header.pointee.totalLength.add(length)
     header.pointee.recordBytes += ValueHeap.byteCount(block)
-    document.pointee = SearchRoot.Document(block: block, sequence: header.pointee.sequence, frequencyMax: frequencyMax)
+    let keyHead: UInt32 = UInt32(truncatingIfNeeded: KeyOrder.head(of: key, after: prefixLength) &>> 32)
+    document.pointee = SearchRoot.Document(block: block, keyHead: keyHead, frequencyMax: frequencyMax)
     return nanoseconds
   }
 

@@ -29,7 +29,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   init(_ definition: IndexDefinition, omitted: [String], skipsScan: Bool = false, statistics: IndexStatistics = IndexStatistics()) {
     (self.definition, self.omitted, self.skipsScan, self.statistics) = (definition, omitted, skipsScan, statistics)
     stopWords = definition.stopWords ?? .standard
-    writer = IndexWriter(stopWords: stopWords)
+    writer = IndexWriter(stopWords: stopWords, prefixes: definition.prefixes)
     textFields = definition.fields.indices.filter {
       if case .text = definition.fields[$0].kind { !definition.fields[$0].options.contains(.noIndex) } else { false }
     }

@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernIndex
 package import TernQueryLanguage
 internal import TernVectors
 
@@ -69,7 +70,14 @@ package final class Hits {
         found = probe.search(among: matching(isIncluded), reader.root, limit)
       }
     }
-    (slots, nearest) = (found.map(\.slot), found.map(\.distance))
+    slots = found.map(\.slot)
+    if zip(found, found.dropFirst()).contains(where: { $0.distance == $1.distance }) {
+      var count: Int = found.count
+      if case .count(let wanted) = clause.limit { count = wanted }
+      found = try first(count) { ValueKey.of(found[$0].distance) }.map { found[$0] }
+      slots = found.map(\.slot)
+    }
+    nearest = found.map(\.distance)
     try limit.spend(nanoseconds: 0)
   }
 
@@ -105,29 +113,37 @@ package final class Hits {
     return scores.map { $0 / highest }
   }
 
-  /// The first `count` rows by ascending keys; among equal ones, by their last writes.
+  /// All rows, in `KeyOrder`.
+  func rowsByKey() throws(CommandError) -> [Int] {
+    try limit.spend(nanoseconds: slots.count * 150)
+    return KeyOrder.sortedIndices(of: slots.map(reader.root.key))
+  }
+
+  /// The first `count` rows by ascending sort keys; among equal ones, in `KeyOrder`.
   ///
   /// - Parameters:
-  ///   - isNewestFirst: reverses the order of writes
-  ///   - compare: decides between rows with equal keys, as negative, zero or positive
-  package func first(_ count: Int, isNewestFirst: Bool = false, compare: ((Int, Int) -> Int)? = nil, key: (Int) -> UInt64)
+  ///   - reversesTies: reverses `KeyOrder`
+  ///   - compare: decides between rows with equal sort keys, as negative, zero or positive
+  package func first(_ count: Int, reversesTies: Bool = false, compare: ((Int, Int) -> Int)? = nil, key: (Int) -> UInt64)
     throws(CommandError) -> [Int]
   {
     let count: Int = min(count, slots.count)
     guard count > 0 else { return [] }
     try limit.spend(nanoseconds: slots.count * (compare == nil ? 5 : 30) + count * 100)
+    let (root, slots): (SearchRoot, [UInt32]) = (reader.root, slots)
     func precedes(_ a: Rank, _ b: Rank) -> Bool {
       guard a.key == b.key else { return a.key < b.key }
       let order: Int = compare?(Int(a.row), Int(b.row)) ?? 0
-      return order != 0 ? order < 0 : a.sequence < b.sequence
+      guard order == 0 else { return order < 0 }
+      guard a.keyHead == b.keyHead else { return (a.keyHead < b.keyHead) != reversesTies }
+      return (KeyOrder.compare(root.key(slots[Int(a.row)]), root.key(slots[Int(b.row)])) < 0) != reversesTies
     }
     var ranks: [Rank] = []
     ranks.reserveCapacity(min(slots.count, 2 * count))
     // Once there are enough, only rows before this one matter.
     var bound: Rank?
     for (row, slot) in slots.enumerated() {
-      let sequence: UInt32 = reader.root.document(slot)?.sequence ?? 0
-      let rank: Rank = Rank(key: key(row), sequence: isNewestFirst ? ~sequence : sequence, row: UInt32(truncatingIfNeeded: row))
+      let rank: Rank = Rank(key: key(row), keyHead: root.document(slot)?.keyHead ?? 0, row: UInt32(truncatingIfNeeded: row))
       if let bound, !precedes(rank, bound) { continue }
       if count <= 32 {
         if ranks.count == count { ranks.removeLast() }
@@ -151,7 +167,7 @@ package final class Hits {
 
   private struct Rank {
     let key: UInt64
-    let sequence: UInt32
+    let keyHead: UInt32
     let row: UInt32
   }
 }

@@ -25,7 +25,7 @@ package struct Scorer {
 
   init(_ kind: Kind, _ reader: IndexReader) {
     (self.kind, root) = (kind, reader.root)
-    averageLength = root.header.pointee.totalLength / Double(max(1, root.count))
+    averageLength = root.header.pointee.totalLength.value / Double(max(1, root.count))
     documentScore = reader.index.definition.scoreField == nil ? reader.index.definition.score : nil
   }
 

@@ -82,6 +82,7 @@ struct VectorProbe {
     }
     (self.field, self.layout) = (field, layout)
     (request.candidates, request.epsilon, request.isExhaustive) = (clause.candidates, clause.epsilon, clause.isExhaustive)
+    request.includesTies = true
   }
 
   func search(among: [UInt32]?, _ root: SearchRoot, _ limit: WorkLimit) -> [Neighbor] {

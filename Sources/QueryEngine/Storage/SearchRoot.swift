@@ -9,8 +9,8 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
   struct Document {
     /// nil for a free slot.
     var block: ValueBlock?
-    /// Orders documents with equal scores by their last write.
-    var sequence: UInt32
+    /// The upper half of `KeyOrder.head`. It decides most ties without a look at the record.
+    var keyHead: UInt32
     /// Of its most frequent word, with the weights of the fields.
     var frequencyMax: Float
   }
@@ -29,8 +29,9 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
     /// Only with SCORE_FIELD.
     var scores: PagedArray<Float>
     var terms: TermTable
-    var totalLength: Double
+    var totalLength: LengthSum
     var recordBytes: Int
+    /// The number of writes, for FT.INFO.
     var sequence: UInt32
   }
 
@@ -62,6 +63,7 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
 
   @inline(__always) func document(_ slot: UInt32) -> Document? { header.pointee.documents.address(Int(slot))?.pointee }
   @inline(__always) func record(_ slot: UInt32) -> DocumentRecord? { document(slot)?.block.map(DocumentRecord.init) }
+  @inline(__always) func key(_ slot: UInt32) -> RawBytes { record(slot)?.key ?? RawBytes(start: nil, count: 0) }
   @inline(__always) func expiry(_ slot: UInt32) -> Int64 { header.pointee.expiries.address(Int(slot))?.pointee ?? 0 }
 
   /// Lets the cache misses of several documents overlap.

@@ -46,7 +46,7 @@ public struct SearchSelection<Value: SearchableRecord>: Sendable {
     SearchSelection(collection: collection, query: query.nearest(field, to: vector, efRuntime: efRuntime))
   }
 
-  /// Up to `count` records of this instance's data, the best first. The order of equally good ones may differ between instances.
+  /// Up to `count` records of this instance's data, the best first. Equally good ones have the same order on every instance.
   ///
   /// - Parameter offset: the number of better ones to leave out.
   /// - Throws: `invalidQuery`; `noIndex` on a Redis Cluster; the errors of `Node.read`.
