@@ -22,40 +22,17 @@ struct RandomScriptTests {
     let node = try NodeUnderTest(seed: 1)
     return node.core.engine.table.records.compactMap { record in
       let parent = record.fullName.split(separator: "|").first.map(String.init) ?? ""
-      guard known.contains(record.fullName), !record.hasSubcommands else { return nil }
+      guard known.contains(record.fullName) else { return nil }
       if let only, !only.contains(record.fullName), !only.contains(parent) { return nil }
       if without.contains(record.fullName) { return nil }
-      for name in [record.fullName, parent] { if case .skip = ReplyRule.table[name] { return nil } }
-      if record.fullName.hasSuffix("|help") { return nil }
-      var group = record.spec.group
-      if record.fullName.hasPrefix("x"), parent != record.fullName { group = .stream }
-      // Transactions are generated separately; scripts have their own test.
-      guard group != .transactions, group != .scripting else { return nil }
-      return CommandWriter.Target(spec: record.spec, name: record.fullName, group: group)
+      return CommandWriter.Target(comparable: record)
     }
-  }
-
-  /// Input for RESTORE: dumps of one value of each kind.
-  private func payloads(_ real: RealServer) throws -> [[UInt8]] {
-    let samples = [
-      ["SET", "k", "value"], ["SET", "k", "123"], ["RPUSH", "k", "a", "1", "c"], ["SADD", "k", "1", "2"], ["SADD", "k", "a", "b"],
-      ["HSET", "k", "f", "v", "g", "1"], ["ZADD", "k", "1", "a", "2.5", "b"], ["XADD", "k", "1-1", "f", "v"],
-      ["PFADD", "k", "a", "b", "c"], ["GEOADD", "k", "13.361389", "38.115556", "Palermo"],
-    ]
-    var payloads: [[UInt8]] = []
-    for sample in samples {
-      _ = try real.control.ask("DEL", "k")
-      _ = try real.control.ask(sample.map { Array($0.utf8) })
-      if let payload = try real.control.command("DUMP", "k").bytes { payloads.append(payload) }
-    }
-    _ = try real.control.ask("DEL", "k")
-    return payloads
   }
 
   @Test func `random scripts get the replies, make the events and leave the data of redis-server`() throws {
     let real = try RealServer()
     let targets = try targets(real)
-    let payloads = try payloads(real)
+    let payloads = try ScriptWriter.payloads { try real.control.command($0) }
     #expect(targets.count > (Self.environment["TERN_COMMANDS"] == nil ? 40 : 0))
     if let path = Self.environment["TERN_SCRIPT"] {
       let script = Script(text: try String(contentsOfFile: path, encoding: .utf8))

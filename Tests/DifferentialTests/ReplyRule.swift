@@ -41,7 +41,7 @@ enum ReplyRule: Equatable {
     "hgetall": .unorderedPairs, "hkeys": .unordered, "hvals": .unordered, "pubsub|channels": .unordered,
     "pubsub|shardchannels": .unordered,
     "ttl": .times, "pttl": .times, "expiretime": .times, "pexpiretime": .times, "object|idletime": .referenceCount,
-    "xpending": .times,
+    "xpending": .times, "httl": .times, "hpttl": .times, "hexpiretime": .times, "hpexpiretime": .times,
     // How many nodes a radix tree has is a matter of its making. Newer fields: 7.2.
     "xinfo|stream": .timesBut(["radix-tree-keys", "radix-tree-nodes"]), "xinfo|consumers": .skip("`inactive` came with 7.2"),
     // Redis 7.0 gets these wrong after a trim.
@@ -95,8 +95,8 @@ enum ReplyRule: Equatable {
       "xreadgroup" where step.words.contains(Array("9223372036854775807".utf8)):
       return "7.0 takes a timeout that overflows; 7.2 does not"
     case "lpos" where step.words.contains(Array("-9223372036854775808".utf8)): return "7.2 refuses this rank"
-    case "expire", "pexpire", "setex", "psetex", "restore", "restore-asking": return isSoon(step, 2)
-    case "set", "getex":
+    case "expire", "pexpire", "setex", "psetex", "restore", "restore-asking", "hexpire", "hpexpire": return isSoon(step, 2)
+    case "set", "getex", "hgetex", "hsetex", "msetex":
       return step.words.indices.dropLast().contains { ["ex", "px"].contains(step.word($0)) && isSoon(step, $0 + 1) != nil } ? soon : nil
     case "sort" where names("by", step) && names("alpha", step) && names("store", step):
       return "ties would be stored in the order of a table"

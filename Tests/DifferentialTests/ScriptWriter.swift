@@ -27,6 +27,18 @@ struct ScriptWriter {
     self.groups = groups
   }
 
+  /// Input for RESTORE: dumps of one value of each kind.
+  static func payloads(_ ask: ([[UInt8]]) throws -> RESPValue) rethrows -> [[UInt8]] {
+    let samples = [
+      ["SET", "k", "value"], ["SET", "k", "123"], ["RPUSH", "k", "a", "1", "c"], ["SADD", "k", "1", "2"], ["SADD", "k", "a", "b"],
+      ["HSET", "k", "f", "v", "g", "1"], ["ZADD", "k", "1", "a", "2.5", "b"], ["XADD", "k", "1-1", "f", "v"],
+      ["PFADD", "k", "a", "b", "c"], ["GEOADD", "k", "13.361389", "38.115556", "Palermo"],
+    ]
+    return try samples.compactMap { sample in
+      try [sample, ["DUMP", "k"], ["DEL", "k"]].map { try ask($0.map { Array($0.utf8) }) }[1].bytes
+    }
+  }
+
   mutating func script(steps count: Int) -> Script {
     var steps: [Step] = []
     if writer.chance(2) == 0 { for client in 1...3 { steps.append(Step(client, "HELLO", "3")) } }
@@ -58,5 +70,19 @@ struct ScriptWriter {
     let target = writer.pick(targets)
     if Self.rare.contains(target.name), writer.chance(4) > 0 { return writer.write(writer.pick(targets)) }
     return writer.write(target)
+  }
+}
+
+extension CommandWriter.Target {
+  /// Nil for a command that random scripts leave out.
+  init?(comparable record: CommandRecord) {
+    let parent = record.fullName.split(separator: "|").first.map(String.init) ?? ""
+    for name in [record.fullName, parent] { if case .skip = ReplyRule.table[name] { return nil } }
+    if record.hasSubcommands || record.fullName.hasSuffix("|help") { return nil }
+    var group = record.spec.group
+    if record.fullName.hasPrefix("x"), parent != record.fullName { group = .stream }
+    // Transactions are generated separately; scripts have their own test.
+    guard group != .transactions, group != .scripting else { return nil }
+    self.init(spec: record.spec, name: record.fullName, group: group)
   }
 }
