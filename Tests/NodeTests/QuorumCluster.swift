@@ -255,7 +255,8 @@ final class QuorumCluster {
     // Like a leader of an earlier release. `RelayTests` has the others.
     case .peer(.open(let link, _)):
       member.core.peerOpened(link: link, now: wall)
-      Array("-ERR Unrecognized REPLCONF option\r\n".utf8).withUnsafeBytes { member.core.peerReceived(link: link, $0, now: wall) }
+      let refusals = Array(String(repeating: "-ERR Unrecognized REPLCONF option\r\n", count: 2).utf8)
+      refusals.withUnsafeBytes { member.core.peerReceived(link: link, $0, now: wall) }
     case .readOnSnapshot(let read): member.reads.append(read)
     case .inspect(.setAside): member.setAsideCount += 1
     case .inspect(.files): member.core.filesChecked(log: nil, snapshot: nil, failure: nil, now: wall)

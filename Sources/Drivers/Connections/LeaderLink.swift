@@ -58,7 +58,7 @@ final class LeaderLinks: @unchecked Sendable {
       lost = []
       for (old, link) in links { retire(link, at: old) }
     }
-    let link: ServerLink = link(to: target, host)
+    let link: ServerLink = connection(to: target, host)
     request.onLoss = { [unowned self, generation] request in
       if generation == self.generation { lost.append(Lost(request: request, link: link, sentAt: now)) }
     }
@@ -71,7 +71,7 @@ final class LeaderLinks: @unchecked Sendable {
     return lost.contains { $0.link !== link || $0.link.isOver || now - $0.sentAt > Self.silenceNanosecondsMax }
   }
 
-  private func link(to target: Target, _ host: NodeHost) -> ServerLink {
+  private func connection(to target: Target, _ host: NodeHost) -> ServerLink {
     let (address, kind): (ServerAddress, LeaderLinkKind) = (target.address, target.kind)
     if kind != .disk, let link = links[target], !link.isOver { return link }
     leaving.removeAll(where: \.link.isOver)
