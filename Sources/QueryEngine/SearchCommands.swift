@@ -36,7 +36,7 @@ package enum SearchCommands {
     let cursor: [CommandArgument] = [index, CommandArgument("cursor_id", .integer)]
     let perHit: StaticString = "O(N) in the documents that its most selective part matches"
     let read: CommandSpec = spec(
-      "READ", -4, [.readonly, .usesCursor], "Returns the next rows of a cursor.", "O(N) in the rows",
+      "READ", -4, [.readonly, .prefersLeader], "Returns the next rows of a cursor.", "O(N) in the rows",
       cursor + [CommandArgument("count", .integer, token: "COUNT", optional: true)]
     ) { call throws(CommandError) in try AggregateCommands.cursor(call, state) }
     let option: CommandArgument = CommandArgument("option", .string)
@@ -50,14 +50,14 @@ package enum SearchCommands {
         try SearchRequest.answer(call, state)
       },
       spec(
-        "FT.AGGREGATE", -2, [.readonly, .usesCursor], "Groups, computes and sorts values of the documents that match a query.", perHit,
+        "FT.AGGREGATE", -2, [.readonly, .prefersLeader], "Groups, computes and sorts values of the documents that match a query.", perHit,
         query
       ) { call throws(CommandError) in
         try AggregateCommands.aggregate(call, state)
       },
       container(
         "FT.CURSOR", "Reads and removes the cursors of aggregations.",
-        [read, spec("DEL", 4, [.readonly, .usesCursor], "Removes a cursor.", "O(1)", cursor, read.handler)]),
+        [read, spec("DEL", 4, [.readonly, .prefersLeader], "Removes a cursor.", "O(1)", cursor, read.handler)]),
       spec("FT.TAGVALS", 3, [.readonly], "Lists the tags of a field.", "O(N) in the tags", [index, CommandArgument("field_name", .string)])
       { call throws(CommandError) in
         try AggregateCommands.tagValues(call, state)

@@ -149,6 +149,16 @@ import Testing
     #expect(client("GET k") == "nil")
   }
 
+  @Test func `all members agree on deliveries, and on when a consumer has asked`() {
+    direct.pipeline("XADD s 1-1 a 1", "XGROUP CREATE s g 0", "XREADGROUP GROUP g c STREAMS s >")
+    world.run(for: 5000)
+    direct("XREADGROUP GROUP g c STREAMS s 0")
+    #expect(client("XPENDING s g IDLE 1000 - + 9") == "[]" && client("XPENDING s g - + 9").hasSuffix(" 2]]"))
+    world.run(for: 5000)
+    direct("XREADGROUP GROUP g c STREAMS s >")
+    #expect(client("XINFO CONSUMERS s g").split(separator: " ").drop { $0 != "idle" }.dropFirst().first.flatMap { Int($0) } ?? .max < 1000)
+  }
+
   @Test func `a follower does not evict by itself`() {
     #expect(client("CONFIG SET replica-ignore-maxmemory no maxmemory-policy allkeys-random maxmemory 1") == "OK")
     direct("MSET " + names.map { $0 + " 1" }.joined(separator: " "))

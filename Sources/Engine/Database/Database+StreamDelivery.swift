@@ -81,6 +81,10 @@ extension Database {
       body(item.id, entry)
       if entry != nil, let (_, pending) = group.view.pending(item.id) {
         group.setPending(item.id, owner: slot, deliveryTime: now, deliveryCount: pending.deliveryCount &+ 1)
+        // Redis does not replicate this. Members of a quorum must agree on which entries are idle.
+        if effects.isRecording, effects.marksEvents, let (_, new) = group.view.pending(item.id) {
+          recordClaim(key, group.view, consumer, new)
+        }
       }
     }
   }

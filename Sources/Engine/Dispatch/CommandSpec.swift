@@ -112,8 +112,8 @@ package struct CommandFlags: OptionSet, Sendable {
 
   /// The reply depends on data, although Redis does not call the command `readonly`. It passes the same gates as a read.
   package static let showsData: Self = Self(rawValue: 1 << 28)
-  /// It begins or continues a walk that only one member of a cluster can do, so followers pass it to the leader.
-  package static let usesCursor: Self = Self(rawValue: 1 << 29)
+  /// It reads something that is not in the log, such as the order of a table for a cursor. A follower that can forward it does so.
+  package static let prefersLeader: Self = Self(rawValue: 1 << 29)
   /// Any of these means that a command needs a node that can vouch for its data.
   static let touchesData: Self = [.write, .readonly, .showsData]
 

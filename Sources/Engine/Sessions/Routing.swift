@@ -57,7 +57,7 @@ package struct Routing {
       return rules.writes && !onlyReads ? .forward : read
     }
     if flags.contains(.write) { return rules.writes ? .forward : nil }
-    if !flags.isDisjoint(with: .touchesData) { return read != nil && rules.writes && call.usesCursor ? .forward : read }
+    if !flags.isDisjoint(with: .touchesData) { return read != nil && rules.writes && call.prefersLeader ? .forward : read }
     if call.countsSubscribers { return rules.writes && rules.subscribers ? .forward : nil }
     if flags.contains(.mayReplicate) { return rules.writes && !call.isSentinelHello ? .forward : nil }
     if flags.contains(.admin) { return rules.reads && call.isOrder ? .forward : nil }
@@ -67,10 +67,10 @@ package struct Routing {
     guard record.pointee.fullName == "exec" else { return nil }
     let queued: CommandFlags = session.transaction.flags
     // The leader would refuse some commands that a follower can run, and does not know which keys a client tracks.
-    let scans: Bool =
-      read != nil && queued.contains(.usesCursor) && session.transaction.commonFlags.contains(.readonly)
+    let prefersLeader: Bool =
+      read != nil && queued.contains(.prefersLeader) && session.transaction.commonFlags.contains(.readonly)
       && !session.gates.contains(.tracking) && session.transaction.watchCount == 0
-    if rules.writes, scans || deferral.watchesAtLeader || !queued.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
+    if rules.writes, prefersLeader || deferral.watchesAtLeader || !queued.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
       // Watches from the time when this node led are unknown to the leader.
       if session.transaction.watchCount > 0 { session.gates.insert(.watchBroken) }
       if session.gates.isDisjoint(with: [.watchBroken, .execAborted]) { return .transaction }
@@ -196,11 +196,11 @@ extension Call {
   }
 
   /// The server keeps this cursor, so a second attempt would skip rows.
-  fileprivate var movesCursor: Bool { command.pointee.flags.contains(.usesCursor) && command.pointee.fullName == "ft.cursor|read" }
+  fileprivate var movesCursor: Bool { command.pointee.flags.contains(.prefersLeader) && command.pointee.fullName == "ft.cursor|read" }
 
   /// FT.AGGREGATE opens a cursor only on request.
-  fileprivate var usesCursor: Bool {
-    command.pointee.flags.contains(.usesCursor)
+  fileprivate var prefersLeader: Bool {
+    command.pointee.flags.contains(.prefersLeader)
       && (command.pointee.fullName != "ft.aggregate" || (1..<count).contains { self.is($0, "WITHCURSOR") })
   }
 

@@ -185,7 +185,7 @@ package enum HashCommands {
     handler: randomField)
 
   static let hscanSpec = CommandSpec(
-    "HSCAN", arity: -3, flags: [.readonly, .usesCursor],
+    "HSCAN", arity: -3, flags: [.readonly, .prefersLeader],
     keys: [.one([.readOnly, .access])],
     categories: [.hash], group: .hash, since: "2.8.0",
     summary: "Walks over the fields of a hash in steps.", complexity: "O(1) a call, O(N) for all fields",

@@ -62,7 +62,7 @@ package enum KeyCommands {
     handler: matchingKeys)
 
   static let scanSpec = CommandSpec(
-    "SCAN", arity: -2, flags: [.readonly, .usesCursor],
+    "SCAN", arity: -2, flags: [.readonly, .prefersLeader],
     categories: [.keyspace], group: .generic, since: "2.8.0",
     summary: "Walks over the keys in steps.", complexity: "O(1) a call, O(N) for all keys",
     history: [.init("6.0.0", "Option `TYPE`.")],

@@ -159,7 +159,7 @@ package enum SetCommands {
     handler: remove)
 
   static let sscanSpec = CommandSpec(
-    "SSCAN", arity: -3, flags: [.readonly, .usesCursor],
+    "SSCAN", arity: -3, flags: [.readonly, .prefersLeader],
     keys: [.one([.readOnly, .access])],
     categories: [.set], group: .set, since: "2.8.0",
     summary: "Walks over the members of a set in steps.", complexity: "O(1) a call, O(N) for all members",

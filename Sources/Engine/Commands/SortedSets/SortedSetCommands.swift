@@ -165,7 +165,7 @@ package enum SortedSetCommands {
     handler: randomMember)
 
   static let zscanSpec = CommandSpec(
-    "ZSCAN", arity: -3, flags: [.readonly, .usesCursor],
+    "ZSCAN", arity: -3, flags: [.readonly, .prefersLeader],
     keys: [.one([.readOnly, .access])],
     categories: [.sortedSet], group: .sortedSet, since: "2.8.0",
     summary: "Walks over the members of a sorted set in steps.", complexity: "O(1) a call, O(N) for all members",

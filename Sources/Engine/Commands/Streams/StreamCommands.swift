@@ -168,7 +168,7 @@ package enum StreamCommands {
     summary: "Holds the commands that describe streams.", complexity: "See the subcommands",
     subcommands: [
       CommandSpec(
-        "CONSUMERS", arity: 4, flags: [.readonly],
+        "CONSUMERS", arity: 4, flags: [.readonly, .prefersLeader],
         keys: [.one([.readOnly, .access], at: 2)],
         categories: [.stream], group: .stream, since: "5.0.0",
         summary: "Describes the consumers of a group.", complexity: "O(N) in the consumers",
@@ -193,7 +193,7 @@ package enum StreamCommands {
         summary: "Lists the subcommands.", complexity: "O(1)",
         handler: infoHelp),
       CommandSpec(
-        "STREAM", arity: -3, flags: [.readonly],
+        "STREAM", arity: -3, flags: [.readonly, .prefersLeader],
         keys: [.one([.readOnly, .access], at: 2)],
         categories: [.stream], group: .stream, since: "5.0.0",
         summary: "Describes a stream.", complexity: "O(1); with `FULL` O(N) in the entries and groups returned",
