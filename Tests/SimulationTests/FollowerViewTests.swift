@@ -65,8 +65,9 @@ import Testing
       "EXEC")
     world.run(for: 500)
     direct.pipeline("CONFIG SET maxmemory-policy allkeys-random maxmemory 1", "GET f", "CONFIG SET maxmemory 0")
+    direct("PUBLISH __sentinel__:hello internal")
     let events = listeners.map { $0.replies(.max, within: 500) }
-    #expect(events[0] == events[1])
+    #expect(events[0] == events[1] && events[1].allSatisfy { $0.contains("__keyevent@0__") })
     for name in ["expired", "evicted", "hexpired", "spop", "zincr", "sortstore"] {
       #expect(events[1].contains { $0.contains(":\(name) ") })
     }

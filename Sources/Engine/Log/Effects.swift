@@ -12,6 +12,7 @@ package struct Effects: @unchecked Sendable {
     var isFollowing = false
     var marksEvents: Bool = false
     var replayedMark: EventMark?
+    var isReplacingKey: Bool = false
     var signature: [UInt8]?
   }
 
@@ -57,10 +58,16 @@ package struct Effects: @unchecked Sendable {
     nonmutating set { state.pointee.marksEvents = newValue }
   }
 
-  /// That of the leader's effect that is being applied, until it has caused its event.
-  var replayedMark: EventMark? {
-    get { state.pointee.replayedMark }
-    nonmutating set { state.pointee.replayedMark = newValue }
+  /// An effect of the leader is about to be applied; nil afterwards.
+  func replay(spelling: UnsafeRawBufferPointer?) { state.pointee.replayedMark = spelling.flatMap { EventMark.find(spelling: $0) } }
+
+  /// Returns whether the leader has published this event, too. `publish` gets the one that it has published before or instead.
+  func isLeadersEvent(_ kind: KeyEventKind, publish: (KeyEventKind, StaticString) -> Void) -> Bool {
+    guard kind != .new else { return !exchange(&state.pointee.isReplacingKey, with: false) }
+    guard let mark: EventMark = state.pointee.replayedMark.take() else { return true }
+    state.pointee.isReplacingKey = mark.isReplacement
+    if mark.event.utf8CodeUnitCount > 0 { publish(mark.kind, mark.event) }
+    return mark.isAdditional
   }
 
   /// Precedes each unit from now on: see `Session.signature`.

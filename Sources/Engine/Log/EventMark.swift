@@ -10,6 +10,8 @@ struct EventMark: Sendable {
   let kind: KeyEventKind
   /// The effect's own event follows.
   var isAdditional: Bool = false
+  /// The next effect stores the key again, and is not its creation.
+  var isReplacement: Bool = false
 
   /// Members of different releases share these spellings, so none may change its meaning.
   private static let all: [EventMark] = [
@@ -17,7 +19,7 @@ struct EventMark: Sendable {
     EventMark(name: "DEL", spelling: "Del", event: "expired", kind: .expired),
     EventMark(name: "DEL", spelling: "dEl", event: "evicted", kind: .evicted),
     EventMark(name: "DEL", spelling: "deL", event: "spop", kind: .set, isAdditional: true),
-    EventMark(name: "DEL", spelling: "DEl", event: "", kind: .generic),
+    EventMark(name: "DEL", spelling: "DEl", event: "", kind: .generic, isReplacement: true),
     EventMark(name: "UNLINK", spelling: "Unlink", event: "expired", kind: .expired),
     EventMark(name: "UNLINK", spelling: "uNlink", event: "evicted", kind: .evicted),
     EventMark(name: "SET", spelling: "Set", event: "incrbyfloat", kind: .string),

@@ -10,7 +10,9 @@ extension Engine {
       keep(.message(Array(message), channel: Array(channel), sharded: sharded))
       return pubsub.receiverCount(channel, sharded: sharded)
     }
-    return pubsub.deliver(message, to: channel, sharded: sharded) { sessions.touch($0) }
+    // The members of a cluster have sentinels of their own, which one server would not have.
+    let isInternal: Bool = settings.offersQuorum && channel.elementsEqual("__sentinel__:hello".utf8)
+    return pubsub.deliver(message, to: channel, sharded: sharded, skipsPatterns: isInternal) { sessions.touch($0) }
   }
 
   package func publish(_ message: [UInt8], to channel: [UInt8]) {
@@ -38,11 +40,7 @@ extension Engine {
   @inline(never)
   func notify(_ kind: KeyEventKind, _ event: StaticString, _ key: KeyView, in database: Int) {
     if hot.pointee.keepsNotices { return keep(.event(kind, event, key: key.copy, database: database)) }
-    if kind != .new, let mark: EventMark = effects.replayedMark {
-      effects.replayedMark = nil
-      if mark.event.utf8CodeUnitCount > 0 { notify(mark.kind, mark.event, key, in: database) }
-      if !mark.isAdditional { return }
-    }
+    guard effects.isLeadersEvent(kind, publish: { notify($0, $1, key, in: database) }) else { return }
     guard let classes = settings.notifications, classes.includes(kind) else { return }
     let name = Array(UnsafeBufferPointer(start: event.utf8Start, count: event.utf8CodeUnitCount))
     if classes.keyspace { publish(name, to: Array("__keyspace@\(database)__:".utf8) + key.copy) }

@@ -89,7 +89,7 @@ package struct PubSub {
 
   /// Writes the message to the buffers of all subscribers, and calls `receive` for each. Returns the number of deliveries.
   func deliver(
-    _ message: UnsafeRawBufferPointer, to channel: UnsafeRawBufferPointer, sharded: Bool = false, _ receive: (Session) -> Void
+    _ message: UnsafeRawBufferPointer, to channel: UnsafeRawBufferPointer, sharded: Bool, skipsPatterns: Bool, _ receive: (Session) -> Void
   ) -> Int {
     var count = 0
     // All listeners share one copy.
@@ -114,7 +114,7 @@ package struct PubSub {
       }
       count += sessions.count
     }
-    if sharded { return count }
+    if sharded || skipsPatterns { return count }
     for (pattern, sessions) in patterns.entries where !sessions.isEmpty && Glob.matches(pattern, channel) {
       var copies = EncodedPush { reply in
         reply.push(4)
