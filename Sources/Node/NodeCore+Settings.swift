@@ -111,7 +111,10 @@ extension NodeCore {
     engine.access.setDefaultPassword(configuration.requirepass)
     // All lines are valid, or `Configuration.userProblem` would have prevented the start.
     _ = engine.access.adopt(lines: configuration.users, ignoresUnknown: true)
-    engine.access.onChange = { [unowned self] in effects.append(.configurationChanged(["user"])) }
+    engine.access.onChange = { [unowned self] in
+      effects.append(.configurationChanged(["user"]))
+      relay?.follower.reportLimits()
+    }
   }
 
   /// Logs a client in without a password if its certificate names a user (`tls-auth-clients-user`).

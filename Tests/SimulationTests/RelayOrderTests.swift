@@ -138,5 +138,10 @@ import Testing
     #expect(client("EVAL return(redis.call('GET','other')) 0") == "1")
     #expect(client("SORT shop:list BY secret:*").contains("denied"))
     #expect(admin("ACL SETUSER shop allkeys") == "OK" && client(script) == "2")
+    client.send(["BLPOP jobs 0"])
+    world.run(for: 50)
+    #expect(admin("ACL SETUSER shop -blpop") == "OK")
+    world.run(for: 50)
+    #expect(direct.pipeline("RPUSH jobs a", "LLEN jobs") == ["1", "1"] && client.replies(1).first?.hasPrefix("-NOPERM") == true)
   }
 }

@@ -80,6 +80,11 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     }
   }
 
+  /// The rights of users have changed, which also concerns commands that wait on the leader.
+  func reportLimits() {
+    for link in links { for (_, run) in link.runs.sorted(by: { $0.key < $1.key }) { link.reportLimits(of: run.session) } }
+  }
+
   // MARK: deferred commands
 
   func serveDeferred() {

@@ -75,7 +75,10 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       // In the engine's own pause, a change of the leader would answer it with an error.
       case .run where engine.gates.contains(.paused): requests.append((carrier, request))
       case .run(let run): begin(run, carrier)
-      case .limits(let client, let limits): carrier.users[client] = limits.isEmpty ? nil : engine.access.foreignUser(limits: limits)
+      case .limits(let client, let limits):
+        carrier.users[client] = limits.isEmpty ? nil : engine.access.foreignUser(limits: limits)
+        guard let session = carrier.proxies[client]?.session, session.blocked != nil else { break }
+        engine.routing.impersonate(session.user?.name, foreign: carrier.users[client], in: session)
       case .listen(let client, let kind, let name, let isSubscribed): listen(client, kind, name, isSubscribed, carrier)
       case .ping(let number, let time):
         carrier.hasPinged = true

@@ -63,6 +63,13 @@ final class RelayLink {
     RESPCommand.encode(words.map { Array($0.utf8) } + [change.name, Array((change.isSubscribed ? "1" : "0").utf8)], into: &output)
   }
 
+  /// Does nothing if the leader knows the present rights of the client's user.
+  func reportLimits(of session: Session) {
+    let limits: [UInt8] = session.user?.limits ?? []
+    guard limits != clients.updateValue(limits, forKey: session.id) ?? [], !isLegacy else { return }
+    RESPCommand.encode(["REPLCONF", "TERN-LIMITS", String(session.id)].map { Array($0.utf8) } + [limits], into: &output)
+  }
+
   func forward(_ session: Session, _ deferral: Deferral, _ engine: Engine) {
     let isTransaction: Bool = deferral.kind == .transaction
     let bytes: [UInt8] = isTransaction ? engine.routing.encodedTransaction(of: session) : deferral.run
@@ -71,17 +78,14 @@ final class RelayLink {
     if deferral.watchesAtLeader { flags.append(Relay.Flag.hasWatches) }
     if session.gates.contains(.noTouch) { flags.append(Relay.Flag.isNoTouch) }
     if session.gates.contains(.tracking), session.tracking?.isNoLoop == true { flags.append(Relay.Flag.isNoLoop) }
-    let limits: [UInt8] = session.gates.contains(.restricted) ? session.user?.limits ?? [] : []
-    let known: [UInt8]? = clients.updateValue(limits, forKey: session.id)
-    if limits != known ?? [], !isLegacy {
-      RESPCommand.encode(["REPLCONF", "TERN-LIMITS", String(session.id)].map { Array($0.utf8) } + [limits], into: &output)
-    }
+    let isNew: Bool = clients[session.id] == nil
+    reportLimits(of: session)
     let pieces: Int = (bytes.count + Self.pieceBytes - 1) / Self.pieceBytes
     RESPCommand.header("*", 7 + pieces, into: &output)
     for var word in ["REPLCONF", "TERN-RUN", String(session.id), String(session.databaseIndex)] {
       word.withUTF8 { RESPCommand.bulk(UnsafeRawBufferPointer($0), into: &output) }
     }
-    let address: [UInt8] = known == nil ? Array(session.address.utf8) : []
+    let address: [UInt8] = isNew ? Array(session.address.utf8) : []
     for word in [flags, session.user?.name ?? [], address] { word.withUnsafeBytes { RESPCommand.bulk($0, into: &output) } }
     for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) {
       bytes[start...].prefix(Self.pieceBytes).withUnsafeBytes { RESPCommand.bulk($0, into: &output) }
