@@ -128,6 +128,14 @@ import Testing
     #expect(try cluster.relayConnection() == link)
   }
 
+  @Test func `CLIENT PAUSE on a follower holds back the writes of its clients`() {
+    #expect(cluster.connect(to: cluster.follower)("CLIENT PAUSE 1000 WRITE") == "OK")
+    client.send(["INCR n"])
+    world.run(for: 500)
+    #expect(direct("GET n") == "nil")
+    #expect(client.replies(1) == ["1"])
+  }
+
   @Test func `a forwarded script needs the rights of its user on the follower too`() {
     cluster.everywhere("ACL", "SETUSER", "shop", "on", ">secret", "~*", "+@all")
     let admin = cluster.connect(to: cluster.follower)

@@ -114,6 +114,11 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     deferral.since = since
     let isOutdated: Bool = deferral.kind == .transaction && session.gates.contains(.watchBroken)
     if deferral.kind == .rest || isOutdated || !engine.gates.contains(.notLeader) { return replay(session, with: []) }
+    // CLIENT PAUSE on this member holds back its clients, and does not count as waiting for a leader.
+    if engine.gates.contains(.paused), engine.pause.isOn(.client), engine.pause.allCommands || deferral.kind != .read && deferral.writes {
+      deferral.since = nil
+      return waiting.append(session)
+    }
     if !engine.deferring.reads || clock - since > timeout {
       return replay(session, with: .undeferred)
     }
