@@ -79,7 +79,7 @@ import Testing
 
   @Test func `scripts, messages and WAIT go to the leader`() {
     let sha: String = client("SCRIPT LOAD return(redis.call('INCR','n'))")
-    #expect(client.pipeline("EVALSHA \(sha) 0", "WAIT 2 0") == ["1", "2"])
+    #expect(client.pipeline("EVALSHA \(sha) 0", "WAIT 2 0", "WAITAOF 0 2 5000").map { $0.suffix(2) } == ["1", "2", "2]"])
     let listener: Terminal = Terminal(world, to: other)
     listener("SUBSCRIBE news")
     client("PUBLISH news hello")

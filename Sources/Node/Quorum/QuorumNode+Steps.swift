@@ -158,7 +158,7 @@ extension QuorumNode {
   }
 
   /// Acknowledges to the primary what this node guarantees, which also grants a lease.
-  func acknowledge(_ applied: Int64, on link: Int, isMixed: Bool) {
+  func acknowledge(_ applied: Int64, synced: Int64?, on link: Int, isMixed: Bool) {
     guard machine != nil else { return }
     guard !isMixed else { return sendToPrimary(link, "REPLCONF", "ACK", "\(applied)") }
     let clock = steadyTime
@@ -169,7 +169,12 @@ extension QuorumNode {
     let last = following.lastAcknowledgement
     if configuration.acknowledgesDisk, offset == last.offset, clock - last.at < 300 { return }
     following.lastAcknowledgement = (offset, clock)
-    sendToPrimary(link, "REPLCONF", "ACK", "\(offset)")
+    // For WAITAOF. Most acknowledgements have no news about the disk.
+    guard let onDisk: Int64 = synced.map({ min($0, offset) }), (link, onDisk) != following.lastSynced else {
+      return sendToPrimary(link, "REPLCONF", "ACK", "\(offset)")
+    }
+    following.lastSynced = (link, onDisk)
+    sendToPrimary(link, "REPLCONF", "ACK", "\(offset)", "FACK", "\(onDisk)")
   }
 
   private func sendToPrimary(_ link: Int, _ words: String...) { sendToPrimary(link, words) }

@@ -89,6 +89,8 @@ struct Following {
   /// The leader's latest reported commit offset.
   var knownCommit: Int64 = -1
   var lastAcknowledgement: (offset: Int64, at: Int64) = (-1, .min)
+  /// The latest FACK.
+  var lastSynced: (link: Int, offset: Int64) = (-1, -1)
   /// The current data are not in the append-only file yet.
   var awaitsDisk = false
   /// The leader that `notLeaderText` contains; nil before the text is created.

@@ -99,7 +99,7 @@ extension NodeCore {
     case .welcomed(let link, let epoch, let end, let lease, let isLearner, let lineage):
       welcomed(link, epoch, end, lease, isLearner: isLearner, Lineage(lineage))
     case .metStranger(let link, let reply): metStranger(link, reply)
-    case .acknowledge(let link, let offset): quorum?.acknowledge(offset, on: link, isMixed: isMixed)
+    case .acknowledge(let link, let offset): quorum?.acknowledge(offset, synced: upstream.fsyncedOffset, on: link, isMixed: isMixed)
     case .discardPartialCommand: stream.discardPartialCommand(engine)
     }
   }
