@@ -67,6 +67,14 @@ import Testing
     #expect(machine.welcomed(epoch: 2, leaderEnd: 100, request: 3).contains(.accept(3)) == isPlanted)
   }
 
+  /// After a crash, data of a later epoch than the stored promise would make it a member without a past.
+  @Test func `a member takes no data of an epoch before its promise is on disk`() {
+    var machine = Self.member()
+    _ = machine.fence(2, now: 0, request: 1)
+    #expect(machine.welcomed(epoch: 2, leaderEnd: 100, request: 2).isEmpty)
+    #expect(machine.persisted(machine.promise, now: 1000).contains(.accept(2)))
+  }
+
   @Test(arguments: planted) func `a leader stands down when a member has promised a later epoch`(isPlanted: Bool) {
     var machine = Self.member(isPlanted ? [.followsLower] : [])
     Self.lead(&machine, epoch: 2, markerEnd: 150, now: 10)

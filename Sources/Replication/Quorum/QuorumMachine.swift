@@ -309,7 +309,10 @@ package struct QuorumMachine {
     if case .untrusted = trust { trust = .untrusted(until: leaderEnd) }
     // The leader relies on its own setting, which may be longer.
     grant.milliseconds = max(configuration.leaseMilliseconds, min(leaseMilliseconds, QuorumConfiguration.leaseMillisecondsMax))
-    guard epoch > promise.epoch || isLearner != promise.isLearner else { return accepted(.handshake(request, epoch: epoch)) }
+    // A fence may have raised the promise while the disk is still busy.
+    guard epoch > min(promise.epoch, disk.storedEpoch) || isLearner != promise.isLearner else {
+      return accepted(.handshake(request, epoch: epoch))
+    }
     promise.epoch = max(promise.epoch, epoch)
     promise.isLearner = isLearner
     return persist(.handshake(request, epoch: epoch))
@@ -421,6 +424,7 @@ package struct QuorumMachine {
       return [.follow(host: host, port: port)] + (request.map { [.accept($0)] } ?? [])
     case .handshake(let request, let epoch):
       invariant(epoch == promise.epoch, "a member follows only the epoch that it has promised")
+      invariant(disk.storedEpoch >= epoch, "a member follows an epoch after its promise is on disk")
       role = .following(epoch: epoch)
       if plants.has(.raisesHistoryEarly) { historyEpoch = max(historyEpoch, epoch) }
       regainTrust()
