@@ -92,7 +92,8 @@ import Testing
     cluster.startWorkload(clients: 2)
     #expect(cluster.run(for: .seconds(20), untilSettled: true), "\(cluster.transcript.suffix(20))")
     cluster.sufferFaults(.mixed, for: .seconds(8))
-    cluster.run(for: .seconds(8))
+    // The faults may leave no leader for all of their time.
+    cluster.run(for: .seconds(12))
     let violations = cluster.verify()
     #expect(violations.isEmpty, "\(violations) \(cluster.transcript.suffix(40))")
     #expect(cluster.acknowledgedWrites > 50)
