@@ -105,6 +105,7 @@ def main(module, folder, *options):
         return 0
     recorded = [line.partition(".")[2].partition("\t")[::2] for line in sorted(lines) if line.startswith(module + ".")]
     aliases = [(old, "") for old in RENAMED if any(path == old for path, _ in recorded)]
+    recorded = [(path, text) for path, text in recorded if not (path in RENAMED and text.startswith("typealias "))]
     recorded = aliases + [tuple(re.sub(r"\w+", lambda word: RENAMED.get(word[0], word[0]), part) for part in pair) for pair in recorded]
     found = list(problems(recorded, present, closed)) if recorded else ["* has no record"]
     for problem in found:
