@@ -256,11 +256,13 @@ def streams(r):
     waiting = connect()
     worker = threading.Thread(target=lambda: got.append(waiting.xread({"events": "$"}, block=10000)))
     worker.start()
-    wait_for_blocked_client(r)
-    fresh = r.xadd("events", {"kind": "late"})
-    worker.join(10)
+    # A member also counts clients as blocked that wait for a moment, so nothing tells when `$` has been read.
+    fresh = []
+    while worker.is_alive():
+        fresh.append(r.xadd("events", {"kind": "late"}))
+        worker.join(0.02)
     entries = got[0][b"events"][0] if isinstance(got[0], dict) else got[0][0][1]
-    assert entries == [(fresh, {b"kind": b"late"})] or entries == [[fresh, {b"kind": b"late"}]]
+    assert entries and all(entry[0] in fresh and entry[1] == {b"kind": b"late"} for entry in entries), entries
 
 
 @part

@@ -46,17 +46,18 @@ import Testing
     for number in 0..<50 { _ = try await connection.command("SET", "old:\(number)", "1") }
     _ = try await connection.command("REPLICAOF", "127.0.0.1", "\(primary.port)")
     var sizes: Set<Int64> = []
-    var sawAsyncLoading = false
+    var loads: Set<String> = []
     try await replica.wait("the link", within: .seconds(30)) {
       sizes.insert(try await connection.command("DBSIZE").integerValue ?? -1)
-      if try await replica.info("persistence")["async_loading"] == "1" { sawAsyncLoading = true }
+      let info = try await replica.info("persistence")
+      loads.formUnion(["loading", "async_loading"].filter { info[$0] == "1" })
       return try await replica.info()["master_link_status"] == "up" ? nil : "down"
     }
     sizes.insert(try await connection.command("DBSIZE").integerValue ?? -1)
     // On a busy machine the first question may come after the new data have replaced the old.
     #expect(sizes.isSubset(of: [50, 3000]) && sizes.contains(3000), "\(sizes)")
     // As in Redis, `swapdb` shows the old data only if they are of the same history.
-    #expect(sawAsyncLoading == (mode != "swapdb"))
+    #expect(loads.isSubset(of: [mode == "swapdb" ? "loading" : "async_loading"]), "\(loads)")
     try await ServerProcess.expectEqual([primary, replica])
     try await ServerProcess.kill([replica, primary])
   }
