@@ -117,7 +117,7 @@ extension Engine {
     let isSpecial = !session.gates.isDisjoint(with: .special)
     if isSpecial { tracking.beginSpecial(call) }
     let isObservedReplay: Bool = hot.pointee.isObservedByClients && session.gates.contains(.primaryLink) && effects.marksEvents
-    if isObservedReplay { effects.replay(spelling: call[0].buffer) }
+    if isObservedReplay { effects.replay(EventMark.find(for: call)) }
     let started = monotonicNanoseconds()
     round.startedAt = started
     do throws(CommandError) {
@@ -128,7 +128,7 @@ extension Engine {
     }
     hot.pointee.sparesExpired = spared
     if isObservedReplay {
-      effects.replay(spelling: nil)
+      effects.replay(nil)
       if !isInTransaction { tracking.endReplay(of: call) }
     }
     if gates.contains(.localWrites), flags.contains(.write) { expiry.noteLocalWrite(call) }

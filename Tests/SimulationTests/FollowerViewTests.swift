@@ -63,6 +63,7 @@ import Testing
       "SPOP s", "ZINCRBY z 1 a", "ZADD z 2 b 3 c", "ZREMRANGEBYSCORE z 1 1", "ZREMRANGEBYLEX z [b [b", "RPUSH l 2 1", "SORT l STORE l",
       "GEOADD g 1 1 a", "GEOSEARCHSTORE g g FROMMEMBER a BYRADIUS 1 km", "GEORADIUS g 1 1 1 km STORE d", "MULTI", "DEL d", "ZINCRBY z 1 c",
       "EXEC")
+    client.pipeline("XADD x IDMP producer message * f v", "XCFGSET x IDMP-MAXSIZE 10")
     world.run(for: 500)
     direct.pipeline("CONFIG SET maxmemory-policy allkeys-random maxmemory 1", "GET f", "CONFIG SET maxmemory 0")
     direct("PUBLISH __sentinel__:hello internal")

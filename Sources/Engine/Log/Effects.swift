@@ -59,7 +59,7 @@ package struct Effects: @unchecked Sendable {
   }
 
   /// An effect of the leader is about to be applied; nil afterwards.
-  func replay(spelling: UnsafeRawBufferPointer?) { state.pointee.replayedMark = spelling.flatMap { EventMark.find(spelling: $0) } }
+  func replay(_ mark: EventMark?) { state.pointee.replayedMark = mark }
 
   /// Returns whether the leader has published this event, too. `publish` gets the one that it has published before or instead.
   func isLeadersEvent(_ kind: KeyEventKind, publish: (KeyEventKind, StaticString) -> Void) -> Bool {

@@ -46,8 +46,19 @@ struct EventMark: Sendable {
     all.first { isSame($0.event, bytes(event)) && isSame($0.name, bytes(name)) }?.spelling ?? name
   }
 
+  /// The mark of an effect in the leader's stream.
   @inline(never)
-  static func find(spelling: UnsafeRawBufferPointer) -> EventMark? { all.first { isSame($0.spelling, spelling) } }
+  static func find(for call: Call) -> EventMark? {
+    guard concernsRecords(call) else { return all.first { isSame($0.spelling, call[0].buffer) } }
+    return EventMark(name: "", spelling: "", event: "", kind: .stream)
+  }
+
+  /// Subscribers are not told about the reserved groups and consumers of `StreamRecords`.
+  private static func concernsRecords(_ call: Call) -> Bool {
+    guard call.count > 3, call[3].buffer.starts(with: Engine.reservedChannelPrefix) else { return false }
+    let name: String = call.command.pointee.fullName
+    return name == "xclaim" || name.utf8.starts(with: "xgroup|".utf8)
+  }
 
   private static func bytes(_ text: StaticString) -> UnsafeRawBufferPointer {
     UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount)
