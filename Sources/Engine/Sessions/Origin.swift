@@ -1,4 +1,4 @@
-/// The sender behind a connection on which another member passes on writes.
+/// The sender of a connection on which another member passes on writes.
 ///
 /// A connection that its sender has given up can still deliver, even much later. An old write would then overwrite a newer one that was
 /// sent after the sender had reported UNCERTAIN. So the sender numbers its connections, and each one supersedes those with lower numbers.

@@ -30,7 +30,7 @@ final class Relay: NodePart {
     /// The leader has closed the client's session.
     case lost
     case pong
-    /// The leader receives something on this link. Pings can wait behind a long request.
+    /// The leader receives something on this link. Pings can be delayed by a long request.
     case beat
     /// The link takes no more commands. Only so many TERN-RUN have arrived, and later ones will never be executed.
     case superseded

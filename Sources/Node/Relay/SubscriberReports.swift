@@ -6,7 +6,7 @@ internal import TernEngine
 /// Without a link to a leader, nothing waits, and the next link begins with a report of all subscribers.
 final class SubscriberReports: NodePart {
   private let holding: Holding
-  /// The output of these sessions waits behind an empty part, until the leader has answered the ping with this number.
+  /// The output of these sessions is held back by an empty part until the leader has answered the ping with this number.
   private var waiting: [(session: Session, part: HeldOutput.Part, ping: Int64)] = []
 
   init(_ holding: Holding) {
