@@ -112,8 +112,8 @@ mapfile -t budgets < <(sed -n 's/^ *\([0-9][0-9.]*\)  .*/\1/p' "$file")
 mapfile -t counts < <(tr -d ' ' <"$work/counts")
 exceeds() { awk -v count="$1" -v budget="$2" -v tolerance="$tolerance" 'BEGIN { exit !(count > budget * (1 + tolerance / 100)) }'; }
 for i in "${!names[@]}"; do
-  # The lowest of three counts, since other threads can only add to one.
-  for _ in 1 2; do
+  # The lowest of eight counts. Other threads can only add to one, and a benchmark of a single key varies in steps of 16 instructions.
+  for _ in 1 2 3 4 5 6 7; do
     exceeds "${counts[i]}" "${budgets[i]}" || break
     counts[i]=$({ echo "${counts[i]}" && count "${names[i]}"; } | sort -g | head -n 1 | tr -d ' ')
   done
