@@ -37,6 +37,7 @@ extension Engine {
         Call(engine: self, session: session, command: found, arguments: arguments, count: count, firstHash: hash, reply: session.reply))
     }
     if session.gates.contains(.deferring) { return routing.setAside(session, found, arguments, count) }
+    if session.gates.contains(.surplus), SurplusSession.refuses(session, found, arguments, count) { return }
     let wasSkipped = session.gates.contains(.replySkipped)
     defer { endCommandOfSkippedReply(session, wasSkipped: wasSkipped) }
     var found = found

@@ -70,30 +70,13 @@ private struct RepeatedName {
 }
 
 extension Engine {
-  /// The input of a session, and how much of it was executed.
-  package struct Input {
-    package unowned(unsafe) let session: Session
-    package let bytes: UnsafeRawPointer
-    package let count: Int
-    /// The number of executed bytes. Pass the rest again later.
-    package internal(set) var consumed = 0
-    /// The replies have reached `turnReplyBytesMax`, so nothing more is executed in this turn.
-    package internal(set) var isFull = false
-    var replyCountMax = Int.max
-
-    @inline(__always)
-    package init(_ session: Session, _ bytes: UnsafeRawPointer, _ count: Int) {
-      self.session = session
-      self.bytes = bytes
-      self.count = count
-    }
-  }
+  package typealias Input = SessionInput
 
   /// Executes the complete requests in `input`, and writes the replies to the session's buffer. Returns the number of consumed bytes. Pass
   /// the rest again with more input, once there are `session.neededBytes`. Afterwards the driver checks `session.gates` for `blocked` (stop
   /// until the session is among `resumed`) and `closing` (send the output, then close).
-  package func execute(_ session: Session, _ input: UnsafeRawBufferPointer, now: Int64) -> Int {
-    var one = Input(session, input.baseAddress ?? emptyBytes, input.count)
+  package func execute(_ session: Session, _ input: UnsafeRawBufferPointer, now: Int64, isTimed: Bool = false) -> Int {
+    var one = Input(session, input.baseAddress ?? emptyBytes, input.count, isTimed: isTimed)
     return withUnsafeMutablePointer(to: &one) {
       execute(UnsafeMutableBufferPointer(start: $0, count: 1), now: now)
       return $0.pointee.consumed
@@ -158,7 +141,9 @@ extension Engine {
     guard at < input.pointee.count, session.gates.isDisjoint(with: [.blocked, .closing]) else { return false }
     let rest = UnsafeRawBufferPointer(start: input.pointee.bytes + at, count: input.pointee.count - at)
     if session.gates.contains(.deferring), !Routing.beginsWithWholeRequest(rest, limits: requestLimits(session)) { return false }
+    round.timedNanoseconds = 0
     let consumed = executeIrregular(session, rest)
+    if consumed > 0 { input.pointee.spend(round.timedNanoseconds) }
     input.pointee.consumed += consumed
     if session.reply.count > input.pointee.replyCountMax { input.pointee.isFull = true }
     if consumed > 0, session.gates.contains(.primaryLink), !session.gates.contains(.inMulti) {
@@ -247,6 +232,7 @@ extension Engine {
         } else {
           command.pointee.record = nil
           command.pointee.replyEnd = session.reply.count
+          if round.timedNanoseconds > input.pointee.nanosecondsLeft { input.pointee.isFull = true }
         }
         input.pointee.consumed = command.pointee.end
         if session.reply.count > input.pointee.replyCountMax { input.pointee.isFull = true }
@@ -256,10 +242,10 @@ extension Engine {
         noteLarge(first..<i, of: session, repliesFrom: repliedBefore)
       }
     }
-    if direct > 0 {
-      let elapsed = monotonicNanoseconds() &- started &- round.timedNanoseconds
-      noteRound(commandCount, nanosecondsEach: max(0, elapsed) / direct)
-    }
+    let elapsed: Int64 = direct > 0 ? max(0, monotonicNanoseconds() &- started &- round.timedNanoseconds) : 0
+    if direct > 0 { noteRound(commandCount, nanosecondsEach: elapsed / direct) }
+    // Only the last input of a round continues in the next.
+    if commandCount > 0 { commands[commandCount &- 1].input.pointee.spend(elapsed &+ round.timedNanoseconds) }
     return (index, isIrregular)
   }
 
@@ -369,7 +355,9 @@ extension Engine {
       let repliedBefore: Int = session.reply.count
       defer { noteLarge(first, views.count, of: session, replyBytes: session.reply.count - repliedBefore) }
       if dispatch(session, record, first, views.count, hash), let record {
-        record.pointee.noteTime(monotonicNanoseconds() &- started, inHistogram: hot.pointee.tracksLatency)
+        let elapsed: Int64 = monotonicNanoseconds() &- started
+        record.pointee.noteTime(elapsed, inHistogram: hot.pointee.tracksLatency)
+        round.timedNanoseconds &+= elapsed
       }
     }
   }

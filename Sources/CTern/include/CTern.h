@@ -12,6 +12,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "CTernMachine.h"
 #include "CTernSockets.h"
 
 static inline void tern_prefetch(const void *p) { __builtin_prefetch(p, 0, 3); }

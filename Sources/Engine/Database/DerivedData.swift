@@ -46,6 +46,9 @@ package struct DerivedPlace {
     }
   }
 
+  /// The follower has left work for `build`.
+  package func requestBuilding() { database.engine.derived.isIncomplete = true }
+
   /// Writes to the node's log. The engine of a snapshot has none.
   package func log(_ level: LogLevel, _ text: String) { database.engine.delegate?.report(.log(level, text)) }
 }
@@ -68,7 +71,9 @@ package final class DerivedData {
   /// The state when the savepoint was opened.
   @exclusivity(unchecked) private var saved: State = State()
   /// A value may be incomplete.
-  @exclusivity(unchecked) private var isIncomplete: Bool = false
+  @exclusivity(unchecked) fileprivate var isIncomplete: Bool = false
+  /// Counts how often all keys were replaced.
+  package private(set) var generation: Int = 0
 
   init(_ databases: Databases) { self.databases = databases }
 
@@ -142,6 +147,7 @@ package final class DerivedData {
   /// - Parameter stored: replaces the stored followers
   func restart(stored: [any KeyFollower]? = nil) {
     guard !followers.isEmpty || stored?.isEmpty == false else { return }
+    generation += 1
     discardValues()
     let all: [any KeyFollower] = stored.map { followers.filter { !$0.isStored } + $0 } ?? followers
     adopt(State(followers: all, roots: all.map { _ in nil }))

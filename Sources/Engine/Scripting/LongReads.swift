@@ -53,6 +53,7 @@ package struct LongRead: Sendable {
     let engine = Engine(viewing: snapshot, context, table: table, monotonicNanoseconds: monotonicNanoseconds)
     let scripting = engine.scripting
     scripting.settings = settings
+    scripting.settings.blockingMillisecondsMax = nil
     scripting.stopRequest = stopRequest
     if isStale { engine.gates.insert(.stale) }
     scripting.replaceLibraries(isFunction ? [source] : [])

@@ -62,6 +62,9 @@ extension Scripts {
     if let limit = settings.millisecondsMax, milliseconds >= limit {
       return "ERR the script has taken longer than tern-script-time-limit allows"
     }
+    if let limit = settings.blockingMillisecondsMax, milliseconds >= limit {
+      return "ERR the script has blocked the cluster for \(limit) ms, and is undone. Split it, or raise tern-script-time-limit"
+    }
     switch engine.scripting.stopRequest.reason {
     case .killed: return Self.killedText
     case .shutdown where milliseconds >= (settings.busyMilliseconds > 0 ? settings.busyMilliseconds : ScriptSettings().busyMilliseconds):

@@ -138,6 +138,8 @@ package struct ScriptSettings: Sendable, Equatable {
   package var bytesMax = 256 << 20
   /// `tern-script-time-limit`, after which scripts are stopped; nil is no limit.
   package var millisecondsMax: Int?
+  /// The limit for a script that keeps a whole cluster waiting. It does not apply on a snapshot.
+  package var blockingMillisecondsMax: Int?
   /// `busy-reply-threshold`, after which other clients get BUSY.
   package var busyMilliseconds = 5000
   /// `tern-script-undo-on-error`: the writes of failed scripts are undone, whatever their flags are.

@@ -53,6 +53,8 @@ package final class Session {
     package static let superseded: Self = Self(rawValue: 1 << 25)
     /// It has a `signature`.
     static let signsWrites: Self = Self(rawValue: 1 << 26)
+    /// It has connected beyond `maxclients`: see `SurplusSession`.
+    package static let surplus: Self = Self(rawValue: 1 << 27)
     /// The commands of such sessions need `Tracking.beginSpecial`.
     static let special: Self = [.tracking, .noTouch, .signsWrites]
   }

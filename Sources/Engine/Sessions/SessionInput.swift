@@ -1,0 +1,30 @@
+/// The input of a session, and how much of it was executed.
+package struct SessionInput {
+  package unowned(unsafe) let session: Session
+  package let bytes: UnsafeRawPointer
+  package let count: Int
+  /// The number of executed bytes. Pass the rest again later.
+  package internal(set) var consumed = 0
+  /// The replies have reached `turnReplyBytesMax`, or the time is up. Nothing more is executed in this turn.
+  package internal(set) var isFull = false
+  var replyCountMax = Int.max
+  var nanosecondsLeft: Int64
+
+  /// The time after which the rest of a pipeline waits for other clients.
+  package static var turnMilliseconds: Int64 { 5 }
+
+  /// - Parameter isTimed: execution stops after `turnMilliseconds`, between two commands
+  @inline(__always)
+  package init(_ session: Session, _ bytes: UnsafeRawPointer, _ count: Int, isTimed: Bool = false) {
+    self.session = session
+    self.bytes = bytes
+    self.count = count
+    nanosecondsLeft = isTimed ? Self.turnMilliseconds * 1_000_000 : .max
+  }
+
+  @inline(__always)
+  mutating func spend(_ nanoseconds: Int64) {
+    nanosecondsLeft &-= nanoseconds
+    if nanosecondsLeft < 0 { isFull = true }
+  }
+}
