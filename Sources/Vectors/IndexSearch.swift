@@ -55,12 +55,13 @@ struct IndexSearch {
   }
 
   var walkCost: Int {
-    guard let graph: VectorLayout.Graph = layout.graph, !request.isExhaustive else { return .max }
+    guard let graph: VectorLayout.Graph = layout.graph, !request.isExhaustive, index.graph.levelCount > 0 else { return .max }
+    let unlinked: Int = Int(index.backlog.insertions.count) * walkedVectorCost
     let cost: Int = GraphWalk.comparisons(width: width, degree: graph.degree) * walkedVectorCost
-    guard let among: [UInt32] = request.among else { return cost }
+    guard let among: [UInt32] = request.among else { return cost + unlinked }
     // The beam holds only nodes that match, so the walk passes as many more as the filter rejects.
     let dilution: Double = radius == nil ? max(1, Double(index.count) / Double(max(among.count, 1))) : 1
-    return Int(min(Double(cost) * dilution, 1e18)) + among.count * Self.slotCost
+    return Int(min(Double(cost) * dilution, 1e18)) + among.count * Self.slotCost + unlinked
   }
 
   /// A range search has no count that would widen a narrow beam, and finds nothing if the beam ends outside of the radius.
@@ -153,9 +154,9 @@ struct IndexSearch {
 
   // MARK: walking
 
-  /// Searches the graph, which is not empty. Nil if it was stopped, or has exceeded the budget.
+  /// Searches the graph, and the nodes that are not in it yet. Nil if it is empty, was stopped, or has exceeded the budget.
   mutating func walk(budget: Int, _ proceed: (Int) -> Bool) -> [Candidate]? {
-    guard let degree: Int = layout.graph?.degree else { return nil }
+    guard let degree: Int = layout.graph?.degree, index.graph.levelCount > 0 else { return nil }
     var filter: NumberSet = NumberSet(limit: index.slotLimit, expectedCount: request.among?.count ?? 0)
     for slot in request.among ?? [] where slot < index.slotLimit { _ = filter.insert(slot) }
     let bytes: [UInt8] = request.vector.bytes
@@ -183,18 +184,32 @@ struct IndexSearch {
     var within: CandidateHeap = CandidateHeap()
     var meter: Meter = meter
     let reach: Double = radius.map { max($0, $0 + abs($0) * (request.epsilon ?? 0.01)) } ?? -.infinity
-    let nearest: [Candidate] = walk.search(0, from: start, width: width, reach: reach, index.graph, index.vectors) { node in
+    var filterCost: Int = 0
+    let hasRemovals: Bool = index.backlog.removals.count > 0
+    func admits(_ node: Candidate) -> Bool {
       if let radius, node.distance <= radius { within.push(node) }
-      guard radius == nil, isFiltered else { return true }
+      guard radius == nil, isFiltered else { return !hasRemovals || index.firstEntryOfNode[node.id] != 0 }
       var number: UInt32 = index.firstEntryOfNode[node.id]
       while let entry: VectorIndex.Entry = index.entry(number) {
         if filter.contains(entry.slot) { return true }
         number = entry.next
-        meter.spent &+= Self.slotCost
+        filterCost &+= Self.slotCost
       }
       return false
-    } proceed: { count in
-      meter.spend((count &+ 1) &* cost, proceed) && meter.spent <= budget
+    }
+    var nearest: [Candidate] = walk.search(0, from: start, width: width, reach: reach, index.graph, index.vectors, admits: admits) {
+      meter.spend(($0 &+ 1) &* cost &+ exchange(&filterCost, with: 0), proceed) && meter.spent <= budget
+    }
+    let unlinked: GraphBacklog.Stack = index.backlog.insertions
+    if unlinked.count > 0 {
+      var beam: CandidateHeap = CandidateHeap()
+      for node in nearest { beam.push(node, limit: width) }
+      for place in 0..<unlinked.count where meter.spend(cost, proceed) {
+        let id: UInt32 = unlinked.nodes[place]
+        let node: Candidate = Candidate(distance: layout.kernel.distance(request.vector.bytes, index.vectors[id]), id: id)
+        if admits(node) { beam.push(node, limit: width) }
+      }
+      nearest = beam.drain()
     }
     self.meter = meter
     return radius == nil ? nearest : within.drain()

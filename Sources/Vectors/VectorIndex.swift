@@ -5,6 +5,7 @@ internal import TernIndex
 /// Every call gets the same layout.
 ///
 /// A *node* is a stored vector. An *entry* says that a document has it. In a graph, documents with equal vectors share a node.
+/// The graph follows the writes in steps (`advanceGraph`), and searches are right at any time.
 ///
 /// ```
 /// slot ──▶ entry ──sibling──▶ entry            the vectors of a document
@@ -32,6 +33,7 @@ package struct VectorIndex: BitwiseCopyable {
   private(set) var vectors: RowArray = RowArray()
   /// Empty for FLAT.
   private(set) var graph: LayeredGraph = LayeredGraph()
+  private(set) var backlog: GraphBacklog = GraphBacklog()
   /// Greater than every slot that has vectors.
   private(set) var slotLimit: Int = 0
   /// The number of documents that have vectors.
@@ -41,12 +43,14 @@ package struct VectorIndex: BitwiseCopyable {
 
   /// The number of vectors of all documents. Equal vectors of one document count once.
   package var vectorCount: Int { entryNumbers.count }
+  /// The number of calls of `advanceGraph` that are due.
+  package var graphStepCount: Int { backlog.count }
   var nodeLimit: Int { Int(nodeNumbers.highest) + 1 }
 
   /// The size of its blocks.
   package var byteCount: Int {
     let chains: Int = firstEntryOfSlot.byteCount + firstEntryOfNode.byteCount + entryNumbers.chain.byteCount + nodeNumbers.chain.byteCount
-    return chains + entries.byteCount + vectors.byteCount + graph.byteCount
+    return chains + entries.byteCount + vectors.byteCount + graph.byteCount + backlog.byteCount
   }
 
   func entry(_ number: UInt32) -> Entry? { number == 0 ? nil : entries.address(Int(number))?.pointee }
@@ -72,6 +76,21 @@ package struct VectorIndex: BitwiseCopyable {
       if entry(number)?.sibling != sibling { editableEntry(number, heap).pointee.sibling = sibling }
     }
     if firstEntryOfSlot[slot] != number { firstEntryOfSlot.set(slot, to: number, heap) }
+  }
+
+  /// Links or unlinks one node. Removals come first, so that a new node is never merged with one that is about to go.
+  package mutating func advanceGraph(_ layout: VectorLayout, _ heap: ValueHeap) {
+    guard let parameters: VectorLayout.Graph = layout.graph else { return }
+    var editor: GraphEditor = GraphEditor(self, layout, parameters, heap)
+    if let node: UInt32 = backlog.takeRemoval() {
+      editor.remove(node)
+      free(node, heap)
+    } else if let node: UInt32 = backlog.takeInsertion(), let equal: UInt32 = editor.insert(node) {
+      attach(firstEntryOfNode[node], to: equal, heap)
+      firstEntryOfNode.set(node, to: 0, heap)
+      free(node, heap)
+    }
+    graph = editor.graph
   }
 
   /// The least distance to a vector of the document; nil if it has none.
@@ -104,6 +123,9 @@ package struct VectorIndex: BitwiseCopyable {
       case 6: isGone = graph.lists.discard(from: &done, steps: &steps, heap)
       case 7: isGone = graph.upperLists.discardWithBlocks(from: &done, steps: &steps, heap)
       case 8: isGone = graph.births.discard(from: &done, steps: &steps, heap)
+      case 9..<12:
+        let array: PagedArray<UInt32> = [backlog.insertions.nodes, backlog.removals.nodes, backlog.places][part - 9]
+        isGone = array.discard(from: &done, steps: &steps, heap)
       default: return true
       }
       cursor = isGone ? (part + 1) << 40 : part << 40 + done
@@ -118,23 +140,24 @@ package struct VectorIndex: BitwiseCopyable {
 
   /// Returns the new entry, which has no sibling.
   private mutating func add(_ vector: Vector, of slot: UInt32, _ layout: VectorLayout, _ heap: ValueHeap) -> UInt32 {
-    var node: UInt32 = nodeNumbers.take()
+    let node: UInt32 = nodeNumbers.take()
     vectors.add(node, bytes: vector.bytes.count, blockBytesMax: 32 << 10, heap).copyMemory(
       from: vector.bytes, byteCount: vector.bytes.count)
-    if let parameters: VectorLayout.Graph = layout.graph {
-      var editor: GraphEditor = GraphEditor(self, layout, parameters, heap)
-      if let equal: UInt32 = editor.insert(node) {
-        free(node, heap)
-        node = equal
-      }
-      graph = editor.graph
-    }
-    let (number, next): (UInt32, UInt32) = (entryNumbers.take(), firstEntryOfNode[node])
-    editableEntry(number, heap).pointee = Entry(slot: slot, node: node, next: next)
-    if next != 0 { editableEntry(next, heap).pointee.previous = number }
-    firstEntryOfNode.set(node, to: number, heap)
+    if layout.graph != nil { backlog.addInsertion(node, heap) }
+    let number: UInt32 = entryNumbers.take()
+    editableEntry(number, heap).pointee = Entry(slot: slot)
+    attach(number, to: node, heap)
     slotLimit = max(slotLimit, Int(slot) + 1)
     return number
+  }
+
+  /// Puts an entry that shares no node with others first among the documents of a node.
+  private mutating func attach(_ number: UInt32, to node: UInt32, _ heap: ValueHeap) {
+    let next: UInt32 = firstEntryOfNode[node]
+    let entry: UnsafeMutablePointer<Entry> = editableEntry(number, heap)
+    (entry.pointee.node, entry.pointee.next) = (node, next)
+    if next != 0 { editableEntry(next, heap).pointee.previous = number }
+    firstEntryOfNode.set(node, to: number, heap)
   }
 
   private mutating func remove(_ entry: Entry, _ number: UInt32, _ layout: VectorLayout, _ heap: ValueHeap) {
@@ -146,11 +169,8 @@ package struct VectorIndex: BitwiseCopyable {
     }
     firstEntryOfNode.set(entry.node, to: entry.next, heap)
     guard entry.next == 0 else { return }
-    if let parameters: VectorLayout.Graph = layout.graph {
-      var editor: GraphEditor = GraphEditor(self, layout, parameters, heap)
-      editor.remove(entry.node)
-      graph = editor.graph
-    }
+    guard graph.birth(entry.node) == 0 else { return backlog.addRemoval(entry.node, heap) }
+    if layout.graph != nil { backlog.cancelInsertion(entry.node, heap) }
     free(entry.node, heap)
   }
 

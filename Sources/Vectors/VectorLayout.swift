@@ -45,7 +45,7 @@ package struct VectorLayout: Hashable, Sendable {
     var constructionWidth: Int { min(max(constructionCandidates, degree), VectorLayout.candidatesMax) }
   }
 
-  /// These three bound the time of a write.
+  /// These three bound the time of a step of the graph.
   package static let dimensionMax: Int = 32_768
   package static let linksMax: Int = 512
   package static let candidatesMax: Int = 4096

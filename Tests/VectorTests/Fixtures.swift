@@ -28,8 +28,10 @@ final class Fixture {
     try layout.vector(numbers: (0..<layout.dimension).map { _ in Double(number(below: levels)) * 2 / Double(levels - 1) - 1 })
   }
 
-  func set(_ vectors: [Vector], of slot: Int) {
+  /// - Parameter steps: of the graph, at most
+  func set(_ vectors: [Vector], of slot: Int, steps: Int = .max) {
     index.set(vectors, of: UInt32(slot), layout, ValueHeap(heap))
+    for _ in 0..<min(steps, index.graphStepCount) { index.advanceGraph(layout, ValueHeap(heap)) }
     model[UInt32(slot)] = vectors.isEmpty ? nil : vectors
   }
 
@@ -38,6 +40,7 @@ final class Fixture {
   /// Uses the graph, even though a scan of so few vectors would be faster.
   func walk(_ request: VectorSearch) -> [Neighbor]? {
     var search: IndexSearch = IndexSearch(index, request, layout)
+    guard index.graph.levelCount > 0 else { return self.search(request) }
     return search.wanted == 0 ? [] : search.walk(budget: .max) { _ in true }?.map { Neighbor(slot: $0.id, distance: $0.distance) }
   }
 
@@ -72,7 +75,8 @@ final class Fixture {
   func checkGraph() {
     guard let degree: Int = layout.graph?.degree else { return }
     let graph: LayeredGraph = index.graph
-    var nodes: [UInt32] = (0..<UInt32(index.nodeLimit)).filter { index.firstEntryOfNode[$0] != 0 }
+    var nodes: [UInt32] = (0..<UInt32(index.nodeLimit)).filter { graph.birth($0) != 0 }
+    #expect(nodes.count { index.firstEntryOfNode[$0] == 0 } == Int(index.backlog.removals.count))
     for level in 0..<graph.levelCount {
       let members: Set<UInt32> = Set(nodes)
       var (node, ring, isSound): (UInt32, Set<UInt32>, Bool) = (graph.entry, [], true)

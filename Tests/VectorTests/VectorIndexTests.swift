@@ -36,7 +36,8 @@ import Testing
         let slot: Int = round == 5 ? step : fixture.number(below: 150)
         let kept: [Vector] = (fixture.model[UInt32(slot)] ?? []).filter { _ in fixture.number(below: 3) == 0 }
         let new: [Vector] = try (0..<[0, 1, 1, 3][fixture.number(below: 4)]).map { _ in try fixture.vector(levels: step % 2 * 14 + 3) }
-        fixture.set(round == 5 ? [] : kept + new, of: slot)
+        // The graph keeps up in some rounds, and falls behind in others.
+        fixture.set(round == 5 ? [] : kept + new, of: slot, steps: [.max, 1, 0, 2][round % 4])
       }
       if round == 4 {
         heap.rollBackSavepoint()
@@ -73,6 +74,23 @@ import Testing
     for slot in 0..<850 { fixture.set([], of: slot) }
     #expect(try fixture.recall(candidates: 10) > 0.92)
     #expect(fixture.index.byteCount < bytes * 3 / 4)
+    fixture.checkGraph()
+  }
+
+  @Test func `a write leaves the graph's work to later steps, and is found at once`() throws {
+    let fixture: Fixture = Fixture()
+    for slot in 0..<500 { fixture.set([try fixture.vector()], of: slot) }
+    let clock = fixture.index.graph.clock
+    for slot in 400..<600 { fixture.set([try fixture.vector()], of: slot, steps: 0) }
+    for slot in 550..<600 { fixture.set([], of: slot, steps: 0) }
+    #expect(fixture.index.graph.clock == clock && fixture.index.graphStepCount == 250)
+    for slot in 400..<550 as Range<UInt32> {
+      let vector = try #require(fixture.model[slot]?.first)
+      #expect(fixture.walk(VectorSearch(vector, limit: .count(1)))?.map(\.slot) == [slot])
+    }
+    fixture.set([], of: 599)
+    #expect(fixture.index.graphStepCount == 0)
+    #expect(try fixture.recall(candidates: 20) > 0.95)
     fixture.checkGraph()
   }
 

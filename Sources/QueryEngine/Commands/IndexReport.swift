@@ -127,7 +127,8 @@ struct IndexReport {
     let failures: [Int?: IndexStatistics.Failures] = index.statistics.failures.withLock { $0 }
     let dialects: Int = index.statistics.dialects.load(ordering: .relaxed)
     var pairs: [(String, Value)] = [("hash_indexing_failures", .count(failures[nil]?.count ?? 0))] + Value.zeros("total_indexing_time")
-    pairs += [("indexing", .count(root?.isBuilt == true ? 0 : 1)), ("percent_indexed", .number(root?.progress ?? 0))]
+    let isIndexing: Bool = root.map { !$0.isBuilt || index.isBehind($0) } ?? true
+    pairs += [("indexing", .count(isIndexing ? 1 : 0)), ("percent_indexed", .number(root?.progress ?? 0))]
     pairs += [("number_of_uses", .count(index.statistics.uses.load(ordering: .relaxed))), ("cleaning", .count(0))]
     let collection: String =
       "bytes_collected total_ms_run total_cycles average_cycle_time_ms last_run_time_ms gc_numeric_trees_missed gc_blocks_denied"

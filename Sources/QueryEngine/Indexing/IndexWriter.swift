@@ -69,7 +69,7 @@ struct IndexWriter {
         if span.isPresent { record.append(values: items) }
       case .vector(let layout):
         root.fields[number].vectors.set(span.start == span.end ? [] : Array(values.vectors[span.start..<span.end]), of: slot, layout, heap)
-        nanoseconds += (span.end - span.start) * (layout.graph == nil ? 1000 : 100_000)
+        nanoseconds += (span.end - span.start) * 1000
         if span.isPresent { record.append(values: items) }
       }
       if !span.isPresent { record.appendMissing() }

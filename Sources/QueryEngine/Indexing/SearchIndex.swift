@@ -2,6 +2,7 @@ internal import Synchronization
 package import TernEngine
 package import TernIndex
 internal import TernQueryLanguage
+internal import TernVectors
 
 /// One index of an engine. It never changes: FT.ALTER and aliases give its value to a new one.
 ///
@@ -16,6 +17,8 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   let statistics: IndexStatistics
   /// The numbers of the text fields that are indexed.
   let textFields: [Int]
+  /// The numbers and layouts of the fields that have a graph.
+  private let graphFields: [(number: Int, layout: VectorLayout)]
   private let reader: any DocumentReader
   private let filterColumns: [DocumentColumn]
   private let scoreColumn: DocumentColumn?
@@ -32,6 +35,9 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     writer = IndexWriter(stopWords: stopWords, prefixes: definition.prefixes)
     textFields = definition.fields.indices.filter {
       if case .text = definition.fields[$0].kind { !definition.fields[$0].options.contains(.noIndex) } else { false }
+    }
+    graphFields = definition.fields.enumerated().compactMap { number, field in
+      if case .vector(let layout) = field.kind, layout.graph != nil { (number, layout) } else { nil }
     }
     filterColumns = definition.filter?.expression.properties.map { DocumentColumn($0, definition) } ?? []
     scoreColumn = definition.scoreField.map { DocumentColumn($0, definition) }
@@ -67,11 +73,15 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
 
   package func keysWereReplaced() { skipsScan = false }
 
-  package func follow(_ key: RawBytes, at place: DerivedPlace) { _ = follow(key, place.entry(key), at: place) }
+  package func follow(_ key: RawBytes, at place: DerivedPlace) {
+    _ = follow(key, place.entry(key), at: place)
+    if !graphFields.isEmpty { place.requestBuilding() }
+  }
 
-  /// Visits keys in the order of their hashes, so that a step can end anywhere.
+  /// Visits keys in the order of their hashes, so that a step can end anywhere. The graphs come after that.
   package func build(at place: DerivedPlace) -> Bool {
-    guard let root: SearchRoot = root(at: place), !root.isBuilt else { return false }
+    guard let root: SearchRoot = root(at: place) else { return false }
+    guard !root.isBuilt else { return advanceGraph(root, at: place) }
     let (position, hash): (UInt64, ByteHash) = (root.header.pointee.position, place.reader.hash)
     var keys: [(hash: UInt64, entry: Entry)] = []
     var next: UInt64?
@@ -92,8 +102,18 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     }
     guard let header: UnsafeMutablePointer<SearchRoot.Header> = editableRoot(at: place)?.header else { return false }
     if let next { header.pointee.position = next } else { header.pointee.readyFields = header.pointee.fieldCount }
-    return next != nil
+    return next != nil || !graphFields.isEmpty
   }
+
+  /// Returns false if all graphs were complete.
+  private func advanceGraph(_ root: SearchRoot, at place: DerivedPlace) -> Bool {
+    guard let field = graphFields.first(where: { root.fields[$0.number].vectors.graphStepCount > 0 }) else { return false }
+    editableRoot(at: place)?.fields[field.number].vectors.advanceGraph(field.layout, place.heap)
+    return true
+  }
+
+  /// Whether so many vectors wait for their graphs that searches are noticeably slower.
+  func isBehind(_ root: SearchRoot) -> Bool { graphFields.contains { root.fields[$0.number].vectors.graphStepCount > 1000 } }
 
   func hasPrefix(_ key: RawBytes) -> Bool { definition.prefixes.contains { key.starts(with: $0) } }
 
