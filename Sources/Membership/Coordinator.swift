@@ -23,6 +23,7 @@ package struct Coordinator: Sendable {
   var candidacy: Candidacy = Candidacy()
   var founding: Founding = Founding()
   var upkeep: Upkeep = Upkeep()
+  var catchUp: CatchUp = CatchUp()
   var published: (status: PeerStatus?, view: GroupView?)
   var actions: [CoordinatorAction] = []
 
@@ -34,21 +35,26 @@ package struct Coordinator: Sendable {
   }
 
   var now: Int64 { clock.now }
-  var timeout: Int64 { settings.electionTimeout }
+  /// The round trip to the farthest voter that answers, in milliseconds.
+  package var roundTrip: Int64 { table.roundTrip }
+  var timeout: Int64 { settings.electionTimeout + 2 * roundTrip }
   var state: MemberState { local.state }
   var discovers: Bool { settings.instance.size > 0 }
+  /// A longer time between two steps is a pause of the process.
+  var gapMax: Int64 { max(250, settings.electionTimeout / 4) }
 
   /// Call this after each event, and again after the actions have been performed, until it returns none.
   ///
   /// - Parameter time: milliseconds of a monotonic clock
   package mutating func step(_ local: LocalState, at time: Int64) -> [CoordinatorAction] {
-    clock.advance(to: time, gapMax: max(250, timeout / 4))
+    clock.advance(to: time, gapMax: gapMax)
     notePromise(local.state)
     self.local = local
     (own.state, own.instance, own.uptime) = (local.state, settings.instance, now)
     findPeers()
     watchLeader()
     reviewFounding()
+    reviewCatchUp()
     let before: Int = actions.count
     decide()
     // Otherwise the status is about to change, and a campaign would be seen before its candidate has stood down.
@@ -65,7 +71,7 @@ package struct Coordinator: Sendable {
     if adoptRoster() || vote() || applyVerdict() || advanceCampaign() || followLeader() { return }
     guard membersElect, own.campaign == nil else { return }
     if state.role == .leader, !own.isOrphaned { return lead() }
-    if isBlank { considerFounding() } else { considerCampaign() }
+    if isBlank { considerFounding() } else if !considerRecovery() { considerCampaign() }
   }
 
   /// How many milliseconds may pass until the next step.
@@ -86,10 +92,15 @@ package struct Coordinator: Sendable {
 /// Counts only the time in which the process has run. After a pause of the process or its machine, the silence of others proves nothing.
 struct RunningClock: Sendable {
   private(set) var now: Int64 = 0
+  /// The end of the latest pause.
+  private(set) var resumedAt: Int64 = 0
   private var latest: Int64?
 
+  func gap(until time: Int64) -> Int64 { max(0, time - (latest ?? time)) }
+
   mutating func advance(to time: Int64, gapMax: Int64) {
-    now += min(max(0, time - (latest ?? time)), gapMax)
+    now += min(gap(until: time), gapMax)
+    if gap(until: time) > gapMax { resumedAt = now }
     latest = time
   }
 }

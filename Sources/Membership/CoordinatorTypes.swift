@@ -6,14 +6,16 @@ package struct CoordinatorSettings: Sendable {
   package var instance: Instance
   /// `tern-members`, for a fixed list.
   package var listed: [MemberName] = []
-  /// A leader that is silent or commits nothing for this long is replaced.
+  /// A leader that is silent or commits nothing for this long is replaced. Slow links add to it.
   package var electionTimeout: Int64 = 1400
+  /// An instance that says that it is busy counts as working for at most this long.
+  package var busyMax: Int64 = 30_000
+  /// The instances that must be up for a write: `min-replicas-to-write` and the leader.
+  package var copiesMin: Int = 1
   /// `tern-replace-after`
   package var replaceAfter: Int64 = 10_000
   /// The words after AUTH for other instances.
   package var login: [[UInt8]]?
-  /// Without persistence, a restart of all instances founds the cluster again.
-  package var keepsData: Bool = true
   package var plants: QuorumPlants = []
 
   package init(_ instance: Instance) { self.instance = instance }
@@ -67,6 +69,8 @@ package enum CoordinatorAction: Hashable, Sendable {
   case change(QuorumMembership.Change)
   /// Write the present members to the log.
   case recordMembers
+  /// Continue the cluster alone, as by `TERN RECOVER FORCE`.
+  case recover
   /// Continue under a new id.
   case rename
   /// The end of `handOver`.

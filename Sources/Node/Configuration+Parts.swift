@@ -40,6 +40,7 @@ extension Configuration {
     var settings = engine.scripting.settings
     settings.busyMilliseconds = busyReplyThreshold
     settings.millisecondsMax = ternScriptTimeLimit > 0 ? ternScriptTimeLimit : nil
+    settings.blockingMillisecondsMax = membersElect && hasFellowMembers && ternScriptTimeLimit == 0 ? clusterScriptMillisecondsMax : nil
     settings.bytesMax = ternScriptMemoryLimit
     settings.undoesOnError = ternScriptUndoOnError
     engine.scripting.settings = settings
@@ -77,10 +78,10 @@ extension Configuration {
     )
     instance.sentinelPort = cluster.map { $0.own.port + $0.portDistance } ?? 0
     (instance.size, instance.priority) = (discovers ? membership.size : 0, replicaPriority)
+    instance.keepsData = keepsData
     var settings: CoordinatorSettings = CoordinatorSettings(instance)
-    (settings.listed, settings.login, settings.keepsData) = (
-      ternMembers.names, memberLogin, keepsData
-    )
+    (settings.listed, settings.login) = (ternMembers.names, memberLogin)
+    (settings.busyMax, settings.copiesMin) = (Int64(busyMillisecondsMax), minReplicasMaxLag > 0 ? minReplicasToWrite + 1 : 1)
     (settings.electionTimeout, settings.replaceAfter) = (Int64(electionTimeout), Int64(membership.replaceAfter))
     return settings
   }

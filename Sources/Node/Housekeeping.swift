@@ -9,6 +9,8 @@ final class Housekeeping: NodePart {
   private var segmentsLeft = 0
   /// When the next HTTP request may be logged, since they often come in series.
   private var nextHTTPWarning: Int64 = 0
+  /// `DerivedData.generation` when the node last served with complete indexes.
+  private var indexedGeneration: Int?
   private(set) var rates = ActivityRates()
   private(set) var capacity = Capacity()
 
@@ -52,6 +54,16 @@ final class Housekeeping: NodePart {
     let end: Int64 = engine.monotonicNanoseconds() + 1_000_000
     var steps: Int = 256
     while steps > 0, engine.derived.build(steps: 1), engine.monotonicNanoseconds() < end { steps -= 1 }
+  }
+
+  /// Whether the indexes of the present keys have been complete. An index that is created later is built on all members at once, and must
+  /// not make them all unready.
+  var hasBuiltIndexes: Bool { !engine.derived.needsBuilding || indexedGeneration == engine.derived.generation }
+
+  /// Called at each tick.
+  func noteIndexes(of status: NodeStatus) {
+    guard indexedGeneration != engine.derived.generation, status.isServing, !engine.derived.needsBuilding else { return }
+    indexedGeneration = engine.derived.generation
   }
 
   private static let removalNanosecondsMax: Int64 = 300_000

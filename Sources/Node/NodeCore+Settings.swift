@@ -7,7 +7,7 @@ extension NodeCore {
   /// Copies every setting to the place that uses it. Called at the start and after CONFIG SET.
   func applySettings() {
     configuration.apply(to: engine, isReplica: isReplica, offersQuorum: quorum != nil)
-    holding.limits = configuration.clientOutputBufferLimits
+    (holding.limits, clientLimit.clientsMax) = (configuration.clientOutputBufferLimits, configuration.maxclients)
     persistence.stopsWritesOnError = configuration.stopWritesOnBgsaveError
     persistence.savePoints = configuration.savePoints
     replicas.backpressure.limit = Int64(clamping: configuration.ternReplBackpressure)

@@ -26,6 +26,7 @@ extension NodeCore {
     timer(quorum?.nextDeadline(oldestHeld: holding.queue.oldest, leads: leads).map(wallTime), advanceQuorum())
     timer(coordinationDeadline, advanceCoordination())
     timer(relay?.follower.nextDeadline.map(wallTime), ())
+    timer(relay?.leader.hasPostponed == true ? now + 1 : nil, relay?.leader.resumePostponed() ?? ())
   }
 
   /// Links come first, as everything else depends on their news.
@@ -73,7 +74,11 @@ extension NodeCore {
   /// Ten times a second.
   private func runPeriodicTasks() {
     updateSource()
-    relay?.tick(committed: isMixed ? nil : leads ? quorum?.machine?.committed ?? -1 : quorum?.following.knownCommit)
+    let roundTrip: Int64 = quorum?.machine?.configuration.roundTrip ?? 0
+    relay?.tick(committed: isMixed ? nil : leads ? quorum?.machine?.committed ?? -1 : quorum?.following.knownCommit, roundTrip: roundTrip)
+    clientLimit.refuseUnidentified(roundTrip: roundTrip)
+    coordination?.observer.examine(self)
+    housekeeping.noteIndexes(of: status)
     housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, now: now)
     checkDiskLag()
     aof.noteBoundary(engine)

@@ -21,6 +21,7 @@ package final class NodeCore {
   /// Orders to the driver since the last `takeEffects`.
   let effects: EffectList = EffectList()
   let housekeeping: Housekeeping
+  let clientLimit: ClientLimit
 
   // The place among other nodes.
   /// Only `enter` changes it.
@@ -108,6 +109,7 @@ package final class NodeCore {
     (waits, program, safeStart) = (ClientWaits(engine, effects), EmbeddingProgram(engine, effects), SafeStart(engine, effects))
     (persistence, holding) = (PersistenceState(engine, effects, now: now), Holding(replicas))
     (reads, modulePeers) = (PendingReads(engine, effects), ModulePeers(modules.all, engine, effects))
+    clientLimit = ClientLimit(engine, effects)
     engine.delegate = self
     engine.table.isOpen = configuration.isEmbedded
     if configuration.discovers { self.configuration.membership.newID = Self.memberID(using: &random) }
@@ -162,18 +164,17 @@ package final class NodeCore {
   ) -> Result<Session, CommandError> {
     setTime(now)
     engine.statistics.connectionsReceived += 1
-    if engine.sessions.count >= configuration.maxclients {
+    let isSurplus: Bool = clientLimit.isReached
+    let isProtected: Bool = configuration.protectedMode && !engine.access.requiresLogin && !isUnixSocket && !isLoopback
+    if isSurplus && quorum == nil || isProtected {
       engine.statistics.connectionsRejected += 1
-      return .failure(CommandError("ERR max number of clients reached"))
-    }
-    if configuration.protectedMode, !engine.access.requiresLogin, !isUnixSocket, !isLoopback {
-      engine.statistics.connectionsRejected += 1
-      return .failure(CommandError(Self.protectedModeText))
+      return .failure(isSurplus ? SurplusSession.refusal : CommandError(Self.protectedModeText))
     }
     let session = engine.openSession(address: address, localAddress: localAddress)
     session.isUnixSocket = isUnixSocket
     if quorum != nil { session.deferral = Deferral() }
     if let certificate { logIn(session, with: certificate) }
+    if isSurplus { clientLimit.admitAsSurplus(session) }
     return .success(session)
   }
 
@@ -184,6 +185,7 @@ package final class NodeCore {
     }
     forgetWaits(of: session)
     modulePeers.forget(session)
+    clientLimit.forget(session)
     relay?.follower.forget(session)
     relay?.leader.forget(session)
     quorum?.leadership.members[Int(session.id)] = nil
@@ -192,9 +194,9 @@ package final class NodeCore {
   }
 
   /// Handles bytes from a client. Returns the number of consumed bytes (see `Engine.execute`).
-  package func receive(_ session: Session, _ bytes: UnsafeRawBufferPointer, now: Int64) -> Int {
+  package func receive(_ session: Session, _ bytes: UnsafeRawBufferPointer, now: Int64, isTimed: Bool = false) -> Int {
     guard let base = bytes.baseAddress else { return 0 }
-    var one = Engine.Input(session, base, bytes.count)
+    var one = Engine.Input(session, base, bytes.count, isTimed: isTimed)
     return withUnsafeMutablePointer(to: &one) {
       receive(UnsafeMutableBufferPointer(start: $0, count: 1), now: now)
       return $0.pointee.consumed

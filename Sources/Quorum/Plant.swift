@@ -68,6 +68,18 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case showsUncommitted
   /// A forwarded write without a reply is sent again.
   case repeatsForwarded
+  /// The strict probe passes while an instance waits for others.
+  case isReadyWhileWaiting
+  /// A leader's signs of life do not count.
+  case deposesBusyLeader
+  /// Timeouts neither follow the delay of links nor back off.
+  case ignoresDelays
+  /// A member with a boot record acknowledges what it has not written.
+  case acknowledgesUnwritten
+  /// A blank instance joins any cluster that contacts it.
+  case joinsUnnamed
+  /// The doctor counts voters whose disks fail.
+  case countsDefectiveVoters
 }
 
 /// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with `TERN_PLANTED_BUGS`.

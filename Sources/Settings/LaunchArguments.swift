@@ -10,7 +10,7 @@ package struct LaunchArguments: Sendable {
     case checkAOF([String])
     /// Followed by the place of a backup.
     case listRestorable([String])
-    /// `--doctor` and `--ready`: the subcommand of TERN, and the arguments.
+    /// `--doctor`, `--ready`, `--ready-strict` and `--alive`: the option, and the arguments.
     case examine(String, [String])
     case version
     case help
@@ -58,8 +58,8 @@ package struct LaunchArguments: Sendable {
     case "--restore-list":
       self.init(mode: .listRestorable(Array(options.dropFirst())), environment)
       return
-    case "--doctor", "--ready":
-      self.init(mode: .examine(options.first == "--doctor" ? "DOCTOR" : "READY", Array(options.dropFirst())), environment)
+    case "--doctor", "--ready", "--ready-strict", "--alive":
+      self.init(mode: .examine(options[0], Array(options.dropFirst())), environment)
       return
     case "--check-system":
       self.init(mode: .checkSystem, environment)

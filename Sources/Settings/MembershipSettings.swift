@@ -60,19 +60,23 @@ extension Configuration {
   /// Whether there are others from whom a member can get lost data.
   package var hasFellowMembers: Bool { ternDurability == .quorum && (discovers ? membership.size > 1 : ternMembers.names.count > 1) }
 
-  /// Sentinels in other processes may be those of Redis, which would undo an election that they have not held.
+  /// A node whose list has only itself may be waiting to be added to another group, so it does not elect itself without `tern-cluster`.
   package var membersElect: Bool {
     guard ternDurability == .quorum, membership.electors != .sentinels else { return false }
-    return discovers || membership.electors == .members || !ternCluster.isEmpty && hasDefaultCopies
+    return discovers || membership.electors == .members || hasDefaultCopies && (ternMembers.names.count > 1 || !ternCluster.isEmpty)
   }
 
   private var hasDefaultCopies: Bool { ternCopies == 0 || ternCopies == ternMembers.names.count / 2 + 1 }
 
-  /// A `tern-sentinel-down-after` that was raised above its default asks for a longer timeout, and counts here as well.
-  package var electionTimeout: Int {
-    if membership.electionTimeout > 0 { return max(membership.electionTimeout, 50) }
-    return ternSentinelDownAfter > 5000 ? ternSentinelDownAfter : max(min(ternSentinelDownAfter, 1400), 50)
+  package var electionTimeout: Int { membership.electionTimeout > 0 ? max(membership.electionTimeout, 50) : 1400 }
+
+  /// The time after which a script that keeps a cluster waiting is stopped.
+  package var clusterScriptMillisecondsMax: Int {
+    ternScriptTimeLimit > 0 ? min(ternScriptTimeLimit, 1 << 40) : max(10_000, electionTimeout)
   }
+
+  /// A member that is busy for longer counts as hanging. A script reaches its own limit first, with time to be undone.
+  package var busyMillisecondsMax: Int { clusterScriptMillisecondsMax + 20_000 }
 
   /// The port at which the others reach this node.
   package var announcedPort: Int {

@@ -126,8 +126,8 @@ final class SimulatedLog {
       logID = core.logID
       _ = core.takeAOFBytes(into: &pending, limit: .max)
     }
-    guard !pending.isEmpty else { return }
-    _ = append(core, now)
+    guard !pending.isEmpty, append(core, now), core.quorum != nil else { return }
+    core.aofWritten(upTo: store.writtenOffset, now: now)
   }
 
   private func append(_ core: NodeCore, _ now: Int64) -> Bool {

@@ -38,3 +38,15 @@ extension SimulatedNode {
     }
   }
 }
+
+extension SimulatedNode {
+  static func encode(_ job: RDBJob) -> (bytes: [UInt8], keys: Int) {
+    var encoder = RDBEncoder(job, version: CompatibleVersion.redis)
+    var bytes: [UInt8] = []
+    while !encoder.isFinished { encoder.next(atLeast: 1 << 16) { bytes.append(contentsOf: $0) } }
+    return (bytes, encoder.keys)
+  }
+
+  /// DEBUG DIGEST's: equal for equal contents, in whatever order.
+  package var digest: [UInt8] { core?.engine.datasetDigest() ?? [] }
+}

@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernNode
+import TernQuorum
 
 /// The connections of a node's coordinator and relay, and its discovery.
 extension SimulatedNode {
@@ -14,7 +15,7 @@ extension SimulatedNode {
       peerLinks[link] = world.connect(from: host, token: Self.peerTokens + link, to: address.host, port: address.port)
     case .send(let link, let bytes): if let connection = peerLinks[link] { world.send(bytes, on: connection, fromClient: true) }
     case .close(let link): if let connection = peerLinks.removeValue(forKey: link) { world.close(connection, byClient: true) }
-    case .announce: break
+    case .announce(let view): peers = view.nodes
     case .discover:
       let answer: [ServerAddress]? = world.discovery(self)?.map { ServerAddress(host: World.address($0), port: port) }
       later { $0.core?.discovered(answer ?? [], problem: answer == nil ? "Temporary failure in name resolution" : nil, now: $0.now) }

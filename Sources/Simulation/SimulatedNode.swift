@@ -73,6 +73,15 @@ package final class SimulatedNode: SimulatedProcess {
   /// The node refuses its files, and waits until they are replaced.
   var awaitsDisk = false
   var isUnmounted: Bool = false
+  /// Counts the starts of its machine.
+  var boots: Int = 0
+  private var bootRecord: BootRecord { BootRecord(boot: "\(host)-\(boots)", mount: 0) }
+  /// When it last said that it is busy, by its steady clock.
+  var workedAt: Int64 = .min / 2
+  /// The other instances, as its coordinator has announced them.
+  var peers: [ServerAddress] = []
+  /// When the latest write of its promises or its boot record ends. They are done in order.
+  private var storesUntil: Int64 = .min
   var repairsItself: Bool { configuration.hasFellowMembers }
   var storedPromise: QuorumPromise? {
     guard let memberName, let bytes = disk.promise else { return nil }
@@ -126,7 +135,7 @@ package final class SimulatedNode: SimulatedProcess {
     pausedLinks = []
     pausedBytes = [:]
     deadlineTimer = nil
-    isLogBusy = false
+    (isLogBusy, storesUntil) = (false, .min)
     log = nil
     watched = QuorumWatch()
     var random = SplitMix64(seed: world.random.next())
@@ -151,9 +160,10 @@ package final class SimulatedNode: SimulatedProcess {
       }
       if let quorum = core.quorum {
         quorum.plants = plants
+        quorum.busyTime.ownWorkAt = { [unowned self] in workedAt }
         quorum.plantedEpoch = ledBeforeCrash
         if let sealed = repair.sealed { core.noteSealed(sealed) }
-        core.startQuorum(try repair.promiseAtStart(), as: repair.own, now: now)
+        core.startQuorum(try repair.promiseAtStart(on: bootRecord), as: repair.own, now: now)
         core.plant(plants)
         if remembered, quorum.machine?.trust != .trusted {
           world.ledger.note("\(name) is not trusted, though its disk has everything that it acknowledged")
@@ -187,7 +197,10 @@ package final class SimulatedNode: SimulatedProcess {
   }
 
   /// The machine has lost power, and with it everything that was not synced. Returns whether this has left garbage in a file.
-  func losePower(leavesGarbage: Bool = false) -> Bool { disk.losePower(using: &world.random, leavesGarbage: leavesGarbage) }
+  func losePower(leavesGarbage: Bool = false) -> Bool {
+    boots += 1
+    return disk.losePower(using: &world.random, leavesGarbage: leavesGarbage)
+  }
 
   /// From now on its disk fails now and then, until the spell is ended, or the process.
   func beginSpell(_ share: Double) { disk.beginSpell(share, using: &world.random) }
@@ -289,31 +302,8 @@ package final class SimulatedNode: SimulatedProcess {
     guard let core, let entry = sessions[Int(session.id)] else { return }
     let bytes = core.takeOutput(of: session)
     if !bytes.isEmpty { world.send(bytes, on: entry.connection, fromClient: false) }
-    if !entry.fences.isEmpty { checkAnswers(bytes, Int(session.id)) }
+    if !entry.fences.isEmpty { checkAnswers(bytes, entry) }
     if session.gates.contains(.closing) { close(session) }
-  }
-
-  /// The epoch of `TERN FENCE`, if a sentinel has sent this command.
-  private static func fencedEpoch(_ bytes: [UInt8]) -> UInt64? {
-    guard bytes.count < 100, bytes.starts(with: "*3\r\n$4\r\nTERN\r\n$5\r\nFENCE".utf8) || bytes.starts(with: "*5\r\n$4\r\nTERN".utf8)
-    else { return nil }
-    var parser = RESPReplyParser()
-    parser.append(bytes)
-    guard let words = (try? parser.next())?.elements, words.count > 2, words[1].bytes == Array("FENCE".utf8) else { return nil }
-    return words[2].bytes.flatMap { UInt64(String(decoding: $0, as: UTF8.self)) }
-  }
-
-  /// An answer to a fence promises its epoch, and must not leave before that is on the disk.
-  private func checkAnswers(_ bytes: [UInt8], _ id: Int) {
-    var parser = RESPReplyParser()
-    parser.append(bytes)
-    while let reply = try? parser.next() {
-      // Refusals are errors. If one is missed, the noted epoch is too low, which never causes a false alarm.
-      guard let fields = reply.elements, fields.count >= 6, let epoch = sessions[id]?.fences.first else { continue }
-      sessions[id]?.fences.removeFirst()
-      let promised = storedPromise?.epoch ?? 0
-      if promised < epoch { world.ledger.note("\(name) has answered the fence of epoch \(epoch), and its disk has promised \(promised)") }
-    }
   }
 
   private func close(_ session: Session) {
@@ -328,6 +318,11 @@ package final class SimulatedNode: SimulatedProcess {
     guard self.core === core else { return }
     if let log {
       if log.isRestartDue(now) { rewriteLog(anew: true) }
+      // A member writes before it acknowledges, unless its disk is slow.
+      while isMember, !acknowledgesDisk, world.now >= slowUntil, self.core === core, log.isFollowing(now), core.hasAOFBytes {
+        log.follow(core, now: now)
+        drain(core)
+      }
       if log.isFollowing(now), core.hasAOFBytes || log.hasWork { followLog() }
       // A disk that fails is news for clients.
       if log.takeFailure() { drain(core) }
@@ -433,8 +428,14 @@ package final class SimulatedNode: SimulatedProcess {
         if failure != nil, node.isEnding { node.saveHasFailed = true }
         node.core?.saveFinished(job, keys: keys, failure: failure, now: node.now)
       }
+    case .storeBootRecord(let boots):
+      storeInOrder { node in
+        let configuration: Configuration = node.disk.placed(node.configuration)
+        if let boots { return node.bootRecord.write(boots: boots, node.disk.files, configuration) }
+        node.core?.bootRecordRemoved(succeeded: (try? BootRecord.remove(node.disk.files, configuration)) != nil, now: node.now)
+      }
     case .storeQuorumState(let bytes):
-      later { node in
+      storeInOrder { node in
         let fails = node.world.draws(node.world.faults.diskFailureShare)
         let failure = fails ? "No space left on device" : node.disk.store(promise: bytes)
         node.core?.quorumStateStored(failure: failure, now: node.now)
@@ -454,15 +455,22 @@ package final class SimulatedNode: SimulatedProcess {
     }
   }
 
-  /// Background work takes a while, and a crash ends it.
-  func later(extra: Int64 = 0, _ body: @escaping (SimulatedNode) -> Void) {
+  /// Background work takes a while, and a crash ends it. Returns when it is due.
+  @discardableResult
+  func later(extra: Int64 = 0, _ body: @escaping (SimulatedNode) -> Void) -> Int64 {
     let incarnation = self.incarnation
     let latency = world.now < slowUntil ? world.faults.slowDiskLatency : world.faults.diskLatency
-    world.after(extra + Int64.random(in: latency, using: &world.random), on: host) { [self] world in
+    let delay: Int64 = extra + Int64.random(in: latency, using: &world.random)
+    world.after(delay, on: host) { [self] world in
       guard world.isAlive(host, incarnation) else { return }
       body(self)
       settle()
     }
+    return world.now + delay
+  }
+
+  private func storeInOrder(_ body: @escaping (SimulatedNode) -> Void) {
+    storesUntil = later(extra: max(world.now, storesUntil) - world.now, body)
   }
 
   private func perform(_ transfer: NodeEffect.Transfer) {
@@ -477,16 +485,4 @@ package final class SimulatedNode: SimulatedProcess {
     }
     core.transferCompleted(transfer.session, group: transfer.group, now: now)
   }
-
-  static func encode(_ job: RDBJob) -> (bytes: [UInt8], keys: Int) {
-    var encoder = RDBEncoder(job, version: CompatibleVersion.redis)
-    var bytes: [UInt8] = []
-    while !encoder.isFinished { encoder.next(atLeast: 1 << 16) { bytes.append(contentsOf: $0) } }
-    return (bytes, encoder.keys)
-  }
-}
-
-extension SimulatedNode {
-  /// DEBUG DIGEST's: equal for equal contents, in whatever order.
-  package var digest: [UInt8] { core?.engine.datasetDigest() ?? [] }
 }

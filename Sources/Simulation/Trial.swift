@@ -32,6 +32,12 @@ package struct Trial: Sendable {
     case reply
     /// A request has no reply, although its connection works and the cluster has recovered.
     case silence
+    /// A working leader was replaced, or elections did not end.
+    case election
+    /// The doctor or a probe has claimed something that is not so.
+    case claim
+    /// An instance has the data of another cluster.
+    case merge
     /// An `invariant` of a machine does not hold. Only builds with `TERN_PLANTED_BUGS` check them.
     case invariant
   }

@@ -115,7 +115,8 @@ extension NodeHost {
     withCore { core in
       if core.loading != nil { return "loading" }
       if core.syncs.divergence != nil { return "diverged from the primary" }
-      return core.isReplica && !core.isConnectedToPrimary ? "not connected to the primary" : nil
+      if core.isReplica, !core.isConnectedToPrimary { return "not connected to the primary" }
+      return core.status.unreadiness(isStrict: false).map { _ in "not ready" }
     }
   }
 }

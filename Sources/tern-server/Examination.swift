@@ -11,19 +11,21 @@ import TernTLS
   import Darwin
 #endif
 
-/// `--doctor` and `--ready`: one question to a running node.
+/// `--doctor` and the probes: one question to a running node.
 enum Examination {
   private static let usage: String = """
-    Usage: tern-server --doctor HOST[:PORT] [--DIRECTIVE VALUE]...
+    Usage: tern-server --doctor|--ready|--ready-strict|--alive HOST[:PORT] [--DIRECTIVE VALUE]...
     The password is in REDISCLI_AUTH. Directives are those of a replica: --masteruser, --masterauth, --tls-replication yes and the files
     for TLS.
 
     """
 
-  /// Returns the exit status: 0 if the cluster is safe or the node is ready, 1 if not, and 2 without an answer.
-  ///
-  /// - Parameter question: a subcommand of TERN
-  static func run(_ question: String, _ arguments: [String]) -> Int32 {
+  private static let questions: [String: [String]] = [
+    "--doctor": ["TERN", "DOCTOR"], "--ready": ["TERN", "READY"], "--ready-strict": ["TERN", "READY", "STRICT"],
+  ]
+
+  /// Returns the exit status: 0 if the cluster is safe or the node is ready or alive, 1 if not, and 2 without an answer.
+  static func run(_ option: String, _ arguments: [String]) -> Int32 {
     guard let address = arguments.first.flatMap({ JoinList.address($0, port: 6379) }), !address.host.hasPrefix("-") else {
       return fail(usage)
     }
@@ -36,9 +38,12 @@ enum Examination {
       return fail("\(error)\n" + usage)
     }
     if configuration.masterauth == nil { configuration.masterauth = getenv("REDISCLI_AUTH").map { Array(String(cString: $0).utf8) } }
+    // Any reply shows that the node accepts connections and takes its lock. So a wrong password or a full server is no reason for a restart.
+    let asksForLife: Bool = questions[option] == nil
+    if asksForLife { configuration.masterauth = nil }
     let reply: RESPValue
-    switch SingleQuestion.ask(["TERN", question], of: address, configuration, tls: OpenSSLLibrary()) {
-    case .success(let value): reply = value
+    switch SingleQuestion.ask(questions[option] ?? ["PING"], of: address, configuration, tls: OpenSSLLibrary()) {
+    case .success(let value): reply = asksForLife ? .simpleString(Array("OK".utf8)) : value
     case .failure(let error): return fail("\(address): \(error)\n")
     }
     let lines: [String] = (reply.elements ?? [reply]).compactMap(\.text)

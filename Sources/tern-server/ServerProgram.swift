@@ -98,6 +98,8 @@ enum ServerProgram {
       tern-server --tern-join NAME --tern-size 3 --appendonly yes --requirepass SECRET --masterauth SECRET
       tern-server --doctor HOST[:PORT]              says whether it is safe; the password is in REDISCLI_AUTH
       tern-server --ready HOST[:PORT]               for probes: fails while that instance catches up
+      tern-server --ready-strict HOST[:PORT]        for deploys that replace machines: also fails while it waits for others
+      tern-server --alive HOST[:PORT]               fails only if the process hangs
 
     Check files, also those of redis-server:
       tern-server --check-rdb dump.rdb

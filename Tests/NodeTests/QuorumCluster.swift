@@ -252,6 +252,7 @@ final class QuorumCluster {
       } else {
         store(member, bytes)
       }
+    case .storeBootRecord(nil): member.core.bootRecordRemoved(succeeded: true, now: wall)
     // Like a leader of an earlier release. `RelayTests` has the others.
     case .peer(.open(let link, _)):
       member.core.peerOpened(link: link, now: wall)

@@ -15,13 +15,13 @@ extension ClientConnection {
 
   /// Executes the pending requests, and reads the rest of long ones from the socket. The next read reports an end or an error of the
   /// connection.
-  func readAndConsume(_ session: Session) {
+  func readAndConsume(_ session: Session, began: Int64? = nil) {
     var left: Int = Self.restBytesMax
     var isMoreToRead: Bool
     repeat {
       let isWhole: Bool = readRest(&left)
-      consumePending(session)
-      isMoreToRead = isWhole && hasPending && left > Self.restBytesMax / 2
+      consumePending(session, began: began)
+      isMoreToRead = isWhole && hasPending && !isYielding && left > Self.restBytesMax / 2
     } while isMoreToRead
   }
 

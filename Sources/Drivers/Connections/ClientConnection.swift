@@ -23,6 +23,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// The last read went into the batch.
   @exclusivity(unchecked) private var isGathered = false
   private var isConsuming = false
+  /// Its turn is over, and its pending requests wait until the loop has served the others.
+  @exclusivity(unchecked) private(set) var isYielding: Bool = false
   /// Received bytes that the core has not consumed yet.
   var pending = InputBuffer()
   @exclusivity(unchecked) private(set) var hasPending = false
@@ -145,7 +147,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   /// After the end of the input: closes the connection unless a reply is still to come.
   func closeIfAnswered() {
-    guard isOpen, !isClosing, !isReceiving, !isConsuming, let session else { return }
+    guard isOpen, !isClosing, !isReceiving, !isConsuming, !isYielding, let session else { return }
     let (wait, isHeld, isLagPause, scriptMilliseconds): (BlockedState?, Bool, Bool, Int) = host.lock.withLock {
       let engine: Engine = host.core.engine
       return (
@@ -196,20 +198,26 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   }
 
   /// Executes the complete requests in `pending`.
-  func consumePending(_ session: Session) {
+  ///
+  /// - Parameter began: when its turn has, if that was before this call
+  func consumePending(_ session: Session, began: Int64? = nil) {
     // The effects of a batch may call this again.
-    guard !isConsuming else { return }
+    guard !isConsuming, !isYielding else { return }
+    var began: Int64? = began
     isConsuming = true
     defer { isConsuming = false }
     while !isBlocked, !isClosing, pending.count > 0, pending.count >= neededBytes {
       if taken.count >= host.limits.togetherBytes { flush() }
       // Continues when the client has read its replies.
       if isOutputFull || isClosing { return }
+      let now: Int64 = host.clock.wallMilliseconds()
+      if now - (began ?? now) >= Engine.Input.turnMilliseconds { return yieldTurn() }
+      began = began ?? now
       // A request that is longer than a batch gets twice the requested space. Otherwise a request with many short arguments would be parsed
       // again for each of them.
       let limit = neededBytes > Self.batchBytesMax ? 2 * neededBytes : Self.batchBytesMax
       let bytes = pending.bytes
-      let consumed = receive(session, UnsafeRawBufferPointer(rebasing: bytes.prefix(limit)))
+      let consumed = receive(session, UnsafeRawBufferPointer(rebasing: bytes.prefix(limit)), now: now)
       pending.consume(consumed)
       if consumed == 0, neededBytes <= limit { break }
     }
@@ -219,13 +227,28 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     }
   }
 
+  /// A task runs in the same pass of the loop as the read before it. The one that it orders runs after the next reads.
+  private func yieldTurn() {
+    isYielding = true
+    watchInput()
+    reactor.execute { self.reactor.execute { self.takeNextTurn() } }
+  }
+
+  private func takeNextTurn() {
+    isYielding = false
+    guard isOpen, let session else { return }
+    consumePending(session)
+    flush()
+    watchInput()
+    noteBuffers()
+  }
+
   /// One turn of the lock.
-  private func receive(_ session: Session, _ bytes: UnsafeRawBufferPointer) -> Int {
-    let now = host.clock.wallMilliseconds()
+  private func receive(_ session: Session, _ bytes: UnsafeRawBufferPointer, now: Int64) -> Int {
     let host = self.host
     let core = host.core
     host.lock.lock()
-    let consumed = core.receive(session, bytes, now: now)
+    let consumed = core.receive(session, bytes, now: now, isTimed: true)
     let replyBytes = endTurn(session, core)
     loop.noteTurns(core.engine, reads: 1, writes: replyBytes > 0 ? 1 : 0, bytes: replyBytes)
     let answered = core.answeredOffset
@@ -258,13 +281,13 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   }
 
   /// The lock is released, and all effects are done.
-  func executionEnded() {
+  func executionEnded(began: Int64) {
     isReceiving = false
     if isBlocked { host.effects.ticker.checkDeadline() }
     guard isOpen, let session else { return }
     let hadPending = hasPending
     if hadPending {
-      readAndConsume(session)
+      readAndConsume(session, began: began)
       checkInput(session)
     }
     flush()
@@ -320,7 +343,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// bounds what it can send.
   func watchInput() {
     guard isOpen else { return }
-    let mayRead = !isClosing && !hasInputEnded && (isBlocked || !isOutputFull || pending.count <= pendingBytesMax)
+    let mayRead = !isClosing && !hasInputEnded && (isBlocked || !isOutputFull && !isYielding || pending.count <= pendingBytesMax)
     watch(for: mayRead ? interest.union(.reading) : interest.subtracting(.reading))
   }
 

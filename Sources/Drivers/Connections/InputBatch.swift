@@ -8,7 +8,7 @@ internal import TernNode
 ///
 /// All state is the reactor's thread's, and touched for every read: no access to it overlaps another, which is not checked at run time.
 final class InputBatch: @unchecked Sendable {
-  /// Bounds a turn of the lock.
+  /// Bounds a turn of the lock, together with `Engine.Input.turnMilliseconds`.
   static let bytesMax = 64 << 10
   static let clientsMax = 128
   /// A longer read ends the pass: it is enough work for one turn of the lock, and its client should not wait for others.
@@ -40,7 +40,7 @@ final class InputBatch: @unchecked Sendable {
     guard count > 0 else { return count }
     if (bytes + byteCount).load(as: UInt8.self) == Handshake.recordType { return client.refuseTLS() }
     // `clients` retains the connection, and thereby its session, until `run` has finished.
-    (inputs + clients.count).initialize(to: Engine.Input(session, bytes + byteCount, count))
+    (inputs + clients.count).initialize(to: Engine.Input(session, bytes + byteCount, count, isTimed: true))
     byteCount += count
     clients.append(client)
     isFull = count > Self.promptBytes
@@ -82,8 +82,8 @@ final class InputBatch: @unchecked Sendable {
     host.writeLog(upTo: answered)
     // Send the replies first: the next request may be a long script.
     var isMorePending = false
-    for i in 0..<count { if clients[i].hasPending { isMorePending = true } else { clients[i].executionEnded() } }
-    if isMorePending { for i in 0..<count where clients[i].hasPending { clients[i].executionEnded() } }
+    for i in 0..<count { if clients[i].hasPending { isMorePending = true } else { clients[i].executionEnded(began: now) } }
+    if isMorePending { for i in 0..<count where clients[i].hasPending { clients[i].executionEnded(began: now) } }
     clients.removeAll(keepingCapacity: true)
     byteCount = 0
     isRunning = false

@@ -1,3 +1,4 @@
+internal import Synchronization
 internal import TernEngine
 internal import TernNode
 internal import TernQuorum
@@ -14,6 +15,7 @@ package final class PeerLinks: @unchecked Sendable {
   /// nil while it connects.
   private var sockets: [Int: LinkSocket?] = [:]
   private var isClosed: Bool = false
+  private var busyWatch: BusyWatch?
 
   func perform(_ effect: PeerEffect, _ host: NodeHost) {
     guard !isClosed else { return }
@@ -25,11 +27,26 @@ package final class PeerLinks: @unchecked Sendable {
     case .announce(let view):
       self.view = view
       host.companions.cluster?.announce(view)
+      updateBusyWatch(host)
     }
+  }
+
+  /// Called when the instances or the configuration have changed.
+  func updateBusyWatch(_ host: NodeHost) {
+    guard !isClosed, let view, host.clock.virtual == nil, busyWatch != nil || !view.nodes.isEmpty else { return }
+    let watch: BusyWatch = busyWatch ?? BusyWatch(host)
+    busyWatch = watch
+    let audience: BusyWatch.Audience = host.lock.withLock {
+      host.core.quorum?.busyTime.ownWorkAt = { watch.workedAt.load(ordering: .relaxed) }
+      return BusyWatch.Audience(
+        addresses: view.nodes, login: host.core.configuration.memberLogin, source: host.core.configuration.bindSourceAddress)
+    }
+    watch.audience.withLock { $0 = audience }
   }
 
   func closeAll() {
     isClosed = true
+    busyWatch.take()?.stop()
     for socket in sockets.values { socket?.close() }
     sockets = [:]
   }
@@ -61,7 +78,8 @@ package final class PeerLinks: @unchecked Sendable {
   private func ended(_ link: Int, _ error: SystemError?, _ host: NodeHost) {
     sockets[link] = nil
     let now: Int64 = host.clock.wallMilliseconds()
-    host.withCore { $0.peerEnded(link: link, isRefused: error == .refused, now: now) }
+    let rejection: String? = error.map(\.description).flatMap { $0.contains("certificate") || $0.contains("unknown ca") ? $0 : nil }
+    host.withCore { $0.peerEnded(link: link, isRefused: error == .refused, rejection: rejection, now: now) }
   }
 
   // MARK: discovery

@@ -72,6 +72,7 @@ final class PrimaryLink: @unchecked Sendable {
   private func received(_ bytes: UnsafeRawBufferPointer) {
     let now = host.clock.wallMilliseconds()
     var isLogged: Bool = false
+    var awaited: Int64 = .min
     for start in stride(from: 0, to: bytes.count, by: Self.pieceBytes) where !isClosed {
       let piece = UnsafeRawBufferPointer(rebasing: bytes[start...].prefix(Self.pieceBytes))
       let isUnfinished: Bool = host.withCore { core in
@@ -80,6 +81,7 @@ final class PrimaryLink: @unchecked Sendable {
         uncountedBytes = 0
         core.primaryReceived(link: link, piece, now: now)
         isLogged = core.aof.isOn
+        if core.quorum != nil { awaited = core.answeredOffset }
         return core.hasUnappliedInput
       }
       guard isUnfinished else { continue }
@@ -88,7 +90,8 @@ final class PrimaryLink: @unchecked Sendable {
       host.mainLoop.execute { self.continueInput() }
       break
     }
-    if isLogged { host.persistence?.logAdvanced() }
+    // A member acknowledges what it has written, and another thread would take longer to wake.
+    if awaited > .min { host.writeLog(upTo: awaited) } else if isLogged { host.persistence?.logAdvanced() }
   }
 
   /// Takes one step in each pass of the loop.

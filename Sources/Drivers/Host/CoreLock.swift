@@ -54,7 +54,7 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   }
 
   @inline(__always)
-  private func lockMutex() { if isContested { lockContested() } else { mutex.lock() } }
+  private func lockMutex() { if isContested { lockContested() } else if !mutex.tryLock() { sleepUntilLocked() } }
 
   @inline(__always)
   func unlock() { mutex.unlock() }

@@ -112,6 +112,7 @@ package final class EffectRunner: @unchecked Sendable {
     case .transfer(let transfer): start(transfer)
     case .measure(let group, let job): measure(group: group, job)
     case .storeQuorumState(let bytes): host.storeQuorumState(bytes)
+    case .storeBootRecord(let boots): host.storeBootRecord(boots: boots)
     case .rewriteConfiguration(let session): host.rewriteConfiguration(for: session)
     case .configurationChanged(let names): adoptConfiguration(names)
     case .listen(let relisten): host.listeners.relisten(relisten)
@@ -219,6 +220,7 @@ package final class EffectRunner: @unchecked Sendable {
     if names == ["user"] { return onUsersChanged?() ?? () }
     let configuration = host.withCore { $0.configuration }
     host.limits.adopt(configuration)
+    peers.updateBusyWatch(host)
     host.withCore { $0.engine.setTurnReplyBytesMax(host.limits.turnReplyBytes) }
     if names.contains("tcp-keepalive") {
       for client in host.connections { client.onLoop { $0.setKeepalive() } }

@@ -1,3 +1,4 @@
+internal import CTern
 import TernEngine
 internal import TernNode
 internal import TernPersistence
@@ -39,7 +40,9 @@ extension NodeHost {
     guard let configuration: Configuration = withCore({ $0.quorum == nil ? nil : $0.configuration }) else { return }
     var repair: DataRepair = DataRepair(fileSystem, configuration, now: clock.wallMilliseconds())
     let promise: QuorumPromise?
-    do throws(AOFError) { promise = try repair.promiseAtStart() } catch { throw StartError(error.message, file: error.file) }
+    do throws(AOFError) { promise = try repair.promiseAtStart(on: Self.presentBoot(configuration)) } catch {
+      throw StartError(error.message, file: error.file)
+    }
     for notice in repair.notices { log(.warning, notice.text) }
     let now: Int64 = clock.wallMilliseconds()
     withCore { $0.startQuorum(promise, as: repair.own, now: now) }
@@ -56,6 +59,27 @@ extension NodeHost {
     guard !isBegun else { return }
     let now = clock.wallMilliseconds()
     withCore { $0.quorumStateStored(failure: "the node is stopping", now: now) }
+  }
+
+  /// Runs on the main loop.
+  ///
+  /// - Parameter boots: nil removes the record
+  func storeBootRecord(boots: UInt64?) {
+    let configuration: Configuration = withCore { $0.configuration }
+    _ = effects.quorumStore.run { [self] in
+      if let boots { return Self.presentBoot(configuration)?.write(boots: boots, fileSystem, configuration) ?? () }
+      let succeeded: Bool = (try? BootRecord.remove(fileSystem, configuration)) != nil
+      let now: Int64 = clock.wallMilliseconds()
+      withCore { $0.bootRecordRemoved(succeeded: succeeded, now: now) }
+    }
+  }
+
+  /// nil if the system does not identify its boots.
+  private static func presentBoot(_ configuration: Configuration) -> BootRecord? {
+    var text: [UInt8] = Array(repeating: 0, count: 64)
+    let count: Int = text.withUnsafeMutableBytes { tern_boot_id($0.baseAddress?.assumingMemoryBound(to: CChar.self), $0.count) }
+    guard count > 0 else { return nil }
+    return BootRecord(boot: String(decoding: text.prefix(count), as: UTF8.self), mount: tern_mount_id(configuration.dataDirectory))
   }
 
   /// Returns an error. A promise that might not survive a power failure does not count as written.

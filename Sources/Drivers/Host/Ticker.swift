@@ -1,3 +1,4 @@
+internal import Synchronization
 internal import TernEngine
 package import TernNode
 
@@ -7,6 +8,8 @@ package final class Ticker: @unchecked Sendable {
 
   private unowned let host: NodeHost
   private let purger: PagePurger = PagePurger()
+  /// Monotonic nanoseconds; 0 before the first tick.
+  private let tickedAt: Atomic<Int64> = Atomic(0)
   // Used on the main loop.
   private(set) var isStopped: Bool = false
   private var timer: ReactorTimer?
@@ -19,6 +22,12 @@ package final class Ticker: @unchecked Sendable {
   private var lastHandler: Int = 0
 
   init(_ host: NodeHost) { self.host = host }
+
+  /// The milliseconds since the last tick has ended, on any thread and without the lock.
+  package var silence: Int64 {
+    let latest: Int64 = tickedAt.load(ordering: .relaxed)
+    return latest == 0 ? 0 : (host.clock.monotonicNanoseconds() - latest) / 1_000_000
+  }
 
   /// Calls `body` under the lock now, and ten times a second until `removeHandler`. It must be quick, and call nothing of the host.
   package func addHandler(_ body: @escaping @Sendable (NodeCore) -> Void) -> Int {
@@ -92,6 +101,7 @@ package final class Ticker: @unchecked Sendable {
       if hasIdlePages { purger.start(host) }
       if host.options.encryption.shared == nil, host.security.isCheckDue(now: now) { host.listeners.renewCertificates() }
     }
+    tickedAt.store(host.clock.monotonicNanoseconds(), ordering: .relaxed)
     host.limits.isReplica = isReplica
     if let leader { host.effects.leaderLinks.follow(leader) }
     host.persistence?.logAdvanced()

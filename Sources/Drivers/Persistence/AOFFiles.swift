@@ -12,6 +12,8 @@ final class AOFFiles {
     var spareDiskOnRewrite = false
     var usesPreamble = true
     var keepsHistory = false
+    /// A member's acknowledgements may wait for each write.
+    var reportsWrites: Bool = false
   }
 
   /// A failure of the disk, and the next attempt.
@@ -64,6 +66,7 @@ final class AOFFiles {
   func readSettings(_ node: NodeCore) {
     settings.fsync = node.configuration.appendfsync
     eagerness.follow(settings.fsync)
+    settings.reportsWrites = node.quorum != nil && settings.fsync != .always
     settings.timestamps = node.configuration.aofTimestampEnabled
     settings.spareDiskOnRewrite = node.configuration.noAppendfsyncOnRewrite && (node.aof.isRewriting || node.persistence.isSaving)
     settings.usesPreamble = node.configuration.aofUseRdbPreamble

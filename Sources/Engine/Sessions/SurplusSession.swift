@@ -8,7 +8,8 @@ package enum SurplusSession {
   ) -> Bool {
     let name: String = record?.pointee.fullName ?? ""
     if name == "auth" || name == "replconf" { return false }
-    if name == "tern", count > 1, ["READY", "DOCTOR"].contains(String(decoding: arguments[1].buffer.prefix(8), as: UTF8.self).uppercased()) {
+    if name == "tern", count > 1, ["READY", "DOCTOR"].contains(String(decoding: arguments[1].buffer.prefix(8), as: UTF8.self).uppercased())
+    {
       return false
     }
     session.reply.error(refusal)

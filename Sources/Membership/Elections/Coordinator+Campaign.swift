@@ -28,8 +28,8 @@ struct Candidacy: Sendable {
 extension Coordinator {
   typealias Ballot = Election<MemberName>
 
-  /// The distance between the turns of two candidates.
-  private static let turnMilliseconds: Int64 = 200
+  /// The distance between the turns of two candidates, within which the second one learns of the first one's campaign.
+  private var turnMilliseconds: Int64 { 200 + 2 * roundTrip }
   /// How long the remaining voters may take after enough others have answered; one of them may have more data.
   private static let graceMilliseconds: Int64 = 50
   /// The limit for a phase in which something hangs.
@@ -57,8 +57,8 @@ extension Coordinator {
   mutating func isTurn(_ turn: Int) -> Bool {
     let since: Int64 = candidacy.dueSince ?? now
     candidacy.dueSince = since
-    let rest: Int64 = Self.turnMilliseconds << min(max(candidacy.failures - 1, 0), 3)
-    return now >= max(since, candidacy.rivalSeenAt + Self.turnMilliseconds, candidacy.endedAt + rest) + Int64(turn) * rest
+    let rest: Int64 = turnMilliseconds << min(max(candidacy.failures - 1, 0), 3)
+    return now >= max(since, candidacy.rivalSeenAt + turnMilliseconds, candidacy.endedAt + rest) + Int64(turn) * rest
   }
 
   /// Why an election among these voters would fail, judging by their statuses.
@@ -72,7 +72,7 @@ extension Coordinator {
       }
       var answer: FenceAnswer = voter.state.report
       if voter.state.role == .leader { answer.lastLed = voter.state.epoch }
-      if voter.state.promise == 0, voter.state.isBlank, settings.keepsData {
+      if voter.state.promise == 0, voter.state.isBlank, settings.instance.keepsData {
         answer.owed = QuorumPosition(historyEpoch: nextEpoch, offset: 0)
       }
       return .answered(answer)
@@ -132,7 +132,7 @@ extension Coordinator {
       return true
     }
     let isReady: Bool = local.isDrained && (favourite == state.name || local.level.contains(favourite))
-    guard isReady || age > min(500, timeout / 2) else { return false }
+    guard isReady || age > min(500, timeout / 2) + 2 * roundTrip else { return false }
     if !isReady, favourite != state.name {
       endCampaign(failure: "\(favourite) did not catch up in time")
       return true
@@ -164,7 +164,7 @@ extension Coordinator {
       let since: Int64 = candidacy.sufficientSince ?? now
       candidacy.sufficientSince = since
       let awaitsFavourite: Bool = candidacy.favourite.map { reply(of: $0) == .awaited } ?? false
-      guard isComplete || now - since >= (awaitsFavourite ? 500 : Self.graceMilliseconds) else { return false }
+      guard isComplete || now - since >= (awaitsFavourite ? 500 + roundTrip : Self.graceMilliseconds) else { return false }
       let run: String? = status(of: name)?.run
       invariant(campaign.winner == nil, "a campaign has one winner")
       invariant(status(of: name)?.vote?.candidate == own.run, "the winner has voted in this campaign")

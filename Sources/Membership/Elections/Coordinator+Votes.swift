@@ -52,7 +52,8 @@ extension Coordinator {
       vote.epoch > state.report.lastLed ?? 0,
       statuses.contains(where: { $0.run == vote.candidate && $0.campaign?.epoch == vote.epoch && $0.campaign?.winner == own.run })
     else { return false }
-    (watch.leader, upkeep) = (nil, Upkeep(isHandoverRequested: upkeep.isHandoverRequested))
+    watch.begin(with: nil, now: clock.now)
+    upkeep = Upkeep(isHandoverRequested: upkeep.isHandoverRequested)
     actions.append(.promote(epoch: vote.epoch, answer))
     return true
   }

@@ -8,13 +8,15 @@ extension Coordinator {
 
   mutating func sortPeers() {
     (present, table.foreigners) = ([], [])
+    if discovers, state.isBlank { noteNamed() }
     for link in table.links where isAlive(link) {
       guard let status = link.status, status.run != own.run else { continue }
       if let difference = difference(from: status) {
         table.foreigners.append("\(link.address) \(difference)")
         continue
       }
-      let peer: Peer = Peer(address: link.address, status: status, repliedAt: link.repliedAt)
+      let peer: Peer = Peer(
+        address: link.address, status: status, repliedAt: link.repliedAt, askedAt: link.askedAt, busyAt: link.busy?.upperBound ?? .min / 2)
       guard let at = present.firstIndex(where: { $0.name == peer.name }) else {
         present.append(peer)
         continue
@@ -27,9 +29,10 @@ extension Coordinator {
   }
 
   /// Why the instance belongs to another cluster. With a fixed list the names decide, and foreign data raise an alarm (rule 12).
-  private func difference(from status: PeerStatus) -> String? {
+  func difference(from status: PeerStatus) -> String? {
     guard status.instance.group == settings.instance.group else { return "is in the cluster '\(printable(status.instance.group.utf8))'" }
-    guard discovers, !state.isBlank, !status.state.isBlank else { return nil }
+    guard discovers, !status.state.isBlank else { return nil }
+    guard !state.isBlank else { return mayJoin(status) ? nil : "is in a cluster that tern-join does not name" }
     if let ours = state.report.cluster, let theirs = status.state.report.cluster {
       return ours == theirs ? nil : "has the data of another cluster (\(theirs), here \(ours))"
     }

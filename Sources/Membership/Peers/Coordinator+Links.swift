@@ -5,6 +5,8 @@ package import TernWire
 extension Coordinator {
   /// An address that nothing names any more is dropped after this time.
   private static let memoryMilliseconds: Int64 = 10_000
+  /// Ends the status on a new connection to an address at which a member was. Whoever is there now may have nothing to do with it.
+  private static let returningWord: String = "returning=1"
 
   // MARK: events
 
@@ -25,8 +27,13 @@ extension Coordinator {
     actions.append(.send(link: link, RESPCommand.encode([Array("AUTH".utf8)] + login)))
   }
 
-  package mutating func linkEnded(_ link: Int, isRefused: Bool) {
+  /// - Parameters:
+  ///   - isRefused: nothing listens at the address
+  ///   - rejection: why one side has not accepted the other's certificate
+  package mutating func linkEnded(_ link: Int, isRefused: Bool, rejection: String? = nil) {
     guard let at = table.index(of: link) else { return }
+    if let rejection, discovers { return drop(at, .stranger(rejection), retryIn: 1000, closes: false) }
+    defer { table.links[at].isRefused = isRefused }
     let failures: Int = table.links[at].failures + 1
     // A process that is ending may still accept a connection.
     let isGone: Bool = isRefused || failures > 2
@@ -43,26 +50,44 @@ extension Coordinator {
     }
   }
 
-  /// Takes the status of an instance that has connected to this one. Returns false if it is malformed.
+  /// Takes a sign of life of an instance whose lock is held for long. Returns whether that is a voter.
+  package mutating func noteBusy(run: String) -> Bool {
+    var isVoter: Bool = false
+    for at in table.links.indices where table.links[at].status?.run == run && table.links[at].trouble == nil {
+      var link: PeerLink = table.links[at]
+      let since: Int64 = link.busy?.lowerBound ?? now
+      guard now - since < settings.busyMax, !settings.plants.has(.deposesBusyLeader) else { continue }
+      link.busy = since...now
+      (link.repliedAt, link.askedAt) = (now, now)
+      link.connection?.movedAt = now
+      link.roundTrips.skip(until: now)
+      table.links[at] = link
+      isVoter = isVoter || state.voters.contains(link.status?.state.name ?? "")
+    }
+    return isVoter
+  }
+
+  /// Takes the status of an instance that has connected to this one. Returns an error if it is malformed or unwelcome.
   ///
   /// - Parameters:
   ///   - host: where the connection comes from
   ///   - ownHost: where it has arrived
-  package mutating func received(_ words: [String], from host: String, at ownHost: String) -> Bool {
-    guard let status = PeerStatus(words: words) else { return false }
-    guard status.instance.group == settings.instance.group else { return true }
-    if table.ownHost == nil || status.run != own.run && !ownHost.hasPrefix("127.") && ownHost != "::1" { table.ownHost = ownHost }
-    guard status.run != own.run else { return true }
-    table.take(status)
+  package mutating func received(_ words: [String], from host: String, at ownHost: String) -> String? {
+    guard let status = PeerStatus(words: words) else { return "ERR this is not the status of a member" }
+    guard status.instance.group == settings.instance.group else { return nil }
     let address: ServerAddress = ServerAddress(host: status.instance.host ?? host, port: status.instance.port)
+    if let refusal = refusal(of: status, from: address, isReturning: words.last == Self.returningWord) { return refusal }
+    if table.ownHost == nil || status.run != own.run && !ownHost.hasPrefix("127.") && ownHost != "::1" { table.ownHost = ownHost }
+    guard status.run != own.run else { return nil }
+    table.take(status)
     let isKnown: Bool = table.links.contains { $0.status?.run == status.run && $0.trouble == nil }
-    guard !isKnown else { return true }
+    guard !isKnown else { return nil }
     table.name(address, now: now)
     // It has just started, or the network has healed.
     for at in table.links.indices where table.links[at].address == address && table.links[at].trouble?.isStranger != true {
       table.links[at].retryAt = min(table.links[at].retryAt, now + 10)
     }
-    return true
+    return nil
   }
 
   /// The reply to `received`, after a `step`.
@@ -86,9 +111,7 @@ extension Coordinator {
     }
     var link: PeerLink = table.links[at]
     if link.status?.run != status.run { link.status = status }
-    (link.repliedAt, link.failures, link.trouble) = (now, 0, nil)
-    link.connection?.movedAt = now
-    link.connection?.unanswered = max(0, (table.links[at].connection?.unanswered ?? 0) - 1)
+    link.noteReply(now: now)
     table.links[at] = link
     table.take(status)
   }
@@ -99,6 +122,7 @@ extension Coordinator {
       log(.notice, "\(table.links[at].address) takes no part in the members' own elections: \(reason)")
     }
     table.links[at].failures += 1
+    table.links[at].isRefused = false
     (table.links[at].connection, table.links[at].trouble, table.links[at].retryAt) = (nil, trouble, now + pause)
   }
 
@@ -119,9 +143,15 @@ extension Coordinator {
     for address in named { table.name(address, now: now) }
     for at in table.links.indices.reversed() { maintain(at) }
     sortPeers()
+    let voters: [PeerLink] = table.links.filter { isAlive($0) && state.voters.contains($0.status?.state.name ?? "") }
+    table.roundTrip = settings.plants.has(.ignoresDelays) ? 0 : voters.map(\.roundTrips.milliseconds).max() ?? 0
   }
 
+  /// The links to the addresses that discovery or the fixed list names.
+  var namedLinks: [PeerLink] { discovers ? table.links.filter { table.discovered?.contains($0.address) == true } : table.links }
+
   private mutating func maintain(_ at: Int) {
+    table.links[at].roundTrips.note(askedAt: table.links[at].askedAt, now: clock.now)
     let link: PeerLink = table.links[at]
     // The address of a voter is kept, since discovery may have failed together with it.
     let isVoter: Bool =
@@ -132,8 +162,9 @@ extension Coordinator {
       table.links.remove(at: at)
     } else if let connection = link.connection {
       // TCP doubles its pauses, so a new connection notices a healed network much sooner.
-      let limit: Int64 = connection.isOpen ? max(timeout, 500) : max(timeout * 3 / 4, 1100)
-      if !connection.isOpen || connection.unanswered > 0, now - connection.movedAt > limit { drop(at, .silent, retryIn: 0) }
+      // A link that opens and then stays silent again may be slower than the timeout.
+      let limit: Int64 = connection.isOpen ? max(timeout, 500) * (link.trouble == .silent ? 3 : 1) : max(timeout * 3 / 4, 1100)
+      if !connection.isOpen || !connection.unanswered.isEmpty, now - connection.movedAt > limit { drop(at, .silent, retryIn: 0) }
     } else if now >= link.retryAt {
       table.links[at].connection = PeerLink.Connection(id: table.nextID, movedAt: now)
       actions.append(.open(link: table.nextID, link.address))
@@ -147,18 +178,22 @@ extension Coordinator {
     let news: PeerStatus = own.news
     let isNews: Bool = news != published.status
     published.status = news
-    var request: [UInt8] = []
+    var (words, request): ([String], [UInt8]) = ([], [])
     for at in table.links.indices {
       if isNews { table.links[at].isOwedNews = true }
-      guard let connection = table.links[at].connection, connection.isOpen, connection.unanswered < 16,
-        table.links[at].isOwedNews || connection.unanswered == 0 && now - connection.sentAt >= period(of: table.links[at])
+      guard let connection = table.links[at].connection, connection.isOpen, connection.unanswered.count < 16,
+        table.links[at].isOwedNews || connection.unanswered.isEmpty && now - connection.sentAt >= period(of: table.links[at])
       else { continue }
-      if request.isEmpty { request = RESPCommand.encode(words: ["REPLCONF", "TERN-PEER"] + reply()) }
-      if connection.unanswered == 0 { table.links[at].connection?.movedAt = clock.now }
-      table.links[at].connection?.unanswered += 1
+      if request.isEmpty {
+        words = ["REPLCONF", "TERN-PEER"] + reply()
+        request = RESPCommand.encode(words: words)
+      }
+      if connection.unanswered.isEmpty { table.links[at].connection?.movedAt = clock.now }
+      table.links[at].connection?.unanswered.append(clock.now)
       table.links[at].connection?.sentAt = clock.now
       table.links[at].isOwedNews = false
-      actions.append(.send(link: connection.id, request))
+      let isReturning: Bool = !connection.hasReplied && table.links[at].status?.state.isBlank == false
+      actions.append(.send(link: connection.id, isReturning ? RESPCommand.encode(words: words + [Self.returningWord]) : request))
     }
     let view: GroupView = groupView
     if view != published.view { actions.append(.announce(view)) }

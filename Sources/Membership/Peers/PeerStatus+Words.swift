@@ -9,6 +9,7 @@ extension PeerStatus {
     let flags: [(String, Bool)] = [
       ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
       ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
+      ("refusing", state.refusesWrites), ("volatile", !instance.keepsData),
     ]
     var words: [String] = [
       "run=\(run)", "sequence=\(sequence)", "uptime=\(uptime)", "group=\(instance.group)", "port=\(instance.port)",
@@ -18,6 +19,7 @@ extension PeerStatus {
       "silence=\(state.silence)",
     ]
     if let host = instance.host { words.append("host=\(host)") }
+    if let defect = state.defect { words.append("defect=\(defect)") }
     if let campaign { words += ["campaign=\(campaign.epoch)", "founders=" + campaign.founders.joined(separator: ",")] }
     if let winner = campaign?.winner { words.append("winner=\(winner)") }
     if let vote { words += ["vote=\(vote.epoch)", "candidate=\(vote.candidate)"] }
@@ -63,6 +65,8 @@ extension PeerStatus {
       flags.contains("learner"), flags.contains("working"), flags.contains("impaired")
     )
     (state.isLeaving, state.isStopping, isOrphaned) = (flags.contains("leaving"), flags.contains("stopping"), flags.contains("orphaned"))
+    state.defect = text("defect").map { printable($0.utf8, count: 200) }
+    (state.refusesWrites, instance.keepsData) = (flags.contains("refusing"), !flags.contains("volatile"))
     barred = Array((fields["barred"]?.parts(",") ?? []).prefix(PeerTable.linksMax))
     if let epoch = number("campaign") {
       let founders: [MemberName] = MemberNames.list(text("founders") ?? "")

@@ -15,6 +15,8 @@ package struct Instance: Hashable, Sendable {
   package var size: Int = 0
   /// `replica-priority`
   package var priority: Int = 100
+  /// Without persistence, the cluster does not wait for instances that are gone.
+  package var keepsData: Bool = true
 
   package init(port: Int) { self.port = port }
 }
@@ -35,10 +37,14 @@ package struct MemberState: Hashable, Sendable {
   package var isLearner: Bool = false
   /// A leader that its quorum answers, or a follower with a working link.
   package var isWorking: Bool = false
-  /// Leader: for how many milliseconds it has not heard from a quorum.
+  /// Leader: for how many milliseconds it has not heard from a quorum, without the time in which it or a voter was busy.
   package var silence: Int64 = 0
   /// Its disk fails.
   package var isImpaired: Bool = false
+  /// Why it could not vote or take writes, as a predicate such as "is out of memory".
+  package var defect: String?
+  /// Because of that it refuses writes now.
+  package var refusesWrites: Bool = false
   /// It was asked to stop, and waits to be relieved.
   package var isLeaving: Bool = false
   /// It no longer votes.
@@ -92,7 +98,7 @@ struct PeerStatus: Hashable, Sendable {
   var state: MemberState
   /// It has no working leader, and would welcome an election.
   var isOrphaned: Bool = false
-  /// A digest of the instances with which it would found a cluster; 0 if it would not.
+  /// A digest of the instances with which it would found a cluster, or continue one without persistence; 0 if it would not.
   var view: UInt64 = 0
   var campaign: Campaign?
   var vote: Vote?

@@ -6,6 +6,10 @@ struct Peer: Sendable {
   var address: ServerAddress
   var status: PeerStatus
   var repliedAt: Int64
+  /// Its status is at least this new.
+  var askedAt: Int64
+  /// When it has last said that it is busy.
+  var busyAt: Int64
 
   var name: MemberName { status.state.name }
 }
@@ -28,7 +32,9 @@ struct PeerLink: Sendable {
     let id: Int
     var isOpen: Bool = false
     var awaitsLogin: Bool = false
-    var unanswered: Int = 0
+    var hasReplied: Bool = false
+    /// When each unanswered status was sent.
+    var unanswered: [Int64] = []
     /// When it was begun, or has last answered, or was asked with nothing unanswered.
     var movedAt: Int64
     var sentAt: Int64 = .min / 2
@@ -43,13 +49,32 @@ struct PeerLink: Sendable {
   /// Connections in a row that ended without an answer.
   var failures: Int = 0
   var trouble: Trouble?
+  /// The latest connection was refused, so its process has ended. Other failures may be those of the network.
+  var isRefused: Bool = false
   var status: PeerStatus?
   var repliedAt: Int64 = .min / 2
+  /// When the status that it has last answered was sent.
+  var askedAt: Int64 = .min / 2
+  /// Its first and its latest sign of life since that answer.
+  var busy: ClosedRange<Int64>?
+  var roundTrips: RoundTrips = RoundTrips()
   /// The status has changed since it was last sent.
   var isOwedNews: Bool = false
 
   /// The address as an entry of `tern-members`.
   var memberName: MemberName { address.bracketed }
+
+  mutating func noteReply(now: Int64) {
+    repliedAt = now
+    (failures, trouble) = (0, nil)
+    (isRefused, busy) = (false, nil)
+    connection?.movedAt = now
+    connection?.hasReplied = true
+    if let sentAt = connection?.unanswered.first {
+      askedAt = max(askedAt, sentAt)
+      connection?.unanswered.removeFirst()
+    }
+  }
 
   private static var limits: RESPReplyParser.Limits {
     var limits: RESPReplyParser.Limits = RESPReplyParser.Limits()
@@ -75,6 +100,8 @@ struct PeerTable: Sendable {
   var ownHost: String?
   /// Instances of other clusters, for messages.
   var foreigners: [String] = []
+  /// The round trip to the farthest voter that answers, in milliseconds.
+  var roundTrip: Int64 = 0
 
   /// Discovery has answered, and each address has been tried.
   var isSettled: Bool { discovered != nil && links.allSatisfy { $0.status != nil || $0.trouble != nil } }

@@ -145,7 +145,11 @@ extension Coordinator {
   package var awaitsRelief: Bool {
     guard membersElect else { return false }
     if own.campaign != nil || state.role == .leader && !successors.isEmpty { return true }
-    guard discovers, state.voters.contains(state.name), state.role == .leader ? state.isWorking : leader != nil else { return false }
+    guard discovers, state.voters.contains(state.name) else { return false }
+    // Between two leaders, as when the leader was asked to stop at the same time, the next one will move the seat.
+    guard leader != nil || objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else {
+      return false
+    }
     let count: Int = state.voters.count
     let others: Int = state.voters.count { $0 != state.name && status(of: $0).map(isFit) == true }
     return !spares.isEmpty || others > 0 && (count > size || count > 2 && count.isMultiple(of: 2))

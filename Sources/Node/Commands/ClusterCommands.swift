@@ -17,15 +17,16 @@ enum ClusterCommands {
       summary: "Says whether the cluster is safe, and what to do if not.", complexity: "O(N) with N being the number of instances",
       handler: doctor),
     CommandSpec(
-      "READY", arity: 2, flags: [.noScript, .stale, .loading, .fast], group: .server, since: "7.0.0",
-      summary: "Fails unless this node has caught up with its leader.", complexity: "O(1)", handler: ready),
+      "READY", arity: -2, flags: [.noScript, .stale, .loading, .fast], group: .server, since: "7.0.0",
+      summary: "Fails unless this node has caught up with its leader.", complexity: "O(1)",
+      arguments: [CommandArgument("strict", .pureToken, token: "STRICT", optional: true)], handler: ready),
   ]
 
   static let help: [String] = [
     "NODES", "    List the instances with their ids, addresses, zones and roles.", "HANDOVER [<id-or-address>]",
     "    Make another voter the leader. No write is lost.", "DOCTOR", "    Say whether the cluster is safe, and what to do if not.",
-    "READY",
-    "    For probes: fails while this node loads, catches up or stops.",
+    "READY [STRICT]",
+    "    For probes: fails while this node loads, catches up or stops. STRICT: also while it waits for other instances to start.",
   ]
 
   private static func nodes(_ call: Call) throws(CommandError) {
@@ -50,7 +51,8 @@ enum ClusterCommands {
   private static func doctor(_ call: Call) throws(CommandError) { call.reply.lines(call.node.status.diagnosis) }
 
   private static func ready(_ call: Call) throws(CommandError) {
-    if let reason = call.node.status.unreadiness { throw CommandError("NOTREADY \(oneLine(reason))") }
+    guard call.count == 2 || call.count == 3 && call.is(2, "STRICT") else { throw .syntax }
+    if let reason = call.node.status.unreadiness(isStrict: call.count == 3) { throw CommandError("NOTREADY \(oneLine(reason))") }
     call.reply.ok()
   }
 
@@ -61,11 +63,14 @@ enum ClusterCommands {
       throw CommandError("LOADING this member is starting")
     }
     let ownHost: String = ServerAddress(call.session.localAddress)?.host ?? "127.0.0.1"
-    guard coordination.coordinator.received((2..<call.count).map { call.text($0) }, from: call.session.peerHost, at: ownHost) else {
-      throw CommandError("ERR this is not the status of a member")
-    }
     call.session.isAsynchronous = true
     coordination.nextStep = .min
+    if let run = BusySignal.run(in: call) {
+      if coordination.coordinator.noteBusy(run: run) { call.node.quorum?.busyTime.noteSign(now: call.node.steadyTime) }
+      return call.reply.ok()
+    }
+    let words: [String] = (2..<call.count).map { call.text($0) }
+    if let error = coordination.coordinator.received(words, from: call.session.peerHost, at: ownHost) { throw CommandError(error) }
     try QuorumCommands.enqueue(call, .status)
   }
 }

@@ -91,6 +91,7 @@ enum ReplicationCommands {
     let isStatus: Bool = isOwnOption && call.is(1, "TERN-PEER")
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
     if speaksAsMember || isStatus, !call.engine.access.isMember(call.session) { throw notMember }
+    if speaksAsMember || isStatus { node.clientLimit.noteMember(call.session) }
     if isStatus { return try ClusterCommands.takeStatus(call) }
     node.replicas.add(call.session)
     if speaksAsMember { return try QuorumCommands.member(call) }

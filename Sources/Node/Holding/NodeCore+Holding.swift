@@ -99,7 +99,7 @@ extension NodeCore {
       // Only leaders hold replies, and those of an earlier leadership have failed.
       holding.releasedOffset = .max
       if isMixed { relay?.follower.failReads() }
-      acknowledgeSynced()
+      if quorum.machine?.awaitsFile == true { acknowledgeFile() }
     }
   }
 

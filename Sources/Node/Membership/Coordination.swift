@@ -22,8 +22,7 @@ final class Coordination {
   var isStepping: Bool = false
   /// The log must not grow, so that a successor can catch up.
   var isDraining: Bool = false
-  /// The stream at the last step.
-  var seen: (movedAt: Int64?, commit: Int64) = (nil, -1)
+  var observer: MemberObserver = MemberObserver()
   /// Clients of this node have taken it for the leader.
   var hasLed: Bool = false
   /// The files are being closed, so the node must not follow again.

@@ -10,9 +10,10 @@ extension NodeCore {
 
   /// Called when the node's promise is loaded.
   func beginCoordination() {
-    guard configuration.membersElect, let local = localState() else { return }
+    var observer: MemberObserver = MemberObserver()
+    guard configuration.membersElect, let local = observer.state(of: self) else { return }
     quorum?.coordination = Coordination(
-      Coordinator(configuration.coordinatorSettings, run: String(process.identity.runID.prefix(16)), local))
+      Coordinator(configuration.coordinatorSettings, run: process.identity.shortRunID, local))
   }
 
   package func plant(_ plants: QuorumPlants) { coordination?.coordinator.settings.plants = plants }
@@ -29,10 +30,11 @@ extension NodeCore {
     }
   }
 
-  /// - Parameter isRefused: nothing listens at the address
-  package func peerEnded(link: Int, isRefused: Bool, now: Int64) {
+  /// See `Coordinator.linkEnded`.
+  package func peerEnded(link: Int, isRefused: Bool, rejection: String? = nil, now: Int64) {
     peerEvent(now) {
-      if link < 0 { relay?.follower.linkEnded(link) } else { coordination?.coordinator.linkEnded(link, isRefused: isRefused) }
+      guard link > 0 else { return relay?.follower.linkEnded(link) ?? () }
+      coordination?.coordinator.linkEnded(link, isRefused: isRefused, rejection: rejection)
     }
   }
 
@@ -66,54 +68,16 @@ extension NodeCore {
     coordination.isStepping = true
     // An election in which nothing waits has fewer steps.
     for _ in 0..<8 {
-      guard let local = localState() else { break }
+      guard let local = coordination.observer.state(of: self) else { break }
       let actions: [CoordinatorAction] = coordination.coordinator.step(local, at: steadyTime)
       for action in actions { perform(action, coordination) }
       if actions.isEmpty { break }
     }
     coordination.nextStep = steadyTime + coordination.coordinator.pause
     coordination.isStepping = false
+    quorum?.machine?.configuration.roundTrip = coordination.coordinator.roundTrip
     if coordination.coordinator.membersElect { clusterWait = coordination.coordinator.wait }
     if case .resigning = shutdown.phase { advanceShutdown() }
-  }
-
-  private func localState() -> LocalState? {
-    guard let quorum, let machine = quorum.machine else { return nil }
-    var state: MemberState = MemberState(name: quorum.configuration.own, report: quorum.completed(machine.report))
-    (state.epoch, state.promise, state.stored, state.isLearner) = (
-      machine.epoch, machine.promise.epoch, machine.storedEpoch, machine.promise.isLearner
-    )
-    switch machine.role {
-    // REPLICAOF may have named a server without epochs.
-    case _ where isMixed, .idle where role == .follower(isElected: false): state.role = .mixed
-    case .idle: break
-    case .following: (state.role, state.isWorking) = (.follower, upstream.isConnected)
-    case .leading:
-      (state.role, state.silence) = (.leader, machine.silence(now: steadyTime))
-      state.isWorking = machine.committed != nil && state.silence <= max(quorum.configuration.leaseMilliseconds, 500)
-    }
-    (state.isImpaired, state.isLeaving, state.isStopping) = (
-      engine.gates.contains(.diskError), shutdown.phase != .none, shutdown.isUnderWay || coordination?.hasResigned == true
-    )
-    var local: LocalState = LocalState(state)
-    local.following = upstream.primary.map { ServerAddress(host: $0.host, port: $0.port) }
-    local.stream = upstream.isConnected ? .up : upstream.awaitsData ? .syncing : .down
-    noteStream(in: &local, commit: quorum.following.knownCommit)
-    (local.close, local.level) = machine.followers(now: steadyTime)
-    (local.isDrained, local.mayChangeMembers) = (machine.committed == engine.log.endOffset, machine.mayChangeMembers)
-    return local
-  }
-
-  /// Bytes alone are not enough: a leader that does not get the acknowledgements goes on sending.
-  private func noteStream(in local: inout LocalState, commit: Int64) {
-    guard let coordination else { return }
-    let movedAt: Int64? = upstream.lastIO ?? upstream.transferProgress?.movedAt
-    local.hasStreamMoved = movedAt != nil && movedAt != coordination.seen.movedAt
-    // The next beat comes after a long command, or after this node's own pause.
-    let isBusy: Bool = local.hasStreamMoved && (upstream.isSyncing || !stream.pending.isEmpty || !stream.unlogged.isEmpty)
-    let isHeldUp: Bool = upstream.isLoading || !stream.held.pieces.isEmpty
-    local.hasHeardLeader = isBusy || isHeldUp || upstream.isConnected && commit > coordination.seen.commit
-    coordination.seen = (movedAt, commit)
   }
 
   private func perform(_ action: CoordinatorAction, _ coordination: Coordination) {
@@ -149,6 +113,7 @@ extension NodeCore {
     case .change(let change):
       if case .success(let new)? = quorum.machine?.membership(after: change, now: steadyTime) { append(new) { _ in } }
     case .recordMembers: recordMembers()
+    case .recover: recover(now: now) { _ in }
     case .rename:
       quorum.configuration.own = Self.memberID(using: &engine.random)
       stepQuorum { $0.rename(quorum.configuration.own) }

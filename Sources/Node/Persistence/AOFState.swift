@@ -34,6 +34,8 @@ package struct AOFState {
   /// If more of the log than this is not written yet, writers wait, too.
   package var lagBytesMax: Int64 = 256 << 20
   package var syncedOffset: Int64 = 0
+  /// The system has the log up to here. Only kept for members of a quorum.
+  var writtenOffset: Int64 = 0
   package var currentBytes = 0
   package var baseBytes = 0
   /// Why the last write or fsync failed.
@@ -44,6 +46,8 @@ package struct AOFState {
 
   package var isOn: Bool { phase == .on }
   package var isStarting: Bool { phase == .starting }
+  /// The files have the present data, and accept more.
+  var isCurrent: Bool { isOn && files == .current && writeFailure == nil }
   /// New log entries are appended.
   var isFollowing: Bool { phase != .off && files != .outdated }
   package var awaitsRestart: Bool {
@@ -102,7 +106,7 @@ package struct AOFState {
     phase = .on
     files = .current
     moveCursor(to: end)
-    syncedOffset = end
+    (syncedOffset, writtenOffset) = (end, end)
   }
 
   mutating func stopped() {
@@ -134,13 +138,17 @@ package struct AOFState {
       syncedOffset = end
     case .on: syncedOffset = files == .renewed ? end : max(syncedOffset, end)
     }
+    if files == .renewed { writtenOffset = end }
     files = .current
   }
 
   /// Ignores offsets of a log that was replaced.
   mutating func synced(upTo end: Int64) {
     if files == .current { syncedOffset = max(syncedOffset, end) }
+    written(upTo: end)
   }
+
+  mutating func written(upTo end: Int64) { if files == .current { writtenOffset = max(writtenOffset, end) } }
 
   /// Rewrites run one at a time.
   struct Rewriting {

@@ -139,9 +139,31 @@ package struct DataRepair {
 
   // MARK: promises
 
-  /// The promise to start with. A directory that was restored from a copy may be older than what the member has acknowledged, although its
-  /// files agree with each other. An empty file that never changes gives the copy away: its time of change cannot be copied.
-  package mutating func promiseAtStart() throws(AOFError) -> QuorumPromise? {
+  /// The promise to start with.
+  ///
+  /// - Parameter present: describes the system now; nil if it cannot
+  package mutating func promiseAtStart(on present: BootRecord? = nil) throws(AOFError) -> QuorumPromise? {
+    guard var promise: QuorumPromise = try promiseUnlessCopied() else { return nil }
+    guard let own, let present, let record = BootRecord(fileSystem, configuration, boots: promise.boots), record.boot == present.boot else {
+      return promise
+    }
+    if record.mount == present.mount {
+      (promise.hasBootRecord, promise.isInKernel) = (true, configuration.appendonly)
+      // So that another crash finds it, too.
+      present.write(boots: promise.boots + 1, fileSystem, configuration)
+    } else if promise.cleanEnd == nil, member != nil, record.mount != 0, present.mount != 0 {
+      let event: String = "This member's volume has been mounted again after a crash, and may be an older snapshot."
+      notices.append(.warning("\(event) It is not trusted until it has caught up with a leader."))
+      promise.distrustFiles()
+      // If this fails, the node's own first write of its promise records it.
+      try? store(promise, own)
+    }
+    return promise
+  }
+
+  /// A directory that was restored from a copy may be older than what the member has acknowledged, although its files agree with each
+  /// other. An empty file that never changes gives the copy away: its time of change cannot be copied.
+  private mutating func promiseUnlessCopied() throws(AOFError) -> QuorumPromise? {
     var promise: QuorumPromise? = try readPromise()
     let anchor: String = FilePaths.join(configuration.dataDirectory, "tern-quorum.anchor")
     let origin: String = FilePaths.join(configuration.dataDirectory, "tern-quorum.origin")
@@ -155,7 +177,8 @@ package struct DataRepair {
       if recorded != nil, var distrusted = promise {
         notices.append(
           .warning("This member's directory has been copied or restored. It is not trusted until it has caught up with a leader."))
-        (distrusted.cleanEnd, distrusted.acknowledgesDisk) = (nil, false)
+        distrusted.cleanEnd = nil
+        distrusted.distrustFiles()
         promise = distrusted
         try store(distrusted, member)
       }
@@ -164,7 +187,9 @@ package struct DataRepair {
     return promise
   }
 
+  /// Records that the files are in doubt.
   private func store(_ promise: QuorumPromise, _ member: MemberName) throws(FileSystemError) {
+    try BootRecord.remove(fileSystem, configuration)
     let path: String = configuration.quorumStatePath
     if let error = try fileSystem.replaceContents(of: path, with: QuorumState.encode(promise, member: member), temporary: path + ".tmp") {
       throw error

@@ -30,11 +30,9 @@ extension NodeCore {
     perform(upstream.admitted(link: link, now: steadyTime))
   }
 
-  /// `appendfsync always`: more of the log is on the disk.
-  func acknowledgeSynced() {
-    guard let quorum, quorum.configuration.acknowledgesDisk, upstream.isConnected, !isMixed,
-      case .following? = quorum.machine?.role
-    else { return }
+  /// More of the log is in the append-only file, or acknowledgements no longer wait for it.
+  func acknowledgeFile() {
+    guard upstream.isConnected, !isMixed, case .following? = quorum?.machine?.role else { return }
     perform(upstream.acknowledgeNow(now: steadyTime))
   }
 

@@ -27,7 +27,7 @@ extension QuorumNode {
       stored?.owe(sealed)
     }
     // Files without an offset may be from another time.
-    if !loaded.isPositionKnown { stored?.acknowledgesDisk = false }
+    if !loaded.isPositionKnown { stored?.distrustFiles() }
     return stored
   }
 
@@ -106,12 +106,15 @@ extension QuorumNode {
     log(.warning, "Replica \(replica.name) has not introduced itself as a member of the quorum: it is served, and counts for nothing.")
   }
 
+  /// How long a client waits for the quorum or the leader. The time in which a member was busy does not count.
+  func timeout(at clock: Int64) -> Int64 { busyTime.stretch(configuration.timeoutMilliseconds, now: clock) }
+
   /// By the steady clock.
   func nextDeadline(oldestHeld: Int64?, leads: Bool) -> Int64? {
     guard let machine else { return nil }
     var next = machine.nextDeadline
-    if let oldest = oldestHeld, leads { next = min(next ?? .max, oldest + configuration.timeoutMilliseconds) }
     let clock = steadyTime
+    if let oldest = oldestHeld, leads { next = min(next ?? .max, oldest + timeout(at: clock)) }
     if leadership.needsBarrier { next = min(next ?? .max, clock + 1) }
     // The gate for the program's writes shuts then.
     let leaseEnd = leadership.leaseEnd
@@ -167,7 +170,8 @@ extension QuorumNode {
     invariant(offset <= engine.log.endOffset, "a follower acknowledges only what is in its log")
     // Until the disk has finished, applying more data changes nothing.
     let last = following.lastAcknowledgement
-    if configuration.acknowledgesDisk, offset == last.offset, clock - last.at < 300 { return }
+    let hasSynced: Bool = !configuration.acknowledgesDisk && synced.map { (link, min($0, offset)) != following.lastSynced } == true
+    if machine?.awaitsFile == true, offset == last.offset, clock - last.at < 300, !hasSynced { return }
     following.lastAcknowledgement = (offset, clock)
     // For WAITAOF. Most acknowledgements have no news about the disk.
     guard let onDisk: Int64 = synced.map({ min($0, offset) }), (link, onDisk) != following.lastSynced else {

@@ -18,6 +18,7 @@ package final class QuorumNode: NodePart {
   var leadership = Leadership()
   var following = Following()
   var markers = EpochMarkers()
+  @exclusivity(unchecked) package var busyTime: BusyTime = BusyTime()
   var ancestry: Ancestry = Ancestry()
   /// Why this member keeps its data instead of following its leader.
   package var alarm: String? { ancestry.alarm }
@@ -64,6 +65,7 @@ package final class QuorumNode: NodePart {
     configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     machine?.configuration.timeoutMilliseconds = Int64(new.ternQuorumTimeout)
     relay?.adopt(new)
+    busyTime.millisecondsMax = Int64(new.busyMillisecondsMax)
     guard let coordination else { return }
     var settings: CoordinatorSettings = new.coordinatorSettings
     settings.plants = coordination.coordinator.settings.plants

@@ -27,7 +27,7 @@ final class Relay: NodePart {
     case output
     /// Nothing was executed.
     case retry
-    /// The leader has closed the client's session.
+    /// The leader has closed the client's session. With a further number, it has refused to open one because of `maxclients`.
     case lost
     case pong
     /// The leader receives something on this link. Pings can be delayed by a long request.
@@ -58,7 +58,7 @@ final class Relay: NodePart {
   private var progress: (committed: Int64, stillTicks: Int) = (-1, 0)
 
   init(_ node: NodeCore) {
-    (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding))
+    (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding, node.clientLimit))
     super.init(node.engine, node.effects)
   }
 
@@ -85,11 +85,14 @@ final class Relay: NodePart {
     follower.flush()
   }
 
-  /// - Parameter committed: the commit offset as this member knows it, which a working leader's beats keep moving; nil in mixed company
-  func tick(committed: Int64?) {
+  /// - Parameters:
+  ///   - committed: the commit offset as this member knows it, which a working leader's beats keep moving; nil in mixed company
+  ///   - roundTrip: to the other members, in milliseconds
+  func tick(committed: Int64?, roundTrip: Int64) {
+    let delayTicks: Int = Int(2 * roundTrip / Self.tickMilliseconds)
     let hasMoved: Bool = committed != progress.committed
     progress = (committed ?? -1, hasMoved ? 0 : progress.stillTicks + 1)
-    follower.tick(hasStreamMoved: hasMoved, silentTicksMax: silentTicksMax)
+    follower.tick(hasStreamMoved: hasMoved, silentTicksMax: silentTicksMax + delayTicks)
     leader.tick(silentTicksMax: silentTicksMax * 3 / 4)
     guard progress.stillTicks >= silentTicksMax else { return }
     progress.stillTicks = 0

@@ -52,7 +52,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   private var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
   /// The log is known to be committed up to here.
-  var committed: Int64 { max(confirmed, knownCommit) }
+  var committed: Int64 { max(confirmed, member.quorum?.following.knownCommit ?? -1) }
   private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset >= 0 && awaitedOffset > committed }
   private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
@@ -62,7 +62,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   var nextDeadline: Int64? {
     current == nil && !waiting.isEmpty && member.isConnectedToPrimary ? max(opensAt.urgent, steadyTime + 1) : nil
   }
-  private var timeout: Int64 { member.quorum?.configuration.timeoutMilliseconds ?? 0 }
+  private func timeout(at clock: Int64) -> Int64 { member.quorum?.timeout(at: clock) ?? 0 }
 
   private func plants(_ plant: Plant) -> Bool { member.quorum?.plants.has(plant) ?? false }
 
@@ -119,7 +119,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       deferral.since = nil
       return waiting.append(session)
     }
-    if !engine.deferring.reads || clock - since > timeout {
+    if !engine.deferring.reads || clock - since > timeout(at: clock) {
       return replay(session, with: .undeferred)
     }
     guard deferral.kind != .read, let link = current, link.phase == .ready else { return waiting.append(session) }
@@ -146,7 +146,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     deferral.note(.final, from: session.reply.count)
     session.blocked = nil
     session.gates = session.gates.subtracting(.blocked).union(gates)
-    let consumed: Int = bytes.isEmpty ? 0 : bytes.withUnsafeBytes { engine.execute(session, $0, now: member.now) }
+    // The rest of a long pipeline asks for the position again, and other clients run meanwhile.
+    let isTimed: Bool = gates.contains(.confirmed)
+    let consumed: Int = bytes.isEmpty ? 0 : bytes.withUnsafeBytes { engine.execute(session, $0, now: member.now, isTimed: isTimed) }
     session.gates.subtract(gates)
     if !session.gates.contains(.blocked) { deferral.note(.final, from: session.reply.count) }
     engine.sessions.touch(session)
@@ -202,13 +204,6 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     held.hold(isCommitted: member.leads || engine.log.endOffset <= committed || plants(.showsUncommitted))
   }
 
-  /// Where two copies are a quorum, a voter need not ask: it has the second, unless copies count only on disk.
-  private var knownCommit: Int64 {
-    guard let quorum = member.quorum else { return -1 }
-    let isSecondCopy: Bool = quorum.machine?.isSecondCopy ?? false
-    return max(quorum.following.knownCommit, isSecondCopy ? quorum.following.lastAcknowledgement.offset : -1)
-  }
-
   /// The data were replaced, or belong to no epoch any more.
   func failReads() {
     confirmed = -1
@@ -246,6 +241,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// Retires the link to a former leader, and closes those that have got their last reply.
   private func reviewLinks() {
     let clock: Int64 = steadyTime
+    let timeout: Int64 = timeout(at: clock)
     if let link = current,
       !member.isConnectedToPrimary || link.stream != member.streamLink || clock - (link.question?.at ?? clock) > timeout
     {
@@ -257,6 +253,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   /// Sends a sign of life, and gives up silent links. If the whole leader is silent, an election decides whether to wait for it.
   func tick(hasStreamMoved: Bool, silentTicksMax: Int) {
+    let timeout: Int64 = timeout(at: steadyTime)
     for link in links {
       link.silence.ticks += 1
       if hasStreamMoved { link.silence.besideStream += 1 }
@@ -376,7 +373,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     case .beat: break
     case .noPosition: retire(link)
     case .output: takeOutput(fields.last?.bytes ?? [], of: try number(1), database: Int(try number(2)), link)
-    case .lost: lose(try number(1), on: link)
+    case .lost: if fields.count > 2 { refuse(try number(1), on: link) } else { lose(try number(1), on: link) }
     case .retry:
       retire(link)
       retry(try number(1), on: link)
@@ -428,6 +425,15 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       engine.statistics.noteError("UNCERTAIN")
     }
     endRun(of: run.session, deferral)
+  }
+
+  /// The leader has no room for the client, and has executed nothing.
+  private func refuse(_ client: Int64, on link: RelayLink) {
+    link.clients[client] = nil
+    guard let session = link.runs.removeValue(forKey: client)?.session else { return }
+    session.reply.error(SurplusSession.refusal)
+    engine.statistics.connectionsRejected += 1
+    disconnect(session)
   }
 
   private func endRun(of session: Session, _ deferral: Deferral) {

@@ -16,18 +16,23 @@ protocol LeaderContext: AnyObject {
 final class RelayLeader<Member: LeaderContext>: NodePart {
   private unowned(unsafe) let member: Member
   private let holding: Holding
+  private let clientLimit: ClientLimit
   /// They run after the batch in which they have arrived.
   private var requests: [(carrier: Carrier, request: RelayRequest)] = []
   /// Both by the ids of their sessions.
   private var carriers: [Int64: Carrier] = [:]
   private var proxies: [Int64: Proxy] = [:]
+  /// Those whose turn has ended before their commands.
+  private var postponed: [Proxy] = []
 
-  init(_ member: Member, _ holding: Holding) {
+  init(_ member: Member, _ holding: Holding, _ clientLimit: ClientLimit) {
     (self.member, self.holding) = (member, holding)
+    self.clientLimit = clientLimit
     super.init(holding.engine, holding.effects)
   }
 
   var isBusy: Bool { !requests.isEmpty || !proxies.isEmpty }
+  var hasPostponed: Bool { !postponed.isEmpty }
   private var carriersInOrder: [Carrier] { carriers.sorted { $0.key < $1.key }.map(\.value) }
 
   /// Takes the options of REPLCONF that belong to the relay. Returns false for others.
@@ -37,12 +42,14 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     guard engine.access.isMember(session), !engine.isExecutingTransaction else { throw ReplicationCommands.notMember }
     switch request {
     case .from(let origin):
+      clientLimit.noteMember(session)
       engine.sessions.introduce(session, as: origin)
       call.reply.ok()
     case .begin:
       guard member.leads else { throw CommandError(engine.settings.notLeaderText) }
       let carrier: Carrier = carriers[session.id] ?? Carrier(session, isLegacy: session.origin == nil)
       carriers[session.id] = carrier
+      clientLimit.noteMember(session)
       if carrier.isLegacy { engine.sessions.introduce(session, as: Origin(name: [], number: 0)) }
       // The replies of its clients are held before they get here.
       (session.isAsynchronous, session.name) = (true, Array("tern-relay".utf8))
@@ -157,6 +164,11 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
 
   private func begin(_ run: RelayRequest.Run, _ carrier: Carrier) {
     let known: Proxy? = carrier.proxies[run.client]
+    if known == nil, clientLimit.isReached {
+      carrier.users[run.client] = nil
+      engine.statistics.connectionsRejected += 1
+      return send(.lost, [run.client, 1], to: carrier)
+    }
     let proxy: Proxy = known ?? openProxy(for: run.client, at: run.address, carrier)
     let session: Session = proxy.session
     invariant(proxy.rest.isEmpty && session.blocked == nil, "a follower sends a client's commands before the earlier ones are answered")
@@ -194,13 +206,23 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
   }
 
   private func execute(_ proxy: Proxy) {
+    let turnEnd: Int64 = steadyTime + Engine.Input.turnMilliseconds
     while !proxy.rest.isEmpty, !proxy.session.gates.contains(.blocked) {
-      let consumed: Int = proxy.rest.withUnsafeBytes { engine.execute(proxy.session, $0, now: member.now) }
+      let consumed: Int = proxy.rest.withUnsafeBytes { engine.execute(proxy.session, $0, now: member.now, isTimed: true) }
       // A follower sends whole commands.
       if consumed == 0 || proxy.session.gates.contains(.closing) { return engine.kill(proxy.session) }
       if consumed == proxy.rest.count { proxy.rest = [] } else { proxy.rest.removeFirst(consumed) }
+      if !proxy.rest.isEmpty, !proxy.session.gates.contains(.blocked), steadyTime >= turnEnd {
+        postponed.append(proxy)
+        break
+      }
     }
     engine.sessions.touch(proxy.session)
+  }
+
+  /// Gives each long pipeline its next turn.
+  func resumePostponed() {
+    for proxy in exchange(&postponed, with: []) where proxies[proxy.session.id] != nil { execute(proxy) }
   }
 
   /// Does for the proxies what a driver does for sessions with a connection.

@@ -22,7 +22,8 @@ extension NodeCore {
   /// Returns an error for PSYNC if the replica would lose data that this node has lost.
   func emptyStartRefusal(_ request: [[UInt8]], of session: Session) -> CommandError? {
     guard configuration.ternSafeStart, !isReplica, request.count >= 2, let id = ReplicationID(request[0]),
-      let offset = Decimal.parse(request[1]), offset > 1, history.isOfEarlierStart(id),
+      let offset = Decimal.parse(request[1]), offset > 1,
+      history.isOfEarlierStart(id, isSameAddress: downstream.saysItReturns(Int(session.id))),
       let reason = safeStart.keepWaiting(session, history: request[0], offset: offset, downstream, now: now)
     else { return nil }
     reviewSafeStart(mayReclaim: false)

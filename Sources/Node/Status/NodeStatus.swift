@@ -80,20 +80,36 @@ package struct NodeStatus {
     let margin: Int = machine.membership.names.count - missing.count - machine.membership.copies
     let verdict: String =
       margin < 0
-      ? "DOWN: too few members follow." : "\(margin > 0 ? "SAFE" : "AT RISK"): the cluster takes writes, and can lose \(margin) more."
+      ? "DOWN: too few members follow."
+      : margin == 0
+        ? "AT RISK: the cluster takes writes, and can lose 0 more."
+        : "UNKNOWN: the cluster takes writes, and can lose \(margin) more followers. Only the sentinels know whether they can replace the leader."
     return [verdict] + missing.map { "\($0) does not follow. Start it again." } + [
       "Sentinels hold the elections. Check them with SENTINEL CKQUORUM."
     ]
   }
 
   /// Why this node should get no clients, and a deploy should wait for it; nil if it is ready.
-  package var unreadiness: String? {
+  ///
+  /// - Parameter isStrict: for a deploy that discards the data of the instance that it stops next
+  package func unreadiness(isStrict: Bool) -> String? {
     if node.loading != nil || node.quorum?.isReady == false { return "this node is loading its data" }
     if node.shutdown.phase != .none { return "this node is stopping" }
-    if let coordinator = node.coordination?.coordinator, coordinator.membersElect { return coordinator.unreadiness }
-    if node.engine.gates.contains(.emptyStart) { return node.engine.settings.emptyStartText }
-    return node.isReplica && !node.upstream.isConnected ? node.clusterWait ?? "this node is not connected to its primary" : nil
+    if let coordinator = node.coordination?.coordinator, coordinator.membersElect {
+      if let reason = coordinator.unreadiness(isStrict: isStrict, at: node.steadyTime) { return reason }
+    } else if node.engine.gates.contains(.emptyStart) {
+      return node.engine.settings.emptyStartText
+    } else if !isServing {
+      return node.clusterWait ?? "this node is not connected to its primary"
+    }
+    if node.configuration.appendonly, node.quorum?.following.awaitsDisk == true { return "this node is writing its data to its files" }
+    return node.housekeeping.hasBuiltIndexes ? nil : "this node is building its indexes"
   }
+
+  package var unreadiness: String? { unreadiness(isStrict: false) }
+
+  /// It has loaded its data, and leads or follows.
+  var isServing: Bool { node.loading == nil && (!node.isReplica || node.upstream.isConnected) }
 
   /// Describes what a recovery on this member would keep, and what it may lose.
   package func recoveryReport() throws(CommandError) -> [String] {
@@ -113,6 +129,9 @@ package struct NodeStatus {
         "This member is empty or has lost data itself: it may have had up to offset \(owed.offset) of epoch \(owed.historyEpoch).")
     } else if !machine.isTrusted {
       lines.append("This member may have lost its last writes in a crash.")
+    }
+    if node.clusterReport?.isUnknown == true {
+      lines.append("This member may merely be cut off. If the others still run, a recovery makes two clusters.")
     }
     return lines + [
       "If several members are left, use the one with the highest epoch and then the highest offset, and stop the others.",

@@ -12,6 +12,8 @@ extension DownstreamMachine {
   static let redis8Capability = "rdb-channel-repl"
   /// The capability of a Tern replica without keys.
   static let emptyCapability = "tern-empty"
+  /// The replica has lost its link, and connects to the same address again.
+  static let returningCapability: String = "tern-returning"
   /// Sent by a primary that takes its data back from a replica.
   static let reclaimCapability: String = "tern-reclaim"
   /// Followed by the name of a module that a Tern replica has.

@@ -74,6 +74,7 @@ package struct DownstreamMachine {
     var fieldExpiries: FieldExpiryForm?
     /// The replica has no keys, whatever its offset is.
     var holdsNothing = false
+    var isReturning: Bool = false
     var reclaims: Bool = false
     /// The optional modules of a Tern replica, in lower case.
     var modules: [String] = []
@@ -184,6 +185,7 @@ package struct DownstreamMachine {
   /// Whether the connection is from a server that keeps a copy, unlike tools that fetch an RDB or watch the stream.
   package func isServer(_ id: Int) -> Bool { candidates[id].map { $0.listeningPort != 0 && !$0.rdbOnly } ?? false }
   package func saysItIsEmpty(_ id: Int) -> Bool { candidates[id]?.holdsNothing ?? false }
+  package func saysItReturns(_ id: Int) -> Bool { candidates[id]?.isReturning ?? false }
 
   /// The lowest position that any replica or the backlog needs. The log may be trimmed before it.
   package var retainFrom: Int64 {

@@ -25,8 +25,10 @@ package struct ReplicationOrigin: Hashable, Sendable {
 
 extension ReplicationHistory {
   /// Whether a primary at this node's address began the history `id` before the present start.
-  package func isOfEarlierStart(_ id: ReplicationID) -> Bool {
+  ///
+  /// - Parameter isSameAddress: the replica has got that history from this address. A container may have a new host name at each start.
+  package func isOfEarlierStart(_ id: ReplicationID, isSameAddress: Bool = false) -> Bool {
     guard let origin, id != replid, id != replid2 else { return false }
-    return id.isOfPlace(origin) && !id.isOfStart(origin)
+    return (isSameAddress || id.isOfPlace(origin)) && !id.isOfStart(origin)
   }
 }

@@ -12,14 +12,10 @@ extension QuorumMachine {
     return acknowledgedEnd
   }
 
-  /// Follower: whatever it acknowledges is committed by that alone.
-  package var isSecondCopy: Bool {
-    membership.copies == 2 && role == .following(epoch: historyEpoch) && !configuration.acknowledgesDisk && isTrusted && isMember
-  }
-
   /// The part of the log that this member may acknowledge.
   private var acknowledgedEnd: Int64 {
-    configuration.acknowledgesDisk && !plants.has(.acknowledgesUnsynced) ? syncedEnd : logEnd
+    if configuration.acknowledgesDisk { return plants.has(.acknowledgesUnsynced) ? logEnd : syncedEnd }
+    return awaitsFile ? min(disk.boot.writtenEnd ?? 0, logEnd) : logEnd
   }
 
   /// Leader: a member has acknowledged the log up to `offset`.

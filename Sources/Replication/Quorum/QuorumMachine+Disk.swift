@@ -3,6 +3,22 @@ import TernWire
 
 /// Stores a member's promises. Nothing that depends on a promise leaves the node before it is on disk.
 extension QuorumMachine {
+  /// How far the promise is on its way to the disk.
+  struct Disk {
+    var awaiting: [Awaiting] = []
+    var isPersisting = false
+    var unpersisted = false
+    /// The latest attempt has failed.
+    var hasFailed: Bool = false
+    /// The disk holds at least this epoch.
+    var storedEpoch: UInt64 = 0
+    /// The epoch to store. It is above the promise while a planned failover is prepared.
+    var preparedEpoch: UInt64 = 0
+    /// When the log is synced up to here, this member owes nothing.
+    var settlesAt: Int64?
+    var boot: BootRecording = BootRecording()
+  }
+
   mutating func persist(_ then: Awaiting) -> [QuorumAction] {
     disk.awaiting.append(then)
     disk.unpersisted = true
@@ -20,6 +36,8 @@ extension QuorumMachine {
   /// The highest epoch on the disk.
   package var storedEpoch: UInt64 { disk.storedEpoch }
 
+  package var hasDiskFailed: Bool { disk.hasFailed }
+
   private var toStore: QuorumPromise {
     var stored = promise
     stored.epoch = max(promise.epoch, disk.preparedEpoch)
@@ -28,7 +46,7 @@ extension QuorumMachine {
 
   /// The promise of the latest `persist` action is on disk.
   package mutating func persisted(_ stored: QuorumPromise, now: Int64) -> [QuorumAction] {
-    disk.isPersisting = false
+    (disk.isPersisting, disk.hasFailed) = (false, false)
     disk.storedEpoch = stored.epoch
     var actions: [QuorumAction] = []
     var left: [Awaiting] = []
@@ -76,7 +94,7 @@ extension QuorumMachine {
 
   /// The promise could not be written. It stays raised in memory, and requests that depend on it are refused.
   package mutating func persistFailed(_ reason: String) -> [QuorumAction] {
-    disk.isPersisting = false
+    (disk.isPersisting, disk.hasFailed) = (false, true)
     disk.unpersisted = true
     var actions: [QuorumAction] = [.log(.warning, "The promise of epoch \(promise.epoch) cannot be stored: \(reason)")]
     for item in disk.awaiting {

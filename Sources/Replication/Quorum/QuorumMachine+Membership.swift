@@ -55,7 +55,7 @@ extension QuorumMachine {
 
   private func followsClosely(_ name: MemberName, from markerEnd: Int64, now: Int64) -> Bool {
     guard let state = leadership.progress[name], state.acknowledged >= markerEnd, state.confirmedAt != .min else { return false }
-    return now - state.confirmedAt <= 2 * (configuration.leaseMilliseconds + configuration.graceMilliseconds)
+    return now - state.confirmedAt <= 2 * (configuration.leaseMilliseconds + configuration.graceMilliseconds + configuration.roundTrip)
   }
 
   /// Leader: the entry is in the log, ends at `end`, and counts from now on.

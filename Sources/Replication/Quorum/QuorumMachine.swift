@@ -54,19 +54,6 @@ package struct QuorumMachine {
     var milliseconds: Int64 = 0
   }
 
-  /// How far the promise is on its way to the disk.
-  struct Disk {
-    var awaiting: [Awaiting] = []
-    var isPersisting = false
-    var unpersisted = false
-    /// The disk holds at least this epoch.
-    var storedEpoch: UInt64 = 0
-    /// The epoch to store. It is above the promise while a planned failover is prepared.
-    var preparedEpoch: UInt64 = 0
-    /// When the log is synced up to here, this member owes nothing.
-    var settlesAt: Int64?
-  }
-
   package enum Role: Hashable, Sendable {
     case idle
     case following(epoch: UInt64)
@@ -115,13 +102,16 @@ package struct QuorumMachine {
     syncedEnd = position.offset
     let endedCleanly = stored?.cleanEnd?.holds(replid, position.offset) ?? false
     // Everything that was acknowledged before is on disk, and the loaded data are those on disk.
-    let remembersAll = stored?.acknowledgesDisk == true && configuration.acknowledgesDisk
+    let isOnDisk: Bool = stored?.acknowledgesDisk == true && configuration.acknowledgesDisk
+    let remembersAll: Bool = isOnDisk || stored?.isInKernel == true && stored?.owed == nil
     hasPast = stored != nil
     trust = endedCleanly || remembersAll ? .trusted : .untrusted(until: nil)
     if configuration.keepsData, let clean = stored?.cleanEnd, clean.offset > position.offset {
       trust = .untrusted(until: nil)
       promise.owe(QuorumPosition(historyEpoch: promise.epoch, offset: clean.offset))
     }
+    disk.boot = BootRecording(isPresent: stored?.hasBootRecord == true, writtenEnd: position.offset)
+    (promise.hasBootRecord, promise.isInKernel) = (false, false)
     promise.boots &+= 1
     promise.cleanEnd = nil
     // Not while data may be missing: the next start would trust this one, although an earlier one has forgotten something.
@@ -147,7 +137,7 @@ package struct QuorumMachine {
   /// lease of a leader that has not been upgraded yet.
   package mutating func started(now: Int64? = nil) -> [QuorumAction] {
     if let now, promise.epoch > 0 { grant.until = now + Self.withMargin(configuration.leaseMilliseconds + configuration.graceMilliseconds) }
-    return persist(.nothing)
+    return (trust == .trusted ? [] : removeBootRecord()) + persist(.nothing)
   }
 
   /// Handles one event. Test builds check the invariants afterwards.
@@ -350,6 +340,7 @@ package struct QuorumMachine {
     historyEpoch = position.historyEpoch
     logEnd = position.offset
     syncedEnd = 0
+    disk.boot.writtenEnd = nil
     regainTrust()
   }
 
@@ -396,7 +387,7 @@ package struct QuorumMachine {
     delayedAnswers.removeAll { $0.at <= now }
     for answer in due { actions += reply(toFence: answer.request, answer.epoch) }
     if disk.unpersisted, !disk.isPersisting { actions += persist(.nothing) }
-    return actions
+    return actions + reviewBootRecord(now: now)
   }
 
   /// `tick` must be called by then; nil: no timer is running.

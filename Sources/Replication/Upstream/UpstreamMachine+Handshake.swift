@@ -56,7 +56,9 @@ extension UpstreamMachine {
       // A primary may ask for a password. One that has started empty must learn which replica has the most data. After any other error it is
       // not ready, or not a Redis.
       let harmless: [String] = ["-NOAUTH", "-NOPERM", "-ERR operation not permitted", "-LOADING this primary has started empty"]
-      guard line.first == UInt8(ascii: "+") || harmless.contains(where: text.hasPrefix) else {
+      // A full leader has room for members.
+      let isFull: Bool = configuration.isMember && text.hasPrefix("-ERR max number")
+      guard line.first == UInt8(ascii: "+") || isFull || harmless.contains(where: text.hasPrefix) else {
         actions += refused("Error reply to PING from master: '\(Self.reason(line))'", now: now)
         return
       }
@@ -115,6 +117,7 @@ extension UpstreamMachine {
     let capabilities =
       ["eof", "psync2", DownstreamMachine.fieldExpiryCapability] + (configuration.understandsLZ4 ? ["lz4"] : [])
       + (holdsNothing ? [DownstreamMachine.emptyCapability] : []) + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
+      + (hasFollowedPrimary && !configuration.isMember ? [DownstreamMachine.returningCapability] : [])
     bytes += Self.command(["REPLCONF"] + (capabilities + modules).flatMap { ["capa", $0] })
     handshake.expected.append(.capabilities)
     state = .handshake(handshake)
@@ -218,6 +221,7 @@ extension UpstreamMachine {
     failures = 0
     refusal = nil
     downSince = nil
+    hasFollowedPrimary = true
     state = .connected(
       Live(movedAt: now, readOffset: offset, appliedOffset: offset, acknowledgedAt: now, isPrePSYNC: isPrePSYNC))
   }

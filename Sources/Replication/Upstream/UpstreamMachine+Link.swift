@@ -35,6 +35,7 @@ extension UpstreamMachine {
       actions += tearDown(now: now)
     }
     primary = ServerAddress(host: host, port: port)
+    hasFollowedPrimary = false
     failures = 0
     refusal = nil
     if var prepared {

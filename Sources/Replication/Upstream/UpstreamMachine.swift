@@ -33,6 +33,8 @@ package struct UpstreamMachine {
   var refusal: String?
   /// This node has no keys, whatever its offset is. A primary that has lost its data need not protect it.
   package var holdsNothing = false
+  /// A link to the present address has worked, so the data are from there.
+  var hasFollowedPrimary: Bool = false
   /// This node is a primary that takes its data back from a replica.
   package var reclaims: Bool = false
   /// FAILOVER: how far this node is with asking the primary-to-be to take over; see `prepareHandover`.

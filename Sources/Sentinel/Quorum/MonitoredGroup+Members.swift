@@ -12,6 +12,8 @@ extension MonitoredGroup {
       return ref != .primary
     }
     if quorum.state == .leader {
+      // The member in this process names the leader, by the address at which the others reach it. One node can have several.
+      if context.settings.ownGroup.membersElect, failover == nil { return ref != .primary }
       if quorum.epoch > configEpoch, !isMember(ref, context) { return true }
       // An epoch has a single leader. The leader of the highest known epoch is the primary, whatever this sentinel assumed before.
       if quorum.epoch > configEpoch || (quorum.epoch == configEpoch && ref != .primary && !isPromoted) {

@@ -17,6 +17,13 @@ extension SentinelCore {
 extension MonitoredGroup {
   fileprivate mutating func adopt(_ view: GroupView, after old: GroupView, _ context: inout SentinelContext) {
     guard view.membersElect else { return touch() }
+    let nodes: [ServerAddress] = view.nodes + (view.own.map { [$0] } ?? [])
+    // With discovery, the first primary is this node's own address from before it knew how the others reach it.
+    let former: SentinelAddress = primary.address
+    let isFormerKnown: Bool = nodes.contains { context.address(host: $0.host, port: $0.port).isSame(as: former) }
+    if view.leader == nil, configEpoch == 0, !isFormerKnown, let own = view.own {
+      switchPrimary(to: context.address(host: own.host, port: own.port), &context)
+    }
     if let leader = view.leader, view.epoch >= configEpoch, view.epoch > failover?.epoch ?? 0 {
       let address: SentinelAddress = context.address(host: leader.host, port: leader.port)
       if view.epoch > context.currentEpoch { raiseEpoch(to: view.epoch, &context) }
@@ -28,7 +35,7 @@ extension MonitoredGroup {
         adoptPrimary(at: address, from: .primary, &context)
       }
     }
-    let nodes: [ServerAddress] = view.nodes + (view.own.map { [$0] } ?? [])
+    if !isFormerKnown { removeReplica(at: former, &context) }
     for gone in old.nodes + (old.own.map { [$0] } ?? []) where !nodes.contains(gone) {
       removeReplica(at: context.address(host: gone.host, port: gone.port), &context)
     }

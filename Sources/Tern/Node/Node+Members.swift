@@ -22,10 +22,12 @@ extension Node {
 
   /// The state of the cluster in plain words, as `tern-server --doctor` prints it.
   public struct Health: Hashable, Sendable {
-    /// How many more voters may fail before writes stop; nil if they have stopped, or if the members do not hold the elections.
+    /// How many more voters may fail before writes stop; nil if they have stopped, or if this instance cannot know.
     public let tolerance: Int?
     /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other instances to start.
     public let isReady: Bool
+    /// Whether a deploy may now stop another instance and discard its directory. Unlike ``isReady``, it needs a working cluster.
+    public let isStrictlyReady: Bool
     /// The verdict, and then one line for each finding.
     public let lines: [String]
   }
@@ -50,11 +52,14 @@ extension Node {
     get throws(TernError) {
       try enterCoreTyped(refuses: false) { core in
         Health(
-          tolerance: core.clusterReport.flatMap { $0.tolerance < 0 ? nil : $0.tolerance }, isReady: core.status.unreadiness == nil,
-          lines: core.status.diagnosis)
+          tolerance: core.clusterReport?.tolerance, isReady: core.status.unreadiness == nil,
+          isStrictlyReady: core.status.unreadiness(isStrict: true) == nil, lines: core.status.diagnosis)
       }
     }
   }
+
+  /// For a liveness probe: false if the node has been unresponsive for five seconds. It never waits, and does not depend on other instances.
+  public var isAlive: Bool { host.effects.ticker.silence < 5000 }
 }
 
 /// Changes of the cluster by hand. With discovery they are rarely needed, as the leader keeps the voters complete.

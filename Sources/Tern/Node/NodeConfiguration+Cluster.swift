@@ -23,6 +23,10 @@ extension Node.Configuration {
       "tern-sentinel-down-after \(Self.milliseconds(cluster.downAfter))",
       "tern-sentinel-failover-timeout \(Self.milliseconds(cluster.failoverTimeout))",
     ]
+    // Otherwise the configuration's file decides.
+    if cluster.electionTimeout != Cluster(name: "", members: []).electionTimeout {
+      lines.append("tern-election-timeout \(Self.milliseconds(cluster.electionTimeout))")
+    }
     if !members.isEmpty { lines.append("tern-members " + quoted(members)) }
     if cluster.discovery == nil || cluster.own != nil { lines.append("tern-member " + quoted([try ownMember(cluster, members, port)])) }
     if let entries = cluster.discovery?.entries {

@@ -71,6 +71,7 @@ extension Node.Configuration {
       replicaOf = Endpoint(host: endpoint.host, port: endpoint.port)
     }
     if let value = source.text(["password"]) { password = value }
+    if let value = source.text(["secondPassword"]) { secondPassword = value }
     if let value = source.text(["file"]) { file = value }
     tls = try TLS(source) ?? tls
     if let value = try source.number(["leaderTimeoutMilliseconds"]) { leaderTimeout = .milliseconds(value) }
@@ -124,6 +125,7 @@ extension Node.Configuration.Cluster {
       }
     }
     if let value = try source.number(["cluster", "downAfterMilliseconds"]) { downAfter = .milliseconds(value) }
+    if let value = try source.number(["cluster", "electionTimeoutMilliseconds"]) { electionTimeout = .milliseconds(value) }
     if let value = try source.number(["cluster", "failoverTimeoutMilliseconds"]) { failoverTimeout = .milliseconds(value) }
   }
 }
@@ -170,7 +172,7 @@ struct EnvironmentSettings: SettingsSource {
     let reader: ConfigReader
 
     func text(_ key: [String]) -> String? {
-      reader.string(forKey: ConfigKey(key), isSecret: key == ["password"] || key == ["tls", "keyPassword"])
+      reader.string(forKey: ConfigKey(key), isSecret: key.last?.lowercased().hasSuffix("password") == true)
     }
 
     // A file may hold a number or a text, the environment only texts.

@@ -59,9 +59,10 @@ extension Node {
       /// The failures that a write survives. With nil or `configured` it survives any failover if there are at least three members, which
       /// requires a directory. `disk` is not allowed here, only in `persistence` and in single calls.
       public var durability: Node.Durability?
-      /// A node that is silent for this long is considered down. In whole milliseconds. With a quorum, any value from 1.4 seconds to the
-      /// default means 1.4 seconds.
+      /// The sentinels consider a node down that is silent for this long. In whole milliseconds.
       public var downAfter: Duration = .seconds(5)
+      /// With a quorum, a leader that is silent for this long is replaced. Slow links add to it. In whole milliseconds.
+      public var electionTimeout: Duration = .milliseconds(1400)
       /// The time limit for the steps of a failover, in whole milliseconds.
       public var failoverTimeout: Duration = .seconds(60)
       /// How the instances find each other; nil with a fixed list. With both, `members` is the list that the cluster had before.
@@ -114,6 +115,8 @@ extension Node {
     public var cluster: Cluster?
     /// The password that clients must send, and that this node sends to its primary.
     public var password: String?
+    /// Another password that this node accepts while ``password`` is being changed. See <doc:Deploying#Change-the-password>.
+    public var secondPassword: String?
     /// Users besides the default user, which has `password`.
     public var users: [Node.User] = []
     /// Certificates for encrypted connections; nil: those in `file`, or no encryption.
@@ -174,6 +177,7 @@ extension Node.Configuration {
     if persistence != .none, directory == nil, file == nil {
       throw TernError(.configuration, "persistence needs a directory")
     }
+    if secondPassword?.isEmpty == false, password == nil { throw TernError(.configuration, "secondPassword needs a password") }
     if let directory { try DirectoryCreation.create(directory) }
     var configuration: TernNode.Configuration
     let lines = self.lines + (try tlsLines() + clusterLines() + [text]).joined(separator: "\n") + "\n"
@@ -233,6 +237,9 @@ extension Node.Configuration {
     if let password {
       add("requirepass", password)
       add("masterauth", password)
+      if let secondPassword, !secondPassword.isEmpty {
+        add("user", "default", "on", ">" + password, ">" + secondPassword, "~*", "&*", "+@all")
+      }
     }
     for user in users {
       lines.append("user " + user.words.map { QuotedArguments.quote(Array($0.utf8)) }.joined(separator: " "))

@@ -1,0 +1,88 @@
+internal import CTern
+internal import Synchronization
+internal import TernEngine
+internal import TernNode
+
+#if canImport(Glibc)
+  import Glibc
+#elseif canImport(Musl)
+  import Musl
+#elseif canImport(Darwin)
+  import Darwin
+#endif
+
+/// Sends a member's `BusySignal` while a long command keeps its main loop from ticking. It has a thread and connections of its own, and never
+/// takes the node's lock.
+///
+/// Work is told from a hang by processor time: the main loop uses some, or it waits for the lock while the process does. A stopped process,
+/// a deadlock and a disk that does not answer use none, so such a leader is replaced after the election timeout.
+final class BusyWatch: @unchecked Sendable {
+  private static let periodMilliseconds: Int64 = 100
+  /// A thread that gets less of a processor is not working.
+  private static let percentMin: Int64 = 2
+
+  /// Who gets the signal, and how.
+  struct Audience: Sendable {
+    var addresses: [ServerAddress] = []
+    var login: [[UInt8]]?
+    var source: String?
+  }
+
+  let audience: Mutex<Audience> = Mutex(Audience())
+  /// Monotonic milliseconds.
+  let workedAt: Atomic<Int64> = Atomic(.min / 2)
+  private let reactor: Reactor = Reactor()
+  private unowned let host: NodeHost
+  private let request: [UInt8]
+  private let mainClock: Int64 = tern_thread_clock()
+  // Used on the reactor's thread.
+  private var links: [ServerAddress: ServerLink] = [:]
+  /// Nanoseconds at the last look.
+  private var used: (wall: Int64, main: Int64, process: Int64) = (0, 0, 0)
+
+  /// Call this on the main loop, and `stop` before the host is released.
+  init(_ host: NodeHost) {
+    self.host = host
+    request = BusySignal.request(of: host.options.identity)
+    reactor.execute { self.look() }
+  }
+
+  func stop() {
+    reactor.execute { self.closeLinks() }
+    reactor.stop()
+  }
+
+  private func look() {
+    reactor.schedule(inMilliseconds: Self.periodMilliseconds) { self.look() }
+    let before: (wall: Int64, main: Int64, process: Int64) = used
+    used = (host.clock.monotonicNanoseconds(), tern_thread_time(mainClock), Self.processNanoseconds)
+    guard host.effects.ticker.silence > Ticker.periodMilliseconds + 50 else { return closeLinks() }
+    let work: Int64 = host.loops[0].isWaitingForLock ? used.process - before.process : used.main - before.main
+    guard work * 100 > (used.wall - before.wall) * Self.percentMin else { return }
+    workedAt.store(used.wall / 1_000_000, ordering: .relaxed)
+    let audience: Audience = audience.withLock { $0 }
+    for address in audience.addresses {
+      let link: ServerLink = links[address].flatMap { $0.isOver ? nil : $0 } ?? makeLink(to: address, audience)
+      links[address] = link
+      // Another member that is busy, too, needs no more than a few.
+      if link.openBytes < 16 * request.count { link.send(request, replies: 1, withinMilliseconds: 5000) { _ in } }
+    }
+  }
+
+  private static var processNanoseconds: Int64 {
+    var time: timespec = timespec()
+    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
+    return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
+  }
+
+  private func makeLink(to address: ServerAddress, _ audience: Audience) -> ServerLink {
+    var access: ServerAccess = ServerAccess(name: "", identity: host.security.linkIdentity)
+    access.source = audience.source
+    return ServerLink(reactor, address, access, greetings: audience.login.map { [.required([Array("AUTH".utf8)] + $0)] } ?? [])
+  }
+
+  private func closeLinks() {
+    for link in links.values { link.close("this member is no longer busy") }
+    links = [:]
+  }
+}
