@@ -7,6 +7,7 @@
 checks='
 quorum        seeds       simulator  3        400     5       any
 membership    seeds       simulator  3        120     8       any
+operations    seeds       simulator  3        400     4       any
 replication   seeds       simulator  3        200     10      any
 mirror        seeds       simulator  3        1000    2       any
 plants        -           simulator  6        1       1       any
@@ -66,6 +67,7 @@ python=.build/python/bin/python
 
 check_quorum() { Tests/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2; }
 check_membership() { Tests/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 --membership; }
+check_operations() { Tests/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 --operations; }
 check_replication() { Tests/simulate-replication.sh $(($2 - $1 + 1)) "$1" 2; }
 check_mirror() { Tests/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 --mirror; }
 check_plants() { TERN_SEED=$1 Tests/planted-bugs.sh; }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs clusters with random faults in virtual time, one for each seed, until one breaks a promise or the time is over.
 #
-#   Tests/simulate.sh [seeds] [minutes] [first seed] [processes] [--membership | --mirror]
+#   Tests/simulate.sh [seeds] [minutes] [first seed] [processes] [--membership | --operations | --mirror]
 #
 # A failing seed prints its transcript and the command to repeat it.
 set -eu

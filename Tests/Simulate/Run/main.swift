@@ -12,6 +12,7 @@ import TernSimulation
 //   tern-simulate --mirror, with the same options or --seed                                 a mirror to a modelled Redis Cluster
 //
 // --membership runs clusters with discovery, whose instances come and go. The plants of those imply it.
+// --operations runs deploys, long commands, slow links, crashes and the doctor's verdicts on such clusters. Their plants imply it, too.
 // --ambush SHARE hits members shortly after their role has changed; no mixture does so by itself.
 // --without KIND,… omits kinds of untidiness of clients and sockets, to see a fault that another one masks.
 // --spin-seconds COUNT is the processor time after which a seed counts as a node that spins; 0 for no limit.
@@ -31,6 +32,7 @@ var ambush: Double?
 var isReplication = false
 var isMirror: Bool = false
 var isMembership: Bool = false
+var isOperations: Bool = false
 var omitted: Untidiness = []
 var spinSeconds: Int = 60
 let plantNames: [String] = Plant.allCases.map(\.name)
@@ -39,7 +41,7 @@ func usage() -> Never {
   print("usage: tern-simulate [--seeds COUNT] [--from SEED] [--minutes COUNT] [--seed SEED] [--plant NAME [--kept]] [--all] [--each]")
   print("       tern-simulate --replication [--seeds COUNT] [--from SEED] [--minutes COUNT] [--all]")
   print("       tern-simulate --mirror, with the same options or --seed")
-  print("       tern-simulate --membership, with the options of the first line")
+  print("       tern-simulate --membership or --operations, with the options of the first line")
   print("       the first and the last also take [--without KIND,…] [--spin-seconds COUNT]")
   print("kinds: \(Untidiness.names.map(\.key).joined(separator: " "))")
   print("plants: \(plantNames.joined(separator: " "))")
@@ -64,8 +66,8 @@ while let word = arguments.popFirst() {
     (isReplication, isMirror) = (word == "--replication", word == "--mirror")
     continue
   }
-  if word == "--membership" {
-    isMembership = true
+  if word == "--membership" || word == "--operations" {
+    (isMembership, isOperations) = (word == "--membership", word == "--operations")
     continue
   }
   if word == "--each" {
@@ -104,6 +106,7 @@ while let word = arguments.popFirst() {
 func replayCommand(_ seed: UInt64) -> String {
   var words: [String] = ["tern-simulate --seed \(seed)"]
   if let plant { words.append("--plant \(plant.name)") } else if isMembership { words.append("--membership") }
+  if plant == nil, isOperations { words.append("--operations") }
   if keepsRule { words.append("--kept") }
   if let ambush { words.append("--ambush \(ambush)") }
   let kinds: [String] = Untidiness.names.filter { omitted.contains($0.value) }.map(\.key)
@@ -118,6 +121,12 @@ func run(_ seed: UInt64, keepsTranscript: Bool = false) -> Trial.Report {
     seed \(seed) breaks a promise. To see it again: \(replayCommand(seed))
     """
   return Watchdog.watch(seconds: spinSeconds, report: spinReport) {
+    if isOperations || plant?.scenario != nil {
+      var trial = OperationsTrial(seed: seed)
+      trial.scenario = plant?.scenario ?? trial.scenario
+      if let plant, !keepsRule { trial.plants = [plant] }
+      return trial.run(keepsTranscript: keepsTranscript)
+    }
     if isMembership || plant?.needsDiscovery == true {
       var trial = MembershipTrial(seed: seed, plant: plant, isKept: keepsRule)
       trial.untidiness.subtract(omitted)

@@ -5,8 +5,21 @@ extension Plant {
   /// For the command line and the article: `skips-fence`.
   package var name: String { "\(self)".map { $0.isUppercase ? "-" + $0.lowercased() : String($0) }.joined() }
 
-  /// Whether it breaks a rule of discovery, elections, upkeep or the relay, which only a `MembershipTrial` can find.
+  /// Whether it breaks a rule of discovery, elections, upkeep or the relay, which only a `MembershipTrial` or an `OperationsTrial` can find.
   package var needsDiscovery: Bool { rawValue >= Plant.foundsInMinority.rawValue }
+
+  /// The scenario of an `OperationsTrial` that finds it; nil for the bugs of other trials.
+  package var scenario: OperationsTrial.Scenario? {
+    switch self {
+    case .isReadyWhileWaiting: .deploy
+    case .deposesBusyLeader: .longCommands
+    case .ignoresDelays: .slowLinks
+    case .acknowledgesUnwritten: .crashes
+    case .joinsUnnamed: .reusedAddress
+    case .countsDefectiveVoters: .doctor
+    default: nil
+    }
+  }
 
   /// The average number of seeds needed to find the bug, rounded up generously, since it changes with the protocol. Nil: whole clusters
   /// find it less often, or never.
@@ -22,6 +35,8 @@ extension Plant {
       nil
     case .followsLower, .commitsBeforeMarker, .keepsProgress, .followsUnfenced, .continuesForked: nil
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
+    case .deposesBusyLeader, .ignoresDelays, .joinsUnnamed: 3
+    case .isReadyWhileWaiting, .acknowledgesUnwritten, .countsDefectiveVoters: 15
     }
   }
 
@@ -152,6 +167,7 @@ extension Trial {
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
+    case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .acknowledgesUnwritten, .joinsUnnamed, .countsDefectiveVoters: break
     }
   }
 }

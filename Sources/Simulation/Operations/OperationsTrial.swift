@@ -1,0 +1,60 @@
+internal import TernEngine
+internal import TernNode
+import TernQuorum
+
+/// One seed for an ordinary day of a cluster with discovery: one scenario that must need no operator.
+package struct OperationsTrial: Sendable {
+  package enum Scenario: CaseIterable, Sendable {
+    /// Machines are replaced by a platform that trusts the strict probe.
+    case deploy
+    /// Instances are started one after the other, each when the one before is ready.
+    case orderedStart
+    case longCommands
+    case slowLinks
+    /// Processes crash while their machines go on running.
+    case crashes
+    /// Several voters get SIGTERM at once.
+    case scaleDown
+    /// The address of a dead voter goes to an instance of a new cluster.
+    case reusedAddress
+    /// The doctor's verdict is put to the test.
+    case doctor
+  }
+
+  package let seed: UInt64
+  package var scenario: Scenario
+  package var plants: QuorumPlants = []
+
+  package init(seed: UInt64) {
+    self.seed = seed
+    scenario = Scenario.allCases[Int(seed % UInt64(Scenario.allCases.count))]
+  }
+
+  package func run(keepsTranscript: Bool = false) -> Trial.Report {
+    var calm: FaultModel = .calm
+    calm.diskLatency = 0...5
+    let world: World = World(seed: seed, faults: calm)
+    if !keepsTranscript { world.transcriptLinesMax = 0 }
+    return Trial.Report.watchingInvariants(in: world) {
+      var report: Trial.Report = Trial.Report(seed: seed)
+      do throws(Trial.Violation) { try play(Operations(world, plants)) } catch { report.violations.append(error) }
+      report.take(world)
+      return report
+    }
+  }
+
+  private func play(_ operations: Operations) throws(Trial.Violation) {
+    switch scenario {
+    case .deploy: try operations.deploy()
+    case .orderedStart: try operations.startInOrder()
+    case .longCommands: try operations.runLongCommands()
+    case .slowLinks: try operations.slowDownLinks()
+    case .crashes: try operations.crashProcesses()
+    case .scaleDown: try operations.scaleDown()
+    case .reusedAddress: try operations.reuseAddress()
+    case .doctor: try operations.askDoctor()
+    }
+  }
+}
+
+extension Trial.Violation: Error {}
