@@ -52,9 +52,12 @@ spec:
           readinessProbe:
             httpGet: {path: /ready, port: http}
             periodSeconds: 2
+          # It fails if the process hangs, whatever the other instances do. A legal command can take 30 seconds.
           livenessProbe:
-            tcpSocket: {port: redis}
+            httpGet: {path: /alive, port: http}
             periodSeconds: 10
+            timeoutSeconds: 6
+            failureThreshold: 5
           resources:
             requests: {cpu: 500m, memory: 512Mi}
           securityContext:

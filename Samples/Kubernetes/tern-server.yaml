@@ -53,10 +53,13 @@ spec:
               command: [tern-server, --ready, 127.0.0.1]
             periodSeconds: 2
             timeoutSeconds: 6
-          # It must not depend on the other instances: restarting this one would not bring them back.
+          # It fails if the process hangs, whatever the other instances do. A legal command can take 30 seconds.
           livenessProbe:
-            tcpSocket: {port: redis}
+            exec:
+              command: [tern-server, --alive, 127.0.0.1]
             periodSeconds: 10
+            timeoutSeconds: 6
+            failureThreshold: 5
           resources:
             requests: {cpu: 500m, memory: 512Mi}
           securityContext:

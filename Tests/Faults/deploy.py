@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Runs the pods of Samples/Kubernetes in network namespaces, with a name server of its own, and does to them what a platform does: ordered
-and parallel starts, new addresses, rolling updates, scaling, a drained node. Then come the faults that a majority must survive.
+and parallel starts, new addresses, rolling updates, scaling, a drained node, a new password. Then come the faults that a majority must survive.
 
     Tests/Faults/deploy.py --tern .build/release/tern-server [--service PROGRAM] [SCENE…]
 
@@ -25,11 +25,11 @@ def wait_for(condition, what):
 
 
 class NameServer(threading.Thread):
-    """Answers A queries: `pod-N` with that pod's address, and any other name with those of all pods."""
+    """Answers A queries: `pod-N` with that pod's address, and any other name with those of all pods, or if `is_blind` with the asker's."""
 
     def __init__(self, platform):
         super().__init__(daemon=True)
-        self.platform, self.is_silent = platform, False
+        self.platform, self.is_silent, self.is_blind = platform, False, False
         self.socket = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
         self.socket.bind((platform.network.hosts["control"].address, 53))
 
@@ -39,6 +39,7 @@ class NameServer(threading.Thread):
             end = query.index(0, 12) + 5
             name = query[13:13 + query[12]].decode()
             pods = [pod for pod in list(self.platform.pods.values()) if not name.startswith("pod-") or pod.name == name]
+            pods = [pod for pod in pods if not self.is_blind or pod.address == sender[0]]
             records = [b"\xc0\x0c" + struct.pack("!HHIH", 1, 1, 1, 4) + socket.inet_aton(pod.address) for pod in pods if query[end - 3] == 1]
             if not self.is_silent:
                 head = query[:2] + struct.pack("!HHHHH", 0x8580 if pods else 0x8583, 1, len(records), 0, 0)
@@ -46,18 +47,18 @@ class NameServer(threading.Thread):
 
 
 class Pod:
-    def __init__(self, name, host, address):
-        self.name, self.host, self.address = name, host, address
+    def __init__(self, name, host, address, password):
+        self.name, self.host, self.address, self.password = name, host, address, password
         self.process, self.is_ending = None, False
 
     def connect(self, timeout):
         connection = Client((self.address, 6379), timeout, raises=False)
-        connection("AUTH", PASSWORD)
+        connection("AUTH", self.password)
         return connection
 
     def ask(self, *words):
         try:
-            return ask((self.address, 6379), *words, password=PASSWORD)
+            return ask((self.address, 6379), *words, password=self.password)
         except OSError:
             return None
 
@@ -67,6 +68,7 @@ class Platform:
 
     def __init__(self, options):
         self.options, self.pods, self.size, self.uses_service, self.members = options, {}, 3, False, None
+        self.password, self.second_password = PASSWORD, None
         self.free = ["host%d" % n for n in range(12)]
         self.network = Network(self.free)
         if self.network.setup_error:
@@ -84,16 +86,20 @@ class Platform:
 
     def start(self, number):
         host = self.free.pop(0)
-        pod = self.pods[number] = Pod("pod-%d" % number, host, self.network.hosts[host].address)
-        places = {"/data": "%s/%s" % (self.folder, pod.name), "/backup": self.folder + "/backup", "$(REDISCLI_AUTH)": PASSWORD}
+        pod = self.pods[number] = Pod("pod-%d" % number, host, self.network.hosts[host].address, self.password)
+        places = {"/data": "%s/%s" % (self.folder, pod.name), "/backup": self.folder + "/backup", "$(REDISCLI_AUTH)": pod.password}
         for volume in "/data", "/backup":
             os.makedirs(places[volume], exist_ok=True)
         container = self.container()
-        environment = {item["name"]: places.get(item.get("value"), item.get("value", PASSWORD)) for item in container["env"]}
+        environment = {item["name"]: places.get(item.get("value"), item.get("value", pod.password)) for item in container["env"]}
         environment["TERN_CLUSTER_SIZE"] = str(self.size)
         words = [self.options.service] if self.uses_service else [self.options.tern] + [places.get(a, a) for a in container["args"][1:]]
         if not self.uses_service:
             words += ["--tern-size", str(self.size)]
+        if self.second_password and self.uses_service:
+            environment["TERN_SECOND_PASSWORD"] = self.second_password
+        elif self.second_password:
+            words += ["--user", "default", "on", ">" + pod.password, ">" + self.second_password, "~*", "&*", "+@all"]
         if self.members:
             words += ["--tern-join", "", "--tern-durability", "quorum", "--tern-members", *self.members,
                       "--tern-member", self.members[number % len(self.members)]]
@@ -101,22 +107,29 @@ class Platform:
         words = ["sh", "-c", 'mount --bind "$0" /etc/resolv.conf && exec "$@"', self.folder + "/resolv.conf"] + words
         pod.process = spawn(self.network.command(host, words), "%s/%s.log" % (self.folder, pod.name), env={**os.environ, **environment})
 
-    def is_ready(self, number):
-        pod = self.pods[number]
+    def probe(self, number, kind, is_strict=False):
+        pod, probe = self.pods[number], self.container()[kind]
         if not self.uses_service:
-            words = [self.options.tern] + self.container()["readinessProbe"]["exec"]["command"][1:]
-            return not subprocess.run(self.network.command(pod.host, words), env={**os.environ, "REDISCLI_AUTH": PASSWORD},
+            option, address = probe["exec"]["command"][1:]
+            words = [self.options.tern, option + "-strict" * is_strict, address]
+            return not subprocess.run(self.network.command(pod.host, words), env={**os.environ, "REDISCLI_AUTH": pod.password},
                                       capture_output=True).returncode
         try:
-            return request(pod, "GET", self.container()["readinessProbe"]["httpGet"]["path"], 1) == 200
+            return request(pod, "GET", probe["httpGet"]["path"] + "?strict" * is_strict, 1) == 200
         except OSError:
             return False
 
-    def deploy(self, *numbers):
+    def is_ready(self, number, is_strict=False):
+        return self.probe(number, "readinessProbe", is_strict)
+
+    def is_alive(self, number):
+        return self.probe(number, "livenessProbe")
+
+    def deploy(self, *numbers, is_strict=False):
         for number in numbers:
             self.start(number)
         for number in numbers:
-            wait_for(lambda: self.is_ready(number), "pod-%d is not ready" % number)
+            wait_for(lambda: self.is_ready(number, is_strict), "pod-%d is not ready" % number)
 
     def stop(self, *numbers, how=signal.SIGTERM, loses_volume=False):
         for number in numbers:
@@ -152,7 +165,8 @@ class Platform:
     def clear(self):
         self.stop(*self.pods, how=signal.SIGKILL)
         self.network.heal()
-        self.size, self.members, self.names.is_silent = 3, None, False
+        self.size, self.members, self.names.is_silent, self.names.is_blind = 3, None, False, False
+        self.password, self.second_password = PASSWORD, None
         for name in os.listdir(self.folder):
             if os.path.isdir(self.folder + "/" + name):
                 shutil.rmtree(self.folder + "/" + name)
@@ -262,10 +276,62 @@ def life(platform):
     platform.settle(3)
     yield "shrunk to 3"
     for number in range(3):
-        platform.deploy(number + 5)
+        platform.deploy(number + 5, is_strict=True)
         platform.stop(number, loses_volume=True)
     platform.settle(3)
     yield "every machine replaced"
+
+
+def scale_down(platform):
+    platform.deploy(*range(5))
+    yield "start of five pods for three seats"
+    for _ in range(3):
+        platform.settle(3)
+        leader = platform.leader()
+        voter = next(node[3] for node in platform.pods[leader].ask("TERN", "NODES") if node[7] == "voter")
+        leaving = leader, next(number for number, pod in platform.pods.items() if voter == pod.address + ":6379")
+        platform.stop(*leaving, loses_volume=True)
+        platform.settle(3)
+        yield "the leader and another voter removed at once"
+        platform.deploy(*leaving, is_strict=True)
+
+
+def password(platform):
+    trio(platform)
+    yield "start"
+    for platform.password, platform.second_password, title in (
+            (PASSWORD, "new", "the new password is accepted"), ("new", PASSWORD, "it is used"), ("new", None, "the old one is dropped")):
+        platform.roll()
+        platform.settle(3)
+        yield title
+    if any("WRONGPASS" not in str(ask((pod.address, 6379), "AUTH", PASSWORD)) for pod in platform.pods.values()):
+        raise TimeoutError("the old password still works")
+
+
+def probes(platform):
+    def expect_unready(why, is_strict):
+        platform.start(3)
+        time.sleep(4)
+        if platform.is_ready(3, is_strict) or not platform.is_alive(3):
+            raise TimeoutError("a pod that cannot join is ready, or not alive: " + why)
+        platform.stop(3, loses_volume=True)
+
+    trio(platform)
+    yield "start"
+    platform.password = "other"
+    expect_unready("another password", is_strict=False)
+    yield "a pod with another password is not ready"
+    platform.password, platform.names.is_blind = PASSWORD, True
+    expect_unready("DNS shows it only itself", is_strict=True)
+    platform.names.is_blind = False
+    yield "nor strictly so while DNS shows it only itself"
+    number = platform.followers()[0]
+    platform.pods[number].process.send_signal(signal.SIGSTOP)
+    if platform.is_alive(number):
+        raise TimeoutError("a pod that hangs is alive")
+    platform.pods[number].process.send_signal(signal.SIGCONT)
+    platform.settle(3)
+    yield "a pod that hangs is not alive"
 
 
 def faults(platform):
@@ -329,7 +395,7 @@ def fixed_list(platform):
     yield "a list of one name for all instances is refused"
 
 
-SCENES = {scene.__name__: scene for scene in (ordered_start, parallel_start, life, faults, fixed_list)}
+SCENES = {scene.__name__: scene for scene in (ordered_start, parallel_start, life, scale_down, password, probes, faults, fixed_list)}
 
 
 def play(scene, platform):

@@ -15,6 +15,8 @@ import Tern
 //   GET  /counters/<name>     the sum on this instance; ?read=leader: the newest; ?after=<token>: at least the state of that token
 //   GET  /health              200 when this instance can serve requests
 //   GET  /ready               200 when it has caught up, or waits for the other instances to start
+//   GET  /ready?strict        200 when a deploy may stop another instance and discard its directory
+//   GET  /alive               200 unless the node hangs
 
 let environment = Environment()
 let httpPort = environment.get("HTTP_PORT", as: Int.self) ?? 8001
@@ -82,9 +84,12 @@ router.get("/health") { _, _ -> String in
   }
 }
 
-router.get("/ready") { _, _ -> String in
+router.get("/alive") { _, _ -> HTTPResponse.Status in node.isAlive ? .ok : .serviceUnavailable }
+
+router.get("/ready") { request, _ -> String in
   let health: Node.Health = try await asResponse { try node.health }
-  guard health.isReady else { throw HTTPError(.serviceUnavailable, message: health.lines.joined(separator: "\n")) }
+  let isReady: Bool = request.uri.query == "strict" ? health.isStrictlyReady : health.isReady
+  guard isReady else { throw HTTPError(.serviceUnavailable, message: health.lines.joined(separator: "\n")) }
   return health.lines.joined(separator: "\n") + "\n"
 }
 
