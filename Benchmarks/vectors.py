@@ -81,8 +81,13 @@ class Index:
         return self.server.cpu_nanoseconds() / 1e9
 
     def store(self, vectors, numbers):
-        """Returns the processor time."""
-        return timed(lambda: self.server.client.pipeline(encode("HSET", n, "v", v.tobytes()) for n, v in zip(numbers, vectors)), self.cpu)
+        """Returns the processor time, until the server has linked the vectors and is idle."""
+        began, before = self.cpu(), 0
+        self.server.client.pipeline(encode("HSET", n, "v", v.tobytes()) for n, v in zip(numbers, vectors))
+        while self.cpu() - before > 0.01:
+            before = self.cpu()
+            time.sleep(0.2)
+        return self.cpu() - began
 
     def search(self, queries, ef=None):
         """The keys that were found, the processor time and the wall time."""

@@ -59,6 +59,7 @@ import Testing
   static func operate(_ node: Node) async throws {
     let health: Node.Health = try node.health
     let _: (Bool, Int?, [String]) = (health.isReady, health.tolerance, health.lines)
+    let _: (Bool, Bool) = (health.isStrictlyReady, node.isAlive)
     for member: Node.Member in try node.members where member.isUp && !member.isLeader {
       let _: (Node.Configuration.Endpoint?, String?) = (member.endpoint, member.zone)
       if !member.isVoter { try await node.leader.addMember(member.id) }

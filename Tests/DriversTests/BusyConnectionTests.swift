@@ -27,6 +27,23 @@ import Testing
     }
   }
 
+  /// The pipeline fits into one read. Its scripts are slow until the other client has written.
+  @Test func `another client gets its turn in the middle of a slow pipeline, whose replies all arrive`() throws {
+    let server = try TestHost()
+    let (slow, other) = (try TestClient(port: server.port), try TestClient(port: server.port))
+    let script = """
+      if redis.call('INCR', 'turns') == 1 then redis.call('RPUSH', 'begun', 1) end
+      if redis.call('EXISTS', 'other') == 1 then return 1 end
+      for i = 1, 3000000 do end
+      return 0
+      """
+    let hash = try #require(try slow.command("SCRIPT", "LOAD", script).text)
+    try other.send(RESPCommand.encode("BLPOP", "begun", "0") + RESPCommand.encode("SET", "other", "1"))
+    try slow.send(Array(repeatElement(RESPCommand.encode("EVALSHA", hash, "0"), count: 200).joined()))
+    let replies = try (0..<200).map { _ in try slow.receive() }
+    #expect(replies.first == .integer(0) && replies.last == .integer(1))
+  }
+
   @Test func `waiting and closing clients do not affect the others`() throws {
     let server = try TestHost()
     let clients = try (0..<8).map { _ in try TestClient(port: server.port) }

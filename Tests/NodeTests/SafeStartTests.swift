@@ -53,6 +53,14 @@ import Testing
   private static let lost = Host(start: "a").historyID
   private static let refusal = "-NOMASTERLINK this primary started empty, and the replica at 127.0.0.1 has data of the history "
 
+  @Test(arguments: [true, false])
+  func `a primary with a new host name keeps only a replica waiting that returns to its address`(returns: Bool) throws {
+    let host = Host(isPersistent: true, machine: "2")
+    let replica = try host.connect()
+    #expect(host.ask(replica, "REPLCONF", "capa", returns ? "tern-returning" : "psync2") == "+OK\r\n")
+    #expect(host.ask(replica, "PSYNC", Self.lost, "1000").hasPrefix(Self.refusal) == returns)
+  }
+
   struct Row: Sendable, CustomTestStringConvertible {
     var hasKeys: Bool
     var isWatched: Bool

@@ -15,6 +15,8 @@ import Testing
     (status.state.role, status.state.promise, status.state.isLeaving, status.isOrphaned, status.view) = (.follower, 6, true, true, 99)
     status.campaign = Campaign(epoch: 7, isPreparing: true, founders: ["a", "b"], winner: "other")
     (status.vote, status.barred) = (Vote(epoch: 7, candidate: "run", answer: answer), ["x", "y"])
+    (status.state.defect, status.state.refusesWrites) = ("is out of memory", true)
+    status.instance.keepsData = false
     status.sightings = [Sighting(name: "a", run: "other", address: ServerAddress(host: "fe80::1", port: 7))]
     return status
   }
@@ -44,7 +46,7 @@ import Testing
       var parts: [String] = words[at].split(whereSeparator: { $0 == " " || $0 == "=" }).map { String($0) }
       parts[Int.random(in: parts.indices, using: &random)] = pieces.randomElement(using: &random) ?? ""
       words[at] = parts[0] + "=" + parts.dropFirst().joined(separator: " ")
-      if coordinator.received(words, from: "10.0.0.1", at: "10.0.0.2") { accepted += 1 }
+      if coordinator.received(words, from: "10.0.0.1", at: "10.0.0.2") == nil { accepted += 1 }
       RESPCommand.encode(words: words).withUnsafeBytes { coordinator.linkReceived(link, $0) }
       for case .open(let opened, _) in coordinator.step(local, at: Int64(round) * 200) {
         link = opened

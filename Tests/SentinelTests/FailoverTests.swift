@@ -170,6 +170,15 @@ struct FailoverTests {
     #expect(!world.hasLogged(0, "+try-failover"))
   }
 
+  @Test func `a member's sentinel forgets the address that its node had before the others reached it`() {
+    var world: SentinelWorld = settled(sentinels: 1, quorum: 1)
+    var view: GroupView = GroupView()
+    (view.membersElect, view.own) = (true, ServerAddress(host: "10.0.1.1", port: 6379))
+    world.cores[0].adopt(view, ofMaster: "mymaster", now: world.now)
+    #expect(world.primary(0) == "10.0.1.1")
+    #expect(!world.cores[0].groups[0].replicas.contains { $0.address.host == "10.0.1.0" })
+  }
+
   @Test func `a master is reported up only if it was reported down`() {
     var world = settled()
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster") == SentinelCore.ok)

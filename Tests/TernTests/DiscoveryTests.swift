@@ -19,13 +19,14 @@ import VirtualClock
     var all: [Node] { nodes.withLock { $0.sorted { $0.key < $1.key }.map(\.value) } }
 
     @discardableResult
-    func start(_ number: Int, size: Int = 3, password: String = "secret") async throws -> Node {
+    func start(_ number: Int, size: Int = 3, password: String = "secret", secondPassword: String? = nil) async throws -> Node {
       var cluster: Node.Configuration.Cluster = .discovering(
         by: .custom { [weak self] in self?.all.compactMap { $0.port.map { "127.0.0.1:\($0)" } } ?? [] }, size: size)
       cluster.sentinelPort = firstPort + 6 + number
-      let configuration: Node.Configuration = .init(
+      var configuration: Node.Configuration = .init(
         port: firstPort + number, directory: folder.path + "/\(number)", password: password, cluster: cluster)
-      let node: Node = try await Self.onThread { [clock] in Result { try clock.startNode(configuration) } }.get()
+      configuration.secondPassword = secondPassword
+      let node: Node = try await Self.onThread { [clock, configuration] in Result { try clock.startNode(configuration) } }.get()
       nodes.withLock { $0[number] = node }
       return node
     }
@@ -47,6 +48,21 @@ import VirtualClock
     private static func onThread<Value: Sendable>(_ body: @escaping @Sendable () -> Value) async -> Value {
       await withCheckedContinuation { continuation in Thread { continuation.resume(returning: body()) }.start() }
     }
+  }
+
+  @Test func `the password changes in three deploys, and the cluster never lacks a member`() async throws {
+    let fleet: Fleet = try Fleet()
+    for number in 0...2 { try await fleet.start(number) }
+    try await fleet.settle()
+    for (password, second) in [("secret", "new"), ("new", "secret"), ("new", nil)] {
+      for number in 0...2 {
+        await fleet.stop(number)
+        let node = try await fleet.start(number, password: password, secondPassword: second)
+        try await fleet.settle()
+        #expect(try node.health.isStrictlyReady && node.isAlive)
+      }
+    }
+    for number in 0...2 { await fleet.stop(number) }
   }
 
   @Test func `one instance grows to three, and all are replaced by starting and stopping them`() async throws {

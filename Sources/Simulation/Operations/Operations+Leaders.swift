@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernNode
+internal import TernReplication
 
 /// Slowness and crashes.
 extension Operations {
@@ -19,8 +20,8 @@ extension Operations {
     }
     world.run(for: 1000)
     if world.ledger.leaders.count > leaderships { throw Failure(kind: .election, text: "a busy leader was replaced") }
-    if let count = leader.core?.quorum?.refusals.unacknowledgedReplies, count > 0 {
-      throw Failure(kind: .refusal, text: "\(count) replies were UNCERTAIN, although all members worked")
+    if ask(leader, "INFO", "replication")?.contains("tern_unacknowledged_replies:0") != true {
+      throw Failure(kind: .refusal, text: "replies were UNCERTAIN, although all members worked")
     }
     let spins: Bool = world.draws(0.5)
     if spins { world.occupy(leader, for: 33_000) } else { world.putToSleep(leader.host) }

@@ -1,6 +1,6 @@
 internal import TernEngine
 internal import TernNode
-import TernQuorum
+package import TernQuorum
 
 /// One seed for an ordinary day of a cluster with discovery: one scenario that must need no operator.
 package struct OperationsTrial: Sendable {

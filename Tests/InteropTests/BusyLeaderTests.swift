@@ -1,0 +1,65 @@
+import Foundation
+import SampleSupport
+import TernEngine
+import TestSupport
+import Testing
+
+/// Real processes tell a leader that works from one that hangs.
+@Suite(.timeLimit(.minutes(5))) struct BusyLeaderTests {
+  private static func startCluster(_ lines: [String]) async throws -> (leader: ServerProcess, followers: [ServerProcess]) {
+    let first = try FreePorts.consecutive(3)
+    let join = "tern-join " + (0..<3).map { "127.0.0.1:\(first + $0)" }.joined(separator: " ")
+    var nodes: [ServerProcess] = []
+    for port in first..<first + 3 {
+      nodes.append(try await ServerProcess.start(.tern, configuration: [join, "appendonly yes", "tern-forward yes"] + lines, port: port))
+    }
+    var leader: ServerProcess?
+    try await nodes[0].wait("a cluster", within: .seconds(60)) {
+      for node in nodes {
+        if case let reply = try await node.ask("TERN", "READY", "STRICT"), reply.isError { return reply.text }
+        if try await node.info()["tern_state"] == "leader" { leader = node }
+      }
+      return leader == nil ? "no leader" : nil
+    }
+    return (try #require(leader), nodes.filter { $0 !== leader })
+  }
+
+  @Test func `an endless script is undone at its limit, and the leader stays`() async throws {
+    let (leader, followers) = try await Self.startCluster(["tern-script-time-limit 4000", "tern-quorum-timeout 2500"])
+    let epoch = try await leader.info()["tern_epoch"]
+    let client = try await followers[0].connect(commandTimeout: .seconds(60))
+    let reply = try await client.send("EVAL", "redis.call('SET', 'k', 'v') while true do end", "0")
+    #expect(reply.text?.contains("tern-script-time-limit") == true, "\(reply)")
+    #expect(try await followers[1].ask("EXISTS", "k") == .integer(0))
+    #expect(try await leader.info()["tern_epoch"] == epoch)
+    try await ServerProcess.kill([leader] + followers)
+  }
+
+  @Test func `a leader that hangs without working is replaced`() async throws {
+    let (leader, followers) = try await Self.startCluster(["enable-debug-command yes", "tern-script-time-limit 600000"])
+    let client = try await leader.connect(commandTimeout: .milliseconds(100))
+    _ = try? await client.send("DEBUG", "SLEEP", "600")
+    try await followers[0].wait("another leader", within: .seconds(60)) {
+      for node in followers where try await node.info()["tern_state"] == "leader" { return nil }
+      return "none"
+    }
+    try await ServerProcess.kill([leader] + followers)
+  }
+
+  @Test func `a crashed process counts beside a lost machine`() async throws {
+    let (leader, followers) = try await Self.startCluster([])
+    #expect(try await leader.ask("SET", "k", "v").text == "OK")
+    var survivor = followers[0]
+    // A slow disk makes it give up its record for a while.
+    try await survivor.wait("a boot record", within: .seconds(60)) {
+      survivor.signal(SIGSTOP)
+      if FileManager.default.fileExists(atPath: survivor.directory.file("tern-quorum.boot")) { return nil }
+      survivor.signal(SIGCONT)
+      return "none"
+    }
+    try await ServerProcess.kill([leader, survivor])
+    survivor = try await survivor.restarted()
+    try await survivor.wait("the value", within: .seconds(60)) { (try? await survivor.ask("GET", "k").text) == "v" ? nil : "no leader" }
+    try await ServerProcess.kill([survivor, followers[1]])
+  }
+}
