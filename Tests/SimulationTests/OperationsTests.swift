@@ -8,7 +8,8 @@ import Testing
 
 /// What probes and the doctor say, and what a cluster does without an operator.
 @Suite struct OperationsTests {
-  @Test(arguments: 1...16 as ClosedRange<UInt64>)
+  /// In seed 121, writes wait for a handover that fails.
+  @Test(arguments: Array(1...16 as ClosedRange<UInt64>) + [121])
   func `an ordinary day needs no operator`(seed: UInt64) {
     let report = OperationsTrial(seed: seed).run()
     #expect(report.violations.isEmpty, "tern-simulate --operations --seed \(seed): \(report.violations)")

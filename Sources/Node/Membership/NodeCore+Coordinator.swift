@@ -109,7 +109,8 @@ extension NodeCore {
     case .drain(let isOn):
       coordination.isDraining = isOn
       if isOn { engine.startPause(.election, until: .max, allCommands: false) } else { engine.endPause(.election) }
-      afterCommands()
+      // The end of the pause executes the writes that waited.
+      holdNewOutput()
     case .change(let change):
       if case .success(let new)? = quorum.machine?.membership(after: change, now: steadyTime) { append(new) { _ in } }
     case .recordMembers: recordMembers()

@@ -88,6 +88,7 @@ extension NodeCore {
 
   /// After this call the log no longer grows.
   package func resignFromQuorum() {
+    if leads { holdNewOutput() }
     stepQuorum { $0.resign("the node is ending") }
     coordination?.hasResigned = true
     coordination?.handedOver?("UNCERTAIN the node is ending; the handover may or may not succeed")
