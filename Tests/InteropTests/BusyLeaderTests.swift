@@ -11,7 +11,7 @@ import Testing
     let join = "tern-join " + (0..<3).map { "127.0.0.1:\(first + $0)" }.joined(separator: " ")
     var nodes: [ServerProcess] = []
     for port in first..<first + 3 {
-      nodes.append(try await ServerProcess.start(.tern, configuration: [join, "appendonly yes", "tern-forward yes"] + lines, port: port))
+      nodes.append(try await ServerProcess.start(.tern, configuration: [join, "appendonly yes"] + lines, port: port))
     }
     var leader: ServerProcess?
     try await nodes[0].wait("a cluster", within: .seconds(60)) {
@@ -21,11 +21,14 @@ import Testing
       }
       return leader == nil ? "no leader" : nil
     }
+    for node in nodes { #expect(try await node.ask("CONFIG", "SET", "tern-forward", "yes").text == "OK") }
     return (try #require(leader), nodes.filter { $0 !== leader })
   }
 
   @Test func `an endless script is undone at its limit, and the leader stays`() async throws {
-    let (leader, followers) = try await Self.startCluster(["tern-script-time-limit 4000", "tern-quorum-timeout 2500"])
+    let (leader, followers) = try await Self.startCluster([
+      "tern-script-time-limit 4000", "tern-quorum-timeout 2500", "busy-reply-threshold 500",
+    ])
     let epoch = try await leader.info()["tern_epoch"]
     let client = try await followers[0].connect(commandTimeout: .seconds(60))
     let reply = try await client.send("EVAL", "redis.call('SET', 'k', 'v') while true do end", "0")
