@@ -189,7 +189,7 @@ class Cluster:
             if not self.sentinels:
                 text += ["tern-join " + members, "tern-size %d" % len(self.nodes), "tern-forward yes", "tern-election-timeout %d" % self.down_after]
             elif self.is_quorum:
-                text += ["tern-durability quorum", "tern-members " + members]
+                text += ["tern-durability quorum", "tern-members " + members, "tern-elections sentinels"]
             elif self.node(host) != first:
                 text.append("replicaof %s %d" % first)
             self.write("node", host, [*text, *lines])

@@ -12,7 +12,10 @@ import Testing
 
     static func lines(_ ports: [Int]) -> [String] {
       let members = ports.map { "127.0.0.1:\($0)" }.joined(separator: " ")
-      return ["tern-durability quorum", "tern-members \(members)", "save ''", "appendonly yes", "tern-quorum-timeout 3000"]
+      return [
+        "tern-durability quorum", "tern-members \(members)", "save ''", "appendonly yes", "tern-quorum-timeout 3000",
+        "tern-elections sentinels",
+      ]
     }
 
     init() async throws {

@@ -18,7 +18,10 @@ import Testing
       for port in ports {
         servers.append(
           try await ServerProcess.start(
-            .tern, configuration: ["tern-durability quorum", "tern-members \(members)", "save \"\"", "tern-quorum-timeout 2000"] + lines,
+            .tern,
+            configuration: [
+              "tern-durability quorum", "tern-members \(members)", "save \"\"", "tern-quorum-timeout 2000", "tern-elections sentinels",
+            ] + lines,
             port: port))
       }
     }
