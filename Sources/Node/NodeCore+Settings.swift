@@ -84,7 +84,7 @@ extension NodeCore {
     set(.notLeader, isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false)
     if gates.contains(.notLeader) { quorum?.updateNotLeaderText(leader: upstream.primary) }
     relay?.follower.updateDeferralRules()
-    set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.configuration.graceMilliseconds ?? 0)))
+    set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.grace(at: steadyTime) ?? 0)))
     set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart || safeStart.reclaim != nil)
     if hasMadeRoom { set(.loading, isReceivingSync) }
     // Without data there is nothing stale to serve. While new data arrive, clients get LOADING.

@@ -17,7 +17,8 @@ struct MemberObserver {
   /// Looks for reasons why the node could not vote or take writes. Called at each tick.
   mutating func examine(_ node: NodeCore) {
     let (engine, configuration): (Engine, Configuration) = (node.engine, node.configuration)
-    let stored: Int64 = configuration.appendfsync == .no || node.aof.isRewriting ? node.aof.writtenOffset : node.aof.syncedOffset
+    let maySkipSyncs: Bool = configuration.appendfsync == .no || configuration.noAppendfsyncOnRewrite || node.aof.isRewriting
+    let stored: Int64 = maySkipSyncs ? node.aof.writtenOffset : node.aof.syncedOffset
     if !node.aof.isCurrent || stored >= min(diskTarget.offset, engine.log.endOffset) {
       diskTarget = (engine.log.endOffset, node.steadyTime)
     }

@@ -109,6 +109,9 @@ extension QuorumNode {
   /// How long a client waits for the quorum or the leader. The time in which a member was busy does not count.
   func timeout(at clock: Int64) -> Int64 { busyTime.stretch(configuration.timeoutMilliseconds, now: clock) }
 
+  /// How long after the end of the lease the program's writes are still accepted.
+  func grace(at clock: Int64) -> Int64 { busyTime.stretch(configuration.graceMilliseconds, now: clock) }
+
   /// By the steady clock.
   func nextDeadline(oldestHeld: Int64?, leads: Bool) -> Int64? {
     guard let machine else { return nil }
@@ -119,7 +122,7 @@ extension QuorumNode {
     // The gate for the program's writes shuts then.
     let leaseEnd = leadership.leaseEnd
     if leads, leaseEnd != .max, !engine.gates.contains(.noLease) {
-      next = min(next ?? .max, max(leaseEnd + configuration.graceMilliseconds, clock))
+      next = min(next ?? .max, max(leaseEnd + grace(at: clock), clock))
     }
     return next
   }

@@ -36,30 +36,36 @@ extension Node {
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var members: [Member] {
-    get throws(TernError) {
-      try enterCoreTyped(refuses: false) { core in core.clusterReport?.members ?? [] }.map {
-        Member(
-          id: $0.name, endpoint: $0.address.map { .init(host: $0.host, port: $0.port) }, zone: $0.zone.isEmpty ? nil : $0.zone,
-          isLeader: $0.role == .leader, isVoter: $0.role == .leader || $0.role == .voter, isUp: $0.isUp)
-      }
-    }
+    get throws(TernError) { try enterCoreTyped(refuses: false) { Member.all(of: $0) } }
   }
 
   /// The state of the cluster as this node sees it.
   ///
   /// - Throws: ``TernError/Code/reentrant``, ``TernError/Code/notRunning``.
   public var health: Health {
-    get throws(TernError) {
-      try enterCoreTyped(refuses: false) { core in
-        Health(
-          tolerance: core.clusterReport?.tolerance, isReady: core.status.unreadiness == nil,
-          isStrictlyReady: core.status.unreadiness(isStrict: true) == nil, lines: core.status.diagnosis)
-      }
-    }
+    get throws(TernError) { try enterCoreTyped(refuses: false) { Health(of: $0) } }
   }
 
   /// For a liveness probe: false if the node has been unresponsive for five seconds. It never waits, and does not depend on other instances.
   public var isAlive: Bool { host.effects.ticker.silence < 5000 }
+}
+
+extension Node.Member {
+  fileprivate static func all(of core: NodeCore) -> [Node.Member] {
+    (core.clusterReport?.members ?? []).map {
+      Node.Member(
+        id: $0.name, endpoint: $0.address.map { .init(host: $0.host, port: $0.port) }, zone: $0.zone.isEmpty ? nil : $0.zone,
+        isLeader: $0.role == .leader, isVoter: $0.role == .leader || $0.role == .voter, isUp: $0.isUp)
+    }
+  }
+}
+
+extension Node.Health {
+  fileprivate init(of core: NodeCore) {
+    self.init(
+      tolerance: core.clusterReport?.tolerance, isReady: core.status.unreadiness == nil,
+      isStrictlyReady: core.status.unreadiness(isStrict: true) == nil, lines: core.status.diagnosis)
+  }
 }
 
 /// Changes of the cluster by hand. With discovery they are rarely needed, as the leader keeps the voters complete.
