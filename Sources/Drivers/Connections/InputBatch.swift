@@ -54,6 +54,7 @@ final class InputBatch: @unchecked Sendable {
     let mayShowEarlier = core.answeredOffset == .min && core.releasedOffset == .max
     for i in 0..<clients.count where clients[i].isOnlyGathered {
       let session = inputs[i].session
+      if core.isMemberLink(session) { continue }
       guard session.held == nil, session.reply.count == 0 || mayShowEarlier, core.engine.executeBesideScript(inputs + i) else { continue }
       clients[i].sendBesideScript(session, core.engine)
       if inputs[i].consumed == inputs[i].count { clients[i].leaveBatch() }

@@ -76,7 +76,8 @@ final class BusyService {
       listeners = host.listeners.sockets
       host.listeners.admissions.openArriving(host.core, now: host.core.engine.now)
     }
-    let held: [ClientConnection] = host.core.engine.sessions.values.compactMap(\.connection).filter { isHeld($0.loop) }
+    let held: [ClientConnection] = host.core.engine.sessions.values
+      .filter { !host.core.isMemberLink($0) }.compactMap(\.connection).filter { isHeld($0.loop) }
     clients = held.filter(\.isClean)
     watched = listeners.map { pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0) } + clients.map(Self.watching)
   }

@@ -23,7 +23,7 @@ package final class Scripting {
   /// In a snapshot's engine: a script has called a command that needs more than data.
   var needsNode = false
   /// The request that is being answered during a script must be repeated afterwards.
-  package var leavesRequest = false
+  var leavesRequest = false
 
   package init() {}
 

@@ -27,6 +27,8 @@ final class ClientLimit: NodePart {
     surplus.removeAll { $0.session === session }
   }
 
+  func isMember(_ session: Session) -> Bool { memberLinks.contains(session.id) }
+
   func forget(_ session: Session) {
     if !memberLinks.isEmpty { memberLinks.remove(session.id) }
     guard session.gates.contains(.surplus) else { return }
@@ -47,4 +49,9 @@ final class ClientLimit: NodePart {
     engine.sessions.touch(session)
     disconnect(session)
   }
+}
+
+extension NodeCore {
+  /// Whether the session is another member's link. It waits for a long script, since BUSY would end it.
+  package func isMemberLink(_ session: Session) -> Bool { clientLimit.isMember(session) }
 }

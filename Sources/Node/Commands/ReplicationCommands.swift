@@ -82,8 +82,6 @@ enum ReplicationCommands {
       return
     }
     if call.session.gates.contains(.loader) { return }
-    // The other members know that this one is busy, and wait. An error would end their links.
-    if node.quorum != nil, call.engine.gates.contains(.busy) { return call.engine.scripting.leavesRequest = true }
     if node.quorum != nil, call.count == 4, call.is(1, "TERN-DIGEST") {
       return node.checks.note(UInt64(call.text(3)), id: Int64(call.text(2)), of: node.quorum?.leadership.members[Int(call.session.id)])
     }
