@@ -1,4 +1,4 @@
-internal import TernEngine
+package import TernEngine
 
 /// Applies `maxclients`, and keeps room for the other members of a quorum and for probes.
 ///
