@@ -37,10 +37,10 @@ import Testing
   }
 
   @Test(arguments: [
-    ("", 1400), ("tern-sentinel-down-after 5000", 1400), ("tern-sentinel-down-after 600", 600), ("tern-sentinel-down-after 30000", 30_000),
+    ("", 1400), ("tern-sentinel-down-after 600", 1400), ("tern-sentinel-down-after 30000", 1400),
     ("tern-sentinel-down-after 30000\ntern-election-timeout 3000", 3000),
   ])
-  func `the election timeout follows a down-after that is shorter or longer`(lines: String, timeout: Int) throws {
+  func `the election timeout does not depend on down-after`(lines: String, timeout: Int) throws {
     #expect(try announced(Self.cluster + lines).electionTimeout == timeout)
   }
 
