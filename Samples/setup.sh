@@ -1,7 +1,8 @@
-# Sourced by the scripts that build Tern: installs missing packages on Debian and Ubuntu, and has the options of the build.
+# Sourced by the scripts that build Tern: installs missing packages on Debian, Ubuntu and macOS, and has the options of the build.
+# They must work with the bash 3.2 and the BSD tools of macOS.
 
 swift_minimum=6.2
-swift_page=https://www.swift.org/install/linux/
+swift_page=https://www.swift.org/install/
 
 tern_root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 
@@ -13,6 +14,16 @@ note() { printf '%s  == %s\n' "$(elapsed)" "$*"; }
 fail() {
   printf '%s\n' "$@" >&2
   exit 1
+}
+
+is_macos() { [ "$(uname -s)" = Darwin ]; }
+
+# is_at_least VERSION MINIMUM
+is_at_least() { [ "$(printf '%s\n%s\n' "$2" "$1" | sort -t . -n -k 1,1 -k 2,2 -k 3,3 | head -n 1)" = "$2" ]; }
+
+# time_limited SECONDS COMMAND…: macOS has no `timeout`.
+time_limited() {
+  if command -v timeout >/dev/null 2>&1; then timeout --foreground --kill-after=10 "$@"; else perl -e 'alarm shift; exec @ARGV or die' "$@"; fi
 }
 
 # A Swift toolchain of version $swift_minimum or later, in PATH or where swiftly puts it.
@@ -31,7 +42,7 @@ need_swift() {
       "put its 'swift' in PATH, and start this script again."
   version=$(swift --version 2>/dev/null | sed -n 's/.*Swift version \([0-9][0-9.]*\).*/\1/p' | head -n 1)
   [ -n "$version" ] || fail "'$(command -v swift)' does not report its version; this package needs Swift $swift_minimum or later ($swift_page)."
-  if [ "$(printf '%s\n%s\n' "$swift_minimum" "$version" | sort -V | head -n 1)" != "$swift_minimum" ]; then
+  if ! is_at_least "$version" "$swift_minimum"; then
     fail "Swift $version is too old. Install version $swift_minimum or later from $swift_page"
   fi
 }
@@ -50,9 +61,32 @@ as_root() {
   fi
 }
 
+# Takes Debian's names. Those that are not listed come with macOS, or are not used there.
+need_formulae() {
+  local package formula
+  for package in "$@"; do
+    case $package in
+      liblz4-dev) formula=lz4 ;;
+      pkg-config) formula=pkgconf ;;
+      redis-*) formula=redis ;;
+      libssl-dev) formula=openssl@3 ;;
+      python3-venv) formula=python ;;
+      *) continue ;;
+    esac
+    command -v brew >/dev/null 2>&1 || fail "Homebrew is missing, which installs $formula. See https://brew.sh"
+    [ ! -d "$(brew --prefix)/opt/$formula" ] || continue
+    note "installing $formula with Homebrew"
+    brew install "$formula" </dev/null || fail "'brew install $formula' failed."
+  done
+}
+
 # need_packages PACKAGE…: installs missing packages without starting their services.
 need_packages() {
   local package missing=() status=0
+  if is_macos; then
+    need_formulae "$@"
+    return
+  fi
   if ! command -v dpkg-query >/dev/null 2>&1 || ! command -v apt-get >/dev/null 2>&1; then
     note "this is not Debian or Ubuntu; make sure that you have the equivalents of: $*"
     return 0
@@ -77,6 +111,8 @@ if [ ! -e "$policy" ]; then
   printf '#!/bin/sh\nexit 101\n' >"$policy"
   chmod 755 "$policy"
 fi
+# A new system has no lists of packages yet. If they are merely old, the second attempt helps.
+apt-get install --simulate "$@" >/dev/null 2>&1 || apt-get update -q </dev/null
 apt-get install -y -q --no-install-recommends "$@" </dev/null ||
   { apt-get update -q </dev/null && apt-get install -y -q --no-install-recommends "$@" </dev/null; } || exit 1
 for package in "$@"; do
@@ -136,12 +172,13 @@ build_simulator() {
 # Reads SwiftPM's output, whose own count of steps says little: most are over when the longest begins. The stages here are the chain of
 # modules that wait for each other. SwiftPM names a module when it has finished.
 show_progress() {
-  local line status printed=$SECONDS stage="1 of 7: fetching packages"
+  local line status began printed=$SECONDS stage="1 of 7: fetching packages"
   printf '%s  %s\n' "$(elapsed)" "$stage"
   while :; do
-    status=0
+    status=0 began=$SECONDS line=
     IFS= read -r -t 10 line || status=$?
-    [ "$status" = 0 ] || [ "$status" -gt 128 ] || return 0
+    # bash 3.2 reports a timeout as the end of the input, so the time must tell them apart.
+    [ "$status" = 0 ] || [ $((SECONDS - began)) -ge 9 ] || return 0
     case $line in
       "Building for"*) stage="2 of 7: the script interpreter" ;;
       *"] Compiling TernLua "*) stage="3 of 7: the engine, which takes half of the time" ;;

@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
 need_swift
 products=$(cd "${1:-.build/release}" && pwd -P)
-tools=$(dirname "$(readlink -f "$(command -v swift)")")
+tools=$(dirname "$(if is_macos; then xcrun --find docc; else readlink -f "$(command -v swift)"; fi)")
 [ -x "$tools/docc" ] || fail "error: documentation: the toolchain in $tools has no docc"
 
 work=$(mktemp -d)

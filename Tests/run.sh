@@ -8,6 +8,9 @@ set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
 cd "$tern_root"
 
+# macOS begins with 256 open files.
+[ "$(ulimit -n)" = unlimited ] || [ "$(ulimit -n)" -ge 1024 ] || ulimit -n 10240
+
 need_swift
 need_build_packages
 need_packages redis-server redis-sentinel redis-tools lua5.1 curl openssl libssl-dev
@@ -15,7 +18,7 @@ for program in redis-server redis-sentinel redis-cli; do
   command -v "$program" >/dev/null 2>&1 || fail "$program is missing; see https://redis.io/docs/latest/operate/oss_and_stack/install/"
 done
 redis_version=$("${TERN_REDIS_SERVER:-redis-server}" --version | sed -n 's/.*v=\([0-9][0-9.]*\).*/\1/p')
-if [ "$(printf '%s\n7.0\n' "$redis_version" | sort -V | head -n 1)" != 7.0 ]; then
+if ! is_at_least "$redis_version" 7.0; then
   fail "The tests need Redis 7.0 or later, and ${TERN_REDIS_SERVER:-redis-server} is ${redis_version:-of an unknown version}." \
     "See https://redis.io/docs/latest/operate/oss_and_stack/install/"
 fi
@@ -67,10 +70,10 @@ fi
 tests() {
   local run=("$products/ternPackageTests.xctest" --testing-library swift-testing) limit=${TERN_TEST_SECONDS_MAX:-1800} result=0
   [ -f "${run[0]}" ] || run=(swift test --skip-build --disable-xctest --scratch-path "$(dirname "$products")" -c "$(basename "$products")")
-  timeout --foreground --kill-after=10 "$limit" "${run[@]}" ${skipped[@]+"${skipped[@]}"} "$@" || result=$?
+  time_limited "$limit" "${run[@]}" ${skipped[@]+"${skipped[@]}"} "$@" || result=$?
   case $result in
     0 | 1) ;; # The summary says what failed.
-    124 | 137) echo "error: the tests did not end within $limit s, or were killed" ;;
+    124 | 137 | 142) echo "error: the tests did not end within $limit s, or were killed" ;;
     *) echo "error: the tests ended with status $result" ;;
   esac
   return "$result"

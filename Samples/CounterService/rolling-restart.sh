@@ -58,18 +58,21 @@ newest() {
   echo "$sum"
 }
 
+# The `date` of macOS has whole seconds only.
+nanoseconds() { date +%s%N | sed 's/N$/000000000/'; }
+
 # Counts until the file 'stop' is there, through one instance after the other. 200: acknowledged. 503, or no connection: certainly not
 # counted. Everything else: not known.
 count() {
   local acknowledged=0 refused=0 unknown=0 longest=0 last now status
   local i=$1
-  last=$(date +%s%N)
+  last=$(nanoseconds)
   while [ ! -e "$work/stop" ]; do
     i=$((i % 3 + 1))
     status=$(curl -s -o /dev/null -w '%{http_code}' --max-time 30 -X POST "$(url $i)/counters/visits") && code=0 || code=$?
     if [ "$status" = 200 ]; then
       acknowledged=$((acknowledged + 1))
-      now=$(date +%s%N)
+      now=$(nanoseconds)
       [ $((now - last)) -gt $longest ] && longest=$((now - last))
       last=$now
     elif [ "$status" = 503 ] || [ $code = 7 ]; then
@@ -96,10 +99,10 @@ sleep 2
 for round in $(seq "$rounds"); do
   for i in 1 2 3; do
     echo "round $round: instance $i ends ($signal) and starts again"
-    began=$(date +%s%N)
+    began=$(nanoseconds)
     kill -$signal "${pids[$i]}"
     wait "${pids[$i]}" 2>/dev/null || true
-    echo "  ended within $((($(date +%s%N) - began) / 1000000)) ms"
+    echo "  ended within $((($(nanoseconds) - began) / 1000000)) ms"
     start $i
     wait_until_healthy $i
     sleep 1

@@ -4,6 +4,14 @@ enum LoopbackPorts {
   /// How long the servers of a run that was killed have to end (the watchdog gives them two seconds).
   private static let timeout = Duration.seconds(4)
 
+  /// Redis's documentation uses 5000, but AirPlay has that port on most Macs.
+  static func forSentinels() async -> Int {
+    let isFree: Bool? = try? await waitUntil("a free port", within: timeout) { () -> Attempt<Bool> in
+      LoopbackPort.trouble(with: 5000).map { .missing($0) } ?? .done(true)
+    }
+    return isFree == true ? 5000 : 26379
+  }
+
   /// Fails, naming every member whose port another program listens on.
   static func requireFree(_ members: [ClusterLayout.Member]) async throws {
     do {

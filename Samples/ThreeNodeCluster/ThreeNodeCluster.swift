@@ -21,8 +21,8 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var directory = "cluster"
   @Option(help: "redis-0 listens on this port, redis-1 and redis-2 on the next two.")
   var basePort = 6379
-  @Option(help: "sentinel-0 listens on this port, sentinel-1 and sentinel-2 on the next two.")
-  var sentinelBasePort = 5000
+  @Option(help: "sentinel-0 listens on this port, sentinel-1 and sentinel-2 on the next two. (default: 5000, or 26379 if that is taken)")
+  var sentinelBasePort: Int?
   @Option(help: "The web consoles listen on this port and the next five; 0: there are none. A port that is taken is left out.")
   var consoleBasePort = 8080
   @Option(
@@ -61,6 +61,7 @@ struct ThreeNodeCluster: AsyncParsableCommand {
   var plain = false
 
   func validate() throws {
+    let sentinelBasePort: Int = sentinelBasePort ?? 5000
     guard (1...65533).contains(basePort), (1...65533).contains(sentinelBasePort) else {
       throw ValidationError("--base-port and --sentinel-base-port are from 1 to 65533")
     }
@@ -83,7 +84,8 @@ struct ThreeNodeCluster: AsyncParsableCommand {
 
   func run() async throws {
     do {
-      let layout = ClusterLayout(directory: directory, basePort: basePort, sentinelBasePort: sentinelBasePort)
+      let sentinelPort: Int = if let sentinelBasePort { sentinelBasePort } else { await LoopbackPorts.forSentinels() }
+      let layout = ClusterLayout(directory: directory, basePort: basePort, sentinelBasePort: sentinelPort)
       let programs = try programs(for: layout)
       // Held until the process ends, so that two runs never write the same files.
       let lock = try DirectoryLock(layout.directory)
