@@ -40,7 +40,6 @@ spec:
             - {name: HTTP_PORT, value: "8080"}
             - {name: TERN_PORT, value: "6379"}
             - {name: TERN_DIRECTORY, value: /data}
-            - {name: TERN_BACKUP, value: /backup}
             - {name: TERN_CLUSTER_JOIN, value: counter-peers}
             - {name: TERN_CLUSTER_SIZE, value: "3"}
             - name: TERN_PASSWORD
@@ -65,10 +64,6 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
-            - {name: backup, mountPath: /backup}
-      volumes:
-        - name: backup
-          persistentVolumeClaim: {claimName: counter-backup}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -76,15 +71,6 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 2Gi}
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: counter-backup
-spec:
-  accessModes: [ReadWriteMany]
-  resources:
-    requests: {storage: 10Gi}
 ---
 apiVersion: v1
 kind: Service

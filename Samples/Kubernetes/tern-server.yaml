@@ -39,7 +39,7 @@ spec:
           args: [
             tern-server, --dir, /data, --appendonly, "yes", --save, "",
             --tern-join, tern-peers, --tern-size, "3", --tern-forward, "yes", --tern-cluster, mymaster,
-            --requirepass, $(REDISCLI_AUTH), --masterauth, $(REDISCLI_AUTH), --tern-backup-dir, /backup,
+            --requirepass, $(REDISCLI_AUTH), --masterauth, $(REDISCLI_AUTH),
           ]
           env:
             - name: REDISCLI_AUTH
@@ -67,10 +67,6 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: data, mountPath: /data}
-            - {name: backup, mountPath: /backup}
-      volumes:
-        - name: backup
-          persistentVolumeClaim: {claimName: tern-backup}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -78,16 +74,6 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 2Gi}
----
-# The leader writes the continuous backup, so all instances need this volume.
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: tern-backup
-spec:
-  accessModes: [ReadWriteMany]
-  resources:
-    requests: {storage: 10Gi}
 ---
 # One name for all instances, including those that are not ready.
 apiVersion: v1

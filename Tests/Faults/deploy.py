@@ -87,15 +87,16 @@ class Platform:
     def start(self, number):
         host = self.free.pop(0)
         pod = self.pods[number] = Pod("pod-%d" % number, host, self.network.hosts[host].address, self.password)
-        places = {"/data": "%s/%s" % (self.folder, pod.name), "/backup": self.folder + "/backup", "$(REDISCLI_AUTH)": pod.password}
-        for volume in "/data", "/backup":
-            os.makedirs(places[volume], exist_ok=True)
+        places = {"/data": "%s/%s" % (self.folder, pod.name), "$(REDISCLI_AUTH)": pod.password}
+        os.makedirs(places["/data"], exist_ok=True)
         container = self.container()
         environment = {item["name"]: places.get(item.get("value"), item.get("value", pod.password)) for item in container["env"]}
         environment["TERN_CLUSTER_SIZE"] = str(self.size)
         words = [self.options.service] if self.uses_service else [self.options.tern] + [places.get(a, a) for a in container["args"][1:]]
+        environment["TERN_BACKUP"] = self.folder + "/backup"
+        os.makedirs(environment["TERN_BACKUP"], exist_ok=True)
         if not self.uses_service:
-            words += ["--tern-size", str(self.size)]
+            words += ["--tern-size", str(self.size), "--tern-backup-dir", environment["TERN_BACKUP"]]
         if self.second_password and self.uses_service:
             environment["TERN_SECOND_PASSWORD"] = self.second_password
         elif self.second_password:
