@@ -28,7 +28,7 @@ let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [
 /// parser, the table and the commands as one module (no call on the hot path is left uninlined).
 let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
-  "CTern", "CLua", "CLZ4", "Wire", "Lua", "DataTypes", "Index", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel",
+  "CTern", "CLZ4", "System", "Wire", "Lua", "DataTypes", "Index", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel",
   "Sharding", "Documents", "Vectors", "QueryLanguage", "QueryEngine",
   "Settings", "Storage", "Membership", "Node", "Mirror", "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices",
   "TernHummingbird", "Web", "TernConsole", "tern-server", "Generator", "TernJSON", "TernSearch",
@@ -103,13 +103,13 @@ let package = Package(
   ],
   targets: [
     .target(name: "CTern", path: "Sources/CTern"),
-    .systemLibrary(name: "CLua", path: "Sources/CLua"),
     .systemLibrary(name: "CLZ4", path: "Sources/CLZ4", pkgConfig: "liblz4", providers: [.apt(["liblz4-dev"]), .brew(["lz4"])]),
     .target(name: "CTernOpenSSL", path: "Sources/TLS/Loader"),
     // The files that a browser loads.
     .target(name: "CTernPage", path: "Sources/Web/Page", exclude: ["assets"]),
     tern("Wire", [], hot),
-    tern("Lua", ["CLua"], hot),
+    tern("System", ["CTern"], hot),
+    tern("Lua", ["CTern"], hot),
     .target(
       name: "TernEngine", dependencies: ["CTern", "TernWire", "TernLua"], path: "Sources", exclude: otherFolders + ["README.md"],
       sources: engineFolders, swiftSettings: hot),
@@ -140,7 +140,7 @@ let package = Package(
     tern("Mirror", ["TernEngine", "TernPersistence", "TernNode", "TernSharding"], hot),
     tern(
       "Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernNode", "TernSentinel"], hot),
-    tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "TernMirror", "CTern"], hot),
+    tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "TernMirror", "TernSystem", "CTern"], hot),
     tern("TLS", ["TernDrivers", "CTernOpenSSL"], hot, exclude: ["Loader"]),
     tern("Tern", ["TernDrivers", "TernIndex", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot),
     tern("TernTesting", ["Tern", "TernNode", "TernSimulation"], cold),
@@ -173,7 +173,7 @@ let package = Package(
     .executableTarget(
       name: "tern-server",
       dependencies: [
-        "CTern", "TernDrivers", "TernEngine", "TernNode", "TernPersistence", "TernSentinel", "TernTLS", "TernWeb", "TernDocuments",
+        "TernDrivers", "TernEngine", "TernNode", "TernPersistence", "TernSentinel", "TernTLS", "TernWeb", "TernDocuments",
         "TernQueryEngine",
       ],
       path: "Sources/tern-server", swiftSettings: cold,
@@ -202,7 +202,7 @@ let package = Package(
       name: "FuzzTargets", dependencies: ["TernPersistence", "TernDocuments", "TernQueryLanguage"], path: "Tests/Fuzz/Targets",
       swiftSettings: settings),
     program("tern-fuzz", "Tests/Fuzz/Run", ["FuzzTargets"], settings),
-    tests("PersistenceTests", ["TernPersistence", "FuzzTargets", "TestSupport"]),
+    tests("PersistenceTests", ["TernPersistence", "TernSystem", "FuzzTargets", "TestSupport"]),
     .target(
       name: "SimulationTrials", dependencies: ["TernMembership", "TernReplication", "TernSentinel", "TernSimulation", "TernNode"],
       path: "Tests/Simulate/Trials",
@@ -216,7 +216,7 @@ let package = Package(
     program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials", "MirrorTrials"]),
     tests("SimulationTests", ["TernSimulation", "TernNode", "SimulationTrials"]),
     tests("MirrorTests", ["TernMirror", "MirrorTrials"]),
-    tests("DriversTests", ["TernDrivers", "CTern", "TestSupport", nio("NIOConcurrencyHelpers")]),
+    tests("DriversTests", ["TernDrivers", "TestSupport", nio("NIOConcurrencyHelpers")]),
     tests("TernTests", ["Tern", "TernTesting", "TestSupport", "VirtualClock"] + traitTools),
     tests("CollectionTests", ["Tern", "TernIndex", "TernTesting", "TestSupport", "VirtualClock", logging]),
     tests("DocumentTests", ["TernEngine", "TernDocuments", "TestSupport"]),

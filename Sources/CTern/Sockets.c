@@ -1,121 +1,167 @@
 #define _GNU_SOURCE
-#include "CTernSockets.h"
-
-#include <errno.h>
+#include <arpa/inet.h>
 #include <fcntl.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <string.h>
 #include <sys/socket.h>
+#include <sys/un.h>
 #include <unistd.h>
 
-#if !defined(__linux__)
-static int tern_prepare(int descriptor, int is_socket) {
-  if (descriptor < 0) return -1;
+#include "CTernSystem.h"
+#include "Results.h"
+
+_Static_assert(sizeof(struct sockaddr_storage) == sizeof((struct tern_address *)0)->storage, "an address fits");
+
+#define NATIVE(address) ((struct sockaddr *)(address)->storage)
+
+static void set_option(int descriptor, int level, int name, int value) { setsockopt(descriptor, level, name, &value, sizeof value); }
+
+// Linux sets these properties when it creates a descriptor. Elsewhere that is a second step.
+#if defined(__linux__)
+enum { creation_flags = SOCK_NONBLOCK | SOCK_CLOEXEC, send_flags = MSG_DONTWAIT | MSG_NOSIGNAL, keepalive_idle = TCP_KEEPIDLE };
+
+static int prepared(int descriptor) { return descriptor; }
+static int accept_next(int descriptor, struct tern_address *from) { return accept4(descriptor, NATIVE(from), &from->length, creation_flags); }
+static int make_pipe(int descriptors[2]) { return pipe2(descriptors, O_NONBLOCK | O_CLOEXEC); }
+#else
+enum { creation_flags = 0, send_flags = MSG_DONTWAIT, keepalive_idle = TCP_KEEPALIVE };
+
+static int prepared(int descriptor) {
+  if (descriptor < 0) return descriptor;
   fcntl(descriptor, F_SETFD, FD_CLOEXEC);
-  fcntl(descriptor, F_SETFL, fcntl(descriptor, F_GETFL) | O_NONBLOCK);
-#if defined(SO_NOSIGPIPE)
-  int on = 1;
-  if (is_socket) setsockopt(descriptor, SOL_SOCKET, SO_NOSIGPIPE, &on, sizeof on);
-#endif
+  fcntl(descriptor, F_SETFL, O_NONBLOCK);
+  set_option(descriptor, SOL_SOCKET, SO_NOSIGPIPE, 1);
   return descriptor;
 }
+static int accept_next(int descriptor, struct tern_address *from) { return accept(descriptor, NATIVE(from), &from->length); }
+static int make_pipe(int descriptors[2]) { return pipe(descriptors); }
 #endif
 
-int tern_socket(int family) {
-#if defined(__linux__)
-  return socket(family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-#else
-  return tern_prepare(socket(family, SOCK_STREAM, 0), 1);
-#endif
+// MARK: addresses
+
+bool tern_is_address_missing(int code) {
+  return code == EAFNOSUPPORT || code == EADDRNOTAVAIL || code == ENOPROTOOPT || code == EPROTONOSUPPORT || code == ESOCKTNOSUPPORT ||
+         code == EPFNOSUPPORT;
 }
 
-int tern_accept(int descriptor, void *address, uint32_t *length) {
-  *length = sizeof(struct sockaddr_storage);
-#if defined(__linux__)
-  return accept4(descriptor, address, length, SOCK_NONBLOCK | SOCK_CLOEXEC);
-#else
-  return tern_prepare(accept(descriptor, address, length), 1);
-#endif
-}
-
-int tern_pipe(int descriptors[2]) {
-#if defined(__linux__)
-  return pipe2(descriptors, O_NONBLOCK | O_CLOEXEC);
-#else
-  if (pipe(descriptors) != 0) return -1;
-  tern_prepare(descriptors[0], 0);
-  tern_prepare(descriptors[1], 0);
+int tern_resolve(const char *name, const char *port, bool is_numeric, tern_address_visitor visit, void *context, const char **reason) {
+  struct addrinfo *list, hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV | (is_numeric ? AI_NUMERICHOST : 0)};
+  int code = getaddrinfo(name, port, &hints, &list);
+  if (code == EAI_SYSTEM && errno != 0) return -errno;
+  if (code != 0) return *reason = gai_strerror(code), code == EAI_AGAIN ? -EAGAIN : 1;
+  for (struct addrinfo *entry = list; entry != NULL; entry = entry->ai_next) {
+    struct tern_address address = {.length = entry->ai_addrlen};
+    if (entry->ai_addr == NULL || address.length > sizeof address.storage) continue;
+    memcpy(address.storage, entry->ai_addr, address.length);
+    visit(&address, context);
+  }
+  freeaddrinfo(list);
   return 0;
-#endif
 }
 
-#if defined(__linux__)
-#include <poll.h>
-#include <sys/prctl.h>
-#include <time.h>
-
-void tern_sharpen_timers(void) { prctl(PR_SET_TIMERSLACK, 1000UL, 0UL, 0UL, 0UL); }
-
-void tern_linger(int descriptor, long nanoseconds) {
-  struct pollfd watched = {.fd = descriptor, .events = POLLIN};
-  struct timespec time = {.tv_sec = 0, .tv_nsec = nanoseconds};
-  ppoll(&watched, 1, &time, NULL);
-}
-#else
-void tern_sharpen_timers(void) {}
-void tern_linger(int descriptor, long nanoseconds) {}
-#endif
-
-#if defined(MSG_NOSIGNAL)
-enum { send_flags = MSG_DONTWAIT | MSG_NOSIGNAL };
-#else
-enum { send_flags = MSG_DONTWAIT };
-#endif
-
-long tern_send(int descriptor, const void *bytes, size_t count) {
-  ssize_t sent;
-  do sent = send(descriptor, bytes, count, send_flags);
-  while (sent < 0 && errno == EINTR);
-  return sent < 0 ? -errno : sent;
+int tern_unix_address(const char *path, struct tern_address *address) {
+  struct sockaddr_un native = {.sun_family = AF_UNIX};
+  if (strlen(path) >= sizeof native.sun_path) return -ENAMETOOLONG;
+  memcpy(native.sun_path, path, strlen(path));
+  memcpy(address->storage, &native, address->length = sizeof native);
+  return 0;
 }
 
-long tern_receive(int descriptor, void *bytes, size_t count) {
-  ssize_t received;
-  do received = recv(descriptor, bytes, count, MSG_DONTWAIT);
-  while (received < 0 && errno == EINTR);
-  return received < 0 ? -errno : received;
+int tern_local_address(int descriptor, struct tern_address *address) {
+  address->length = sizeof address->storage;
+  return RESULT(getsockname(descriptor, NATIVE(address), &address->length));
 }
 
-long tern_peek(int descriptor, void *bytes, size_t count) {
-  ssize_t received;
-  do received = recv(descriptor, bytes, count, MSG_DONTWAIT | MSG_PEEK);
-  while (received < 0 && errno == EINTR);
-  return received < 0 ? -errno : received;
+int tern_address_text(const struct tern_address *address, char text[INET6_ADDRSTRLEN]) {
+  union {
+    struct sockaddr_in v4;
+    struct sockaddr_in6 v6;
+  } native;
+  memcpy(&native, address->storage, sizeof native);
+  if (native.v4.sin_family == AF_INET && inet_ntop(AF_INET, &native.v4.sin_addr, text, INET6_ADDRSTRLEN)) return ntohs(native.v4.sin_port);
+  if (native.v6.sin6_family == AF_INET6 && inet_ntop(AF_INET6, &native.v6.sin6_addr, text, INET6_ADDRSTRLEN)) return ntohs(native.v6.sin6_port);
+  return -EAFNOSUPPORT;
 }
 
+// MARK: connecting
+
+int tern_socket(const struct tern_address *address) {
+  return prepared(RESULT(socket(NATIVE(address)->sa_family, SOCK_STREAM | creation_flags, 0)));
+}
+
+int tern_socket_pair(int descriptors[2]) {
+  if (socketpair(AF_UNIX, SOCK_STREAM | creation_flags, 0, descriptors) != 0) return -errno;
+  for (int i = 0; i < 2; i++) prepared(descriptors[i]);
+  return 0;
+}
+
+int tern_pipe(int descriptors[2], bool reader_blocks, bool writer_blocks) {
+  if (make_pipe(descriptors) != 0) return -errno;
+  for (int i = 0; i < 2; i++) prepared(descriptors[i]);
+  if (reader_blocks) fcntl(descriptors[0], F_SETFL, 0);
+  if (writer_blocks) fcntl(descriptors[1], F_SETFL, 0);
+  return 0;
+}
+
+int tern_bind(int descriptor, const struct tern_address *address) { return RESULT(bind(descriptor, NATIVE(address), address->length)); }
+
+int tern_connect(int descriptor, const struct tern_address *address) {
+  int result = RESULT(connect(descriptor, NATIVE(address), address->length));
+  return result == -EINPROGRESS || result == -EINTR ? 0 : result;
+}
+
+int tern_listen(int descriptor, const struct tern_address *address, int backlog) {
+  if (NATIVE(address)->sa_family != AF_UNIX) set_option(descriptor, SOL_SOCKET, SO_REUSEADDR, 1);
+  if (NATIVE(address)->sa_family == AF_INET6) set_option(descriptor, IPPROTO_IPV6, IPV6_V6ONLY, 1);
+  int result = tern_bind(descriptor, address);
+  return result < 0 ? result : RESULT(listen(descriptor, backlog));
+}
+
+int tern_accept(int descriptor, struct tern_address *address) {
+  // Bounded, since a security policy may answer EPERM every time.
+  for (int attempt = 0; attempt < 128; attempt++) {
+    address->length = sizeof address->storage;
+    int result = REPEATED(accept_next(descriptor, address));
+    if (result != -ECONNABORTED && result != -EPROTO && result != -EPERM) return prepared(result);
+  }
+  return -EAGAIN;
+}
+
+int tern_pending_error(int descriptor) {
+  int code = 0;
+  socklen_t length = sizeof code;
+  return getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &code, &length) == 0 ? -code : -errno;
+}
+
+void tern_set_no_delay(int descriptor, bool is_on) { set_option(descriptor, IPPROTO_TCP, TCP_NODELAY, is_on); }
+
+void tern_set_keepalive(int descriptor, int seconds) {
+  set_option(descriptor, SOL_SOCKET, SO_KEEPALIVE, seconds != 0);
+  if (seconds <= 0) return;
+  set_option(descriptor, IPPROTO_TCP, keepalive_idle, seconds);
+  set_option(descriptor, IPPROTO_TCP, TCP_KEEPINTVL, seconds < 3 ? 1 : seconds / 3);
+  set_option(descriptor, IPPROTO_TCP, TCP_KEEPCNT, 3);
+}
+
+// MARK: sending and receiving
+
+long tern_send(int descriptor, const void *bytes, size_t count) { return REPEATED(send(descriptor, bytes, count, send_flags)); }
+long tern_receive(int descriptor, void *bytes, size_t count) { return REPEATED(recv(descriptor, bytes, count, MSG_DONTWAIT)); }
+long tern_peek(int descriptor, void *bytes, size_t count) { return REPEATED(recv(descriptor, bytes, count, MSG_DONTWAIT | MSG_PEEK)); }
 void tern_end_sending(int descriptor) { shutdown(descriptor, SHUT_WR); }
 
-#if defined(__linux__)
-#include <sys/epoll.h>
-
-int tern_epoll(void) { return epoll_create1(EPOLL_CLOEXEC); }
-
-int tern_epoll_watch(int epoll, int descriptor, uint32_t events, uint32_t former) {
-  struct epoll_event event = {.events = 0, .data = {.fd = descriptor}};
-  if (events & TERN_READING) event.events |= EPOLLIN;
-  if (events & TERN_WRITING) event.events |= EPOLLOUT;
-  int operation = events == 0 ? EPOLL_CTL_DEL : former == 0 ? EPOLL_CTL_ADD : EPOLL_CTL_MOD;
-  return epoll_ctl(epoll, operation, descriptor, &event) == 0 ? 0 : errno;
+int tern_send_datagram(const char *path, const char *text) {
+  struct tern_address address;
+  if (path[0] == 0 || tern_unix_address(path, &address) < 0) return -ENAMETOOLONG;
+  size_t start = offsetof(struct sockaddr_un, sun_path);
+  if (path[0] == '@') ((char *)address.storage)[start] = 0;
+  int descriptor = prepared(RESULT(socket(AF_UNIX, SOCK_DGRAM | creation_flags, 0)));
+  if (descriptor < 0) return descriptor;
+  // This one blocks: a supervisor whose queue is full must still get the message.
+  fcntl(descriptor, F_SETFL, 0);
+  long result = REPEATED(sendto(descriptor, text, strlen(text), 0, NATIVE(&address), (socklen_t)(start + strlen(path))));
+  close(descriptor);
+  return (int)result;
 }
-
-int tern_epoll_wait(int epoll, struct tern_ready *ready, int capacity, int milliseconds) {
-  struct epoll_event events[256];
-  if (capacity > 256) capacity = 256;
-  int count = epoll_wait(epoll, events, capacity, milliseconds);
-  for (int i = 0; i < count; i++) {
-    uint32_t all = events[i].events;
-    uint32_t is_over = all & (EPOLLERR | EPOLLHUP);
-    ready[i].descriptor = events[i].data.fd;
-    ready[i].events = (is_over || all & EPOLLIN ? TERN_READING : 0) | (is_over || all & EPOLLOUT ? TERN_WRITING : 0);
-  }
-  return count < 0 ? 0 : count;
-}
-#endif

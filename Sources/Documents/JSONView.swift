@@ -51,7 +51,7 @@ package struct JSONView {
   /// Passes the content of a string, without escapes. Does nothing for other kinds.
   package func withString(_ body: (UnsafeRawBufferPointer) -> Void) {
     guard start.pointee == .quote else { return kind == .string ? text.withView { $0.withString(body) } : () }
-    if memchr(start, Int32(UInt8.backslash), count) == nil { return body(JSONView(start + 1, to: end - 1).bytes) }
+    if !tern_contains_byte(start, .backslash, count) { return body(JSONView(start + 1, to: end - 1).bytes) }
     JSONString.unescaped(start + 1, end - 1).withUnsafeBytes(body)
   }
 

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// A Lua 5.1 interpreter as Redis's scripts see it. This comment is its whole interface; everything else in the module is internal.
 ///
@@ -190,6 +190,8 @@ package struct LuaInterpreter: ~Copyable {
       throw LuaSetupError("no memory for the script interpreter")
     }
     var interpreter = LuaInterpreter(cage, size, settings)
+    // Swift 6.2 does not allow this in the initializer of a noncopyable type.
+    interpreter.clearRegisters()
     do throws(LuaError) {
       try interpreter.openLibraries()
       try interpreter.openDataLibraries()
@@ -216,7 +218,6 @@ package struct LuaInterpreter: ~Copyable {
     watermark = heapStart
     libraryEnd = heapStart
     bumpEnd = committed
-    clearRegisters()
   }
 
   deinit {

@@ -79,6 +79,8 @@ package final class NodeCore {
     package var ternVersion = TernVersion.current
     /// `systemd`, `upstart` or `no`.
     package var supervisor = "no"
+    /// How the event loops wait for sockets.
+    package var multiplexer: String = "epoll"
     package init(
       runID: String, processID: Int = 0, operatingSystem: String = "", executable: String = "", configurationFile: String = ""
     ) {

@@ -82,7 +82,7 @@ package struct SlotMap: Hashable, Sendable {
   /// The first range of slots that no server has; nil if all are served.
   package var gap: ClosedRange<Int>? {
     guard let first = owners.firstIndex(of: -1) else { return nil }
-    let end = owners[first...].firstIndex { $0 >= 0 } ?? owners.count
+    let end: Int = owners[first...].firstIndex(where: { $0 >= 0 }) ?? owners.count
     return first...(end - 1)
   }
 

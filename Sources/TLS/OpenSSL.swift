@@ -2,28 +2,18 @@ internal import CTernOpenSSL
 internal import Synchronization
 internal import TernDrivers
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// OpenSSL's functions. Use them only after `OpenSSL.load()` has succeeded.
 var openSSL: tern_openssl_functions { unsafeAddress { tern_openssl } }
 
-/// The system's OpenSSL 3, which is loaded when a program first uses TLS.
+/// The system's OpenSSL 3 or 4, which is loaded when a program first uses TLS.
 enum OpenSSL {
   /// Names the library's file, for systems that keep it where the dynamic linker does not look.
   private static let variable: String = "TERN_OPENSSL_LIBRARY"
-  #if canImport(Darwin)
-    // Never the name without a version: macOS ends a process that loads it.
-    private static let files: [String] = ["/opt/homebrew/opt/openssl@3/lib/", "/usr/local/opt/openssl@3/lib/", "/opt/local/lib/"]
-      .map { $0 + "libssl.3.dylib" }
-  #else
-    private static let files: [String] = ["libssl.so.3"]
-  #endif
+  private static var files: [String] {
+    var files: [String] = []
+    while let file: UnsafePointer<CChar> = tern_openssl_file(Int32(files.count)) { files.append(String(cString: file)) }
+    return files
+  }
 
   /// A failure is not remembered, so CONFIG SET succeeds once the library is installed.
   private static let isLoaded: Mutex<Bool> = Mutex(false)
@@ -31,7 +21,7 @@ enum OpenSSL {
   static func load() throws(TLSError) {
     try isLoaded.withLock { (isLoaded: inout Bool) throws(TLSError) in
       guard !isLoaded else { return }
-      try open(getenv(variable).map { [String(cString: $0)] } ?? files)
+      try open(CurrentProcess.variable(variable).map { [$0] } ?? files)
       // OpenSSL's exit handler would free its state while the node's threads still use it.
       let options: UInt64 = TERN_OPENSSL_INIT_NO_ATEXIT | TERN_OPENSSL_INIT_LOAD_SSL_STRINGS | TERN_OPENSSL_INIT_LOAD_CRYPTO_STRINGS
       guard openSSL.OPENSSL_init_ssl(options, nil) == 1 else { throw TLSError("OpenSSL cannot start: \(takeError())") }
@@ -46,7 +36,7 @@ enum OpenSSL {
       reasons.append(String(cString: reason))
     }
     throw TLSError(
-      "TLS needs OpenSSL 3, which cannot be loaded (\(reasons.joined(separator: "; "))). Install it with 'apt-get install libssl3', "
+      "TLS needs OpenSSL 3 or 4, which cannot be loaded (\(reasons.joined(separator: "; "))). Install it with 'apt-get install libssl3', "
         + "'dnf install openssl-libs' or 'brew install openssl@3', or set \(variable) to the path of its libssl")
   }
 
@@ -55,7 +45,7 @@ enum OpenSSL {
   static func takeError() -> String {
     let code: UInt = openSSL.ERR_get_error()
     openSSL.ERR_clear_error()
-    if code & TERN_ERR_SYSTEM_FLAG != 0 { return String(cString: strerror(Int32(truncatingIfNeeded: code & ~TERN_ERR_SYSTEM_FLAG))) }
+    if code & TERN_ERR_SYSTEM_FLAG != 0 { return SystemError(Int32(truncatingIfNeeded: code & ~TERN_ERR_SYSTEM_FLAG)).description }
     guard code != 0, let text: UnsafePointer<CChar> = openSSL.ERR_reason_error_string(code) else { return "unknown error" }
     return String(cString: text)
   }

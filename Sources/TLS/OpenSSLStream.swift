@@ -158,6 +158,8 @@ final class OpenSSLStream: SecureStream {
   }
 
   private func run<R>(_ received: UnsafeRawBufferPointer, _ body: () -> R) -> R {
+    // SSL_get_error would blame this connection for an error that other code on this thread has left behind.
+    if openSSL.ERR_get_error() != 0 { openSSL.ERR_clear_error() }
     transfer.pointee.received = received
     let result = body()
     if !transfer.pointee.received.isEmpty { kept = Array(transfer.pointee.received) }

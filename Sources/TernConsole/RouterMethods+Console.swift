@@ -40,7 +40,7 @@ extension RouterMethods {
 
 extension Console {
   /// - Parameter path: below the console's own
-  fileprivate func respond(to request: Request, _ path: String, _ address: SocketAddress?) async throws -> Response {
+  fileprivate func respond(to request: Request, _ path: String, _ address: NIOCore.SocketAddress?) async throws -> Response {
     var headers: [String: String] = [:]
     for field in request.headers {
       let name = field.name.canonicalName

@@ -3,14 +3,6 @@ import TernEngine
 import TernNode
 import TernTLS
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// `--doctor` and the probes: one question to a running node.
 enum Examination {
   private static let usage: String = """
@@ -37,7 +29,7 @@ enum Examination {
     } catch {
       return fail("\(error)\n" + usage)
     }
-    if configuration.masterauth == nil { configuration.masterauth = getenv("REDISCLI_AUTH").map { Array(String(cString: $0).utf8) } }
+    if configuration.masterauth == nil { configuration.masterauth = CurrentProcess.variable("REDISCLI_AUTH").map { Array($0.utf8) } }
     // Any reply shows that the node accepts connections and takes its lock. So a wrong password or a full server is no reason for a restart.
     let asksForLife: Bool = questions[option] == nil
     if asksForLife { configuration.masterauth = nil }
@@ -48,12 +40,12 @@ enum Examination {
     }
     let lines: [String] = (reply.elements ?? [reply]).compactMap(\.text)
     guard !reply.isError || lines.first?.hasPrefix("NOTREADY") == true else { return fail("\(address) answers: \(lines.joined())\n") }
-    ProcessLog.write(lines.map { $0 + "\n" }.joined(), to: STDOUT_FILENO)
+    ProcessLog.write(lines.map { $0 + "\n" }.joined(), to: Descriptor.standardOutput)
     return lines.first.map { $0 == "OK" || $0.hasPrefix("SAFE") } == true ? 0 : 1
   }
 
   private static func fail(_ text: String) -> Int32 {
-    ProcessLog.write(text, to: STDERR_FILENO)
+    ProcessLog.write(text, to: Descriptor.standardError)
     return 2
   }
 }

@@ -3,21 +3,13 @@ import TernEngine
 import TernNode
 import TernPersistence
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// redis-check-rdb and redis-check-aof: check whether a file can be loaded, or what a backup has. All return the exit status.
 enum FileChecks {
   private static var modules: [Module] { ServerProgram.modules.nodeCommands.modules }
 
   static func rdb(_ arguments: [String]) -> Int32 {
     guard arguments.count == 1, let path = arguments.first else {
-      ProcessLog.write("Usage: redis-check-rdb <rdb-file-name>\n", to: STDERR_FILENO)
+      ProcessLog.write("Usage: redis-check-rdb <rdb-file-name>\n", to: Descriptor.standardError)
       return 1
     }
     var check = RDBCheck(modules: modules, now: HostClock.system.wallMilliseconds()) { say($0) }
@@ -55,10 +47,10 @@ enum FileChecks {
 
   static func backup(_ arguments: [String]) -> Int32 {
     guard arguments.count == 1, let place = arguments.first else {
-      ProcessLog.write("Usage: tern-server --restore-list FOLDER\n", to: STDERR_FILENO)
+      ProcessLog.write("Usage: tern-server --restore-list FOLDER\n", to: Descriptor.standardError)
       return 1
     }
-    let temporary: String = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
+    let temporary: String = CurrentProcess.variable("TMPDIR") ?? "/tmp"
     let store: any ObjectStore =
       RcloneStore(place, PosixFileSystem(), temporaryDirectory: temporary) ?? FolderStore(PosixFileSystem(), place)
     do throws(BackupError) {
@@ -67,17 +59,16 @@ enum FileChecks {
       lines.forEach(say)
       return 0
     } catch {
-      ProcessLog.write("\(error)\n", to: STDERR_FILENO)
+      ProcessLog.write("\(error)\n", to: Descriptor.standardError)
       return 1
     }
   }
 
   private static func confirm(_ question: String) -> Bool {
-    ProcessLog.write(question, to: STDOUT_FILENO)
-    var answer: UInt8 = 0
-    guard read(STDIN_FILENO, &answer, 1) == 1 else { return false }
+    ProcessLog.write(question, to: Descriptor.standardOutput)
+    let answer: UInt8? = try? Descriptor.read(Descriptor.standardInput, atMost: 1).first
     return answer == UInt8(ascii: "y") || answer == UInt8(ascii: "Y")
   }
 
-  private static func say(_ line: String) { ProcessLog.write(line + "\n", to: STDOUT_FILENO) }
+  private static func say(_ line: String) { ProcessLog.write(line + "\n", to: Descriptor.standardOutput) }
 }

@@ -5,14 +5,6 @@ import TernNode
 import TernPersistence
 import TernQueryEngine
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// `tern-server`: a replacement for redis-server and redis-sentinel, with their arguments, output and exit codes.
 enum ServerProgram {
   static let version = TernVersion.current
@@ -24,7 +16,7 @@ enum ServerProgram {
   /// - Parameter arguments: the program's name first
   static func run(_ arguments: [String]) -> Never {
     var environment = ConfigurationFiles.environment(product: product, modules: modules)
-    environment.isContainerImage = access("/etc/tern-container", F_OK) == 0
+    environment.isContainerImage = (try? SystemFile.status(of: "/etc/tern-container")) != nil
     let readStandardInput = environment.readStandardInput
     environment.readStandardInput = { isSentinel throws(ConfigurationReason) in
       // Otherwise a server that waits for input from a terminal would seem to hang.
@@ -47,30 +39,30 @@ enum ServerProgram {
     case .version:
       ProcessLog.write(
         "Tern server v=\(compatibleVersion) sha=00000000:0 malloc=tern bits=\(Int.bitWidth) build=\(version) "
-          + "(Tern \(version), compatible with Redis \(compatibleVersion))\n", to: STDOUT_FILENO)
-      exit(0)
+          + "(Tern \(version), compatible with Redis \(compatibleVersion))\n", to: Descriptor.standardOutput)
+      CurrentProcess.exit(0)
     case .help:
-      ProcessLog.write(usage, to: STDERR_FILENO)
-      exit(1)
+      ProcessLog.write(usage, to: Descriptor.standardError)
+      CurrentProcess.exit(1)
     case .checkSystem:
-      ProcessLog.write("[tern] nothing to check: no fork, no overcommit, no huge pages\n", to: STDOUT_FILENO)
-      exit(0)
+      ProcessLog.write("[tern] nothing to check: no fork, no overcommit, no huge pages\n", to: Descriptor.standardOutput)
+      CurrentProcess.exit(0)
     case .testMemory:
-      ProcessLog.write("tern-server has no memory test. Use a tool such as memtest86 instead.\n", to: STDERR_FILENO)
-      exit(1)
-    case .checkRDB(let arguments): exit(FileChecks.rdb(arguments))
-    case .checkAOF(let arguments): exit(FileChecks.aof(arguments))
-    case .examine(let question, let arguments): exit(Examination.run(question, arguments))
-    case .listRestorable(let arguments): exit(FileChecks.backup(arguments))
+      ProcessLog.write("tern-server has no memory test. Use a tool such as memtest86 instead.\n", to: Descriptor.standardError)
+      CurrentProcess.exit(1)
+    case .checkRDB(let arguments): CurrentProcess.exit(FileChecks.rdb(arguments))
+    case .checkAOF(let arguments): CurrentProcess.exit(FileChecks.aof(arguments))
+    case .examine(let question, let arguments): CurrentProcess.exit(Examination.run(question, arguments))
+    case .listRestorable(let arguments): CurrentProcess.exit(FileChecks.backup(arguments))
     }
   }
 
   private static func refuse(_ error: ConfigurationError) -> Never {
     switch error.report {
-    case .fatal, .usage: ProcessLog.write(error.description, to: STDERR_FILENO)
+    case .fatal, .usage: ProcessLog.write(error.description, to: Descriptor.standardError)
     case .log: ProcessLog(path: "").log(.warning, .child, error.description)
     }
-    exit(1)
+    CurrentProcess.exit(1)
   }
 
   private static let usage = """

@@ -6,14 +6,6 @@ import TernSentinel
 import TernTLS
 import TernWeb
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// One run of the data server, from the first log line to the exit status.
 final class ServerRun: @unchecked Sendable {
   private var configuration: Configuration
@@ -23,7 +15,7 @@ final class ServerRun: @unchecked Sendable {
   /// The program's name first.
   private let arguments: [String]
   private let log: ProcessLog
-  private let processID = getpid()
+  private let processID = CurrentProcess.id
   /// Shown if the server was started by hand.
   private let progress: TerminalProgress?
   private var host: NodeHost?
@@ -37,7 +29,9 @@ final class ServerRun: @unchecked Sendable {
     configuration = launch.configuration
     let path = configuration.logfile.isEmpty ? "" : FilePaths.join(configuration.dir.path, configuration.logfile)
     progress = path.isEmpty && !configuration.daemonize && TerminalProgress.hasTerminal ? TerminalProgress() : nil
-    if configuration.syslogEnabled { SystemLog.open(configuration) }
+    if configuration.syslogEnabled {
+      SystemLog.open(name: configuration.syslogIdent, local: configuration.syslogFacility.rawValue.last?.wholeNumberValue)
+    }
     log = ProcessLog(path: path, progress: progress, isInSystemLog: configuration.syslogEnabled)
   }
 
@@ -89,8 +83,8 @@ final class ServerRun: @unchecked Sendable {
     guard let promise else { return }
     ProcessLog.write(
       ConfigurationError(.fatal(line: nil, reason: "\(promise.name): \(promise.reason)"), product: environment.product).description,
-      to: STDERR_FILENO)
-    exit(1)
+      to: Descriptor.standardError)
+    CurrentProcess.exit(1)
   }
 
   func runSentinel() -> Never {
@@ -106,8 +100,9 @@ final class ServerRun: @unchecked Sendable {
       let line = launch.sentinelLines.first { $0.number == error.lineNumber }
       let place = line.map { ConfigurationError.Line(number: $0.number, text: $0.text, includedFrom: $0.includedFrom) }
       ProcessLog.write(
-        ConfigurationError(.fatal(line: place, reason: error.reason), product: environment.product).description, to: STDERR_FILENO)
-      exit(1)
+        ConfigurationError(.fatal(line: place, reason: error.reason), product: environment.product).description,
+        to: Descriptor.standardError)
+      CurrentProcess.exit(1)
     }
     do throws(StartError) {
       try state.restore(into: &sentinel)
@@ -154,8 +149,8 @@ final class ServerRun: @unchecked Sendable {
     if configuration.crashLogEnabled { CrashReport.install(log.path) }
     if let remark = supervisor.remark { say(remark.level, .child, remark.text) }
     announce()
-    if chdir(configuration.dir.path) != 0 {
-      fail("Can't chdir to '\(configuration.dir.path)': \(SystemError(errno).description)")
+    do throws(SystemError) { try CurrentProcess.changeDirectory(to: configuration.dir.path) } catch {
+      fail("Can't chdir to '\(configuration.dir.path)': \(error)")
     }
     configuration.maxclients = DescriptorLimit.raise(for: configuration.maxclients, loops: configuration.ioThreads)
     var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: configurationFile ?? ""))
@@ -180,7 +175,7 @@ final class ServerRun: @unchecked Sendable {
       try start()
     } catch {
       if let port = error.port {
-        if error.code == EADDRINUSE {
+        if error.code == Errno.addressInUse {
           let option = port == configuration.tlsPort ? "--tls-port" : "--port"
           let hint = "perhaps an installed redis-server. To choose another port: \(option) \(port + 1)"
           say(.warning, role, "Another server uses port \(port), \(hint)")
@@ -203,7 +198,7 @@ final class ServerRun: @unchecked Sendable {
   private func fail(_ text: String) -> Never {
     say(.warning, role, text)
     removeFiles()
-    _exit(1)
+    CurrentProcess.exitAtOnce(1)
   }
 
   private func announce() {
@@ -224,7 +219,8 @@ final class ServerRun: @unchecked Sendable {
 
   /// Process managers read the pid from the banner. Without the banner, one line shows the mode and the port.
   private func showBanner() {
-    let showsLogo = configuration.alwaysShowLogo || (configuration.logfile.isEmpty && isatty(STDOUT_FILENO) == 1)
+    let showsLogo =
+      configuration.alwaysShowLogo || (configuration.logfile.isEmpty && Descriptor.terminalColumns(of: Descriptor.standardOutput) != nil)
     guard showsLogo else { return say(.notice, role, "Running mode=\(mode), port=\(configuration.ports.main).") }
     log.write(
       """
@@ -277,17 +273,16 @@ final class ServerRun: @unchecked Sendable {
   private func serveSignals(_ host: NodeHost) -> Never {
     while true {
       let signal = ServerSignals.next()
-      let name = signal == SIGINT ? "SIGINT" : "SIGTERM"
-      host.log(.notice, "Received \(name) scheduling shutdown...")
-      let options = signal == SIGINT ? configuration.shutdownOnSigint : configuration.shutdownOnSigterm
+      host.log(.notice, "Received \(signal.rawValue) scheduling shutdown...")
+      let options = signal == .interrupt ? configuration.shutdownOnSigint : configuration.shutdownOnSigterm
       let save: Bool? = options.contains(.save) ? true : options.contains(.nosave) ? false : nil
-      host.requestShutdown(save: save, now: options.contains(.now), force: options.contains(.force), insists: signal == SIGINT)
+      host.requestShutdown(save: save, now: options.contains(.now), force: options.contains(.force), insists: signal == .interrupt)
     }
   }
 
   /// Called on the event loop. Another thread completes the files and then ends the process.
   private func end(_ status: Int32) {
-    guard let host else { _exit(status) }
+    guard let host else { CurrentProcess.exitAtOnce(status) }
     supervisor.stopping()
     console?.stop()
     host.elsewhere { [self] in
@@ -295,7 +290,7 @@ final class ServerRun: @unchecked Sendable {
       removeFiles()
       host.log(.notice, "Tern is now ready to exit, bye bye...")
       // Not `exit`: other threads still run, and must not use destroyed globals.
-      _exit(status)
+      CurrentProcess.exitAtOnce(status)
     }
   }
 
@@ -306,7 +301,7 @@ final class ServerRun: @unchecked Sendable {
 
   /// DEBUG RESTART and CRASH-AND-RECOVER. Called on the event loop, like `end`.
   private func restart(after milliseconds: Int64, isClean: Bool) {
-    guard let host else { _exit(1) }
+    guard let host else { CurrentProcess.exitAtOnce(1) }
     host.elsewhere { [self] in
       if isClean {
         endFiles(of: host)
@@ -319,13 +314,13 @@ final class ServerRun: @unchecked Sendable {
         removeFiles()
       }
       host.log(.notice, "Restarting in \(milliseconds) ms.")
-      usleep(useconds_t(clamping: milliseconds.multipliedReportingOverflow(by: 1000).partialValue))
+      HostThread.sleep(microseconds: min(milliseconds, .max / 1000) * 1000)
       // Paths in the arguments are relative to that directory.
-      _ = chdir(environment.currentDirectory)
+      try? CurrentProcess.changeDirectory(to: environment.currentDirectory)
       let reason = Daemon.startAnew(
         arguments, standardInput: launch.standardInput, isDetached: configuration.daemonize && supervisor.kind == .none)
       host.log(.warning, "Can't restart: \(reason)")
-      _exit(1)
+      CurrentProcess.exitAtOnce(1)
     }
   }
 }

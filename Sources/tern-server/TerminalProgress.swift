@@ -2,19 +2,11 @@ import Synchronization
 import TernDrivers
 import TernNode
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// A progress bar on the terminal while a server that was started by hand loads its data. It appears after half a second and disappears when
 /// loading ends. Log lines go above it.
 final class TerminalProgress: @unchecked Sendable {
-  private static let firstAfterMicroseconds: useconds_t = 500_000
-  private static let everyMicroseconds: useconds_t = 100_000
+  private static let firstAfterMicroseconds: Int = 500_000
+  private static let everyMicroseconds: Int = 100_000
 
   private struct State {
     var isShown = false
@@ -23,21 +15,23 @@ final class TerminalProgress: @unchecked Sendable {
     mutating func clear() {
       guard isShown else { return }
       isShown = false
-      ProcessLog.write("\r\u{1B}[K", to: STDERR_FILENO)
+      ProcessLog.write("\r\u{1B}[K", to: Descriptor.standardError)
     }
   }
   private let state = Mutex(State())
   private var thread: BackgroundThread?
 
   /// Whether both output streams are terminals.
-  static var hasTerminal: Bool { isatty(STDOUT_FILENO) == 1 && isatty(STDERR_FILENO) == 1 }
+  static var hasTerminal: Bool {
+    [Descriptor.standardOutput, Descriptor.standardError].allSatisfy { Descriptor.terminalColumns(of: $0) != nil }
+  }
 
   /// - Parameter progress: nil until loading has begun
   func begin(_ progress: @escaping @Sendable () -> WorkProgress?) {
     thread = BackgroundThread { [self] in
-      var waited: useconds_t = 0
+      var waited: Int = 0
       while !state.withLock({ $0.isOver }) {
-        usleep(TerminalProgress.everyMicroseconds)
+        HostThread.sleep(microseconds: TerminalProgress.everyMicroseconds)
         waited += TerminalProgress.everyMicroseconds
         guard waited >= TerminalProgress.firstAfterMicroseconds, let now = progress() else { continue }
         show(now)
@@ -67,15 +61,11 @@ final class TerminalProgress: @unchecked Sendable {
     state.withLock {
       guard !$0.isOver else { return }
       $0.isShown = true
-      ProcessLog.write("\r\u{1B}[K" + TerminalProgress.bar(progress, columns: TerminalProgress.columns), to: STDERR_FILENO)
+      ProcessLog.write("\r\u{1B}[K" + TerminalProgress.bar(progress, columns: TerminalProgress.columns), to: Descriptor.standardError)
     }
   }
 
-  private static var columns: Int {
-    var size = winsize()
-    guard ioctl(STDERR_FILENO, UInt(TIOCGWINSZ), &size) == 0, size.ws_col > 0 else { return 80 }
-    return Int(size.ws_col)
-  }
+  private static var columns: Int { Descriptor.terminalColumns(of: Descriptor.standardError) ?? 80 }
 
   /// `Loading [=======>      ] 42.0%, 210.0 MB at 105.0 MB/s, about 3 seconds left`, never longer than the line.
   static func bar(_ progress: WorkProgress, columns: Int) -> String {

@@ -1,1 +1,3 @@
-ServerProgram.run(CommandLine.arguments)
+import TernDrivers
+
+ServerProgram.run(CurrentProcess.arguments)

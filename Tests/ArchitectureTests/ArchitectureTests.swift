@@ -19,6 +19,15 @@ import Testing
     #expect(violations.isEmpty, "\(violations.map(\.description).joined(separator: "\n"))")
   }
 
+  @Test func `one place knows the system`() throws {
+    let violations = try sources().flatMap(SystemRules.violations)
+    #expect(violations.isEmpty, "\(violations.map(\.description).joined(separator: "\n"))")
+    for header in ["CTern.h", "CTernSystem.h"] {
+      let includes = try Repository.text("Sources/CTern/include/" + header).split(separator: "\n").filter { $0.hasPrefix("#include") }
+      #expect(includes == ["#include <stdbool.h>", "#include <stddef.h>", "#include <stdint.h>"])
+    }
+  }
+
   @Test func `every public symbol is documented`() throws {
     let violations = try sources().flatMap(DocumentationRules.violations)
     #expect(violations.isEmpty, "\(violations.map(\.description).joined(separator: "\n"))")
@@ -105,10 +114,18 @@ import Testing
     #expect(HouseRules.violations(in: SourceText(path: "Sources/\(folder)/File.swift", text: text)).count == 1)
   }
 
+  @Test(arguments: [
+    "import Glibc", "  internal import Darwin", "import CTernSystem", "#if os(Linux)", "#elseif canImport(Musl)", "#if A && arch(arm64)",
+    "let path = root + \"/proc/meminfo\"",
+  ])
+  func `knowledge of the system is found`(text: String) {
+    #expect(SystemRules.violations(in: SourceText(path: "Sources/Drivers/File.swift", text: text)).count == 1)
+  }
+
   @Test(
     arguments: [
       "    if unlink(path) != 0 {", "let d = open(path, O_RDWR)", "try FileManager.default.removeItem(atPath: path)",
-      "defer { fsync(descriptor) }", "posixOpen(path, O_WRONLY, 0)",
+      "defer { fsync(descriptor) }", "try SystemFile.open(path, .append)",
     ])
   func `a file call besides the file layer is found`(text: String) {
     for folder in ["Drivers/Persistence", "Tern"] {

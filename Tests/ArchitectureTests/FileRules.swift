@@ -3,9 +3,9 @@ enum FileRules {
   /// Calls that open a file, or change a file or directory. `write` is missing, since too many methods have that name, and a file has to be
   /// opened first.
   static let calls = [
-    "open", "openat", "creat", "fopen", "posixOpen", "rename", "renameat", "posixRename", "unlink", "unlinkat", "remove", "rmdir", "mkdir",
-    "truncate", "ftruncate", "fsync", "fdatasync", "sync_file_range", "flock", "mkstemp", "link", "symlink", "mmap", "FileManager",
-    "FileHandle",
+    "open", "fopen", "rename", "unlink", "remove", "fsync", "FileManager", "FileHandle", "SystemFile.open", "SystemFile.rename",
+    "SystemFile.link", "SystemFile.remove", "SystemFile.createDirectory", "SystemFile.syncDirectory", "Descriptor.truncate",
+    "Descriptor.sync",
   ]
 
   /// The only home of such calls.
@@ -14,13 +14,11 @@ enum FileRules {
   /// Files that hold no data of a node, and the calls that each may make.
   static let exceptions: [String: Set<String>] = [
     // The user's configuration file, whose permissions must be kept. The file layer writes, syncs and renames it.
-    "Sources/Drivers/Process/ConfigurationFiles.swift": ["posixOpen"],
+    "Sources/Drivers/Process/ConfigurationFiles.swift": ["SystemFile.open"],
     // Opens an existential.
     "Sources/Tern/Commands/Custom/ArgumentProbe.swift": ["open"],
     // Writes to the standard error.
     "Sources/TernTesting/SimulatedCluster+Standstill.swift": ["FileHandle"],
-    // Reads /proc.
-    "Sources/Drivers/Process/ProcessUsage.swift": ["posixOpen"],
   ]
 
   static func violations(in source: SourceText) -> [Violation] {
@@ -52,6 +50,7 @@ enum FileRules {
       }
       if !name.isEmpty {
         if character == "(", before != ".", words.last != "func" { names.append(name) }
+        if character == "(", before == ".", let owner = words.last { names.append(owner + "." + name) }
         if character == ".", before != ".", name == "FileManager" || name == "FileHandle" { names.append(name) }
         words.append(name)
         name = ""

@@ -10,13 +10,14 @@ struct Violation: Hashable, CustomStringConvertible {
 enum ImportRules {
   /// Below Drivers: these modules and nothing else. No NIO, no Foundation, no Dispatch, no C library, no clock.
   static let onlyThese: [String: Set<String>] = [
+    "System": ["CTernSystem", "Synchronization"],
     "Wire": [],
     // One target, TernEngine; between its folders there is nothing to import.
     "RESP": ["CTern", "Synchronization"],
     "Structures": ["CTern", "Synchronization"],
     "Engine": ["CTern", "TernWire", "TernLua", "Synchronization"],
     // Scripts: nothing of the engine, so that a fault there has little to reach.
-    "Lua": ["CLua", "Synchronization"],
+    "Lua": ["CTern", "Synchronization"],
     "DataTypes": ["CTern", "TernEngine"],
     "Index": ["CTern", "TernEngine"],
     "Documents": ["CTern", "TernEngine"],
@@ -65,7 +66,7 @@ enum ImportRules {
   ]
 
   /// C targets, which have no Swift.
-  static let foldersWithoutSwift: Set<String> = ["CTern", "CLua", "CLZ4"]
+  static let foldersWithoutSwift: Set<String> = ["CTern", "CLZ4"]
 
   static func violations(in source: SourceText) -> [Violation] {
     let folder = source.folder
@@ -82,6 +83,22 @@ enum ImportRules {
       }
       return Violation(path: source.path, line: line, reason: "\(folder) may not import \(module)")
     }
+  }
+}
+
+/// Systems differ in C alone, so the Swift code that is tested on one is the code that runs on all.
+enum SystemRules {
+  static let libraries: Set<String> = ["Glibc", "Musl", "Darwin"]
+
+  static func violations(in source: SourceText) -> [Violation] {
+    let isHome = source.folder == "System"
+    let imports = source.imports.filter { libraries.contains($1) || $1 == "CTernSystem" && !isHome }.map(\.0)
+    let conditions = ["os(", "arch("] + libraries.map { "canImport(\($0)" }
+    let others = source.lines.filter { line in
+      let isCondition = line.code.contains("#if") || line.code.contains("#elseif")
+      return isCondition && conditions.contains { line.code.contains($0) } || !isHome && line.text.contains("\"/proc")
+    }
+    return (imports + others.map(\.number)).map { Violation(path: source.path, line: $0, reason: "only CTern and System know the system") }
   }
 }
 

@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct LockOwnerTests {
   @Test(arguments: [
-    ("17\n", "the process with pid 17"), ("17\n\(HostName.current)\n", "the process with pid 17"),
+    ("17\n", "the process with pid 17"), ("17\n\(Machine.hostName)\n", "the process with pid 17"),
     ("1\nredis-0.example\n", "the process with pid 1 on host redis-0.example"), ("", "another process (unknown pid)"),
     ("x\ny\n", "another process (unknown pid)"),
   ])

@@ -1,4 +1,3 @@
-import CTern
 import TernEngine
 import TestSupport
 import Testing
@@ -207,7 +206,7 @@ import Testing
       #expect(write(pair[1], "x", 1) == 1)
       #expect(poller.watch(pair[0], for: .reading, insteadOf: []) == 0)
     }
-    let room = UnsafeMutableBufferPointer<tern_ready>.allocate(capacity: 3)
+    let room = UnsafeMutableBufferPointer<ReadyDescriptor>.allocate(capacity: 3)
     defer { room.deallocate() }
     var seen: Set<Int32> = []
     for _ in 0..<20 {

@@ -35,7 +35,8 @@ enum NumberWrites {
 
   private static func result(_ operation: Operation, _ a: JSONNumber, _ b: JSONNumber) throws(CommandError) -> JSONNumber {
     guard case .integer(let x) = a, case .integer(let y) = b, operation != .raise || y >= 0 else {
-      let value: Double = operation == .add ? a.double + b.double : operation == .multiply ? a.double * b.double : pow(a.double, b.double)
+      let value: Double =
+        operation == .add ? a.double + b.double : operation == .multiply ? a.double * b.double : tern_pow(a.double, b.double)
       guard value.isFinite else { throw CommandError("ERR result is not a number") }
       return .float(value)
     }

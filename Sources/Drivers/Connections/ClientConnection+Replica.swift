@@ -42,7 +42,7 @@ extension ClientConnection {
   private func prepareForReplica() {
     guard !stream.isPrepared else { return }
     stream.isPrepared = true
-    if host.withCore({ $0.configuration.replDisableTcpNodelay }) { SocketOptions.setNoDelay(descriptor, false) }
+    if host.withCore({ $0.configuration.replDisableTcpNodelay }) { Sockets.setNoDelay(descriptor, false) }
   }
 
   private func write(_ bytes: [UInt8], upTo offset: Int64, isCompressed: Bool, _ session: Session) {

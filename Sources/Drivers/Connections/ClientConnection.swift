@@ -103,7 +103,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// Redis's `tcp-keepalive`.
   func setKeepalive() {
     // Unix sockets do not support this, and ignore it.
-    if isOpen { SocketOptions.setKeepalive(descriptor, seconds: host.limits.keepaliveSeconds) }
+    if isOpen { Sockets.setKeepalive(descriptor, seconds: host.limits.keepaliveSeconds) }
   }
 
   override func ended(_ error: SystemError?) {

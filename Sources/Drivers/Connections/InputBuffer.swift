@@ -1,11 +1,3 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// Received bytes that the core has not consumed yet. They enter at the end and leave at the beginning.
 ///
 /// The buffer's size counts towards `maxmemory-clients`, so an announced argument gets the space that it needs, not the next power of two.
@@ -31,7 +23,7 @@ struct InputBuffer: ~Copyable {
 
   init() {}
 
-  deinit { free(base) }
+  deinit { Allocator.free(base) }
 
   var count: Int { end - start }
 
@@ -80,7 +72,7 @@ struct InputBuffer: ~Copyable {
   }
 
   private mutating func resize(to capacity: Int) -> Bool {
-    guard let new = realloc(base, capacity) else { return false }
+    guard let new = Allocator.resize(base, to: capacity) else { return false }
     base = new
     self.capacity = capacity
     return true
@@ -113,7 +105,7 @@ struct InputBuffer: ~Copyable {
     if wanted > 0 {
       _ = resize(to: wanted)
     } else {
-      free(base)
+      Allocator.free(base)
       base = nil
       capacity = 0
     }

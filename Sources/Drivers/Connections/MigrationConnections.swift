@@ -11,7 +11,7 @@ final class MigrationConnection: @unchecked Sendable {
 
   init(_ socket: LinkSocket) {
     self.socket = socket
-    SocketOptions.setNoDelay(socket.descriptor, true)
+    Sockets.setNoDelay(socket.descriptor, true)
     socket.start(received: { [self] in onBytes($0) }, ended: { [self] _ in onEnd() })
   }
 

@@ -61,8 +61,8 @@ package final class PeerLinks: @unchecked Sendable {
       switch $0 {
       case .failure(let error): ended(link, error, host)
       case .success(let socket):
-        SocketOptions.setNoDelay(socket.descriptor, true)
-        SocketOptions.setKeepalive(socket.descriptor)
+        Sockets.setNoDelay(socket.descriptor, true)
+        Sockets.setKeepalive(socket.descriptor)
         sockets[link] = socket
         socket.start(
           received: { bytes in

@@ -36,8 +36,8 @@ final class PrimaryLink: @unchecked Sendable {
       let now = host.clock.wallMilliseconds()
       switch $0 {
       case .success(let socket):
-        SocketOptions.setNoDelay(socket.descriptor, !configuration.replDisableTcpNodelay)
-        SocketOptions.setKeepalive(socket.descriptor)
+        Sockets.setNoDelay(socket.descriptor, !configuration.replDisableTcpNodelay)
+        Sockets.setKeepalive(socket.descriptor)
         self.socket = socket
         socket.start(received: { [self] in received($0) }, ended: { [self] in ended($0) })
         setReading(isReading)

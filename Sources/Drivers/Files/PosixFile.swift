@@ -1,14 +1,6 @@
 import Synchronization
 import TernPersistence
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// A descriptor that is closed once. Its number may belong to another file immediately afterwards.
 final class PosixDescriptor: Sendable {
   private let number: Atomic<Int32>
@@ -23,14 +15,14 @@ final class PosixDescriptor: Sendable {
   /// Returns whether this call was the one that closed it.
   func closes() -> Bool {
     let descriptor = number.exchange(-1, ordering: .acquiringAndReleasing)
-    if descriptor >= 0 { _ = posixClose(descriptor) }
+    if descriptor >= 0 { Descriptor.close(descriptor) }
     return descriptor >= 0
   }
 
-  /// The result of close(2); 0 if it was already closed. Not repeated after EINTR, as Linux has already closed the descriptor.
-  func close() -> Int32 {
+  /// Returns the failure, if any.
+  func close() -> SystemError? {
     let descriptor = number.exchange(-1, ordering: .acquiringAndReleasing)
-    return descriptor < 0 ? 0 : posixClose(descriptor)
+    return descriptor < 0 ? nil : Descriptor.close(descriptor)
   }
 }
 
@@ -44,50 +36,26 @@ final class PosixFile: OpenFile {
   }
 
   func write(_ bytes: UnsafeRawBufferPointer) throws(FileSystemError) -> Int {
-    if bytes.isEmpty { return 0 }
-    let count = try PosixFileSystem.check(.write, path) { posixWrite(descriptor.value, bytes) }
-    // write(2) never returns 0 for a regular file and a non-empty buffer. If it did, a caller that writes in a loop would never finish.
-    if count == 0 { throw PosixFileSystem.error(.write, path, ENOSPC) }
-    return count
+    bytes.isEmpty ? 0 : try PosixFileSystem.check(.write, path) { () throws(SystemError) in try Descriptor.write(descriptor.value, bytes) }
   }
 
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(FileSystemError) -> Int {
-    try PosixFileSystem.check(.read, path) { pread(descriptor.value, buffer.baseAddress, buffer.count, off_t(offset)) }
+    try PosixFileSystem.check(.read, path) { () throws(SystemError) in try Descriptor.read(descriptor.value, into: buffer, at: offset) }
   }
 
   func byteCount() throws(FileSystemError) -> Int {
-    var information = stat()
-    _ = try PosixFileSystem.check(.status, path) { fstat(descriptor.value, &information) }
-    return Int(information.st_size)
+    try PosixFileSystem.check(.status, path) { () throws(SystemError) in try Descriptor.status(of: descriptor.value).byteCount }
   }
 
   func truncate(to byteCount: Int) throws(FileSystemError) {
-    _ = try PosixFileSystem.check(.truncate, path) { ftruncate(descriptor.value, off_t(byteCount)) }
+    try PosixFileSystem.check(.truncate, path) { () throws(SystemError) in try Descriptor.truncate(descriptor.value, to: byteCount) }
   }
 
   func sync() throws(FileSystemError) {
-    _ = try PosixFileSystem.check(.sync, path) { posixSync(descriptor.value) }
+    try PosixFileSystem.check(.sync, path) { () throws(SystemError) in try Descriptor.sync(descriptor.value) }
   }
 
   func close() throws(FileSystemError) {
-    if descriptor.close() != 0 { throw PosixFileSystem.error(.close, path, errno) }
+    if let error: SystemError = descriptor.close() { throw PosixFileSystem.error(.close, path, error) }
   }
-}
-
-private func posixWrite(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer) -> Int {
-  // Linux takes at most 2 GB in one call, macOS refuses more.
-  write(descriptor, bytes.baseAddress, min(bytes.count, 1 << 30))
-}
-
-/// Writes the data to the disk itself. On Linux fdatasync is sufficient: it includes a changed size, and only times may be lost. On macOS
-/// fsync stops at the drive's cache, and F_FULLFSYNC does not, but some file systems lack it. Any other failure of F_FULLFSYNC is an error,
-/// since fsync would then succeed without any guarantee.
-private func posixSync(_ descriptor: Int32) -> Int32 {
-  #if canImport(Darwin)
-    if fcntl(descriptor, F_FULLFSYNC) == 0 { return 0 }
-    guard errno == ENOTSUP || errno == EINVAL || errno == ENOTTY else { return -1 }
-    return fsync(descriptor)
-  #else
-    return fdatasync(descriptor)
-  #endif
 }

@@ -1,13 +1,5 @@
 package import TernPersistence
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// The disk, accessed with POSIX calls. Files are close-on-exec, since notification scripts of a sentinel must not inherit them.
 package struct PosixFileSystem: FileSystem {
   private let elsewhere: @Sendable (@escaping @Sendable () -> Void) -> Bool
@@ -16,115 +8,69 @@ package struct PosixFileSystem: FileSystem {
   package init(elsewhere: @escaping @Sendable (@escaping @Sendable () -> Void) -> Bool = { _ in false }) { self.elsewhere = elsewhere }
 
   package func open(_ path: String, for access: FileAccess) throws(FileSystemError) -> any OpenFile {
-    let flags: Int32 =
+    let opening: SystemFile.Opening =
       switch access {
-      case .read: O_RDONLY
-      case .append: O_WRONLY | O_APPEND | O_CREAT
-      case .replace: O_WRONLY | O_APPEND | O_CREAT | O_TRUNC
+      case .read: .read
+      case .append: .append
+      case .replace: .replace
       }
-    let descriptor = try PosixFileSystem.check(.open, path) { posixOpen(path, flags | O_CLOEXEC, 0o644) }
-    return PosixFile(path: path, descriptor: descriptor)
+    return PosixFile(path: path, descriptor: try Self.check(.open, path) { () throws(SystemError) in try SystemFile.open(path, opening) })
   }
 
   package func status(of path: String) throws(FileSystemError) -> FileStatus? {
-    var information = stat()
-    while true {
-      if stat(path, &information) == 0 {
-        #if canImport(Darwin)
-          let changed: timespec = information.st_ctimespec
-        #else
-          let changed: timespec = information.st_ctim
-        #endif
-        return FileStatus(
-          byteCount: Int(information.st_size), isDirectory: information.st_mode & S_IFMT == S_IFDIR,
-          identity: "\(changed.tv_sec).\(changed.tv_nsec)")
-      }
-      let code = errno
-      if code == EINTR { continue }
-      if code == ENOENT { return nil }
-      throw PosixFileSystem.error(.status, path, code)
+    do throws(SystemError) {
+      let status: SystemFile.Status = try SystemFile.status(of: path)
+      return FileStatus(byteCount: status.byteCount, isDirectory: status.kind == .directory, identity: status.changeMark)
+    } catch {
+      if error.code == Errno.notFound { return nil }
+      throw Self.error(.status, path, error)
     }
   }
 
   package func entries(of directory: String) throws(FileSystemError) -> [String] {
-    guard let stream = opendir(directory) else { throw PosixFileSystem.error(.list, directory, errno) }
-    defer { closedir(stream) }
-    var names: [String] = []
-    while true {
-      errno = 0
-      guard let entry = readdir(stream) else {
-        let code = errno
-        if code != 0 { throw PosixFileSystem.error(.list, directory, code) }
-        return names.sorted()
-      }
-      let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
-        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if name != "." && name != ".." { names.append(name) }
-    }
+    try Self.check(.list, directory) { () throws(SystemError) in try SystemFile.entries(of: directory).sorted() }
   }
 
   package func createDirectory(_ path: String) throws(FileSystemError) {
-    if mkdir(path, 0o755) == 0 { return }
-    let code = errno
-    if code == EEXIST, let status = try status(of: path), status.isDirectory { return }
-    throw PosixFileSystem.error(.createDirectory, path, code)
+    do throws(SystemError) {
+      try SystemFile.createDirectory(path)
+    } catch {
+      if error.code == Errno.exists, try status(of: path)?.isDirectory == true { return }
+      throw Self.error(.createDirectory, path, error)
+    }
   }
 
   package func rename(_ path: String, to target: String) throws(FileSystemError) {
-    _ = try PosixFileSystem.check(.rename, path) { posixRename(path, target) }
+    try Self.check(.rename, path) { () throws(SystemError) in try SystemFile.rename(path, to: target) }
   }
 
   package func link(_ path: String, to target: String) throws(FileSystemError) {
-    if posixLink(path, target) != 0 { try copy(path, to: target) }
+    if (try? SystemFile.link(path, to: target)) == nil { try copy(path, to: target) }
   }
 
   /// The last user of a file waits until its blocks are freed, which takes a second for several gigabytes. So long files are closed on
   /// another thread.
   package func remove(_ path: String) throws(FileSystemError) {
-    let isLong = (try? status(of: path)).map { !$0.isDirectory && $0.byteCount > 1 << 20 } ?? false
-    let descriptor = isLong ? posixOpen(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC, 0) : -1
-    let isRemoved = unlink(path) == 0
-    let code = errno
-    if descriptor >= 0, !isRemoved || !elsewhere({ _ = posixClose(descriptor) }) { _ = posixClose(descriptor) }
-    if isRemoved { return }
-    // Linux answers EISDIR for a directory, other systems EPERM.
-    if code == EISDIR || code == EPERM, rmdir(path) == 0 { return }
-    throw PosixFileSystem.error(.remove, path, code)
+    let isLong: Bool = (try? status(of: path)).map { !$0.isDirectory && $0.byteCount > 1 << 20 } ?? false
+    let descriptor: Int32? = isLong ? try? SystemFile.open(path, .readAtOnce) : nil
+    defer { if let descriptor, !elsewhere({ Descriptor.close(descriptor) }) { Descriptor.close(descriptor) } }
+    try Self.check(.remove, path) { () throws(SystemError) in try SystemFile.remove(path) }
   }
 
   package func syncDirectory(_ path: String) throws(FileSystemError) {
-    let descriptor = try PosixFileSystem.check(.syncDirectory, path) { posixOpen(path, O_RDONLY | O_CLOEXEC, 0) }
-    defer { _ = posixClose(descriptor) }
-    do throws(FileSystemError) {
-      _ = try PosixFileSystem.check(.syncDirectory, path) { fsync(descriptor) }
-    } catch {
-      // Some file systems cannot sync a directory, and return EINVAL or EBADF. As in Redis, this is ignored.
-      if error.code != EINVAL && error.code != EBADF { throw error }
-    }
+    try Self.check(.syncDirectory, path) { () throws(SystemError) in try SystemFile.syncDirectory(path) }
   }
 }
 
 extension PosixFileSystem {
-  static func error(_ operation: FileSystemError.Operation, _ path: String, _ code: Int32) -> FileSystemError {
-    FileSystemError(operation, path: path, code: code, reason: String(cString: strerror(code)))
+  static func error(_ operation: FileSystemError.Operation, _ path: String, _ error: SystemError) -> FileSystemError {
+    FileSystemError(operation, path: path, code: error.code, reason: error.description)
   }
 
-  /// Repeats a call that a signal has interrupted. Returns any result except -1.
-  static func check<T: SignedInteger>(
-    _ operation: FileSystemError.Operation, _ path: String, _ call: () -> T
-  ) throws(FileSystemError) -> T {
-    while true {
-      let result = call()
-      if result != -1 { return result }
-      let code = errno
-      if code != EINTR { throw error(operation, path, code) }
-    }
+  /// Adds the operation and the path to the call's error.
+  static func check<Value>(
+    _ operation: FileSystemError.Operation, _ path: String, _ call: () throws(SystemError) -> Value
+  ) throws(FileSystemError) -> Value {
+    do throws(SystemError) { return try call() } catch { throw Self.error(operation, path, error) }
   }
 }
-
-// The names of these calls are also names of methods here.
-func posixOpen(_ path: String, _ flags: Int32, _ mode: mode_t) -> Int32 { open(path, flags, mode) }
-func posixClose(_ descriptor: Int32) -> Int32 { close(descriptor) }
-private func posixLink(_ path: String, _ target: String) -> Int32 { link(path, target) }
-private func posixRename(_ path: String, _ target: String) -> Int32 { rename(path, target) }

@@ -31,7 +31,7 @@ final class Admissions: @unchecked Sendable {
   func admitClient(_ descriptor: Int32, _ address: ConnectionAddress, cipher: (any SecureStream)? = nil) {
     let loop: ClientLoop = busyService.servingLoop ?? leastUsedLoop
     let client = ClientConnection(host: host, loop: loop, descriptor: descriptor, cipher: cipher)
-    if !address.isUnixSocket { SocketOptions.setNoDelay(descriptor, true) }
+    if !address.isUnixSocket { Sockets.setNoDelay(descriptor, true) }
     client.setKeepalive()
     if busyService.servingLoop != nil {
       // The lock is held, and time does not pass for the script that holds it.
@@ -62,7 +62,7 @@ final class Admissions: @unchecked Sendable {
   func shakeHands(_ descriptor: Int32, _ address: ConnectionAddress) {
     // Handshakes have the same limit as clients, but are counted separately. A client beyond `maxclients` gets its error after it.
     guard handshakes < host.limits.clients, let cipher = host.security.serverIdentity?.accept() else {
-      _ = posixClose(descriptor)
+      Descriptor.close(descriptor)
       return host.soon { core in
         core.engine.statistics.connectionsReceived += 1
         core.engine.statistics.connectionsRejected += 1

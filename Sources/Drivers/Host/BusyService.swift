@@ -1,15 +1,6 @@
-internal import CTern
 internal import Synchronization
 internal import TernEngine
 internal import TernNode
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
 
 /// Answers other clients while a script runs for long, and with it an event loop's thread and the node's lock are taken.
 ///
@@ -36,7 +27,7 @@ final class BusyService {
   /// Encrypted connections that were accepted during the script and have no client yet.
   private var handshakes: [Handshake] = []
   /// The listeners, followed by the clients.
-  private var watched: [pollfd] = []
+  private var watched: InputCheck = InputCheck()
   private var nextLook: Int64 = 0
   private var nextMeasurement: Int64 = 0
 
@@ -64,7 +55,7 @@ final class BusyService {
       listeners = []
       clients = []
       handshakes = []
-      watched = []
+      watched = InputCheck()
     }
   }
 
@@ -79,18 +70,16 @@ final class BusyService {
     let held: [ClientConnection] = host.core.engine.sessions.values
       .filter { !host.core.isMemberLink($0) }.compactMap(\.connection).filter { isHeld($0.loop) }
     clients = held.filter(\.isClean)
-    watched = listeners.map { pollfd(fd: $0.descriptor, events: Int16(POLLIN), revents: 0) } + clients.map(Self.watching)
+    watched = InputCheck(listeners.map(\.descriptor) + clients.map(\.descriptor))
   }
 
   private func isHeld(_ loop: ClientLoop) -> Bool { loops.contains { $0 === loop } }
-
-  private static func watching(_ client: ClientConnection) -> pollfd { pollfd(fd: client.descriptor, events: Int16(POLLIN), revents: 0) }
 
   /// Adds a connection that `look` has accepted.
   func add(_ client: ClientConnection) {
     guard client.session != nil else { return }
     clients.append(client)
-    watched.append(Self.watching(client))
+    watched.append(client.descriptor)
   }
 
   func add(_ handshake: Handshake) { handshakes.append(handshake) }
@@ -109,13 +98,12 @@ final class BusyService {
     for loop in host.loops where loop.isWaitingForLock && !isHeld(loop) { takeOver(loop, host) }
     servingThread.store(HostThread.current, ordering: .relaxed)
     if !handshakes.isEmpty { continueHandshakes(host.mainLoop) }
-    let isAnyReady = poll(&watched, nfds_t(watched.count), 0) > 0
-    for i in watched.indices where isAnyReady && watched[i].revents != 0 || holdsInput(i) {
+    watched.check()
+    for i in watched.indices where watched.isReady(i) || holdsInput(i) {
       if i < listeners.count {
         if listeners[i].isOpen { listeners[i].isReady(.reading) }
       } else if !answer(clients[i - listeners.count], host.core.engine) {
-        // The system ignores negative descriptors.
-        watched[i].fd = -1
+        watched.ignore(i)
       }
     }
     servingThread.store(0, ordering: .relaxed)
@@ -133,7 +121,7 @@ final class BusyService {
 
   /// The first request on an encrypted connection may have come with the end of the handshake.
   private func holdsInput(_ i: Int) -> Bool {
-    i >= listeners.count && watched[i].fd >= 0 && clients[i - listeners.count].holdsInput
+    i >= listeners.count && !watched.isIgnored(i) && clients[i - listeners.count].holdsInput
   }
 
   /// Returns false if the rest must wait for the event loop after the script: the end of the connection, or a request that cannot be
@@ -170,7 +158,7 @@ extension ClientConnection {
 
   /// Like `take`, but leaves the bytes to be received again.
   fileprivate func look(at room: UnsafeMutableRawBufferPointer) -> Int {
-    cipher == nil ? tern_peek(descriptor, room.baseAddress, room.count) : takeSealed(room, peeks: true)
+    cipher == nil ? Sockets.peek(descriptor, room.baseAddress, room.count) : takeSealed(room, peeks: true)
   }
 
   func sendBesideScript(_ session: Session, _ engine: Engine) {
@@ -180,7 +168,7 @@ extension ClientConnection {
     if unsentBytes > 0 { reactor.execute { self.outputKept() } }
     guard session.gates.contains(.closing) else { return }
     // The connection is closed when the lock is free, but the client need not wait for that.
-    if unsentBytes == 0 { tern_end_sending(descriptor) }
+    if unsentBytes == 0 { Sockets.endSending(descriptor) }
     isClosing = true
     reactor.execute { self.flush() }
   }

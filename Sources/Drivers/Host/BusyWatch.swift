@@ -1,15 +1,6 @@
-internal import CTern
 internal import Synchronization
 internal import TernEngine
 internal import TernNode
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
 
 /// Sends a member's `BusySignal` while a long command keeps its main loop from ticking. It has a thread and connections of its own, and never
 /// takes the node's lock.
@@ -34,7 +25,7 @@ final class BusyWatch: @unchecked Sendable {
   private let reactor: Reactor = Reactor()
   private unowned let host: NodeHost
   private let request: [UInt8]
-  private let mainClock: Int64 = tern_thread_clock()
+  private let mainClock: ThreadClock = ThreadClock()
   // Used on the reactor's thread.
   private var links: [ServerAddress: ServerLink] = [:]
   /// Nanoseconds at the last look.
@@ -55,7 +46,7 @@ final class BusyWatch: @unchecked Sendable {
   private func look() {
     reactor.schedule(inMilliseconds: Self.periodMilliseconds) { self.look() }
     let before: (wall: Int64, main: Int64, process: Int64) = used
-    used = (host.clock.monotonicNanoseconds(), tern_thread_time(mainClock), Self.processNanoseconds)
+    used = (host.clock.monotonicNanoseconds(), mainClock.nanoseconds, SystemClock.thisProcess.nanoseconds)
     guard host.effects.ticker.silence > Ticker.periodMilliseconds + 50 else { return closeLinks() }
     let work: Int64 = host.loops[0].isWaitingForLock ? used.process - before.process : used.main - before.main
     guard work * 100 > (used.wall - before.wall) * Self.percentMin else { return }
@@ -67,12 +58,6 @@ final class BusyWatch: @unchecked Sendable {
       // Another member that is busy, too, needs no more than a few.
       if link.openBytes < 16 * request.count { link.send(request, replies: 1, withinMilliseconds: 5000) { _ in } }
     }
-  }
-
-  private static var processNanoseconds: Int64 {
-    var time: timespec = timespec()
-    clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &time)
-    return Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec)
   }
 
   private func makeLink(to address: ServerAddress, _ audience: Audience) -> ServerLink {

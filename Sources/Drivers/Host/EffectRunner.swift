@@ -1,14 +1,6 @@
 internal import TernEngine
 internal import TernNode
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// Carries out the core's effects, and owns the links and queues that they need. Used on the main loop and without the lock; the constant
 /// parts state their own rules.
 package final class EffectRunner: @unchecked Sendable {
@@ -197,11 +189,9 @@ package final class EffectRunner: @unchecked Sendable {
 
   private func sleep(_ milliseconds: Int64) {
     guard host.options.isServerProcess else { return }
-    var left = timespec(tv_sec: Int(milliseconds / 1000), tv_nsec: Int(milliseconds % 1000) * 1_000_000)
-    var rest = timespec()
     // Other loops would go on answering.
     if host.loops.count > 1 { host.lock.lock() }
-    while nanosleep(&left, &rest) != 0, errno == EINTR { left = rest }
+    HostThread.sleep(microseconds: min(milliseconds, .max / 1000) * 1000)
     if host.loops.count > 1 { host.lock.unlock() }
   }
 
@@ -210,9 +200,9 @@ package final class EffectRunner: @unchecked Sendable {
     let prefix = host.options.isServerProcess ? "The process ends" : "Ignored, since the node is embedded in another program"
     host.log(.warning, "\(prefix): \(reason)")
     guard host.options.isServerProcess else { return }
-    if reason == "DEBUG SEGFAULT" { raise(SIGSEGV) }
-    if host.withCore({ $0.configuration.useExitOnPanic }) { _exit(1) }
-    abort()
+    let isFault: Bool = reason == "DEBUG SEGFAULT"
+    if !isFault, host.withCore({ $0.configuration.useExitOnPanic }) { CurrentProcess.exitAtOnce(1) }
+    CurrentProcess.crash(bySegmentationFault: isFault)
   }
 
   private func adoptConfiguration(_ names: [String]) {

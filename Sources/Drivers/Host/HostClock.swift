@@ -1,11 +1,3 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// The clocks behind the machines. Wall time is for expiry and logs, and may jump. Monotonic time is for durations.
 ///
 /// A node gets its clock when it is created, and its loops, sentinel and services use the same one. Only code that measures or paces the
@@ -22,29 +14,20 @@ package struct HostClock: Sendable {
   /// Milliseconds since 1970.
   @inline(__always)
   package func wallMilliseconds() -> Int64 {
-    virtual == nil ? Self.milliseconds(CLOCK_REALTIME) : virtualMilliseconds()
+    virtual == nil ? SystemClock.wall.milliseconds : virtualMilliseconds()
   }
 
   /// Like `wallMilliseconds`, but up to a few milliseconds late (the kernel's last tick), and several times cheaper where the system has
   /// such a clock.
   @inline(__always)
   package func coarseWallMilliseconds() -> Int64 {
-    #if os(Linux)
-      virtual == nil ? Self.milliseconds(CLOCK_REALTIME_COARSE) : virtualMilliseconds()
-    #else
-      wallMilliseconds()
-    #endif
+    virtual == nil ? SystemClock.coarseWall.milliseconds : virtualMilliseconds()
   }
 
   /// Also counts while the machine is suspended. Otherwise a leader that was suspended would still believe in its lease.
   @inline(__always)
   package func monotonicNanoseconds() -> Int64 {
-    guard virtual == nil else { return virtualNanoseconds() }
-    #if os(Linux)
-      return Self.nanoseconds(CLOCK_BOOTTIME)
-    #else
-      return Self.nanoseconds(CLOCK_MONOTONIC)
-    #endif
+    virtual == nil ? SystemClock.steady.nanoseconds : virtualNanoseconds()
   }
 
   /// `monotonicNanoseconds` for the engine, which calls it for most commands.
@@ -57,11 +40,7 @@ package struct HostClock: Sendable {
   /// system has such a clock. Do not compare the two.
   @inline(__always)
   package static func coarseMonotonicNanoseconds() -> Int64 {
-    #if os(Linux)
-      nanoseconds(CLOCK_MONOTONIC_COARSE)
-    #else
-      system.monotonicNanoseconds()
-    #endif
+    SystemClock.coarseSteady.nanoseconds
   }
 
   // Not inlined, so that callers with the system's clock count no references.
@@ -69,26 +48,4 @@ package struct HostClock: Sendable {
   private func virtualMilliseconds() -> Int64 { virtual?.wallMilliseconds ?? 0 }
   @inline(never)
   private func virtualNanoseconds() -> Int64 { virtual?.nanoseconds ?? 0 }
-
-  @inline(__always)
-  private static func milliseconds(_ clock: clockid_t) -> Int64 {
-    var time: timespec = timespec()
-    clock_gettime(clock, &time)
-    return Int64(time.tv_sec) &* 1000 &+ Int64(time.tv_nsec) / 1_000_000
-  }
-
-  @inline(__always)
-  private static func nanoseconds(_ clock: clockid_t) -> Int64 {
-    var time: timespec = timespec()
-    clock_gettime(clock, &time)
-    return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)
-  }
-
-  /// Seconds east of Greenwich at that time, for log lines.
-  package static func utcOffsetSeconds(at milliseconds: Int64) -> Int32 {
-    var seconds = time_t(milliseconds / 1000)
-    var local = tm()
-    guard localtime_r(&seconds, &local) != nil else { return 0 }
-    return Int32(clamping: local.tm_gmtoff)
-  }
 }

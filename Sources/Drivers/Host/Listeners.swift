@@ -2,14 +2,6 @@ import TernEngine
 internal import TernNode
 internal import TernPersistence
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// Why a node cannot listen.
 package struct ListenError: Error, Sendable, CustomStringConvertible {
   package enum Subject: Sendable {
@@ -105,7 +97,7 @@ package final class Listeners: @unchecked Sendable {
         opened.append(socket)
       } catch {
         // A missing address family is not an error if the address is marked as optional.
-        let isMissing = [EAFNOSUPPORT, EADDRNOTAVAIL, ENOPROTOOPT, EPROTONOSUPPORT, ESOCKTNOSUPPORT, EPFNOSUPPORT].contains(error.code)
+        let isMissing = Errno.isAddressMissing(error.code)
         let isUnimportant = isOptional && isMissing
         // The default contains `-::*`, which is not worth a message on machines without IPv6.
         if !isUnimportant || configuration.bind != BindAddresses() { host.log(.warning, "Warning: \(error)") }
@@ -121,7 +113,7 @@ package final class Listeners: @unchecked Sendable {
   ) throws(ListenError) -> ListeningSocket {
     do throws(SystemError) {
       // Uses the first address of a name, like Redis.
-      guard let address = try SocketAddress.resolve(ip, port: port).first else { throw SystemError(EADDRNOTAVAIL) }
+      guard let address = try SocketAddress.resolve(ip, port: port).first else { throw SystemError(Errno.addressNotAvailable) }
       return try listen(at: address, isEncrypted: isEncrypted, configuration) { ConnectionAddress(remote: $1, local: .local(of: $0)) }
     } catch {
       throw ListenError(.port(port, address: shown), error)
@@ -137,8 +129,8 @@ package final class Listeners: @unchecked Sendable {
         try listen(at: address, isEncrypted: false, configuration) { _, _ in ConnectionAddress(path: full) }
       }
       opened.append(socket)
-      if let group = configuration.unixsocketgroup { try SystemGroup.give(full, to: group) }
-      if configuration.unixsocketperm != 0 { chmod(full, mode_t(configuration.unixsocketperm)) }
+      if let group = configuration.unixsocketgroup { try SystemFile.setGroup(of: full, to: group) }
+      if configuration.unixsocketperm != 0 { try? SystemFile.setPermissions(of: full, to: UInt32(configuration.unixsocketperm)) }
     } catch {
       throw ListenError(.unixSocket(full), error)
     }
@@ -214,7 +206,7 @@ package final class Listeners: @unchecked Sendable {
         ports = try listenTCP(configuration, choice, &opened)
         closeFormer()
       } catch {
-        guard error.code == EADDRINUSE, [old.port, old.tlsPort].contains(error.port) else { throw error }
+        guard error.code == Errno.addressInUse, [old.port, old.tlsPort].contains(error.port) else { throw error }
         // The old addresses may prevent binding the new ones to the same port.
         close(opened)
         opened = []

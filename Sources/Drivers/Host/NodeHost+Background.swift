@@ -1,31 +1,11 @@
 internal import TernEngine
 internal import TernNode
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// Runs work that blocks or takes long on the host's own threads, never on an event loop and never under the lock.
 extension NodeHost {
   func inBackground(_ body: @escaping @Sendable () -> Void) {
     // After the host has stopped, the result is not needed.
     effects.threads.submit { isActive in if isActive { body() } }
-  }
-}
-
-extension BackgroundThread {
-  /// Runs `body` on a detached thread, which frees its stack when it ends. Returns false if the system has no more threads.
-  @discardableResult
-  package static func run(yields: Bool = false, _ body: @escaping @Sendable () -> Void) -> Bool {
-    let thread = BackgroundThread(yields: yields) {
-      pthread_detach(pthread_self())
-      body()
-    }
-    return thread != nil
   }
 }
 
@@ -48,11 +28,11 @@ enum BackgroundPace {
     let slept = encoder.keys - keys
     // A negative delay is a microsecond per that many keys.
     let microseconds = delayMicroseconds > 0 ? slept * delayMicroseconds : slept / -delayMicroseconds
-    if microseconds > 0 { usleep(useconds_t(min(microseconds, 1_000_000))) }
+    if microseconds > 0 { HostThread.sleep(microseconds: min(microseconds, 1_000_000)) }
   }
 
   /// At most a second.
   static func sleep(nanoseconds: Int64) {
-    if nanoseconds > 0 { usleep(useconds_t(min(nanoseconds / 1000 + 1, 1_000_000))) }
+    if nanoseconds > 0 { HostThread.sleep(microseconds: min(nanoseconds / 1000 + 1, 1_000_000)) }
   }
 }

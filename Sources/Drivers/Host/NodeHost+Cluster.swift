@@ -22,7 +22,7 @@ extension NodeHost {
       let found = try? SocketAddress.resolve(own.host, port: 0)
     else { return }
     let others: [SocketAddress] = found.filter { !$0.isOfThisHost }
-    guard others.contains(where: { other in found.contains { $0.family == other.family && $0.ip != other.ip } }) else { return }
+    guard others.contains(where: { other in found.contains { $0.isIPv6 == other.isIPv6 && $0.ip != other.ip } }) else { return }
     throw StartError(
       "tern-members: \(own.host) stands for several machines (\(found.compactMap(\.ip).joined(separator: ", "))), and each would be a store "
         + "of its own. Use 'tern-join \(own.host)', or in Swift 'cluster: .discovering(\"\(own.host)\")'")

@@ -1,14 +1,6 @@
 internal import TernEngine
 internal import TernNode
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// Whose rights a connection from inside the process has.
 package enum InProcessUser: Hashable, Sendable {
   /// The default user's, as every new connection. It may have to log in.
@@ -27,23 +19,9 @@ extension NodeHost {
   /// - Parameter address: shown by CLIENT LIST
   package func connectInProcess(from address: String, as user: InProcessUser) throws(SystemError) -> Int32 {
     guard companions.isOpen else { throw .closed }
-    #if canImport(Glibc)
-      let type = Int32(SOCK_STREAM.rawValue)
-    #else
-      let type = SOCK_STREAM
-    #endif
-    var ends: [Int32] = [-1, -1]
-    guard socketpair(AF_UNIX, type, 0, &ends) == 0 else { throw SystemError(errno) }
-    for end in ends {
-      _ = fcntl(end, F_SETFL, O_NONBLOCK)
-      _ = fcntl(end, F_SETFD, FD_CLOEXEC)
-      #if canImport(Darwin)
-        SocketOptions.set(end, SOL_SOCKET, SO_NOSIGPIPE, 1)
-      #endif
-    }
-    let own = ends[0]
+    let (own, other): (Int32, Int32) = try Sockets.pair()
     mainLoop.execute { [self] in listeners.admissions.admitClient(own, ConnectionAddress(inProcess: address, user)) }
-    return ends[1]
+    return other
   }
 
   /// Whether the user exists, is on, and has this password.

@@ -10,6 +10,7 @@ extension NodeHost {
     // This must precede the first client. Otherwise a client that connects before `load` would see an empty dataset, and its writes would
     // be lost.
     if persistence != nil { withCore { $0.beginLoading(totalBytes: 0, now: clock.wallMilliseconds()) } }
+    DescriptorLimit.raiseToUsualDefault()
     companions.begin()
     if options.encryption.shared == nil, let problem = security.load(configuration) {
       throw ListenError(.certificates, SystemError(problem))

@@ -3,27 +3,6 @@ package import TernEngine
 package import TernNode
 internal import TernPersistence
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
-/// Identifies the calling thread.
-package enum HostThread {
-  /// Never 0.
-  @inline(__always)
-  package static var current: UInt {
-    #if canImport(Darwin) || canImport(Musl)
-      UInt(bitPattern: pthread_self())
-    #else
-      UInt(pthread_self())
-    #endif
-  }
-}
-
 /// Calls of the embedding program, on its own threads.
 ///
 /// `enterCore` and `exitCore` are two calls instead of one with a closure, as a closure would cross modules unspecialised: that costs more
@@ -64,7 +43,7 @@ extension NodeHost {
   private func waitForLag() {
     for pause in Self.lagPauses where core.delaysWriters(awaitingQuorum: false) {
       leave()
-      usleep(pause * 1000)
+      HostThread.sleep(microseconds: pause * 1000)
       lock.lock()
     }
   }

@@ -1,4 +1,3 @@
-internal import CTern
 import TernEngine
 internal import TernNode
 internal import TernPersistence
@@ -76,10 +75,7 @@ extension NodeHost {
 
   /// nil if the system does not identify its boots.
   private static func presentBoot(_ configuration: Configuration) -> BootRecord? {
-    var text: [UInt8] = Array(repeating: 0, count: 64)
-    let count: Int = text.withUnsafeMutableBytes { tern_boot_id($0.baseAddress?.assumingMemoryBound(to: CChar.self), $0.count) }
-    guard count > 0 else { return nil }
-    return BootRecord(boot: String(decoding: text.prefix(count), as: UTF8.self), mount: tern_mount_id(configuration.dataDirectory))
+    Machine.bootID.map { BootRecord(boot: $0, mount: SystemFile.mountID(of: configuration.dataDirectory)) }
   }
 
   /// Returns an error. A promise that might not survive a power failure does not count as written.

@@ -2,14 +2,6 @@ internal import CTern
 internal import Synchronization
 package import TernEngine
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// Lets threads of the embedding program read side by side while nobody needs the node's lock. The idea is that of BRAVO (Dice and Kogan,
 /// 2019): a reader announces itself in a cache line of its own, so readers do not slow each other down.
 ///
@@ -234,7 +226,7 @@ struct SharedReads {
       while slot.pointee.load(ordering: .sequentiallyConsistent) != 0 {
         attempts &+= 1
         // A reader that takes longer has lost its processor, or runs a closure of the program.
-        if attempts < 4 * CoreLock.attemptsMax { tern_pause() } else { usleep(20) }
+        if attempts < 4 * CoreLock.attemptsMax { tern_pause() } else { HostThread.sleep(microseconds: 20) }
       }
       let own: Counts = counts(of: slot).pointee
       guard own.hits | own.misses != 0 else { return }

@@ -77,7 +77,7 @@ package final class Ticker: @unchecked Sendable {
     let isPeriodic = now >= nextPeriodicTick || now < nextPeriodicTick - Self.periodMilliseconds
     if isPeriodic { nextPeriodicTick = now + Self.periodMilliseconds }
     let usage = isPeriodic ? measuredUsage(now: now) : nil
-    let memoryLeft = isPeriodic && host.lock.withLock({ host.core.isReceivingSync }) ? ProcessUsage.memoryLeft() : nil
+    let memoryLeft = isPeriodic && host.lock.withLock({ host.core.isReceivingSync }) ? Machine.memoryLeft() : nil
     let forwards = !host.effects.leaderLinks.isEmpty
     var hasIdlePages: Bool = false
     let (next, isReplica, leader, watchdogPeriod) = host.withCore { core in

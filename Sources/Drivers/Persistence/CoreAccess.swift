@@ -1,14 +1,6 @@
 import TernEngine
 internal import TernNode
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#elseif canImport(Darwin)
-  internal import Darwin
-#endif
-
 /// Access to the node for the threads of persistence.
 struct CoreAccess: Sendable {
   typealias WithCore = @Sendable ((NodeCore) -> Void) -> Void
@@ -47,7 +39,7 @@ struct CoreAccess: Sendable {
     while goesOn {
       let begun = FileClock.monotonicNanoseconds()
       if begun >= breaks.next {
-        if breaks.next > 0 { usleep(50) }
+        if breaks.next > 0 { HostThread.sleep(microseconds: 50) }
         breaks.next = begun + 10_000_000
       }
       enter { core in
@@ -65,16 +57,11 @@ struct CoreAccess: Sendable {
 
 /// The system's time, for pacing and timing work on files.
 enum FileClock {
-  static func monotonicNanoseconds() -> Int64 {
-    var time = timespec()
-    clock_gettime(CLOCK_MONOTONIC, &time)
-    return Int64(time.tv_sec) &* 1_000_000_000 &+ Int64(time.tv_nsec)
-  }
+  static func monotonicNanoseconds() -> Int64 { SystemClock.steady.nanoseconds }
 
-  /// Less than a second.
-  static func sleep(microseconds: Int) { usleep(useconds_t(clamping: microseconds)) }
+  static func sleep(microseconds: Int) { HostThread.sleep(microseconds: microseconds) }
 
-  static var processID: Int { Int(getpid()) }
+  static var processID: Int { Int(CurrentProcess.id) }
 
   /// In the format of Redis's log lines: `0.123`.
   static func seconds(since start: Int64) -> String {

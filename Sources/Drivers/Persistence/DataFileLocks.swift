@@ -56,7 +56,7 @@ final class DataFileLocks: @unchecked Sendable {
   }
 
   /// The process and its host, since the server is process 1 in every container.
-  private static let mark = "\(FileClock.processID)\n\(HostName.current)\n"
+  private static let mark = "\(FileClock.processID)\n\(Machine.hostName)\n"
 
   private func owner(_ path: String) -> String {
     let text = String(decoding: ((try? fileSystem.contents(of: path, byteCountMax: 512)) ?? nil) ?? [], as: UTF8.self)
@@ -67,7 +67,7 @@ final class DataFileLocks: @unchecked Sendable {
   static func describe(_ mark: String) -> String {
     let lines = mark.split(separator: "\n")
     guard let process = lines.first.flatMap({ Int($0) }), process > 0 else { return "another process (unknown pid)" }
-    guard lines.count > 1, lines[1] != HostName.current else { return "the process with pid \(process)" }
+    guard lines.count > 1, lines[1] != Machine.hostName else { return "the process with pid \(process)" }
     return "the process with pid \(process) on host \(lines[1])"
   }
 

@@ -1,14 +1,6 @@
 import TernEngine
 internal import TernNode
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#elseif canImport(Darwin)
-  internal import Darwin
-#endif
-
 /// Keeps the speed of a save below `save-rate-limit`, and reports its progress to the node, for INFO, and every few seconds to the log.
 /// Used on the thread that writes.
 final class SavePace {
@@ -55,7 +47,7 @@ final class SavePace {
       let wait = limiter.wait(bytes: bytes, now: now)
       if wait <= 0 { return true }
       // The limit may change, or the server may stop, meanwhile.
-      usleep(useconds_t(min(wait / 1000 + 1, 50_000)))
+      HostThread.sleep(microseconds: min(wait / 1000 + 1, 50_000))
     }
     return false
   }
@@ -64,7 +56,7 @@ final class SavePace {
     var left = microseconds
     let delay = keyDelayMicroseconds
     while left > 0, !isCancelled, keyDelayMicroseconds == delay {
-      usleep(useconds_t(min(left, 50_000)))
+      HostThread.sleep(microseconds: min(left, 50_000))
       left -= 50_000
       let now = FileClock.monotonicNanoseconds()
       if now - lookedAt >= SavePace.lookEveryNanoseconds { look() }

@@ -2,14 +2,6 @@ internal import TernEngine
 package import TernNode
 internal import TernPersistence
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// Reads the files and directories that the configuration names.
 package enum ConfigurationFiles {
   /// Larger than any sensible file. A device or a pipe that is named by mistake must not fill the memory.
@@ -21,32 +13,28 @@ package enum ConfigurationFiles {
     environment.currentDirectory = currentDirectory()
     environment.enterDirectory = { path, current throws(ConfigurationReason) in try enter(FilePaths.join(current, path)) }
     environment.load = { pattern, directory throws(ConfigurationReason) in try load(pattern, in: directory) }
-    environment.readStandardInput = { _ throws(ConfigurationReason) in try read("stdin", STDIN_FILENO) }
+    environment.readStandardInput = { _ throws(ConfigurationReason) in try read("stdin", Descriptor.standardInput) }
     let commandNames: Set<String> = Set(modules.nodeCommands.map { "\($0.name)" })
     environment.hasCommand = { commandNames.contains(String(decoding: $0, as: UTF8.self).uppercased()) }
     environment.checkLogFile = { path, directory throws(ConfigurationReason) in
-      let descriptor = posixOpen(FilePaths.join(directory, path), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0o644)
-      guard descriptor >= 0 else { throw ConfigurationReason(SystemError(errno).description) }
-      _ = posixClose(descriptor)
+      do throws(SystemError) { Descriptor.close(try SystemFile.open(FilePaths.join(directory, path), .append)) } catch {
+        throw ConfigurationReason(error.description)
+      }
     }
     return environment
   }
 
-  package static func currentDirectory() -> String {
-    guard let path = getcwd(nil, 0) else { return "/" }
-    defer { free(path) }
-    return String(cString: path)
-  }
+  package static func currentDirectory() -> String { CurrentProcess.directory }
 
   /// The real path of the directory if the process may enter it. The working directory of the process does not change.
   private static func enter(_ path: String) throws(ConfigurationReason) -> String {
-    var information = stat()
-    guard stat(path, &information) == 0 else { throw ConfigurationReason(SystemError(errno).description) }
-    guard information.st_mode & S_IFMT == S_IFDIR else { throw ConfigurationReason(SystemError(ENOTDIR).description) }
-    guard access(path, X_OK) == 0 else { throw ConfigurationReason(SystemError(errno).description) }
-    guard let real = realpath(path, nil) else { throw ConfigurationReason(SystemError(errno).description) }
-    defer { free(real) }
-    return String(cString: real)
+    do throws(SystemError) {
+      guard try SystemFile.status(of: path).kind == .directory else { throw SystemError(Errno.notDirectory) }
+      try SystemFile.checkExecutable(path)
+      return try SystemFile.realPath(path)
+    } catch {
+      throw ConfigurationReason(error.description)
+    }
   }
 
   private static func load(_ pattern: String, in directory: String) throws(ConfigurationReason) -> [ConfigurationEnvironment.Source] {
@@ -54,36 +42,28 @@ package enum ConfigurationFiles {
       return [(pattern, try readFile(pattern, FilePaths.join(directory, pattern)))]
     }
     var sources: [ConfigurationEnvironment.Source] = []
-    for path in matches(FilePaths.join(directory, pattern)) { sources.append((path, try readFile(path, path))) }
+    for path in SystemFile.paths(matching: FilePaths.join(directory, pattern)) { sources.append((path, try readFile(path, path))) }
     return sources
   }
 
-  private static func matches(_ pattern: String) -> [String] {
-    var result = glob_t()
-    defer { globfree(&result) }
-    guard glob(pattern, 0, nil, &result) == 0, let paths = result.gl_pathv else { return [] }
-    return (0..<Int(result.gl_pathc)).compactMap { paths[$0].map { String(cString: $0) } }
-  }
-
   private static func readFile(_ name: String, _ path: String) throws(ConfigurationReason) -> [UInt8] {
-    let descriptor = posixOpen(path, O_RDONLY | O_CLOEXEC, 0)
-    guard descriptor >= 0 else {
-      let error = SystemError(errno)
+    let descriptor: Int32
+    do throws(SystemError) { descriptor = try SystemFile.open(path, .read) } catch {
       throw .cannotOpen(name, error.description + FileOwner.remark(on: path, after: error.code))
     }
-    defer { _ = posixClose(descriptor) }
+    defer { Descriptor.close(descriptor) }
     return try read(name, descriptor)
   }
 
   private static func read(_ name: String, _ descriptor: Int32) throws(ConfigurationReason) -> [UInt8] {
     var text: [UInt8] = []
-    var chunk = [UInt8](repeating: 0, count: 16 << 10)
     while true {
-      let count = chunk.withUnsafeMutableBytes { posixRead(descriptor, $0) }
-      if count < 0, errno == EINTR { continue }
-      guard count >= 0 else { throw .cannotOpen(name, SystemError(errno).description) }
-      if count == 0 { break }
-      text.append(contentsOf: chunk[..<count])
+      let chunk: [UInt8]
+      do throws(SystemError) { chunk = try Descriptor.read(descriptor, atMost: 16 << 10) } catch {
+        throw .cannotOpen(name, error.description)
+      }
+      if chunk.isEmpty { break }
+      text += chunk
       guard text.count <= bytesMax else { throw .cannotOpen(name, "more than \(bytesMax) bytes") }
     }
     do throws(TextFileError) {
@@ -108,12 +88,12 @@ package enum ConfigurationFiles {
   ///   - permissions: for a new file; nil: those of the old one
   ///   - text: makes the new text from the old one, which it gets as the server would read it
   static func rewrite(
-    path: String, files: any FileSystem = PosixFileSystem(), permissions given: mode_t? = nil,
+    path: String, files: any FileSystem = PosixFileSystem(), permissions given: UInt32? = nil,
     text: ([UInt8]) throws(ConfigurationReason) -> [UInt8]
   ) -> String? {
     // If the path is a link, the file that it names is replaced.
-    let target = resolved(path)
-    let temporary = "\(target).\(getpid())-\(HostClock.system.monotonicNanoseconds()).tmp"
+    let target: String = (try? SystemFile.realPath(path)) ?? path
+    let temporary = "\(target).\(CurrentProcess.id)-\(HostClock.system.monotonicNanoseconds()).tmp"
     do throws(FileSystemError) {
       var old = try files.contents(of: target, byteCountMax: bytesMax) ?? []
       if given == nil {
@@ -122,9 +102,9 @@ package enum ConfigurationFiles {
       let new: [UInt8]
       do throws(ConfigurationReason) { new = try text(old) } catch { return "\(path): \(error)" }
       // The file may hold passwords, so the new one must not be more readable than the old one.
-      let mode = given ?? permissions(of: target) ?? 0o644
-      let descriptor = try PosixFileSystem.check(.open, temporary) {
-        posixOpen(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
+      let mode: UInt32 = given ?? (try? SystemFile.status(of: target))?.permissions ?? 0o644
+      let descriptor = try PosixFileSystem.check(.open, temporary) { () throws(SystemError) in
+        try SystemFile.open(temporary, .create, permissions: mode)
       }
       let file = PosixFile(path: temporary, descriptor: descriptor)
       do throws(FileSystemError) {
@@ -145,8 +125,8 @@ package enum ConfigurationFiles {
 
   private static func remedy(for error: FileSystemError) -> String {
     switch error.code {
-    case EACCES, EPERM, EROFS: " (the file is replaced, so its directory must be writable)"
-    case EBUSY: " (a file that is a mount point can't be replaced; mount its directory instead)"
+    case let code where Errno.forbidsWriting(code): " (the file is replaced, so its directory must be writable)"
+    case Errno.busy: " (a file that is a mount point can't be replaced; mount its directory instead)"
     default: ""
     }
   }
@@ -154,8 +134,9 @@ package enum ConfigurationFiles {
   /// Creates a directory and its missing parents. Returns the reason of a failure.
   package static func createDirectory(_ path: String) -> String? {
     let parent = FilePaths.parent(of: path)
-    var information = stat()
-    if parent != ".", parent != "/", parent != path, stat(parent, &information) != 0, let reason = createDirectory(parent) { return reason }
+    if parent != ".", parent != "/", parent != path, (try? SystemFile.status(of: parent)) == nil, let reason = createDirectory(parent) {
+      return reason
+    }
     do throws(FileSystemError) {
       try PosixFileSystem().createDirectory(path)
       return nil
@@ -166,24 +147,8 @@ package enum ConfigurationFiles {
 
   /// Whether the file is a program that may be run.
   static func isExecutable(_ path: String) -> Bool {
-    var information = stat()
-    return stat(path, &information) == 0 && information.st_mode & S_IFMT == S_IFREG && access(path, X_OK) == 0
+    (try? SystemFile.status(of: path))?.kind == .file && (try? SystemFile.checkExecutable(path)) != nil
   }
-
-  private static func resolved(_ path: String) -> String {
-    guard let real = realpath(path, nil) else { return path }
-    defer { free(real) }
-    return String(cString: real)
-  }
-
-  private static func permissions(of path: String) -> mode_t? {
-    var information = stat()
-    return stat(path, &information) == 0 ? information.st_mode & 0o777 : nil
-  }
-}
-
-private func posixRead(_ descriptor: Int32, _ buffer: UnsafeMutableRawBufferPointer) -> Int {
-  read(descriptor, buffer.baseAddress, buffer.count)
 }
 
 extension NodeHost {

@@ -1,11 +1,3 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 package enum DescriptorLimit {
   /// Descriptors for files, listeners and links, in addition to clients.
   private static let spare: Int = 64
@@ -16,23 +8,9 @@ package enum DescriptorLimit {
   @discardableResult
   package static func raise(for clients: Int, loops: Int) -> Int {
     let reserved: Int = spare + perLoop * (loops - 1)
-    var limit = rlimit()
-    #if canImport(Glibc)
-      let resource = RLIMIT_NOFILE
-      guard getrlimit(__rlimit_resource_t(resource.rawValue), &limit) == 0 else { return clients }
-    #else
-      let resource = RLIMIT_NOFILE
-      guard getrlimit(resource, &limit) == 0 else { return clients }
-    #endif
-    let wanted = rlim_t(clamping: clients + reserved)
-    if limit.rlim_cur < wanted {
-      limit.rlim_cur = min(wanted, limit.rlim_max)
-      #if canImport(Glibc)
-        _ = setrlimit(__rlimit_resource_t(resource.rawValue), &limit)
-      #else
-        _ = setrlimit(resource, &limit)
-      #endif
-    }
-    return max(1, min(clients, Int(clamping: limit.rlim_cur) - reserved))
+    return max(1, CurrentProcess.raiseDescriptorLimit(to: clients + reserved) - reserved)
   }
+
+  /// For every node. macOS begins with 256. A higher limit could break a program that uses select(2).
+  static func raiseToUsualDefault() { _ = CurrentProcess.raiseDescriptorLimit(to: 1024) }
 }

@@ -52,11 +52,11 @@ package final class RcloneStore: ObjectStore {
     defer { for path in [output, errors] { try? fileSystem.remove(path) } }
     let limits: [String] = ["--retries", "1", "--low-level-retries", "2", "--contimeout", "10s", "--timeout", "60s", "--quiet"]
     let process: Int32
-    do throws(SpawnError) {
+    do throws(SystemError) {
       process = try ChildProcess.spawn(
         "/usr/bin/env", arguments: ["env", "rclone", command] + limits + options + ["--"] + paths, outputs: (output, errors))
     } catch {
-      throw BackupError("rclone cannot be started: \(error.reason)")
+      throw BackupError("rclone cannot be started: \(error)")
     }
     let status: Int32 = ChildProcess.status(of: process, blocks: true) ?? 0
     return try FolderStore.fs { () throws(FileSystemError) in

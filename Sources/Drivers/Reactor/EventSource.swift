@@ -14,7 +14,7 @@ class EventSource: @unchecked Sendable {
   }
 
   /// `begin` was never called.
-  deinit { if descriptor >= 0 { _ = posixClose(descriptor) } }
+  deinit { if descriptor >= 0 { Descriptor.close(descriptor) } }
 
   final var isOpen: Bool { descriptor >= 0 }
 

@@ -1,13 +1,3 @@
-internal import CTern
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// A connection that this node has opened to another server. Used on the reactor's thread.
 final class LinkSocket: StreamSocket, @unchecked Sendable {
   private var onBytes: ((UnsafeRawBufferPointer) -> Void)?
@@ -64,7 +54,7 @@ final class Connector: @unchecked Sendable {
   private var handshake: Handshake?
   private var timer: ReactorTimer?
   /// The result of the last attempt is reported.
-  private var failure = SystemError(ETIMEDOUT)
+  private var failure = SystemError(Errno.timedOut)
   private var isOver = false
 
   /// - Parameters:
@@ -92,7 +82,7 @@ final class Connector: @unchecked Sendable {
   }
 
   private func start(_ port: Int) {
-    timer = reactor.schedule(inMilliseconds: timeLeft) { self.finish(.failure(SystemError(ETIMEDOUT))) }
+    timer = reactor.schedule(inMilliseconds: timeLeft) { self.finish(.failure(SystemError(Errno.timedOut))) }
     if let address = SocketAddress.numeric(name, port: port) { return reactor.execute { self.tryAll([address]) } }
     reactor.names.resolve(name, port: port, on: reactor) { [self] in
       switch $0 {
@@ -112,19 +102,21 @@ final class Connector: @unchecked Sendable {
   private func tryNext() {
     guard !isOver else { return }
     guard let address = addresses.popLast() else { return finish(.failure(failure)) }
-    let descriptor = tern_socket(address.family)
-    guard descriptor >= 0 else { return failed(SystemError(errno)) }
-    let attempt = Attempt(reactor, descriptor) { [weak self] error in self?.ended(error) }
-    self.attempt = attempt
-    if let source, source.withPointer({ bind(descriptor, $0, $1) }) != 0 { return failed(SystemError(errno)) }
-    let code = address.withPointer { posixConnect(descriptor, $0, $1) } == 0 ? 0 : errno
-    guard code == 0 || code == EINPROGRESS || code == EINTR else { return failed(SystemError(code)) }
+    let attempt: Attempt
+    do throws(SystemError) {
+      attempt = Attempt(reactor, try Sockets.open(for: address)) { [weak self] error in self?.ended(error) }
+      self.attempt = attempt
+      if let source { try Sockets.bind(attempt.descriptor, to: source) }
+      try Sockets.connect(attempt.descriptor, to: address)
+    } catch {
+      return failed(error)
+    }
     attempt.begin(for: .writing)
     guard !addresses.isEmpty else { return }
     // Leaves time for the next address if this one does not answer.
     reactor.schedule(inMilliseconds: timeLeft / Int64(addresses.count + 1)) { [weak self, weak attempt] in
       guard let self, let attempt, self.attempt === attempt else { return }
-      self.failed(SystemError(ETIMEDOUT))
+      self.failed(SystemError(Errno.timedOut))
     }
   }
 
@@ -141,8 +133,8 @@ final class Connector: @unchecked Sendable {
     attempt = nil
     guard let identity else { return finish(.success(LinkSocket(reactor, descriptor))) }
     guard let stream = identity.stream(to: name) else {
-      _ = posixClose(descriptor)
-      return failed(SystemError(ENOMEM))
+      Descriptor.close(descriptor)
+      return failed(SystemError(Errno.noMemory))
     }
     let handshake = Handshake(reactor, descriptor, stream, .client) { [weak self] in self?.handshakeEnded($0, stream) }
     self.handshake = handshake
@@ -179,15 +171,9 @@ final class Connector: @unchecked Sendable {
 
     override func isReady(_ readiness: Readiness) {
       guard isOpen else { return }
-      let code = SocketOptions.pendingError(descriptor)
-      tell(code == 0 ? nil : SystemError(code))
+      tell(Sockets.pendingError(descriptor))
     }
 
     override func watchFailed(_ error: SystemError) { tell(error) }
   }
-}
-
-// The name of this call is also a name of a method here.
-private func posixConnect(_ descriptor: Int32, _ address: UnsafePointer<sockaddr>, _ length: socklen_t) -> Int32 {
-  connect(descriptor, address, length)
 }

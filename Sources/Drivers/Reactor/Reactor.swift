@@ -1,14 +1,5 @@
-internal import CTern
 internal import Synchronization
 internal import TernEngine
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
 
 /// An event loop: one thread that waits for sockets, and runs immediate and delayed tasks.
 ///
@@ -26,8 +17,7 @@ final class Reactor: @unchecked Sendable {
   private let lock = HostLock()
   private let number = Atomic<UInt>(0)
   private var thread: BackgroundThread?
-  private var wakeReader: Int32 = -1
-  private var wakeWriter: Int32 = -1
+  private var wakePipe: WakePipe?
   // Guarded by the lock.
   private var tasks: [@Sendable () -> Void] = []
   /// The thread is asleep, and must be woken for a new task.
@@ -62,37 +52,25 @@ final class Reactor: @unchecked Sendable {
   /// Starts the thread if the system has the resources.
   init(poller: (any Poller)? = nil, clock: HostClock = .system) {
     self.clock = clock
-    #if os(Linux)
-      self.poller = poller ?? EpollPoller() ?? PollPoller()
-    #else
-      self.poller = poller ?? PollPoller()
-    #endif
-    var ends: [Int32] = [-1, -1]
-    guard tern_pipe(&ends) == 0 else {
-      fail(errno)
-      return
+    self.poller = poller ?? KernelPoller() ?? PollPoller()
+    do throws(SystemError) {
+      let pipe: WakePipe = try WakePipe()
+      wakePipe = pipe
+      let code: Int32 = self.poller.watch(pipe.reader, for: .reading, insteadOf: [])
+      guard code == 0 else { throw SystemError(code) }
+      thread = BackgroundThread { self.run() }
+      guard thread != nil else { throw SystemError(Errno.again) }
+    } catch {
+      failure = error
+      isOver = true
     }
-    (wakeReader, wakeWriter) = (ends[0], ends[1])
-    let code = self.poller.watch(wakeReader, for: .reading, insteadOf: [])
-    guard code == 0 else {
-      fail(code)
-      return
-    }
-    thread = BackgroundThread { self.run() }
-    if thread == nil { fail(EAGAIN) }
-  }
-
-  private func fail(_ code: Int32) {
-    failure = SystemError(code)
-    isOver = true
   }
 
   deinit {
     room.deallocate()
     sealedRoom.deallocate()
     records.destroy()
-    if wakeReader >= 0 { _ = posixClose(wakeReader) }
-    if wakeWriter >= 0 { _ = posixClose(wakeWriter) }
+    wakePipe?.close()
   }
 
   /// Whether this is the reactor's thread.
@@ -145,11 +123,7 @@ final class Reactor: @unchecked Sendable {
     thread = nil
   }
 
-  private func wake() {
-    var byte: UInt8 = 0
-    // A full pipe also wakes the thread.
-    _ = write(wakeWriter, &byte, 1)
-  }
+  private func wake() { wakePipe?.wake() }
 
   // MARK: sockets
 
@@ -171,7 +145,7 @@ final class Reactor: @unchecked Sendable {
   /// Like `forget`, but also closes the descriptor.
   func remove(_ descriptor: Int32) {
     forget(descriptor)
-    if isServing { closed.append(descriptor) } else { _ = posixClose(descriptor) }
+    if isServing { closed.append(descriptor) } else { Descriptor.close(descriptor) }
   }
 
   /// Serves a source in the next pass as if its descriptor were readable. Encrypted connections need this, because the system does not
@@ -206,9 +180,9 @@ final class Reactor: @unchecked Sendable {
 
   private func run() {
     number.store(HostThread.current, ordering: .relaxed)
-    let ready = UnsafeMutableBufferPointer<tern_ready>.allocate(capacity: Self.readyMax)
+    let ready = UnsafeMutableBufferPointer<ReadyDescriptor>.allocate(capacity: Self.readyMax)
     defer { ready.deallocate() }
-    tern_sharpen_timers()
+    HostThread.sharpenTimers()
     var gathering = Gathering()
     var count = 0
     while true {
@@ -224,7 +198,7 @@ final class Reactor: @unchecked Sendable {
       let pause = milliseconds != 0 && clock.virtual == nil ? gathering.wait(behind: count) : 0
       if pause > 0 {
         let due: Int64 = clock.monotonicNanoseconds() + Int64(pause)
-        tern_linger(wakeReader, pause)
+        wakePipe?.linger(nanoseconds: pause)
         gathering.noteWait(due: due, now: clock.monotonicNanoseconds())
       }
       count = milliseconds > 0 && clock.virtual != nil ? waitInVirtualTime(ready) : poller.wait(milliseconds: milliseconds, ready)
@@ -237,7 +211,7 @@ final class Reactor: @unchecked Sendable {
       if !heldBack.isEmpty { serveHeldBack() }
       afterReading()
       isServing = false
-      for descriptor in closed { _ = posixClose(descriptor) }
+      for descriptor in closed { Descriptor.close(descriptor) }
       if !closed.isEmpty { closed.removeAll(keepingCapacity: true) }
       runTasks()
       runTimers()
@@ -254,21 +228,19 @@ final class Reactor: @unchecked Sendable {
 
   /// Waits for sockets and tasks, and for the next timer's time on the virtual clock.
   @inline(never)
-  private func waitInVirtualTime(_ ready: UnsafeMutableBufferPointer<tern_ready>) -> Int {
+  private func waitInVirtualTime(_ ready: UnsafeMutableBufferPointer<ReadyDescriptor>) -> Int {
     guard let time: VirtualTime = clock.virtual, let next: Due = timers.min else { return 0 }
     let alarm: VirtualTime.Alarm = time.setAlarm(atNanoseconds: next.deadline) { self.wake() }
     defer { time.cancel(alarm) }
     return poller.wait(milliseconds: -1, ready)
   }
 
-  private func serve(_ event: tern_ready) {
+  private func serve(_ event: ReadyDescriptor) {
     let place = Int(event.descriptor)
     if place < sources.count, let source = sources[place] {
-      source.isReady(Readiness(rawValue: event.events))
-    } else if event.descriptor == wakeReader {
-      withUnsafeTemporaryAllocation(byteCount: 64, alignment: 1) { bytes in
-        while read(wakeReader, bytes.baseAddress, bytes.count) == bytes.count {}
-      }
+      source.isReady(event.readiness)
+    } else if event.descriptor == wakePipe?.reader {
+      wakePipe?.drain()
     }
   }
 
@@ -292,11 +264,7 @@ final class Reactor: @unchecked Sendable {
   }
 
   /// Read this on the thread.
-  var totals: Totals {
-    var time = timespec()
-    clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
-    return Totals(passes: passes, busyNanoseconds: Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec))
-  }
+  var totals: Totals { Totals(passes: passes, busyNanoseconds: SystemClock.callingThread.nanoseconds) }
 
   private struct Due: Comparable {
     let deadline: Int64

@@ -1,13 +1,4 @@
-internal import CTern
 internal import TernEngine
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
 
 /// A connected stream socket. It queues output that the system does not accept immediately. Used on the reactor's thread.
 class StreamSocket: EventSource, @unchecked Sendable {
@@ -71,11 +62,11 @@ class StreamSocket: EventSource, @unchecked Sendable {
 
   deinit { for piece in output { piece.free() } }
 
-  /// Receives up to `count` bytes. Like `tern_receive`, returns their number, 0 at the end of the connection, or a negative error number.
+  /// Receives up to `count` bytes. Like `Sockets.receive`, returns their number, 0 at the end of the connection, or a negative error number.
   @inline(__always)
   final func take(_ room: UnsafeMutableRawPointer?, _ count: Int) -> Int {
     if cipher != nil { return takeSealed(UnsafeMutableRawBufferPointer(start: room, count: count)) }
-    return tern_receive(descriptor, room, count)
+    return Sockets.receive(descriptor, room, count)
   }
 
   final override var holdsInput: Bool { cipher?.holdsInput ?? false }
@@ -87,7 +78,7 @@ class StreamSocket: EventSource, @unchecked Sendable {
     var sent = 0
     if output.isEmpty {
       let bytes = replies.bytes
-      sent = tern_send(descriptor, bytes.baseAddress, min(bytes.count, Self.passBytesMax))
+      sent = Sockets.send(descriptor, bytes.baseAddress, min(bytes.count, Self.passBytesMax))
       if sent == bytes.count { return replies.removeAll() }
     }
     keep(replies, sent: sent)
@@ -132,7 +123,7 @@ class StreamSocket: EventSource, @unchecked Sendable {
       if cipher != nil, !sealFirstPiece() { break }
       guard let piece = output.first else { break }
       let count = min(piece.count - piece.sent, left)
-      let sent = count == 0 ? 0 : piece.withRest { tern_send(descriptor, $0.baseAddress, count) }
+      let sent = count == 0 ? 0 : piece.withRest { Sockets.send(descriptor, $0.baseAddress, count) }
       if sent < 0 {
         if !canSend(sent) { break }
         left = 0
@@ -168,7 +159,7 @@ class StreamSocket: EventSource, @unchecked Sendable {
   /// - Parameter received: the result of a receiving call that returned no bytes
   final func endIfOver(_ received: Int) {
     let code = Int32(truncatingIfNeeded: -received)
-    if code == EAGAIN || code == EWOULDBLOCK { return }
+    if code == Errno.again { return }
     end(code == 0 ? nil : SystemError(code))
   }
 

@@ -1,4 +1,3 @@
-internal import CTern
 internal import TernEngine
 
 /// The beginning of an encrypted connection. A client gets a session, and a link is used, only after the handshake. Until then a connection
@@ -34,7 +33,7 @@ final class Handshake: EventSource, @unchecked Sendable {
   deinit { records.destroy() }
 
   func start(withinMilliseconds limit: Int64) {
-    SocketOptions.setNoDelay(descriptor, true)
+    Sockets.setNoDelay(descriptor, true)
     timer = reactor.schedule(inMilliseconds: limit) { self.fail("the TLS handshake took too long") }
     begin(for: .reading)
     if side == .client { advance(UnsafeRawBufferPointer(start: nil, count: 0)) }
@@ -52,7 +51,7 @@ final class Handshake: EventSource, @unchecked Sendable {
     // The system reports unread input again in the next pass.
     guard completion == nil || reactor.takesHandshakeTurn() else { return }
     let room = reactor.room
-    let count = tern_receive(descriptor, room.baseAddress, room.count)
+    let count = Sockets.receive(descriptor, room.baseAddress, room.count)
     if count > 0 {
       if completion != nil { advance(UnsafeRawBufferPointer(rebasing: room[..<count])) }
     } else if count == 0 {
@@ -88,7 +87,7 @@ final class Handshake: EventSource, @unchecked Sendable {
   private func sendRecords() {
     let rest = UnsafeRawBufferPointer(rebasing: records.bytes[sentRecords...])
     if !rest.isEmpty {
-      let sent = tern_send(descriptor, rest.baseAddress, rest.count)
+      let sent = Sockets.send(descriptor, rest.baseAddress, rest.count)
       if let error = SystemError.lasting(sent) {
         fail(error.description)
         return close()
@@ -99,7 +98,7 @@ final class Handshake: EventSource, @unchecked Sendable {
     records.removeAll()
     sentRecords = 0
     watch(for: .reading)
-    if completion == nil { return tern_end_sending(descriptor) }
+    if completion == nil { return Sockets.endSending(descriptor) }
     if isFinished { finish() }
   }
 

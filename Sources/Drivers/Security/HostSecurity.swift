@@ -1,15 +1,6 @@
-internal import CTern
 internal import Synchronization
 internal import TernNode
 internal import TernPersistence
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
 
 /// The certificates that a host uses for new connections, and their renewal. Open connections keep the certificates that they started with.
 final class HostSecurity: Sendable {
@@ -89,25 +80,14 @@ final class HostSecurity: Sendable {
   }
 
   private struct FileStamp: Hashable, Sendable {
-    let device: UInt64
-    let file: UInt64
-    let bytes: Int64
-    let seconds: Int
-    let nanoseconds: Int
+    let identity: SystemFile.Identity
+    let bytes: Int
+    let modification: String
 
     /// Describes the file that a link names, since mounted secrets are renewed by changing a link.
     init?(_ path: String) {
-      var information = stat()
-      guard stat(path, &information) == 0 else { return nil }
-      device = UInt64(truncatingIfNeeded: information.st_dev)
-      file = UInt64(information.st_ino)
-      bytes = Int64(information.st_size)
-      #if canImport(Darwin)
-        let time = information.st_mtimespec
-      #else
-        let time = information.st_mtim
-      #endif
-      (seconds, nanoseconds) = (time.tv_sec, time.tv_nsec)
+      guard let status: SystemFile.Status = try? SystemFile.status(of: path) else { return nil }
+      (identity, bytes, modification) = (status.identity, status.byteCount, status.modificationMark)
     }
   }
 

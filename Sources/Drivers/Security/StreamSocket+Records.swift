@@ -1,4 +1,3 @@
-internal import CTern
 internal import TernEngine
 
 /// Encryption for a socket. Callers receive and send plain bytes, and the output queue follows the same rules as without encryption.
@@ -21,7 +20,7 @@ extension StreamSocket {
       let isHeld = cipher.holdsInput
       if !isHeld {
         let sealed = reactor.sealedRoom
-        let count = tern_receive(descriptor, sealed.baseAddress, min(sealed.count, room.count + Self.recordOverhead))
+        let count = Sockets.receive(descriptor, sealed.baseAddress, min(sealed.count, room.count + Self.recordOverhead))
         guard count > 0 else { return count }
         received = UnsafeRawBufferPointer(rebasing: sealed[..<count])
       }
@@ -68,7 +67,7 @@ extension StreamSocket {
   private func pass(_ records: ReplyBuffer) {
     var sent = 0
     if isQueueEmpty {
-      sent = tern_send(descriptor, records.bytes.baseAddress, records.count)
+      sent = Sockets.send(descriptor, records.bytes.baseAddress, records.count)
       if sent == records.count { return records.removeAll(keeping: 2 * Self.sealedBytesMax) }
     }
     keepRecords(records, sent: sent)
@@ -87,7 +86,7 @@ extension StreamSocket {
     guard let cipher, isQueueEmpty else { return }
     let records = reactor.records
     cipher.end(records: records)
-    _ = tern_send(descriptor, records.bytes.baseAddress, records.count)
+    _ = Sockets.send(descriptor, records.bytes.baseAddress, records.count)
     records.removeAll()
   }
 }

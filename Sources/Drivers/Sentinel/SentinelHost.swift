@@ -88,7 +88,7 @@ package final class SentinelHost: @unchecked Sendable {
   func event(_ body: (inout SentinelCore, Int64) -> Void) {
     guard !isStopped else { return }
     let wall = node.clock.wallMilliseconds()
-    core.localTimeOffset = wall - now + Int64(HostClock.utcOffsetSeconds(at: wall)) * 1000
+    core.localTimeOffset = wall - now + Int64(SystemClock.utcOffsetSeconds(at: wall)) * 1000
     body(&core, now)
     performActions()
   }

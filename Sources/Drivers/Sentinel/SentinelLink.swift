@@ -56,7 +56,7 @@ final class SentinelLink: @unchecked Sendable {
 
   private func opened(_ socket: LinkSocket) {
     guard !isClosed else { return }
-    SocketOptions.setNoDelay(socket.descriptor, true)
+    Sockets.setNoDelay(socket.descriptor, true)
     self.socket = socket
     socket.start(
       received: { [self] in received($0) }, ended: { [self] in ended($0?.description ?? "Server closed the connection") })

@@ -1,18 +1,10 @@
 internal import TernSentinel
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// Runs notification scripts. Used on the main loop. It polls for the end of each script, since waiting for any child would also reap those
 /// of the embedding program.
 final class SentinelScripts: @unchecked Sendable {
   private unowned let host: SentinelHost
-  private var running: [(id: SentinelScriptID, processID: pid_t)] = []
+  private var running: [(id: SentinelScriptID, processID: Int32)] = []
   private var timer: ReactorTimer?
   /// The exit status for a script that could not be started.
   private static let notStarted: Int32 = 99
@@ -20,7 +12,7 @@ final class SentinelScripts: @unchecked Sendable {
   init(_ host: SentinelHost) { self.host = host }
 
   func run(_ id: SentinelScriptID, path: String, arguments: [String]) {
-    do throws(SpawnError) {
+    do throws(SystemError) {
       let processID = try ChildProcess.spawn(path, arguments: [path] + arguments)
       running.append((id, processID))
       host.laterEvent { $0.scriptStarted(id, processID: Int64(processID), now: $1) }
@@ -33,7 +25,7 @@ final class SentinelScripts: @unchecked Sendable {
   func kill(_ id: SentinelScriptID) {
     guard let script = running.first(where: { $0.id == id }) else { return }
     // It has not been reaped, so the id still belongs to this child.
-    _ = posixKill(script.processID, SIGKILL)
+    ChildProcess.kill(script.processID)
   }
 
   private func watch() {
@@ -59,10 +51,8 @@ final class SentinelScripts: @unchecked Sendable {
   func stop() {
     timer?.cancel()
     timer = nil
-    for script in running { _ = posixKill(script.processID, SIGKILL) }
+    for script in running { ChildProcess.kill(script.processID) }
     for script in running { _ = ChildProcess.status(of: script.processID, blocks: true) }
     running = []
   }
 }
-
-private func posixKill(_ processID: pid_t, _ signal: Int32) -> Int32 { kill(processID, signal) }

@@ -4,14 +4,6 @@ package import TernNode
 internal import TernPersistence
 package import TernSentinel
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// The file in which a sentinel keeps its votes, its epochs and the instances that it knows.
 ///
 /// `tern-sentinel-state file` uses the configuration file itself and rewrites it as redis-sentinel does. `own` uses a separate file in `dir`, so that
@@ -71,7 +63,7 @@ package final class SentinelStateFile: Sendable {
     case .own: return .own
     case .auto:
       // Replaced by rename, so the directory must be writable too.
-      let isWritable = access(file, W_OK) == 0 && access(FilePaths.parent(of: file), W_OK) == 0
+      let isWritable = SystemFile.isWritable(file) && SystemFile.isWritable(FilePaths.parent(of: file))
       return isWritable ? .configuration(file) : .own
     }
   }

@@ -185,8 +185,8 @@ final class ServerLink: @unchecked Sendable {
       case .failure(let error): close("\(address) cannot be reached: \(error)")
       case .success(let socket):
         guard !isOver else { return }
-        SocketOptions.setNoDelay(socket.descriptor, true)
-        SocketOptions.setKeepalive(socket.descriptor)
+        Sockets.setNoDelay(socket.descriptor, true)
+        Sockets.setKeepalive(socket.descriptor)
         self.socket = socket
         heardAt = reactor.clock.monotonicNanoseconds()
         socket.start(received: { [self] in received($0) }, ended: { [self] _ in close("\(address) has closed the connection") })

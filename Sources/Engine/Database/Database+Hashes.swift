@@ -153,8 +153,8 @@ extension Database {
     return sum
   }
 
-  /// Adds `delta`, the text of a float, to a field, or to 0 if there is none, and returns the sum as text. The field's expiry stays. As in
-  /// Redis, the type is long double. The log gets the result, since long double differs between machines.
+  /// Adds `delta`, the text of a float, to a field, or to 0 if there is none, and returns the sum as text. The field's expiry stays. The log
+  /// gets the result, since a Redis on another processor would compute other digits.
   package func incrementField(
     _ key: KeyView, _ field: UnsafeRawBufferPointer, byFloat delta: UnsafeRawBufferPointer
   ) throws(CommandError) -> [UInt8] {

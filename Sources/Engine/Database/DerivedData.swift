@@ -124,7 +124,7 @@ package final class DerivedData {
   /// Must follow each change of a key in database 0.
   func follow(_ key: KeyView) {
     for i in prefixes.indices where roots[i].pointee != nil && prefixes[i].contains(where: { key.buffer.starts(with: $0) }) {
-      followers[i].follow(key.buffer, at: place(of: i))
+      DeepStack.run { followers[i].follow(key.buffer, at: place(of: i)) }
     }
   }
 
@@ -138,7 +138,9 @@ package final class DerivedData {
   package func build(steps: Int) -> Bool {
     guard needsBuilding else { return false }
     isIncomplete = false
-    for i in followers.indices where (0..<steps).allSatisfy({ _ in followers[i].build(at: place(of: i)) }) { isIncomplete = true }
+    DeepStack.run {
+      for i in followers.indices where (0..<steps).allSatisfy({ _ in followers[i].build(at: place(of: i)) }) { isIncomplete = true }
+    }
     return isIncomplete
   }
 

@@ -67,6 +67,12 @@ package struct CommandSpec: Sendable {
     self.handler = handler
   }
 
+  /// `handler`, with enough stack if the command may recurse as deep as its input is nested.
+  var guardedHandler: Handler {
+    guard group == .scripting || group.moduleName != nil || name.description == "RESTORE" else { return handler }
+    return { [handler] call throws(CommandError) in try DeepStack.run { () throws(CommandError) in try handler(call) } }
+  }
+
   /// The handler of a command that only has subcommands. The arity check answers before it is called.
   package static let containerOnly: Handler = { call throws(CommandError) in throw .unknownSubcommand(call) }
 }

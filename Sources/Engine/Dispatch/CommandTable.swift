@@ -150,7 +150,7 @@ package final class CommandTable: @unchecked Sendable {
     for (i, item) in flat.enumerated() {
       (storage + i).initialize(
         to: CommandRecord(
-          spec: item.spec, handler: item.spec.handler,
+          spec: item.spec, handler: item.spec.guardedHandler,
           flags: Self.flags(item.spec),
           arity: item.spec.arity, id: i, fullName: item.fullName,
           hasSubcommands: !item.spec.subcommands.isEmpty, memberArgument: item.spec.memberArgument, onlyKey: OnlyKey(item.spec),
@@ -219,6 +219,7 @@ package final class CommandTable: @unchecked Sendable {
 
   /// The top-level command with this name, in any case.
   @inline(__always)
+  @_disfavoredOverload
   package func find(_ name: UnsafeRawPointer, _ count: Int) -> UnsafeMutablePointer<CommandRecord>? {
     let key = NameKey(name, count)
     let id = Int(slots[Int(CommandTable.mix(key, multiplier) &>> shift)])

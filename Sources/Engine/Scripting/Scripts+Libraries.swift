@@ -11,7 +11,7 @@ extension Scripts {
     guard replaces || !libraries.contains(header.name) else {
       throw CommandError("ERR Library '\(String(decoding: header.name, as: UTF8.self))' already exists")
     }
-    let library = try compile(source, header)
+    let library: FunctionLibrary = try DeepStack.run { () throws(CommandError) in try compile(source, header) }
     do throws(CommandError) {
       try checkNames(of: [library]) { $0 != header.name }
     } catch {

@@ -1,5 +1,3 @@
-internal import CTern
-
 /// Functions for the handlers of blocking commands.
 extension Call {
   /// Within EXEC, the primary's stream and a file, blocking commands return an empty reply at once.
@@ -42,17 +40,10 @@ extension Call {
   /// Converts a timeout in seconds, with fractions, to a deadline in ms since 1970; nil for 0, which means no timeout. Rounds up, so that a
   /// short timeout does not become 0.
   package func deadline(seconds index: Int) throws(CommandError) -> Int64? {
-    let argument = self[index]
-    var milliseconds: Int64 = 0
-    let outcome = withUnsafeTemporaryAllocation(of: CChar.self, capacity: 257) { text -> Int32 in
-      // strtold stops at a zero byte, which is not allowed in a number.
-      guard argument.count <= 255, let base = text.baseAddress else { return -1 }
-      UnsafeMutableRawPointer(base).copyMemory(from: argument.bytes, byteCount: argument.count)
-      base[argument.count] = 0
-      return tern_timeout_milliseconds(base, argument.count, &milliseconds)
+    guard self[index].count <= 255, let seconds: ExtendedFloat = ExtendedFloat(self[index].buffer) else {
+      throw CommandError("ERR timeout is not a float or out of range")
     }
-    guard outcome != -1 else { throw CommandError("ERR timeout is not a float or out of range") }
-    guard outcome == 0 else { throw CommandError("ERR timeout is out of range") }
+    guard let milliseconds: Int64 = seconds.milliseconds else { throw CommandError("ERR timeout is out of range") }
     return try deadline(in: milliseconds)
   }
 

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 extension CodeBuilder {
   // MARK: storing expressions in registers

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// A syntax error and its line.
 struct SyntaxError: Error {

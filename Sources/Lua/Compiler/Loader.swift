@@ -47,8 +47,9 @@ extension LuaInterpreter {
       let file = name.dropFirst()
       return file.count <= lengthMax - 7 ? Array(file) : Array("...".utf8) + file.suffix(lengthMax - 7)
     }
-    let line = name.prefix { $0 != 10 && $0 != 13 }.prefix(lengthMax - 16)
-    return Array("[string \"".utf8) + line + Array((line.count < name.count ? "...\"]" : "\"]").utf8)
+    let line: [UInt8] = Array(name.prefix { $0 != 10 && $0 != 13 }.prefix(lengthMax - 16))
+    let end: String = line.count < name.count ? "...\"]" : "\"]"
+    return Array("[string \"".utf8) + line + Array(end.utf8)
   }
 
   private struct Loading {

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// Reads JSON, and what cjson accepts besides: numbers as C writes them, Infinity and NaN. Open lists and objects are kept in a list, not on the
 /// host's stack.

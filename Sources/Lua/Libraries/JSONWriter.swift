@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// Writes a value as JSON. Open tables are kept in a list, not on the host's stack: they may nest as deep as the script has set.
 struct JSONWriter {

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// The `math` library, and `os.clock`.
 enum MathLibrary {
@@ -42,10 +42,10 @@ enum MathLibrary {
 
   private static func transcendental(_ function: Native, _ x: Double) -> Double {
     switch function {
-    case .mathSin: tern_sine(x)
-    case .mathCos: tern_cosine(x)
+    case .mathSin: tern_sin(x)
+    case .mathCos: tern_cos(x)
     case .mathTan: tern_tan(x)
-    case .mathAsin: tern_arcsine(x)
+    case .mathAsin: tern_asin(x)
     case .mathAcos: tern_acos(x)
     case .mathAtan: tern_atan(x)
     case .mathSinh: tern_sinh(x)

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 // Numbers as text, and back.
 

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// Matches Lua's patterns by backtracking. Every step is counted, so that a pattern cannot block the host.
 struct Matcher {
@@ -232,7 +232,7 @@ struct Matcher {
     default:
       guard let capture = capture(Int(name) - 49), capture.length >= 0 else { return fail("invalid capture index") }
       guard text.count - s >= capture.length,
-        tern_compare_bytes(text.baseAddress.map { $0 + capture.start }, text.baseAddress.map { $0 + s }, capture.length) == 0
+        tern_memcmp(text.baseAddress.map { $0 + capture.start }, text.baseAddress.map { $0 + s }, capture.length) == 0
       else { return nil }
       p += 2
       steps += capture.length / 16

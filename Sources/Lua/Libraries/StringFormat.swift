@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// string.format. C's printf does the numbers, with a conversion that is put together here from checked parts.
 enum StringFormat {

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// The string functions that take patterns.
 enum StringMatching {

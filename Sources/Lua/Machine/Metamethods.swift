@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 enum Event: Int, CaseIterable {
   case index, newindex, call, eq, lt, le, add, subtract, multiply, divide, modulo, power, negate, concat, length, tostring, metatable, mode

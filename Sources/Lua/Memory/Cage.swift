@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// All memory that a script can reach: one range of reserved address space, in which everything is named by a 32-bit offset.
 ///
@@ -36,7 +36,7 @@ struct Cage {
     return nil
   }
 
-  func release(_ size: Int) { tern_space_release(base, size + Cage.guardBytes) }
+  func release(_ size: Int) { tern_pages_unmap(base, size + Cage.guardBytes) }
 
   /// The only way from a number to memory.
   @inline(__always)
@@ -76,5 +76,5 @@ struct Cage {
   /// Makes `count` bytes from `offset` on usable.
   func commit(_ offset: UInt32, _ count: Int) -> Bool { tern_space_commit(base + Int(offset), count) == 0 }
   /// Gives their memory back to the system.
-  func forget(_ offset: UInt32, _ count: Int) { tern_space_forget(base + Int(offset), count) }
+  func forget(_ offset: UInt32, _ count: Int) { tern_pages_discard(base + Int(offset), count) }
 }

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 /// Unique strings: names and constants of compiled scripts. An open-addressed table of their handles, outside the heap.
 struct InternedStrings {
@@ -24,7 +24,7 @@ struct InternedStrings {
       var i = TernLua.hash(bytes.baseAddress ?? UnsafeRawPointer(empty), bytes.count) & mask
       while !slots[Int(i)].isNil {
         let known = cage.string(slots[Int(i)])
-        if known.count == bytes.count, tern_compare_bytes(known.baseAddress, bytes.baseAddress, bytes.count) == 0 { return slots[Int(i)] }
+        if known.count == bytes.count, tern_memcmp(known.baseAddress, bytes.baseAddress, bytes.count) == 0 { return slots[Int(i)] }
         i = (i &+ 1) & mask
       }
       return nil

@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 // A string is never changed. Its value carries a part of its hash, so two strings that differ usually differ in their values already. Names and
 // constants of scripts are interned; strings made at run time are not, because a script that runs for a microsecond
@@ -81,7 +81,7 @@ extension Cage {
   func compareBytes(_ a: Value, _ b: Value) -> Int {
     let x = string(a)
     let y = string(b)
-    let order = Int(tern_compare_bytes(x.baseAddress, y.baseAddress, min(x.count, y.count)))
+    let order = Int(tern_memcmp(x.baseAddress, y.baseAddress, min(x.count, y.count)))
     return order != 0 ? order : x.count - y.count
   }
 
@@ -95,7 +95,7 @@ extension Cage {
   func haveSameBytes(_ a: Value, _ b: Value) -> Bool {
     let x = string(a)
     let y = string(b)
-    return x.count == y.count && tern_compare_bytes(x.baseAddress, y.baseAddress, x.count) == 0
+    return x.count == y.count && tern_memcmp(x.baseAddress, y.baseAddress, x.count) == 0
   }
 }
 

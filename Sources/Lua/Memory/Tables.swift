@@ -1,4 +1,4 @@
-internal import CLua
+internal import CTern
 
 typealias TablePointer = UnsafeMutablePointer<Table>
 

@@ -94,7 +94,7 @@ extension NodeStatus {
     info.field("os", identity.operatingSystem)
     info.field("arch_bits", 64)
     info.field("monotonic_clock", "POSIX clock_gettime")
-    info.field("multiplexing_api", "epoll")
+    info.field("multiplexing_api", identity.multiplexer)
     info.field("atomicvar_api", "swift-synchronization")
     info.field("gcc_version", "0.0.0")
     info.field("process_id", identity.processID)

@@ -83,9 +83,16 @@ extension LZF {
 
   package static func decompress(_ input: UnsafeRawBufferPointer, count: Int) throws(Malformed) -> [UInt8] {
     guard count >= 0, count <= expandedBytesMax(input.count) else { throw .wrongLength }
-    return try [UInt8](unsafeUninitializedCapacity: count) { output, initialized throws(Malformed) in
-      try decompress(input, into: UnsafeMutableRawBufferPointer(start: output.baseAddress, count: count))
-      initialized = count
+    var failure: Malformed?
+    let bytes: [UInt8] = Array(unsafeUninitializedCapacity: count) { output, initialized in
+      do throws(Malformed) {
+        try decompress(input, into: UnsafeMutableRawBufferPointer(start: output.baseAddress, count: count))
+        initialized = count
+      } catch {
+        failure = error
+      }
     }
+    if let failure { throw failure }
+    return bytes
   }
 }

@@ -114,7 +114,7 @@ package struct Expression: Sendable {
     case .multiply: return .number(a * b)
     case .divide: return .number(b == 0 ? .nan : a / b)
     case .modulo: return .number(a.truncatingRemainder(dividingBy: b))
-    default: return .number(pow(a, b))
+    default: return .number(tern_pow(a, b))
     }
   }
 }

@@ -70,9 +70,9 @@ enum Function: String {
 
   private func calculate(_ x: Double) -> Double {
     switch self {
-    case .log: naturalLogarithm(x)
-    case .log2: binaryLogarithm(x)
-    case .exp: exponential(x)
+    case .log: tern_log(x)
+    case .log2: tern_log2(x)
+    case .exp: tern_exp(x)
     case .sqrt: x.squareRoot()
     case .ceil: x.rounded(.up)
     case .floor: x.rounded(.down)
@@ -179,13 +179,8 @@ enum Function: String {
       for number in numbers { angles.append((number.asNumber ?? .nan) * .pi / 180) }
     }
     guard angles.count == 4 else { return .number(.nan) }
-    let (u, v): (Double, Double) = (sin((angles[3] - angles[1]) / 2), sin((angles[2] - angles[0]) / 2))
-    let haversine: Double = u * u + cos(angles[1]) * cos(angles[3]) * v * v
-    return .number((2 * 6_372_797.560856 * asin(min(haversine, 1).squareRoot()) * 100).rounded() / 100)
+    let (u, v): (Double, Double) = (tern_sin((angles[3] - angles[1]) / 2), tern_sin((angles[2] - angles[0]) / 2))
+    let haversine: Double = u * u + tern_cos(angles[1]) * tern_cos(angles[3]) * v * v
+    return .number((2 * 6_372_797.560856 * tern_asin(min(haversine, 1).squareRoot()) * 100).rounded() / 100)
   }
 }
-
-// Within `Function`, its cases hide the names of the C library.
-private func naturalLogarithm(_ x: Double) -> Double { log(x) }
-private func binaryLogarithm(_ x: Double) -> Double { log2(x) }
-private func exponential(_ x: Double) -> Double { exp(x) }

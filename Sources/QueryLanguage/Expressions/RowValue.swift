@@ -28,7 +28,7 @@ package enum RowValue: Hashable, Sendable {
     if let integer: Int64 = Int64(exactly: value) { return Array(String(integer).utf8) }
     if value.isNaN { return Array("nan".utf8) }
     return withUnsafeTemporaryAllocation(of: CChar.self, capacity: 32) { out in
-      let count: Int32 = withVaList([value]) { vsnprintf(out.baseAddress, out.count, "%.12g", $0) }
+      let count: Int32 = tern_format_general(value, 12, out.baseAddress)
       return Array(UnsafeRawBufferPointer(out).prefix(max(0, Int(count))))
     }
   }
@@ -84,7 +84,7 @@ package enum RowValue: Hashable, Sendable {
   private static func compare(_ a: Double, _ b: Double) -> Int { a < b ? -1 : a > b ? 1 : (a.isNaN ? 0 : 1) - (b.isNaN ? 0 : 1) }
 
   private static func compare(_ a: [UInt8], _ b: [UInt8]) -> Int {
-    let order: Int32 = memcmp(a, b, min(a.count, b.count))
+    let order: Int32 = tern_memcmp(a, b, min(a.count, b.count))
     return (order != 0 ? Int(order) : a.count - b.count).signum()
   }
 

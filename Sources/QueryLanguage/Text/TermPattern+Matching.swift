@@ -84,6 +84,6 @@ extension UnsafeRawBufferPointer {
   func has(_ text: Bytes, at offset: Int) -> Bool {
     guard offset >= 0, text.count <= count - offset else { return false }
     guard let base: UnsafeRawPointer = baseAddress, let other: UnsafeRawPointer = text.baseAddress, !text.isEmpty else { return true }
-    return self[offset] == text[0] && memcmp(base + offset, other, text.count) == 0
+    return self[offset] == text[0] && tern_memcmp(base + offset, other, text.count) == 0
   }
 }

@@ -1,3 +1,4 @@
+#define _GNU_SOURCE
 #include <dlfcn.h>
 
 #include "CTernOpenSSL.h"
@@ -10,9 +11,31 @@ static const char *reason(void) {
   return text ? text : "unknown error";
 }
 
+const char *tern_openssl_file(int index) {
+  static const char *const files[] = {
+#if defined(__APPLE__)
+      // Never the name without a version: macOS ends a process that loads it.
+      "/opt/homebrew/opt/openssl@3/lib/libssl.3.dylib", "/usr/local/opt/openssl@3/lib/libssl.3.dylib", "/opt/local/lib/libssl.3.dylib",
+      "/opt/homebrew/opt/openssl@4/lib/libssl.4.dylib", "/usr/local/opt/openssl@4/lib/libssl.4.dylib",
+#else
+      "libssl.so.3", "libssl.so.4",
+#endif
+      NULL};
+  return files[index];
+}
+
+/// If the program has loaded another library with OpenSSL's names, such as BoringSSL, libssl must prefer its own. Not otherwise, since that
+/// would also bypass a replaced malloc.
+static int binding(void) {
+#if defined(RTLD_DEEPBIND)
+  if (dlsym(RTLD_DEFAULT, "OPENSSL_init_crypto")) return RTLD_DEEPBIND;
+#endif
+  return 0;
+}
+
 const char *tern_openssl_load(const char *file) {
   // RTLD_LOCAL, since the program may contain another TLS library with the same names. The handle also finds libcrypto's functions.
-  void *library = dlopen(file, RTLD_NOW | RTLD_LOCAL);
+  void *library = dlopen(file, RTLD_NOW | RTLD_LOCAL | binding());
   if (!library) return reason();
 #define LOOK_UP(result, name, parameters) \
   if (!(functions.name = (result(*) parameters)dlsym(library, #name))) return reason();

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// A JSON text with its tokens. Values are addressed by the index of their token; the root is 0.
 ///
 /// It owns a copy of the text, since a type may keep its `Decoder` after `init(from:)` has returned.
@@ -40,8 +42,8 @@ final class JSONDocument {
 
   @inline(__always)
   func root<Value: Decodable>(_ type: Value.Type) throws -> Value {
-    guard mayHaveVersions else { return try value(type, at: 0) }
-    let result: Result<Value, any Error> = Result { try value(type, at: 0) }
+    guard mayHaveVersions else { return try DeepStack.run { try value(type, at: 0) } }
+    let result: Result<Value, any Error> = Result { try DeepStack.run { try value(type, at: 0) } }
     if let newerVersion { throw newerVersion }
     return try result.get()
   }

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// `Codable` directly on JSON bytes: the format of records and of ``JSONValueCoder``.
 ///
 /// It reads and writes what Foundation's coders do with sorted keys and ISO 8601 dates. It is several times as fast, and it knows
@@ -29,8 +31,10 @@ package enum RecordJSON {
 
   static func encode<Value: Encodable>(_ value: Value, dates: JSONDate.Format) throws -> [UInt8] {
     let tree: JSONTree = JSONTree(dates: dates)
-    try tree.set(0, to: value)
-    return try tree.rendered()
+    return try DeepStack.run {
+      try tree.set(0, to: value)
+      return try tree.rendered()
+    }
   }
 
   /// An error of any coder as one sentence, with the path of the field: `lines[2].price: expected Int, found a string`.

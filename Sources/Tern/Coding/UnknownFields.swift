@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// Copies the fields that a type does not know from the old JSON of a value into the new one.
 ///
 /// The old JSON is decoded once more, which marks the keys that the type knows. Then both texts are walked side by side. Objects correspond
@@ -12,14 +14,14 @@ struct UnknownFields {
     func examined(notesKnownFields: Bool) throws -> JSONDocument? {
       guard let document = try? JSONDocument(old, notesKnownFields: notesKnownFields) else { return nil }
       guard (try? document.root(type)) != nil else { return try document.newerVersion.map { throw $0 } }
-      return document.hasUnknownFields(in: 0) ? document : nil
+      return DeepStack.run { document.hasUnknownFields(in: 0) } ? document : nil
     }
     // The first pass is cheaper, and enough unless there are unknown fields.
     guard try examined(notesKnownFields: false) != nil, let old = try examined(notesKnownFields: true),
       let new = bytes.withUnsafeBytes({ try? JSONDocument($0) })
     else { return bytes }
     var merge: UnknownFields = UnknownFields(old: old, new: new)
-    merge.write(0, keeping: 0)
+    DeepStack.run { merge.write(0, keeping: 0) }
     return merge.output
   }
 

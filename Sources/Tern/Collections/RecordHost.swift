@@ -4,14 +4,6 @@ package import TernEngine
 internal import TernIndex
 internal import TernNode
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#elseif canImport(Darwin)
-  internal import Darwin
-#endif
-
 /// The instance that has a collection's indexes: a ``Node``, or a node of a simulated cluster.
 package protocol RecordHost: Sendable {
   /// Runs `declare` for the engine, and for every later one, and registers `command`.
@@ -44,7 +36,7 @@ struct NodeRecordHost: RecordHost {
   let node: Node
 
   /// For a thread that takes the lock again and again. The lock is not fair.
-  static func yieldLock() { usleep(50) }
+  static func yieldLock() { HostThread.sleep(microseconds: 50) }
 
   func declare(_ id: ObjectIdentifier, command: any CustomCommand.Type, _ declare: @escaping @Sendable (Engine) -> Void) {
     guard !node.host.isInUse(by: HostThread.current) else { return node.host.elsewhere { self.declare(id, command: command, declare) } }

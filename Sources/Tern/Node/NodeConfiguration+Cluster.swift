@@ -46,7 +46,7 @@ extension Node.Configuration {
     if let own = cluster.own { return Self.withPort(own, port) }
     let samePort = members.filter { $0.hasSuffix(":\(port)") }
     if samePort.count == 1 { return samePort[0] }
-    let name = HostName.current.lowercased()
+    let name = Machine.hostName.lowercased()
     let short = String(name.prefix { $0 != "." })
     let named = samePort.filter { member in
       let host = member.dropLast(":\(port)".count).lowercased()

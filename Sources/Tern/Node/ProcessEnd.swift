@@ -1,14 +1,6 @@
 internal import Synchronization
 internal import TernDrivers
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#elseif canImport(Darwin)
-  internal import Darwin
-#endif
-
 /// Stops nodes that are still running when the process ends by `exit` or by returning from `main`. Otherwise their last writes could be lost.
 enum ProcessEnd {
   private struct State {
@@ -27,7 +19,7 @@ enum ProcessEnd {
       defer { state.isWatching = true }
       return !state.isWatching
     }
-    if isFirst { atexit { ProcessEnd.stopAll() } }
+    if isFirst { CurrentProcess.atExit { ProcessEnd.stopAll() } }
   }
 
   /// Call this when the node is closed: a process that ends earlier must wait for the last writes.
@@ -47,7 +39,7 @@ enum ProcessEnd {
     }
     for _ in 0..<secondsMax * 1000 {
       guard state.withLock({ $0.stopping > 0 }) else { return }
-      usleep(1000)
+      HostThread.sleep(microseconds: 1000)
     }
   }
 }

@@ -3,14 +3,6 @@ internal import Synchronization
 internal import TernDrivers
 import TernEngine
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#elseif canImport(Darwin)
-  internal import Darwin
-#endif
-
 /// Logs, once for each place, closures that hold the node's lock for long and so block every connection.
 final class ClosureWatch: Sendable {
   let limitNanoseconds: Int64
@@ -75,7 +67,7 @@ final class ClosureWatch: Sendable {
   /// be waiting for the node.
   private func watchRunning() {
     BackgroundThread.run { [self] in
-      repeat { usleep(500_000) } while reportStuck()
+      repeat { HostThread.sleep(microseconds: 500_000) } while reportStuck()
     }
   }
 

@@ -4,14 +4,6 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernPersistence
 
-#if canImport(Glibc)
-  internal import Glibc
-#elseif canImport(Musl)
-  internal import Musl
-#elseif canImport(Darwin)
-  internal import Darwin
-#endif
-
 /// The files of the page, which the program contains.
 struct PageFiles: Sendable {
   struct File: Sendable {
@@ -60,7 +52,7 @@ struct PageFiles: Sendable {
   /// Debug builds read the files from the folder `TERN_CONSOLE_PAGE`, so that changes show after a reload.
   private func developed(_ path: String) -> WebResponse? {
     #if DEBUG
-      guard let folder = getenv("TERN_CONSOLE_PAGE").map({ String(cString: $0) }), let type = files[path]?.type else { return nil }
+      guard let folder = CurrentProcess.variable("TERN_CONSOLE_PAGE"), let type = files[path]?.type else { return nil }
       let fileSystem = PosixFileSystem(elsewhere: { BackgroundThread.run($0) })
       let file = "\(folder)/assets/\(path.split(separator: "/").last ?? "")"
       guard let contents = try? fileSystem.contents(of: file, byteCountMax: 16 << 20) else { return nil }

@@ -64,7 +64,7 @@ package final class WebServer: Sendable {
       .bind(host: address.host, port: address.port)
   }
 
-  private static func text(_ address: SocketAddress) -> String {
+  private static func text(_ address: NIOCore.SocketAddress) -> String {
     guard let ip = address.ipAddress else { return "?" }
     return ServerAddress(host: ip, port: address.port ?? 0).bracketed
   }

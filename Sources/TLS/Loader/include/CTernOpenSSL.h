@@ -157,6 +157,9 @@ struct tern_openssl_functions {
 /// Valid after `tern_openssl_load` has succeeded.
 extern const struct tern_openssl_functions *_Nonnull const tern_openssl;
 
+/// The names under which this system may have the library. NULL follows the last.
+const char *_Nullable tern_openssl_file(int index);
+
 /// Loads the library and looks its functions up. Returns NULL, or the reason, which is valid until this thread loads another library.
 /// Not thread-safe. The library is never unloaded.
 const char *_Nullable tern_openssl_load(const char *_Nonnull file);

@@ -1,21 +1,15 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// How many cores this process can use: those of the machine, unless `taskset` or a container's limits allow fewer.
-enum ProcessorCount {
+package enum ProcessorCount {
   /// - Parameter root: tests pass a directory with files of their own
-  static func current(online: Int = Int(sysconf(Int32(_SC_NPROCESSORS_ONLN))), root: String = "") -> Int {
+  package static func current(online: Int = Machine.onlineProcessors, root: String = "") -> Int {
     max(1, min(online, allowed(root) ?? .max, quota(root) ?? .max))
   }
 
   /// From a line such as `Cpus_allowed: ff,000000ff`, which has a bit for each core.
   private static func allowed(_ root: String) -> Int? {
-    let line: Substring? = ProcessUsage.text(of: root + "/proc/self/status")?.split(separator: "\n").first { $0.hasPrefix("Cpus_allowed:") }
+    let line: Substring? = SystemFile.beginning(of: root + "/proc/self/status")?.split(separator: "\n").first {
+      $0.hasPrefix("Cpus_allowed:")
+    }
     return line?.dropFirst("Cpus_allowed:".count).reduce(0) { $0 + ($1.hexDigitValue?.nonzeroBitCount ?? 0) }
   }
 
@@ -24,8 +18,8 @@ enum ProcessorCount {
   private static func quota(_ root: String) -> Int? {
     let mount: String = root + "/sys/fs/cgroup/"
     let text: String =
-      ProcessUsage.text(of: mount + "cpu.max")
-      ?? ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"].compactMap { ProcessUsage.text(of: mount + $0) }.joined(separator: " ")
+      SystemFile.beginning(of: mount + "cpu.max")
+      ?? ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"].compactMap { SystemFile.beginning(of: mount + $0) }.joined(separator: " ")
     let numbers: [Int] = text.split(whereSeparator: \.isWhitespace).compactMap { Int($0) }
     guard numbers.count == 2, numbers[0] > 0, numbers[1] > 0 else { return nil }
     return numbers[0] / numbers[1]

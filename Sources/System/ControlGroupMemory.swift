@@ -1,11 +1,3 @@
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// The memory that the kernel allows this process's control group: that of a container (`docker run --memory`) or of a systemd unit
 /// (`MemoryMax=`). The kernel kills a process that needs more.
 package struct ControlGroupMemory: Hashable, Sendable {
@@ -22,7 +14,7 @@ package struct ControlGroupMemory: Hashable, Sendable {
   ///
   /// - Parameter root: tests pass a directory with files of their own
   package static func current(root: String = "") -> ControlGroupMemory? {
-    let groups = ProcessUsage.text(of: root + "/proc/self/cgroup") ?? ""
+    let groups = SystemFile.beginning(of: root + "/proc/self/cgroup") ?? ""
     let mount = root + "/sys/fs/cgroup"
     return tightest(mount, path(in: groups, controller: ""), .unified)
       ?? tightest(mount + "/memory", path(in: groups, controller: "memory"), .separate)
@@ -62,11 +54,11 @@ package struct ControlGroupMemory: Hashable, Sendable {
 
   private static func level(_ directory: String, _ names: Names) -> ControlGroupMemory? {
     // In version 1, "no limit" is a number larger than the memory of any machine.
-    guard let limit = ProcessUsage.number(in: directory + names.limit), limit < 1 << 60,
-      let used = ProcessUsage.number(in: directory + names.used)
+    guard let limit = KernelFiles.number(in: directory + names.limit), limit < 1 << 60,
+      let used = KernelFiles.number(in: directory + names.used)
     else { return nil }
     // The kernel frees cached files before it kills a process.
-    let spare = ProcessUsage.text(of: directory + "/memory.stat").flatMap { ProcessUsage.field("inactive_file", of: $0) } ?? 0
+    let spare = KernelFiles.field("inactive_file", in: directory + "/memory.stat") ?? 0
     return ControlGroupMemory(limit: limit, left: max(0, limit - max(0, used - spare)))
   }
 
@@ -75,7 +67,7 @@ package struct ControlGroupMemory: Hashable, Sendable {
   /// - Parameters:
   ///   - maxmemory: in bytes; 0: no limit
   ///   - systemBytes: the machine's memory
-  package func advice(maxmemory: UInt64, systemBytes: Int = ProcessUsage.physicalBytes) -> String? {
+  package func advice(maxmemory: UInt64, systemBytes: Int = Machine.physicalBytes) -> String? {
     guard limit < systemBytes, maxmemory == 0 || maxmemory > limit else { return nil }
     let problem = maxmemory == 0 ? "maxmemory is not set" : "maxmemory is \(maxmemory >> 20)mb"
     return "WARNING \(problem), but this container or service may use \(limit >> 20)mb of memory. "

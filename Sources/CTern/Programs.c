@@ -1,0 +1,100 @@
+// Starting other programs, and waiting for them.
+#define _GNU_SOURCE
+#include <fcntl.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "CTernSystem.h"
+#include "Results.h"
+
+#if defined(__APPLE__)
+#include <crt_externs.h>
+#define environ (*_NSGetEnviron())
+#endif
+
+static char **split(const char *arguments, int count) {
+  char **words = calloc((size_t)count + 1, sizeof *words);
+  for (int i = 0; words != NULL && i < count; arguments += strlen(arguments) + 1) words[i++] = (char *)arguments;
+  return words;
+}
+
+static int descriptors_end(void) {
+  long end = sysconf(_SC_OPEN_MAX);
+  return end < 0 || end > 100000 ? 100000 : (int)end;
+}
+
+/// Some libraries open files without close-on-exec. Returns flags for the spawn.
+static short close_the_rest(posix_spawn_file_actions_t *actions) {
+#if defined(__APPLE__)
+  return POSIX_SPAWN_CLOEXEC_DEFAULT;
+#elif defined(__GLIBC__)
+  posix_spawn_file_actions_addclosefrom_np(actions, 3);
+  return 0;
+#else
+  for (int descriptor = 3, end = descriptors_end(); descriptor < end; descriptor++) {
+    if (fcntl(descriptor, F_GETFD) == 0) posix_spawn_file_actions_addclose(actions, descriptor);
+  }
+  return 0;
+#endif
+}
+
+int tern_spawn(const char *path, const char *arguments, int count, int input, const char *output, const char *errors, bool has_own_session) {
+  char **words = split(arguments, count);
+  if (words == NULL) return -ENOMEM;
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  if (input >= 0) {
+    posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
+  } else {
+    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
+  }
+  posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, output, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+  posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, errors, O_WRONLY | O_CREAT | O_TRUNC, 0600);
+
+  posix_spawnattr_t attributes;
+  posix_spawnattr_init(&attributes);
+  short flags = close_the_rest(&actions) | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF;
+  posix_spawnattr_setflags(&attributes, has_own_session ? flags | POSIX_SPAWN_SETSID : flags);
+  sigset_t signals;
+  sigemptyset(&signals);
+  posix_spawnattr_setsigmask(&attributes, &signals);
+  sigfillset(&signals);
+  posix_spawnattr_setsigdefault(&attributes, &signals);
+
+  pid_t process;
+  int code = posix_spawn(&process, path, &actions, &attributes, words, environ);
+  posix_spawnattr_destroy(&attributes);
+  posix_spawn_file_actions_destroy(&actions);
+  free(words);
+  return code == 0 ? process : -code;
+}
+
+int tern_execute(const char *path, const char *arguments, int count, int input) {
+  if (input >= 0 && dup2(input, STDIN_FILENO) < 0) return -errno;
+  char **words = split(arguments, count);
+  if (words == NULL) return -ENOMEM;
+  // Other threads still use the descriptors, so they are not closed here.
+  for (int descriptor = 3, end = descriptors_end(); descriptor < end; descriptor++) fcntl(descriptor, F_SETFD, FD_CLOEXEC);
+  sigset_t none;
+  sigemptyset(&none);
+  pthread_sigmask(SIG_SETMASK, &none, NULL);
+  int result = RESULT(execv(path, words));
+  free(words);
+  return result;
+}
+
+int tern_child_status(int process, bool blocks) {
+  int status = 0, result = REPEATED(waitpid(process, &status, blocks ? 0 : WNOHANG));
+  return result == 0 ? -EAGAIN : result < 0 ? result : status;
+}
+
+int tern_ended_child(void) {
+  siginfo_t information = {0};
+  return waitid(P_ALL, 0, &information, WEXITED | WNOHANG | WNOWAIT) == 0 ? information.si_pid : 0;
+}
+
+void tern_kill(int process) { kill(process, SIGKILL); }

@@ -1,0 +1,2 @@
+// The drivers' interface uses these types throughout.
+@_exported public import TernSystem

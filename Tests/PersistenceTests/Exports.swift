@@ -1,0 +1,2 @@
+// For the files of Drivers that are linked into this folder.
+@_exported import TernSystem
