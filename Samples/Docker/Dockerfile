@@ -5,7 +5,7 @@
 #   docker exec -it tern redis-cli
 #
 # The compose files in this folder start clusters.
-FROM swift:6.2-bookworm AS build
+FROM swift:6.3.1-bookworm AS build
 RUN apt-get update \
   && apt-get install -y --no-install-recommends busybox-static ca-certificates liblz4-dev libssl3 pkg-config redis-tools \
   && rm -rf /var/lib/apt/lists/*
