@@ -69,7 +69,9 @@ package struct CommandSpec: Sendable {
 
   /// `handler`, with enough stack if the command may recurse as deep as its input is nested.
   var guardedHandler: Handler {
-    guard group == .scripting || group.moduleName != nil || name.description == "RESTORE" else { return handler }
+    // Of the modules, only Bloom filters have no nested input.
+    let isNesting: Bool = group.moduleName != nil && group.moduleName != "bf"
+    guard group == .scripting || isNesting || name.description == "RESTORE" else { return handler }
     return { [handler] call throws(CommandError) in try DeepStack.run { () throws(CommandError) in try handler(call) } }
   }
 
