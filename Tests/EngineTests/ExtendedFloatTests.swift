@@ -19,7 +19,7 @@ import Testing
   @Test(arguments: [
     "", " 1", "1 ", "nan", "1e", "1e+", ".", "-", "+-1", "0x", "0x1p", "1.2.3", "1e4933", "1e-4952", "1\0", "infinit", "1f",
   ])
-  func `what is no finite text of a number is refused`(text: String) { #expect(sum(text, "0") == nil) }
+  func `malformed and out-of-range numbers are refused`(text: String) { #expect(sum(text, "0") == nil) }
 
   #if arch(x86_64)
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
