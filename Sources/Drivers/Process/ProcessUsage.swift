@@ -7,7 +7,11 @@ package struct ProcessUsage {
 
   static func current() -> ProcessUsage {
     var result: ProcessUsage = ProcessUsage()
-    (result.cpu.user, result.cpu.system, result.memory.peakBytes, result.memory.residentBytes) = CurrentProcess.usage
+    let usage: (userSeconds: Double, systemSeconds: Double, peakBytes: Int, residentBytes: Int) = CurrentProcess.usage
+    result.cpu.user = usage.userSeconds
+    result.cpu.system = usage.systemSeconds
+    result.memory.peakBytes = usage.peakBytes
+    result.memory.residentBytes = usage.residentBytes
     result.memory.systemBytes = systemBytes
     return result
   }

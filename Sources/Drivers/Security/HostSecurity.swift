@@ -87,7 +87,9 @@ final class HostSecurity: Sendable {
     /// Describes the file that a link names, since mounted secrets are renewed by changing a link.
     init?(_ path: String) {
       guard let status: SystemFile.Status = try? SystemFile.status(of: path) else { return nil }
-      (identity, bytes, modification) = (status.identity, status.byteCount, status.modificationMark)
+      identity = status.identity
+      bytes = status.byteCount
+      modification = status.modificationMark
     }
   }
 
