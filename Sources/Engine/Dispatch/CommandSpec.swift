@@ -71,7 +71,8 @@ package struct CommandSpec: Sendable {
   var guardedHandler: Handler {
     // Of the modules, only Bloom filters have no nested input.
     let isNesting: Bool = group.moduleName != nil && group.moduleName != "bf"
-    guard group == .scripting || isNesting || name.description == "RESTORE" else { return handler }
+    // Commands that run a script check the stack themselves.
+    guard group == .scripting && !flags.contains(.runsScript) || isNesting || name.description == "RESTORE" else { return handler }
     return { [handler] call throws(CommandError) in try DeepStack.run { () throws(CommandError) in try handler(call) } }
   }
 

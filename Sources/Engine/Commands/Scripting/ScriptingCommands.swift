@@ -32,7 +32,20 @@ package enum ScriptingCommands {
         CommandArgument("key", .key, keySpec: 0, optional: true, multiple: true),
         CommandArgument("arg", .string, optional: true, multiple: true),
       ],
-      handler: "\(what)" == "function" ? callFunction : isBySHA1 ? evaluateStored : evaluate)
+      handler: "\(what)" == "function" ? deepCallFunction : isBySHA1 ? deepEvaluateStored : deepEvaluate)
+  }
+
+  // `CommandSpec.guardedHandler` would do the same through a closure, which costs a short script 3 %.
+  private static func deepCallFunction(_ call: Call) throws(CommandError) {
+    try DeepStack.run { () throws(CommandError) in try callFunction(call) }
+  }
+
+  private static func deepEvaluateStored(_ call: Call) throws(CommandError) {
+    try DeepStack.run { () throws(CommandError) in try evaluateStored(call) }
+  }
+
+  private static func deepEvaluate(_ call: Call) throws(CommandError) {
+    try DeepStack.run { () throws(CommandError) in try evaluate(call) }
   }
 
   private static let scripts = CommandSpec(
