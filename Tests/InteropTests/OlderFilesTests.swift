@@ -64,8 +64,6 @@ import Testing
   @Test(arguments: versions) func `a sentinel knows its group, its epoch and the replicas`(version: String) async throws {
     let directory = try TemporaryDirectory(dataFiles: "\(version)/sentinel")
     let sentinel = try await ServerProcess.start(.tern, as: .sentinel, configuration: ["dir \(directory.path)"], in: directory)
-    // The port opens a moment before the groups are monitored.
-    try await sentinel.wait("its group", within: .seconds(60)) { try await sentinel.ask("SENTINEL", "MASTER", "mymaster").text }
     let fields = try await sentinel.ask("SENTINEL", "MASTER", "mymaster").elements?.compactMap(\.text) ?? []
     func field(_ name: String) -> String? { fields.firstIndex(of: name).map { fields[$0 + 1] } }
     #expect(field("num-slaves") == "1" && field("config-epoch") == "3" && field("down-after-milliseconds") == "2500", "\(fields)")

@@ -21,6 +21,7 @@ package final class SentinelHost: @unchecked Sendable {
   private var lookups = 0
   private var namesToResolve: [String] = []
   private var isPerforming = false
+  private var isMonitoring: Bool = false
   private var isStopped = false
   private var timer: ReactorTimer?
   /// Called on the main loop when the reason changes why a master has no failover. Set before the start.
@@ -64,7 +65,14 @@ package final class SentinelHost: @unchecked Sendable {
   /// Opens the port and starts monitoring. Blocks.
   package func start() throws(ListenError) {
     try node.start()
-    loop.execute { self.event { $0.start(now: $1) } }
+    loop.execute { self.beginMonitoring() }
+  }
+
+  /// The port opens first, so a client's command may come before `start` has got here.
+  private func beginMonitoring() {
+    guard !isMonitoring else { return }
+    isMonitoring = true
+    event { $0.start(now: $1) }
   }
 
   /// Blocks until everything has stopped.
@@ -189,6 +197,7 @@ package final class SentinelHost: @unchecked Sendable {
   // MARK: commands of clients
 
   private func command(_ arguments: [[UInt8]], of sessionID: Int64) {
+    beginMonitoring()
     let name = String(decoding: arguments.first ?? [], as: UTF8.self).lowercased()
     if name == "info" { return information(arguments, sessionID) }
     event { $0.command(arguments, from: SentinelClientID(rawValue: UInt64(bitPattern: sessionID)), now: $1) }
