@@ -34,6 +34,10 @@ enum OpenSSL {
     for file in files {
       guard let reason: UnsafePointer<CChar> = tern_openssl_load(file) else { return }
       reasons.append(String(cString: reason))
+      // musl's words. Installing OpenSSL would not help.
+      if reasons.last == "Dynamic loading not supported" {
+        throw TLSError("TLS is not available in a statically linked program, which cannot load OpenSSL. Link the program dynamically")
+      }
     }
     throw TLSError(
       "TLS needs OpenSSL 3 or 4, which cannot be loaded (\(reasons.joined(separator: "; "))). Install it with 'apt-get install libssl3', "
