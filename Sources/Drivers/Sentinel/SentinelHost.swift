@@ -21,8 +21,9 @@ package final class SentinelHost: @unchecked Sendable {
   private var lookups = 0
   private var namesToResolve: [String] = []
   private var isPerforming = false
-  private var isMonitoring: Bool = false
-  private var isStopped = false
+  private enum Phase { case new, monitoring, stopped }
+  private var phase: Phase = .new
+  private var isStopped: Bool { phase == .stopped }
   private var timer: ReactorTimer?
   /// Called on the main loop when the reason changes why a master has no failover. Set before the start.
   var onRefusal: (master: String, report: (String?) -> Void)?
@@ -70,15 +71,15 @@ package final class SentinelHost: @unchecked Sendable {
 
   /// The port opens first, so a client's command may come before `start` has got here.
   private func beginMonitoring() {
-    guard !isMonitoring else { return }
-    isMonitoring = true
+    guard phase == .new else { return }
+    phase = .monitoring
     event { $0.start(now: $1) }
   }
 
   /// Blocks until everything has stopped.
   package func stop() {
     loop.executeAndWait { [self] in
-      isStopped = true
+      phase = .stopped
       timer?.cancel()
       scripts.stop()
       for link in links.values { link.close() }
