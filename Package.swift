@@ -169,7 +169,7 @@ let package = Package(
     program("tern-budget", "Benchmarks/Budget", ["TernMicro", "Tern"], hot),
 
     .target(
-      name: "SampleSupport", dependencies: ["TernDrivers", "TernWire"], path: "Samples/Support", swiftSettings: cold),
+      name: "SampleSupport", dependencies: ["CTern", "TernSystem", "TernDrivers", "TernWire"], path: "Samples/Support", swiftSettings: cold),
     .executableTarget(
       name: "tern-server",
       dependencies: [

@@ -1,12 +1,6 @@
 import Foundation
 import Synchronization
 
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
-
 /// A started program. It never outlives this process:
 ///
 /// 1. `terminate` ends it, and so does dropping the object.

@@ -1,8 +1,5 @@
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
+import Foundation
+import TernSystem
 
 /// Writes to standard output without buffering: a pipe receives each line immediately, and a reader that has closed the pipe (`| head`)
 /// does not cause a crash.
@@ -12,24 +9,7 @@ package enum StandardOutput {
   package static func write(_ text: String) { write(text, to: STDOUT_FILENO) }
   package static func writeError(_ text: String) { write(text, to: STDERR_FILENO) }
 
-  private static func write(_ text: String, to descriptor: Int32) {
-    var text = text
-    text.withUTF8 { bytes in
-      var rest = UnsafeRawBufferPointer(bytes)
-      while !rest.isEmpty {
-        #if canImport(Darwin)
-          let count = Darwin.write(descriptor, rest.baseAddress, rest.count)
-        #else
-          let count = Glibc.write(descriptor, rest.baseAddress, rest.count)
-        #endif
-        if count > 0 {
-          rest = UnsafeRawBufferPointer(rebasing: rest[count...])
-        } else if !(count == -1 && errno == EINTR) {
-          return
-        }
-      }
-    }
-  }
+  private static func write(_ text: String, to descriptor: Int32) { try? Descriptor.writeAll(descriptor, Array(text.utf8)) }
 
   /// Columns and lines of the terminal; 100 × 40 when it does not say.
   package static var size: (columns: Int, lines: Int) {

@@ -1,11 +1,7 @@
+import CTernSystem
 import Foundation
 import Synchronization
-
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
+import TernSystem
 
 /// Starts programs, and ends them when this process ends, even by `kill -9`.
 ///
@@ -90,56 +86,15 @@ final class Watchdog: Sendable {
   private static func posixSpawn(_ executable: String, _ arguments: [String], input: Int32?, output: String)
     throws(ChildProcess.LaunchError) -> Int32
   {
-    #if canImport(Darwin)
-      var actions: posix_spawn_file_actions_t?
-      var attributes: posix_spawnattr_t?
-    #else
-      var actions = posix_spawn_file_actions_t()
-      var attributes = posix_spawnattr_t()
-    #endif
-    posix_spawn_file_actions_init(&actions)
-    posix_spawnattr_init(&attributes)
-    defer {
-      posix_spawn_file_actions_destroy(&actions)
-      posix_spawnattr_destroy(&attributes)
+    do throws(SystemError) {
+      Descriptor.close(try SystemFile.open(output, .append))
+      // The shell appends, where `tern_spawn` would empty the log of a program that starts again.
+      let words: [String] = ["sh", "-c", #"exec "$@" >>"$0" 2>&1"#, output, executable] + arguments
+      let pid: Int32 = tern_spawn("/bin/sh", words.joined(separator: "\0"), Int32(words.count), input ?? -1, "/dev/null", "/dev/null", true)
+      guard pid > 0 else { throw SystemError(-pid) }
+      return pid
+    } catch {
+      throw ChildProcess.LaunchError("cannot start '\(executable)' (output to '\(output)'): \(error)")
     }
-    if let input {
-      posix_spawn_file_actions_adddup2(&actions, input, 0)
-    } else {
-      posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-    }
-    posix_spawn_file_actions_addopen(&actions, 1, output, O_WRONLY | O_CREAT | O_APPEND, 0o644)
-    posix_spawn_file_actions_adddup2(&actions, 1, 2)
-    // Nothing else is inherited. NIO does not open its sockets close-on-exec: a child would hold a connection or a listening port of
-    // this process open long after it was closed here.
-    #if canImport(Darwin)
-      let inheritance = POSIX_SPAWN_CLOEXEC_DEFAULT
-    #else
-      let inheritance: Int32 = 0
-      // Closing an unused descriptor is harmless here. New descriptors get the lowest free numbers, so a margin above the currently open
-      // ones covers those that other threads open at the same time.
-      let open = (try? FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd").compactMap { Int32($0) }.max()) ?? 256
-      for descriptor in 3...max(3, open + 64) { posix_spawn_file_actions_addclose(&actions, descriptor) }
-    #endif
-    // Ignored and blocked signals would be inherited: a server that ignores SIGTERM cannot be asked to end.
-    var none = sigset_t()
-    var all = sigset_t()
-    sigemptyset(&none)
-    sigfillset(&all)
-    sigdelset(&all, SIGKILL)
-    sigdelset(&all, SIGSTOP)
-    posix_spawnattr_setsigmask(&attributes, &none)
-    posix_spawnattr_setsigdefault(&attributes, &all)
-    posix_spawnattr_setpgroup(&attributes, 0)
-    posix_spawnattr_setflags(&attributes, Int16(inheritance | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP))
-    var argv: [UnsafeMutablePointer<CChar>?] = ([executable] + arguments).map { strdup($0) }
-    argv.append(nil)
-    defer { for argument in argv { free(argument) } }
-    var pid: pid_t = 0
-    let failure = posix_spawn(&pid, executable, &actions, &attributes, argv, environ)
-    guard failure == 0 else {
-      throw ChildProcess.LaunchError("cannot start '\(executable)' (output to '\(output)'): \(String(cString: strerror(failure)))")
-    }
-    return pid
   }
 }

@@ -1,11 +1,5 @@
 import Foundation
 
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
-
 /// One run at a time in one folder. The kernel gives the lock up when the process ends, however it ends.
 struct DirectoryLock {
   private let descriptor: Int32

@@ -22,6 +22,9 @@ import Testing
   @Test func `one place knows the system`() throws {
     let violations = try sources().flatMap(SystemRules.violations)
     #expect(violations.isEmpty, "\(violations.map(\.description).joined(separator: "\n"))")
+    for path in Repository.swiftFiles(in: "Samples") where !path.contains("/.build") {
+      #expect(SystemRules.branches(in: SourceText(path: path, text: try Repository.text(path))) == [], "\(path)")
+    }
     for header in ["CTern.h", "CTernSystem.h"] {
       let includes = try Repository.text("Sources/CTern/include/" + header).split(separator: "\n").filter { $0.hasPrefix("#include") }
       #expect(includes == ["#include <stdbool.h>", "#include <stddef.h>", "#include <stdint.h>"])

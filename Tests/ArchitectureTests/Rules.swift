@@ -90,15 +90,21 @@ enum ImportRules {
 enum SystemRules {
   static let libraries: Set<String> = ["Glibc", "Musl", "Darwin"]
 
-  static func violations(in source: SourceText) -> [Violation] {
-    let isHome = source.folder == "System"
-    let imports = source.imports.filter { libraries.contains($1) || $1 == "CTernSystem" && !isHome }.map(\.0)
+  /// The lines that import a C library or ask for the system.
+  static func branches(in source: SourceText) -> [Int] {
     let conditions = ["os(", "arch("] + libraries.map { "canImport(\($0)" }
-    let others = source.lines.filter { line in
-      let isCondition = line.code.contains("#if") || line.code.contains("#elseif")
-      return isCondition && conditions.contains { line.code.contains($0) } || !isHome && line.text.contains("\"/proc")
+    let asking = source.lines.filter { line in
+      (line.code.contains("#if") || line.code.contains("#elseif")) && conditions.contains { line.code.contains($0) }
     }
-    return (imports + others.map(\.number)).map { Violation(path: source.path, line: $0, reason: "only CTern and System know the system") }
+    return source.imports.filter { libraries.contains($1) }.map(\.0) + asking.map(\.number)
+  }
+
+  static func violations(in source: SourceText) -> [Violation] {
+    var lines = branches(in: source)
+    if source.folder != "System" {
+      lines += source.imports.filter { $1 == "CTernSystem" }.map(\.0) + source.lines.filter { $0.text.contains("\"/proc") }.map(\.number)
+    }
+    return lines.map { Violation(path: source.path, line: $0, reason: "only CTern and System know the system") }
   }
 }
 
