@@ -165,7 +165,8 @@ import Testing
     list.value.trim(from: 299_990, kept: 20)
     #expect(Self.contents(list.value.reader) == (-9...0).map { Array(String($0).utf8) } + (0...9).map { Array(String($0).utf8) })
     #expect(list.value.isFlat)
-    #expect(ListReader(.tree, copy).count == 600_000 && ListReader(.tree, copy).violation(heap, list.limits) == nil)
+    #expect(ListReader(.tree, copy).count == 600_000)
+    #expect(ListReader(.tree, copy).violation(heap, list.limits) == nil)
     heap.discardCollection(.list, .tree, copy)
     var rounds = 0
     while heap.hasDeferredFrees {
