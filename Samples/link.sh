@@ -3,6 +3,7 @@
 #
 # Many modules contain the same helpers and specializations, such as the one that allocates an [UInt8], and the linker keeps the first copy.
 # SwiftPM sorts objects by name, so hot code would call the unoptimized copy of Atomics or Logging.
+# TERN_LINKER names a linker for another processor.
 arguments=("$@") leading=() ours=() others=()
 # A long list comes in a file, with quotes.
 if [[ $# = 1 && $1 == @* ]]; then mapfile -d '' arguments < <(xargs -a "${1#@}" printf '%s\0'); fi
@@ -15,4 +16,4 @@ for argument in "${arguments[@]}"; do
     leading+=("$argument")
   fi
 done
-exec "$(command -v ld.gold || command -v ld)" "${leading[@]}" "${ours[@]}" "${others[@]}"
+exec "${TERN_LINKER:-$(command -v ld.gold || command -v ld)}" "${leading[@]}" "${ours[@]}" "${others[@]}"

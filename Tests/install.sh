@@ -5,7 +5,7 @@
 #
 #   Tests/install.sh [BIN]           BIN: the directory with tern-server and Counter; built unless given
 #
-# Needs root on Linux. KEEP=1 keeps the directory with all logs.
+# Needs root on Linux. KEEP=1 keeps the directory with all logs. Platforms/image.sh passes real images in TERN_IMAGE_ROOTS.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 . "$root/Samples/setup.sh"
@@ -37,8 +37,12 @@ begin_network "$work/network"
 broken() { fail "error: the image or the package: $1" "${@:2}"; }
 
 note "the image's root file system"
-"$root/Samples/Docker/image-root.sh" "$work/server" "$binaries/tern-server"
-"$root/Samples/Docker/image-root.sh" "$work/counter" "$binaries/Counter"
+if [ -n "${TERN_IMAGE_ROOTS:-}" ]; then
+  cp -a "$TERN_IMAGE_ROOTS"/{server,counter} "$work"
+else
+  "$root/Samples/Docker/image-root.sh" "$work/server" "$binaries/tern-server"
+  "$root/Samples/Docker/image-root.sh" "$work/counter" "$binaries/Counter"
+fi
 
 samples=$root/Samples/Docker
 # field FILE SERVICE KEY: a value from a compose file of ours, where each is on one line.

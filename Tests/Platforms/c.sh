@@ -2,7 +2,7 @@
 # Compiles Tern's C, which has all differences between systems, for each platform. Nothing is linked or run. The compiler is the clang of the
 # Zig project, which comes with the C headers of all of them. Then checks the memory orderings on a model of arm64.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/../Samples/setup.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../../Samples/setup.sh"
 cd "$tern_root"
 
 need_packages python3 python3-venv
@@ -19,4 +19,4 @@ for target in aarch64-macos.15.0 x86_64-macos.15.0 aarch64-linux-gnu.2.35 x86_64
   done
   echo "the C compiles for $target"
 done
-python3 Tests/memory-order.py
+python3 Tests/Platforms/memory-order.py

@@ -7,7 +7,7 @@ from the source. Each is then weakened, and the model must find a failure.
 """
 import collections, itertools, os, re, sys
 
-SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "Sources", "Drivers", "Host", "SharedReads.swift")
+SOURCE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "Sources", "Drivers", "Host", "SharedReads.swift")
 PLACES = {
     "open": r"phase\.store\(\.open", "close": r"phase\.store\(reopens", "mark": r"usedSlots\.bitwiseOr\(",
     "marks": r"var used: .*usedSlots\.load\(", "take": r"let \(isTaken, owner\) = .*compareExchange\(",

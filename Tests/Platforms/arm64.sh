@@ -1,0 +1,60 @@
+#!/usr/bin/env bash
+# Compiles Tern for arm64 Linux, and runs it under qemu. That shows faults of the generated code, of the C and of the switch of stacks, but not
+# those of weak memory order (memory-order.py). It needs Debian's Swift for arm64:
+#
+#   Tests/Platforms/unstable.sh Tests/Platforms/arm64.sh build             TERN_TEST_TARGETS="A B" leaves out the other tests
+#   Tests/Platforms/unstable.sh Tests/Platforms/arm64.sh test ARGUMENT…    the arguments go to the test runner
+#   Tests/Platforms/unstable.sh Tests/Platforms/arm64.sh failover          the README's cluster, whose master is killed
+set -euo pipefail
+. "$(dirname "${BASH_SOURCE[0]}")/../../Samples/setup.sh"
+cd "$tern_root"
+work=$tern_root/.build/arm64
+system=$work/system
+resources=$system/usr/libexec/swift/lib/swift
+products=$work/build/release
+
+unpack() {
+  need_packages qemu-user redis-server redis-sentinel redis-tools lua5.1
+  [ ! -e "$system/complete" ] || return 0
+  note "unpacking the libraries for arm64"
+  dpkg --add-architecture arm64
+  apt-get update -qq
+  mkdir -p "$work/packages" "$system"
+  local gcc package
+  gcc=$(g++ -dumpversion)
+  (cd "$work/packages" && apt-get download -qq linux-libc-dev swiftlang-dev \
+    {swiftlang,libswiftlang,libc6,libc6-dev,libstdc++6,"libstdc++-$gcc-dev",libgcc-s1,"libgcc-$gcc-dev",liblz4-1,liblz4-dev}:arm64)
+  for package in "$work"/packages/*.deb; do
+    dpkg-deb --fsys-tarfile "$package" | tar -x -C "$system" --exclude '*/swift/bin/*' --exclude '*/host/*' --exclude '*/embedded/*' \
+      --exclude '*/pm/*' --exclude '*lldb*' --exclude '*sourcekit*'
+  done
+  rm -r "$work/packages"
+  ln -sfn usr/lib "$system/lib"
+  # One folder must serve the static runtime of tern-server too.
+  cp -n "${resources}_static"/linux/*.{a,lnk} "$resources/linux"
+  touch "$system/complete"
+}
+
+# Programs start the ones beside them, so each name is a script that runs its program under qemu.
+wrap() {
+  local program
+  mkdir -p "$work/bin"
+  for program in $(find "$products/" -maxdepth 1 -type f -executable -printf '%f\n'); do
+    ln -f "$products/$program" "$work/bin/$program.arm64"
+    # shellcheck disable=SC2016
+    printf '#!/bin/sh\nexec qemu-aarch64 -L "%s" -E LD_LIBRARY_PATH="%s" "$0.arm64" "$@"\n' "$system" "$resources/linux" >"$work/bin/$program"
+    chmod +x "$work/bin/$program"
+  done
+}
+
+case ${1:-} in
+  unpack) unpack ;;
+  build)
+    unpack
+    TERN_LINKER=/usr/libexec/swift/bin/ld.lld swift_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \
+      -Xswiftc -resource-dir -Xswiftc "$resources" --build-tests
+    wrap ;;
+  test) "$work/bin/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
+  failover) "$work/bin/ThreeNodeCluster" --kill-master "${@:2}" ;;
+  *) fail "Say build, test or failover." ;;
+esac
