@@ -33,6 +33,13 @@ debug_engine  debug       checked    8        0       1       any
 debug_api     debug       checked    8        0       1       any
 debug_rest    debug       checked    8        0       1       any
 debian        -           tests      8        0       1       root
+macos         platforms   tests      3        0       1       any
+swift62       platforms   unstable   20       0       1       root
+swift62_macos platforms   unstable   5        0       1       root
+arm64_cluster platforms   arm64      3        0       1       root
+arm64_modules platforms   arm64      180      0       1       root
+image         platforms   none       25       0       1       root
+library       platforms   library    6        0       1       any
 '
 
 # `build NAME` takes about `minutes`, unless its product is newer than the sources.
@@ -46,6 +53,10 @@ plain      8        .build/plain/release/tern-budget
 checked    10       .build/checked/debug/ternPackageTests.xctest
 address    18       .build/sanitize-address/debug/ternPackageTests.xctest
 thread     10       .build/sanitize-thread/debug/ternPackageTests.xctest
+unstable   50       .build/unstable/var/cache/tern/release/ternPackageTests.xctest
+arm64      50       .build/unstable/var/cache/tern/arm64/bin/ternPackageTests.xctest
+library    25       .build/plain-tests/.build/release/ternPackageTests.xctest
+none       0        Package.swift
 '
 
 need_tools() { need_swift && need_build_packages; }
@@ -59,6 +70,9 @@ build() {
     plain) swift build -c release --scratch-path .build/plain --product tern-budget ;;
     checked) swift_build_checked --build-tests ;;
     address | thread) Tests/sanitizers.sh "$1" --build ;;
+    unstable) unstable bash -c '. Samples/setup.sh && swift_build --build-tests' ;;
+    arm64) unstable Tests/Platforms/arm64.sh build ;;
+    library) Tests/Platforms/plain.sh build ;;
   esac
 }
 
@@ -115,3 +129,12 @@ api_tests='TernTests|TernServicesTests|TernTestingTests|RedisClusterTests'
 check_debug_engine() { debug_tests --filter "^($engine_tests)\\."; }
 check_debug_api() { debug_tests --filter "^($api_tests)\\."; }
 check_debug_rest() { debug_tests --skip "^($engine_tests|$api_tests|InteropTests)\\."; }
+
+unstable() { Tests/Platforms/unstable.sh "$@"; }
+check_macos() { Tests/Platforms/macos.py; }
+check_swift62() { unstable Tests/run.sh; }
+check_swift62_macos() { unstable Tests/Platforms/macos.py; }
+check_arm64_cluster() { unstable Tests/Platforms/arm64.sh failover --down-after 5000; }
+check_arm64_modules() { unstable Tests/Platforms/arm64.sh test --skip '^InteropTests\.'; }
+check_image() { Tests/Platforms/image.sh; }
+check_library() { Tests/Platforms/plain.sh test; }

@@ -48,7 +48,6 @@ wrap() {
 }
 
 case ${1:-} in
-  unpack) unpack ;;
   build)
     unpack
     TERN_LINKER=/usr/libexec/swift/bin/ld.lld swift_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \

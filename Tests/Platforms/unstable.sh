@@ -35,7 +35,7 @@ if [ ! -e "$system/complete" ]; then
   need_packages debootstrap debian-archive-keyring
   note "creating Debian unstable in $system"
   [ -e "$system/etc/debian_version" ] || debootstrap --variant=minbase sid "$system" >/dev/null
-  inside bash -euc 'echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe; . Samples/setup.sh; need_packages swiftlang swiftlang-dev g++ procps; need_build_packages'
+  inside bash -euc 'echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe; . Samples/setup.sh; need_packages swiftlang swiftlang-dev g++ procps python3; need_build_packages'
   touch "$system/complete"
 fi
 [ $# = 0 ] || inside "$@"

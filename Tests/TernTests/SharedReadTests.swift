@@ -1,9 +1,8 @@
+import Tern
 import TernDrivers
 import TernEngine
 import TestSupport
 import Testing
-
-@testable import Tern
 
 /// Single reads that do not take the lock give the same results as those that do.
 @Suite(.timeLimit(.minutes(3))) struct SharedReadTests {

@@ -1,9 +1,8 @@
+import Tern
 import TernDrivers
 import TernEngine
 import TernNode
 import Testing
-
-@testable import Tern
 
 @Suite struct SnapshotTests {
   @Test func `a snapshot stays as it was while everything changes`() throws {
