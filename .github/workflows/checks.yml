@@ -21,11 +21,17 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run
 
-  arm64:
-    runs-on: ubuntu-24.04-arm
+  others:
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {machine: ubuntu-24.04-arm, image: "swift:6.3.1-bookworm"}
+          - {machine: ubuntu-24.04, image: "swift:6.2.3-bookworm"}
+    runs-on: ${{ matrix.machine }}
     timeout-minutes: 60
     container:
-      image: swift:6.3.1-bookworm
+      image: ${{ matrix.image }}
       options: --privileged
     steps:
       - uses: actions/checkout@v4

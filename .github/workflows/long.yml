@@ -10,6 +10,11 @@ permissions:
 
 jobs:
   checks:
+    strategy:
+      fail-fast: false
+      matrix:
+        # Without a name, the checks come in the order of their table, which has the platforms last. Their builds need the time of two more jobs.
+        names: ["", "macos swift62 swift62_macos image library", "arm64_cluster arm64_modules"]
     runs-on: ubuntu-24.04
     timeout-minutes: 355
     container:
@@ -19,12 +24,11 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # Enough for all builds and a slice of every check. The rest goes to more seeds.
-      - run: Tests/long.sh --minutes 340
+      - run: Tests/long.sh --minutes 340 ${{ matrix.names }}
       - if: always()
         run: cat Tests/LongChecks.md >>"$GITHUB_STEP_SUMMARY"
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: LongChecks
+          name: LongChecks-${{ strategy.job-index }}
           path: Tests/LongChecks.md
