@@ -21,7 +21,7 @@ enum OpenSSL {
   static func load() throws(TLSError) {
     try isLoaded.withLock { (isLoaded: inout Bool) throws(TLSError) in
       guard !isLoaded else { return }
-      try open(CurrentProcess.variable(variable).map { [$0] } ?? files)
+      try open(CurrentProcess.variable(variable).flatMap { $0.isEmpty ? nil : [$0] } ?? files)
       // OpenSSL's exit handler would free its state while the node's threads still use it.
       let options: UInt64 = TERN_OPENSSL_INIT_NO_ATEXIT | TERN_OPENSSL_INIT_LOAD_SSL_STRINGS | TERN_OPENSSL_INIT_LOAD_CRYPTO_STRINGS
       guard openSSL.OPENSSL_init_ssl(options, nil) == 1 else { throw TLSError("OpenSSL cannot start: \(takeError())") }

@@ -17,6 +17,12 @@ import Testing
     ["tls-port \(port)", "tls-cert-file \(certificates.certificate("server"))", "tls-key-file \(certificates.key("server"))"]
   }
 
+  @Test func `an empty variable for the library counts as none`() async throws {
+    let lines = serving(try FreePorts.one()) + ["tls-auth-clients no"]
+    let server = try await ServerProcess.start(.tern, configuration: lines, environment: ["TERN_OPENSSL_LIBRARY="])
+    #expect(try await server.ask("PING").text == "PONG")
+  }
+
   @Test func `without OpenSSL a server runs, and a TLS setting says what to install`() async throws {
     let environment: [String] = ["TERN_OPENSSL_LIBRARY=/no/libssl.so"]
     let lines: [String] = serving(try FreePorts.one()) + ["tls-auth-clients no"]

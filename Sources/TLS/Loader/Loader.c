@@ -33,7 +33,21 @@ static int binding(void) {
   return 0;
 }
 
+/// Whether the program has loaded `file` itself, after a BoringSSL. Then its calls go to the wrong library, and would crash.
+static int is_bound_to_boringssl(const char *file) {
+#if defined(RTLD_DEEPBIND)
+  void *library = dlsym(RTLD_DEFAULT, "CRYPTO_library_init") ? dlopen(file, RTLD_NOW | RTLD_NOLOAD) : NULL;
+  if (!library) return 0;
+  int is_bound = dlsym(library, "OPENSSL_init_crypto") != dlsym(RTLD_DEFAULT, "OPENSSL_init_crypto");
+  dlclose(library);
+  return is_bound;
+#else
+  return 0;
+#endif
+}
+
 const char *tern_openssl_load(const char *file) {
+  if (is_bound_to_boringssl(file)) return "this program has loaded both OpenSSL and a shared BoringSSL, whose names collide";
   // RTLD_LOCAL, since the program may contain another TLS library with the same names. The handle also finds libcrypto's functions.
   void *library = dlopen(file, RTLD_NOW | RTLD_LOCAL | binding());
   if (!library) return reason();
