@@ -84,7 +84,8 @@ struct ThreeNodeCluster: AsyncParsableCommand {
 
   func run() async throws {
     do {
-      let sentinelPort: Int = if let sentinelBasePort { sentinelBasePort } else { await LoopbackPorts.forSentinels() }
+      let sentinelPort: Int =
+        if let sentinelBasePort { sentinelBasePort } else { await LoopbackPorts.forSentinels(in: directory, isFresh: fresh) }
       let layout = ClusterLayout(directory: directory, basePort: basePort, sentinelBasePort: sentinelPort)
       let programs = try programs(for: layout)
       // Held until the process ends, so that two runs never write the same files.
