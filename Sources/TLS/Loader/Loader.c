@@ -1,5 +1,6 @@
 #define _GNU_SOURCE
 #include <dlfcn.h>
+#include <string.h>
 
 #include "CTernOpenSSL.h"
 
@@ -47,7 +48,10 @@ static int is_bound_to_boringssl(const char *file) {
 }
 
 const char *tern_openssl_load(const char *file) {
-  if (is_bound_to_boringssl(file)) return "this program has loaded both OpenSSL and a shared BoringSSL, whose names collide";
+  if (is_bound_to_boringssl(file) || (strcmp(file, "libssl.so.3") == 0 && is_bound_to_boringssl("libcrypto.so.3")) ||
+      (strcmp(file, "libssl.so.4") == 0 && is_bound_to_boringssl("libcrypto.so.4"))) {
+    return "this program has loaded both OpenSSL and a shared BoringSSL, whose names collide";
+  }
   // RTLD_LOCAL, since the program may contain another TLS library with the same names. The handle also finds libcrypto's functions.
   void *library = dlopen(file, RTLD_NOW | RTLD_LOCAL | binding());
   if (!library) return reason();
