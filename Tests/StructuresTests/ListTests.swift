@@ -163,10 +163,10 @@ import Testing
     #expect(list.value.reader.byteCount < payload * 21 / 20 + 20_000)
     let copy = heap.copiedList(list.value.block)
     list.value.trim(from: 299_990, kept: 20)
-    #expect(Self.contents(list.value.reader) == (-9...0).map { Array(String($0).utf8) } + (0...9).map { Array(String($0).utf8) })
+    let kept: [Int] = Array(-9...0) + Array(0...9)
+    #expect(Self.contents(list.value.reader) == kept.map { Array(String($0).utf8) })
     #expect(list.value.isFlat)
-    #expect(ListReader(.tree, copy).count == 600_000)
-    #expect(ListReader(.tree, copy).violation(heap, list.limits) == nil)
+    #expect(ListReader(.tree, copy).count == 600_000 && ListReader(.tree, copy).violation(heap, list.limits) == nil)
     heap.discardCollection(.list, .tree, copy)
     var rounds = 0
     while heap.hasDeferredFrees {
