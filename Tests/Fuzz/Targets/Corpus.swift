@@ -85,11 +85,11 @@ package enum Corpus {
     let node = listpack(["1", "0", "1", "f", "0", "2", "0", "0", "v", "4"].map(text))
     let stamp: [UInt8] = [1, 0, 0, 0, 0, 0, 0, 0]
     for type in [15, 19, 21] as [UInt8] {
-      var record = [type] + key + [1, 16] + id + blob(node) + [1, 9, 1]
+      var record = joined([type], key, [1, 16], id, blob(node), [1, 9, 1])
       if type != 15 { record += [9, 1, 0, 0, 1] }
       record += [1, 1, 103, 9, 1]
       if type != 15 { record += [1] }
-      record += [1] + id + stamp + [3, 1, 1, 99] + stamp
+      record += joined([1], id, stamp, [3, 1, 1, 99], stamp)
       if type == 21 { record += stamp }
       records.append(record + [1] + id)
     }
@@ -138,9 +138,12 @@ package enum Corpus {
       + [UInt8(elements.count), 0] + body + [0xFF]
   }
 
+  /// Swift 6.2 cannot type-check a long sum of array literals.
+  private static func joined(_ parts: [UInt8]...) -> [UInt8] { parts.flatMap { $0 } }
+
   /// A file of these records, with an aux field, a database and a function library in front, and a right checksum.
   package static func file(_ records: [[UInt8]]) -> [UInt8] {
-    var bytes = text("REDIS0011") + [0xFA, 3] + text("abc") + [1, 120, 0xF5, 3] + text("lib") + [0xFE, 0, 0xFB, 3, 1]
+    var bytes = joined(text("REDIS0011"), [0xFA, 3], text("abc"), [1, 120, 0xF5, 3], text("lib"), [0xFE, 0, 0xFB, 3, 1])
     for record in records { bytes += record }
     return sealed(bytes + [0xFF])
   }
