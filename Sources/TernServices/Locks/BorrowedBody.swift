@@ -2,7 +2,7 @@
 ///
 /// The closure is not `Sendable`. That is safe because it runs once, on the caller's actor, while the caller is suspended.
 final class BorrowedBody<Value: Sendable>: @unchecked Sendable {
-  typealias Body = nonisolated(nonsending) (Fence) async throws -> Value
+  typealias Body = (Fence) async throws -> Value
   typealias SendableBody = @Sendable (Fence) async throws -> Value
   private var body: Body?
 
@@ -10,19 +10,32 @@ final class BorrowedBody<Value: Sendable>: @unchecked Sendable {
 
   /// - Parameter borrower: may call its argument once, from any task, and must wait for that call.
   static func lend(
-    _ body: Body, on caller: isolated (any Actor)?, to borrower: @Sendable (@escaping SendableBody) async throws -> Value
+    _ body: nonisolated(nonsending) (Fence) async throws -> Value, on caller: isolated (any Actor)?,
+    to borrower: @Sendable (@escaping SendableBody) async throws -> Value
+  ) async throws -> Value {
+    // `withoutActuallyEscaping` of a `nonisolated(nonsending)` closure crashes the compiler of Swift 6.2. An ordinary one
+    // runs on the actor `caller` if it captures it.
+    try await lend(
+      isolated: { fence in
+        _ = caller
+        return try await body(fence)
+      }, on: caller, to: borrower)
+  }
+
+  private static func lend(
+    isolated body: Body, on caller: isolated (any Actor)?, to borrower: @Sendable (@escaping SendableBody) async throws -> Value
   ) async throws -> Value {
     try await withoutActuallyEscaping(body) { body in
+      _ = caller
       let borrowed: BorrowedBody = BorrowedBody(body)
       // A finished child task may be destroyed after its group has returned, and `withoutActuallyEscaping` traps if the closure is still
       // referenced then.
       defer { borrowed.body = nil }
-      let actor: (any Actor)? = caller
-      return try await borrower { fence in try await borrowed.call(fence, on: actor) }
+      return try await borrower { fence in try await borrowed.call(fence) }
     }
   }
 
-  private func call(_ fence: Fence, on actor: isolated (any Actor)?) async throws -> Value {
+  private func call(_ fence: Fence) async throws -> Value {
     guard let body else { throw CancellationError() }
     return try await body(fence)
   }
