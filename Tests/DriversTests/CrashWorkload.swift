@@ -177,8 +177,11 @@ extension CrashWorkload {
       [["SELECT", "3"], ["FLUSHDB"], ["SELECT", "0"]], [["SET", "string", "again"]],
     ]
     func turns(_ commands: [[[String]]]) -> [Turn] { commands.map { .commands($0) } }
-    return turns(first) + [.commands([["BGREWRITEAOF"]])] + turns(Array(second[..<6])) + [.commands([["SAVE"]])]
-      + turns(Array(second[6...])) + [.tick(1200), .commands([["BGSAVE"]])] + turns(Array(third[..<4])) + [.commands([["BGREWRITEAOF"]])]
-      + turns(Array(third[4...])) + [.tick(1500)]
+    let parts: [[Turn]] = [
+      turns(first), [.commands([["BGREWRITEAOF"]])], turns(Array(second[..<6])), [.commands([["SAVE"]])], turns(Array(second[6...])),
+      [.tick(1200), .commands([["BGSAVE"]])], turns(Array(third[..<4])), [.commands([["BGREWRITEAOF"]])], turns(Array(third[4...])),
+      [.tick(1500)],
+    ]
+    return parts.flatMap { $0 }
   }
 }

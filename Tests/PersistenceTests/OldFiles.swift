@@ -7,13 +7,13 @@ enum OldFiles {
     "zipmap": file(3, key(9, "hash") + string(zipmap([("name", "Ada"), ("n", "36"), ("long", String(repeating: "x", count: 70))]))),
     "hash as a ziplist": file(4, key(13, "hash") + string(ziplist("name", "Ada", "n", 36, 7, ""))),
     "list as a ziplist": file(4, key(10, "list") + string(mixedList)),
-    "quicklist": file(8, key(14, "list") + [2] + string(mixedList) + string(ziplist("last"))),
+    "quicklist": file(8, key(14, "list"), [2], string(mixedList), string(ziplist("last"))),
     "sorted set as a ziplist": file(4, key(12, "zset") + string(ziplist("one", 1, "half", "2.5", 300, -4, "most", "inf"))),
     // 254 and 255 are the infinities.
-    "scores as text": file(4, key(3, "zset") + [3] + string("a") + string("1.25") + string("b") + [254] + string("c") + [255]),
-    "linked list": file(4, key(1, "list") + [3] + string("a") + [0xC0, 0xFB] + [0xC1, 0xE8, 0x03]),
+    "scores as text": file(4, key(3, "zset"), [3], string("a"), string("1.25"), string("b"), [254], string("c"), [255]),
+    "linked list": file(4, key(1, "list"), [3], string("a"), [0xC0, 0xFB], [0xC1, 0xE8, 0x03]),
     "intset": file(4, key(11, "set") + string(little(4, 4) + little(3, 4) + little(-9, 4) + little(0, 4) + little(70_000, 4))),
-    "expiry in seconds": file(2, [0xFD] + little(2_140_000_000, 4) + key(0, "string") + string("value")),
+    "expiry in seconds": file(2, [0xFD], little(2_140_000_000, 4), key(0, "string"), string("value")),
   ]
 
   static let script: String = "return redis.call('get', KEYS[1])"
@@ -46,7 +46,8 @@ enum OldFiles {
   // MARK: the formats
 
   /// Checksums came with version 5.
-  private static func file(_ version: Int, _ records: [UInt8]) -> [UInt8] {
+  private static func file(_ version: Int, _ parts: [UInt8]...) -> [UInt8] {
+    let records: [UInt8] = parts.flatMap { $0 }
     guard version < 5 else { return RDBReaderTests.file([0xFE, 0] + records, version: "REDIS000\(version)") }
     return Array("REDIS000\(version)".utf8) + [0xFE, 0] + records + [0xFF]
   }

@@ -118,7 +118,9 @@ func cFormat(_ score: Double) -> String { String(format: "%.17g", score) }
     var stream: [UInt8] = [21, 1, 115, 1, 16] + id + Self.blob(node)
     stream += [1, 9, 1, 9, 1, 0, 0, 1, 1, 1, 103, 9, 1, 1, 1] + id
     let time: [UInt8] = [1, 0, 0, 0, 0, 0, 0, 0]
-    stream += time + [3, 1, 1, 99] + time + [2, 0, 0, 0, 0, 0, 0, 0] + [1] + id
+    stream += time + [3, 1, 1, 99]
+    stream += time + [2, 0, 0, 0, 0, 0, 0, 0, 1]
+    stream += id
     let key = try #require(try Self.keys(stream).first)
     guard case .stream(let items) = key.value else { throw TestFailure("\(key)") }
     #expect(items.contains(.consumer(name: [99], seenAt: 1, activeAt: 2)))

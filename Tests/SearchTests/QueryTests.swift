@@ -45,7 +45,7 @@ struct QueryTests {
     }
     let ascending: [Int] = (0..<150).filter { $0 % 10 != 0 }.sorted { ($0 * 37 % 50, $0) < ($1 * 37 % 50, $1) }
     let missing: [Int] = Array(stride(from: 0, to: 150, by: 10))
-    for (direction, all) in [("ASC", ascending + missing), ("DESC", Array(ascending.reversed() + missing.reversed()))] {
+    for (direction, all) in [("ASC", ascending + missing), ("DESC", Array((missing + ascending).reversed()))] {
       for (field, offset, count) in [("n", 0, 7), ("n", 20, 30), ("t", 3, 10), ("t", 100, 99)] {
         let page: String = all.dropFirst(offset).prefix(count).map { ", k\($0)" }.joined()
         #expect(node.ask("FT.SEARCH i * NOCONTENT SORTBY \(field) \(direction) LIMIT \(offset) \(count)") == "[150\(page)]")
