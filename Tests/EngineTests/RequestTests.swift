@@ -44,12 +44,13 @@ import Testing
       "*3\r\n$3\r\nSET\r\n$1\r\na\r\n$3\r\nxyz\r\n*2\r\n$3\r\nGET\r\n$1\r\na\r\nGET a\r\n*2\r\n$6\r\nSTRLEN\r\n$1\r\na\r\n",
       "*3\r\n$3\r\nSET\r\n",
       "*9223372036854775808\r\n", "*1\r\n$9223372036854775807\r\n", "set a 1\r\nincr a\r\n", "*18446744073709551617\r\n$4\r\nPING\r\n",
-    ].map(bytes)
-    + [
-      [UInt8](repeating: 120, count: 70_000), bytes("*") + [UInt8](repeating: 49, count: 70_000),
-      bytes("*1\r\n$") + [UInt8](repeating: 49, count: 70_000),
-      bytes("*2\r\n$4\r\nPING\r\n$30000\r\n") + [UInt8](repeating: 7, count: 30_000) + [13, 10],
-    ]
+    ].map(bytes) + longRequests
+
+  private static let longRequests: [[UInt8]] = [
+    [UInt8](repeating: 120, count: 70_000), bytes("*") + [UInt8](repeating: 49, count: 70_000),
+    bytes("*1\r\n$") + [UInt8](repeating: 49, count: 70_000),
+    bytes("*2\r\n$4\r\nPING\r\n$30000\r\n") + [UInt8](repeating: 7, count: 30_000) + bytes("\r\n"),
+  ]
 
   @Test func `good and malformed requests are answered as redis-server does, however they are cut`() throws {
     let redis = try RedisServer()
