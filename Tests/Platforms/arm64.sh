@@ -32,6 +32,7 @@ unpack() {
   ln -sfn usr/lib "$system/lib"
   # One folder must serve the static runtime of tern-server too.
   cp -n "${resources}_static"/linux/*.{a,lnk} "$resources/linux"
+  cp /usr/libexec/swift/lib/swift/linux/lib_Testing_Foundation.a "$resources/linux"
   touch "$system/complete"
 }
 

@@ -36,6 +36,8 @@ if [ ! -e "$system/complete" ]; then
   note "creating Debian unstable in $system"
   [ -e "$system/etc/debian_version" ] || debootstrap --variant=minbase sid "$system" >/dev/null
   inside bash -euc 'echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe; . Samples/setup.sh; need_packages swiftlang swiftlang-dev g++ procps python3; need_build_packages'
+  # Debian's package names this library of Swift Testing, but lacks it. The tests use nothing from it.
+  printf '!<arch>\n' >"$system/usr/libexec/swift/lib/swift/linux/lib_Testing_Foundation.a"
   touch "$system/complete"
 fi
 [ $# = 0 ] || inside "$@"
