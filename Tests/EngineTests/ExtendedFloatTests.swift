@@ -21,6 +21,13 @@ import Testing
   ])
   func `malformed and out-of-range numbers are refused`(text: String) { #expect(sum(text, "0") == nil) }
 
+  @Test func `thousands of digits are in range if the exponent says so`() {
+    let zeros = String(repeating: "0", count: 5000)
+    #expect(sum("0x3\(zeros)p-20000", "0x1.\(zeros)") == "4")
+    #expect(sum("3\(zeros)e-5000", "1.\(zeros)") == "4")
+    #expect(sum("0x3\(zeros)", "0") == nil)
+  }
+
   #if arch(x86_64)
     @Test(arguments: 1...4 as ClosedRange<UInt64>)
     func `random sums equal those of the processor`(seed: UInt64) {

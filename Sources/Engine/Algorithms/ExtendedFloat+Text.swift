@@ -89,9 +89,15 @@ private struct NumberReader {
     let radix: UInt64 = take("0x") ? 16 : 10
     var number: Natural = Natural(0)
     var (digits, places): (Int, Int?) = (0, nil)
+    // Digits are collected in a word, since each multiplication goes through the whole number.
+    var (word, factor): (UInt64, UInt64) = (0, 1)
     while true {
       if let digit: UInt64 = takeDigit(radix: radix) {
-        number.multiply(by: radix, adding: digit)
+        if factor >= 1 << 60 {
+          number.multiply(by: factor, adding: word)
+          (word, factor) = (0, 1)
+        }
+        (word, factor) = (word * radix + digit, factor * radix)
         (digits, places) = (digits + 1, places.map { $0 + 1 })
       } else if places == nil, take(".") {
         places = 0
@@ -100,11 +106,13 @@ private struct NumberReader {
       }
     }
     guard digits > 0, let exponent: Int = take(radix == 16 ? "p" : "e") ? takeExponent() : 0 else { return nil }
+    number.multiply(by: factor, adding: word)
     if number.isZero { return .zero }
     let tens: Int = radix == 16 ? 0 : exponent - (places ?? 0)
+    let twos: Int = radix == 16 ? exponent - 4 * (places ?? 0) : 0
     // Spares the work for numbers that are certainly out of range. A decimal digit has about 3.32 bits.
-    guard abs(number.bitCount + tens * 332 / 100) < 16_600 else { return nil }
-    let size: ExtendedFloat = number.rounded(fives: tens, twos: radix == 16 ? exponent - 4 * (places ?? 0) : tens)
+    guard abs(number.bitCount + twos + tens * 332 / 100) < 16_600 else { return nil }
+    let size: ExtendedFloat = number.rounded(fives: tens, twos: twos + tens)
     return size.isInfinite || size.isZero ? nil : size
   }
 }
