@@ -21,7 +21,7 @@ static struct room room_in(uintptr_t low, size_t bytes) {
   return (struct room){low + needed_bytes, bytes > needed_bytes ? bytes - needed_bytes : 0};
 }
 
-__attribute__((noinline)) static void measure(void) {
+__attribute__((noinline)) static bool measure_and_check(void) {
   void *low = NULL;
   size_t bytes = 0;
 #if defined(__APPLE__)
@@ -35,11 +35,12 @@ __attribute__((noinline)) static void measure(void) {
   }
 #endif
   room = room_in((uintptr_t)low, bytes);
+  return tern_has_deep_stack();
 }
 
 bool tern_has_deep_stack(void) {
-  if (room.start == 0) measure();
-  return (uintptr_t)__builtin_frame_address(0) - room.start < room.length;
+  if (__builtin_expect((uintptr_t)__builtin_frame_address(0) - room.start < room.length, 1)) return true;
+  return room.start == 0 && measure_and_check();
 }
 
 // Keeps the old stack pointer in the frame pointer, so that debuggers find the callers.

@@ -7,6 +7,11 @@ package enum DeepStack {
   @inlinable @inline(__always)
   package static func run<Value, Failure: Error>(_ body: () throws(Failure) -> Value) throws(Failure) -> Value {
     if _fastPath(tern_has_deep_stack()) { return try body() }
+    return try runOnSpareStack(body)
+  }
+
+  @usableFromInline @inline(never)
+  static func runOnSpareStack<Value, Failure: Error>(_ body: () throws(Failure) -> Value) throws(Failure) -> Value {
     var outcome: Result<Value, Failure>?
     onSpareStack {
       do throws(Failure) { outcome = .success(try body()) } catch { outcome = .failure(error) }
@@ -16,8 +21,7 @@ package enum DeepStack {
     return try outcome.get()
   }
 
-  @usableFromInline @inline(never)
-  static func onSpareStack(_ body: () -> Void) {
+  private static func onSpareStack(_ body: () -> Void) {
     withoutActuallyEscaping(body) { body in
       var body: () -> Void = body
       _ = withUnsafeMutablePointer(to: &body) { tern_call_on_deep_stack({ $0?.assumingMemoryBound(to: (() -> Void).self).pointee() }, $0) }
