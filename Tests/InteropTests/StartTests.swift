@@ -95,6 +95,23 @@ import Testing
     #expect(await child.terminate(grace: .seconds(10)) == .exited(0))
   }
 
+  @Test func `a burst of connections beyond the limit of open files leaves descriptors for saving`() async throws {
+    let directory = try TemporaryDirectory()
+    let (port, log) = (try FreePorts.one(), directory.file("log"))
+    let options = ["--port", "\(port)", "--bind", "127.0.0.1", "--dir", directory.path, "--io-threads", "2"]
+    let child = try ChildProcess(
+      executable: "/bin/sh", arguments: ["-c", "ulimit -n 80; exec \"$0\" \"$@\"", try ServerProgram.tern.path()] + options, log: log)
+    let connection = try await connectWhenUp(port) { if let status = child.exitStatus { throw TestFailure("\(status)") } }
+    // They all wait in the backlog.
+    kill(child.pid, SIGSTOP)
+    let burst = try? (0..<120).map { _ in try TestClient(port: port) }
+    kill(child.pid, SIGCONT)
+    #expect(try await connection.command("SAVE").text == "OK")
+    #expect(try burst?.last?.receive().text == "ERR max number of clients reached")
+    #expect(await child.terminate(grace: .seconds(10)) == .exited(0))
+    #expect(try !String(contentsOfFile: log, encoding: .utf8).contains("Too many open files"))
+  }
+
   @Test(arguments: ServerProgram.allCases) func `SIGTERM saves when there are save points, and ends with status 0`(program: ServerProgram)
     async throws
   {

@@ -27,6 +27,9 @@ final class Admissions: @unchecked Sendable {
 
   init(_ host: NodeHost) { self.host = host }
 
+  /// Whether the open connections have reached `maxclients`.
+  var isFull: Bool { host.loops.reduce(handshakes) { $0 + $1.connectionCount } >= host.limits.clients }
+
   /// - Parameter cipher: the state of an encrypted connection after its handshake
   func admitClient(_ descriptor: Int32, _ address: ConnectionAddress, cipher: (any SecureStream)? = nil) {
     let loop: ClientLoop = busyService.servingLoop ?? leastUsedLoop
@@ -46,9 +49,10 @@ final class Admissions: @unchecked Sendable {
     client.onLoop { $0.start() }
   }
 
-  /// The main loop is the last one to stop.
+  /// The main loop is the last one to stop. It also takes the connections that will be refused, to close them as fast as it accepts them.
   private var leastUsedLoop: ClientLoop {
-    host.effects.ticker.isStopped ? host.loops[0] : host.loops.min { $0.connectionCount < $1.connectionCount } ?? host.loops[0]
+    if host.effects.ticker.isStopped || isFull { return host.loops[0] }
+    return host.loops.min { $0.connectionCount < $1.connectionCount } ?? host.loops[0]
   }
 
   /// Opens the session of the client for which the main loop waits for the lock. Call this under the lock.

@@ -148,6 +148,7 @@ package final class Listeners: @unchecked Sendable {
       host.log(.warning, "Accepting client connection: \(error)")
     }
     socket.isEncrypted = isEncrypted
+    socket.isFull = { [unowned self] in admissions.isFull }
     host.mainLoop.execute { socket.begin(for: .reading) }
     return socket
   }

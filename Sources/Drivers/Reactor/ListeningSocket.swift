@@ -12,6 +12,8 @@ final class ListeningSocket: EventSource, @unchecked Sendable {
   var isEncrypted = false
   /// The file of a unix socket, which is removed with it.
   var file: SocketFile?
+  /// While this holds, a pass accepts one connection. Refused ones are closed between passes, so a burst cannot use up the descriptors.
+  var isFull: () -> Bool = { false }
   private let accepted: (Int32, SocketAddress) -> Void
   private let refused: (SystemError) -> Void
   private var isRefusing = false
@@ -38,6 +40,7 @@ final class ListeningSocket: EventSource, @unchecked Sendable {
         guard let (connection, remote) = try Sockets.accept(descriptor) else { return }
         isRefusing = false
         accepted(connection, remote)
+        if isFull() { return }
       } catch {
         return pause(error)
       }
