@@ -37,6 +37,24 @@ import Testing
     #expect(try await server.ask("PING").text == "PONG")
   }
 
+  #if os(Linux)
+    @Test func `TLS is refused in a program whose OpenSSL is bound to a BoringSSL`() async throws {
+      let directory = try TemporaryDirectory()
+      let (source, library) = (directory.file("boring.c"), directory.file("boring.so"))
+      try "void CRYPTO_library_init(void) {} void OPENSSL_init_crypto(void) {}".write(toFile: source, atomically: true, encoding: .utf8)
+      let compiler = try ChildProcess(
+        executable: "/usr/bin/env", arguments: ["clang", "-shared", "-o", library, source], log: directory.file("log"))
+      try #require(try await compiler.waitForExit() == .exited(0))
+      let lines = serving(try FreePorts.one()) + ["tls-auth-clients no"]
+      let environment = ["LD_PRELOAD=\(library):libssl.so.3", "TERN_OPENSSL_LIBRARY=libssl.so.3"]
+      await #expect {
+        try await ServerProcess.start(.tern, configuration: lines, environment: environment)
+      } throws: {
+        "\($0)".contains("both OpenSSL and a shared BoringSSL")
+      }
+    }
+  #endif
+
   @Test func `a replica without a certificate trusts the system's authorities on request, and then checks the name`() async throws {
     try certificates.make("server", hosts: "DNS:localhost")
     let port: Int = try FreePorts.one()
