@@ -26,26 +26,26 @@ def prepare(folder):
     """Returns the command that type-checks for macOS."""
     information = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))
     triple, resources = information["target"]["triple"], pathlib.Path(information["paths"]["runtimeResourcePath"])
-    modules = folder / "macosx"
+    processor, modules = triple.split("-")[0], folder / "macosx"
     modules.mkdir()
-    for module in [*(resources / "linux").glob("*.swiftmodule"), *(resources / "linux/x86_64").glob("*.swiftmodule"),
+    for module in [*(resources / "linux").glob("*.swiftmodule"), *(resources / "linux" / processor).glob("*.swiftmodule"),
                    *(BUILD / "Modules").glob("*.swiftmodule")]:
-        source = module / f"{triple}.swiftmodule" if module.is_dir() else module
-        if source.exists():
-            retarget(source, modules / module.name, triple)
+        for source in [module, module / f"{triple}.swiftmodule", module / f"{processor}.swiftmodule"]:
+            if source.is_file():
+                retarget(source, modules / module.name, triple)
     for entry in resources.iterdir():
         if not (folder / entry.name).exists():
             (folder / entry.name).symlink_to(entry)
     # The headers below these modules stay those of Linux.
     library = folder / "glibc"
     library.mkdir()
-    for source in (resources / "linux" / triple.split("-")[0]).glob("*"):
+    for source in (resources / "linux" / processor).glob("*"):
         if source.name in ("glibc.modulemap", "SwiftGlibc.h"):
             (library / source.name).write_text(source.read_text().replace('"assert.h"', '"/usr/include/assert.h"'))
     plugins = resources / "host"
     return ["swiftc", "-frontend", "-typecheck", "-target", TARGET, "-clang-target", triple, "-resource-dir", folder, "-disable-objc-interop",
             "-module-cache-path", folder / "cache", "-I", modules, "-Xcc", f"-fmodule-map-file={library}/glibc.modulemap",
-            "-Xcc", "-target", "-Xcc", triple, "-Xcc", "-D_GNU_SOURCE", "-no-color-diagnostics", "-diagnostic-style", "llvm",
+            "-Xcc", "-D_GNU_SOURCE", "-no-color-diagnostics", "-diagnostic-style", "llvm",
             "-plugin-path", plugins / "plugins", "-in-process-plugin-server-path", plugins / "libSwiftInProcPluginServer.so"]
 
 
