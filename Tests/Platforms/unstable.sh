@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command in a root file system of Debian unstable, which has Swift 6.2 for x86-64 and arm64, and qemu. Installs nothing on this
-# machine but debootstrap.
+# machine but debootstrap and Redis.
 #
 #   Tests/Platforms/unstable.sh [COMMAND…]     without a command, only creates the root file system (5 GB)
 #
@@ -26,16 +26,20 @@ inside() {
     : >"$system/etc/gitconfig"
     while IFS== read -r key value; do git config --file "$system/etc/gitconfig" --add "$key" "$value"; done <"$system/root/urls"
     apt-config dump | grep -E "^Acquire::(Check-|https?::Proxy)" >"$system/etc/apt/apt.conf.d/50outside" || true
-    install -D -m 644 /etc/ssl/certs/ca-certificates.crt "$system/etc/ssl/certs/ca-certificates.crt"
-    exec chroot "$system" env --chdir="$checkout" PATH=/usr/sbin:/usr/bin "${@:3}"
+    mkdir -p "$system/etc/ssl/certs" && cp /etc/ssl/certs/ca-certificates.crt "$system/etc/ssl/certs"
+    exec chroot "$system" env --chdir="$checkout" PATH=/usr/sbin:/usr/bin:/usr/libexec/swift/bin "${@:3}"
   ' unstable "$system" "$tern_root" "$@"
 }
 
 if [ ! -e "$system/complete" ]; then
-  need_packages debootstrap debian-archive-keyring
+  need_packages debootstrap debian-archive-keyring redis-server redis-sentinel redis-tools
   note "creating Debian unstable in $system"
   [ -e "$system/etc/debian_version" ] || debootstrap --variant=minbase sid "$system" >/dev/null
-  inside bash -euc 'echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe; . Samples/setup.sh; need_packages swiftlang swiftlang-dev g++ procps python3; need_build_packages'
+  inside bash -euc 'echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/unsafe; . Samples/setup.sh; need_build_packages
+    need_packages swiftlang swiftlang-dev g++ procps python3 redis-server redis-sentinel redis-tools'
+  # The tests' oracle stays this machine's Redis. That of unstable is newer, and answers some commands differently.
+  cp -a --remove-destination /usr/bin/redis-* "$system/usr/bin"
+  cp /etc/redis/*.conf "$system/etc/redis"
   # Debian's package names this library of Swift Testing, but lacks it. The tests use nothing from it.
   printf '!<arch>\n' >"$system/usr/libexec/swift/lib/swift/linux/lib_Testing_Foundation.a"
   touch "$system/complete"
