@@ -14,7 +14,7 @@ resources=$system/usr/libexec/swift/lib/swift
 products=$work/build/release
 
 unpack() {
-  need_packages qemu-user redis-server redis-sentinel redis-tools lua5.1
+  need_packages qemu-user lua5.1
   [ ! -e "$system/complete" ] || return 0
   note "unpacking the libraries for arm64"
   dpkg --add-architecture arm64
@@ -23,7 +23,8 @@ unpack() {
   local gcc package
   gcc=$(g++ -dumpversion)
   (cd "$work/packages" && apt-get download -qq linux-libc-dev swiftlang-dev \
-    {swiftlang,libswiftlang,libc6,libc6-dev,libstdc++6,"libstdc++-$gcc-dev",libgcc-s1,"libgcc-$gcc-dev",liblz4-1,liblz4-dev}:arm64)
+    {swiftlang,libswiftlang,libc6,libc6-dev,libstdc++6,"libstdc++-$gcc-dev",libgcc-s1,"libgcc-$gcc-dev",liblz4-1,liblz4-dev}:arm64 \
+    {libssl3t64,libzstd1,zlib1g,libxxhash0}:arm64)
   for package in "$work"/packages/*.deb; do
     dpkg-deb --fsys-tarfile "$package" | tar -x -C "$system" --exclude '*/swift/bin/*' --exclude '*/host/*' --exclude '*/embedded/*' \
       --exclude '*/pm/*' --exclude '*lldb*' --exclude '*sourcekit*'
@@ -32,6 +33,7 @@ unpack() {
   ln -sfn usr/lib "$system/lib"
   # One folder must serve the static runtime of tern-server too.
   cp -n "${resources}_static"/linux/*.{a,lnk} "$resources/linux"
+  ln -sfn swift "$system/usr/lib/swift_static"
   cp /usr/libexec/swift/lib/swift/linux/lib_Testing_Foundation.a "$resources/linux"
   touch "$system/complete"
 }
@@ -51,8 +53,9 @@ wrap() {
 case ${1:-} in
   build)
     unpack
+    # Unlike the compilers of swift.org, Debian's verifies its own intermediate code, which takes long.
     TERN_LINKER=/usr/libexec/swift/bin/ld.lld swift_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \
-      -Xswiftc -resource-dir -Xswiftc "$resources" --build-tests
+      -Xswiftc -sdk -Xswiftc "$system" -Xswiftc -resource-dir -Xswiftc "$resources" -Xswiftc -Xfrontend -Xswiftc -sil-verify-none --build-tests
     wrap ;;
   test) "$work/bin/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
   failover) "$work/bin/ThreeNodeCluster" --kill-master "${@:2}" ;;
