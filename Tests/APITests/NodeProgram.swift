@@ -156,7 +156,8 @@ import Testing
       try node.rpush("l", elements: ["x"])
       let snapshot = try node.snapshot()
       try node.set("a", "2")
-      check(try snapshot.get("a") == "1" && snapshot.count == 2 && snapshot.databaseCount > 0 && snapshot.logOffset >= 0)
+      check(try snapshot.get("a") == "1")
+      check(snapshot.count == 2 && snapshot.databaseCount > 0 && snapshot.logOffset >= 0)
       #expect(snapshot.unixMilliseconds > 0)
       #expect(try snapshot.read { db in try db.get("a") } == "1")
       var kinds: Set<ValueKind> = []
