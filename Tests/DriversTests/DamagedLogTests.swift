@@ -120,7 +120,8 @@ import Testing
       var digest: String?
       var lines: [Substring] = []
       do {
-        let server = try RedisServer(["--appendonly", "yes"] + damage.options, in: theirs)
+        // Redis can hang while it writes the report of a crash.
+        let server = try RedisServer(["--appendonly", "yes", "--crash-log-enabled", "no"] + damage.options, in: theirs)
         digest = try server.call("DEBUG", "DIGEST").text
         lines = server.log.split(separator: "\n")
         server.stop()

@@ -28,7 +28,8 @@ package final class RedisServer {
     self.directory = directory
     self.port = port
     process = try Self.run(arguments, in: directory, output: .nullDevice, input: input)
-    for _ in 0..<2000 {
+    let deadline: ContinuousClock.Instant = .now + .seconds(30)
+    while ContinuousClock.now < deadline {
       // A server that asks for a password is ready. One that is loading its data is not.
       if let reply = try? TestClient(path: directory.file("s")).ask("PING"),
         ["+PONG", "-NOAUTH"].contains(where: { reply.starts(with: $0.utf8) })
