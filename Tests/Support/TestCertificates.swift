@@ -8,8 +8,9 @@ package final class TestCertificates: Sendable {
   package init() throws {
     folder = FileManager.default.temporaryDirectory.appendingPathComponent("tern-certificates-\(UUID().uuidString.prefix(8))").path
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    try run(
-      ["req", "-x509", "-days", "2", "-subj", "/O=Tern/CN=Authority \(UUID())", "-keyout", "ca.key", "-out", "ca.crt"] + Self.newKey)
+    // Python 3.13 and later refuse an authority without a key usage.
+    let request: [String] = ["req", "-x509", "-days", "2", "-addext", "keyUsage=keyCertSign,cRLSign", "-keyout", "ca.key", "-out", "ca.crt"]
+    try run(request + ["-subj", "/O=Tern/CN=Authority \(UUID())"] + Self.newKey)
   }
 
   deinit { try? FileManager.default.removeItem(atPath: folder) }
@@ -30,7 +31,7 @@ package final class TestCertificates: Sendable {
   ///   - commonName: nil: `name`
   ///   - uri: an alternative name
   ///   - hosts: the other alternative names, in OpenSSL's syntax
-  ///   - isExpired: it was valid until yesterday
+  ///   - isExpired: its time has run out
   package func make(
     _ name: String, commonName: String? = nil, uri: String? = nil, hosts: String = "DNS:localhost,IP:127.0.0.1", isExpired: Bool = false
   ) throws {
@@ -40,8 +41,10 @@ package final class TestCertificates: Sendable {
     try "basicConstraints=CA:FALSE\nsubjectAltName=\(hosts)\(uri.map { ",URI:" + $0 } ?? "")\n"
       .write(toFile: folder + "/extensions", atomically: true, encoding: .utf8)
     var arguments = ["x509", "-req", "-in", new + ".csr", "-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial", "-out", new + ".crt"]
-    arguments += ["-extfile", "extensions", "-days", isExpired ? "-1" : "2"]
-    try run(arguments)
+    arguments += ["-extfile", "extensions"]
+    // Newer versions of OpenSSL refuse a negative number of days, and older ones cannot set dates.
+    let past: [String] = ["-not_before", "20200101000000Z", "-not_after", "20200102000000Z"]
+    if !isExpired || (try? run(arguments + past)) == nil { try run(arguments + ["-days", isExpired ? "-1" : "2"]) }
     for suffix in [".key", ".crt"] {
       guard rename(folder + "/" + new + suffix, folder + "/" + name + suffix) == 0 else { throw TestFailure("rename \(name)") }
     }
