@@ -13,10 +13,10 @@ import Testing
     try await ReplicationDiskTests.write(primary, 3000, bytes: 10)
     var replicas: [ServerProcess] = []
     for program in [ServerProgram.redis, .tern, .redis, .tern] {
-      replicas.append(
-        try await ServerProcess.start(
-          program, configuration: ["replicaof 127.0.0.1 \(primary.port)", "repl-timeout 3", "repl-diskless-load disabled"]))
+      replicas.append(try await ServerProcess.start(program, configuration: ["repl-timeout 3", "repl-diskless-load disabled"]))
     }
+    // On a busy machine, starting a server takes as long as a transfer.
+    for replica in replicas { _ = try await replica.ask("REPLICAOF", "127.0.0.1", "\(primary.port)") }
     // Four transfers of 1.5 s in a row take longer than the replicas wait for a silent primary.
     var most = 0
     var waiting = 0
