@@ -12,8 +12,9 @@ package struct PackedValues: Sendable {
   private var seen = [UInt64](repeating: 0, count: 64)
   private var seenMask = 63
 
-  // The value that is being packed.
+  // The value that is being packed. Its elements are the first `byteCount` bytes.
   private var elements: [UInt8] = []
+  private var byteCount: Int = 0
   private var elementCount = 0
   private var integers: [Int64] = []
   /// The last packed value.
@@ -113,7 +114,7 @@ package struct PackedValues: Sendable {
   package mutating func begin(_ type: ValueType, count: Int) -> Bool {
     guard count > 0, count <= (type == .set ? max(limits.setEntries, limits.setIntegers) : limits.hashEntries) else { return false }
     forget(count)
-    elements.removeAll(keepingCapacity: true)
+    byteCount = 0
     integers.removeAll(keepingCapacity: true)
     elementCount = 0
     return true
@@ -145,8 +146,9 @@ package struct PackedValues: Sendable {
   }
 
   private mutating func append(_ value: ListpackValue) {
-    let start = elements.count
-    elements.append(contentsOf: repeatElement(0, count: value.elementBytes))
+    let start: Int = byteCount
+    byteCount += value.elementBytes
+    if elements.count < byteCount { elements.append(contentsOf: repeatElement(0, count: byteCount)) }
     elements.withUnsafeMutableBytes { if let base = $0.baseAddress { value.write(to: base + start) } }
     elementCount += 1
   }
@@ -167,12 +169,12 @@ package struct PackedValues: Sendable {
   package mutating func finishHash() -> LoadBatch.Form? { finishListpack() ? .listpack(.hash) : nil }
 
   private mutating func finishListpack() -> Bool {
-    let total = Listpack.headerBytes + elements.count + 1
+    let total = Listpack.headerBytes + byteCount + 1
     guard elementCount < 0xffff, total < ListpackBlock.bytesMax else { return false }
     output.removeAll(keepingCapacity: true)
     withUnsafeBytes(of: UInt32(total).littleEndian) { output.append(contentsOf: $0) }
     withUnsafeBytes(of: UInt16(elementCount).littleEndian) { output.append(contentsOf: $0) }
-    output.append(contentsOf: elements)
+    output.append(contentsOf: elements[..<byteCount])
     output.append(0xff)
     return true
   }
