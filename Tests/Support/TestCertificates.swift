@@ -9,8 +9,8 @@ package final class TestCertificates: Sendable {
     folder = FileManager.default.temporaryDirectory.appendingPathComponent("tern-certificates-\(UUID().uuidString.prefix(8))").path
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     // Python 3.13 and later refuse an authority without a key usage.
-    let request: [String] = ["req", "-x509", "-days", "2", "-addext", "keyUsage=keyCertSign,cRLSign", "-keyout", "ca.key", "-out", "ca.crt"]
-    try run(request + ["-subj", "/O=Tern/CN=Authority \(UUID())"] + Self.newKey)
+    let request: [String] = ["req", "-x509", "-days", "2", "-addext", "keyUsage=keyCertSign,cRLSign", "-out", "ca.crt"]
+    try run(request + ["-keyout", "ca.key", "-subj", "/O=Tern/CN=Authority \(UUID())"] + Self.newKey)
   }
 
   deinit { try? FileManager.default.removeItem(atPath: folder) }
