@@ -48,8 +48,8 @@ class Network:
 
     def try_namespaces(self, names):
         try:
-            self.namespaces.append(self.router)
             ip("netns", "add", self.router)
+            self.namespaces.append(self.router)
             for n, name in enumerate(names):
                 own, link, net = self.namespace(name), "v%d" % (n + 1), "10.77.%d" % (n + 1)
                 self.namespaces.append(own)
