@@ -52,7 +52,8 @@ run full -v "$work/full:/data" -v "$work/config:/etc/redis:ro" docker-entrypoint
 eventually 20 inside_of full tern-health
 ask full 'set kept yes' >/dev/null
 inside_of full sh -c 'i=0; while [ $i -lt 100 ]; do i=$((i + 1)); echo "set filler:$i $(head -c 60000 /dev/zero | tr "\0" x)"; done | redis-cli' >"$work/replies" || true
-eventually 20 sh -c "printf 'set b 1\n' | nsenter -t ${pids[full]} -a chroot /proc/${pids[full]}/root redis-cli | grep MISCONF"
+refuses_writes() { grep MISCONF <<<"$(ask full 'set b 1')"; }
+eventually 20 refuses_writes
 ask full 'get kept' | grep -qx yes || broken "a full disk: the data can't be read"
 says full "No space left on device" || broken "a full disk is not in the log" "$(log_of full | tail -n 5)"
 ask full 'config rewrite' | grep -F 'its directory must be writable' | sed 's/^/  /' || broken "CONFIG REWRITE does not say what is wrong"
