@@ -11,12 +11,15 @@ import Testing
     let primary = try await ServerProcess.start(
       .tern, configuration: ["tern-repl-full-syncs-max 1", "repl-ping-replica-period 1", "repl-timeout 3", "rdb-key-save-delay 500"])
     try await ReplicationDiskTests.write(primary, 3000, bytes: 10)
+    // On a busy machine, starting a server takes as long as a transfer.
+    primary.signal(SIGSTOP)
     var replicas: [ServerProcess] = []
     for program in [ServerProgram.redis, .tern, .redis, .tern] {
-      replicas.append(try await ServerProcess.start(program, configuration: ["repl-timeout 3", "repl-diskless-load disabled"]))
+      replicas.append(
+        try await ServerProcess.start(
+          program, configuration: ["replicaof 127.0.0.1 \(primary.port)", "repl-timeout 3", "repl-diskless-load disabled"]))
     }
-    // On a busy machine, starting a server takes as long as a transfer.
-    for replica in replicas { _ = try await replica.ask("REPLICAOF", "127.0.0.1", "\(primary.port)") }
+    primary.signal(SIGCONT)
     // Four transfers of 1.5 s in a row take longer than the replicas wait for a silent primary.
     var most = 0
     var waiting = 0
