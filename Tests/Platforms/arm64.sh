@@ -53,6 +53,7 @@ wrap() {
 case ${1:-} in
   build)
     unpack
+    export PKG_CONFIG_PATH=$system/usr/lib/aarch64-linux-gnu/pkgconfig
     # Unlike the compilers of swift.org, Debian's verifies its own intermediate code, which takes long.
     TERN_LINKER=/usr/libexec/swift/bin/ld.lld swift_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \
       -Xswiftc -sdk -Xswiftc "$system" -Xswiftc -resource-dir -Xswiftc "$resources" -Xswiftc -Xfrontend -Xswiftc -sil-verify-none --build-tests
