@@ -135,7 +135,7 @@ check_macos() { Tests/Platforms/macos.py; }
 check_swift62() { unstable Tests/run.sh; }
 check_swift62_macos() { unstable Tests/Platforms/macos.py; }
 check_arm64_cluster() { unstable Tests/Platforms/arm64.sh failover --down-after 5000; }
-# One test starts its own program again, which qemu cannot follow.
-check_arm64_modules() { unstable Tests/Platforms/arm64.sh test --skip '^InteropTests\.|a process that ends without stop'; }
+# One test starts its own program again, which qemu cannot follow. ArchitectureTests only read the sources.
+check_arm64_modules() { unstable Tests/Platforms/arm64.sh test --skip '^(Interop|Architecture)Tests\.|a process that ends without stop'; }
 check_image() { Tests/Platforms/image.sh; }
 check_library() { Tests/Platforms/plain.sh test; }

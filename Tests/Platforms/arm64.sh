@@ -38,14 +38,15 @@ unpack() {
   touch "$system/complete"
 }
 
-# Programs start the ones beside them, so each name is a script that runs its program under qemu.
+# Programs start the ones beside them, so each name is a script that runs its program under qemu. The processor is that of
+# common cloud machines; qemu's default one has pointer authentication, which is slow to emulate.
 wrap() {
   local program
   mkdir -p "$work/bin"
   for program in $(find "$products/" -maxdepth 1 -type f -executable -printf '%f\n'); do
     ln -f "$products/$program" "$work/bin/$program.arm64"
     # shellcheck disable=SC2016
-    printf '#!/bin/sh\nexec qemu-aarch64 -L "%s" -E LD_LIBRARY_PATH="%s" "$0.arm64" "$@"\n' "$system" "$resources/linux" >"$work/bin/$program"
+    printf '#!/bin/sh\nexec qemu-aarch64 -cpu neoverse-n1 -L "%s" -E LD_LIBRARY_PATH="%s" "$0.arm64" "$@"\n' "$system" "$resources/linux" >"$work/bin/$program"
     chmod +x "$work/bin/$program"
   done
 }
