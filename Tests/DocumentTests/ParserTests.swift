@@ -18,7 +18,7 @@ struct ParserTests {
         "[-0.0,1.5,100.0,1000000000000000.0,1e16,0.00001,1e-6,0.0,18446744073709551615,1.8446744073709552e19]",
       #""\/\u0041\u001F\u000a\ud83d\udc26""#: #""/A\u001f\n🐦""#, "": "EOF while parsing a value at line 1 column 0",
       "1 2": "trailing characters at line 1 column 3", "[\n1,]": "trailing comma at line 2 column 3",
-      "01": "invalid number at line 1 column 2",
+      "01": "invalid number at line 1 column 2", "\u{FEFF}1": "expected value, found a byte order mark at line 1 column 1",
       "1e309": "number out of range at line 1 column 5", #""\ud83d""#: "unexpected end of hex escape at line 1 column 8",
     ]
     for (text, expected) in cases { #expect(canonical(Array(text.utf8)) == expected) }

@@ -89,10 +89,16 @@ struct JSONParser: ~Copyable {
     return byte.isOpener ? container(level: level &+ 1) : literal()
   }
 
+  @inline(never)
+  private mutating func failWithoutValue() -> Bool {
+    let isMark: Bool = end - next >= 3 && next[0] == 0xEF && next[1] == 0xBB && next[2] == 0xBF
+    return fail(isMark ? "expected value, found a byte order mark" : "expected value")
+  }
+
   private mutating func literal() -> Bool {
     let word: StaticString = next.pointee == UInt8(ascii: "t") ? "true" : next.pointee == UInt8(ascii: "f") ? "false" : "null"
     for i in 0..<word.utf8CodeUnitCount {
-      guard next < end, next.pointee == word.utf8Start[i] else { return fail(i == 0 ? "expected value" : "expected ident") }
+      guard next < end, next.pointee == word.utf8Start[i] else { return i == 0 ? failWithoutValue() : fail("expected ident") }
       take()
     }
     return true
