@@ -148,6 +148,18 @@ import Testing
     #expect(#expect(throws: StartError.self) { try start(disk) }?.message.contains("belongs to another log") == true)
   }
 
+  @Test func `files that were copied back are accepted once the seal is removed, as the refusal says`() throws {
+    let disk: MemoryFileSystem = try files().disk
+    let (other, digests): (MemoryFileSystem, [String]) = try files(seed: 2)
+    for name in try other.entries(of: "/data/appendonlydir") where !name.hasPrefix(".") {
+      try disk.write(try other.bytes("/data/appendonlydir/" + name), to: "/data/appendonlydir/" + name)
+    }
+    let message: String = try #require(#expect(throws: StartError.self) { try start(disk) }).message
+    #expect(message.contains("have been replaced") && message.contains("remove \(Self.seal)"))
+    try disk.remove(Self.seal)
+    #expect(try start(disk).digest == digests.last)
+  }
+
   @Test func `a single node says that its log has lost its end, wherever it was cut, and then goes on`() throws {
     let (disk, digests): (MemoryFileSystem, [String]) = try files()
     let bytes: [UInt8] = try disk.bytes(Self.increment)

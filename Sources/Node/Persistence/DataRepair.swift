@@ -73,12 +73,21 @@ package struct DataRepair {
     case .shortened where configuration.aofLoadTruncated:
       notices.append(.warning("!!! Warning: \(damage). Writes are lost. It is loaded anyway because aof-load-truncated is enabled !!!"))
     case .shortened, .changed:
+      let unsealed: LogAudit? = baseError == nil ? try? LogAudit(fileSystem, store.configuration, ignoresSeal: true) : nil
+      let isWhole: Bool = unsealed.map { $0.damage == nil && $0.torn == nil } ?? false
+      if isWhole, damage.kind == .changed, store.manifest.base != nil {
+        let finding: String =
+          "The append only files have been replaced or changed since this node wrote them: \(damage.file) \(damage.reason)"
+        let advice: String = "If you have put them there, remove \(store.configuration.sealPath) to accept them"
+        throw refusal(AOFError(.malformed, file: damage.file, offset: damage.offset, "\(finding). \(advice)"))
+      }
+      let remark: String = isWhole ? ". If you have replaced the files, remove \(store.configuration.sealPath) to accept them" : ""
       let lead: String =
         baseError != nil
         ? "Error reading the RDB base file"
         : damage.kind == .shortened ? "Unexpected end of file reading the append only file" : "The append only file is damaged:"
       let code: AOFError.Code = baseError.map { .rdb($0) } ?? (damage.kind == .shortened ? .truncated : .malformed)
-      throw refusal(AOFError(code, file: damage.file, offset: damage.offset, "\(lead) \(damage.file) \(damage.reason)"))
+      throw refusal(AOFError(code, file: damage.file, offset: damage.offset, "\(lead) \(damage.file) \(damage.reason)\(remark)"))
     }
     try AOFStore.fs { () throws(FileSystemError) in try store.removeSeal() }
   }

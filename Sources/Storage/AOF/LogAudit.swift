@@ -40,10 +40,11 @@ package struct LogAudit: Sendable {
 
   /// - Parameter pace: see `LogFileWalk`
   package init(
-    _ fileSystem: any FileSystem, _ configuration: AOFStore.Configuration, pace: @escaping (Int) -> Bool = { _ in true }
+    _ fileSystem: any FileSystem, _ configuration: AOFStore.Configuration, ignoresSeal: Bool = false,
+    pace: @escaping (Int) -> Bool = { _ in true }
   ) throws(AOFError) {
     // The seal comes first: it is never ahead of the files.
-    seal = try AOFStore.fs { () throws(FileSystemError) in try LogSeal.read(fileSystem, configuration.sealPath) }
+    if !ignoresSeal { seal = try AOFStore.fs { () throws(FileSystemError) in try LogSeal.read(fileSystem, configuration.sealPath) } }
     lastSeal = seal
     let manifest: AOFManifest = try AOFStore.readManifest(fileSystem, configuration) ?? AOFManifest()
     if manifest.baseSequence > seal?.files.first(where: { $0.type == .base })?.sequence ?? 0 { seal = nil }
