@@ -27,11 +27,14 @@ package struct JoinList: SpecialSetting, Equatable {
   package private(set) var entries: [String] = []
 
   mutating func assign(_ arguments: [[UInt8]], _ context: AssignmentContext) throws(ConfigurationReason) {
-    guard arguments.count <= 64 else { throw ConfigurationReason("more than 64 names") }
+    let names: [ArraySlice<UInt8>] = arguments.flatMap { $0.split { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: " ") } }
+    guard names.count <= 64 else { throw ConfigurationReason("more than 64 names") }
+    guard !names.isEmpty || arguments == [[]] else { throw ConfigurationReason("it names no instance") }
     entries = []
-    for argument in arguments == [[]] ? [] : arguments {
+    for argument in names {
       let entry: String = Directive.lowercased(argument)
-      guard MemberNames.isPlain(entry), Self.address(entry, port: 1) != nil else {
+      let isHost: Bool = Self.address(entry, port: 1)?.host.allSatisfy { $0.isLetter || $0.isNumber || ".-_:%".contains($0) } == true
+      guard isHost, MemberNames.isPlain(entry) else {
         throw ConfigurationReason("'\(printable(argument))' is not a name or an address, with or without :port")
       }
       entries.append(entry)
