@@ -30,7 +30,7 @@ let engineFolders = ["RESP", "Structures", "Engine"]
 let otherFolders = [
   "CTern", "CLZ4", "System", "Wire", "Lua", "DataTypes", "Index", "ServerCommands", "Persistence", "Quorum", "Replication", "Sentinel",
   "Sharding", "Documents", "Vectors", "QueryLanguage", "QueryEngine",
-  "Settings", "Storage", "Membership", "Node", "Mirror", "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices",
+  "Settings", "Storage", "Backup", "Membership", "Node", "Mirror", "Simulation", "Drivers", "Tern", "TernTesting", "TLS", "TernServices",
   "TernHummingbird", "Web", "TernConsole", "tern-server", "Generator", "TernJSON", "TernSearch",
 ]
 
@@ -123,6 +123,7 @@ let package = Package(
     tern("QueryEngine", ["CTern", "TernEngine", "TernDataTypes", "TernIndex", "TernDocuments", "TernVectors", "TernQueryLanguage"], hot),
     tern("ServerCommands", ["TernEngine"], cold),
     tern("Storage", ["TernWire", "CLZ4"], hot),
+    tern("Backup", ["TernWire", "TernStorage", "CLZ4"], hot + plants),
     tern("Persistence", ["TernEngine", "TernDataTypes", "TernStorage"], hot),
     tern("Quorum", ["TernWire"], hot + plants),
     tern("Membership", ["TernWire", "TernQuorum"], hot + plants),
@@ -134,7 +135,7 @@ let package = Package(
       "Node",
       [
         "TernEngine", "TernDataTypes", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication",
-        "TernMembership",
+        "TernMembership", "TernBackup",
       ],
       hot + plants),
     tern("Mirror", ["TernEngine", "TernPersistence", "TernNode", "TernSharding"], hot),
@@ -216,6 +217,9 @@ let package = Package(
     program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials", "MirrorTrials"]),
     tests("SimulationTests", ["TernSimulation", "TernNode", "SimulationTrials"]),
     tests("MirrorTests", ["TernMirror", "MirrorTrials"]),
+    .target(name: "BackupTrials", dependencies: ["TernBackup", "TernWire"], path: "Tests/Simulate/Backup", swiftSettings: settings),
+    program("tern-backup-trials", "Tests/Simulate/BackupRun", ["BackupTrials"]),
+    tests("BackupTests", ["TernBackup", "TernWire", "BackupTrials"]),
     tests("DriversTests", ["TernDrivers", "TestSupport", nio("NIOConcurrencyHelpers")]),
     tests("TernTests", ["Tern", "TernTesting", "TestSupport", "VirtualClock"] + traitTools),
     tests("CollectionTests", ["Tern", "TernIndex", "TernTesting", "TestSupport", "VirtualClock", logging]),

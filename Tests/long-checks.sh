@@ -18,6 +18,8 @@ differential  -           tests      4        1       3       any
 collections   -           tests      4        40      5       any
 trials        services    trials     4        50      20      any
 mistakes      services    trials     4        0       1       any
+backup        backups     backup     3        150     5       any
+backup_plants backups     backup     3        1       1       any
 fuzz          -           tests      3        500000  1       any
 lua           -           tests      3        34      2       any
 crash         -           tests      5        1       3       any
@@ -49,6 +51,7 @@ builds='
 tests      14       .build/release/ternPackageTests.xctest
 simulator  7        .build/simulator/release/tern-simulate
 trials     10       .build/simulator/release/tern-service-trials
+backup     2        .build/simulator/release/tern-backup-trials
 plain      8        .build/plain/release/tern-budget
 checked    10       .build/checked/debug/ternPackageTests.xctest
 address    18       .build/sanitize-address/debug/ternPackageTests.xctest
@@ -67,6 +70,7 @@ build() {
     # Only this build of the simulator has the planted bugs and the state invariants.
     simulator) build_simulator tern-simulate >/dev/null ;;
     trials) build_simulator tern-service-trials >/dev/null ;;
+    backup) build_simulator tern-backup-trials >/dev/null ;;
     plain) swift build -c release --scratch-path .build/plain --product tern-budget ;;
     checked) swift_build_checked --build-tests ;;
     address | thread) Tests/sanitizers.sh "$1" --build ;;
@@ -87,6 +91,8 @@ check_mirror() { Tests/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 --mirror; }
 check_plants() { TERN_SEED=$1 Tests/planted-bugs.sh; }
 check_trials() { Tests/services.sh $(($2 - $1 + 1)) "$1" 2 --no-plants; }
 check_mistakes() { .build/simulator/release/tern-service-trials --plants; }
+check_backup() { .build/simulator/release/tern-backup-trials "$1" "$2"; }
+check_backup_plants() { .build/simulator/release/tern-backup-trials --plants "$1"; }
 
 check_places() { TERN_SEEDS=$1-$2 Tests/run.sh --filter EveryPlaceTests; }
 check_differential() { Tests/differential.sh 3 "$1"; }

@@ -79,7 +79,8 @@ extension NodeCore {
     if engine.settings.primary != address { engine.settings.primary = address }
     var gates = engine.gates
     func set(_ gate: Engine.Gates, _ isShut: Bool) { if isShut { gates.insert(gate) } else { gates.remove(gate) } }
-    set(.readOnlyReplica, isReplica && safeStart.reclaim == nil && (configuration.replicaReadOnly || quorum != nil))
+    let followsReadOnly: Bool = isReplica && safeStart.reclaim == nil && (configuration.replicaReadOnly || quorum != nil)
+    set(.readOnlyReplica, followsReadOnly || configuration.backup.restoresReadOnly)
     set(.localWrites, isReplica && !gates.contains(.readOnlyReplica))
     set(.notLeader, isReplica && offersQuorum && quorum?.plants.has(.servesWithoutLeading) == false)
     if gates.contains(.notLeader) { quorum?.updateNotLeaderText(leader: upstream.primary) }

@@ -1,3 +1,4 @@
+package import TernBackup
 package import TernEngine
 package import TernReplication
 
@@ -53,7 +54,7 @@ package final class NodeCore {
   }
   package internal(set) var aof = AOFState()
   let checks: Checks
-  @exclusivity(unchecked) package var backup: BackupState = BackupState()
+  @exclusivity(unchecked) package var backup: BackupJournal = BackupJournal()
 
   // Reasons to wait, each with its deadline in NodeCore+Timers.swift.
   let holding: Holding
@@ -139,9 +140,9 @@ package final class NodeCore {
 
   /// Changes the role and everything that depends on the role alone. `Roles/NodeCore+Roles.swift` has the transitions.
   func enter(_ role: NodeRole) {
+    backup.roleChanged(isReplica: role.isReplica, logEnd: engine.log.endOffset, hasLedQuorum: leads)
     self.role = role
     coordination?.nextStep = .min
-    backup.roleChanged(logEnd: engine.log.endOffset)
     // Its data are the group's from now on.
     if !role.isReplica { syncs.divergence = nil }
     if role.isReplica { engine.sessions.supersedeAll() } else { engine.leaderClockOffset = 0 }

@@ -27,6 +27,16 @@ package enum ConfigurationNumbers {
     return overflows ? nil : size
   }
 
+  /// Like `memory`, with the binary units `Ki` to `Ti`, `KiB` to `TiB`, and `tb`.
+  static func volume(_ bytes: [UInt8]) -> Int128? {
+    let digits: ArraySlice<UInt8> = bytes.prefix { $0 >= UInt8(ascii: "0") && $0 <= UInt8(ascii: "9") }
+    let unit: String = String(decoding: bytes.dropFirst(digits.count), as: UTF8.self).lowercased()
+    guard let power = ["k", "m", "g", "t"].firstIndex(where: { [$0 + "i", $0 + "ib", $0 + "b"].contains(unit) }) else {
+      return memory(bytes).map { Int128($0) }
+    }
+    return memory(digits).map { Int128($0) << (10 * power + 10) }
+  }
+
   /// The text for CONFIG REWRITE, with the largest binary unit that divides `bytes`.
   package static func memoryText(_ bytes: Int128) -> String {
     for (unit, name) in [(Int128(1) << 30, "gb"), (1 << 20, "mb"), (1 << 10, "kb")] where bytes != 0 && bytes % unit == 0 {

@@ -194,6 +194,7 @@ package struct ConfigurationParser {
       throw ConfigurationError(.fatal(line: nil, reason: "replicaof directive not allowed in cluster mode"), product: environment.product)
     }
     configuration.clampFrequency()
+    configuration.disarmIfReadOnly()
   }
 }
 

@@ -1,3 +1,5 @@
+import TernWire
+
 /// The valid integers of a directive, and their format.
 package struct IntegerRule: Equatable, Sendable {
   package enum Notation: Equatable, Sendable {
@@ -7,6 +9,10 @@ package struct IntegerRule: Equatable, Sendable {
     case memory
     /// Bytes with units, or `n%`, which is stored as −n.
     case memoryOrPercent
+    /// Like `memory`, and also in the units of Kubernetes: `5Gi`.
+    case volume
+    /// Seconds, or a time with units: `7d`.
+    case seconds
   }
 
   package let range: ClosedRange<Int128>
@@ -45,6 +51,14 @@ package struct IntegerRule: Equatable, Sendable {
         throw ConfigurationReason("argument must be a memory value")
       }
       return Int128(value)
+    case .volume:
+      guard let value = ConfigurationNumbers.volume(bytes) else { throw ConfigurationReason("argument must be a size like 5gb or 5Gi") }
+      return value
+    case .seconds:
+      guard let value = ConfigurationNumbers.integer(bytes) ?? TimeSpan.seconds(bytes) else {
+        throw ConfigurationReason("argument must be seconds, or a time like 12h or 7d")
+      }
+      return Int128(value)
     case .memoryOrPercent:
       if let value = ConfigurationNumbers.memory(Directive.cString(bytes)) { return Int128(value) }
       guard bytes.last == UInt8(ascii: "%"), let value = ConfigurationNumbers.integer(bytes.dropLast()), value >= 0 else {
@@ -66,7 +80,7 @@ package struct IntegerRule: Equatable, Sendable {
   /// The text for CONFIG REWRITE.
   func rewriteText(_ value: Int128) -> String {
     switch notation {
-    case .memory: ConfigurationNumbers.memoryText(value)
+    case .memory, .volume: ConfigurationNumbers.memoryText(value)
     case .memoryOrPercent where value >= 0: ConfigurationNumbers.memoryText(value)
     default: text(value)
     }

@@ -203,12 +203,14 @@ extension Directive {
     .integer("tern-check-rate", \.ternCheckRate, natural64, in: .memory),
     // A client must not choose where data go, or which program runs.
     .string("tern-backup-dir", \.backup.directory, .immutable),
-    .integer("tern-backup-keep", \.backup.keepSeconds, natural32),
-    .integer("tern-backup-size", \.backup.bytesMax, natural64, in: .memory),
-    .integer("tern-backup-verify-interval", \.backup.verifySeconds, natural32),
+    .integer("tern-backup-keep", \.backup.keepSeconds, natural32, in: .seconds),
+    .integer("tern-backup-size", \.backup.bytesMax, natural64, in: .volume),
+    .integer("tern-backup-verify-interval", \.backup.verifySeconds, natural32, in: .seconds),
+    .string("tern-backup-replaces", \.backup.replaces).notAdded,
     .string("tern-restore", \.backup.restore, .immutable).notAdded,
     .string("tern-restore-to", \.backup.restoreTo, .immutable).notAdded,
     .string("tern-restore-timeline", \.backup.restoreTimeline, .immutable).notAdded,
+    .bool("tern-restore-read-only", \.backup.restoresReadOnly, .immutable).notAdded,
   ]
 
   private static func isFileName(_ text: String) -> Bool { !text.utf8.contains { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "\\") } }

@@ -10,6 +10,8 @@ package struct LaunchArguments: Sendable {
     case checkAOF([String])
     /// Followed by the place of a backup.
     case listRestorable([String])
+    /// The configuration says what to restore.
+    case checkRestore
     /// `--doctor`, `--ready`, `--ready-strict` and `--alive`: the option, and the arguments.
     case examine(String, [String])
     case version
@@ -19,7 +21,7 @@ package struct LaunchArguments: Sendable {
   }
 
   package let mode: Mode
-  /// For `server` and `sentinel`. The others have the defaults.
+  /// For `server`, `sentinel` and `checkRestore`. The others have the defaults.
   package let configuration: Configuration
   /// As on the command line; nil without a file, and if the configuration came from standard input.
   package let configurationFile: String?
@@ -33,7 +35,7 @@ package struct LaunchArguments: Sendable {
   /// - Parameter arguments: the program's name first
   package init(_ arguments: [String], environment: ConfigurationEnvironment) throws(ConfigurationError) {
     let program = arguments.first.map { String($0[($0.lastIndex(of: "/").map($0.index(after:)) ?? $0.startIndex)...]) } ?? ""
-    let options = Array(arguments.dropFirst())
+    let options: [String] = arguments.dropFirst().flatMap(Self.splitAtEqualsSign)
     if program.contains("redis-check-rdb") || program.contains("tern-check-rdb") {
       self.init(mode: .checkRDB(options), environment)
       return
@@ -58,6 +60,9 @@ package struct LaunchArguments: Sendable {
     case "--restore-list":
       self.init(mode: .listRestorable(Array(options.dropFirst())), environment)
       return
+    case "--restore-check":
+      try self.init(["--restore"] + options.dropFirst(), mode: .checkRestore, environment)
+      return
     case "--doctor", "--ready", "--ready-strict", "--alive":
       self.init(mode: .examine(options[0], Array(options.dropFirst())), environment)
       return
@@ -79,7 +84,15 @@ package struct LaunchArguments: Sendable {
     default: break
     }
     let isSentinel = program.contains("redis-sentinel") || program.contains("tern-sentinel") || options.contains("--sentinel")
-    try self.init(options, isSentinel: isSentinel, environment)
+    try self.init(options, mode: isSentinel ? .sentinel : .server, environment)
+  }
+
+  /// `--restore=/mnt/backup`. Redis's own options do not have that form.
+  private static func splitAtEqualsSign(_ option: String) -> [String] {
+    guard ["--restore", "--console", "--tern-"].contains(where: option.hasPrefix),
+      let sign = option.firstIndex(where: { !$0.isLetter && $0 != "-" }), option[sign] == "="
+    else { return [option] }
+    return [String(option[..<sign]), String(option[sign...].dropFirst())]
   }
 
   private init(mode: Mode, _ environment: ConfigurationEnvironment) {
@@ -94,7 +107,8 @@ package struct LaunchArguments: Sendable {
   }
 
   /// The configuration is one text: the file, then standard input, then a line for each option. Errors refer to its line numbers.
-  private init(_ options: [String], isSentinel: Bool, _ environment: ConfigurationEnvironment) throws(ConfigurationError) {
+  private init(_ options: [String], mode: Mode, _ environment: ConfigurationEnvironment) throws(ConfigurationError) {
+    let isSentinel: Bool = mode == .sentinel
     var defaults = Configuration()
     if isSentinel { defaults.port = 26379 }
     if isSentinel || environment.isContainerImage { defaults.protectedMode = false }
@@ -118,7 +132,7 @@ package struct LaunchArguments: Sendable {
       }
       try parser.parse(text + [UInt8(ascii: "\n")] + lines.text)
     }
-    mode = isSentinel ? .sentinel : .server
+    self.mode = mode
     configuration = parser.configuration
     configurationFile = file
     standardInput = input
@@ -151,6 +165,9 @@ private struct OptionLines {
           switch Directive.lowercased(option.utf8) {
           case "--save":
             text += Array("\"\"".utf8)
+            mayBeginOption = true
+          case "--restore-read-only":
+            text += Array("yes".utf8)
             mayBeginOption = true
           case "--sentinel": mayBeginOption = true
           default: break

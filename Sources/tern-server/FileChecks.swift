@@ -3,7 +3,7 @@ import TernEngine
 import TernNode
 import TernPersistence
 
-/// redis-check-rdb and redis-check-aof: check whether a file can be loaded, or what a backup has. All return the exit status.
+/// redis-check-rdb and redis-check-aof: check whether a file can be loaded. Both return the exit status.
 enum FileChecks {
   private static var modules: [Module] { ServerProgram.modules.nodeCommands.modules }
 
@@ -43,25 +43,6 @@ enum FileChecks {
       say($0)
     }
     return check.check(path) ? 0 : 1
-  }
-
-  static func backup(_ arguments: [String]) -> Int32 {
-    guard arguments.count == 1, let place = arguments.first else {
-      ProcessLog.write("Usage: tern-server --restore-list FOLDER\n", to: Descriptor.standardError)
-      return 1
-    }
-    let temporary: String = CurrentProcess.variable("TMPDIR") ?? "/tmp"
-    let store: any ObjectStore =
-      RcloneStore(place, PosixFileSystem(), temporaryDirectory: temporary) ?? FolderStore(PosixFileSystem(), place)
-    do throws(BackupError) {
-      let lines: [String] = BackupCatalog(try store.list()).periodLines
-      guard !lines.isEmpty else { throw BackupError("There is no complete backup in \(place)") }
-      lines.forEach(say)
-      return 0
-    } catch {
-      ProcessLog.write("\(error)\n", to: Descriptor.standardError)
-      return 1
-    }
   }
 
   private static func confirm(_ question: String) -> Bool {

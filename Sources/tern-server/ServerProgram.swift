@@ -53,7 +53,8 @@ enum ServerProgram {
     case .checkRDB(let arguments): CurrentProcess.exit(FileChecks.rdb(arguments))
     case .checkAOF(let arguments): CurrentProcess.exit(FileChecks.aof(arguments))
     case .examine(let question, let arguments): CurrentProcess.exit(Examination.run(question, arguments))
-    case .listRestorable(let arguments): CurrentProcess.exit(FileChecks.backup(arguments))
+    case .listRestorable(let arguments): CurrentProcess.exit(BackupChecks.list(arguments))
+    case .checkRestore: CurrentProcess.exit(BackupChecks.check(launch.configuration))
     }
   }
 
@@ -85,6 +86,8 @@ enum ServerProgram {
       tern-server --tern-backup-dir /mnt/backup     a folder, or rclone:REMOTE:PATH
       tern-server --restore /mnt/backup [--restore-to 2026-12-26T10:00:00Z]
       tern-server --restore-list /mnt/backup        the moments that can be restored
+      tern-server --restore-check /mnt/backup       tries a restore, in little memory
+      tern-server --port 6380 --restore /mnt/backup --restore-to '10m ago' --restore-read-only
 
     Run a cluster, with the same command on every machine:
       tern-server --tern-join NAME --tern-size 3 --appendonly yes --requirepass SECRET --masterauth SECRET

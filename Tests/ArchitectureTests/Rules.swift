@@ -28,6 +28,7 @@ enum ImportRules {
     ],
     "ServerCommands": ["TernEngine"],
     "Storage": ["TernWire", "CLZ4", "Synchronization"],
+    "Backup": ["TernWire", "TernStorage", "CLZ4"],
     "Persistence": ["TernEngine", "TernDataTypes", "TernStorage", "Synchronization"],
     "Quorum": ["TernWire", "Synchronization"],
     "Membership": ["TernWire", "TernQuorum"],
@@ -37,8 +38,7 @@ enum ImportRules {
     "Settings": ["TernWire", "TernQuorum", "TernReplication"],
     "Node": [
       "TernEngine", "TernDataTypes", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication",
-      "TernMembership",
-      "Synchronization",
+      "TernMembership", "TernBackup", "Synchronization",
     ],
     "Mirror": ["TernEngine", "TernPersistence", "TernNode", "TernSharding"],
     "Simulation": [

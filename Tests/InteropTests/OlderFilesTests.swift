@@ -147,6 +147,19 @@ import Testing
     #expect(try await server.ask("DEBUG", "DIGEST").text == line(toMoment ? "digest-at-moment" : "digest", in: backup))
   }
 
+  @Test func `a backup is continued by a node that was restored from it, and keeps its moments`() async throws {
+    let backup = try TemporaryDirectory(dataFiles: "2de9dd34/backup")
+    let restore = "tern-restore \(backup.file("place"))"
+    let writer = try await ServerProcess.start(.tern, configuration: [restore, "tern-backup-dir \(backup.file("place"))"])
+    _ = try await writer.ask("SET", "later", "1")
+    try await writer.wait("the takeover", within: .seconds(60)) { writer.log.contains("The backup has a new snapshot") ? nil : "none yet" }
+    let digest = try await writer.ask("DEBUG", "DIGEST").text
+    _ = await writer.stop()
+    #expect(try await ServerProcess.start(.tern, configuration: [restore]).ask("DEBUG", "DIGEST").text == digest)
+    let earlier = try await ServerProcess.start(.tern, configuration: [restore, "tern-restore-to \(try line("moment", in: backup))"])
+    #expect(try await earlier.ask("DEBUG", "DIGEST").text == line("digest-at-moment", in: backup))
+  }
+
   @Test func `discovered members find each other at new addresses, and keep their ids and data`() async throws {
     let directories = try (0..<3).map { try TemporaryDirectory(dataFiles: "2de9dd34/discovered-\($0)") }
     let ids = try directories.map { try line("tern-quorum.state", in: $0, after: "member ") }

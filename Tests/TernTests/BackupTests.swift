@@ -119,13 +119,108 @@ private final class MemoryStore: BackupStore {
     #expect(try await store.list() == before)
   }
 
+  @Test func `a staging copy with the same configuration never writes, also after production has stopped`() async throws {
+    let store: MemoryStore = MemoryStore()
+    let production: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
+    try production.set("key", "one")
+    try await waitUntil("the write") { (try? restored("key", from: .store(store))) == "one" }
+    let staging: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
+    _ = try staging.command("FLUSHALL")
+    try production.set("key", "two")
+    production.stop()
+    try await waitUntil("a refusal") { try info(staging).contains("tern_backup_status:err") }
+    #expect(try restored("key", from: .store(store)) == "two")
+    let timeline: String = try #require(try await BackupLocation.store(store).periods().last).timeline
+    #expect(try info(staging).contains("tern-backup-replaces \(timeline)"))
+    _ = try staging.command("CONFIG", "SET", "tern-backup-replaces", timeline)
+    try await waitUntil("the takeover") { try info(staging).contains("tern_backup_status:ok") }
+    staging.stop()
+    #expect(try restored("key", from: .store(store)) == nil)
+  }
+
+  @Test(arguments: [Node.Configuration.Persistence.snapshots, .appendOnly(.always)], [false, true])
+  func `a directory from an older copy is restored, or raises an alarm`(_ persistence: Node.Configuration.Persistence, restores: Bool)
+    async throws
+  {
+    let (store, home): (MemoryStore, TemporaryDirectory) = (MemoryStore(), try TemporaryDirectory())
+    func start(in name: String) throws -> Node {
+      try started {
+        ($0.directory, $0.persistence, $0.backup) = (home.file(name), persistence, .init(to: .store(store), restoresWhenEmpty: restores))
+      }
+    }
+    for value in ["old", "new"] {
+      let node: Node = try start(in: "node")
+      try node.set("key", value)
+      node.stop()
+      if value == "old" { try FileManager.default.copyItem(atPath: home.file("node"), toPath: home.file("copy")) }
+    }
+    for _ in 0..<2 {
+      let node: Node = try start(in: "copy")
+      try await waitUntil("a status") { try info(node).contains(restores ? "tern_backup_status:ok" : "tern_backup_status:err") }
+      #expect(try node.get("key", as: String.self) == (restores ? "new" : "old"))
+      node.stop()
+    }
+    #expect(try restored("key", from: .store(store)) == "new")
+    #expect(FileManager.default.fileExists(atPath: home.file("copy/tern-aside")) == restores)
+  }
+
+  @Test func `a read-only node shows a moment beside the running one, with its configuration`() async throws {
+    let (store, directory): (MemoryStore, TemporaryDirectory) = (MemoryStore(), try TemporaryDirectory())
+    let node: Node = try started(directory) { $0.backup = .init(to: .store(store)) }
+    try await awaitBackup(node)
+    try node.set("key", "precious")
+    try await Task.sleep(for: .milliseconds(3))
+    let moment: Date = Date()
+    try await Task.sleep(for: .milliseconds(3))
+    _ = try node.command("FLUSHALL")
+    try await waitUntil("the mistake") { try await BackupLocation.store(store).periods().last?.moments.upperBound ?? moment > moment }
+    let past: Node = try started(directory) {
+      ($0.backup, $0.restore) = (.init(to: .store(store)), .readOnly(from: .store(store), at: moment))
+    }
+    #expect(try past.get("key", as: String.self) == "precious" && !info(past).contains("tern_backup"))
+    #expect(throws: TernError.self) { try past.set("key", "other") }
+    past.stop()
+    node.stop()
+    #expect(try restored("key", from: .store(store)) == nil && restored("key", from: .folder(directory.path)) == nil)
+  }
+
+  @Test func `a write that is larger than the log in memory leaves no gap, and is verified`() async throws {
+    let store: MemoryStore = MemoryStore()
+    let node: Node = try started { $0.backup = .init(to: .store(store)) }
+    try await awaitBackup(node)
+    try node.set("large", String(repeating: "x", count: 70 << 20))
+    try node.set("key", "after")
+    try await waitUntil("the write") { try await store.list().keys.count { $0.hasSuffix(".log") } > 17 }
+    node.stop()
+    #expect(try await BackupLocation.store(store).periods().count == 1)
+    let again: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
+    try await awaitBackup(again)
+    #expect(try again.get("key", as: String.self) == "after" && again.command("STRLEN", "large").as(Int.self) == 70 << 20)
+    again.stop()
+  }
+
+  @Test func `a backup wins over a dump in its folder, and a remote is not taken for a folder`() async throws {
+    let (directory, place): (TemporaryDirectory, TemporaryDirectory) = (try TemporaryDirectory(), try TemporaryDirectory())
+    let node: Node = try started(directory) { ($0.persistence, $0.backup) = (.snapshots, .init(to: .folder(place.path))) }
+    _ = try node.command("SAVE")
+    try FileManager.default.copyItem(atPath: directory.file("dump.rdb"), toPath: place.file("dump.rdb"))
+    try node.set("key", "value")
+    node.stop()
+    #expect(try restored("key", from: .folder(place.path)) == "value")
+    let error: TernError? = #expect(throws: TernError.self) { try started { $0.backup = .init(to: .folder("s3://bucket")) } }
+    #expect(error?.description.contains("does not look like a folder") == true)
+  }
+
   @Test func `verification notices a damaged object, and a new snapshot repairs the backup`() async throws {
     let store: MemoryStore = MemoryStore()
     let node: Node = try started { ($0.backup, $0.text) = (.init(to: .store(store)), "tern-backup-verify-interval 1") }
     try node.set("key", "value")
     try await awaitBackup(node)
-    store.objects.withLock { $0 = $0.mapValues { Array($0.dropLast()) } }
-    try await waitUntil("a second snapshot") { try await store.list().keys.count { $0.hasSuffix(".snapshot") } > 1 }
+    let damaged: [String] = store.objects.withLock {
+      $0 = $0.mapValues { Array($0.dropLast()) }
+      return Array($0.keys)
+    }
+    try await waitUntil("another snapshot") { try await store.list().keys.contains { $0.hasSuffix(".snapshot") && !damaged.contains($0) } }
     node.stop()
     #expect(try restored("key", from: .store(store)) == "value")
   }

@@ -271,7 +271,7 @@ enum DocumentationSnippets {
   static func backUp() -> Node.Configuration {
     var configuration = Node.Configuration(directory: "/var/lib/shop")
     configuration.backup = .init(to: .folder("/mnt/backup/shop"), restoresWhenEmpty: true)
-    configuration.restore = .init(from: .folder("/mnt/backup/shop"), at: Date(timeIntervalSinceNow: -600))
+    configuration.restore = .readOnly(from: .folder("/mnt/backup/shop"), at: Date(timeIntervalSinceNow: -600))
     return configuration
   }
 

@@ -1,5 +1,6 @@
+package import TernBackup
 internal import TernEngine
-internal import TernNode
+package import TernNode
 internal import TernPersistence
 
 /// `tern-restore`: what to restore if the node is empty.
@@ -7,160 +8,162 @@ struct Restoration {
   /// As it was given.
   let place: String
   let store: any ObjectStore
-  /// Set if the place is on this machine; it may then be an RDB file or a node's directory.
-  let path: String?
   /// Returns a member that has the cluster's data. Blocks.
   let livingMember: () -> String?
 }
 
+extension BackupSettings {
+  package func target(now: Int64) throws(BackupError) -> RestoreTarget {
+    let moment: Int64? =
+      restoreTo.isEmpty ? nil : try Moment.parse(restoreTo, now: now) { Int64(SystemClock.utcOffsetSeconds(at: $0)) }
+    return RestoreTarget(moment: moment, timeline: restoreTimeline.isEmpty ? nil : restoreTimeline, now: now)
+  }
+}
+
 /// Restoring loads the data into memory. The node then writes its first files from there, so an interrupted restore leaves none.
 extension PersistenceDriver {
-  /// Returns the source of the backup, if one was restored.
-  func restoreIfEmpty(_ restoration: Restoration, _ configuration: Configuration) throws(StartError) -> String? {
+  /// Returns what the data have of a backup.
+  func loadOrRestore(_ configuration: Configuration, _ restoration: Restoration?) throws(StartError) -> BackupClaims {
+    let file: BackupClaimsFile = BackupClaimsFile(fileSystem, configuration)
+    let ownFile: String? = configuration.backup.restoresReadOnly ? nil : ownFile(configuration)
+    var claims: BackupClaims = file.read()
+    var continueLog: () throws(StartError) -> Void = {}
+    func load() throws(StartError) {
+      if configuration.appendonly { continueLog = try loadAOF(configuration) } else { try loadRDB(configuration) }
+    }
+    var restored: BackupClaims?
+    if let restoration { restored = try restore(restoration, configuration, ownFile: ownFile) }
+    if restored == nil, !configuration.backup.restoresReadOnly {
+      try load()
+      let position: BackupClaims.Position? = core.get(nil, \.loadedPosition)
+      if let restoration, let position { restored = try restoreIfOutdated(position, claims, restoration, configuration) }
+      claims.close(at: position, hasFiles: ownFile != nil)
+    }
+    do throws(BackupError) { try file.write(restored ?? claims) } catch { core.log(.warning, "\(error)") }
+    if restored != nil {
+      core { $0.forgetRestoredOrigin() }
+      if configuration.appendonly { try load() } else if configuration.keepsData { try saveRestored(configuration) }
+    }
+    try continueLog()
+    return restored ?? claims
+  }
+
+  /// A file that cannot be examined counts, so that loading reports it.
+  private func ownFile(_ configuration: Configuration) -> String? {
+    let files: AOFStore.Configuration = configuration.aofStore
+    return [configuration.rdbPath, files.path(files.manifestName), FilePaths.join(files.directory, files.fileName)].first { path in
+      do { return try fileSystem.status(of: path) != nil } catch { return true }
+    }
+  }
+
+  private func saveRestored(_ configuration: Configuration) throws(StartError) {
+    guard let job: RDBJob = core.get(nil, { $0.beginReload(now: core.now()) }) else { return }
+    defer { core { $0.engine.release(job.snapshot) } }
+    _ = try write(job, configuration)
+  }
+
+  // MARK: an empty node
+
+  /// Returns nil if nothing is restored.
+  private func restore(_ restoration: Restoration, _ configuration: Configuration, ownFile: String?) throws(StartError) -> BackupClaims? {
     do throws(BackupError) {
-      let settings: BackupSettings = configuration.backup
-      let moment: Int64? = Moment.parse(settings.restoreTo)
-      guard moment != nil || settings.restoreTo.isEmpty else {
-        throw BackupError("'\(settings.restoreTo)' is not a time like 2026-12-26T10:00:00Z")
-      }
-      if let reason = try objection(restoration, configuration) {
-        core.log(.warning, "Nothing is restored from \(restoration.place), since \(reason)")
+      let target: RestoreTarget = try configuration.backup.target(now: core.now())
+      let objection: String? =
+        ownFile.map { "this node has data: \($0)" } ?? configuration.replicaof.address.map { _ in "this node is a replica" }
+        ?? restoration.livingMember().map { "the cluster is alive at \($0)" }
+      if let objection {
+        core.log(.notice, "Nothing is restored from \(restoration.place), since \(objection)")
         return nil
       }
-      var source: String?
-      if let path = restoration.path, try restoreFiles(at: path, configuration, isMomentWanted: moment != nil) {
-        core.log(.notice, "Restored the data of \(path)")
-      } else {
-        let catalog: BackupCatalog = BackupCatalog(try restoration.store.list())
-        guard catalog.newest != nil || moment != nil || restoration.place != settings.directory else {
+      let path: String? = (restoration.store as? FolderStore)?.folder
+      let isFile: Bool = path.flatMap { try? fileSystem.status(of: $0) }?.isDirectory == false
+      let catalog: BackupCatalog? = isFile ? nil : try BackupRunner(restoration.store, isCancelled: isCancelled).survey()
+      if catalog?.newest == nil {
+        if let path, try restoreFiles(at: path, configuration, isMomentWanted: target.moment != nil) {
+          core.log(.notice, "Restored the data of \(path)")
+          return BackupClaims()
+        }
+        guard target.moment != nil || restoration.place != configuration.backup.directory else {
           core.log(.notice, "There is no backup in \(restoration.place) yet. The node starts empty.")
           return nil
         }
-        let plans: [RestorePlan] = try RestorePlan.all(
-          catalog, moment: moment, timeline: settings.restoreTimeline.isEmpty ? nil : settings.restoreTimeline)
-        let time: Int64 = try restore(plans, from: restoration.store, configuration)
-        source = plans.first?.snapshot.run.source
-        var identity: BackupIdentity = BackupIdentity(fileSystem, configuration)
-        if let source { try identity.adopt(source) }
-        core.log(.notice, "Restored the backup in \(restoration.place). Its last change is from \(Moment.text(time)).")
       }
-      core { $0.forgetRestoredOrigin() }
-      if !configuration.appendonly, configuration.keepsData { try saveRestored(configuration) }
-      return source
+      return try load(try fetch(target, restoration, configuration), restoration, configuration)
     } catch {
       throw StartError("Cannot restore from \(restoration.place): \(error)")
     }
   }
 
-  private func objection(_ restoration: Restoration, _ configuration: Configuration) throws(BackupError) -> String? {
-    let files: AOFStore.Configuration = configuration.aofStore
-    let own: [String] = [configuration.rdbPath, files.path(files.manifestName), FilePaths.join(files.directory, files.fileName)]
-    for path in own where try FolderStore.fs({ () throws(FileSystemError) in try fileSystem.status(of: path) }) != nil {
-      return "this node has data, which are never overwritten: \(path)"
+  // MARK: outdated files
+
+  /// After a crash, or if the directory comes from a copy, a single node's own backup may be ahead of its files. Returns nil if it is not,
+  /// or if the store cannot be read: the backup then refuses these data later.
+  private func restoreIfOutdated(
+    _ position: BackupClaims.Position, _ claims: BackupClaims, _ restoration: Restoration, _ configuration: Configuration
+  ) throws(StartError) -> BackupClaims? {
+    let settings: BackupSettings = configuration.backup
+    guard restoration.place == settings.directory, settings.restoreTo.isEmpty, settings.restoreTimeline.isEmpty, settings.replaces.isEmpty,
+      configuration.ternDurability != .quorum, configuration.replicaof.address == nil, let source = claims.source,
+      claims.haveWritten(position)
+    else { return nil }
+    let fetched: FetchedBackup
+    do throws(BackupError) {
+      let catalog: BackupCatalog = try BackupRunner(restoration.store, isCancelled: isCancelled).survey(withinMilliseconds: 15_000)
+      guard claims.areOutdated(position, by: catalog.only(source)), restoration.livingMember() == nil else { return nil }
+      core.log(.warning, "The backup has later writes than this node's files, so it is restored")
+      fetched = try fetch(RestoreTarget(now: core.now(), source: source), restoration, configuration)
+    } catch {
+      core.log(.warning, "This node starts from its files, although its backup may have later writes: \(error)")
+      return nil
     }
-    if configuration.replicaof.address != nil { return "this node is a replica" }
-    return restoration.livingMember().map { "the cluster is alive at \($0)" }
+    do throws(BackupError) {
+      try setFilesAside(configuration)
+      core { $0.engine.install($0.engine.stageKeyspace()) }
+      return try load(fetched, restoration, configuration)
+    } catch {
+      throw StartError("Cannot restore from \(restoration.place): \(error)")
+    }
   }
 
-  private func saveRestored(_ configuration: Configuration) throws(BackupError) {
-    guard let job: RDBJob = core.get(nil, { $0.beginReload(now: core.now()) }) else { return }
-    defer { core { $0.engine.release(job.snapshot) } }
-    do throws(StartError) { _ = try write(job, configuration) } catch { throw BackupError(error.description) }
+  private func setFilesAside(_ configuration: Configuration) throws(BackupError) {
+    let log: AOFStore.Configuration = configuration.aofStore
+    try FolderStore.fs { () throws(FileSystemError) in
+      // The manifest goes first, so that an interruption leaves no log with missing files.
+      let all: [String] = [configuration.rdbPath, log.sealPath, log.path(log.manifestName)] + (try log.paths(fileSystem))
+      var paths: [String] = []
+      for path in all where !paths.contains(path) { if try fileSystem.status(of: path) != nil { paths.append(path) } }
+      printNotices(try configuration.aside(fileSystem).keep(paths, because: "the backup has later writes", now: core.now()))
+      for path in paths { try fileSystem.remove(path) }
+    }
   }
 
   // MARK: backups
 
-  /// Uses the first plan whose objects are intact. Returns the time of the last change.
-  func restore(_ plans: [RestorePlan], from store: any ObjectStore, _ configuration: Configuration) throws(BackupError) -> Int64 {
-    let scratch: any FileSystem = configuration.keepsData ? fileSystem : MemoryFileSystem()
-    let paths: [String] = ["rdb", "aof"].map {
-      FilePaths.join(configuration.keepsData ? configuration.dataDirectory : "", "temp-restore.\(configuration.dbfilename).\($0)")
-    }
-    defer { for path in paths { try? scratch.remove(path) } }
-    var failure: BackupError?
-    for plan in plans {
-      let fetched: (files: AOFLoadPlan, time: Int64)
-      do throws(BackupError) {
-        fetched = try fetch(plan, from: store, to: paths, scratch)
-      } catch {
-        if plans.count > 1 { core.log(.warning, "The snapshot of \(Moment.text(plan.snapshot.firstTime)) cannot be used: \(error)") }
-        failure = failure ?? error
-        continue
+  private func fetch(_ target: RestoreTarget, _ restoration: Restoration, _ configuration: Configuration) throws(BackupError)
+    -> FetchedBackup
+  {
+    let fetched: FetchedBackup =
+      configuration.keepsData
+      ? FetchedBackup(fileSystem, FilePaths.join(configuration.dataDirectory, "temp-restore.\(configuration.dbfilename)"))
+      : FetchedBackup(MemoryFileSystem(), "temp-restore")
+    var announced: Int = -1
+    fetched.outcome = try BackupRunner(restoration.store, isCancelled: isCancelled).read(target, into: fetched) {
+      core.log(.warning, $0)
+    } moved: { done, total in
+      core {
+        if announced != total { $0.beginLoading(totalBytes: Int64(total), now: core.now()) }
+        $0.loadingMoved(loadedBytes: Int64(done), now: core.now())
       }
-      do throws(AOFError) { try replay(fetched.files, configuration, from: scratch) } catch { throw BackupError(error.description) }
-      return fetched.time
+      announced = total
     }
-    throw failure ?? BackupError("there is nothing to restore")
+    return fetched
   }
 
-  /// Writes the snapshot and the log to two files, so that nothing is loaded before everything is verified.
-  private func fetch(
-    _ plan: RestorePlan, from store: any ObjectStore, to paths: [String], _ scratch: any FileSystem
-  ) throws(BackupError) -> (files: AOFLoadPlan, time: Int64) {
-    core.log(.notice, "Restoring the snapshot of \(Moment.text(plan.snapshot.firstTime)) and its log: \(plan.byteCount) bytes")
-    core { $0.beginLoading(totalBytes: Int64(plan.byteCount), now: core.now()) }
-    let progress: LoadingProgress = LoadingProgress(core, totalBytes: plan.byteCount)
-    let files: [any OpenFile] = try FolderStore.fs { () throws(FileSystemError) in
-      try paths.map { path throws(FileSystemError) in try scratch.open(path, for: .replace) }
-    }
-    var sizes: [Int] = [0, 0]
-    var fetched: Int = 0
-    let time: Int64 = try plan.read(from: store) { bytes, object throws(BackupError) in
-      guard !isCancelled.isUp else { throw BackupError("the server was stopped") }
-      let index: Int = object.isLog ? 1 : 0
-      try FolderStore.fs { () throws(FileSystemError) in
-        try bytes.withUnsafeBufferPointer { bytes throws(FileSystemError) in try files[index].writeAll(UnsafeRawBufferPointer(bytes)) }
-      }
-      sizes[index] += bytes.count
-      fetched += plan.sizes[object] ?? 0
-      progress.moved(to: fetched, keys: 0)
-    }
-    return (AOFLoadPlan(paths: paths, byteCounts: sizes), time)
-  }
-
-  // MARK: files of a node
-
-  /// Returns false if there is neither an RDB file nor a node's directory at `path`. Changes nothing there.
-  private func restoreFiles(at path: String, _ configuration: Configuration, isMomentWanted: Bool) throws(BackupError) -> Bool {
-    func has(_ path: String) -> Bool { (try? fileSystem.status(of: path))?.isDirectory == false }
-    let logs: [AOFStore.Configuration] = [configuration.appenddirname, "appendonlydir", "."].flatMap { folder in
-      [configuration.appendfilename, "appendonly.aof"].map { AOFStore.Configuration(directory: path, directoryName: folder, fileName: $0) }
-    }
-    let dump: String? = ([path] + [configuration.dbfilename, "dump.rdb"].map { FilePaths.join(path, $0) }).first(where: has)
-    let log: AOFStore.Configuration? = logs.first { has($0.path($0.manifestName)) }
-    guard log != nil || dump != nil else { return false }
-    guard !isMomentWanted else { throw BackupError("it has the files of a node, and --restore-to needs a backup") }
-    if let log {
-      do throws(AOFError) { try restoreLog(log, configuration) } catch { throw BackupError(error.description) }
-    } else if let dump {
-      do throws(StartError) { try restoreSnapshot(dump, configuration) } catch { throw BackupError(error.description) }
-    }
-    return true
-  }
-
-  private func restoreLog(_ given: AOFStore.Configuration, _ configuration: Configuration) throws(AOFError) {
-    var files: AOFStore.Configuration = given
-    files.sealsOutside = (try? fileSystem.status(of: given.sealPath)) == nil
-    if let damage = try LogAudit(fileSystem, files).damage, damage.kind != .malformed {
-      guard damage.kind == .shortened else {
-        throw AOFError(.malformed, file: damage.file, offset: damage.offset, "\(damage.file) \(damage.reason)")
-      }
-      core.log(.warning, "The copy lacks its last writes: \(damage)")
-    }
-    try replay(try AOFStore.reading(fileSystem, files).loadPlan(), configuration, from: fileSystem)
-  }
-
-  private func restoreSnapshot(_ path: String, _ configuration: Configuration) throws(StartError) {
-    guard let loader = try openRDB(configuration, at: path), let keys = LoadingKeys(core, .logBase, byteCount: loader.bytesTotal) else {
-      return
-    }
-    core { $0.beginLoading(totalBytes: Int64(loader.bytesTotal), now: core.now()) }
-    do throws(StartError) {
-      try take(loader, path: path, into: keys)
-    } catch {
-      keys.discard()
-      throw error
-    }
-    keys.finish()
+  private func load(_ fetched: FetchedBackup, _ restoration: Restoration, _ configuration: Configuration) throws(BackupError)
+    -> BackupClaims
+  {
+    do throws(AOFError) { try replay(fetched.plan, configuration, from: fetched.fileSystem) } catch { throw BackupError(error.description) }
+    core.log(.notice, "Restored the backup in \(restoration.place). Its last change is from \(Moment.text(fetched.outcome?.time ?? 0)).")
+    return fetched.outcome?.tip.map(BackupClaims.init(restoredAt:)) ?? BackupClaims()
   }
 }

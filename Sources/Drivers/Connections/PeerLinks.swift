@@ -85,15 +85,19 @@ package final class PeerLinks: @unchecked Sendable {
   // MARK: discovery
 
   private func discover(_ host: NodeHost) {
-    let (port, names): (Int, [ServerAddress]) = host.withCore {
-      ($0.configuration.announcedPort, $0.configuration.membership.join.addresses(port: $0.configuration.announcedPort))
-    }
-    let report: @Sendable ([ServerAddress], String?) -> Void = { [weak self, weak host] addresses, problem in
+    findInstances(host) { [weak self, weak host] addresses, problem in
       host?.mainLoop.execute { [weak self, weak host] in
         guard self?.isClosed == false, let host else { return }
         let now: Int64 = host.clock.wallMilliseconds()
         host.withCore { $0.discovered(addresses, problem: problem, now: now) }
       }
+    }
+  }
+
+  /// Calls `report` once, on any thread.
+  func findInstances(_ host: NodeHost, _ report: @escaping @Sendable ([ServerAddress], _ problem: String?) -> Void) {
+    let (port, names): (Int, [ServerAddress]) = host.withCore {
+      ($0.configuration.announcedPort, $0.configuration.membership.join.addresses(port: $0.configuration.announcedPort))
     }
     let lookUp: @Sendable ([ServerAddress], String?) -> Void = { names, problem in
       let body: @Sendable () -> Void = {

@@ -1,3 +1,4 @@
+internal import TernBackup
 internal import TernEngine
 internal import TernNode
 
@@ -23,11 +24,12 @@ extension NodeHost {
   /// Loads the data from disk. Then the node follows its primary, if it has one. Blocks.
   package func load() throws(StartError) {
     let configuration: Configuration = withCore { $0.configuration }
-    let restored: String? = try persistence?.loadAtStart(restoring: try restoration(configuration))
+    let backupStore: (any ObjectStore)? = try backupStore(configuration)
+    let claims: BackupClaims? = try persistence?.loadAtStart(restoring: try restoration(configuration))
     try refuseSharedName(configuration)
     try startQuorum()
     try enterCluster()
-    try startBackup(configuration, restored: restored)
+    if let backupStore, let claims { try startBackup(to: backupStore, claims, configuration) }
     companions.mirror.update(self)
   }
 

@@ -59,6 +59,8 @@ struct CoreAccess: Sendable {
 enum FileClock {
   static func monotonicNanoseconds() -> Int64 { SystemClock.steady.nanoseconds }
 
+  static var monotonicMilliseconds: Int64 { monotonicNanoseconds() / 1_000_000 }
+
   static func sleep(microseconds: Int) { HostThread.sleep(microseconds: microseconds) }
 
   static var processID: Int { Int(CurrentProcess.id) }

@@ -112,7 +112,8 @@ extension PersistenceDriver {
 
   // MARK: AOF
 
-  func loadAOF(_ configuration: Configuration) throws(StartError) {
+  /// Returns the step that lets the writer continue the files. Until then they can still be given up.
+  func loadAOF(_ configuration: Configuration) throws(StartError) -> () throws(StartError) -> Void {
     var store: AOFStore = try repair(configuration) { repair throws(AOFError) in try repair.openLog(configuration.aofStore) }
     printNotices(store.takeNotices())
     // Redis starts empty here, and users have lost data by switching `appendonly` on in the configuration of a server with an RDB file.
@@ -120,23 +121,19 @@ extension PersistenceDriver {
       core.log(.notice, "There is no append-only file yet. It begins with the data of \(configuration.rdbPath).")
       try loadRDB(configuration)
     }
+    var scan: (log: AOFLogScan, databaseIndex: Int) = (AOFLogScan(), 0)
     do throws(AOFError) {
-      if !store.isEmpty {
-        let plan = try store.loadPlan()
-        let scan = try replay(plan, configuration)
-        if let id = scan.log.replicationID {
-          core {
-            $0.adoptLoggedHistory(
-              epoch: scan.log.historyEpoch, id: id, offset: scan.log.offset, streamDatabase: scan.databaseIndex)
-          }
-          self.aof?.files.index.adopt(scan.log.increments)
-        }
-      }
-      guard let aof else { return }
-      // The writer continues from the end of the log, and nothing can be logged while the node is loading.
-      try aof.adopt(store, isEmpty: store.isEmpty)
+      if !store.isEmpty { scan = try replay(try store.loadPlan(), configuration) }
     } catch {
       throw StartError(error)
+    }
+    if let id = scan.log.replicationID {
+      core { $0.adoptLoggedHistory(epoch: scan.log.historyEpoch, id: id, offset: scan.log.offset, streamDatabase: scan.databaseIndex) }
+    }
+    return { [self, store, log = scan.log] () throws(StartError) in
+      if log.replicationID != nil { aof?.files.index.adopt(log.increments) }
+      // The writer continues from the end of the log, and nothing can be logged while the node is loading.
+      do throws(AOFError) { try aof?.adopt(store, isEmpty: store.isEmpty) } catch { throw StartError(error) }
     }
   }
 

@@ -1,4 +1,5 @@
 internal import Synchronization
+internal import TernBackup
 package import TernEngine
 package import TernNode
 package import TernPersistence
@@ -54,9 +55,9 @@ package final class PersistenceDriver: @unchecked Sendable {
   /// RDB file. Meanwhile the node answers -LOADING. Blocks. When it throws, the node must not serve.
   package func loadAtStart() throws(StartError) { _ = try loadAtStart(restoring: nil) }
 
-  /// Returns the source of the backup, if one was restored.
-  func loadAtStart(restoring restoration: Restoration?) throws(StartError) -> String? {
-    var restored: String?
+  /// Returns what the data have of a backup.
+  func loadAtStart(restoring restoration: Restoration?) throws(StartError) -> BackupClaims {
+    let claims: BackupClaims
     loadLock.lock()
     let configuration = core.get(Configuration()) { $0.configuration }
     do throws(StartError) {
@@ -68,13 +69,7 @@ package final class PersistenceDriver: @unchecked Sendable {
       if configuration.appendonly { try locks.lock(.log, configuration) }
       if configuration.appendonly || !configuration.savePoints.points.isEmpty { try locks.lock(.snapshot, configuration) }
       if configuration.ternDurability == .quorum { try locks.lock(.promises, configuration) }
-      let hadSnapshot: Bool = restoration == nil || (try? fileSystem.status(of: configuration.rdbPath)) != nil
-      if let restoration { restored = try restoreIfEmpty(restoration, configuration) }
-      if configuration.appendonly {
-        try loadAOF(configuration)
-      } else if hadSnapshot {
-        try loadRDB(configuration)
-      }
+      claims = try loadOrRestore(configuration, restoration)
       core { $0.finishLoading(now: core.now()) }
     } catch {
       loadLock.unlock()
@@ -82,7 +77,7 @@ package final class PersistenceDriver: @unchecked Sendable {
       throw error
     }
     loadLock.unlock()
-    return restored
+    return claims
   }
 
   private func startThreads() throws(StartError) {

@@ -1,4 +1,5 @@
 internal import Synchronization
+package import TernBackup
 package import TernPersistence
 
 /// A backup in any store that rclone reaches: `rclone:REMOTE:PATH`. Each operation runs the program once, with the remotes of its own
@@ -15,10 +16,11 @@ package final class RcloneStore: ObjectStore {
 
   /// Returns nil for any other kind of place.
   package init?(_ place: String, _ fileSystem: any FileSystem, temporaryDirectory: String) {
-    guard place.hasPrefix("rclone:") else { return nil }
+    // rclone would take a path without a remote for a local one.
+    guard place.hasPrefix("rclone:/") || place.hasPrefix("rclone:") && place.dropFirst(7).contains(":") else { return nil }
     remote = String(place.dropFirst(7))
     self.fileSystem = fileSystem
-    scratch = FilePaths.join(temporaryDirectory, "temp-rclone-\(BackupIdentity.randomName())")
+    scratch = FilePaths.join(temporaryDirectory, "temp-rclone-\(String(UInt64.random(in: 0 ... .max), radix: 16))")
   }
 
   package func list() throws(BackupError) -> [String: Int] {

@@ -1,3 +1,4 @@
+internal import TernBackup
 package import TernEngine
 internal import TernQuorum
 internal import TernReplication
@@ -46,6 +47,7 @@ extension NodeCore {
   /// The log up to `offset` is durable.
   func release(upTo offset: Int64) {
     holding.releasedOffset = offset
+    if backup.isOn, leads { backup.committed = max(backup.committed, offset) }
     if quorum != nil { holding.noteCommittedCounts(dataEnd: leads ? dataEnd : nil) }
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }

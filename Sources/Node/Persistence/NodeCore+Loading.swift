@@ -1,3 +1,4 @@
+internal import TernBackup
 package import TernEngine
 internal import TernReplication
 
@@ -93,6 +94,7 @@ extension NodeCore {
   /// - Parameter streamDatabase: the database that a replica's stream had selected there
   package func adoptSavedHistory(id: String, offset: Int64, streamDatabase: Int = 0) {
     guard let saved = ReplicationID(Array(id.utf8)), offset >= 0 else { return }
+    persistence.loaded.position = (id, offset)
     let newID: ReplicationID = newReplicationID()
     engine.log.reset(to: offset)
     downstream.logReset(to: offset)

@@ -181,4 +181,6 @@ struct LoadedData {
   var expiredKeys = 0
   /// Where the data are in their history. The first REPLICAOF uses it.
   var resumePoint: UpstreamMachine.ResumePoint?
+  /// The same, for the backup.
+  var position: (replid: String, offset: Int64)?
 }

@@ -1,3 +1,4 @@
+internal import TernBackup
 package import TernEngine
 internal import TernPersistence
 internal import TernReplication
@@ -26,6 +27,8 @@ extension NodeCore {
     case .releaseSnapshot(let group): release(persistence.snapshots.end(group))
     case .logAvailable(let id): if let session = replicas[id] { effects.append(.pump(session)) }
     case .append(let bytes):
+      // The last snapshot must be the end of the log. Otherwise replicas and the backup are ahead of it at the next start.
+      guard !shutdown.isLastSave else { return }
       engine.effects.commit()
       let start = engine.log.endOffset
       engine.log.append(bytes)
@@ -247,7 +250,7 @@ extension NodeCore {
     var keep = downstream.retainFrom
     if aof.isFollowing { keep = min(keep, aof.cursor) }
     if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
-    if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset, now: now)) }
+    if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset)) }
     engine.log.trim(to: keep)
   }
 

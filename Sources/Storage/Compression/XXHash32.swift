@@ -1,6 +1,6 @@
 /// xxHash of 32 bits: the checksum of LZ4 frames, of the blocks of the append-only log, and of backups. The input may come in pieces.
 /// Source: https://github.com/Cyan4973/xxHash/blob/dev/doc/xxhash_spec.md
-struct XXHash32: Sendable {
+package struct XXHash32: Sendable {
   private static let prime1: UInt32 = 0x9E37_79B1
   private static let prime2: UInt32 = 0x85EB_CA77
   private static let prime3: UInt32 = 0xC2B2_AE3D
@@ -19,13 +19,13 @@ struct XXHash32: Sendable {
     lanes = (seed &+ Self.prime1 &+ Self.prime2, seed &+ Self.prime2, seed, seed &- Self.prime1)
   }
 
-  static func hash(_ bytes: UnsafeRawBufferPointer, seed: UInt32 = 0) -> UInt32 {
+  package static func hash(_ bytes: UnsafeRawBufferPointer, seed: UInt32 = 0) -> UInt32 {
     var hash: XXHash32 = XXHash32(seed: seed)
     hash.update(bytes)
     return hash.value
   }
 
-  static func hash(_ text: String) -> UInt32 { Array(text.utf8).withUnsafeBytes { hash($0) } }
+  package static func hash(_ text: String) -> UInt32 { Array(text.utf8).withUnsafeBytes { hash($0) } }
 
   mutating func update(_ bytes: UnsafeRawBufferPointer) {
     guard let base = bytes.baseAddress else { return }

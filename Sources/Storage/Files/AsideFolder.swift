@@ -1,3 +1,5 @@
+import TernWire
+
 /// `tern-aside` in the data directory: files that a node no longer uses, but which may have the only copy of a write. Each occasion has a
 /// folder that is named after its time.
 package struct AsideFolder: Sendable {
@@ -28,7 +30,7 @@ package struct AsideFolder: Sendable {
     return [.warning("The present files are kept in \(folder): \(reason)")] + prune(older, room: bytesMax - byteCount(of: folder))
   }
 
-  private static func name(_ time: Int64) -> String { Moment.text(time).filter { $0 != ":" } }
+  private static func name(_ time: Int64) -> String { CivilTime(milliseconds: time).utcText.filter { $0 != ":" } }
 
   private func prune(_ names: [String], room: Int) -> [AOFNotice] {
     var left: Int = room

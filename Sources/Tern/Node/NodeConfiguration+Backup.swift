@@ -1,3 +1,4 @@
+internal import TernBackup
 internal import TernDrivers
 internal import TernEngine
 internal import TernPersistence
@@ -10,8 +11,9 @@ internal import TernPersistence
 
 /// A place for backups other than a folder, such as a bucket of an object store. See <doc:Backups>.
 ///
-/// Objects have plain ASCII names without slashes, are a few megabytes large, and never change. Calls come from several tasks, and may take
-/// long: no client waits for them. After an error the node raises an alarm and tries again.
+/// Objects have plain ASCII names without slashes, are a few megabytes large, and never change. Calls come from several tasks, and no client
+/// waits for them. After an error, or 30 seconds without an answer, the node raises an alarm and tries again. A call's task is cancelled
+/// after five minutes.
 public protocol BackupStore: Sendable {
   /// The sizes of all objects in bytes, by name. It must include every object whose `write` has returned.
   func list() async throws -> [String: Int]
@@ -48,10 +50,10 @@ public struct BackupLocation: Sendable {
   ///
   /// - Throws: ``TernError/Code/storage`` if the place cannot be listed.
   public func periods() async throws -> [Period] {
-    let listing: [String: Int] = try await withCheckedThrowingContinuation { continuation in
+    let catalog: BackupCatalog = try await withCheckedThrowingContinuation { continuation in
       let isRunning: Bool = BackgroundThread.run {
         do throws(BackupError) {
-          continuation.resume(returning: try (store ?? FolderStore(PosixFileSystem(), path)).list())
+          continuation.resume(returning: try BackupRunner(store ?? FolderStore(PosixFileSystem(), path)).survey())
         } catch {
           continuation.resume(throwing: TernError(.storage, error.description))
         }
@@ -59,7 +61,7 @@ public struct BackupLocation: Sendable {
       if !isRunning { continuation.resume(throwing: TernError(.storage, "the system has no more threads")) }
     }
     func date(_ milliseconds: Int64) -> Date { Date(timeIntervalSince1970: Double(milliseconds) / 1000) }
-    return BackupCatalog(listing).timelines.flatMap { timeline in
+    return catalog.timelines.flatMap { timeline in
       timeline.periods.map { Period(moments: date($0.lowerBound)...date($0.upperBound), timeline: timeline.name) }
     }
   }
@@ -70,7 +72,7 @@ extension Node.Configuration {
   public struct Backup: Sendable {
     /// Where it is written.
     public var location: BackupLocation
-    /// Every moment of this time can be restored. In whole seconds.
+    /// Every moment of this time can be restored. In whole seconds; zero is no limit.
     public var keep: Duration
     /// Beyond this many bytes the oldest moments are given up; nil: no limit.
     public var byteLimit: Int?
@@ -95,12 +97,22 @@ extension Node.Configuration {
     public var moment: Date?
     /// Needed only if several timelines contain the moment: ``BackupLocation/periods()``.
     public var timeline: String?
+    /// Whether the node only shows that state. It then refuses writes, and ignores its directory, its persistence and its backup, so it can
+    /// run beside the node that writes the backup. See <doc:Backups#Undo-a-mistake>.
+    public var isReadOnly: Bool = false
 
     /// The state of `location` at `moment`.
     public init(from location: BackupLocation, at moment: Date? = nil, timeline: String? = nil) {
       self.location = location
       self.moment = moment
       self.timeline = timeline
+    }
+
+    /// The state of `location` at `moment`, with ``isReadOnly`` set.
+    public static func readOnly(from location: BackupLocation, at moment: Date? = nil, timeline: String? = nil) -> Restore {
+      var restore: Restore = Restore(from: location, at: moment, timeline: timeline)
+      restore.isReadOnly = true
+      return restore
     }
   }
 
@@ -111,7 +123,8 @@ extension Node.Configuration {
     var directives: [(name: String, value: String)] = []
     if let backup {
       directives += [
-        ("tern-backup-dir", backup.location.path), ("tern-backup-keep", "\(backup.keep.components.seconds)"),
+        ("tern-backup-dir", backup.location.path),
+        ("tern-backup-keep", "\(backup.keep > .zero ? max(1, backup.keep.components.seconds) : backup.keep.components.seconds)"),
         ("tern-backup-size", "\(backup.byteLimit ?? 0)"),
       ]
       if backup.restoresWhenEmpty { directives.append(("tern-restore", backup.location.path)) }
@@ -120,9 +133,10 @@ extension Node.Configuration {
     directives.append(("tern-restore", restore.location.store == nil ? restore.location.path : Self.restoreStore))
     if let moment = restore.moment {
       directives.append(
-        ("tern-restore-to", Int64(exactly: (moment.timeIntervalSince1970 * 1000 + 0.001).rounded(.down)).map(Moment.text) ?? "\(moment)"))
+        ("tern-restore-to", Int64(exactly: (moment.timeIntervalSince1970 * 1000 + 0.001).rounded(.down)).map(Moment.text) ?? "not a date"))
     }
     if let timeline = restore.timeline { directives.append(("tern-restore-timeline", timeline)) }
+    if restore.isReadOnly { directives.append(("tern-restore-read-only", "yes")) }
     return directives
   }
 
@@ -143,8 +157,9 @@ private struct BlockingStore: ObjectStore {
   func remove(_ name: String) throws(BackupError) { try wait("remove \(name)") { try await store.remove(name) } }
 
   private func wait<Value: Sendable>(_ action: String, _ body: @escaping @Sendable () async throws -> Value) throws(BackupError) -> Value {
-    try WaitingExecutor.wait { () -> Result<Value, BackupError> in
+    let result: Result<Value, BackupError>? = WaitingExecutor.wait(milliseconds: 300_000) {
       do { return .success(try await body()) } catch { return .failure(BackupError("Can't \(action): \(error)")) }
-    }.get()
+    }
+    return try (result ?? .failure(BackupError("Can't \(action): the store does not answer"))).get()
   }
 }

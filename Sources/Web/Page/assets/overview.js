@@ -98,7 +98,8 @@ function disk() {
     ["Changes since then", number(figure("rdb_changes_since_last_save"))],
     ["Last check", figure("tern_check_time") > 0
       ? `${field("tern_check_status") === "ok" ? "fine" : "failed"}, ${ago(figure("tern_check_time") * 1000)}` : "none since the start"],
-    ["Backup", !field("tern_backup_status") ? "off" : field("tern_backup_status") !== "ok" ? "failing"
+    ["Backup", !field("tern_backup_status") ? "off" : field("tern_backup_status") === "err" ? "failing"
+      : field("tern_backup_status") === "starting" ? "starting"
       : field("tern_backup_writing") === "1" ? `${number(figure("tern_backup_lag_seconds"))} s behind` : "written by the leader"],
     ["Written for replicas", `${bytes(figure("master_repl_offset"))} in total`],
     ["Kept for replicas", `the last ${bytes(figure("repl_backlog_histlen"))}`]);

@@ -21,11 +21,11 @@ package struct BackupOrigin: Hashable, Sendable {
   }
 }
 
-/// A part of the log in a backup, in whole transactions:
+/// A part of the log in a backup:
 ///
 ///     <replication id> <cluster> <offset>:<time> …\n<bytes>      each mark as the distance from the one before it
 ///
-/// The last piece of a snapshot has the same form, without marks.
+/// The last piece of a snapshot and a heartbeat have the same form, without marks.
 package struct LogSegment: Hashable, Sendable {
   package var origin: BackupOrigin
   package var marks: [LogMark]
@@ -49,9 +49,9 @@ package struct LogSegment: Hashable, Sendable {
     return contents
   }
 
-  package init(_ object: BackupObject, from store: any ObjectStore) throws(BackupError) {
-    let contents: [UInt8] = try object.read(from: store)
-    let malformed: BackupError = BackupError("the backup's object \(object.name) is malformed")
+  package init(_ object: BackupObject, stored: [UInt8]) throws(BackupError) {
+    let contents: [UInt8] = try object.unpack(stored)
+    let malformed: BackupError = BackupError("the backup's object \(object.name) is malformed", .damage)
     guard let end = contents.firstIndex(of: 10) else { throw malformed }
     let words: [Substring] = String(decoding: contents[..<end], as: UTF8.self).split(separator: " ")
     guard words.count >= 2 else { throw malformed }
@@ -61,7 +61,7 @@ package struct LogSegment: Hashable, Sendable {
       let steps: [Int64] = word.split(separator: ":").compactMap { Int64($0) }
       guard steps.count == 2 else { throw malformed }
       mark = LogMark(offset: mark.offset &+ steps[0], time: mark.time &+ steps[1])
-      guard (object.start...object.end).contains(mark.offset) else { throw malformed }
+      guard ((marks.last?.offset ?? object.start)...object.end).contains(mark.offset) else { throw malformed }
       marks.append(mark)
     }
     guard !object.isLog || Int64(bytes.count) == object.end - object.start else { throw malformed }

@@ -1,28 +1,26 @@
-/// Why a backup cannot be written or restored.
-package struct BackupError: Error, Hashable, Sendable, CustomStringConvertible {
-  package let description: String
-  package init(_ description: String) { self.description = description }
-}
-
-/// The place of a backup: a flat set of named objects. Calls block, and come from several threads.
-package protocol ObjectStore: Sendable {
-  /// The sizes by name. A place that does not exist yet is empty.
-  func list() throws(BackupError) -> [String: Int]
-  func read(_ name: String) throws(BackupError) -> [UInt8]
-  /// The object appears whole or not at all, and is durable when this returns.
-  func write(_ name: String, _ bytes: [UInt8]) throws(BackupError)
-  func remove(_ name: String) throws(BackupError)
-}
+package import TernBackup
+package import TernPersistence
 
 /// Objects as the files of a folder.
 package struct FolderStore: ObjectStore {
   private let fileSystem: any FileSystem
-  private let folder: String
+  let folder: String
   private static let objectBytesMax: Int = 256 << 20
 
   package init(_ fileSystem: any FileSystem, _ folder: String) {
     self.fileSystem = fileSystem
     self.folder = folder
+  }
+
+  /// Refuses what was probably not meant as a path. A backup in such a folder would be lost with the machine.
+  package init(_ fileSystem: any FileSystem, typed place: String, relativeTo directory: String) throws(BackupError) {
+    guard !place.prefix(while: { $0 != "/" }).contains(":"), !place.hasPrefix("~") else {
+      let remote: String = "tern-server reaches an object store as rclone:REMOTE:PATH, and a Swift program through a BackupStore"
+      throw BackupError(
+        "'\(place)' does not look like a folder. \(place.hasPrefix("~") ? "Give its whole path" : remote). If it is one, write './\(place)'"
+      )
+    }
+    self.init(fileSystem, FilePaths.join(directory, place))
   }
 
   package func list() throws(BackupError) -> [String: Int] {
@@ -56,7 +54,11 @@ package struct FolderStore: ObjectStore {
     try Self.fs { () throws(FileSystemError) in try fileSystem.remove(FilePaths.join(folder, name)) }
   }
 
-  package static func fs<T>(_ body: () throws(FileSystemError) -> T) throws(BackupError) -> T {
+  package func lacks(_ name: String) -> Bool {
+    do { return try fileSystem.status(of: FilePaths.join(folder, name)) == nil } catch { return false }
+  }
+
+  static func fs<T>(_ body: () throws(FileSystemError) -> T) throws(BackupError) -> T {
     do throws(FileSystemError) { return try body() } catch { throw BackupError(error.description) }
   }
 }

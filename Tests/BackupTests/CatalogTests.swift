@@ -1,49 +1,52 @@
-import TernEngine
+import BackupTrials
+import TernBackup
+import TernWire
 import Testing
 
-@testable import TernPersistence
-@testable import TernStorage
-
 /// Which objects of a backup make a moment, and which may go.
-@Suite struct BackupTests {
-  private let disk: MemoryFileSystem = MemoryFileSystem()
-  private var store: FolderStore { FolderStore(disk, "backup") }
+@Suite struct CatalogTests {
+  private let store = ModelStore()
   private let origin: BackupOrigin = BackupOrigin(replid: "id", cluster: "-")
 
-  private func run(_ generation: Int64 = 1, timeline: String = "t", source: String = "s", fork: Int64 = 0) -> BackupObject.Run {
-    BackupObject.Run(source: source, timeline: timeline, generation: generation, epoch: 0, fork: fork)
+  private func run(_ generation: Int64 = 1, timeline: String = "t", source: String = "s", fork: Int64 = 0, epoch: Int64 = 0)
+    -> BackupObject.Run
+  {
+    BackupObject.Run(source: source, timeline: timeline, generation: generation, epoch: epoch, fork: fork)
   }
 
   @discardableResult
   private func snapshot(_ text: String, at offset: Int64, second: Int64, _ run: BackupObject.Run) throws -> BackupObject {
     var object: BackupObject = BackupObject(run, .part, offsets: (offset, offset), times: (second * 1000, second * 1000))
-    try object.write(Array(text.utf8), to: store)
+    try store.write(object.name, object.pack(Array(text.utf8)))
     (object.kind, object.part) = (.snapshot, 1)
-    try object.write(LogSegment(origin: origin, marks: [], bytes: Array("|".utf8)).contents, to: store)
+    try store.write(object.name, object.pack(LogSegment(origin: origin, marks: [], bytes: Array("|".utf8)).contents))
     return object
   }
 
   /// Each letter is a transaction, one second after the one before it.
   @discardableResult
-  private func log(_ text: String, at offset: Int64, second: Int64, _ run: BackupObject.Run, _ kind: BackupObject.Kind = .log) throws
+  private func log(
+    _ text: String, at offset: Int64, second: Int64, _ run: BackupObject.Run, _ kind: BackupObject.Kind = .log, part: Int64 = 0
+  ) throws
     -> BackupObject
   {
     let count: Int64 = Int64(text.count)
     let marks: [LogMark] = (0..<count).map { LogMark(offset: offset + $0 + 1, time: (second + $0) * 1000) }
     let object: BackupObject = BackupObject(
-      run, kind, offsets: (offset, offset + count), times: (second * 1000, (second + count - 1) * 1000))
-    try object.write(LogSegment(origin: origin, marks: marks, bytes: Array(text.utf8)).contents, to: store)
+      run, kind, offsets: (offset, offset + count), times: (second * 1000, (second + count - 1) * 1000), part: part)
+    try store.write(object.name, object.pack(LogSegment(origin: origin, marks: marks, bytes: Array(text.utf8)).contents))
     return object
   }
 
+  private func heartbeat(at offset: Int64, second: Int64, part: Int64 = 0) throws {
+    let object = BackupObject(run(), .heartbeat, offsets: (offset, offset), times: (second * 1000, second * 1000), part: part)
+    try store.write(object.name, object.pack(LogSegment(origin: origin, marks: [], bytes: []).contents))
+  }
+
   private func restore(second: Int64? = nil, timeline: String? = nil) -> String {
-    do throws(BackupError) {
-      var text: String = ""
-      let plans: [RestorePlan] = try RestorePlan.all(BackupCatalog(try store.list()), moment: second.map { $0 * 1000 }, timeline: timeline)
-      _ = try plans.first?.read(from: store) { bytes, _ in text += String(decoding: bytes, as: UTF8.self) }
-      return text
-    } catch {
-      return "refused: \(error)"
+    switch store.restore(RestoreTarget(moment: second.map { $0 * 1000 }, timeline: timeline, now: 1_000_000)) {
+    case .success(let restored): String(decoding: restored.snapshot + restored.log, as: UTF8.self)
+    case .failure(let error): "refused: \(error)"
     }
   }
 
@@ -85,7 +88,7 @@ import Testing
     try store.remove(middle.name)
     #expect(restore().contains("lacks the log from offset 2 to 4; --restore-to 1970-01-01T00:00:12.000Z") && restore(second: 12) == "A|ab")
     try store.remove(try #require(Array(first.pieces).first).name)
-    #expect(restore(second: 12).contains("lacks the object"))
+    #expect(restore(second: 12).hasPrefix("refused"))
     try store.remove(first.name)
     #expect(restore().contains("has lost its snapshot"))
   }
@@ -116,7 +119,8 @@ import Testing
     try log("e", at: 0, second: 31, run(2, timeline: "u"))
     try store.write("notes.txt", [1])
     func prune(oldest: Int64, bytesMax: Int = 0) throws -> Int {
-      for object in BackupCatalog(try store.list()).obsolete(oldest: oldest * 1000, bytesMax: bytesMax) { try store.remove(object.name) }
+      let obsolete = store.catalog().obsolete(oldest: oldest * 1000, present: 1_000_000, bytesMax: bytesMax)
+      for object in obsolete.objects { try store.remove(object.name) }
       return try store.list().count
     }
     #expect(try prune(oldest: 19) == 10 && restore(second: 11) == "A|a")
@@ -127,35 +131,76 @@ import Testing
   @Test func `a merged segment and its parts give the same log`() throws {
     try snapshot("A", at: 0, second: 10, run())
     let parts: [BackupObject] = try [("ab", 0), ("cd", 2), ("ef", 4)].map { try log($0, at: $1, second: 11 + $1, run()) }
-    #expect(BackupCatalog(try store.list()).mergeable(before: 15_000) == [Array(parts.prefix(2))])
+    #expect(BackupCatalog(try store.list()).mergeable(now: 25_000) == [Array(parts.prefix(2))])
     try log("abcd", at: 0, second: 11, run())
     #expect(restore() == "A|abcdef")
     try store.remove(parts[0].name)
     #expect(restore() == "A|abcdef" && restore(second: 13) == "A|abc")
   }
 
-  @Test func `times are read as they are written, and names of other files are not objects`() {
-    var random: SplitMix64 = SplitMix64(seed: 5)
-    for _ in 0..<2000 {
-      let time: Int64 = Int64.random(in: 0..<250_000_000_000_000, using: &random)
-      #expect(Moment.parse(Moment.text(time)) == time)
-      var name: [UInt8] = Array(BackupObject(run(), .log, offsets: (1, time), times: (time, time)).name.utf8)
-      name[Int.random(in: name.indices, using: &random)] = UInt8.random(in: 32..<127, using: &random)
-      let text: String = String(decoding: name, as: UTF8.self)
-      #expect(BackupObject(name: text)?.name ?? text == text)
-    }
-    #expect(Moment.parse("2026-12-26T11:30:00.5+01:30") == 1_798_279_200_500 && Moment.parse("2026-12-26t10:00:00z") == 1_798_279_200_000)
-    for text in ["", "2026-02-30T10:00:00Z", "2026-12-26T10:00:00", "2026-12-26", "2026-12-26T24:00:00Z", "2026-12-26T10:00:00Zx"] {
-      #expect(Moment.parse(text) == nil, "\(text)")
-    }
+  @Test func `a cut last segment is left out, unless a heartbeat says that it was whole`() throws {
+    try snapshot("A", at: 0, second: 10, run())
+    try log("ab", at: 0, second: 11, run())
+    let last = try log("cd", at: 2, second: 13, run())
+    store.objects[last.name]?.removeLast()
+    #expect(restore() == "A|ab" && store.catalog().timelines.map(\.periods) == [[10_000...12_000]])
+    try heartbeat(at: 4, second: 20)
+    #expect(restore().contains("\(last.name) is damaged"))
   }
 
-  @Test func `the checksum does not depend on how its input is divided`() {
-    let bytes: [UInt8] = (0..<100).map { $0 &* 37 }
-    for split in bytes.indices {
-      var hash: XXHash32 = XXHash32(seed: 7)
-      for part in [bytes[..<(split / 2)], bytes[(split / 2)..<split], bytes[split...]] { part.withUnsafeBytes { hash.update($0) } }
-      #expect(hash.value == bytes.withUnsafeBytes { XXHash32.hash($0, seed: 7) })
+  @Test func `a moment in the future, or long after a writer has fallen silent, is refused`() throws {
+    try snapshot("A", at: 0, second: 10, run())
+    try log("ab", at: 0, second: 11, run())
+    // Format 3 has no heartbeats.
+    #expect(restore(second: 900) == "A|ab")
+    try heartbeat(at: 2, second: 100)
+    #expect(restore(second: 150) == "A|ab" && restore(second: 900).contains("The last moment is 1970-01-01T00:01:40.000Z"))
+    try heartbeat(at: 2, second: 104, part: BackupObject.released)
+    #expect(restore(second: 900) == "A|ab" && restore(second: 1001).contains("is in the future"))
+  }
+
+  @Test func `a transaction is restored whole or not at all, however many segments it has`() throws {
+    try snapshot("A", at: 0, second: 10, run())
+    let open = BackupObject(run(), .log, offsets: (0, 2), times: (12_000, 12_000), part: BackupObject.Form.open.rawValue)
+    try store.write(open.name, open.pack(LogSegment(origin: origin, marks: [], bytes: Array("xx".utf8)).contents))
+    #expect(restore() == "A|")
+    try log("xa", at: 2, second: 12, run())
+    #expect((11...13).map { restore(second: $0) } == ["A|", "A|xxx", "A|xxxa"])
+  }
+
+  @Test func `moments within a segment without times are not claimed`() throws {
+    try snapshot("A", at: 0, second: 10, run())
+    try log("a", at: 0, second: 11, run())
+    try log("b", at: 1, second: 50, run(2, fork: 1), part: BackupObject.Form.untimed.rawValue)
+    #expect(store.catalog().timelines.map(\.periods) == [[10_000...11_000, 50_000...50_000]])
+    #expect(restore(second: 30).contains("does not cover") && restore(second: 50) == "A|ab")
+  }
+
+  @Test func `a new leader of a quorum does not hide what its predecessor has written after its fork`() throws {
+    try snapshot("A", at: 0, second: 10, run(epoch: 1))
+    try log("abcd", at: 0, second: 11, run(epoch: 1))
+    try log("b", at: 1, second: 12, run(2, fork: 1, epoch: 2))
+    #expect(restore() == "A|abcd")
+  }
+
+  @Test func `a snapshot from a clock that was behind does not make later moments old`() throws {
+    try snapshot("A", at: 0, second: 500, run())
+    try snapshot("B", at: 0, second: 1, run(2, timeline: "u"))
+    try snapshot("C", at: 0, second: 506, run(3, timeline: "v"))
+    #expect(store.catalog().obsolete(oldest: 400_000, present: 600_000, bytesMax: 0).objects.isEmpty)
+    #expect(store.catalog().obsolete(oldest: 550_000, present: 600_000, bytesMax: 0).objects.count == 4)
+  }
+
+  @Test func `names of other files are not objects`() {
+    var random = SplitMix64(seed: 5)
+    for _ in 0..<2000 {
+      let time = Int64.random(in: 0..<250_000_000_000_000, using: &random)
+      let object = BackupObject(run(), .log, offsets: (0, time), times: (time, time))
+      #expect(BackupObject(name: object.name) == object)
+      var name = Array(object.name.utf8)
+      name[Int.random(in: name.indices, using: &random)] = UInt8.random(in: 32..<127, using: &random)
+      let text = String(decoding: name, as: UTF8.self)
+      #expect(BackupObject(name: text)?.name ?? text == text)
     }
   }
 }

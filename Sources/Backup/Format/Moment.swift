@@ -1,0 +1,117 @@
+import TernWire
+
+/// Times as people write them, and as milliseconds since 1970.
+package enum Moment {
+  /// `2026-12-26T10:00:00.000Z`
+  package static func text(_ milliseconds: Int64) -> String { CivilTime(milliseconds: milliseconds).utcText }
+
+  /// Accepts RFC 3339 and its usual variants, seconds since 1970, the format of the log, and `10m ago`.
+  ///
+  /// - Parameter localOffset: the seconds by which the log's times are east of Greenwich at a given time
+  package static func parse(_ given: String, now: Int64, localOffset: (Int64) -> Int64) throws(BackupError) -> Int64 {
+    let words: [Substring] = given.uppercased().split(whereSeparator: \.isWhitespace)
+    if words.last == "AGO", let seconds = TimeSpan.seconds(words.dropLast().joined().utf8), seconds < now / 1000 {
+      return now - seconds * 1000
+    }
+    let whole: Reader = Reader(rest: Array(words.joined(separator: " ").utf8)[...])
+    var reader: Reader = whole
+    if let seconds = reader.number(digits: 9...11) {
+      let time: Int64 = seconds * 1000 + reader.fraction()
+      if reader.rest.isEmpty { return time }
+    }
+    reader = whole
+    if let midnight = reader.numericDate(), let time = reader.timeOfDay() {
+      guard !reader.rest.isEmpty else { throw BackupError("'\(given)' has no time zone: add Z for UTC, or an offset such as +01:00") }
+      if let offset = reader.zone() { return midnight + time - offset }
+    }
+    reader = whole
+    if let midnight = reader.logDate(), let time = reader.timeOfDay() {
+      let local: Int64 = midnight + time
+      if let offset = reader.zone() { return local - offset }
+      // Around a change of daylight saving time, the offsets of the day before and after differ.
+      let offsets: Set<Int64> = Set([-1, 1].map { localOffset(local + $0 * 86_400_000) }).filter { localOffset(local - $0 * 1000) == $0 }
+      if reader.rest.isEmpty {
+        guard offsets.count == 1, let offset = offsets.first else {
+          throw BackupError("the clocks were changed at '\(given)': add a time zone, such as +01:00")
+        }
+        return local - offset * 1000
+      }
+    }
+    throw BackupError("'\(given)' is not a time like 2026-12-26T10:00:00Z or '10m ago', or its zone is not Z, UTC or an offset")
+  }
+
+  /// Reads upper-case text. Results are milliseconds.
+  private struct Reader {
+    var rest: ArraySlice<UInt8>
+
+    private static let months: [String] = ["JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"]
+
+    mutating func skip(_ texts: String...) -> Bool {
+      guard let text = texts.first(where: { rest.starts(with: $0.utf8) }) else { return false }
+      rest = rest.dropFirst(text.utf8.count)
+      return true
+    }
+
+    mutating func number(digits: ClosedRange<Int> = 2...2) -> Int64? {
+      let part: ArraySlice<UInt8> = rest.prefix(digits.upperBound).prefix { (48...57).contains($0) }
+      guard digits.contains(part.count) else { return nil }
+      rest = rest.dropFirst(part.count)
+      return part.reduce(0) { $0 * 10 + Int64($1 - 48) }
+    }
+
+    mutating func fraction() -> Int64 {
+      guard skip(".", ",") else { return 0 }
+      var sum: Int64 = 0
+      var weight: Int64 = 100
+      while let digit = number(digits: 1...1) {
+        sum += digit * weight
+        weight /= 10
+      }
+      return sum
+    }
+
+    /// `2026-12-26T`
+    mutating func numericDate() -> Int64? {
+      guard let year = number(digits: 4...4), skip("-"), let month = number(), skip("-"), let day = number(), skip("T", " ") else {
+        return nil
+      }
+      return Self.midnight(year, month, day)
+    }
+
+    /// `26 DEC 2026 `
+    mutating func logDate() -> Int64? {
+      guard let day = number(digits: 1...2), let month = Self.months.firstIndex(where: { skip(" \($0) ") }),
+        let year = number(digits: 4...4), skip(" ")
+      else { return nil }
+      return Self.midnight(year, Int64(month + 1), day)
+    }
+
+    mutating func timeOfDay() -> Int64? {
+      guard let hour = number(), skip(":"), let minute = number(), let second = skip(":") ? number() : 0, hour < 24, minute < 60,
+        second < 60
+      else { return nil }
+      return ((hour * 60 + minute) * 60 + second) * 1000 + fraction()
+    }
+
+    /// The zone must end the text. If it does not, nothing is consumed.
+    func zone() -> Int64? {
+      var zone: Reader = self
+      _ = zone.skip(" ")
+      if zone.skip("Z", "UTC", "GMT") { return zone.rest.isEmpty ? 0 : nil }
+      let sign: Int64 = zone.rest.first == UInt8(ascii: "-") ? -1 : 1
+      guard zone.skip("+", "-"), let hours = zone.number(), let minutes = zone.skip(":") || !zone.rest.isEmpty ? zone.number() : 0,
+        zone.rest.isEmpty, hours < 24, minutes < 60
+      else { return nil }
+      return sign * (hours * 60 + minutes) * 60_000
+    }
+
+    /// Searches near an estimate, so that there is only one calendar.
+    private static func midnight(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64? {
+      let estimate: Int64 = (year - 1970) * 146_097 / 400 + (month - 1) * 61 / 2 + day
+      return (estimate - 8...estimate + 8).map { $0 * 86_400_000 }.first {
+        let time: CivilTime = CivilTime(milliseconds: $0)
+        return (time.year, time.month, time.day) == (year, month, day)
+      }
+    }
+  }
+}

@@ -1,0 +1,23 @@
+import BackupTrials
+import TernBackup
+import Testing
+
+@Suite struct TrialTests {
+  @Test(arguments: UInt64(1)...4) func `the backup keeps its promises through random faults`(_ seed: UInt64) {
+    let report = BackupTrial.run(seed: seed)
+    #expect(report.violations == [] && report.restores > 50)
+  }
+
+  @Test func `claims survive their file, and only count for the data that made them`() throws {
+    let text = "398d200f87398501\nclaims\nt 7 open new old\n"
+    let claims = BackupClaims(text: text)
+    #expect(claims.text == text && claims.haveWritten(("old", 5)) && !claims.haveWritten(("other", 5)))
+    func closed(at loaded: BackupClaims.Position?, from text: String = text) -> Substring? {
+      var claims = BackupClaims(text: text)
+      claims.close(at: loaded, hasFiles: loaded != nil)
+      return claims.text.split(separator: "\n").dropFirst(2).first
+    }
+    #expect(closed(at: ("old", 5)) == "t 7 5 old" && closed(at: ("other", 5)) == nil && closed(at: nil) == nil)
+    #expect(closed(at: ("any", 5), from: "398d200f87398501") == "* 0 5 any")
+  }
+}
