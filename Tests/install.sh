@@ -15,7 +15,7 @@ if [ "$(uname)" != Linux ] || [ "$(id -u)" != 0 ] || ! unshare --net --mount --p
   exit 0
 fi
 if [ -z "${TERN_CONTAINED:-}" ]; then
-  need_packages busybox-static binutils ca-certificates iproute2 redis-tools dpkg-dev python3
+  need_packages busybox-static binutils ca-certificates iproute2 rclone redis-tools dpkg-dev python3
   binaries=${1:-}
   if [ -z "$binaries" ]; then
     need_swift
@@ -130,6 +130,12 @@ eventually 30 grows "$second"
 join_again "$primary"
 eventually 60 follows "$primary"
 echo "master was redis-0, then $primary, then $second"
+
+note "the image has what a backup to an object store needs"
+inside_of "$second" sh -c 'tern-server --port 0 --unixsocket /data/b.sock --save "" --tern-backup-dir rclone::local:/data/b >/dev/null &
+  for try in $(seq 100); do redis-cli -s /data/b.sock set a 1 >/dev/null 2>&1 && break; sleep 0.1; done
+  for try in $(seq 300); do redis-cli -s /data/b.sock info persistence | grep -q tern_backup_status:ok && break; sleep 0.1; done
+  kill $! && wait && TMPDIR=/data tern-server --restore-check rclone::local:/data/b' || broken "a backup through rclone cannot be restored"
 
 note "process 1 removes orphans"
 inside_of "$second" sh -c 'sleep 0.2 & sleep 0.2 & exit'

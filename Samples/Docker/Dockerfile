@@ -1,4 +1,4 @@
-# An image with tern-server, also under Redis's names, and redis-cli. From the root of this repository:
+# An image with tern-server, also under Redis's names, redis-cli, and rclone for backups. From the root of this repository:
 #
 #   docker build -t tern -f Samples/Docker/Dockerfile .
 #   docker run -d --name tern -p 6379:6379 -v tern:/data tern
@@ -7,7 +7,7 @@
 # The compose files in this folder start clusters.
 FROM swift:6.3.1-bookworm AS build
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends busybox-static ca-certificates liblz4-dev libssl3 pkg-config redis-tools \
+  && apt-get install -y --no-install-recommends busybox-static ca-certificates liblz4-dev libssl3 pkg-config rclone redis-tools \
   && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY . .
