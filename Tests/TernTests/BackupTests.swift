@@ -164,6 +164,17 @@ private final class MemoryStore: BackupStore {
     #expect(FileManager.default.fileExists(atPath: home.file("copy/tern-aside")) == restores)
   }
 
+  @Test func `a staging copy does not take over when an idle production restarts`() async throws {
+    let store: MemoryStore = MemoryStore()
+    let production: Node = try started { $0.backup = .init(to: .store(store)) }
+    try await awaitBackup(production)
+    let staging: Node = try started { $0.backup = .init(to: .store(store), restoresWhenEmpty: true) }
+    try await waitUntil("a second of watching") { try staging.figures["tern.backup.lag.seconds"] ?? 0 > 0 }
+    production.stop()
+    try await waitUntil("a refusal") { try info(staging).contains("another node has gone on writing it") }
+    staging.stop()
+  }
+
   @Test func `a read-only node shows a moment beside the running one, with its configuration`() async throws {
     let (store, directory): (MemoryStore, TemporaryDirectory) = (MemoryStore(), try TemporaryDirectory())
     let node: Node = try started(directory) { $0.backup = .init(to: .store(store)) }

@@ -65,6 +65,8 @@ package struct BackupObject: Hashable, Sendable {
   package static let temporarySuffix: String = ".tmp"
   /// The `part` of a heartbeat whose writer has stopped.
   package static let released: Int64 = 1
+  /// The same, if it has become a replica.
+  static let demoted: Int64 = 2
   private static let contentBytesMax: Int = 256 << 20
 
   package init(_ run: Run, _ kind: Kind, offsets: (Int64, Int64), times: (Int64, Int64), part: Int64 = 0) {
@@ -102,7 +104,8 @@ package struct BackupObject: Hashable, Sendable {
 
   package var isLog: Bool { kind == .log || kind == .early }
   package var form: Form? { isLog ? Form(rawValue: part % 4) : nil }
-  package var isRelease: Bool { kind == .heartbeat && part == Self.released }
+  package var isRelease: Bool { kind == .heartbeat && part >= Self.released }
+  var isDemotion: Bool { kind == .heartbeat && part == Self.demoted }
   /// Writers of format 3 leave no sign of life while nothing changes.
   var hasRegularWriter: Bool { kind == .heartbeat || isLog && part >= 4 }
 

@@ -50,7 +50,7 @@ final class Shipper {
     hasDrained = true
     if ship(upTo: end, includesIdle: true) { return }
     guard session.turn.epoch == 0, session.hasSnapshot, !session.isOver else { return session.isOver = true }
-    beat(at: session.turn.now, part: BackupObject.released)
+    beat(at: session.turn.now, part: session.isLeading ? BackupObject.released : BackupObject.demoted)
   }
 
   private func confirm() {

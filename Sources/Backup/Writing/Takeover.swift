@@ -11,14 +11,21 @@ final class Takeover {
     case begin(BackupSession)
   }
 
+  /// What this node has seen of the last writer during one turn.
+  private struct Watch {
+    let turn: Int
+    let began: (steady: Int64, wall: Int64)
+    var tip: BackupObject
+    var changedAt: Int64
+    /// The writer has gone on beside this node. So this node is not its successor, even if it stops later.
+    var isRival: Bool = false
+  }
+
   private let node: any BackupNode
   private let plants: BackupPlants
   private var claims: BackupClaims
   private var random: SplitMix64
-  /// The tip that another node has written, and when it was first and last seen to change.
-  private var watch: (turn: Int, tip: BackupObject, since: Int64, changedAt: Int64)?
-  /// The run of a node that went on writing beside this one.
-  private var rival: BackupObject.Run?
+  private var watch: Watch?
   /// This process's latest runs.
   private var ownRuns: [BackupObject.Run] = []
 
@@ -26,10 +33,8 @@ final class Takeover {
   static let silence: Int64 = 7000
   /// For the last segments of a leader that has handed over.
   private static let handover: Int64 = 3000
-  /// A writer that is still alive after this long is not about to stop.
+  /// For a primary whose replica has been promoted to learn of that, and for late uploads.
   private static let overlap: Int64 = 10_000
-  /// The same for a primary whose replica has been promoted. It may be cut off from those who would tell it.
-  private static let overlapAfterPromotion: Int64 = 600_000
   /// After a longer pause, one of the clocks is probably wrong.
   private static let pauseMax: Int64 = 180 * 86_400_000
 
@@ -61,23 +66,22 @@ final class Takeover {
     let ways: String =
       "Start with an empty directory and --restore, or choose another tern-backup-dir. "
       + "To make this node's data the latest state instead: CONFIG SET tern-backup-replaces \(newest.name)"
-    guard relation != .unrelated else { return .refuse("its place has the backup of another node or cluster (\(tip.run.source)). \(ways)") }
+    let watch: Watch = observe(tip, turn, isPromoted: isPromoted, now: place.calls.steady)
+    let isForeign: Bool = relation == .unrelated && claims.source != tip.run.source
+    guard !isForeign else { return .refuse("its place has the backup of another node or cluster (\(tip.run.source)). \(ways)") }
+    let quiet: Int64 = askedAt - watch.changedAt
+    let mustWatch: Bool = !isFellow && !isOwn && !plants.has(.ignoresLivingWriter)
+    if mustWatch, watch.isRival, !(isPromoted && tip.isDemotion) {
+      claims.giveUp(tip.run)
+      try node.store(claims)
+      return .refuse("another node has gone on writing it. \(ways)")
+    }
     // A failover without a quorum loses the last writes by design.
-    guard relation != .behind || isPromoted || plants.has(.takesOverWhenBehind) else {
-      return .refuse("it has later writes than this node. \(ways)")
+    guard relation != .unrelated, relation != .behind || isPromoted || plants.has(.takesOverWhenBehind) else {
+      return .refuse("it has writes that this node lacks. \(ways)")
     }
-    let quiet: Int64 = observe(tip, turn, askedAt: askedAt, now: place.calls.steady)
-    if isFellow || isOwn {
-      guard relation == .continues || isOwn || quiet >= Self.handover else { return .wait }
-    } else if !plants.has(.ignoresLivingWriter) {
-      if let watch, watch.changedAt - watch.since > (isPromoted ? Self.overlapAfterPromotion : Self.overlap), rival != tip.run {
-        rival = tip.run
-        claims.giveUp(tip.run)
-        try node.store(claims)
-      }
-      guard rival != tip.run else { return .refuse("another node has gone on writing it. \(ways)") }
-      guard tip.isRelease || quiet >= Self.silence else { return .wait }
-    }
+    if mustWatch, !tip.isRelease, quiet < Self.silence { return .wait }
+    if isFellow, !isOwn, relation != .continues, quiet < Self.handover { return .wait }
     let hasPlausibleTime: Bool = (-BackupCatalog.clockTolerance...Self.pauseMax).contains(turn.now - tip.lastTime)
     let continues: Bool =
       relation == .continues && !newest.snapshots.isEmpty && hasPlausibleTime && node.journal(\.needsTimeline) == false
@@ -98,12 +102,16 @@ final class Takeover {
     return relation == .continues && node.log(start..<tip.end) ?? proof.tail != proof.tail ? .behind : relation
   }
 
-  /// Returns for how long the tip has certainly not changed.
-  private func observe(_ tip: BackupObject, _ turn: BackupTurn, askedAt: Int64, now: Int64) -> Int64 {
-    let before: (turn: Int, tip: BackupObject, since: Int64, changedAt: Int64)? = watch?.turn == turn.number ? watch : nil
-    if let before, before.tip == tip { return askedAt - before.changedAt }
-    watch = (turn.number, tip, before?.since ?? now, now)
-    return 0
+  private func observe(_ tip: BackupObject, _ turn: BackupTurn, isPromoted: Bool, now: Int64) -> Watch {
+    var seen: Watch = Watch(turn: turn.number, began: (now, turn.now), tip: tip, changedAt: now)
+    if let watch, watch.turn == turn.number { seen = watch }
+    if seen.tip != tip {
+      seen.tip = tip
+      seen.changedAt = now
+      if now - seen.began.steady > Self.overlap || !isPromoted && tip.lastTime > seen.began.wall { seen.isRival = true }
+    }
+    watch = seen
+    return seen
   }
 
   private func begin(

@@ -32,11 +32,18 @@ extension PersistenceDriver {
       if configuration.appendonly { continueLog = try loadAOF(configuration) } else { try loadRDB(configuration) }
     }
     var restored: BackupClaims?
-    if let restoration { restored = try restore(restoration, configuration, ownFile: ownFile) }
+    let objection: String? = try restoration.flatMap { restoration throws(StartError) in
+      try self.objection(restoration, configuration, ownFile: ownFile)
+    }
+    if let restoration, objection == nil { restored = try restore(restoration, configuration) }
     if restored == nil, !configuration.backup.restoresReadOnly {
       try load()
       let position: BackupClaims.Position? = core.get(nil, \.loadedPosition)
       if let restoration, let position { restored = try restoreIfOutdated(position, claims, restoration, configuration) }
+      if let restoration, let objection, restored == nil {
+        core.log(
+          configuration.backup.restoreTo.isEmpty ? .notice : .warning, "Nothing is restored from \(restoration.place), since \(objection)")
+      }
       claims.close(at: position, hasFiles: ownFile != nil)
     }
     do throws(BackupError) { try file.write(restored ?? claims) } catch { core.log(.warning, "\(error)") }
@@ -64,17 +71,22 @@ extension PersistenceDriver {
 
   // MARK: an empty node
 
-  /// Returns nil if nothing is restored.
-  private func restore(_ restoration: Restoration, _ configuration: Configuration, ownFile: String?) throws(StartError) -> BackupClaims? {
+  /// A moment that cannot be read is an error now, and not only on the day when it is needed.
+  private func objection(_ restoration: Restoration, _ configuration: Configuration, ownFile: String?) throws(StartError) -> String? {
+    do throws(BackupError) {
+      _ = try configuration.backup.target(now: core.now())
+    } catch {
+      throw StartError("Cannot restore from \(restoration.place): \(error)")
+    }
+    if let ownFile { return "this node has data: \(ownFile)" }
+    if configuration.replicaof.address != nil { return "this node is a replica" }
+    return restoration.livingMember().map { "the cluster is alive at \($0)" }
+  }
+
+  /// Returns nil if there is no backup yet.
+  private func restore(_ restoration: Restoration, _ configuration: Configuration) throws(StartError) -> BackupClaims? {
     do throws(BackupError) {
       let target: RestoreTarget = try configuration.backup.target(now: core.now())
-      let objection: String? =
-        ownFile.map { "this node has data: \($0)" } ?? configuration.replicaof.address.map { _ in "this node is a replica" }
-        ?? restoration.livingMember().map { "the cluster is alive at \($0)" }
-      if let objection {
-        core.log(.notice, "Nothing is restored from \(restoration.place), since \(objection)")
-        return nil
-      }
       let path: String? = (restoration.store as? FolderStore)?.folder
       let isFile: Bool = path.flatMap { try? fileSystem.status(of: $0) }?.isDirectory == false
       let catalog: BackupCatalog? = isFile ? nil : try BackupRunner(restoration.store, isCancelled: isCancelled).survey()
@@ -84,9 +96,10 @@ extension PersistenceDriver {
           return BackupClaims()
         }
         guard target.moment != nil || restoration.place != configuration.backup.directory else {
-          core.log(.notice, "There is no backup in \(restoration.place) yet. The node starts empty.")
+          core.log(.warning, "There is no backup in \(restoration.place) yet. The node starts empty.")
           return nil
         }
+        if let path, (try? fileSystem.status(of: path)) == nil { throw BackupError("\(path) does not exist") }
       }
       return try load(try fetch(target, restoration, configuration), restoration, configuration)
     } catch {

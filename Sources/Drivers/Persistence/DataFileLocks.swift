@@ -28,6 +28,7 @@ final class DataFileLocks: @unchecked Sendable {
 
   /// Does nothing if this node already has the lock.
   func lock(_ part: Part, _ configuration: Configuration) throws(StartError) {
+    guard !configuration.backup.restoresReadOnly else { throw StartError("A node with tern-restore-read-only writes no files") }
     let directory = configuration.dataDirectory
     let names = part.names(configuration)
     let path = FilePaths.join(directory, ".\(names.joined(separator: ".")).lock")
