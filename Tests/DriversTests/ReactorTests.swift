@@ -63,7 +63,9 @@ import Testing
     let reactor = Self.reactor(usesPoll)
     let listener = try Echo.listen(reactor)
     let port = try #require(listener.port)
-    let sent = (0..<(9 << 20)).map { UInt8(truncatingIfNeeded: $0 &* 31) }
+    // As text, since a loop over nine million bytes takes a minute under emulation. The pattern's length is odd.
+    let text = String(repeating: (1...100).map { "\($0)" }.joined() + ".", count: 49_000)
+    let sent = Array(text.utf8)
     let got = Received()
     let end = EndSignal()
     reactor.execute {
@@ -81,7 +83,8 @@ import Testing
     end.wait()
     reactor.stop()
     #expect(got.isSent)
-    #expect(got.bytes == sent)
+    let isSame = String(decoding: got.bytes, as: UTF8.self) == text
+    #expect(isSame)
   }
 
   @Test func `a connection that cannot be had says why, and not at once`() throws {
