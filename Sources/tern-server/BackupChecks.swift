@@ -21,7 +21,7 @@ enum BackupChecks {
         let check: RestoreCheck = RestoreCheck(databases: configuration.databases, modules: ServerProgram.modules)
         let target: RestoreTarget = try configuration.backup.target(now: HostClock.system.wallMilliseconds())
         let outcome: BackupReader.Outcome = try BackupRunner(try store(at: configuration.backup.restore)).read(
-          target, into: check, say: say)
+          target, into: check, say: { say($1) })
         say("The backup can be restored. Its last change is from \(Moment.text(outcome.time)).")
       } catch {
         throw BackupError("The backup in \(configuration.backup.restore) cannot be restored: \(error)")

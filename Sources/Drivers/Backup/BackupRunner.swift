@@ -1,5 +1,5 @@
 package import TernBackup
-internal import TernEngine
+package import TernEngine
 internal import TernNode
 
 /// Runs the requests of the backup's state machines, each on a thread of its own. So a call that hangs delays no other.
@@ -45,7 +45,8 @@ package final class BackupRunner: Sendable {
   ///   - say: gets warnings, and the progress every few seconds
   ///   - moved: gets the progress in bytes, often
   package func read(
-    _ target: RestoreTarget, into sink: any RestoreSink, say: (String) -> Void, moved: (_ done: Int, _ total: Int) -> Void = { _, _ in }
+    _ target: RestoreTarget, into sink: any RestoreSink, say: (LogLevel, String) -> Void,
+    moved: (_ done: Int, _ total: Int) -> Void = { _, _ in }
   ) throws(BackupError) -> BackupReader.Outcome {
     var reader: BackupReader?
     let startedAt: Int64 = FileClock.monotonicMilliseconds
@@ -59,9 +60,9 @@ package final class BackupRunner: Sendable {
       moved(done, total)
       guard elapsed - saidAt >= 3000 else { return }
       saidAt = elapsed
-      say("Reading the backup: \(WorkProgress(done: Int64(done), total: Int64(total), milliseconds: elapsed).text)")
+      say(.notice, "Reading the backup: \(WorkProgress(done: Int64(done), total: Int64(total), milliseconds: elapsed).text)")
     }
-    for name in outcome.damaged { say("The backup's object \(name) is damaged or cut, and was passed over") }
+    for name in outcome.damaged { say(.warning, "The backup's object \(name) is damaged or cut, and was passed over") }
     return outcome
   }
 

@@ -161,7 +161,7 @@ extension PersistenceDriver {
       : FetchedBackup(MemoryFileSystem(), "temp-restore")
     var announced: Int = -1
     fetched.outcome = try BackupRunner(restoration.store, isCancelled: isCancelled).read(target, into: fetched) {
-      core.log(.warning, $0)
+      core.log($0, $1)
     } moved: { done, total in
       core {
         if announced != total { $0.beginLoading(totalBytes: Int64(total), now: core.now()) }
