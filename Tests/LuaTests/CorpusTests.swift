@@ -16,10 +16,6 @@ struct CorpusTests {
     var machine = try Machine()
     let actual = machine.run(program).split(separator: "\n", omittingEmptySubsequences: false)
     for (line, (expected, actual)) in zip(expected, actual).enumerated() where expected != actual {
-      #if arch(arm64)
-        // The processor chooses the sign of a new NaN, and under emulation lua5.1 runs on another one.
-        if expected.replacing("-nan", with: "nan") == actual.replacing("-nan", with: "nan") { continue }
-      #endif
       Issue.record("line \(line + 1) is \(actual), not \(expected)")
       break
     }

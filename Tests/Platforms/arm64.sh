@@ -14,7 +14,7 @@ resources=$system/usr/libexec/swift/lib/swift
 products=$work/build/release
 
 unpack() {
-  need_packages qemu-user lua5.1
+  need_packages qemu-user
   [ ! -e "$system/complete" ] || return 0
   note "unpacking the libraries for arm64"
   dpkg --add-architecture arm64
@@ -24,7 +24,7 @@ unpack() {
   gcc=$(g++ -dumpversion)
   (cd "$work/packages" && apt-get download -qq linux-libc-dev swiftlang-dev \
     {swiftlang,libswiftlang,libc6,libc6-dev,libstdc++6,"libstdc++-$gcc-dev",libgcc-s1,"libgcc-$gcc-dev",liblz4-1,liblz4-dev}:arm64 \
-    {libssl3t64,libzstd1,zlib1g,libxxhash0,libxxhash-dev}:arm64)
+    {libssl3t64,libzstd1,zlib1g,libxxhash0,libxxhash-dev,lua5.1,libreadline8t64,libtinfo6}:arm64)
   for package in "$work"/packages/*.deb; do
     dpkg-deb --fsys-tarfile "$package" | tar -x -C "$system" --exclude '*/swift/bin/*' --exclude '*/host/*' --exclude '*/embedded/*' \
       --exclude '*/pm/*' --exclude '*lldb*' --exclude '*sourcekit*'
@@ -41,10 +41,12 @@ unpack() {
 # Programs start the ones beside them, so each name is a script that runs its program under qemu. The processor is that of
 # common cloud machines; qemu's default one has pointer authentication, which is slow to emulate.
 wrap() {
-  local program
+  local path program
   mkdir -p "$work/bin"
-  for program in $(find "$products/" -maxdepth 1 -type f -executable -printf '%f\n'); do
-    ln -f "$products/$program" "$work/bin/$program.arm64"
+  # The oracle for Lua is arm64 code too, since the processor chooses the sign of a NaN.
+  for path in $(find "$products/" -maxdepth 1 -type f -executable) "$system/usr/bin/lua5.1"; do
+    program=$(basename "$path")
+    ln -f "$path" "$work/bin/$program.arm64"
     # shellcheck disable=SC2016
     printf '#!/bin/sh\nexec qemu-aarch64 -cpu neoverse-n1 -L "%s" -E LD_LIBRARY_PATH="%s" "$0.arm64" "$@"\n' "$system" "$resources/linux" >"$work/bin/$program"
     chmod +x "$work/bin/$program"
@@ -59,7 +61,7 @@ case ${1:-} in
     TERN_LINKER=/usr/libexec/swift/bin/ld.lld swift_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \
       -Xswiftc -sdk -Xswiftc "$system" -Xswiftc -resource-dir -Xswiftc "$resources" -Xswiftc -Xfrontend -Xswiftc -sil-verify-none --build-tests
     wrap ;;
-  test) "$work/bin/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
+  test) PATH=$work/bin:$PATH "$work/bin/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
   failover) "$work/bin/ThreeNodeCluster" --kill-master "${@:2}" ;;
   *) fail "Say build, test or failover." ;;
 esac
