@@ -29,7 +29,7 @@ package struct JoinList: SpecialSetting, Equatable {
   mutating func assign(_ arguments: [[UInt8]], _ context: AssignmentContext) throws(ConfigurationReason) {
     let names: [ArraySlice<UInt8>] = arguments.flatMap { $0.split { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: " ") } }
     guard names.count <= 64 else { throw ConfigurationReason("more than 64 names") }
-    guard !names.isEmpty || arguments == [[]] else { throw ConfigurationReason("it names no instance") }
+    guard !names.isEmpty || arguments.allSatisfy(\.isEmpty) else { throw ConfigurationReason("it names no instance") }
     entries = []
     for argument in names {
       let entry: String = Directive.lowercased(argument)

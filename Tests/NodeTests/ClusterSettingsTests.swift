@@ -31,7 +31,7 @@ import Testing
     let addresses: [String] = configuration.membership.join.addresses(port: 1).map { "\($0.host) \($0.port)" }
     #expect(addresses == ["desk.internal 1", "10.0.0.1 7000", "::1 1", "::2 1", "::3 7001"])
     #expect(configuration.ternDurability == .quorum && configuration.membersElect)
-    for entry in ["desk:0", "desk:port", "a,b"] {
+    for entry in ["desk:0", "desk:port", "a/b"] {
       #expect(throws: ConfigurationError.self) { try announced("tern-join " + entry) }
     }
   }
