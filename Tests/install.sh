@@ -132,7 +132,7 @@ eventually 60 follows "$primary"
 echo "master was redis-0, then $primary, then $second"
 
 note "the image has what a backup to an object store needs"
-inside_of "$second" sh -c 'tern-server --port 0 --unixsocket /data/b.sock --save "" --tern-backup-dir rclone::local:/data/b >/dev/null &
+inside_of "$second" sh -c 'cd /data || exit; tern-server --port 0 --unixsocket /data/b.sock --save "" --tern-backup-dir rclone::local:/data/b >/dev/null &
   for try in $(seq 100); do redis-cli -s /data/b.sock set a 1 >/dev/null 2>&1 && break; sleep 0.1; done
   for try in $(seq 300); do redis-cli -s /data/b.sock info persistence | grep -q tern_backup_status:ok && break; sleep 0.1; done
   kill $! && wait && TMPDIR=/data tern-server --restore-check rclone::local:/data/b' || broken "a backup through rclone cannot be restored"

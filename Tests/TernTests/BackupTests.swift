@@ -132,9 +132,10 @@ private final class MemoryStore: BackupStore {
     #expect(try restored("key", from: .store(store)) == "two")
     let timeline: String = try #require(try await BackupLocation.store(store).periods().last).timeline
     #expect(try info(staging).contains("tern-backup-replaces \(timeline)"))
-    _ = try staging.command("CONFIG", "SET", "tern-backup-replaces", timeline)
-    try await waitUntil("the takeover") { try info(staging).contains("tern_backup_status:ok") }
     staging.stop()
+    let successor: Node = try started { ($0.backup, $0.text) = (.init(to: .store(store)), "tern-backup-replaces \(timeline)") }
+    try await waitUntil("the takeover") { try info(successor).contains("tern_backup_status:ok") }
+    successor.stop()
     #expect(try restored("key", from: .store(store)) == nil)
   }
 
@@ -212,9 +213,11 @@ private final class MemoryStore: BackupStore {
 
   @Test func `a backup wins over a dump in its folder, and a remote is not taken for a folder`() async throws {
     let (directory, place): (TemporaryDirectory, TemporaryDirectory) = (try TemporaryDirectory(), try TemporaryDirectory())
-    let node: Node = try started(directory) { ($0.persistence, $0.backup) = (.snapshots, .init(to: .folder(place.path))) }
-    _ = try node.command("SAVE")
+    let stray: Node = try started(directory) { $0.persistence = .snapshots }
+    try stray.set("key", "stray")
+    stray.stop()
     try FileManager.default.copyItem(atPath: directory.file("dump.rdb"), toPath: place.file("dump.rdb"))
+    let node: Node = try started { $0.backup = .init(to: .folder(place.path)) }
     try node.set("key", "value")
     node.stop()
     #expect(try restored("key", from: .folder(place.path)) == "value")

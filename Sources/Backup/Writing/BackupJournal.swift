@@ -10,6 +10,8 @@ package struct BackupJournal: Sendable {
   }
 
   package var isOn: Bool = false
+  /// Milliseconds since 1970. The node's own time may be a tick old when the embedding program writes.
+  package var clock: (@Sendable () -> Int64)?
   package var status: BackupStatus = BackupStatus()
   /// The time of the leader's last stamp, and how far the log has that time.
   package var stamp: LogMark = LogMark(offset: 0, time: 0)
@@ -42,6 +44,7 @@ package struct BackupJournal: Sendable {
   // MARK: the node
 
   package var hasMarks: Bool { !marks.isEmpty }
+  package var lastTime: Int64? { marks.last?.time }
 
   /// The log has grown. Returns a warning if the clock was set back.
   package mutating func mark(_ end: Int64, now: Int64, isReplica: Bool, hasQuorum: Bool) -> String? {

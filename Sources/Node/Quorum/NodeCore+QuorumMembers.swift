@@ -153,7 +153,7 @@ extension NodeCore {
     }
     if channel.elementsEqual(Relay.writerChannel.utf8) { return relay?.follower.noteWriter(message) ?? () }
     if channel.elementsEqual(Self.timeChannel.utf8) {
-      if !configuration.backup.directory.isEmpty { noteStamp(message) }
+      if !configuration.backup.directory.isEmpty { BackupView(self).noteStamp(message) }
       return
     }
     if channel.elementsEqual(Self.checkChannel.utf8), session.gates.contains(.primaryLink), !isMixed {

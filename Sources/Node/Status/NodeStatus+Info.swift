@@ -185,7 +185,7 @@ extension NodeStatus {
       info.field("tern_aof_fsynced_offset", aof.syncedOffset)
     }
     for (name, value) in node.checks.fields { info.field("tern_check_" + name, value) }
-    for (name, value) in node.backupFields { info.field("tern_backup_" + name, value) }
+    for (name, value) in BackupView(node).fields { info.field("tern_backup_" + name, value) }
     if let loading {
       let progress = loading.progress
       info.field("loading_start_time", loading.startedAt / 1000)
