@@ -37,7 +37,7 @@ debug_rest    debug       checked    8        0       1       any
 debian        -           tests      8        0       1       root
 macos         platforms   tests      3        0       1       any
 swift62       platforms   unstable   20       0       1       root
-swift62_macos platforms   unstable   5        0       1       root
+swift62_macos platforms   unstable   10       0       1       root
 arm64_cluster platforms   arm64      3        0       1       root
 arm64_modules platforms   arm64      180      0       1       root
 image         platforms   none       25       0       1       root
