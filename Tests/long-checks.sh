@@ -38,8 +38,11 @@ debian        -           tests      8        0       1       root
 macos         platforms   tests      3        0       1       any
 swift62       platforms   unstable   20       0       1       root
 swift62_macos platforms   unstable   10       0       1       root
-arm64_cluster platforms   arm64      3        0       1       root
-arm64_modules platforms   arm64      180      0       1       root
+arm64_cluster arm64       arm64      3        0       1       root
+arm64_engine  arm64       arm64      40       0       1       root
+arm64_faults  arm64       arm64      40       0       1       root
+arm64_api     arm64       arm64      40       0       1       root
+arm64_rest    arm64       arm64      40       0       1       root
 image         platforms   none       25       0       1       root
 library       platforms   library    6        0       1       any
 '
@@ -142,6 +145,12 @@ check_swift62() { unstable Tests/run.sh; }
 check_swift62_macos() { unstable Tests/Platforms/macos.py; }
 check_arm64_cluster() { unstable Tests/Platforms/arm64.sh failover --down-after 5000; }
 # One test starts its own program again, which qemu cannot follow. ArchitectureTests only read the sources.
-check_arm64_modules() { unstable Tests/Platforms/arm64.sh test --skip '^(Interop|Architecture)Tests\.|a process that ends without stop'; }
+arm64_tests() { unstable Tests/Platforms/arm64.sh test --skip '^(Interop|Architecture)Tests\.|a process that ends without stop' "$@"; }
+data_tests='DifferentialTests|EngineTests|LuaTests|StructuresTests'
+fault_tests='SimulationTests|SentinelTests|ReplicationTests|BackupTests'
+check_arm64_engine() { arm64_tests --filter "^($data_tests)\\."; }
+check_arm64_faults() { arm64_tests --filter "^($fault_tests)\\."; }
+check_arm64_api() { arm64_tests --filter "^($api_tests)\\."; }
+check_arm64_rest() { arm64_tests --skip "^($data_tests|$fault_tests|$api_tests)\\."; }
 check_image() { Tests/Platforms/image.sh; }
 check_library() { Tests/Platforms/plain.sh test; }
