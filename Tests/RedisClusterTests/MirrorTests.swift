@@ -92,7 +92,9 @@ import Testing
         if error.code == .moved || error.code == .notRunning { return value }
         // Writes are paused.
       }
-      try await Task.sleep(for: .milliseconds(1))
+      // A switch waits until the mirror has caught up, which on a slow machine needs slower writers.
+      let lagBytes = (try? node.mirror?.status.lagBytes) ?? 0
+      try await Task.sleep(for: .milliseconds(1 + min(lagBytes / 1000, 200)))
     }
   }
 
