@@ -144,8 +144,12 @@ check_macos() { Tests/Platforms/macos.py; }
 check_swift62() { unstable Tests/run.sh; }
 check_swift62_macos() { unstable Tests/Platforms/macos.py; }
 check_arm64_cluster() { unstable Tests/Platforms/arm64.sh failover --down-after 5000; }
-# One test starts its own program again, which qemu cannot follow. ArchitectureTests only read the sources.
-arm64_tests() { unstable Tests/Platforms/arm64.sh test --skip '^(Interop|Architecture)Tests\.|a process that ends without stop' "$@"; }
+# qemu is ten times slower, so random tests take one seed. One test starts its own program again, which qemu cannot follow. ArchitectureTests
+# only read the sources, and the search for planted mistakes tests the trials.
+arm64_tests() {
+  TERN_SEEDS=1-1 unstable Tests/Platforms/arm64.sh test \
+    --skip '^(Interop|Architecture)Tests\.|a process that ends without stop|a trial finds the mistakes' "$@"
+}
 data_tests='DifferentialTests|EngineTests|LuaTests|StructuresTests'
 fault_tests='SimulationTests|SentinelTests|ReplicationTests|BackupTests'
 check_arm64_engine() { arm64_tests --filter "^($data_tests)\\."; }
