@@ -18,6 +18,8 @@ package enum BackupPlant: String, CaseIterable, Sendable {
   case verifiesSnapshotOnly
   /// The status ignores how old the backup is.
   case ignoresLag
+  /// A writer looks at its store only when it tidies up.
+  case doesNotWatch
 }
 
 package struct BackupPlants: ExpressibleByArrayLiteral, Sendable {

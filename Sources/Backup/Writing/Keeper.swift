@@ -16,7 +16,10 @@ final class Keeper {
   /// The rules and the offset of the last round.
   private var last: (rules: BackupRules, cursor: Int64)
   private(set) var byteCount: Int = 0
+  private var watchDueAt: Int64
 
+  /// The store is listed at least this often.
+  private static let watchPeriod: Int64 = 20_000
   /// A new snapshot is worthwhile after this much log, or eight times the last snapshot if that is more.
   private static let logBytesMax: Int64 = 256 << 20
 
@@ -27,6 +30,7 @@ final class Keeper {
     self.plants = plants
     needsSnapshot = !session.hasSnapshot
     last = (session.turn.rules, session.cursor)
+    watchDueAt = session.beganAt + Self.watchPeriod
   }
 
   var error: BackupError? { (needsSnapshot ? snapshots.error : nil) ?? rounds.error }
@@ -35,7 +39,7 @@ final class Keeper {
 
   /// - Parameter isStopping: only the run's first snapshot is still written
   func step(isStopping: Bool) {
-    if isStopping { cancel() }
+    if isStopping { cancel() } else if steady >= watchDueAt, !plants.has(.doesNotWatch) { watch() }
     guard !isWritingSnapshot, !isTidying || isStopping && !session.hasSnapshot else { return }
     if rules != last.rules { snapshots.hurry() }
     let growth: Int64 = rules.bytesMax > 0 ? min(Self.logBytesMax, Int64(rules.bytesMax / 4)) : Self.logBytesMax
@@ -50,6 +54,20 @@ final class Keeper {
 
   /// Ends a verification.
   func cancel() { reader.take()?.cancel() }
+
+  /// Notices a successor or missing objects between rounds, and during a long one.
+  private func watch() {
+    watchDueAt = .max
+    place.survey { [self] answer in
+      watchDueAt = steady + Self.watchPeriod
+      guard case .success(let whole) = answer else { return }
+      session.confirm(whole, at: steady)
+      if let verified, plannedSnapshot(whole.only(session.run.source)) != verified.snapshot { rounds.hurry() }
+    }
+  }
+
+  private var latest: RestoreTarget { RestoreTarget(now: session.turn.now, source: session.run.source) }
+  private func plannedSnapshot(_ catalog: BackupCatalog) -> BackupObject? { (try? RestorePlan(catalog, latest))?.snapshot }
 
   // MARK: snapshots
 
@@ -94,6 +112,7 @@ final class Keeper {
       guard case .success(let whole) = answer else { return endRound(answer.failure) }
       session.confirm(whole, at: steady)
       guard session.isActive else { return endRound(nil) }
+      if watchDueAt != .max { watchDueAt = steady + Self.watchPeriod }
       let catalog: BackupCatalog = whole.only(session.run.source)
       byteCount = catalog.byteCount
       next(catalog)
@@ -108,13 +127,12 @@ final class Keeper {
 
   /// If the latest state cannot be restored, another snapshot is written.
   private func verifyIfDue(_ catalog: BackupCatalog, then next: @escaping (_ doubt: BackupError?, _ hasRead: Bool) -> Void) {
-    let target: RestoreTarget = RestoreTarget(now: session.turn.now, source: session.run.source)
-    let planned: BackupObject? = (try? RestorePlan(catalog, target))?.snapshot
+    let planned: BackupObject? = plannedSnapshot(catalog)
     let isFresh: Bool =
       verified.map { $0.snapshot == planned && (rules.verifyMilliseconds == 0 || steady - $0.steady < rules.verifyMilliseconds) } ?? false
     guard !isFresh, catalog.newest != nil, !plants.has(.removesUnverified) else { return next(nil, false) }
     let check: any RestoreSink = node.beginCheck()
-    reader = BackupReader(place, target, width: 4, into: plants.has(.verifiesSnapshotOnly) ? SnapshotOnly(check: check) : check) {
+    reader = BackupReader(place, latest, width: 4, into: plants.has(.verifiesSnapshotOnly) ? SnapshotOnly(check: check) : check) {
       [self] answer in
       guard reader.take() != nil else { return endRound(nil) }
       switch answer {

@@ -18,6 +18,8 @@ final class BackupJudge {
   private(set) var floor: [Int] = []
   /// Somebody has asked for an older state, and it has not settled yet.
   var toleratesLoss = false { didSet { (floor, kept) = ([], []) } }
+  /// Objects were deleted, and the writer may not have made up for it yet.
+  var deletedAt: Int64? { didSet { (floor, kept) = ([], []) } }
   /// Moments that were restored, and must stay until they are old.
   private var kept: [(target: RestoreTarget, state: [Int], time: Int64)] = []
   /// How often a verification has passed since the backup has had a command that cannot be run.
@@ -62,6 +64,11 @@ final class BackupJudge {
   func check(owner: ModelNode?) {
     let store = world.store.copy
     let catalog = store.catalog()
+    if let deletedAt {
+      // For 20 seconds, a new object may just be listed late. The next listing comes 20 seconds later at most.
+      guard owner?.record.status.word == "ok", world.time - deletedAt > 42_000 else { return }
+      self.deletedAt = nil
+    }
     checkLatest(store, owner, isExpected: !catalog.periodLines.isEmpty)
     if let timeline = catalog.timelines.randomElement(using: &world.random),
       let period = timeline.periods.randomElement(using: &world.random)

@@ -2,7 +2,7 @@ import TernBackup
 
 extension BackupTrial {
   func injectFault() {
-    switch world.number(1...14) {
+    switch world.number(1...15) {
     case 1...3: changeWeather()
     case 4: fillStore()
     case 5...8: world.hasQuorum ? changeLeader() : world.chance(80) ? restart() : promoteReplica()
@@ -10,6 +10,7 @@ extension BackupTrial {
     case 10: addStranger()
     case 11: readSlowly()
     case 12: if world.chance(50) { poisonsNext = true } else { world.spoilsPart = true }
+    case 13: deleteObjects()
     default: isIdle.toggle()
     }
   }
@@ -31,6 +32,22 @@ extension BackupTrial {
     world.note("the store fills up")
     world.store.capacity = world.store.byteCount + Int(world.number(0...3000))
     world.after(world.number(1000...40_000)) { [self] in world.store.capacity = .max }
+  }
+
+  /// A lifecycle rule or a person removes some or all objects.
+  private func deleteObjects() {
+    guard isCalm, world.time > mountedAt, world.readers.isEmpty, others.isEmpty, !judge.toleratesLoss, !world.hasSpoiledPart else { return }
+    world.spoilsPart = false
+    let share: Int64 = world.chance(30) ? 100 : 10
+    world.note("\(share) % of the objects are deleted")
+    for name in world.store.objects.keys.sorted() where world.chance(share) { world.store.objects[name] = nil }
+    judge.deletedAt = world.time
+    calmUntil = .max
+    world.repeatedly(after: 1000) { [self] in
+      guard judge.deletedAt == nil else { return 1000 }
+      calmUntil = world.time
+      return nil
+    }
   }
 
   private func mountLate(_ node: ModelNode) {

@@ -66,7 +66,8 @@ package final class BackupTrial {
   }
 
   private var isSettled: Bool {
-    owner.record.status.word == "ok" && !judge.toleratesLoss && world.readers.isEmpty && world.store.objects.count < 400
+    owner.record.status.word == "ok" && !judge.toleratesLoss && judge.deletedAt == nil && world.readers.isEmpty
+      && world.store.objects.count < 400
   }
 
   // MARK: writes

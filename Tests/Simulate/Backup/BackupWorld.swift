@@ -17,8 +17,10 @@ final class BackupWorld {
   /// Until then, a machine may still wait for a call that hangs.
   private(set) var stalledUntil: Int64 = 0
   var listsLate = false
-  /// The next part of a later snapshot of its timeline is stored wrongly, without an error.
+  /// The next part of a later snapshot of its timeline is stored wrongly, without an error. Not during an alarm, when that snapshot may
+  /// become the only copy of some writes.
   var spoilsPart = false
+  private(set) var hasSpoiledPart = false
   var nodes: [ModelNode] = []
   /// Machines that only read. Their store is slow, but does not fail.
   var readers: [BackupCalls] = []
@@ -31,7 +33,7 @@ final class BackupWorld {
     random = SplitMix64(seed: seed)
     self.plants = plants
     hasQuorum = seed.isMultiple(of: 2)
-    rules.keepMilliseconds = 1000 * number(60...120)
+    rules.keepMilliseconds = 1000 * (chance(80) ? number(60...120) : 250)
     rules.verifyMilliseconds = chance(50) ? 5000 : 0
     rules.segmentBytes = 400
     listsLate = chance(50)
@@ -114,12 +116,13 @@ final class BackupWorld {
     switch request {
     case .write(let name, _, _):
       note("  \(node.name) writes \(name.dropFirst(23)): \(answer.map { _ in })")
-      if spoilsPart, let part = BackupObject(name: name), part.kind == .part, store.objects[name]?.isEmpty == false,
+      if spoilsPart, node.record.status.word == "ok", let part = BackupObject(name: name), part.kind == .part,
+        store.objects[name]?.isEmpty == false,
         store.copy.catalog().timelines.contains(where: { $0.name == part.run.timeline && !$0.snapshots.isEmpty })
       {
         note("that part is spoiled")
         store.objects[name]?[0] ^= 1
-        spoilsPart = false
+        (spoilsPart, hasSpoiledPart) = (false, true)
       }
     case .remove(let name): note("  \(node.name) removes \(name.dropFirst(23))")
     default: break
