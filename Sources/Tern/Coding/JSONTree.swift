@@ -61,6 +61,25 @@ final class JSONTree {
     return index
   }
 
+  /// Sets a new member or element. If that fails it is removed again, since its owner may catch the error and go on.
+  @inline(__always)
+  func fill(_ index: Int, with value: some Encodable) throws {
+    do { try set(index, to: value) } catch {
+      remove(index)
+      throw error
+    }
+  }
+
+  @inline(never)
+  private func remove(_ index: Int) {
+    let parent: Int = Int(nodes[index].parent)
+    var (before, member): (Int32, Int32) = (0, nodes[parent].first)
+    while member != 0, member != index { (before, member) = (member, nodes[Int(member)].next) }
+    if before == 0 { nodes[parent].first = nodes[index].next } else { nodes[Int(before)].next = nodes[index].next }
+    if nodes[parent].last == index { nodes[parent].last = before }
+    nodes[parent].count -= 1
+  }
+
   /// The member for a nested container. A type may ask for the same one again, and add to it.
   func container(_ key: String, in parent: Int) -> Int {
     let start: Int = text.count

@@ -35,7 +35,7 @@ private struct ObjectWriter<Key: CodingKey>: KeyedEncodingContainerProtocol {
 
   func encodeNil(forKey key: Key) { tree.set(member(key), verbatim: "null") }
   @inline(__always)
-  func encode(_ value: some Encodable, forKey key: Key) throws { try tree.set(member(key), to: value) }
+  func encode(_ value: some Encodable, forKey key: Key) throws { try tree.fill(member(key), with: value) }
   func encode(_ value: Int128, forKey key: Key) throws { try tree.set(member(key), to: value) }
   func encode(_ value: UInt128, forKey key: Key) throws { try tree.set(member(key), to: value) }
 
@@ -57,7 +57,7 @@ private struct ArrayWriter: UnkeyedEncodingContainer {
   var count: Int { Int(tree.nodes[index].count) }
 
   func encodeNil() { tree.set(tree.add(to: index), verbatim: "null") }
-  func encode(_ value: some Encodable) throws { try tree.set(tree.add(to: index), to: value) }
+  func encode(_ value: some Encodable) throws { try tree.fill(tree.add(to: index), with: value) }
   func encode(_ value: Int128) throws { try tree.set(tree.add(to: index), to: value) }
   func encode(_ value: UInt128) throws { try tree.set(tree.add(to: index), to: value) }
 
