@@ -73,6 +73,9 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let invalidQuery = Code(rawValue: "invalidQuery")
     /// Any other error. The message describes it, and ``TernError/serverCode`` holds the server's code.
     public static let other = Code(rawValue: "other")
+
+    /// The first word of the reply for an error that Tern has raised inside a command of the program.
+    var serverCode: String { self == .newerVersion ? "NEWERVERSION" : self == .notConvertible ? "NOTCONVERTIBLE" : "ERR" }
   }
 
   /// One word, so that errors do not make the results of calls larger.
@@ -152,6 +155,8 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
       case "TRYAGAIN" where error.line.hasPrefix("TRYAGAIN The index"): .loading
       case "DUPLICATE": .duplicate
       case "NOINDEX": .noIndex
+      case "NEWERVERSION": .newerVersion
+      case "NOTCONVERTIBLE": .notConvertible
       case "MOVED": .moved
       case "CROSSSLOT": .severalSlots
       case "NOQUORUM": .unavailable

@@ -97,7 +97,10 @@ extension JSONDocument {
 
   @inline(never)
   private func date<Value>(at index: Int, as type: Value.Type) throws -> Value {
-    guard dates == .iso8601 else { return unsafeBitCast(Date(timeIntervalSince1970: try double(at: index)), to: type) }
+    guard dates == .iso8601 else {
+      let seconds: Double = try double(at: index)
+      return unsafeBitCast(UnixTime.date(exactText: text(at: index)) ?? Date(timeIntervalSince1970: seconds), to: type)
+    }
     guard tokens[index].kind == .string else { throw mismatch(Date.self, at: index) }
     let time: Double? =
       if tokens[index].isComplex {

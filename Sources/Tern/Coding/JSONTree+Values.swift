@@ -53,7 +53,10 @@ extension JSONTree {
   @inline(never)
   private func setDate(_ index: Int, to value: some Any) throws {
     let date: Date = unsafeBitCast(value, to: Date.self)
-    guard dates == .iso8601 else { return try setReal(index, to: date.timeIntervalSince1970) }
+    guard dates == .iso8601 else {
+      guard let text: String = UnixTime.exactText(of: date) else { return try setReal(index, to: date.timeIntervalSince1970) }
+      return set(index, verbatim: text)
+    }
     let time: Double = date.timeIntervalSinceReferenceDate
     guard !time.isNaN else { throw invalid(time, at: index, "the date is not a number") }
     setScalar(index) { JSONDate.write(time, to: &$0) }

@@ -36,6 +36,9 @@ final class ArgumentDecoder: Decoder {
 
   fileprivate func value<Value: Decodable>(_ type: Value.Type, in bytes: Bytes, _ key: some CodingKey) throws -> Value {
     do { return try CommandValue.decode(type, from: .bytes(bytes)) } catch {
+      if let error: TernError = error as? TernError, error.code == .newerVersion {
+        throw TernError(.newerVersion, "\(name) cannot read \(key.stringValue): \(error.message)")
+      }
       throw self.error(
         "cannot read '\(printable(bytes.array))' as \(key.stringValue) (\(type))\(bytes.first == UInt8(ascii: "{") ? ": " + RecordJSON.explain(error) : "")"
       )

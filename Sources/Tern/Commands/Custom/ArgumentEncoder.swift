@@ -63,7 +63,10 @@ final class ArgumentEncoder: Encoder {
     switch try CommandValue.encode(value) {
     case .null: (bytes, isOptional) = ([], isOptional && !wrapsOptional)
     case .integer(let value): bytes = Array(String(value).utf8)
-    case .double(let value): bytes = DoubleText.with(value) { Array($0) }
+    case .double(let number):
+      // A date may need more digits.
+      let json: [UInt8] = Value.self == Double.self ? [] : (try? CommandValue.json(value)) ?? []
+      bytes = UnixTime.date(exactText: json) == nil ? DoubleText.with(number) { Array($0) } : json
     case .bulkString(let value): bytes = value
     default: bytes = try CommandValue.json(value)
     }

@@ -102,7 +102,7 @@ extension CommandError {
     if let error = error as? CommandError {
       self = error
     } else if let error = error as? TernError {
-      let code = error.serverCode ?? "ERR"
+      let code: String = error.serverCode ?? error.code.serverCode
       // Errors of the keyspace begin with their code. The codes of a node that does not lead would make callers repeat the command.
       let isMisleading: Bool = NotLeading.isSaid(by: code) && code != NotLeading.indexing
       self.init(isMisleading ? "ERR \(error.message)" : error.message.hasPrefix(code) ? error.message : "\(code) \(error.message)")

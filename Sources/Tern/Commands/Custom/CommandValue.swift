@@ -4,6 +4,7 @@ internal import TernEngine
 enum CommandValue {
   static func encode<Value: Encodable>(_ value: Value) throws -> RESPValue {
     if let plain = value as? any PlainValue { return plain.respValue }
+    if CodingKind(of: Value.self) == .rareScalar { return .bulkString(try json(value)) }
     let encoder = ValueEncoder()
     try value.encode(to: encoder)
     switch encoder.content {
@@ -15,7 +16,8 @@ enum CommandValue {
   static func decode<Value: Decodable>(_ type: Value.Type, from reply: Reply) throws -> Value {
     guard let plain = type as? any PlainValue.Type else {
       let decoder: ValueDecoder = ValueDecoder(reply: reply, owner: type)
-      return CodingKind(of: type) == .versioned ? try decoder.json().document.root(type) : try Value(from: decoder)
+      let kind: CodingKind = CodingKind(of: type)
+      return kind == .versioned || kind == .rareScalar ? try decoder.json().document.root(type) : try Value(from: decoder)
     }
     guard let value = plain.init(plain: reply) as? Value else {
       throw DecodingError.typeMismatch(type, .init(codingPath: [], debugDescription: "it is not a valid \(type)"))
@@ -26,7 +28,8 @@ enum CommandValue {
   /// A result that another node has sent.
   static func output<Value: Decodable>(_ type: Value.Type, in reply: Reply, of command: String) throws(TernError) -> Value {
     do { return try decode(type, from: reply) } catch {
-      throw TernError(.notConvertible, "\(command): the reply cannot be read as \(type): \(RecordJSON.explain(error))")
+      let code: TernError.Code = (error as? TernError)?.code == .newerVersion ? .newerVersion : .notConvertible
+      throw TernError(code, "\(command): the reply cannot be read as \(type): \(RecordJSON.explain(error))")
     }
   }
 
@@ -96,6 +99,8 @@ private struct IgnoredFields<Key: CodingKey>: KeyedEncodingContainerProtocol {
   var codingPath: [any CodingKey] { [] }
   func encodeNil(forKey key: Key) {}
   func encode<Value: Encodable>(_ value: Value, forKey key: Key) {}
+  func encode(_ value: Int128, forKey key: Key) {}
+  func encode(_ value: UInt128, forKey key: Key) {}
   func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) -> KeyedEncodingContainer<Other> {
     KeyedEncodingContainer(IgnoredFields<Other>())
   }

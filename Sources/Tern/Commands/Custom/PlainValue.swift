@@ -58,6 +58,8 @@ extension UInt8: PlainValue {}
 extension UInt16: PlainValue {}
 extension UInt32: PlainValue {}
 extension UInt64: PlainValue {}
+extension Int128: PlainValue {}
+extension UInt128: PlainValue {}
 
 extension Double: PlainValue {
   var respValue: RESPValue { .double(self) }
@@ -120,7 +122,11 @@ extension Date: PlainValue {
   var respValue: RESPValue { .double(timeIntervalSince1970) }
   init?(plain reply: Reply) {
     guard let seconds = reply.double else { return nil }
-    self.init(timeIntervalSince1970: seconds)
+    if case .bytes(let text) = reply, let exact: Date = UnixTime.date(exactText: text.array) {
+      self = exact
+    } else {
+      self.init(timeIntervalSince1970: seconds)
+    }
   }
   static var argumentType: StaticString { "unix-time" }
   static var example: Date { Date(timeIntervalSince1970: 0) }
