@@ -9,6 +9,8 @@ package protocol KeyFollower: AnyObject, Sendable {
   var isStored: Bool { get }
   /// Frees the value.
   var valueType: any HeapValue.Type { get }
+  /// The keys with its prefixes are never evicted.
+  var keepsKeys: Bool { get }
 
   /// A key with one of the prefixes may have changed. The follower looks at its present value.
   func follow(_ key: UnsafeRawBufferPointer, at place: DerivedPlace)
@@ -16,6 +18,13 @@ package protocol KeyFollower: AnyObject, Sendable {
   func keysWereReplaced()
   /// Builds a small part of the value. Returns false if it is complete.
   func build(at place: DerivedPlace) -> Bool
+  /// Why the node should get no clients. It is only asked while the node serves, and the value is complete.
+  func unreadiness(at place: DerivedPlace) -> String?
+}
+
+extension KeyFollower {
+  package var keepsKeys: Bool { false }
+  package func unreadiness(at place: DerivedPlace) -> String? { nil }
 }
 
 /// What a `KeyFollower` works with: its value, and the keys.
@@ -127,6 +136,14 @@ package final class DerivedData {
       DeepStack.run { followers[i].follow(key.buffer, at: place(of: i)) }
     }
   }
+
+  /// Whether a follower protects this key of database 0 from eviction.
+  func keeps(_ key: UnsafeRawBufferPointer) -> Bool {
+    prefixes.indices.contains { i in prefixes[i].contains { key.starts(with: $0) } && followers[i].keepsKeys }
+  }
+
+  /// That of the first follower that has a reason. All are asked.
+  package func unreadiness() -> String? { followers.indices.compactMap { followers[$0].unreadiness(at: place(of: $0)) }.first }
 
   // MARK: building
 

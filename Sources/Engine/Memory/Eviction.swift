@@ -3,6 +3,8 @@
 /// LRU, LFU and TTL are approximations. Some entries are sampled, and a small pool keeps the best candidates of all samples. With the
 /// default of 5 samples, this is close to the exact order, and costs only a few cache misses and no memory per key. Source:
 /// https://redis.io/docs/latest/develop/reference/eviction/
+///
+/// No policy evicts the embedding program's records, or the keys of its jobs, locks, id counters and calls that run once.
 final class Eviction {
   private struct Candidate {
     /// Keys with a higher score are evicted first.
@@ -11,6 +13,10 @@ final class Eviction {
     var key: [UInt8]
   }
   private static let poolMax = 16
+  private static let keptPrefixes: [[UInt8]] =
+    ["tern:ids:", "tern:jobs:", "{tern:jobs}:", "tern:locks:", "{tern:locks}:", "__tern:once:"].map { Array($0.utf8) }
+  /// A search for a victim gives up after it has met this many keys that are kept.
+  private static let keptMax: Int = 2000
 
   private let databases: Databases
   private let reclaimer: Reclaimer
@@ -123,7 +129,20 @@ final class Eviction {
     settings.policy.order == .random ? randomVictim(deadline) : sampledVictim(deadline)
   }
 
+  private func isKept(_ key: UnsafeRawBufferPointer, in database: Int) -> Bool {
+    let mayBeOwn: Bool = key.first == UInt8(ascii: "t") || key.first == UInt8(ascii: "{") || key.first == UInt8(ascii: "_")
+    return mayBeOwn && Self.keptPrefixes.contains { key.starts(with: $0) } || database == 0 && databases[0].engine.derived.keeps(key)
+  }
+
   private func randomVictim(_ deadline: Int64) -> Search {
+    for _ in 0..<Self.keptMax {
+      let search: Search = randomKey(deadline)
+      guard case .found(let found) = search, found.key.withUnsafeBytes({ isKept($0, in: found.database) }) else { return search }
+    }
+    return .none
+  }
+
+  private func randomKey(_ deadline: Int64) -> Search {
     let onlyExpiring = settings.policy.onlyExpiring
     for _ in tables.indices {
       let index = nextDatabase % tables.count
@@ -146,20 +165,25 @@ final class Eviction {
 
   private func sampledVictim(_ deadline: Int64) -> Search {
     let policy = settings.policy
-    while true {
+    var (evictable, kept): (Int, Int) = (0, 0)
+    while kept < Self.keptMax {
       var isAnything = false
       for index in tables.indices where policy.onlyExpiring ? tables[index].expiryCount > 0 : tables[index].count > 0 {
         isAnything = true
         let isInTime = sample(index, settings.samples, deadline: deadline) { entry in
+          guard !isKept(entry.keyBytes, in: index) else { return kept += 1 }
+          evictable += 1
           add(score(entry), index, entry.keyBytes)
         }
         if !isInTime { return .late }
       }
       guard isAnything else { return .none }
+      if kept > 0, kept < Self.keptMax, evictable < settings.samples { continue }
       while let candidate = pool.popLast() {
         if isStillThere(candidate) { return .found(candidate) }
       }
     }
+    return .none
   }
 
   private func score(_ entry: Entry) -> UInt64 {
@@ -172,7 +196,8 @@ final class Eviction {
   }
 
   private func isStillThere(_ candidate: Candidate) -> Bool {
-    databases.entry(candidate.key, in: candidate.database).map { $0.hasExpiry || !settings.policy.onlyExpiring } ?? false
+    guard let entry = databases.entry(candidate.key, in: candidate.database) else { return false }
+    return (entry.hasExpiry || !settings.policy.onlyExpiring) && !isKept(entry.keyBytes, in: candidate.database)
   }
 
   /// Samples entries of a database that may be evicted. If few of very many keys have an expiry, the search may take too long. Then this
