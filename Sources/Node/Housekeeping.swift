@@ -62,8 +62,10 @@ final class Housekeeping: NodePart {
 
   /// Called at each tick.
   func noteIndexes(of status: NodeStatus) {
-    guard indexedGeneration != engine.derived.generation, status.isServing, !engine.derived.needsBuilding else { return }
+    guard status.isServing, !engine.derived.needsBuilding else { return }
     indexedGeneration = engine.derived.generation
+    // Followers remember that they have been ready, also if no probe asks.
+    _ = engine.derived.unreadiness()
   }
 
   private static let removalNanosecondsMax: Int64 = 300_000

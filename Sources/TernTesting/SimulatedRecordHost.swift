@@ -44,6 +44,8 @@ struct SimulatedRecordHost: RecordHost {
 
   func string(at key: Bytes) throws -> Bytes? { try read { try $0.get(key, as: Bytes.self) } }
 
+  var mixesVersions: Bool { true }
+
   /// Writes take the way of a follower, so that they meet the leader's version of the program.
   var leads: Bool { false }
 

@@ -11,6 +11,13 @@ private struct Share: Record {
   static let indexes: [RecordIndex<Self>] = [index(\.ratio)]
 }
 
+private struct CachedTicket: Record {
+  static let collectionName = "ticket"
+  static let isEvictable = true
+  var id: Int, owner: String, state: String
+  static let indexes = [index(\.owner), index(\.state), index(\.state, \.owner)]
+}
+
 private struct CountTickets: CustomCommand {
   func run(_ db: borrowing Writer) throws -> Int { try db.count(of: Ticket.where(\.owner == "bob")) }
 }
@@ -24,23 +31,19 @@ private struct CountTickets: CustomCommand {
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
     try node.fill(tickets: 6)
     let client: TestClient = try TestClient(port: try #require(node.port))
-    try client.expectOK("SET", "ticket:1", #"{"id":"one"}"#)
+    try client.expectOK("SET", "ticket:1", "one")
     _ = try client.values(
       [["DEL", "ticket:2"], ["HSET", "ticket:2", "a", "b"], ["RENAME", "ticket:3", "ticket:30"]].map { $0.map { Array($0.utf8) } })
-    let long: String = try #require(try node.get("ticket:4", as: String.self)).replacing("ada", with: String(repeating: "x", count: 2000))
-    try client.expectOK("SET", "ticket:4", long)
-    #expect(await failure { _ = try tickets.get(1) }.hasPrefix("notConvertible: 'ticket:1' cannot be read as Ticket: id: "))
+    #expect(await failure { _ = try tickets.get(1) }.hasPrefix("notConvertible: 'ticket:1' cannot be read as Ticket: "))
     #expect(await failure { try await tickets.update(2) { _ in } }.hasPrefix("notConvertible: 'ticket:2' is not a string"))
-    #expect(try tickets.get(4)?.owner.count == 2000)
     let page: RecordPage<Ticket> = try tickets.where(\.state == .open).page(10)
-    #expect(page.map(\.id) == [5, 6] && page.unreadableCount == 4)
+    #expect(page.map(\.id) == [4, 5, 6] && page.unreadableCount == 3)
     #expect(
       try tickets.problems().dropFirst().map(\.message) == [
-        "'ticket:2' holds a hash.", "'ticket:4' has more than 1024 bytes in the indexed field 'owner'.",
-        "'ticket:30' holds the record with the id 3.",
+        "'ticket:2' holds a hash.", "'ticket:30' holds the record with the id 3.",
       ])
-    try await waitUntil("the warnings") { log.containing("Queries of 'ticket' leave it out").count == 4 }
-    for id in [1, 2, 4] { try await tickets.upsert(Ticket(id: id)) }
+    try await waitUntil("the warnings") { log.containing("Queries of 'ticket' leave it out").count == 3 }
+    for id in [1, 2] { try await tickets.upsert(Ticket(id: id)) }
     try await tickets.delete(30)
     #expect(try tickets.problems().isEmpty && tickets.count() == 5)
   }
@@ -51,9 +54,6 @@ private struct CountTickets: CustomCommand {
     let (tickets, shares): (RecordCollection<Ticket>, RecordCollection<Share>) = (node.collection(Ticket.self), node.collection(Share.self))
     let start: String = "notEncodable: the record for 'ticket:1' "
     let huge: String = String(repeating: "x", count: 2_000_000)
-    #expect(
-      await failure { try await tickets.insert(Ticket(id: 1, owner: huge)) } == start
-        + "has more than 1024 bytes in the indexed field 'owner'")
     #expect(
       await failure { try await tickets.insert(Ticket(id: 1, tags: (0..<5000).map(String.init))) }.hasPrefix(start + "has more than 16384"))
     #expect(await failure { try await tickets.insert(Ticket(id: 1, cost: .nan)) }.hasPrefix(start + "cannot be encoded: cost"))
@@ -130,7 +130,7 @@ private struct CountTickets: CustomCommand {
     defer { node.stop() }
     try node.fill(tickets: 1500)
     let before: Int = node.host.withCore { $0.engine.usedBytes }
-    let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
+    let tickets: RecordCollection<CachedTicket> = node.collection(CachedTicket.self)
     #expect(try tickets.count() == 1500)
     // Each has three entries.
     #expect((1500 * 3 * 4...1500 * 3 * 40).contains(node.host.withCore { $0.engine.usedBytes } - before))
@@ -138,7 +138,31 @@ private struct CountTickets: CustomCommand {
     let used: Int = try #require(try client.info("memory")["used_memory"].flatMap { Int($0) })
     try client.expectOK("CONFIG", "SET", "maxmemory", "\(used - 150_000)")
     try await waitUntil("evictions") { try node.read { $0.count } < 1400 }
-    var random: RandomTickets = RandomTickets(seed: 1)
-    try node.read { try random.compare(try RandomTickets.scan($0), $0, queries: 1) }
+    try node.read { db in
+      let (found, scanned) = (try db.all(CachedTicket.where(\.owner == "bob")), try RandomTickets.scan(db))
+      #expect(found.map(\.id) == scanned.filter { $0.owner == "bob" }.map(\.id).sorted())
+    }
+  }
+
+  @Test(arguments: ["allkeys-lru", "allkeys-random", "volatile-ttl", "volatile-random"])
+  func `no policy evicts records, jobs, locks or counters`(policy: String) async throws {
+    var configuration = Node.Configuration(port: 0)
+    configuration.text = "maxmemory-policy \(policy)"
+    let node = try runningNode(configuration)
+    defer { node.stop() }
+    let tickets = node.collection(Ticket.self)
+    let own = ["{tern:jobs}:data:mails", "tern:jobs:data:{shop}mails", "{tern:locks}:token", "tern:locks:token:{a}", "__tern:once:1"]
+    try node.write { db in
+      for _ in 0..<200 { try db.insert(Ticket.self, expiresIn: .seconds(1000)) { Ticket(id: $0) } }
+      for key in own { try db.set(key, "1", expiresIn: .seconds(1000)) }
+      for i in 0..<100 { try db.set("cache:\(i)", "1", expiresIn: .seconds(2000)) }
+    }
+    let client = try TestClient(port: try #require(node.port))
+    try client.expectOK("CONFIG", "SET", "maxmemory", "1")
+    try await waitUntil("the other keys are evicted") {
+      let refusal = await failure { try await tickets.upsert(Ticket(id: 1), expiresIn: .seconds(1000)) }
+      return try refusal.hasPrefix("refused: OOM") && node.read { $0.count } <= 206
+    }
+    #expect(try tickets.count() == 200 && node.read { db in (own + ["tern:ids:ticket"]).allSatisfy { db.exists($0) } })
   }
 }

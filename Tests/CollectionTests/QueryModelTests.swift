@@ -35,7 +35,7 @@ import VirtualClock
       }
       // The queries come first, as the scan removes expired keys.
       try node.read { db in
-        let count: Int = try db.count(of: Ticket.where(\.state == .open))
+        let count: Int = try db.count(of: Ticket.where(\.state == .open).skippingUnreadable())
         let tickets: [Ticket] = try RandomTickets.scan(db)
         #expect(count == tickets.count { $0.state == .open })
         try random.compare(tickets, db, queries: 5)
@@ -77,6 +77,25 @@ import VirtualClock
       cluster.advance(by: .seconds(1))
       let tickets: [Ticket] = try cluster.read(RandomTickets.scan)
       for i in observers.indices { try await observers[i].reach(tickets) }
+    }
+  }
+
+  @Test(arguments: testSeeds(1...2))
+  func `values that are longer than an index entry are found and sorted`(seed: UInt64) async throws {
+    let cluster = SimulatedCluster(seed: seed, nodes: 1, sentinels: 0, clients: 0)
+    let tickets = cluster.collection(Ticket.self)
+    var random = RandomTickets(seed: seed, ids: 0...20, texts: RandomTickets.longTexts)
+    var observers = (1...4).map { Observer(tickets, random.query(), limit: $0) }
+    for _ in 0..<6 {
+      try cluster.write { db in for _ in 0..<8 { try db.upsert(random.ticket()) } }
+      let all = try cluster.read(RandomTickets.scan)
+      try cluster.read { try random.compare(all, $0, queries: 12) }
+      for i in observers.indices { try await observers[i].reach(all) }
+      let expected = all.sorted { ($0.owner, $0.opened, $0.id) > ($1.owner, $1.opened, $1.id) }.map(\.id)
+      let query = tickets.order(by: \.owner, .descending).order(by: \.opened, .descending)
+      var pages = [try query.page(1)]
+      while let next = pages.last?.next { pages.append(try query.page(1, after: next)) }
+      #expect(try pages.joined().map(\.id) == expected && !query.explain(limit: 1).sorts)
     }
   }
 

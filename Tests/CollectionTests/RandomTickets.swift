@@ -21,11 +21,18 @@ struct RandomTickets {
   private typealias Condition = (condition: RecordCondition<Ticket>, text: String, holds: @Sendable (Ticket) -> Bool)
   private struct Undo: Error {}
 
-  private static let texts: [String] = ["", "a", "ab", "ab\u{0}", "ab\u{1}c", "b", "bob", "zo\u{EB}"]
+  static let shortTexts: [String] = ["", "a", "ab", "ab\u{0}", "ab\u{1}c", "b", "bob", "zo\u{EB}"]
+  /// With the other fields and the id, they end before, at and after the place where an index entry is cut.
+  static let longTexts: [String] =
+    ["b"] + [1008, 1014, 1021, 1022, 1023, 1024].map { String(repeating: "l", count: $0) }
+    + ["a", "ab", "c"].map { String(repeating: "l", count: 1024) + $0 }
+  private let texts: [String]
   private var random: SplitMix64
   private let ids: ClosedRange<Int>
 
-  init(seed: UInt64, ids: ClosedRange<Int> = -20...60) { (random, self.ids) = (SplitMix64(seed: seed), ids) }
+  init(seed: UInt64, ids: ClosedRange<Int> = -20...60, texts: [String] = shortTexts) {
+    (random, self.ids, self.texts) = (SplitMix64(seed: seed), ids, texts)
+  }
 
   mutating func below(_ limit: Int) -> Int { Int.random(in: 0..<limit, using: &random) }
   private mutating func pick<Value>(_ values: [Value]) -> Value { values[below(values.count)] }
@@ -34,9 +41,9 @@ struct RandomTickets {
 
   mutating func ticket() -> Ticket {
     Ticket(
-      id: id(), owner: pick(Self.texts), state: pick(Ticket.State.allCases), opened: date(),
-      tags: (0..<below(4)).map { _ in pick(Self.texts) },
-      assignee: below(3) == 0 ? nil : pick(Self.texts), cost: Double(below(7) - 3) / 2)
+      id: id(), owner: pick(texts), state: pick(Ticket.State.allCases), opened: date(),
+      tags: (0..<below(4)).map { _ in pick(texts) },
+      assignee: below(3) == 0 ? nil : pick(texts), cost: Double(below(7) - 3) / 2)
   }
 
   // MARK: changes
@@ -114,7 +121,7 @@ struct RandomTickets {
   @Sendable private static func bytes(_ text: String) -> [Double] { text.utf8.map(Double.init) }
 
   private mutating func condition(depth: Int) -> Condition {
-    let (sample, text, other): (Ticket, String, String) = (ticket(), pick(Self.texts), pick(Self.texts))
+    let (sample, text, other): (Ticket, String, String) = (ticket(), pick(texts), pick(texts))
     switch below(depth > 0 ? 24 : 12) {
     case 0, 1: return comparison(\.owner, text) { Self.bytes($0) }
     case 2, 3: return comparison(\.state, sample.state) { Self.bytes($0.rawValue) }
@@ -142,7 +149,7 @@ struct RandomTickets {
 
   mutating func query() -> Query {
     let condition: Condition = condition(depth: below(4))
-    var query: Query = Query(query: Ticket.where(condition.condition), text: condition.text, holds: condition.holds)
+    var query: Query = Query(query: Ticket.where(condition.condition).skippingUnreadable(), text: condition.text, holds: condition.holds)
     var steps: [(value: (Ticket) -> [Double], direction: RecordOrder)] = []
     var direction: RecordOrder = pick([.ascending, .descending])
     func add<Field: Indexable>(_ path: KeyPath<Ticket, Field>, _ value: @escaping (Field) -> [Double]) {
@@ -184,7 +191,7 @@ struct RandomTickets {
 
   /// Runs random queries whole, by pages and as counts.
   mutating func compare(_ tickets: [Ticket], _ db: borrowing Reader, queries: Int) throws {
-    let count: Int = try db.count(of: Ticket.where(.all))
+    let count: Int = try db.count(of: Ticket.where(.all).skippingUnreadable())
     #expect(count == tickets.count)
     for _ in 0..<queries {
       let query: Query = query()

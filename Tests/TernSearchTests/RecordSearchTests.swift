@@ -72,6 +72,28 @@ struct Note: SearchableRecord {
     #expect(try notes.search("common").where(usesNode).best(1).total == 1495, "a long search runs without the lock")
   }
 
+  @Test func `accents and normal forms do not matter`() throws {
+    defer { node.stop() }
+    try node.write { db in
+      try db.insert(Note(id: 1, title: "Caf\u{E9} Vi\u{1EC7}t \u{3AC}\u{3BB}\u{3C6}\u{3B1} \u{43C}\u{43E}\u{439}"))
+    }
+    for text in ["cafe", "CAFE\u{301}", "viet", "\u{3B1}\u{3BB}\u{3C6}\u{3B1}", "\u{43C}\u{43E}\u{438}\u{306}"] {
+      #expect(try ids(notes.search(text)) == [1], "\(text)")
+    }
+    // In Cyrillic, the mark makes another letter.
+    #expect(try ids(notes.search("\u{43C}\u{43E}\u{438}")).isEmpty)
+  }
+
+  @Test func `a search that may miss a record throws, unless it is told to skip`() throws {
+    defer { node.stop() }
+    try node.write { db in
+      try db.insert(Note(id: 1, title: "tern"))
+      try db.set("note:2", #"{"id":2,"name":"tern","tern:version":2}"#)
+    }
+    #expect(failure { try ids(notes.search("tern")) }.hasPrefix("newerVersion: a query of 'note' may lack 'note:2'"))
+    #expect(try ids(notes.search("tern").skippingUnreadable().where(\.group == 0)) == [1])
+  }
+
   @Test func `a closure sees its own changes, and a snapshot none`() throws {
     defer { node.stop() }
     try node.write { try $0.insert(Note(id: 1, title: "old")) }

@@ -9,8 +9,14 @@ package protocol DocumentSchema: AnyObject, Sendable {
 package struct DocumentError: Error {
   package let reason: String
   package let cause: (any Error)?
+  /// The value is no document for any schema, so no query lacks it.
+  package let isForeign: Bool
 
-  package init(_ reason: String, cause: (any Error)? = nil) { (self.reason, self.cause) = (reason, cause) }
+  package init(_ reason: String, cause: (any Error)? = nil, isForeign: Bool = false) {
+    self.reason = reason
+    self.cause = cause
+    self.isForeign = isForeign
+  }
 }
 
 /// The keys of a set of documents, and their indexes.
@@ -40,7 +46,7 @@ package struct DocumentLayout: Sendable {
   package static let indexesMax: Int = 64
   /// Longer values would be decoded for too long under the lock.
   package static let documentBytesMax: Int = 1 << 20
-  /// For the values of one entry together.
+  /// An entry has this much of its values: see `Postings`.
   static let entryBytesMax: Int = 1024
   /// For all entries of one document together.
   static let entriesBytesMax: Int = 16 << 10
@@ -50,9 +56,11 @@ package struct DocumentLayout: Sendable {
   package let ids: IDFormat
   package let fields: [Field]
   package let indexes: [Index]
+  package let isEvictable: Bool
 
-  package init(_ name: String, prefix: [UInt8], ids: IDFormat, fields: [Field], indexes: [Index]) {
+  package init(_ name: String, prefix: [UInt8], ids: IDFormat, fields: [Field], indexes: [Index], isEvictable: Bool) {
     (self.name, self.prefix, self.ids, self.fields, self.indexes) = (name, prefix, ids, fields, indexes)
+    self.isEvictable = isEvictable
   }
 
   /// `(owner, opened)`

@@ -7,8 +7,10 @@ struct IndexRoot: HeapValue, @unchecked Sendable {
   /// The documents that expire, by their time.
   static let expiries: Int = 1
   /// The keys whose values are not documents. They are in no other tree.
-  static let unreadable: Int = 2
-  static let firstIndex: Int = 3
+  static let foreign: Int = 2
+  /// The documents that this schema cannot read. They are in no other tree.
+  static let unreadable: Int = 3
+  static let firstIndex: Int = 4
 
   private struct Header {
     let treeCount: Int

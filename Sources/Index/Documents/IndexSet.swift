@@ -13,6 +13,8 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   /// Apart, so that many bad keys do not silence the other kind.
   private let keyWarnings: Warnings = Warnings()
   let queryWarnings: Warnings = Warnings()
+  /// The node has served the present keys while it could read them all. One bad write must not make all members unready at once.
+  private var hasBeenReady: Bool = false
 
   private init(_ schema: any DocumentSchema) {
     self.schema = schema
@@ -29,7 +31,19 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   package var isStored: Bool { false }
   package var valueType: any HeapValue.Type { IndexRoot.self }
 
-  package func keysWereReplaced() { watches.noteAll() }
+  package var keepsKeys: Bool { !layout.isEvictable }
+
+  package func keysWereReplaced() {
+    hasBeenReady = false
+    watches.noteAll()
+  }
+
+  package func unreadiness(at place: DerivedPlace) -> String? {
+    guard !hasBeenReady else { return nil }
+    let missed: IndexView.Missed? = IndexView(self, place).missed()
+    hasBeenReady = missed == nil
+    return missed.map { "this instance cannot read its records: '\($0.key)' \($0.error.reason)" }
+  }
 
   /// Indexes the keys of one segment.
   package func build(at place: DerivedPlace) -> Bool {
@@ -45,19 +59,18 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   private func follow(_ key: RawBytes, _ entry: Entry?, at place: DerivedPlace) {
     layout.id(of: key)?.withUnsafeBytes { id in
       var new: Postings = Postings()
-      var isUnreadable: Bool = false
+      var rejectedTo: Int?
       do throws(DocumentError) {
         if let entry { new = try postings(of: entry, id: id) }
       } catch {
-        isUnreadable = true
-        keyWarnings.log("'\(printable(key))' \(error.reason). Queries of '\(layout.name)' leave it out.", at: place)
+        rejectedTo = error.isForeign ? IndexRoot.foreign : IndexRoot.unreadable
+        let consequence: String = error.isForeign ? "leave it out" : "fail"
+        keyWarnings.log("'\(printable(key))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: place)
+        if !error.isForeign { watches.noteAll() }
       }
       guard let block: ValueBlock = place.root else { return }
-      if isUnreadable || IndexRoot(block).trees[IndexRoot.unreadable].count > 0, let root: IndexRoot = editableRoot(place) {
-        Postings.Posting(tree: IndexRoot.unreadable, values: id.first(0), hasNull: false).withKey(id) { key in
-          let tree: UnsafeMutablePointer<ByteTree> = root.trees + IndexRoot.unreadable
-          if isUnreadable { tree.pointee.insert(key, place.heap) } else { tree.pointee.remove(key, place.heap) }
-        }
+      if rejectedTo != nil || IndexRoot(block).trees[IndexRoot.foreign].count + IndexRoot(block).trees[IndexRoot.unreadable].count > 0 {
+        noteRejection(of: id, in: rejectedTo, at: place)
       }
       let old: Postings = IndexRoot(place.root ?? block).postings(of: id)
       let isSame: Bool = old.bytes == new.bytes
@@ -68,8 +81,18 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     }
   }
 
+  /// - Parameter wanted: the tree that lists the key from now on; nil for a document, or no key
+  private func noteRejection(of id: RawBytes, in wanted: Int?, at place: DerivedPlace) {
+    guard let root: IndexRoot = editableRoot(place) else { return }
+    for tree in IndexRoot.foreign...IndexRoot.unreadable {
+      Postings.Posting(tree: tree, values: id.first(0), hasNull: false).withKey(id) { key in
+        if tree == wanted { root.trees[tree].insert(key, place.heap) } else { root.trees[tree].remove(key, place.heap) }
+      }
+    }
+  }
+
   func postings(of entry: Entry, id: RawBytes) throws(DocumentError) -> Postings {
-    guard entry.type == .string else { throw DocumentError("holds a \(entry.typeName)") }
+    guard entry.type == .string else { throw DocumentError("holds a \(entry.typeName)", isForeign: true) }
     let fields: FieldValues = try entry.withStringBytes { (value) throws(DocumentError) in try schema.fields(of: value, id: id) }
     return try Postings(fields, id: id, expiry: entry.expiry, layout)
   }

@@ -30,8 +30,36 @@ package struct IndexView {
   /// Logs something about a query, once. A snapshot has no log.
   package func warn(_ text: String) { if !isSnapshot { set.queryWarnings.log(text, at: place) } }
 
-  /// The number of keys whose values are not documents.
-  package var unreadableCount: Int { tree(IndexRoot.unreadable).count }
+  /// The number of keys whose values are not documents, or cannot be read.
+  package var unreadableCount: Int { tree(IndexRoot.foreign).count + tree(IndexRoot.unreadable).count }
+  package var isEmpty: Bool { tree(IndexRoot.documents).count == 0 }
+
+  /// A document that is in no index, because the schema cannot read it.
+  package struct Missed {
+    /// As text for people.
+    package let key: String
+    package let error: DocumentError
+  }
+
+  /// The first such document, other than that with this id; nil if the indexes are complete.
+  package func missed(besides own: RawBytes? = nil) -> Missed? {
+    guard tree(IndexRoot.unreadable).count > 0 else { return nil }
+    var found: Missed?
+    tree(IndexRoot.unreadable).walk(.all) { key in
+      let id: RawBytes = key.id(inTree: IndexRoot.unreadable)
+      guard own?.compare(id) != 0, let entry: Entry = entry(of: id) else { return true }
+      found = Missed(key: printable(set.layout.key(of: id)), error: rejection(of: entry, id: id))
+      return false
+    }
+    return found
+  }
+
+  private func rejection(of entry: Entry, id: RawBytes) -> DocumentError {
+    DeepStack.run {
+      do throws(DocumentError) { _ = try set.postings(of: entry, id: id) } catch { return error }
+      return DocumentError("could not be read when it was written")
+    }
+  }
 
   private func entry(of id: RawBytes) -> Entry? {
     set.layout.key(of: id).withUnsafeBytes(place.entry).flatMap { $0.isExpired(at: place.now) ? nil : $0 }
@@ -57,28 +85,43 @@ package struct IndexView {
     }
   }
 
-  /// Why a document cannot get these entries. Values that it has already are no obstacle, even if others have them, too.
-  package func clash(of new: Postings, id: RawBytes) -> String? {
+  package enum Uniqueness {
+    case holds
+    /// A sentence about the other document.
+    case clash(String)
+    /// This document may have the same values.
+    case unknown(Missed)
+  }
+
+  /// Whether a document can get these entries. Values that it has already are no obstacle, even if others have them, too.
+  package func uniqueness(of new: Postings, id: RawBytes) -> Uniqueness {
     var held: Set<[UInt8]> = []
     func name(_ posting: Postings.Posting) -> [UInt8] { [UInt8(truncatingIfNeeded: posting.tree)] + posting.values }
     if entry(of: id) != nil { postings(of: id).forEach { if set.isUnique($0) { held.insert(name($0)) } } }
     var found: String?
-    new.forEach { if found == nil, set.isUnique($0), !held.contains(name($0)) { found = clash(of: $0, id: id) } }
-    return found
+    var takesValue: Bool = false
+    new.forEach { posting in
+      guard found == nil, set.isUnique(posting), !held.contains(name(posting)) else { return }
+      takesValue = true
+      found = clash(of: posting, id: id)
+    }
+    if let found { return .clash(found) }
+    guard takesValue, let missed: Missed = missed(besides: id) else { return .holds }
+    return .unknown(missed)
   }
 
   /// Keys whose values are not documents, and documents that violate a unique index. Takes time in proportion to the documents.
   package func problems(limit: Int) -> [(message: String, error: DocumentError?)] {
     var found: [(message: String, error: DocumentError?)] = []
-    tree(IndexRoot.unreadable).walk(.all) { key in
-      let id: RawBytes = key.id(inTree: IndexRoot.unreadable)
-      do throws(DocumentError) { _ = try entry(of: id).map { (entry) throws(DocumentError) in try set.postings(of: entry, id: id) } } catch
-      {
+    for number in [IndexRoot.unreadable, IndexRoot.foreign] {
+      tree(number).walk(.all) { key in
+        let id: RawBytes = key.id(inTree: number)
+        guard let error: DocumentError = entry(of: id).map({ rejection(of: $0, id: id) }) else { return true }
         found.append(("'\(printable(set.layout.key(of: id)))' \(error.reason).", error))
+        return found.count < limit
       }
-      return found.count < limit
     }
-    guard set.layout.indexes.contains(where: \.isUnique) else { return found }
+    guard set.layout.indexes.contains(where: \.isUnique) else { return Array(found.prefix(limit)) }
     tree(IndexRoot.documents).walk(.all) { key in
       let id: RawBytes = key.id(inTree: IndexRoot.documents)
       var postings: Postings = Postings()
@@ -121,8 +164,10 @@ package struct IndexView {
   /// A document that a source has found. The bytes are valid only while it is being visited.
   package struct Hit {
     package let id: RawBytes
-    /// The values of the order's fields, and the id; nil if the source has another order.
+    /// The values of the order's fields, and the id; nil if the source has another order, or the entry was cut.
     package let sortKey: RawBytes?
+    /// The beginning of the entry's values if they were cut. Entries that share it follow each other in no order.
+    package let cut: RawBytes?
     package let value: RawBytes
   }
 
@@ -147,9 +192,15 @@ package struct IndexView {
       for (i, entry) in found where goesOn {
         goesOn = entries.with(i) { key in
           let id: RawBytes = key.id(inTree: source.tree)
-          let sortKey: RawBytes? = source.sortKeyStart.map { source.tree == IndexRoot.documents ? id : key.first(key.count - 1).after($0) }
-          guard case .integer? = entry.string else { return body(Hit(id: id, sortKey: sortKey, value: entry.stringBytes)) }
-          return entry.withStringBytes { body(Hit(id: id, sortKey: sortKey, value: $0)) }
+          let isIndex: Bool = source.tree != IndexRoot.documents
+          let cut: RawBytes? =
+            isIndex && key.count - 1 - id.count > DocumentLayout.entryBytesMax ? key.first(DocumentLayout.entryBytesMax) : nil
+          var sortKey: RawBytes?
+          if let start: Int = source.sortKeyStart, cut == nil, start < key.count {
+            sortKey = isIndex ? key.first(key.count - 1).after(start) : id
+          }
+          guard case .integer? = entry.string else { return body(Hit(id: id, sortKey: sortKey, cut: cut, value: entry.stringBytes)) }
+          return entry.withStringBytes { body(Hit(id: id, sortKey: sortKey, cut: cut, value: $0)) }
         }
       }
       found.removeAll(keepingCapacity: true)

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// All index entries of one document. The tree of documents has them as one key, so that they can be removed without the old value: an
 /// index stays right even if its schema reads the same bytes differently the next time.
 ///
@@ -7,6 +9,9 @@
 /// posting                     number of the tree, + 0x80 if a value is null │ length of the values │ values
 /// length                      one byte; or 255, then a UInt16
 /// ```
+///
+/// Values beyond `entryBytesMax` are cut there, and followed by 00 and their hash. Entries with the same beginning are then next to each
+/// other in no order, and the hash tells unique indexes whether they are equal.
 package struct Postings {
   struct Posting {
     let tree: Int
@@ -48,6 +53,13 @@ package struct Postings {
     if length >= 255 { bytes.insert(contentsOf: [UInt8(truncatingIfNeeded: length), UInt8(length >> 8)], at: start + 2) }
   }
 
+  private mutating func cutValues(from start: Int) {
+    let hash: UInt64 = bytes.withUnsafeBytes { XXH3.hash($0.after(start)) }
+    bytes.removeSubrange((start + DocumentLayout.entryBytesMax)...)
+    bytes.append(0)
+    withUnsafeBytes(of: hash.bigEndian) { bytes.append(contentsOf: $0) }
+  }
+
   /// Appends one posting for each combination of the values of the index's fields.
   private mutating func append(_ number: Int, _ fields: FieldValues, _ layout: DocumentLayout) throws(DocumentError) {
     let index: DocumentLayout.Index = layout.indexes[number]
@@ -61,12 +73,10 @@ package struct Postings {
         guard !choices.isEmpty else { return bytes.removeSubrange(start...) }
         let chosen: Int = choices.lowerBound + rest % choices.count
         rest /= choices.count
-        guard bytes.count - start - 2 + fields.range(chosen).count <= DocumentLayout.entryBytesMax else {
-          throw DocumentError("has more than \(DocumentLayout.entryBytesMax) bytes in the indexed field '\(layout.fields[field].name)'")
-        }
         fields.bytes.withUnsafeBytes { bytes.append(contentsOf: RawBytes(rebasing: $0[fields.range(chosen)])) }
         if fields.values[chosen].hasNull { bytes[start] |= 0x80 }
       }
+      if bytes.count - start - 2 > DocumentLayout.entryBytesMax { cutValues(from: start + 2) }
       endPosting(start)
       guard bytes.count <= DocumentLayout.entriesBytesMax else {
         throw DocumentError("has more than \(DocumentLayout.entriesBytesMax) bytes of indexed values, with \(layout.name(of: index))")

@@ -85,6 +85,10 @@ package struct Planner {
       }
     }
     plan.mayRepeat = match.fields.indices.contains { isArray(match.fields[$0]) && ($0 >= match.points.count || match.points[$0].count > 1) }
+    for i in plan.sources.indices where plan.sources[i].range.isLong {
+      plan.sources[i].range = plan.sources[i].range.widened
+      (plan.isExact, plan.mayRepeat) = (false, true)
+    }
     return plan
   }
 

@@ -35,6 +35,17 @@ package struct ByteRange: Hashable, Sendable {
   /// The same range for keys that have `prefix` before the value.
   func after(_ prefix: [UInt8]) -> ByteRange { prefix.isEmpty ? self : ByteRange(lower: prefix + lower, upper: prefix + upper) }
 
+  /// A bound is longer than the values of an index entry.
+  var isLong: Bool { lower.count > DocumentLayout.entryBytesMax || upper.count > DocumentLayout.entryBytesMax }
+
+  /// Also has the entries whose values were cut before a bound could tell them apart.
+  var widened: ByteRange {
+    guard isLong else { return self }
+    let count: Int = DocumentLayout.entryBytesMax
+    let afterCut: [UInt8] = upper.count > count ? Array(upper.prefix(count)) + [1] : upper
+    return ByteRange(lower: Array(lower.prefix(count)), upper: upper.precedes(afterCut) ? afterCut : upper)
+  }
+
   func intersection(_ other: ByteRange) -> ByteRange {
     var common: ByteRange = ByteRange(
       lower: lower.precedes(other.lower) ? other.lower : lower, upper: upper.precedes(other.upper) ? upper : other.upper)
@@ -64,6 +75,9 @@ package struct ValueRanges: Hashable, Sendable {
   }
 
   package var isSingleValue: Bool { ranges.count == 1 && ranges[0].isPoint }
+
+  /// For text: a bound has more than ASCII.
+  package var mayHaveUnicode: Bool { ranges.contains { ($0.lower + $0.upper).contains { (0x80..<ByteRange.last).contains($0) } } }
 
   /// O(log n).
   func contains(_ value: RawBytes) -> Bool {

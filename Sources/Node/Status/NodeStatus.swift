@@ -103,8 +103,12 @@ package struct NodeStatus {
       return node.clusterWait ?? "this node is not connected to its primary"
     }
     if node.configuration.appendonly, node.quorum?.following.awaitsDisk == true { return "this node is writing its data to its files" }
-    return node.housekeeping.hasBuiltIndexes ? nil : "this node is building its indexes"
+    guard node.housekeeping.hasBuiltIndexes else { return "this node is building its indexes" }
+    return isServing && !node.engine.derived.needsBuilding ? node.engine.derived.unreadiness() : nil
   }
+
+  /// It is empty because it has not received its cluster's data yet.
+  package var awaitsFirstSync: Bool { node.isReplica && !node.upstream.isConnected && !node.hasData }
 
   package var unreadiness: String? { unreadiness(isStrict: false) }
 

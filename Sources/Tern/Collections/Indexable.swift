@@ -17,10 +17,12 @@ public protocol IndexField: Sendable {
   func encodeIndexElements(to encoder: inout IndexEncoder)
 }
 
-/// A type that queries can compare and sort: integers, floating-point numbers, `Bool`, `String`, `Date`, `UUID`, ``Bytes``, and optionals of
-/// these. An enum with a raw value only names the protocol, `enum State: String, Codable, Indexable`, and sorts by that value.
+/// A type that queries can compare and sort: integers, floating-point numbers, `Decimal`, `Bool`, `String`, `Date`, `UUID`, ``Bytes``, and
+/// optionals of these. Values compare as in Swift, and nil sorts first.
 ///
-/// Strings are compared by their UTF-8 bytes. nil sorts first.
+/// An enum with a raw value only names the protocol, `enum State: String, Codable, Indexable`, and sorts by that value. If it is
+/// `Comparable` and `CaseIterable`, it sorts by its `<`. Without `CaseIterable`, a query that depends on its order throws
+/// ``TernError/Code/invalidQuery`` once two values have shown that `<` differs from the order of the raw values.
 public protocol Indexable: IndexField {
   /// Appends the parts that values are compared by, the most significant first. All values of a type must append the same types.
   func encode(forIndex encoder: inout IndexEncoder)
@@ -31,6 +33,10 @@ public struct IndexEncoder {
   var values: FieldValues = FieldValues()
   /// The first value is optional, so that it may be nil.
   var beginsWithOptional: Bool = false
+  /// The value is part of a key, so text stays as it is.
+  var isID: Bool = false
+
+  static var forID: IndexEncoder { IndexEncoder(values: FieldValues(capacity: 1), isID: true) }
 
   /// Appends a part.
   public mutating func append(_ part: some Indexable) { part.encode(forIndex: &self) }
@@ -86,6 +92,22 @@ extension Indexable where Self: RawRepresentable, RawValue: Indexable {
   public func encode(forIndex encoder: inout IndexEncoder) { rawValue.encode(forIndex: &encoder) }
 }
 
+extension Indexable where Self: RawRepresentable & Comparable, RawValue: Indexable {
+  /// The raw value.
+  public func encode(forIndex encoder: inout IndexEncoder) {
+    RawOrder.note(self)
+    rawValue.encode(forIndex: &encoder)
+  }
+}
+
+extension Indexable where Self: RawRepresentable & Comparable & CaseIterable, RawValue: Indexable {
+  /// The place among all cases, and the raw value. An id only has the latter, which is part of its key.
+  public func encode(forIndex encoder: inout IndexEncoder) {
+    if Self.self is any RecordID.Type { RawOrder.note(self) } else { encoder.append(Self.allCases.count { $0 < self }) }
+    rawValue.encode(forIndex: &encoder)
+  }
+}
+
 extension Indexable where Self: FixedWidthInteger {
   /// The number.
   public func encode(forIndex encoder: inout IndexEncoder) {
@@ -119,14 +141,45 @@ extension Float: Indexable {
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.values.append(Double(self)) }
 }
 
+extension Decimal: Indexable {
+  /// The number: its sign, the place of its first digit, and its digits. A record with NaN in an indexed field is refused.
+  public func encode(forIndex encoder: inout IndexEncoder) {
+    guard !isNaN else { return encoder.append(Double.nan) }
+    let (zero, sign): (UInt8, Int) = (UInt8(ascii: "0"), isZero ? 0 : self < 0 ? -1 : 1)
+    let text: [UInt8] = Array(magnitude.description.utf8)
+    let all: [UInt8] = text.filter { $0 != UInt8(ascii: ".") }
+    var digits: [UInt8] = Array(all.drop { $0 == zero })
+    let place: Int = (text.firstIndex(of: UInt8(ascii: ".")) ?? text.count) - (all.count - digits.count)
+    while digits.last == zero { digits.removeLast() }
+    // Of two negative numbers that begin alike, the shorter one is greater.
+    if sign < 0 { digits = digits.map { zero + (UInt8(ascii: "9") - $0) } + [UInt8(ascii: "9") + 1] }
+    encoder.append(sign)
+    encoder.append(sign * place)
+    encoder.append(Bytes(digits))
+  }
+}
+
 extension Date: Indexable {
   /// The moment.
   public func encode(forIndex encoder: inout IndexEncoder) { encoder.values.append(seconds: timeIntervalSinceReferenceDate) }
 }
 
 extension String: Indexable {
-  /// UTF-8.
-  public func encode(forIndex encoder: inout IndexEncoder) { withKeyspaceBytes { encoder.values.append(text: $0) } }
+  /// UTF-8 in normalization form C, which is how Swift compares strings.
+  public func encode(forIndex encoder: inout IndexEncoder) {
+    guard !encoder.isID else { return withKeyspaceBytes { encoder.values.append(text: $0) } }
+    withComposedBytes { encoder.values.append(text: $0) }
+  }
+
+  /// Calls `body` with UTF-8 in normalization form C.
+  package func withComposedBytes<Result>(_ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+    withKeyspaceBytes { bytes in
+      // Scalars below U+0300 never change.
+      guard bytes.contains(where: { $0 >= 0xCC }) else { return body(bytes) }
+      // Foundation only has this in the part that needs ICU.
+      return _nfcCodeUnits.withUnsafeBytes(body)
+    }
+  }
 }
 
 extension Bytes: Indexable {

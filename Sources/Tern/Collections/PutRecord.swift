@@ -57,8 +57,11 @@ struct PutRecord: CustomCommand {
       do {
         try view.checkUnique(value, id: id)
         missing.removeAll { view.set.layout.uniqueIndexNames.contains(String($0)) }
-      } catch is DocumentError {
+      } catch let error as DocumentError {
         // This version cannot read the record, so its indexes say nothing about it.
+        if missing.contains(where: { view.set.layout.uniqueIndexNames.contains(String($0)) }) {
+          throw TernError(error.code, "the leader cannot check its unique indexes for '\(key)', which \(error.reason)")
+        }
       }
     }
     if let index: Substring = missing.first {

@@ -65,6 +65,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
         isOutdated = true
         guard let (rows, changed) = try evaluate(reading) else { continue }
         (pending, isOutdated) = ((rows, changed, position), false)
+        try search.checkOrder()
         if isCommitted, let update: Update = try deliver() { return update }
       case .deliver:
         if let update: Update = try deliver() { return update }
@@ -89,6 +90,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
       watched?.watches.remove(watch)
       (watched, pending, isOutdated) = (view.set, nil, true)
     }
+    try search.checkResult(in: view)
     let signal: WakeSignal = WakeSignal()
     switch pending.map({ core.hasCommitted($0.position) }) {
     case true?: return .deliver

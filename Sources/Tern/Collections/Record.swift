@@ -17,16 +17,29 @@ public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
   /// Names the record's key. It cannot change.
   var id: ID { get }
 
-  /// The indexes, made with ``index(_:)`` and ``unique(_:)``; at most 64. Without any, write `static let indexes: [RecordIndex<Self>] = []`.
+  /// The indexes, made with ``index(_:)`` and ``unique(_:)``; at most 64. None by default.
   static var indexes: [RecordIndex<Self>] { get }
 
-  /// The keys begin with this name and a colon. By default it is the type's name in lower case, so set it before you rename the type.
+  /// The keys begin with this name and a colon. By default it is the type's name in lower case, so set it before you rename the type. A
+  /// node refuses a second type with the same default name.
   static var collectionName: String { get }
+
+  /// Whether `maxmemory-policy` may remove records, as from a cache. False by default.
+  static var isEvictable: Bool { get }
 }
 
 extension Record {
   /// `ticket` for the type `Ticket`.
-  public static var collectionName: String { String(describing: Self.self).lowercased() }
+  public static var collectionName: String {
+    DefaultNameProbe.current?.isUsed = true
+    return String(describing: Self.self).lowercased()
+  }
+
+  /// None.
+  public static var indexes: [RecordIndex<Self>] { [] }
+
+  /// False.
+  public static var isEvictable: Bool { false }
 
   /// An index on one or several fields. It serves conditions on its first fields, and an order by the remaining ones. An array has an entry
   /// for each element.
@@ -40,6 +53,18 @@ extension Record {
   /// in one of the fields never conflict.
   public static func unique<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
     RecordIndex(fields: index(repeat each fields).fields, isUnique: true)
+  }
+}
+
+/// Finds out whether a type has left its `collectionName` to the default.
+final class DefaultNameProbe: @unchecked Sendable {
+  @TaskLocal fileprivate static var current: DefaultNameProbe?
+  fileprivate var isUsed: Bool = false
+
+  static func isDefault(for type: (some Record).Type) -> Bool {
+    let probe: DefaultNameProbe = DefaultNameProbe()
+    $current.withValue(probe) { _ = type.collectionName }
+    return probe.isUsed
   }
 }
 

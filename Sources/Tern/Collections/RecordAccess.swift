@@ -27,8 +27,8 @@ package struct RecordAccess<Value: Record>: Sendable {
   package var searchFields: (any RecordSearchFields)? { schema.search }
   package var noIndexes: TernError { schema.noIndexes }
 
-  /// For a thread that takes the lock again and again.
-  package func yieldLock() { NodeRecordHost.yieldLock() }
+  /// Throws if this instance cannot read a record.
+  package func checkReadable(_ view: IndexView) throws(TernError) { try view.checkReadable() }
 
   /// nil if the key is not a readable record.
   package func record(in entry: Entry) -> Value? {
@@ -51,6 +51,7 @@ package struct RecordAccess<Value: Record>: Sendable {
   package func candidates(
     for condition: RecordCondition<Value>, entriesMax: Int, in view: IndexView, proceed: () -> Bool
   ) throws(TernError) -> (keys: [[UInt8]], isExact: Bool)? {
+    try RawOrder.check(condition.compared)
     let plan: Plan = try RecordSearch(Value.where(condition), schema).plan(limit: .max, isOrdered: false, in: view)
     guard plan.isExact || !plan.scans, plan.entryCount(in: view) <= entriesMax else { return nil }
     var keys: [[UInt8]] = []

@@ -6,6 +6,9 @@ extension RecordCollection {
   /// Returns nil if it needs more than the budget.
   typealias Search<Result> = @Sendable (IndexView, _ budget: inout Int) throws -> Result?
 
+  /// Enough for some thousand keys.
+  private static var buildStepsMax: Int { 32 }
+
   enum Attempt<Result: Sendable>: Sendable {
     case done(Result)
     /// The indexes are incomplete. The attempt has built a part.
@@ -37,13 +40,19 @@ extension RecordCollection {
     }
   }
 
-  /// Searches this instance's data. If the indexes are incomplete, this thread builds the rest.
+  /// Searches this instance's data. If the indexes are nearly complete, this thread builds the rest.
   func search<Result: Sendable>(_ search: Search<Result>) throws -> Result {
     let host: any RecordHost = try host
-    while true {
-      if let result: Result = try finish(try host.read { try attempt(search, in: $0, host) }, search) { return result }
-      NodeRecordHost.yieldLock()
+    return try helpingToBuild { try finish(try host.read { try attempt(search, in: $0, host) }, search) }
+  }
+
+  /// Repeats an attempt that takes a step of the build and returns nil. The caller's thread is not held for a large collection.
+  package func helpingToBuild<Result>(_ attempt: () throws -> Result?) throws -> Result {
+    for _ in 0..<Self.buildStepsMax {
+      if let result: Result = try attempt() { return result }
     }
+    throw TernError(
+      line: "\(NotLeading.indexing) the indexes of '\(schema.layout.name)' are being built; a query with a ReadConsistency waits for them")
   }
 
   func search<Result: Sendable>(_ consistency: ReadConsistency, _ search: Search<Result>) async throws -> Result {

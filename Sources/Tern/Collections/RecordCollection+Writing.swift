@@ -10,7 +10,8 @@ extension RecordCollection {
   ///
   /// - Parameter lifetime: after which the record is removed; nil: never.
   /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are. ``TernError/Code/notEncodable`` if it
-  ///   exceeds a limit (<doc:Limits>), or has NaN. Nothing was applied in these cases. Also the errors of `Leader.run`.
+  ///   exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
+  ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `Leader.run`.
   public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
     let key: Key = try schema.key(record.id)
     guard try await put(try schema.encode(record, at: key), at: key, .new, lifetime) else { throw TernError.exists(key.name) }
@@ -91,6 +92,30 @@ extension RecordCollection {
   public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
     let key: Bytes = try schema.key(id).name
     return try await send(lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)).integer == 1
+  }
+
+  /// Stores the records of older versions in the present form, and returns how many there were. Afterwards their migrations can be deleted,
+  /// unless an old instance still writes. It updates one record after the other, so it can run in a task beside the service, and again after
+  /// an error.
+  ///
+  /// - Throws: as ``RecordSelection/page(_:after:_:)`` and ``update(_:_:)``; `CancellationError`.
+  @discardableResult
+  public func rewriteOldRecords() async throws -> Int {
+    let everything: RecordSearch<Value> = try RecordSearch(Value.where(.all), schema)
+    var cursor: RecordCursor?
+    var count: Int = 0
+    repeat {
+      try Task.checkCancellation()
+      let found: FoundRows = try await search(.leader) { [cursor] in try everything.find(200, after: cursor, budget: &$1, in: $0) }
+      let page: RecordPage<Value> = try everything.page(200, of: found)
+      for (record, row) in zip(page, found.rows) {
+        let stored: Bytes = Bytes(row.json)
+        guard try schema.encode(record, at: try schema.key(record.id), replacing: stored) != stored else { continue }
+        if try await update(record.id, { _ in }) != nil { count += 1 }
+      }
+      cursor = page.next
+    } while cursor != nil
+    return count
   }
 
   // MARK: sending

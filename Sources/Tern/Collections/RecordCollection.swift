@@ -1,3 +1,4 @@
+internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 
@@ -31,12 +32,15 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// nil on a Redis Cluster.
   private let instance: (any RecordHost)?
   private let database: Int
+  private let state: CollectionState = CollectionState()
   /// Updates of one record take turns in this process. Side by side, all but one would have to begin again.
   let turns: SlotTurns = SlotTurns()
 
   package init(leader: any KeyspaceLeading, host: (any RecordHost)?) {
     (self.leader, instance, database) = (leader, host, (leader as? any NodeLeading)?.database ?? 0)
-    host?.declare(ObjectIdentifier(Value.self), command: PutRecord.self) { [schema] engine in
+    let checksName: Bool = host?.mixesVersions == false
+    host?.declare(ObjectIdentifier(Value.self), command: PutRecord.self) { [schema, state] engine in
+      do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return state.refuse(error) }
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
     }
@@ -46,6 +50,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   var hostIfAny: (any RecordHost)? {
     get throws(TernError) {
       guard database == 0 else { throw .collectionOutsideDatabase0 }
+      if let refusal: TernError = state.refusal { throw refusal }
       return instance
     }
   }
@@ -71,6 +76,12 @@ public struct RecordCollection<Value: Record>: Sendable {
   public func get(_ id: Value.ID) throws -> Value? {
     let key: RecordSchema<Value>.Key = try schema.key(id)
     let host: any RecordHost = try localData
+    guard state.hasData.load(ordering: .acquiring) else {
+      // Only this way of reading tells a missing record from missing data.
+      let record: Value? = try get([id]).first ?? nil
+      state.hasData.store(true, ordering: .releasing)
+      return record
+    }
     return try schema.naming(key) { try host.string(at: key.name) }.map { try schema.decode($0.array, id: key.id) }
   }
 
@@ -131,10 +142,35 @@ public struct RecordCollection<Value: Record>: Sendable {
     self.where(.all).order(by: field, direction)
   }
 
+  /// All records that this instance can read: see ``RecordQuery/skippingUnreadable()``.
+  public func skippingUnreadable() -> RecordSelection<Value> { self.where(.all).skippingUnreadable() }
+
   /// The number of records in this instance's data. O(log n).
   ///
   /// - Throws: as ``RecordSelection/count()``.
   public func count() throws -> Int { try self.where(.all).count() }
+
+  /// The number of records, as fresh as asked for: see ``RecordSelection/count(_:)``.
+  public func count(_ consistency: ReadConsistency) async throws -> Int { try await self.where(.all).count(consistency) }
+
+  /// All records of this instance's data, by their ids: see ``RecordSelection/all()``.
+  public func all() throws -> [Value] { try self.where(.all).all() }
+
+  /// All records by their ids, as fresh as asked for: see ``RecordSelection/all(_:)``.
+  public func all(_ consistency: ReadConsistency) async throws -> [Value] { try await self.where(.all).all(consistency) }
+
+  /// Up to `size` records by their ids: see ``RecordSelection/page(_:after:)``.
+  public func page(_ size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
+    try self.where(.all).page(size, after: cursor)
+  }
+
+  /// Up to `size` records by their ids, as fresh as asked for: see ``RecordSelection/page(_:after:_:)``.
+  public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws -> RecordPage<Value> {
+    try await self.where(.all).page(size, after: cursor, consistency)
+  }
+
+  /// All records, and again whenever they have changed: see ``RecordSelection/observe(limit:)``.
+  public func observe(limit: Int? = nil) -> LiveQuery<Value> { self.where(.all).observe(limit: limit) }
 
   /// One error for each key of the collection that is not a readable record (``TernError/Code/notConvertible``, ``TernError/Code/newerVersion``), and for each record that
   /// violates a unique index (``TernError/Code/duplicate``); a thousand at most. Each names the key. Such data come from Redis clients, from
@@ -148,6 +184,22 @@ public struct RecordCollection<Value: Record>: Sendable {
       guard budget == .max else { return nil }
       return view.problems(limit: 1000).map { TernError($0.error?.code ?? .duplicate, $0.message) }
     }
+  }
+}
+
+/// What the copies of a ``RecordCollection`` share.
+private final class CollectionState: Sendable {
+  /// The instance is past its first sync.
+  let hasData: Atomic<Bool> = Atomic(false)
+  private let isRefused: Atomic<Bool> = Atomic(false)
+  private let error: Mutex<TernError?> = Mutex(nil)
+
+  /// Why the node has not declared the collection.
+  var refusal: TernError? { isRefused.load(ordering: .acquiring) ? error.withLock { $0 } : nil }
+
+  func refuse(_ reason: TernError) {
+    error.withLock { $0 = reason }
+    isRefused.store(true, ordering: .releasing)
   }
 }
 

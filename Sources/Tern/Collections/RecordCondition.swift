@@ -4,7 +4,7 @@ internal import TernIndex
 ///
 /// The result is the same with and without an index. See ``Indexable`` for how values compare. `<`, `<=`, `>` and `>=` never hold for a field
 /// that is nil.
-public struct RecordCondition<Value: Record>: Sendable {
+public struct RecordCondition<Value: Record>: @unchecked Sendable {
   enum Node: Sendable {
     /// One of the field's values is in the ranges.
     case field(RecordField<Value>, ValueRanges)
@@ -17,6 +17,8 @@ public struct RecordCondition<Value: Record>: Sendable {
   let node: Node
   /// The field that was compared with NaN.
   var invalidField: String?
+  /// The fields whose order matters. Key paths are immutable.
+  var compared: [AnyKeyPath] = []
 
   /// Holds for every record.
   public static var all: RecordCondition { RecordCondition(node: .all([])) }
@@ -56,29 +58,31 @@ public struct RecordCondition<Value: Record>: Sendable {
     RecordCondition(field, elements) { point, _ in point }
   }
 
-  /// The text begins with these bytes.
+  /// The text begins with these Unicode scalars.
   public static func hasPrefix(_ field: KeyPath<Value, String>, _ prefix: String) -> RecordCondition {
     RecordCondition(RecordField(field), prefix: prefix, isOptional: false)
   }
 
-  /// The text is not nil, and begins with these bytes.
+  /// The text is not nil, and begins with these Unicode scalars.
   public static func hasPrefix(_ field: KeyPath<Value, String?>, _ prefix: String) -> RecordCondition {
     RecordCondition(RecordField(field), prefix: prefix, isOptional: true)
   }
 
   /// Both hold.
   public static func && (a: RecordCondition, b: RecordCondition) -> RecordCondition {
-    RecordCondition(node: .joining([a.node, b.node], all: true), invalidField: a.invalidField ?? b.invalidField)
+    RecordCondition(
+      node: .joining([a.node, b.node], all: true), invalidField: a.invalidField ?? b.invalidField, compared: a.compared + b.compared)
   }
 
   /// At least one holds.
   public static func || (a: RecordCondition, b: RecordCondition) -> RecordCondition {
-    RecordCondition(node: .joining([a.node, b.node], all: false), invalidField: a.invalidField ?? b.invalidField)
+    RecordCondition(
+      node: .joining([a.node, b.node], all: false), invalidField: a.invalidField ?? b.invalidField, compared: a.compared + b.compared)
   }
 
   /// It does not hold.
   public static prefix func ! (condition: RecordCondition) -> RecordCondition {
-    RecordCondition(node: condition.node.negated, invalidField: condition.invalidField)
+    RecordCondition(node: condition.node.negated, invalidField: condition.invalidField, compared: condition.compared)
   }
 }
 
@@ -98,10 +102,15 @@ extension RecordCondition {
     self.init(node: .field(field, ValueRanges(ranges)), invalidField: hasNaN ? field.name : nil)
   }
 
+  fileprivate init(comparing path: KeyPath<Value, some IndexField>, _ value: some Indexable, _ range: (ByteRange, [UInt8]) -> ByteRange) {
+    self.init(path, CollectionOfOne(value), range)
+    compared = [path]
+  }
+
   private init(_ field: RecordField<Value>, prefix: String, isOptional: Bool) {
     var values: FieldValues = FieldValues()
     if isOptional { values.appendPresence() }
-    prefix.withKeyspaceBytes { values.append(text: $0, isComplete: false) }
+    prefix.withComposedBytes { values.append(text: $0, isComplete: false) }
     self.init(node: .field(field, ValueRanges([ByteRange(prefix: values.bytes)])))
   }
 }
@@ -174,20 +183,20 @@ public func != <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, v
 
 /// The field is less than the value.
 public func < <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
-  RecordCondition(field, CollectionOfOne(value)) { ByteRange(lower: $1, upper: $0.lower) }
+  RecordCondition(comparing: field, value) { ByteRange(lower: $1, upper: $0.lower) }
 }
 
 /// The field is not greater than the value.
 public func <= <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
-  RecordCondition(field, CollectionOfOne(value)) { ByteRange(lower: $1, upper: $0.upper) }
+  RecordCondition(comparing: field, value) { ByteRange(lower: $1, upper: $0.upper) }
 }
 
 /// The field is greater than the value.
 public func > <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
-  RecordCondition(field, CollectionOfOne(value)) { point, _ in ByteRange(lower: point.upper, upper: ByteRange.all.upper) }
+  RecordCondition(comparing: field, value) { point, _ in ByteRange(lower: point.upper, upper: ByteRange.all.upper) }
 }
 
 /// The field is not less than the value.
 public func >= <Value: Record, Field: Indexable>(field: KeyPath<Value, Field>, value: Field) -> RecordCondition<Value> {
-  RecordCondition(field, CollectionOfOne(value)) { ByteRange(lower: $0.lower.precedes($1) ? $1 : $0.lower, upper: ByteRange.all.upper) }
+  RecordCondition(comparing: field, value) { ByteRange(lower: $0.lower.precedes($1) ? $1 : $0.lower, upper: ByteRange.all.upper) }
 }

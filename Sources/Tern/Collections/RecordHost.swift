@@ -13,6 +13,8 @@ package protocol RecordHost: Sendable {
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value
   func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) async throws -> Value
   func string(at key: Bytes) throws -> Bytes?
+  /// Whether the types of several versions of the program meet on one node, as they do in a simulation.
+  var mixesVersions: Bool { get }
 
   /// Whether writes run on this instance, which therefore sees them at once.
   var leads: Bool { get }
@@ -35,9 +37,6 @@ package protocol RecordHost: Sendable {
 struct NodeRecordHost: RecordHost {
   let node: Node
 
-  /// For a thread that takes the lock again and again. The lock is not fair.
-  static func yieldLock() { HostThread.sleep(microseconds: 50) }
-
   func declare(_ id: ObjectIdentifier, command: any CustomCommand.Type, _ declare: @escaping @Sendable (Engine) -> Void) {
     guard !node.host.isInUse(by: HostThread.current) else { return node.host.elsewhere { self.declare(id, command: command, declare) } }
     node.register(command)
@@ -51,6 +50,8 @@ struct NodeRecordHost: RecordHost {
   }
 
   func string(at key: Bytes) throws -> Bytes? { try node.get(key, as: Bytes.self) }
+
+  var mixesVersions: Bool { false }
 
   var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderPlace == .here }) ?? false }
 

@@ -11,14 +11,21 @@ public enum RecordOrder: Hashable, Sendable {
 public struct RecordQuery<Value: Record>: Sendable {
   var condition: RecordCondition<Value>
   var order: [(field: RecordField<Value>, isDescending: Bool)] = []
+  var skipsUnreadable: Bool = false
 
   /// The records that also meet this condition.
-  public func `where`(_ other: RecordCondition<Value>) -> RecordQuery { RecordQuery(condition: condition && other, order: order) }
+  public func `where`(_ other: RecordCondition<Value>) -> RecordQuery {
+    RecordQuery(condition: condition && other, order: order, skipsUnreadable: skipsUnreadable)
+  }
+
+  /// Leaves out the records that this instance cannot read, such as those of a newer version, instead of throwing an error.
+  /// ``RecordPage/unreadableCount`` counts them.
+  public func skippingUnreadable() -> RecordQuery { RecordQuery(condition: condition, order: order, skipsUnreadable: true) }
 
   /// Sorts by a field, after the fields of earlier calls. Records with equal values are sorted by their ids, in the last direction. Without
   /// an order, records come as the index for the condition has them.
   public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordQuery {
-    RecordQuery(condition: condition, order: order + [(RecordField(field), direction == .descending)])
+    RecordQuery(condition: condition, order: order + [(RecordField(field), direction == .descending)], skipsUnreadable: skipsUnreadable)
   }
 }
 
@@ -33,7 +40,8 @@ public struct RecordPage<Value: Record>: RandomAccessCollection, Sendable {
   public let records: [Value]
   /// Continues after the last record; nil if there are no more.
   public let next: RecordCursor?
-  /// The number of the collection's keys that are not readable records, and so in no result: see ``RecordCollection/problems()``.
+  /// The number of the collection's keys that are in no result: those that hold no record, and those that the query was told to skip. See
+  /// ``RecordCollection/problems()``.
   public let unreadableCount: Int
 
   /// 0.

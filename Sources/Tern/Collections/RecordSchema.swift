@@ -2,8 +2,15 @@ internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 
+/// A `RecordSchema` without its type.
+protocol NamedSchema: DocumentSchema {
+  /// `Chat.Message`; nil if the type has chosen its collection's name, and so may share it on purpose.
+  var defaultNamedType: String? { get }
+}
+
 /// What a ``Record`` type declares, in the form that the indexes need, and the conversions between its values and keys.
-final class RecordSchema<Value: Record>: DocumentSchema {
+final class RecordSchema<Value: Record>: NamedSchema {
+  let defaultNamedType: String? = DefaultNameProbe.isDefault(for: Value.self) ? String(reflecting: Value.self) : nil
   let layout: DocumentLayout
   let fields: [RecordField<Value>]
   /// `(email); (owner, title)`, by which instances compare them.
@@ -44,7 +51,7 @@ final class RecordSchema<Value: Record>: DocumentSchema {
     self.fields = fields
     layout = DocumentLayout(
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
-      fields: fields.map { DocumentLayout.Field($0.name, isArray: $0.isArray) }, indexes: indexes)
+      fields: fields.map { DocumentLayout.Field($0.name, isArray: $0.isArray) }, indexes: indexes, isEvictable: Value.isEvictable)
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
     let reason: String? =
       name.isEmpty
@@ -72,7 +79,7 @@ final class RecordSchema<Value: Record>: DocumentSchema {
 
   func key(_ id: Value.ID) throws(TernError) -> Key {
     if let problem { throw problem }
-    var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: 1))
+    var encoder: IndexEncoder = .forID
     id.encode(forIndex: &encoder)
     let key: Key = Key(id: encoder.values.bytes, name: Bytes(encoder.values.bytes.withUnsafeBytes(layout.key)))
     guard key.id.count <= IDFormat.bytesMax else {
@@ -103,7 +110,7 @@ final class RecordSchema<Value: Record>: DocumentSchema {
       } catch {
         throw DocumentError("cannot be encoded: \(RecordJSON.explain(error))")
       }
-      try Self.checkSize(json.count)
+      try json.withKeyspaceBytes { (json) throws(DocumentError) in try Self.checkSize(json) }
       return Bytes(json)
     } catch {
       throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
@@ -119,20 +126,27 @@ final class RecordSchema<Value: Record>: DocumentSchema {
     return (record, try encode(record, at: key, replacing: old))
   }
 
-  private static func checkSize(_ count: Int) throws(DocumentError) {
-    if count > DocumentLayout.documentBytesMax { throw DocumentError("is longer than \(DocumentLayout.documentBytesMax) bytes") }
+  private static func checkSize(_ value: RawBytes) throws(DocumentError) {
+    guard value.count > DocumentLayout.documentBytesMax else { return }
+    throw DocumentError("is longer than \(DocumentLayout.documentBytesMax) bytes", isForeign: isForeign(value))
+  }
+
+  /// Whatever begins like a JSON object or array may be a record of another version, or a damaged one.
+  private static func isForeign(_ value: RawBytes) -> Bool {
+    let first: UInt8? = value.prefix(1024).first { $0 > UInt8(ascii: " ") }
+    return first != UInt8(ascii: "{") && first != UInt8(ascii: "[")
   }
 
   /// Also checks that the record is at its own key.
   func read(_ value: RawBytes, id: RawBytes) throws(DocumentError) -> Value {
     let record: Value
     do { record = try RecordJSON.decode(Value.self, from: value) } catch {
-      throw DocumentError("cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error)
+      throw DocumentError("cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error, isForeign: Self.isForeign(value))
     }
-    var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: 1))
+    var encoder: IndexEncoder = .forID
     record.id.encode(forIndex: &encoder)
     guard encoder.values.bytes.withUnsafeBytes(id.compare) == 0 else {
-      throw DocumentError("holds the record with the id \(printable("\(record.id)".utf8))")
+      throw DocumentError("holds the record with the id \(printable("\(record.id)".utf8))", isForeign: true)
     }
     return record
   }
@@ -148,7 +162,7 @@ final class RecordSchema<Value: Record>: DocumentSchema {
   }
 
   func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues {
-    try Self.checkSize(value.count)
+    try Self.checkSize(value)
     return values(of: try read(value, id: id))
   }
 
@@ -168,7 +182,17 @@ final class RecordSchema<Value: Record>: DocumentSchema {
   func indexes(in database: TernEngine.Database) throws(TernError) -> IndexView {
     if let problem { throw problem }
     guard let view: IndexView = IndexView(database.engine, where: { $0.schema === self }) else { throw noIndexes }
+    if view.isEmpty { try database.engine.checkFirstSync() }
     return view
+  }
+
+  /// Throws if another type of the engine has the same name by accident.
+  func checkName(in engine: Engine) throws(TernError) {
+    guard let own: String = defaultNamedType else { return }
+    for case let set as IndexSet in engine.derived.followers where set.schema !== self && set.layout.name == layout.name {
+      guard let other: String = (set.schema as? any NamedSchema)?.defaultNamedType else { continue }
+      throw TernError(.configuration, "\(own) and \(other) would share the keys '\(layout.name):…': give one of them a collectionName")
+    }
   }
 
   var noIndexes: TernError {
@@ -184,25 +208,6 @@ extension DocumentError {
 
 extension DocumentLayout {
   var uniqueIndexNames: [String] { indexes.filter(\.isUnique).map(name) }
-}
-
-extension IndexView {
-  /// Throws while the indexes are being built.
-  func complete() throws(TernError) -> IndexView {
-    guard let progress else { return self }
-    throw TernError(line: "\(NotLeading.indexing) the indexes of '\(set.layout.name)' are being built: \(progress) % are done")
-  }
-
-  /// Throws if a unique index has the values for another record.
-  func checkUnique(_ json: Bytes, id: [UInt8]) throws {
-    let view: IndexView = try complete()
-    try id.withUnsafeBytes { id in
-      let fields: FieldValues = try json.withKeyspaceBytes { try set.schema.fields(of: $0, id: id) }
-      if let clash: String = view.clash(of: try Postings(fields, id: id, expiry: nil, set.layout), id: id) {
-        throw TernError(line: "DUPLICATE " + clash)
-      }
-    }
-  }
 }
 
 private let schemas: Mutex<[ObjectIdentifier: any DocumentSchema]> = Mutex([:])

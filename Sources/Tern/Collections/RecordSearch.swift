@@ -15,12 +15,14 @@ struct RecordSearch<Value: Record>: Sendable {
   /// Ends with the id, whose field is nil.
   private var order: [RecordField<Value>?] = []
   private var sortFields: [SortField] = []
+  private let query: RecordQuery<Value>
 
   init(_ query: RecordQuery<Value>, _ schema: RecordSchema<Value>) throws(TernError) {
     if let field: String = query.condition.invalidField {
       throw TernError(.invalidQuery, "a query of '\(schema.layout.name)' compares '\(field)' with NaN")
     }
     self.schema = schema
+    self.query = query
     condition = query.condition.node
     filters = Self.filters(condition, schema)
     guard !query.order.isEmpty else {
@@ -47,12 +49,22 @@ struct RecordSearch<Value: Record>: Sendable {
       switch part {
       case .field(let field, let ranges):
         let position: Int = schema.position(of: field)
-        return position == SortField.unindexed ? .opaque : .field(position, ranges)
+        // Ids are indexed as they are in their keys, and conditions have composed characters.
+        let isComposedID: Bool = position == SortField.id && schema.layout.ids == .text && ranges.mayHaveUnicode
+        return position == SortField.unindexed || isComposedID ? .opaque : .field(position, ranges)
       case .any(let branches): return .either(branches.map { filters($0, schema) })
       case .all, .test: return .opaque
       }
     }
   }
+
+  /// Throws if a result may be incomplete, or in another order than Swift's. It follows the search, which may reveal the latter.
+  func checkResult(in view: IndexView) throws(TernError) {
+    if !query.skipsUnreadable { try view.checkReadable() }
+    try checkOrder()
+  }
+
+  func checkOrder() throws(TernError) { try RawOrder.check(query.condition.compared + query.order.map(\.field.path)) }
 
   // MARK: plans
 
@@ -102,28 +114,42 @@ struct RecordSearch<Value: Record>: Sendable {
   func rows(_ plan: Plan, limit: Int, after: [UInt8]?, budget: inout Int, in view: IndexView) -> [RecordRow]? {
     var rows: [RecordRow] = []
     rows.reserveCapacity(min(limit, 64))
+    var needsSorting: Bool = plan.sources.count > 1 || !plan.isOrdered
     for source in plan.sources {
       var wanted: Int = source.isOrdered ? limit : .max
+      // All entries with the beginning of a cut one have to be read, as any of them may be the next.
+      var lastCut: [UInt8]?
       view.walk(after.map { source.part(.after, $0) } ?? source, batch: plan.isExact ? wanted : .max) { hit in
+        guard wanted > 0 || hit.cut.map(Array.init) == lastCut else { return false }
+        lastCut = hit.cut.map(Array.init)
+        if lastCut != nil { needsSorting = true }
         budget -= 1 + hit.value.count >> 10
         guard budget >= 0 else { return false }
         if plan.isExact, let key: RawBytes = hit.sortKey {
-          rows.append(RecordRow(sortKey: source.isDescending ? key.map(~) : Array(key), id: Array(hit.id), json: Array(hit.value)))
+          let sortKey: [UInt8] = source.isDescending ? key.map(~) : Array(key)
+          guard after?.precedes(sortKey) ?? true else { return true }
+          rows.append(RecordRow(sortKey: sortKey, id: Array(hit.id), json: Array(hit.value)))
         } else {
           guard let row: RecordRow = row(id: hit.id, json: hit.value), after?.precedes(row.sortKey) ?? true else { return true }
           rows.append(row)
         }
         if rows.count / 2 - 32 > limit { rows.sort(keeping: limit) }
         wanted -= 1
-        return wanted > 0
+        return wanted > 0 || lastCut != nil
       }
       guard budget >= 0 else { return nil }
     }
-    if plan.sources.count > 1 || !plan.isOrdered { rows.sort(keeping: limit) }
+    if needsSorting { rows.sort(keeping: limit) }
     return rows
   }
 
-  func count(budget: inout Int, in view: IndexView) -> Int? {
+  func count(budget: inout Int, in view: IndexView) throws(TernError) -> Int? {
+    let count: Int? = uncheckedCount(budget: &budget, in: view)
+    try checkResult(in: view)
+    return count
+  }
+
+  private func uncheckedCount(budget: inout Int, in view: IndexView) -> Int? {
     let plan: Plan = plan(limit: .max, isOrdered: false, in: view)
     review(plan, limit: .max, in: view)
     if let count: Int = view.count(plan, budget: &budget) { return budget >= 0 ? count : nil }
@@ -165,9 +191,9 @@ struct RecordSearch<Value: Record>: Sendable {
     let limit: Int = size == .max ? size : size + 1
     let plan: Plan = plan(limit: limit, in: view)
     review(plan, limit: limit, in: view)
-    return rows(plan, limit: limit, after: cursor.map { Array($0.bytes.dropFirst(2)) }, budget: &budget, in: view).map {
-      FoundRows(rows: $0, unreadableCount: view.unreadableCount)
-    }
+    let rows: [RecordRow]? = rows(plan, limit: limit, after: cursor.map { Array($0.bytes.dropFirst(2)) }, budget: &budget, in: view)
+    try checkResult(in: view)
+    return rows.map { FoundRows(rows: $0, unreadableCount: view.unreadableCount) }
   }
 
   func page(_ size: Int, of found: FoundRows) throws(TernError) -> RecordPage<Value> {

@@ -2,8 +2,8 @@ internal import TernIndex
 
 /// A query of a ``RecordCollection``. Nothing is read until one of its methods asks for a result.
 ///
-/// A query that reads more than a few hundred records continues on a snapshot, so that it delays nobody else. While the node builds the
-/// indexes, a query helps to complete them first: it never gets a partial answer.
+/// A query that reads more than a few hundred records continues on a snapshot, so that it delays nobody else. It never gets a partial
+/// answer. While the node builds the indexes, a query with a ``ReadConsistency`` waits, and one without may throw ``TernError/Code/loading``.
 public struct RecordSelection<Value: Record>: Sendable {
   let collection: RecordCollection<Value>
   /// The same for a closure or a snapshot.
@@ -19,10 +19,15 @@ public struct RecordSelection<Value: Record>: Sendable {
     RecordSelection(collection: collection, query: query.order(by: field, direction))
   }
 
+  /// See ``RecordQuery/skippingUnreadable()``.
+  public func skippingUnreadable() -> RecordSelection { RecordSelection(collection: collection, query: query.skippingUnreadable()) }
+
   /// Up to `size` records of this instance's data. O(log n + size) if an index has the condition's fields, followed by the order's.
   ///
   /// - Parameter cursor: the ``RecordPage/next`` of the previous page.
-  /// - Throws: ``TernError/Code/invalidQuery``; ``TernError/Code/noIndex`` on a Redis Cluster; the errors of `Node.read`.
+  /// - Throws: ``TernError/Code/notConvertible`` or ``TernError/Code/newerVersion`` if this instance cannot read a record of the
+  ///   collection; ``TernError/Code/loading``; ``TernError/Code/invalidQuery``; ``TernError/Code/noIndex`` on a Redis Cluster; the errors of
+  ///   `Node.read`.
   public func page(_ size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
     return try search.page(size, of: try collection.search { try search.find(size, after: cursor, budget: &$1, in: $0) })
@@ -61,7 +66,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:)``.
   public func count() throws -> Int {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try collection.search { search.count(budget: &$1, in: $0) }
+    return try collection.search { try search.count(budget: &$1, in: $0) }
   }
 
   /// The number of matching records, as fresh as asked for.
@@ -69,7 +74,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:_:)``.
   public func count(_ consistency: ReadConsistency) async throws -> Int {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try await collection.search(consistency) { search.count(budget: &$1, in: $0) }
+    return try await collection.search(consistency) { try search.count(budget: &$1, in: $0) }
   }
 
   /// How the query would find its records now.

@@ -15,7 +15,8 @@ extension Reader {
 
   /// See ``RecordSelection/page(_:after:)``.
   ///
-  /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``.
+  /// - Throws: ``TernError/Code/invalidQuery``, ``TernError/Code/noIndex``, ``TernError/Code/loading``; as there for a record that
+  ///   cannot be read.
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema())
     return try query.page(size, of: try search(query.schema) { try query.find(size, after: cursor, budget: &$1, in: $0) })
@@ -36,7 +37,7 @@ extension Reader {
   /// - Throws: as ``page(_:size:after:)``.
   public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema())
-    return try search(query.schema) { query.count(budget: &$1, in: $0) }
+    return try search(query.schema) { try query.count(budget: &$1, in: $0) }
   }
 
   borrowing func schema<Value>() throws(TernError) -> RecordSchema<Value> {
@@ -49,6 +50,7 @@ extension Reader {
     for key in keys {
       do { values.append(try get(key.name, as: Bytes.self)) } catch { throw RecordSchema<Value>.named(error, key) }
     }
+    if values.contains(nil) { try database.engine.checkFirstSync() }
     return values
   }
 

@@ -130,7 +130,8 @@ public final class Node: Service, Sendable {
       throw TernError(.storage, error.description)
     }
     try useLibraries { $0.use(hostLibraries: functionLibraries) }
-    while isStarting, host.withCore({ $0.engine.derived.build(steps: 1) }) { NodeRecordHost.yieldLock() }
+    // The lock is not fair.
+    while isStarting, host.withCore({ $0.engine.derived.build(steps: 1) }) { HostThread.sleep(microseconds: 50) }
     // If it was stopped while it was loading, later writes would not be kept.
     let isStarted = phase.withLock { phase in
       guard case .running = phase else { return false }

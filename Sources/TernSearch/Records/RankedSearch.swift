@@ -25,6 +25,7 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
   private let hasText: Bool
   private let condition: RecordCondition<Value>?
   private let page: Range<Int>
+  private let skipsUnreadable: Bool
 
   init(_ wanted: SearchQuery<Value>, count: Int, offset: Int) throws(TernError) {
     let schema: SearchSchema<Value> = records.searchFields as? SearchSchema<Value> ?? SearchSchema()
@@ -34,6 +35,7 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
     // No index has more records.
     let (first, length): (Int, Int) = (min(offset, 1 << 32), min(count, 1 << 32))
     (self.schema, hasText, condition, page) = (schema, wanted.text != nil, wanted.condition, first..<first + length)
+    skipsUnreadable = wanted.skipsUnreadable
     if let (search, paths) = wanted.text {
       query.root = try search.node()
       for path in paths {
@@ -66,6 +68,7 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
     guard let (ordered, reader) = try indexes(in: db) else {
       throw TernError(line: "\(NotLeading.indexing) the indexes of '\(records.layout.name)' are being built")
     }
+    if !skipsUnreadable { try records.checkReadable(ordered) }
     do {
       let hits: Hits = try hits(ordered, reader, limit)
       let scores: [Double] = hasText ? try hits.scores() : []

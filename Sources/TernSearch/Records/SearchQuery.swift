@@ -7,16 +7,20 @@ public struct SearchQuery<Value: SearchableRecord>: @unchecked Sendable {
   var text: (search: TextSearch, fields: [AnyKeyPath])?
   var nearest: (field: AnyKeyPath, vector: [Float], efRuntime: Int?)?
   var condition: RecordCondition<Value>?
+  var skipsUnreadable: Bool = false
 
   /// The records that also meet this condition. It applies before the best ones are chosen. Give it an index: without one, each record
   /// that the search considers is decoded.
   public func `where`(_ other: RecordCondition<Value>) -> SearchQuery {
-    SearchQuery(text: text, nearest: nearest, condition: condition.map { $0 && other } ?? other)
+    SearchQuery(text: text, nearest: nearest, condition: condition.map { $0 && other } ?? other, skipsUnreadable: skipsUnreadable)
   }
+
+  /// Leaves out the records that this instance cannot read, instead of throwing an error.
+  public func skippingUnreadable() -> SearchQuery { SearchQuery(text: text, nearest: nearest, condition: condition, skipsUnreadable: true) }
 
   /// The same records, nearest first. See ``SearchableRecord/nearest(_:to:efRuntime:)``.
   public func nearest(_ field: KeyPath<Value, some SearchableVector>, to vector: [Float], efRuntime: Int? = nil) -> SearchQuery {
-    SearchQuery(text: text, nearest: (field, vector, efRuntime), condition: condition)
+    SearchQuery(text: text, nearest: (field, vector, efRuntime), condition: condition, skipsUnreadable: skipsUnreadable)
   }
 }
 

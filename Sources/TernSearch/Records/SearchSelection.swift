@@ -22,7 +22,7 @@ extension RecordCollection where Value: SearchableRecord {
 /// A search of a collection. Nothing is read until `best` asks for the result.
 ///
 /// After a millisecond, a search starts again on a snapshot, so that it delays nobody else. There it ends with `CancellationError` if its task
-/// is cancelled. While the node builds the indexes, a search helps to complete them first: it never gets a partial answer.
+/// is cancelled. Like a `RecordSelection`, it never gets a partial answer.
 public struct SearchSelection<Value: SearchableRecord>: Sendable {
   private static var lockedNanosecondsMax: Int64 { 1_000_000 }
 
@@ -41,6 +41,9 @@ public struct SearchSelection<Value: SearchableRecord>: Sendable {
     SearchSelection(collection: collection, query: query.where(condition))
   }
 
+  /// See ``SearchQuery/skippingUnreadable()``.
+  public func skippingUnreadable() -> SearchSelection { SearchSelection(collection: collection, query: query.skippingUnreadable()) }
+
   /// See ``SearchQuery/nearest(_:to:efRuntime:)``.
   public func nearest(_ field: KeyPath<Value, some SearchableVector>, to vector: [Float], efRuntime: Int? = nil) -> SearchSelection {
     SearchSelection(collection: collection, query: query.nearest(field, to: vector, efRuntime: efRuntime))
@@ -49,13 +52,10 @@ public struct SearchSelection<Value: SearchableRecord>: Sendable {
   /// Up to `count` records of this instance's data, the best first. Equally good ones have the same order on every instance.
   ///
   /// - Parameter offset: the number of better ones to leave out.
-  /// - Throws: `invalidQuery`; `noIndex` on a Redis Cluster; the errors of `Node.read`.
+  /// - Throws: as `RecordSelection.page`.
   public func best(_ count: Int, skipping offset: Int = 0) throws -> SearchHits<Value> {
     let (search, host): (RankedSearch<Value>, any RecordHost) = (try RankedSearch(query, count: count, offset: offset), try collection.host)
-    while true {
-      if let hits: SearchHits<Value> = try Self.finish(search, try host.read { try Self.attempt(search, in: $0, host) }) { return hits }
-      search.records.yieldLock()
-    }
+    return try collection.helpingToBuild { try Self.finish(search, try host.read { try Self.attempt(search, in: $0, host) }) }
   }
 
   /// Up to `count` records, as fresh as asked for.

@@ -19,7 +19,7 @@ public protocol SearchableRecord: Record, _SearchedRecord {
 }
 
 extension SearchableRecord {
-  /// A property with words. Case does not matter, and the most common English words are left out.
+  /// A property with words. Case and the accents of Latin and Greek letters do not matter, and the most common English words are left out.
   ///
   /// - Parameters:
   ///   - weight: multiplies the scores of its words.

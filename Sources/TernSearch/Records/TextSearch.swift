@@ -52,9 +52,9 @@ struct TextSearch: Sendable {
 
 extension String {
   /// UTF-8 with spaces for the separators that the tokenizer of Redis lacks: line breaks, the backslash, and the common spaces, dashes and
-  /// quotation marks outside of ASCII.
+  /// quotation marks outside of ASCII. Letters lose their accents.
   var separatedWords: [UInt8] {
-    var bytes: [UInt8] = Array(utf8)
+    var bytes: [UInt8] = Accents.removed(from: self)
     for i in bytes.indices {
       // The bytes after a leading one exist, as a string is valid UTF-8.
       let count: Int =

@@ -1,0 +1,40 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+
+/// An answer about records is complete, or it is an error.
+extension IndexView {
+  /// Throws while the indexes are being built.
+  func complete() throws(TernError) -> IndexView {
+    guard let progress else { return self }
+    throw TernError(line: "\(NotLeading.indexing) the indexes of '\(set.layout.name)' are being built: \(progress) % are done")
+  }
+
+  /// Throws if a record is in no index.
+  func checkReadable() throws(TernError) {
+    guard let missed: Missed = missed() else { return }
+    throw TernError(missed.error.code, "a query of '\(set.layout.name)' may lack '\(missed.key)', which \(missed.error.reason)")
+  }
+
+  /// Throws if a unique index has the values for another record, or may have.
+  func checkUnique(_ json: Bytes, id: [UInt8]) throws {
+    let view: IndexView = try complete()
+    try id.withUnsafeBytes { id in
+      let fields: FieldValues = try json.withKeyspaceBytes { try set.schema.fields(of: $0, id: id) }
+      switch view.uniqueness(of: try Postings(fields, id: id, expiry: nil, set.layout), id: id) {
+      case .holds: return
+      case .clash(let text): throw TernError(line: "DUPLICATE " + text)
+      case .unknown(let missed):
+        throw TernError(missed.error.code, "the unique indexes of '\(set.layout.name)' lack '\(missed.key)', which \(missed.error.reason)")
+      }
+    }
+  }
+}
+
+extension Engine {
+  /// For a read that has found nothing: throws if that is because the node has no data yet.
+  func checkFirstSync() throws(TernError) {
+    guard (delegate as? NodeCore)?.status.awaitsFirstSync == true else { return }
+    throw TernError(line: "LOADING this instance has not received its cluster's records yet")
+  }
+}

@@ -1,0 +1,129 @@
+import Tern
+import TernTesting
+import TestSupport
+import Testing
+
+/// `Account` after a deploy has renamed a field.
+private struct RenamedAccount: Record, Versioned {
+  static let collectionName = "account"
+  static let version = 2
+  var id: String, address: String?
+  static let indexes = [unique(\.address)]
+}
+
+extension RenamedAccount {
+  init(migrating old: Account) { self.init(id: old.id, address: old.email) }
+}
+
+/// `Account` with a new field that lacks its default.
+private struct CarelessAccount: Record {
+  static let collectionName = "account"
+  var id: String, plan: String
+}
+
+private struct DeleteAccounts: CustomCommand {
+  func run(_ db: borrowing Writer) throws -> Int {
+    try db.all(Account.where(.all)).count { try db.delete(Account.self, id: $0.id) }
+  }
+}
+
+/// An answer has all records, or it is an error.
+@Suite(.timeLimit(.minutes(3))) struct CompletenessTests {
+  private static let newer = #"{"address":"x","id":"new","tern:version":2}"#
+
+  @Test func `whatever may miss a record throws, and names it`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    node.register(DeleteAccounts.self)
+    let accounts = node.collection(Account.self)
+    try await accounts.insert(Account(id: "old", email: "y"))
+    var updates = accounts.where(\.email == "y").observe().makeAsyncIterator()
+    #expect(try await updates.next()?.count == 1)
+    try node.set("account:new", Self.newer)
+    for text in [
+      await failure { _ = try accounts.all() }, await failure { _ = try accounts.where(\.email == "x").count() },
+      await failure { _ = try await accounts.page(1, .leader) }, await failure { _ = try await updates.next() },
+      await failure { _ = try node.snapshot().read { try $0.first(Account.where(.all)) } },
+      await failure { try await node.leader.run(DeleteAccounts()) },
+      await failure { try await accounts.insert(Account(id: "third", email: "x")) },
+      await failure { try node.write { try $0.upsert(Account(id: "old", email: "x")) } },
+    ] {
+      #expect(text.hasPrefix("newerVersion") && text.contains("'account:new'"), "\(text)")
+    }
+    // These take no new value.
+    try await accounts.update("old") { $0.visits += 1 }
+    try await accounts.insert(Account(id: "third"))
+    let page = try accounts.skippingUnreadable().order(by: \.email).where(.all).page(5)
+    #expect(page.map(\.id) == ["third", "old"] && page.unreadableCount == 1)
+    try await accounts.upsert(Account(id: "new", email: "x"))
+    #expect(try accounts.count() == 3)
+    try node.set("account:cut", #"{"id":"cu"#)
+    #expect(await failure { _ = try accounts.count() }.hasPrefix("notConvertible: a query of 'account' may lack 'account:cut', which"))
+    try await accounts.expire("cut", in: .milliseconds(1))
+    try await waitUntil("the damaged record has expired") { (try? accounts.count()) == 3 }
+  }
+
+  @Test func `a leader that cannot read a record does not let its unique value pass`() async throws {
+    let cluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
+    #expect(cluster.run(for: .seconds(20), untilSettled: true))
+    let leader = try #require(cluster.leader)
+    let old = try cluster.collection(Account.self, on: leader)
+    let follower = try cluster.collection(Account.self, on: try #require(cluster.nodeNames.first { $0 != leader }))
+    try cluster.write { try $0.set("account:new", Self.newer) }
+    for accounts in [old, follower] {
+      #expect(await failure { try await accounts.insert(Account(id: "a", email: "x")) }.hasPrefix("newerVersion"))
+    }
+    #expect(try cluster.read { $0.count } == 1)
+  }
+
+  @Test func `an instance that cannot read the stored records does not become ready`() async throws {
+    let folder = try TemporaryDirectory()
+    let configuration = Node.Configuration(directory: folder.path, persistence: .appendOnly(.everySecond))
+    let first = try Node(configuration: configuration)
+    try first.start()
+    try await first.collection(Account.self).insert(Account(id: "a"))
+    #expect(try first.health.isReady)
+    // A later write must not take all instances out of service.
+    try first.set("account:new", Self.newer)
+    #expect(try first.health.isReady)
+    first.stop()
+    let second = try Node(configuration: configuration)
+    let accounts = second.collection(CarelessAccount.self)
+    try second.start()
+    #expect(try !second.health.isReady)
+    for id in ["a", "new"] { try await accounts.delete(id) }
+    #expect(try second.health.isReady)
+    second.stop()
+  }
+
+  @Test func `a replica has no answers before its first sync`() async throws {
+    let port = try FreePorts.one()
+    var configuration = Node.Configuration(port: 0)
+    configuration.replicaOf = Node.Configuration.Endpoint(host: "127.0.0.1", port: port)
+    let replica = try runningNode(configuration)
+    defer { replica.stop() }
+    let accounts = replica.collection(Account.self)
+    for text in [
+      await failure { _ = try accounts.count() }, await failure { _ = try accounts.get("a") },
+      await failure { _ = try replica.read { try $0.all(Account.where(.all)) } },
+    ] {
+      #expect(text == "loading: LOADING this instance has not received its cluster's records yet")
+    }
+    let primary = try runningNode(Node.Configuration(port: port))
+    defer { primary.stop() }
+    #expect(try await accounts.count(.leader) == 0 && accounts.get("a") == nil)
+  }
+
+  @Test func `old records are rewritten, and present ones are left alone`() async throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    try node.write { db in for i in 0..<250 { try db.set("account:\(i)", #"{"email":"\#(i)","id":"\#(i)","visits":0}"#) } }
+    let accounts = node.collection(RenamedAccount.self)
+    try await accounts.insert(RenamedAccount(id: "new", address: "x"))
+    try await accounts.expire("7", in: .seconds(1000))
+    #expect(try await accounts.rewriteOldRecords() == 250)
+    #expect(try node.get("account:7", as: String.self) == #"{"address":"7","id":"7","tern:version":2}"#)
+    #expect(try node.read { $0.lifetime(of: "account:7") } != .unlimited)
+    #expect(try await accounts.rewriteOldRecords() == 0)
+  }
+}
