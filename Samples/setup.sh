@@ -27,6 +27,7 @@ time_limited() {
 }
 
 # A Swift toolchain of version $swift_minimum or later, in PATH or where swiftly puts it.
+# Sets `swift_version`.
 need_swift() {
   local candidate version
   if ! command -v swift >/dev/null 2>&1; then
@@ -45,6 +46,7 @@ need_swift() {
   if ! is_at_least "$version" "$swift_minimum"; then
     fail "Swift $version is too old. Install version $swift_minimum or later from $swift_page"
   fi
+  swift_version=$version
 }
 
 is_installed() { [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]; }

@@ -96,7 +96,15 @@ join
 # Whole processes mostly wait, so several run at a time. Nothing compiles meanwhile.
 beside "container image and Debian package" bash Tests/install.sh "$products"
 beside "rolling restart of CounterService" env PROGRAM="$products/CounterService" bash Tests/counter-service.sh
-phase "whole processes" tests --experimental-maximum-parallelization-width 7 --filter '^InteropTests\.'
+if is_at_least "$swift_version" 6.3; then
+  phase "whole processes" tests --experimental-maximum-parallelization-width 7 --filter '^InteropTests\.'
+else
+  # This runner has no such limit, and would start a hundred servers at once.
+  for suites in '[A-C]' '[D-G]' '[H-P]' 'Q|Replication[A-F]' R .; do
+    phase "whole processes: $suites" tests --filter "^InteropTests\\.($suites)"
+    skipped+=(--skip "^InteropTests\\.($suites)")
+  done
+fi
 join
 print_phases
 exit "$status"
