@@ -65,13 +65,13 @@ final class JSONTree {
   @inline(__always)
   func fill(_ index: Int, with value: some Encodable) throws {
     do { try set(index, to: value) } catch {
-      remove(index)
+      detach(index)
       throw error
     }
   }
 
   @inline(never)
-  private func remove(_ index: Int) {
+  private func detach(_ index: Int) {
     let parent: Int = Int(nodes[index].parent)
     var (before, member): (Int32, Int32) = (0, nodes[parent].first)
     while member != 0, member != index { (before, member) = (member, nodes[Int(member)].next) }
