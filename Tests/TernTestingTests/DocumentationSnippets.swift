@@ -152,6 +152,11 @@ struct Reminder: Codable {
   @Default var priority = 3
 }
 
+struct Contact: Codable {
+  var address: String
+  enum CodingKeys: String, CodingKey { case address = "email" }
+}
+
 struct CustomerV1: Codable { var name: String }
 
 struct Customer: Codable { var names: [String] }
@@ -177,6 +182,10 @@ extension Customer: Versioned {
       @Default var count = 1
       func run(_ db: borrowing Writer) throws -> Int { try db.increment(item, by: count) }
     }
+  }
+
+  @Test func `a renamed field keeps its stored name`() throws {
+    #expect(try JSONValueCoder().encode(Contact(address: "ada")) == Array(#"{"email":"ada"}"#.utf8))
   }
 
   @Test func `callers of both versions work throughout a deploy`() throws {
