@@ -3,7 +3,8 @@ import TernBackup
 import Testing
 
 @Suite struct TrialTests {
-  @Test(arguments: UInt64(1)...4) func `the backup keeps its promises through random faults`(_ seed: UInt64) {
+  /// In the last seed, a volume is mounted while the store is being listed.
+  @Test(arguments: [UInt64(1), 2, 3, 4, 592_723_508]) func `the backup keeps its promises through random faults`(_ seed: UInt64) {
     let report = BackupTrial.run(seed: seed)
     #expect(report.violations == [] && report.restores > 50)
   }

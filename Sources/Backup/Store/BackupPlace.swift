@@ -10,6 +10,8 @@ package final class BackupPlace {
   package let calls: BackupCalls
   /// This process's writes, with their sizes, and its removals.
   private var recent: [String: (size: Int?, at: Int64)] = [:]
+  /// How often a write has found the place replaced.
+  private var moves: Int = 0
   private(set) var proofs: [BackupObject: Proof] = [:]
   private var damaged: [BackupObject: Int] = [:]
   /// An object that must still be there when the next one is written.
@@ -24,6 +26,7 @@ package final class BackupPlace {
   /// Lists the store, and reads the `ends` of its timelines.
   package func survey(then completion: @escaping BackupCalls.Completion<BackupCatalog>) {
     let askedAt: Int64 = calls.steady
+    let movesBefore: Int = moves
     calls.ask(.list, bytes: 1_500_000) { [self] (answer: Result<[String: Int], BackupError>) in
       switch answer {
       case .failure(let error): completion(.failure(error))
@@ -33,7 +36,8 @@ package final class BackupPlace {
           listing[name] = change.size.map { listing[name] ?? $0 }
         }
         proofs = proofs.filter { listing[$0.key.name] != nil }
-        examine(listing, then: completion)
+        // If the place has been replaced meanwhile, the listing has objects of the former one.
+        examine(listing) { [self] in if moves == movesBefore { completion($0) } else { survey(then: completion) } }
       }
     }
   }
@@ -105,7 +109,10 @@ package final class BackupPlace {
     calls.ask(.write(object.name, packed, beside: anchor), bytes: packed.count) {
       [self, size = packed.count] (answer: Result<Void, BackupError>) in
       if answer.failure == nil { recent[object.name] = (size, calls.steady) }
-      if answer.failure?.kind == .moved { recent = [:] }
+      if answer.failure?.kind == .moved {
+        recent = [:]
+        moves += 1
+      }
       completion(answer.failure)
     }
   }
