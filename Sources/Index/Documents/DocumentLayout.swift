@@ -9,7 +9,7 @@ package protocol DocumentSchema: AnyObject, Sendable {
 package struct DocumentError: Error {
   package let reason: String
   package let cause: (any Error)?
-  /// The value is no document for any schema, so no query lacks it.
+  /// The value is not a document at all, so queries can safely leave it out.
   package let isForeign: Bool
 
   package init(_ reason: String, cause: (any Error)? = nil, isForeign: Bool = false) {
