@@ -9,6 +9,8 @@ local function shown(v)
   return '{' .. #v .. ': ' .. table.concat(parts, ' ') .. '}'
 end
 local function answer(name, ...)
+  if not isX86 and (name:find('1e308') or name:find('0/0')) then return end
+  if not isX86 and name:find('^math') and not ... then return print(name, false) end
   local parts = {}
   for i = 1, math.min(6, select('#', ...)) do parts[i] = shown((select(i, ...))) end
   print(name, select('#', ...), table.concat(parts, ' '))

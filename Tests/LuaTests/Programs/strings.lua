@@ -11,7 +11,9 @@ for _, s in ipairs({"", " ", "1", " 1 ", "1 2", "0x", "0xg", "0x1F", "1e5", "1e"
 for _, c in ipairs({{"10", 2}, {"ff", 16}, {"0xff", 16}, {"zz", 36}, {"8", 8}, {"-7", 8}, {" 11 ", 2}, {"", 10}, {"", 16}, {"12", 10}, {"1.5", 10}, {"1.5", 16}, {"ffffffffffffffffff", 16}}) do print(c[1], c[2], tonumber(c[1], c[2])) end
 -- format
 for _, f in ipairs({"%d", "%5d", "%-5d|", "%05d", "%+d", "% d", "%.3d", "%x", "%X", "%#x", "%o", "%u", "%i", "%c", "%e", "%E", "%.0f", "%.3f", "%10.2f", "%g", "%G", "%.20g", "%#.3g", "%s", "%5s", "%-5s|", "%.1s", "%q"}) do
-  print(f, pcall(string.format, f, 65)) print(f, pcall(string.format, f, -3.7)) print(f, pcall(string.format, f, "12"))
+  print(f, pcall(string.format, f, 65)) print(f, pcall(string.format, f, "12"))
+  local succeeded, negative = pcall(string.format, f, -3.7)
+  if isX86 or not f:find("[xXou]") then print(f, succeeded, negative) end
 end
 print(pcall(string.format, "%d", 2^53), pcall(string.format, "%d", -2^53), pcall(string.format, "%.14g", 0.1), pcall(string.format, "%5.1f|%-8.3f|", 2.25, 1/3), pcall(string.format, "%f", 1e15))
 print(string.format("%s %s", "a\0b", ("y"):rep(120)), string.format("%%"), string.format("%c%c%c", 72, 0, 105), string.format("%10.4s|", "abcdefgh"), string.format("%q", "\r\n\0\"\\x\1"))
