@@ -143,7 +143,7 @@ let package = Package(
       "Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernNode", "TernSentinel"], hot),
     tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "TernMirror", "TernSystem", "CTern"], hot),
     tern("TLS", ["TernDrivers", "CTernOpenSSL"], hot, exclude: ["Loader"]),
-    tern("Tern", ["TernDrivers", "TernIndex", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot),
+    tern("Tern", ["TernDrivers", "TernIndex", "TernTLS", logging, metrics, tracing, configuration, lifecycle], hot + plants),
     tern("TernTesting", ["Tern", "TernNode", "TernSimulation"], cold),
     // The web console. Not by Hummingbird: tern-server would take two minutes of processor time more to build.
     tern(
@@ -158,7 +158,7 @@ let package = Package(
     tern("TernConsole", ["TernServices", "TernWeb", "TernDrivers", "TernNode", hummingbird, lifecycle], settings),
     tern("TernJSON", ["Tern", "TernDocuments"], hot),
     tern("TernSearch", ["Tern", "TernEngine", "TernIndex", "TernVectors", "TernQueryLanguage", "TernQueryEngine"], hot),
-    tern("TernHummingbird", ["TernServices", hummingbird, logging], settings),
+    tern("TernHummingbird", ["Tern", "TernServices", hummingbird, logging], settings),
 
     // Writes the typed commands and the reference pages.
     program("tern-generate", "Sources/Generator", ["TernEngine", "TernNode", "TernDocuments", "TernQueryEngine"]),
@@ -243,10 +243,11 @@ let package = Package(
       name: "ServiceTrials", dependencies: ["TernEngine", "Tern", "TernServices", "TernTesting"], path: "Tests/Simulate/Services",
       swiftSettings: settings),
     program("tern-service-trials", "Tests/Simulate/ServiceRun", ["ServiceTrials"]),
-    tests("TernServicesTests", ["TernServices", "TernTesting", "ServiceTrials", "TestSupport", "VirtualClock", logging, lifecycle]),
+    tests(
+      "TernServicesTests", ["Tern", "TernServices", "TernTesting", "ServiceTrials", "TestSupport", "VirtualClock", logging, lifecycle]),
     // Instead of HummingbirdTesting, which would add an HTTP client and BoringSSL to the build.
     .target(name: "RouterClient", dependencies: [hummingbird, nio("NIOEmbedded")], path: "Tests/RouterClient", swiftSettings: settings),
-    tests("TernHummingbirdTests", ["TernHummingbird", "TernTesting", "RouterClient"]),
+    tests("TernHummingbirdTests", ["Tern", "TernServices", "TernHummingbird", "TernTesting", "RouterClient"]),
     tests(
       "TernConsoleTests",
       [

@@ -81,7 +81,9 @@ package final class CommandClient: SimulatedProcess {
 
   private func findPrimary() -> String? {
     let sentinels = world.sentinels.filter { $0.isUp && world.canReach(host, $0.host) }
-    guard isUp, let address = sentinels.randomElement(using: &world.random)?.primaryAddress else { return nil }
+    guard isUp else { return nil }
+    let named: (host: String, port: Int)? = sentinels.randomElement(using: &world.random)?.primaryAddress.map { ($0.host, $0.port) }
+    guard let address = world.sentinels.isEmpty ? world.workingLeader.map({ (host: $0.address, port: $0.port) }) : named else { return nil }
     parser = RESPReplyParser()
     isReady = false
     connection = world.connect(from: host, token: 0, to: address.host, port: address.port)

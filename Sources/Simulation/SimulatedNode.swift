@@ -120,7 +120,7 @@ package final class SimulatedNode: SimulatedProcess {
   }
 
   /// Sends a command without waiting for the reply.
-  func take(_ order: [String]) {
+  package func take(_ order: [String]) {
     guard let core, case .success(let session) = core.openSession(address: "10.0.255.2:1", localAddress: "\(address):\(port)", now: now)
     else { return }
     core.execute(session, order.map { Array($0.utf8) }, now: now)

@@ -8,6 +8,8 @@ internal import TernReplication
 package struct DiscoverySetup: Sendable {
   /// Hosts on which an instance can run.
   package var machines: Int = 7
+  /// Their names are this and a number.
+  package var namePrefix: String = "machine-"
   package var size: Int = 3
   package var replaceAfter: Int = 2000
   /// `tern-quorum-timeout`
@@ -43,7 +45,8 @@ extension World {
       guard let configuration = try? Configuration.parse(text.utf8, environment: ConfigurationEnvironment()) else {
         return note("the configuration is refused: \(text)")
       }
-      let node: SimulatedNode = SimulatedNode(self, host: processes.count, name: "machine-\(index)", configuration: configuration)
+      let node: SimulatedNode = SimulatedNode(
+        self, host: processes.count, name: setup.namePrefix + "\(index)", configuration: configuration)
       node.plants = setup.plants
       processes.append(node)
     }

@@ -11,10 +11,14 @@ extension World {
     return try body(core, wall(node.host))
   }
 
-  /// An operator asks a sentinel for a coordinated failover. Returns false if no sentinel is running.
+  /// An operator asks a sentinel for a coordinated failover, or the leader if the members elect it. Returns false if nobody can be asked.
   ///
   /// - Parameter attempt: another one each time, as one may be cut off from the others.
   package func askForFailover(attempt: Int) -> Bool {
+    if sentinels.isEmpty, let leader: SimulatedNode = workingLeader, asleep[leader.host] == nil {
+      leader.take(["TERN", "HANDOVER"])
+      return true
+    }
     let able = sentinels.filter { $0.isUp && asleep[$0.host] == nil }
     guard !able.isEmpty else { return false }
     let sentinel = able[attempt % able.count]

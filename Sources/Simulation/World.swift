@@ -31,6 +31,8 @@ package final class World {
   var clocks: [Int: HostClock] = [:]
   /// Directions that are slow, and until when.
   var slowLinks: [Direction: Int64] = [:]
+  /// By host: the milliseconds that each message to it takes longer.
+  package var lags: [Int: Int64] = [:]
   /// The last promotions that sentinels have ordered.
   var promotions: [(host: Int, order: [String])] = []
   package internal(set) var injected: [Fault: Int] = [:]
@@ -190,13 +192,13 @@ package final class World {
   // MARK: network
 
   private func isCut(_ from: Int, _ to: Int) -> Bool { cuts.contains(Direction(from: from, to: to)) }
-  func canReach(_ from: Int, _ to: Int) -> Bool { !isCut(from, to) && !isCut(to, from) }
+  package func canReach(_ from: Int, _ to: Int) -> Bool { !isCut(from, to) && !isCut(to, from) }
   func latency() -> Int64 { Int64.random(in: faults.latency, using: &random) }
   private func latency(_ from: Int, _ to: Int) -> Int64 {
     if !slowLinks.isEmpty, let end = slowLinks[Direction(from: from, to: to)], now < end {
       return Int64.random(in: faults.slowLinkLatency, using: &random)
     }
-    return latency()
+    return lags.isEmpty ? latency() : latency() + lags[to, default: 0]
   }
 
   func connect(from host: Int, token: Int, to address: String, port: Int) -> Int {

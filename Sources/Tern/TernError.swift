@@ -51,7 +51,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let reentrant = Code(rawValue: "reentrant")
     /// Two tasks wait for the next change of the same ``Changes``. The first is not disturbed.
     public static let inUse = Code(rawValue: "inUse")
-    /// An optimistic transaction gave up: the watched keys changed during each attempt.
+    /// A transaction gave up, since others changed what it had read during each attempt. Nothing was applied.
     public static let conflict = Code(rawValue: "conflict")
     /// The log no longer holds the position of the change feed: start from a ``Node/snapshot()``.
     public static let tooOld = Code(rawValue: "tooOld")
@@ -67,6 +67,8 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let newerVersion = Code(rawValue: "newerVersion")
     /// A record with this id exists, or another has the same values in a unique index. Nothing was applied.
     public static let duplicate = Code(rawValue: "duplicate")
+    /// A record refers to one that does not exist, or another refers to the one that was to be removed. Nothing was applied.
+    public static let reference = Code(rawValue: "reference")
     /// The call needs the indexes of a collection, which this node does not declare, or which a Redis Cluster does not have.
     public static let noIndex = Code(rawValue: "noIndex")
     /// A query compares with NaN, asks for an empty page, or has a cursor of another query.
@@ -154,6 +156,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
       case "LOADING", NotLeading.indexing: .loading
       case "TRYAGAIN" where error.line.hasPrefix("TRYAGAIN The index"): .loading
       case "DUPLICATE": .duplicate
+      case "REFERENCE": .reference
       case "NOINDEX": .noIndex
       case "NEWERVERSION": .newerVersion
       case "NOTCONVERTIBLE": .notConvertible

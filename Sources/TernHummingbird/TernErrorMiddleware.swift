@@ -4,7 +4,8 @@ internal import Tern
 internal import TernServices
 
 /// Turns a handler's `TernError` into a response that says whether the client may simply try again: 503 if the cause is temporary and
-/// nothing was written, 409 for a duplicate record, 400 for an invalid query or cursor, and 500 otherwise. The error's text goes to the request's logger, not to the client.
+/// nothing was written, 409 for a duplicate record or a broken reference, 400 for an invalid query or cursor, and 500 otherwise.
+/// The error's text goes to the request's logger, not to the client.
 ///
 /// ```swift
 /// router.add(middleware: TernErrorMiddleware())
@@ -31,9 +32,9 @@ extension TernError {
 
   /// Logs the message, which may name keys and addresses, and leaves it out of the response.
   func asHTTPError(_ context: some RequestContext) -> HTTPError {
-    if code == .duplicate || code == .invalidQuery {
+    if code == .duplicate || code == .reference || code == .invalidQuery {
       context.logger.debug("\(message)")
-      return HTTPError(code == .duplicate ? .conflict : .badRequest)
+      return HTTPError(code == .invalidQuery ? .badRequest : .conflict)
     }
     let isTemporary: Bool = !isOutcomeUnknown && (Self.temporaryCodes.contains(code) || Self.temporaryRefusals.contains(serverCode))
     context.logger.log(level: isTemporary ? .notice : .error, "\(message)")

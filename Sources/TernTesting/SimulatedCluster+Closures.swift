@@ -75,19 +75,11 @@ extension SimulatedCluster: KeyspaceTransacting {
   /// - Throws: errors of `body`, `noSuchDatabase`, `loading`, `reentrant`; `notRunning` if the node is down or suspended, `other` if there
   ///   is no node with that name.
   public func read<Value>(on name: String, database: Int = 0, _ body: (borrowing Reader) throws -> Value) throws -> Value {
-    turn.lock()
-    defer { turn.unlock() }
-    guard let node = world.nodes.first(where: { $0.name == name }) else { throw unknown(name, among: nodeNames) }
-    let outcome = try attempt(on: node, writes: false, .nothing, until: world.now) { core in
+    try perform(on: name, writes: false, .nothing, nil) { core in
       let reader = try Reader(core.engine, database, coder: coder)
       return try body(reader)
     } after: {
       $1
-    }
-    switch outcome {
-    case .done(let value): return value
-    case .refused(let line): throw TernError(line: line)
-    case .notHere: throw TernError(.notRunning, "\(name) is down or suspended")
     }
   }
 
@@ -181,13 +173,44 @@ extension SimulatedCluster {
     return able.max { voices($0) < voices($1) }
   }
 
+  /// - Throws: `notRunning` if the node is down or suspended, `other` if there is none with that name.
+  func running(_ name: String) throws(TernError) -> SimulatedNode {
+    guard let node: SimulatedNode = world.nodes.first(where: { $0.name == name }) else { throw unknown(name, among: nodeNames) }
+    guard node.isUp, !world.isAsleep(node.host) else { throw TernError(.notRunning, "\(name) is down or suspended") }
+    return node
+  }
+
+  /// The leader that a node knows, if it can reach it.
+  private func leadingNode(knownTo name: String) throws(TernError) -> SimulatedNode? {
+    let node: SimulatedNode = try running(name)
+    guard case .at(let address, _)? = node.core?.leaderPlace else { return node.core?.leaderPlace == .here ? node : nil }
+    return world.nodes.first { $0.address == address && $0.core?.leaderPlace == .here && world.canReach(node.host, $0.host) }
+  }
+
+  /// Runs `body` on one node as one transaction, and lets time pass until that is durable enough.
+  func perform<Value, Outcome>(
+    on name: String, writes: Bool, _ wait: Wait, _ limit: Duration?, _ body: (NodeCore) throws -> Value,
+    after: (NodeCore, Value) -> Outcome
+  ) throws -> Outcome {
+    turn.lock()
+    defer { turn.unlock() }
+    let end: Int64 = world.now + (limit ?? commandLimit).wholeMilliseconds
+    switch try attempt(on: try running(name), writes: writes, wait, until: end, body, after: after) {
+    case .done(let outcome): return outcome
+    case .refused(let line): throw writes && line.hasPrefix("NOLEADER") ? TernError(.readOnly, line) : TernError(line: line)
+    case .notHere: throw TernError(.notRunning, "\(name) is down or suspended")
+    }
+  }
+
   /// Runs `body` on the leader as one transaction, and lets time pass until that is durable enough. If it was certainly not applied, it is
   /// tried again.
   ///
-  /// - Parameter after: makes the result, after everything is logged.
+  /// - Parameters:
+  ///   - sender: the node that makes the call; nil for the test itself.
+  ///   - after: makes the result, after everything is logged.
   func perform<Value, Outcome>(
-    writes: Bool, _ wait: Wait, _ limit: Duration?, _ fileID: StaticString, _ line: UInt, _ body: (NodeCore) throws -> Value,
-    after: (NodeCore, Value) -> Outcome
+    writes: Bool, _ wait: Wait, _ limit: Duration?, from sender: String? = nil, _ fileID: StaticString, _ line: UInt,
+    _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Outcome
   ) throws -> Outcome {
     turn.lock()
     defer { turn.unlock() }
@@ -197,7 +220,7 @@ extension SimulatedCluster {
     var reason = "there is no leader"
     var told: String?
     while true {
-      if let node = leadingNode {
+      if let node = try sender.map({ try leadingNode(knownTo: $0) }) ?? leadingNode {
         if told != node.name { world.note("\(node.name): a closure of \(fileID):\(line)") }
         told = node.name
         switch try attempt(on: node, writes: writes, wait, until: end, body, after: after) {
@@ -237,6 +260,7 @@ extension SimulatedCluster {
       {
         return .refused(error.message)
       }
+      if writes, WriteTokens.current != nil { ending.token = ConsistencyToken(core.notePosition()) }
       let limit = now + max(0, end - world.now)
       guard wait.quorum(core) else {
         if waitsForDisk { core.awaitDisk(until: limit) { ending.outcome = $0 } } else { ending.outcome = .durable }
@@ -260,7 +284,9 @@ extension SimulatedCluster {
     case .durable? where writes && crashesNext:
       crashUnacknowledged(node)
       reason = "UNCERTAIN \(node.name) has ended; the write may or may not survive"
-    case .durable?: return begun
+    case .durable?:
+      if let token: ConsistencyToken = ending.token { WriteTokens.current?.note(token) }
+      return begun
     case .uncertain(let line)?: reason = line
     case nil where node.core !== core: reason = "UNCERTAIN \(node.name) has ended; the write may or may not survive"
     case nil: reason = "UNCERTAIN the write was not acknowledged in time; it may or may not survive"
@@ -287,6 +313,7 @@ extension SimulatedCluster {
 /// The outcome of waiting for durability.
 private final class Ending {
   var outcome: WriteOutcome?
+  var token: ConsistencyToken?
   /// Whether the write is on its way to other nodes.
   var isSpreading = false
 }

@@ -85,6 +85,15 @@ extension SimulatedCluster {
     cutOff(host)
   }
 
+  /// Delays all further messages to a process by this much, a minute at most.
+  ///
+  /// - Throws: `other` if there is no process with that name.
+  public func setLag(_ lag: Duration, of name: String) throws(TernError) {
+    turn.lock()
+    defer { turn.unlock() }
+    world.lags[try process(name).host] = min(lag.wholeMilliseconds, 60_000)
+  }
+
   /// Suspends a process, as SIGSTOP does, until ``wake(_:)`` or ``wakeAll()``. Returns false if it is down, or already suspended.
   ///
   /// - Throws: `other` if there is no process with that name.
@@ -111,10 +120,10 @@ extension SimulatedCluster {
     return true
   }
 
-  /// Replaces the leader on an operator's request (`SENTINEL FAILOVER … COORDINATED`), and lets time pass until the cluster has settled
+  /// Replaces the leader on an operator's request (`SENTINEL FAILOVER … COORDINATED`, or `TERN HANDOVER`), and lets time pass until the cluster has settled
   /// with a new one. No acknowledged write is lost, whatever the durability.
   ///
-  /// - Returns: whether the leader was replaced in time; false at once if nobody leads or no sentinel is running.
+  /// - Returns: whether the leader was replaced in time; false at once if nobody leads, or all sentinels are down.
   @discardableResult
   public func failover(within limit: Duration = .seconds(60)) -> Bool {
     turn.lock()

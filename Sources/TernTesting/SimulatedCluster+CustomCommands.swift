@@ -22,10 +22,11 @@ extension SimulatedCluster {
 
   /// - Parameter converted: makes the caller's error of one that the command has thrown.
   fileprivate func run<Command: CustomCommand>(
-    _ command: Command, database: Int, once: OnceRecord?, _ wait: Wait, _ limit: Duration?, converted: (any Error) -> any Error
+    _ command: Command, database: Int, once: OnceRecord?, _ wait: Wait, _ limit: Duration?, from sender: String? = nil,
+    converted: (any Error) -> any Error
   ) throws -> Command.Output {
     // The reply of another version is read after the transaction, which has happened even if that fails.
-    let output: () throws -> Command.Output = try perform(writes: true, wait, limit, #fileID, #line) { core in
+    let output: () throws -> Command.Output = try perform(writes: true, wait, limit, from: sender, #fileID, #line) { core in
       guard let record = try record(of: Command.self, in: core) else {
         let reply: Reply = try command.send(to: Writer(core.engine, database, coder: coder), once)
         return { try Command.output(in: reply) }
@@ -41,6 +42,10 @@ extension SimulatedCluster {
       $1
     }
     return try output()
+  }
+
+  func knows(_ type: any CustomCommand.Type, on name: String) -> Bool {
+    turn.withLock { deployments.common.has(type) || deployments.byNode[name]?.has(type) == true }
   }
 
   /// Nil if the node's version of the program has another type for the command's name, or none.
@@ -107,7 +112,26 @@ extension SimulatedLeader {
   }
 
   private func perform<Command: CustomCommand>(_ command: Command, once: OnceRecord?, within limit: Duration?) throws -> Command.Output {
-    let wait = durability.map { SimulatedCluster.Wait.asked($0) } ?? .usual
-    return try cluster.run(command, database: database, once: once, wait, limit) { TernError(ofCommand: $0) }
+    if let sender, !cluster.knows(Command.self, on: sender) { throw TernError.unregistered(Command.self) }
+    var offers: Int = 0
+    while true {
+      do {
+        return try cluster.run(command, database: database, once: once, wait, limit, from: sender) { TernError(ofCommand: $0) }
+      } catch let error as TernError where error.code == .newerVersion && !error.isOutcomeUnknown && offers < VersionOffer.triesMax {
+        offers += 1
+        guard let sender, try !leads else { throw error }
+        try takeOverIfNewer(sender)
+      }
+    }
+  }
+
+  private func takeOverIfNewer(_ sender: String) throws {
+    cluster.turn.lock()
+    defer { cluster.turn.unlock() }
+    guard let core: NodeCore = try cluster.running(sender).core, let name: String = VersionOffer.memberName(of: core),
+      (try? run(.command(VersionOffer(core.engine)))) == true
+    else { return }
+    cluster.leadingNode?.take(["TERN", "HANDOVER", name])
+    _ = cluster.world.run(for: 2000) { _ in core.leaderPlace == .here }
   }
 }

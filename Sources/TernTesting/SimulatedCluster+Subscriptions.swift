@@ -64,6 +64,10 @@ extension SimulatedCluster {
 extension SimulatedLeader: MessageSource {
   package func subscriber(for inbox: MessageInbox) throws -> Subscriber {
     try cluster.turn.withLock {
+      if let sender {
+        let node: SimulatedNode = try cluster.running(sender)
+        if let core: NodeCore = node.core { return cluster.subscriber(for: inbox, in: core, home: node) }
+      }
       let core: NodeCore = try cluster.perform(writes: false, .nothing, limit, #fileID, #line, { $0 }, after: { $1 })
       return cluster.subscriber(for: inbox, in: core, home: nil)
     }

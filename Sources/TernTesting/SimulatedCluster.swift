@@ -121,6 +121,33 @@ public final class SimulatedCluster: @unchecked Sendable {
       world.startQuorumCluster(setup)
       world.startCounters(max(0, clients))
     }
+    add(SimulatedProgram())
+  }
+
+  /// Starts instances that find each other and elect a leader, as with `tern-join`, and lets time pass until they have settled. Use them
+  /// through ``instances``. They append to a file with `appendfsync always`, and up to five of them vote.
+  ///
+  /// Messages reach `node-1` 20 ms late and `node-2` 40 ms late, and so on in turns, so that a local read there misses the latest writes.
+  /// ``setLag(_:of:)`` changes that.
+  ///
+  /// - Parameter seed: decides everything random.
+  public init(seed: UInt64, instances: Int, modules: [NodeModule] = []) {
+    commands = CommandTable(NodeModules(of: modules).nodeCommands)
+    world = World(seed: seed)
+    world.modules = { _ in NodeModules(of: modules) }
+    durability = .quorum
+    var setup: DiscoverySetup = DiscoverySetup()
+    setup.machines = min(max(1, instances), 31)
+    setup.namePrefix = "node-"
+    setup.size = setup.machines < 3 ? 1 : setup.machines < 5 ? 3 : 5
+    setup.replaceAfter = 600_000
+    world.addMachines(setup)
+    add(SimulatedProgram())
+    for node in world.nodes {
+      world.lags[node.host] = Int64(node.host % 3) * 20
+      world.restart(node.host)
+    }
+    _ = world.run(for: 60_000) { [size = setup.size] in $0.workingLeader != nil && $0.voters.count == size && $0.isWhole }
   }
 
   deinit { for subscription in subscriptions { subscription.inbox.end(keepsReady: true) } }
@@ -182,10 +209,14 @@ public final class SimulatedCluster: @unchecked Sendable {
 
   // MARK: workloads
 
-  /// Adds clients that ask the sentinels for the primary, run `workload` there, and record the replies for ``verify()``. They begin at
-  /// once. May be called again, with another workload.
+  /// Adds clients that ask the sentinels for the primary, or take any instance if there are none, run `workload` there, and record the
+  /// replies for ``verify()``. They begin at once. May be called again, with another workload.
   public func startWorkload(clients: Int, _ workload: Workload = Workload()) {
-    turn.withLock { world.startWorkload(clients: max(0, clients), workload.inWorld) }
+    turn.lock()
+    defer { turn.unlock() }
+    var settings: TernSimulation.Workload = workload.inWorld
+    if durability == .quorum, world.sentinels.isEmpty { settings.usesAnyMember = true }
+    world.startWorkload(clients: max(0, clients), settings)
   }
 
   /// Ends all faults, stops the clients, waits until the cluster has settled, reads every key, and returns violations of the promises. An

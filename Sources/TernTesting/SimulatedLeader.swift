@@ -10,8 +10,14 @@ public struct SimulatedLeader: KeyspaceLeading {
 
   let cluster: SimulatedCluster
   package let database: Int
-  let limit: Duration?
+  var limit: Duration?
   let durability: Node.Durability?
+  /// The node whose data its collections and transactions read; nil: the one that leads.
+  var instance: String?
+  /// The node that has to reach the leader; nil if the test does.
+  var sender: String?
+
+  var wait: SimulatedCluster.Wait { durability.map { .asked($0) } ?? .usual }
 
   /// Runs one command. See `Leader.run`.
   ///
@@ -56,8 +62,7 @@ public struct SimulatedLeader: KeyspaceLeading {
   ) throws -> Outcome {
     var writes = false
     for request in requests where try request.writes(in: cluster.commands) { writes = true }
-    let wait = durability.map { SimulatedCluster.Wait.asked($0) } ?? .usual
-    return try cluster.perform(writes: writes, wait, limit, #fileID, #line) { core in
+    return try cluster.perform(writes: writes, wait, limit, from: sender, #fileID, #line) { core in
       try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { watch in
         let writer = try Writer(core.engine, database, coder: cluster.coder, watch: watch)
         var replies: [Result<Reply, TernError>] = []
@@ -82,8 +87,11 @@ public struct SimulatedLeader: KeyspaceLeading {
 }
 
 extension SimulatedLeader: NodeLeading {
-  package var store: any KeyspaceTransacting { cluster }
-  package var recordHost: any RecordHost { SimulatedRecordHost(cluster: cluster, name: nil) }
+  package var store: any KeyspaceTransacting {
+    guard let instance else { return cluster }
+    return SimulatedInstance(cluster: cluster, name: instance)
+  }
+  package var recordHost: any RecordHost { SimulatedRecordHost(cluster: cluster, name: instance) }
 }
 
 extension SimulatedCluster {

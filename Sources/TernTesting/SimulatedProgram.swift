@@ -35,7 +35,8 @@ public struct SimulatedProgram: Sendable {
   }
 
   func definitions(for cluster: SimulatedCluster) -> [CustomCommandSpec] {
-    commands.isEmpty ? [] : [OnceRecord.definition(for: cluster)] + commands.map { $0.definition(for: cluster) }
+    let own: [CustomCommandSpec] = commands.map { $0.definition(for: cluster) }
+    return [Commit.definition(for: cluster)] + (own.isEmpty ? [] : [OnceRecord.definition(for: cluster)] + own)
   }
 }
 
@@ -46,6 +47,8 @@ struct Deployments {
   var byNode: [String: SimulatedProgram] = [:]
   /// The parts of all versions so far. A test may call them, as an instance of that version would.
   var deployed: SimulatedProgram = SimulatedProgram()
+  /// By instance.
+  var transactions: [String: TransactionState] = [:]
 }
 
 /// Two versions of a program side by side.
@@ -113,6 +116,7 @@ extension SimulatedCluster {
     defer { turn.unlock() }
     let added: SimulatedProgram =
       if let name { deployments.byNode[name, default: SimulatedProgram()].add(parts) } else { deployments.common.add(parts) }
+    if name != nil { deployments.deployed.add(parts) }
     prepare(added)
     for node in world.nodes where name == nil || node.name == name { node.core.map { added.install(in: $0, for: self) } }
   }

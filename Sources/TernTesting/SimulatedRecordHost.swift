@@ -11,7 +11,7 @@ extension SimulatedCluster {
   /// - Throws: `other` if there is no node with that name.
   public func collection<Value: Record>(_ type: Value.Type, on name: String) throws(TernError) -> RecordCollection<Value> {
     guard nodeNames.contains(name) else { throw unknown(name, among: nodeNames) }
-    return RecordCollection(leader: leader(), host: SimulatedRecordHost(cluster: self, name: name))
+    return SimulatedLeader(cluster: self, database: 0, durability: nil, instance: name).collection(type)
   }
 }
 
@@ -24,8 +24,8 @@ struct SimulatedRecordHost: RecordHost {
   /// nil: the one that leads at the moment.
   let name: String?
 
-  func declare(_ id: ObjectIdentifier, command: any CustomCommand.Type, _ declare: @escaping @Sendable (Engine) -> Void) {
-    cluster.add(SimulatedProgram(commands: [command], collections: [(id, declare)]), to: name)
+  func declare(_ id: ObjectIdentifier, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
+    cluster.add(SimulatedProgram(commands: commands, collections: [(id, declare)]), to: name)
   }
 
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {
@@ -33,13 +33,8 @@ struct SimulatedRecordHost: RecordHost {
   }
 
   func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) throws -> Value {
-    guard name != nil else { return try cluster.read(consistency, body) }
-    return try cluster.turn.withLock {
-      guard try consistency == .local || reaches(try cluster.leader().runWithToken(.command("EXISTS", "")).token) else {
-        throw TernError(.stale, "the data of this node did not become recent enough within \(cluster.commandLimit)")
-      }
-      return try read(body)
-    }
+    guard let name else { return try cluster.read(consistency, body) }
+    return try SimulatedInstance(cluster: cluster, name: name).read(consistency, body)
   }
 
   func string(at key: Bytes) throws -> Bytes? { try read { try $0.get(key, as: Bytes.self) } }
@@ -49,14 +44,10 @@ struct SimulatedRecordHost: RecordHost {
   /// Writes take the way of a follower, so that they meet the leader's version of the program.
   var leads: Bool { false }
 
-  func catchUp(with token: ConsistencyToken) { _ = reaches(token) }
-
-  private func reaches(_ token: ConsistencyToken) -> Bool {
-    cluster.turn.withLock {
-      guard let node: SimulatedNode = cluster.world.nodes.first(where: { $0.name == name }), node.isUp else { return false }
-      func hasIt() -> Bool { node.core?.includes(token.position) ?? false }
-      return hasIt() || cluster.world.run(for: cluster.commandLimit.wholeMilliseconds) { _ in hasIt() }
-    }
+  func catchUp(with token: ConsistencyToken) {
+    guard let name else { return }
+    let end: Int64 = cluster.virtualMilliseconds + cluster.commandLimit.wholeMilliseconds
+    SimulatedInstance(cluster: cluster, name: name).reaches(token, until: end)
   }
 
   var takesSnapshots: Bool { false }

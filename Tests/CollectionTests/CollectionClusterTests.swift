@@ -52,7 +52,7 @@ private struct NextAccount: Record {
     #expect(await failure { try await new.update("b") { $0.email = "x" } }.contains("'account:b' has the same (email) as 'account:a'"))
     try await old.update("a") { $0.email = "y" }
     #expect(try await new.order(by: \.plan).all(.leader).map { "\($0.id) \($0.plan)" } == ["b free", "a paid"])
-    #expect(cluster.transcript.count { $0.contains("The leader does not enforce the unique indexes (email) of 'account'") } == 1)
+    #expect(!cluster.transcript.contains { $0.contains("The leader does not enforce") })
     // A leader with the index enforces it for old instances, too.
     _ = try cluster.collection(NextAccount.self, on: others[1])
     #expect(cluster.failover() && cluster.run(for: .seconds(20), untilSettled: true))
@@ -70,13 +70,16 @@ private struct NextAccount: Record {
     var configuration: Node.Configuration = Node.Configuration(port: 0)
     configuration.replicaOf = Node.Configuration.Endpoint(host: "127.0.0.1", port: port)
     configuration.text = "repl-diskless-sync-delay 0"
-    let node: Node = try runningNode(configuration)
+    let log: LogLines = LogLines()
+    let node: Node = try runningNode(configuration, log: log)
     defer { node.stop() }
     let accounts: RecordCollection<Account> = node.collection(Account.self)
     for try await update in accounts.where(\.email == "x").observe() where update.count == 1 { break }
     try await accounts.insert(Account(id: "b", email: "y"))
     #expect(try accounts.count() == 2)
     #expect(await failure { try await accounts.insert(Account(id: "c", email: "x")) }.hasPrefix("duplicate"))
+    try await waitUntil("the warning") { log.containing("The leader does not enforce the unique indexes (email) of 'account'").count == 1 }
+    #expect(await failure { try await node.transaction { try $0.set("a", 1) } }.hasPrefix("unknownCommand"))
     let replica: RedisServer = try RedisServer(
       arguments: RedisServer.reachable(in: lower) + ["--replicaof", "127.0.0.1", "\(try #require(node.port))"], in: lower)
     defer { replica.stop() }

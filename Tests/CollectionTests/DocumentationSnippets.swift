@@ -10,14 +10,16 @@ import Testing
     static let indexes = [index(\.owner, \.opened), index(\.state), index(\.tags)]
   }
 
-  struct CloseAll: CustomCommand {
-    var owner: String
+  struct Project: Record { var id: Int, name: String }
 
-    func run(_ db: borrowing Writer) throws -> Int {
-      let open = try db.all(Ticket.where(\.owner == owner && \.state == .open))
-      for ticket in open { try db.update(Ticket.self, id: ticket.id) { $0.state = .closed } }
-      return try db.increment("tickets closed", by: open.count)
-    }
+  struct Issue: Record {
+    var id: Int, project: Int, title: String
+    static let indexes = [reference(\.project, to: Project.self, onDelete: .cascade)]
+  }
+
+  struct Member: Record {
+    var id: Int, name: String, email: String
+    static let indexes = [index(\.name.folded), unique(\.email.folded)]
   }
 
   struct Note: Record {
@@ -25,14 +27,9 @@ import Testing
     static let indexes = [index(\.author)]
   }
 
-  struct Post: CustomCommand {
-    var author: String, text: String
-
-    func run(_ db: borrowing Writer) throws -> Int {
-      try db.increment("posts:\(author)")
-      return try db.insert(Note.self) { id in Note(id: id, author: author, text: text) }.id
-    }
-  }
+  struct TooMany: Error {}
+  struct NotFound: Error {}
+  struct NotEnough: Error {}
 
   private func overview(_ node: Node, _ ticket: Ticket) async throws -> RecordPage<Ticket> {
     let tickets = node.collection(Ticket.self)
@@ -63,8 +60,54 @@ import Testing
     let urgent = try tickets.where(\.state == .open && .contains(\.tags, "urgent")).count()
     let latest = try await tickets.get(7, .leader)
     #expect(page.map(\.id) == [7] && urgent == 1 && latest?.id == 7)
-    node.register(CloseAll.self)
-    #expect(try await node.leader.run(CloseAll(owner: "ada")) == 1)
+    let byState = try tickets.where(\.owner == "ada").count(by: \.state)
+    let oldest = try tickets.minimum(\.opened)
+    #expect(byState == [.open: 1] && oldest == latest?.opened)
+    let closed = try await tickets.where(\.owner == "ada").update { $0.state = .closed }
+    try await tickets.where(\.state == .closed).delete()
+    #expect(try closed == 1 && tickets.count() == 0)
+    let (_, token) = try await ConsistencyToken.ofWrites { try await tickets.delete(7) }
+    #expect(token != nil)
+  }
+
+  @Test func `references and transactions work as the articles describe`() async throws {
+    let node: Node = try runningNode()
+    defer { node.stop() }
+    let (projects, issues, id, amount) = (node.collection(Project.self), node.collection(Issue.self), 1, 5)
+    try await projects.insert(Project(id: id, name: "Tern"))
+    try await issues.insert(Issue(id: 1, project: id, title: "Docs"))
+    let rows = try issues.page(20, including: .one(Project.self, by: \.project))
+    let tree = try projects.page(20, including: .many { Issue.where(\.project == $0.id) })
+    for (issue, project) in rows { print(issue.title, project?.name as Any) }
+    #expect(rows.map(\.related?.name) == ["Tern"] && tree.flatMap(\.related).map(\.title) == ["Docs"])
+    try await node.transaction { db in
+      guard let project = try db.get(Project.self, id: id) else { throw NotFound() }
+      try db.delete(Issue.where(\.project == project.id))
+      try db.increment("projects cleared")
+    }
+    #expect(try issues.count() == 0)
+    await #expect(throws: NotEnough.self) {
+      try await node.transaction { db in
+        guard try db.increment("balance:ada", by: -amount) >= 0 else { throw NotEnough() }
+        try db.increment("balance:bob", by: amount)
+      }
+    }
+    #expect(try !node.exists("balance:ada"))
+  }
+
+  @Test func `folded text ignores case and accents`() async throws {
+    let node: Node = try runningNode()
+    defer { node.stop() }
+    let members = node.collection(Member.self)
+    let names = ["zoe", "Émile", "STRASSE", "e\u{301}mile", "Straße", "Adam", "İzmir", "ΟΔΌΣ"]
+    for name in names { try await members.insert { Member(id: $0, name: name, email: "Zoë\($0)@x") } }
+    #expect(try members.order(by: \.name.folded).all().map(\.id) == [6, 2, 4, 7, 3, 5, 1, 8])
+    for (text, ids) in [("EMILE", [2, 4]), ("straße", [3, 5]), ("izmir", [7]), ("οδος", [8])] {
+      let found = members.where(\.name.folded == text.folded)
+      #expect(try found.all().map(\.id) == ids && !found.explain().scans)
+    }
+    #expect(try members.where(.hasPrefix(\.name.folded, "ÈM")).count() == 2)
+    #expect(await failure { try await members.insert(Member(id: 99, name: "", email: "zoe1@X")) }.hasPrefix("duplicate"))
   }
 
   @Test func `the calls of Getting started work`() async throws {
@@ -77,12 +120,12 @@ import Testing
     try await node.leader.set("greeting", "Hello", expiresIn: .seconds(3600))
     let visits = try await node.leader.increment("visits")
     let greeting = try await node.leader.get("greeting", as: String.self)
-    node.register(Post.self)
-    let id = try await node.leader.run(Post(author: "ada", text: "Again"))
-    let posts = try await node.read(.leader) { db in
-      (try db.get("posts:ada", as: Int.self), try db.get(Note.self, id: id))
+    let id = try await node.transaction { db in
+      guard try db.count(of: Note.where(\.author == "ada")) < 100 else { throw TooMany() }
+      try db.increment("notes written")
+      return try db.insert(Note.self) { id in Note(id: id, author: "ada", text: "Again") }.id
     }
-    #expect(page.map(\.text) == ["Hello, world"] && visits == 1 && greeting == "Hello" && posts.0 == 1 && posts.1?.text == "Again")
+    #expect(try page.map(\.text) == ["Hello, world"] && visits == 1 && greeting == "Hello" && notes.get(id)?.text == "Again")
   }
 
   private actor Desk {

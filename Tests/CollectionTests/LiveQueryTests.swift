@@ -31,7 +31,7 @@ import Testing
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
     let watches: [RangeWatch] = (0..<200).map { _ in RangeWatch() }
     try node.read { db in
-      let view: IndexView = try tickets.schema.indexes(in: db.database)
+      let view: IndexView = try tickets.schema.indexes(in: db)
       for (i, watch) in watches.enumerated() {
         let query: RecordQuery<Ticket> = Ticket.where(i % 2 == 0 ? \.owner == "\(i)" : .within(\.id, i * 10..<i * 10 + 25))
         view.set.watches.set(watch, try RecordSearch(query, tickets.schema).plan(limit: .max, in: view).sources)
@@ -52,7 +52,7 @@ import Testing
     let node: Node = try runningNode()
     defer { node.stop() }
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
-    func isWatched() throws -> Bool { try node.read { try !tickets.schema.indexes(in: $0.database).set.watches.isEmpty } }
+    func isWatched() throws -> Bool { try node.read { try !tickets.schema.indexes(in: $0).set.watches.isEmpty } }
     func observe() -> Task<Void, any Error> { Task { for try await _ in tickets.where(.all).observe() {} } }
     let cancelled: Task<Void, any Error> = observe()
     try await waitUntil("a watch", isWatched)

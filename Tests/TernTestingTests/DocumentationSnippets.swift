@@ -18,7 +18,7 @@ struct Stock<Store: KeyspaceTransacting>: Sendable {
   private let items = Namespace("stock")
 
   func take(_ item: String) async throws -> Bool {
-    try await store.write(durability: .configured) { db in
+    try await store.transaction { db in
       guard try db.get(items[item], as: Int.self) ?? 0 > 0 else { return false }
       try db.increment(items[item], by: -1)
       return true
@@ -81,6 +81,18 @@ struct Take: CustomCommand {
     cluster.advance(by: .seconds(10))
     let left = try cluster.read(on: leader) { db in try db.get("stock:pen", as: Int.self) }
     #expect(left == 0)
+  }
+
+  @Test func `the service works on every instance, and takes once if an answer is lost`() async throws {
+    let cluster = SimulatedCluster(seed: 8, instances: 3)
+    try await cluster.transaction { db in try db.set("stock:pen", 3) }
+    for instance in cluster.instances {
+      let stock = Stock(store: instance)
+      if !instance.isLeader { cluster.crashBeforeNextAcknowledgement() }
+      #expect(try await stock.take("pen"))
+      cluster.restartAll()
+    }
+    #expect(try await !Stock(store: cluster.instances[0]).take("pen"))
   }
 
   @Test func `a write that no quorum has acknowledged is not known`() throws {

@@ -159,6 +159,12 @@ extension Engine {
     undoHostChanges()
   }
 
+  /// Undoes the changes of the program's transaction, which goes on.
+  package func discardHostChanges() {
+    hostTransaction.failure = nil
+    undoHostChanges()
+  }
+
   /// The amount of changes since the savepoint was opened.
   struct HostChanges: Equatable {
     var dirty: Int64 = 0
@@ -176,7 +182,7 @@ extension Engine {
   }
 
   /// A savepoint may be open without any changes.
-  private var hasHostChanges: Bool { hostChanges != HostChanges() }
+  package var hasHostChanges: Bool { hostChanges != HostChanges() }
 
   func undoHostChanges() {
     guard let before = hostTransaction.restorable else { return }

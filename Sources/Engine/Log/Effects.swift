@@ -47,6 +47,20 @@ package struct Effects: @unchecked Sendable {
     isSuspended = wasSuspended
   }
 
+  /// Records the effects of `body` as a primary would, and returns them. `undo` must remove them.
+  func capture(inDatabase database: Int, _ body: () -> Void, undo: () -> Void) -> [UInt8] {
+    let (before, wasActive, start): (State, Bool, Int) = (state.pointee, log.isActive, staging.count)
+    state.pointee = State(count: before.count, selectedDatabase: database)
+    log.isActive = true
+    body()
+    let captured: [UInt8] = Array(staging.bytes[start...])
+    undo()
+    staging.truncate(to: start)
+    state.pointee = before
+    log.isActive = wasActive
+    return captured
+  }
+
   package var isFollowing: Bool {
     get { state.pointee.isFollowing }
     nonmutating set { state.pointee.isFollowing = newValue }
@@ -145,7 +159,7 @@ package struct Effects: @unchecked Sendable {
   }
 
   /// The present unit has effects.
-  @inline(__always) var isPending: Bool { state.pointee.count > 0 }
+  @inline(__always) package var isPending: Bool { state.pointee.count > 0 }
 
   /// The end of a unit.
   @inline(__always)

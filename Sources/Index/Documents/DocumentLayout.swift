@@ -63,6 +63,8 @@ package struct DocumentLayout: Sendable {
     self.isEvictable = isEvictable
   }
 
+  package var hasUniqueIndex: Bool { indexes.contains(where: \.isUnique) }
+
   /// `(owner, opened)`
   package func name(of index: Index) -> String { "(" + index.fields.map { fields[$0].name }.joined(separator: ", ") + ")" }
 

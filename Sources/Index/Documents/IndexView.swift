@@ -6,6 +6,8 @@ package struct IndexView {
   package let set: IndexSet
   let place: DerivedPlace
   private let isSnapshot: Bool
+  /// Hears of the ranges that queries and checks read.
+  package var reads: RangeReads?
 
   init(_ set: IndexSet, _ place: DerivedPlace, isSnapshot: Bool = false) {
     (self.set, self.place, self.isSnapshot) = (set, place, isSnapshot)
@@ -44,6 +46,7 @@ package struct IndexView {
   /// The first such document, other than that with this id; nil if the indexes are complete.
   package func missed(besides own: RawBytes? = nil) -> Missed? {
     guard tree(IndexRoot.unreadable).count > 0 else { return nil }
+    reads?.note(set, tree: IndexRoot.unreadable, .all)
     var found: Missed?
     tree(IndexRoot.unreadable).walk(.all) { key in
       let id: RawBytes = key.id(inTree: IndexRoot.unreadable)
@@ -65,6 +68,9 @@ package struct IndexView {
     set.layout.key(of: id).withUnsafeBytes(place.entry).flatMap { $0.isExpired(at: place.now) ? nil : $0 }
   }
 
+  /// Whether any key exists at the same moment.
+  package func exists(_ key: RawBytes) -> Bool { place.entry(key)?.isExpired(at: place.now) == false }
+
   /// The value of a document that is in the indexes.
   package func value(of id: RawBytes) -> [UInt8]? { postings(of: id).bytes.isEmpty ? nil : entry(of: id)?.withStringBytes { Array($0) } }
 
@@ -73,7 +79,9 @@ package struct IndexView {
   /// A sentence about another document with the values of a posting; nil if there is none.
   func clash(of posting: Postings.Posting, id: RawBytes) -> String? {
     var other: [UInt8]?
-    tree(posting.tree).walk(ByteRange(prefix: Array(posting.values))) { key in
+    let range: ByteRange = ByteRange(prefix: Array(posting.values))
+    reads?.note(set, tree: posting.tree, range)
+    tree(posting.tree).walk(range) { key in
       let candidate: RawBytes = key.id(inTree: posting.tree)
       if candidate.compare(id) != 0, entry(of: candidate) != nil { other = set.layout.key(of: candidate) }
       return other == nil
@@ -121,7 +129,7 @@ package struct IndexView {
         return found.count < limit
       }
     }
-    guard set.layout.indexes.contains(where: \.isUnique) else { return Array(found.prefix(limit)) }
+    guard set.layout.hasUniqueIndex else { return Array(found.prefix(limit)) }
     tree(IndexRoot.documents).walk(.all) { key in
       let id: RawBytes = key.id(inTree: IndexRoot.documents)
       var postings: Postings = Postings()
@@ -142,6 +150,7 @@ package struct IndexView {
   /// - Parameter budget: reduced by one for each expired document, which has to be subtracted
   package func count(_ plan: Plan, budget: inout Int) -> Int? {
     guard plan.isExact, !plan.mayRepeat else { return nil }
+    if let reads { for source in plan.sources { reads.note(set, tree: source.tree, source.range) } }
     var count: Int = plan.sources.reduce(0) { $0 + tree($1.tree).count(in: $1.range) }
     guard tree(IndexRoot.expiries).count > 0 else { return count }
     var now: [UInt8] = []
@@ -179,6 +188,7 @@ package struct IndexView {
     var entries: ByteStrings = ByteStrings(capacity: batch, bytes: batch * 32)
     var keys: ByteStrings = ByteStrings(capacity: batch, bytes: batch * (set.layout.prefix.count + 8))
     var goesOn: Bool = true
+    var visited: ByteRange = source.range
     var found: [(position: Int, entry: Entry)] = []
     found.reserveCapacity(batch)
     func flush() {
@@ -202,6 +212,8 @@ package struct IndexView {
           guard case .integer? = entry.string else { return body(Hit(id: id, sortKey: sortKey, cut: cut, value: entry.stringBytes)) }
           return entry.withStringBytes { body(Hit(id: id, sortKey: sortKey, cut: cut, value: $0)) }
         }
+        guard !goesOn, reads != nil else { continue }
+        entries.with(i) { if source.isDescending { visited.lower = Array($0) } else { visited.upper = Array($0) + [0] } }
       }
       found.removeAll(keepingCapacity: true)
       entries.removeAll()
@@ -217,6 +229,7 @@ package struct IndexView {
       return goesOn
     }
     if keys.count > 0 { flush() }
+    reads?.note(set, tree: source.tree, visited)
   }
 }
 

@@ -6,6 +6,8 @@ package struct EmbeddingProgram {
   package let positions: PositionWaits
   package let subscriptions: ProgramSubscriptions
   var libraries = HostLibraries()
+  /// What the library keeps about the transactions of the cluster's instances.
+  package var referee: AnyObject?
 
   /// The program may return to a place in the log, so the log must be written even if nothing else needs it.
   var needsLog: Bool { feeds.isUsed || positions.isUsed }

@@ -12,7 +12,7 @@ extension IndexView {
 
   /// Throws if a record is in no index.
   func checkReadable() throws(TernError) {
-    guard let missed: Missed = missed() else { return }
+    guard let missed: Missed = missed(), !TransactionPlants.has(.skipsUnreadable) else { return }
     throw TernError(missed.error.code, "a query of '\(set.layout.name)' may lack '\(missed.key)', which \(missed.error.reason)")
   }
 

@@ -47,11 +47,18 @@ struct PutRecord: CustomCommand {
     return KeyspaceCommand(request) { !$0.isNull }
   }
 
+  func isAllowed(in db: borrowing Writer) -> Bool {
+    switch condition {
+    case .any: true
+    case .new: !db.exists(key)
+    case .equal: (try? db.get(key, as: Bytes.self)) == old
+    }
+  }
+
   func run(_ db: borrowing Writer) throws -> Bool {
-    if condition == .new, db.exists(key) { return false }
-    if condition == .equal, (try? db.get(key, as: Bytes.self)) != old { return false }
+    guard isAllowed(in: db) else { return false }
     var missing: [Substring] = uniqueIndexes.split(separator: "; ")
-    if let view: IndexView = IndexView(db.database.engine, where: { $0.layout.name == collection && !$0.layout.uniqueIndexNames.isEmpty }),
+    if let view: IndexView = IndexView(db.database.engine, where: { $0.layout.name == collection && $0.layout.hasUniqueIndex }),
       db.database.index == 0, let id: [UInt8] = key.withKeyspaceBytes(view.set.layout.id)
     {
       do {

@@ -17,7 +17,7 @@ public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
   /// Names the record's key. It cannot change.
   var id: ID { get }
 
-  /// The indexes, made with ``index(_:)`` and ``unique(_:)``; at most 64. None by default.
+  /// The indexes, made with ``index(_:)``, ``unique(_:)`` and `reference(_:to:onDelete:)`; at most 64. None by default.
   static var indexes: [RecordIndex<Self>] { get }
 
   /// The keys begin with this name and a colon. By default it is the type's name in lower case, so set it before you rename the type. A
@@ -83,6 +83,12 @@ public protocol _CheckedRecordDeclarations: _RecordDeclarations where _Collectio
 public struct RecordIndex<Value>: Sendable {
   let fields: [RecordField<Value>]
   let isUnique: Bool
+  /// A `Reference`, if it is one.
+  var reference: (any Sendable)?
+}
+
+extension RecordIndex where Value: Record {
+  init(_ reference: Reference<Value>) { self.init(fields: [reference.field], isUnique: false, reference: reference) }
 }
 
 /// A property of a record, without its type. Key paths are immutable.
@@ -96,6 +102,13 @@ struct RecordField<Value>: @unchecked Sendable {
     self.path = path
     isArray = Field.hasIndexElements
     encode = { $0[keyPath: path].encodeIndexElements(to: &$1) }
+  }
+
+  /// The name of its type, and the cases of an enum, whose places may be in the index.
+  var typeDescription: String {
+    func cases(of type: (some CaseIterable).Type) -> String { "\(Array(type.allCases).map { "\($0)" })" }
+    let type: Any.Type = Swift.type(of: path).valueType
+    return "\(type)" + ((type as? any CaseIterable.Type).map { cases(of: $0) } ?? "")
   }
 
   /// `owner`, `address.city`. A computed property has an address in the place of its name, which differs between runs.

@@ -41,7 +41,10 @@ package struct RecordAccess<Value: Record>: Sendable {
   /// The ordered indexes, which may be incomplete.
   package func indexes(in db: borrowing Reader) throws(TernError) -> IndexView {
     guard db.database.index == 0 else { throw .collectionOutsideDatabase0 }
-    return try schema.indexes(in: db.database)
+    let view: IndexView = try schema.indexes(in: db)
+    // The caller also reads indexes of its own, which have no ranges.
+    view.reads?.note(view.set, tree: nil, .all)
+    return view
   }
 
   /// The keys that the ordered indexes have for a condition, and whether all of them meet it. nil if no index serves the condition, or if

@@ -19,7 +19,7 @@ extension RecordCollection {
 
   /// The complete indexes; nil after a step of their build.
   func indexes(in db: borrowing Reader) throws -> IndexView? {
-    let view: IndexView = try schema.indexes(in: db.database)
+    let view: IndexView = try schema.indexes(in: db)
     if view.progress != nil { db.database.engine.derived.build(steps: 1) }
     return view.progress == nil ? view : nil
   }

@@ -10,11 +10,11 @@ extension RecordCollection {
   ///
   /// - Parameter lifetime: after which the record is removed; nil: never.
   /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are. ``TernError/Code/notEncodable`` if it
-  ///   exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
+  ///   exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/reference`` if it refers to a record that does not exist.
+  ///   ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
   ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `Leader.run`.
   public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
-    let key: Key = try schema.key(record.id)
-    guard try await put(try schema.encode(record, at: key), at: key, .new, lifetime) else { throw TernError.exists(key.name) }
+    guard try await put(record, .new, lifetime) else { throw TernError.exists(try key(of: record.id)) }
   }
 
   /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps.
@@ -29,8 +29,7 @@ extension RecordCollection {
     var step: Int = 1
     while true {
       let record: Value = try Self.made(by: make, id: try await leader.run(.incrby(schema.counterKey, increment: step)))
-      let key: Key = try schema.key(record.id)
-      if try await put(try schema.encode(record, at: key), at: key, .new, lifetime) { return record }
+      if try await put(record, .new, lifetime) { return record }
       // Others have chosen ids themselves, perhaps millions.
       step = min(step * 2, 1 << 32)
     }
@@ -47,8 +46,7 @@ extension RecordCollection {
   ///
   /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
   public func upsert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
-    let key: Key = try schema.key(record.id)
-    _ = try await put(try schema.encode(record, at: key), at: key, .any, lifetime)
+    _ = try await put(record, .any, lifetime)
   }
 
   /// Changes a record, and returns it; nil if there is none. It keeps its lifetime, and the fields that this type does not know.
@@ -62,6 +60,7 @@ extension RecordCollection {
   @discardableResult
   public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
     let key: Key = try schema.key(id)
+    guard schema.references.isEmpty else { return try await transaction { try $0.update(Value.self, id: id, change) } }
     if let cluster: RedisClusterKeyspace = leader as? RedisClusterKeyspace {
       return try await cluster.transact([key.name], until: TaskClock.system.after(cluster.limit)) {
         try $0.update(Value.self, id: id, change)
@@ -81,9 +80,12 @@ extension RecordCollection {
 
   /// Removes a record, or whatever else its key holds. Returns whether there was something.
   ///
-  /// - Throws: the errors of `Leader.run`.
+  /// - Throws: ``TernError/Code/reference`` if another record refers to it, and forbids that; the errors of `Leader.run`.
   @discardableResult
-  public func delete(_ id: Value.ID) async throws -> Bool { try await send(.command("DEL", try schema.key(id).name)).integer == 1 }
+  public func delete(_ id: Value.ID) async throws -> Bool {
+    guard !schema.isReferredTo else { return try await transaction { try $0.delete(Value.self, id: id) } }
+    return try await send(.command("DEL", try schema.key(id).name)).integer == 1
+  }
 
   /// Lets a record expire after `lifetime`, or never for nil. Returns whether that has changed it.
   ///
@@ -120,6 +122,23 @@ extension RecordCollection {
 
   // MARK: sending
 
+  nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
+    _ = try host
+    guard let host: any TransactionHost = leader as? any TransactionHost else { throw schema.noIndexes }
+    return try await TransactionRun.perform(on: host, at: CallSite(#fileID, #line), body)
+  }
+
+  /// Returns false if the condition does not hold.
+  private func put(_ record: Value, _ condition: PutRecord.Condition, _ lifetime: Duration?) async throws -> Bool {
+    let key: Key = try schema.key(record.id)
+    guard !schema.references.isEmpty else { return try await put(try schema.encode(record, at: key), at: key, condition, lifetime) }
+    return try await transaction { db in
+      if condition == .new, db.exists(key.name) { return false }
+      try db.upsert(record, expiresIn: lifetime)
+      return true
+    }
+  }
+
   /// Runs a command on the leader, and returns when this instance shows its effect.
   private func send<Result>(_ command: KeyspaceCommand<Result>) async throws -> Result {
     guard let host: any RecordHost = try hostIfAny, !host.leads else { return try await leader.run(command) }
@@ -145,11 +164,29 @@ extension RecordCollection {
       } catch let error as TernError {
         // The leader runs another version of the program, or none.
         let isUnknown: Bool = TernError.unknownCommand(PutRecord.name, answer: error).code == .unknownCommand
+        if !put.uniqueIndexes.isEmpty, isUnknown || [.noIndex, .newerVersion, .notConvertible].contains(error.code),
+          let isWritten: Bool = try await commit(put, at: key)
+        {
+          return isWritten
+        }
         guard isUnknown || error.code == .noIndex && !put.uniqueIndexes.isEmpty else { throw error }
         if !put.uniqueIndexes.isEmpty { try await checkUniqueHere(json, at: key) }
         if isUnknown { return try await send(put.plain) }
         put.uniqueIndexes = ""
       }
+    }
+  }
+
+  /// Writes with the unique indexes of this instance. Returns nil if the leader has no transactions.
+  private func commit(_ put: PutRecord, at key: Key) async throws -> Bool? {
+    do {
+      return try await transaction { db in
+        guard put.isAllowed(in: db) else { return false }
+        try schema.indexes(in: db.reader).checkUnique(put.value, id: key.id)
+        return try db.run(put.plain)
+      }
+    } catch let error as TernError where error.code == .unknownCommand {
+      return nil
     }
   }
 

@@ -39,7 +39,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   package init(leader: any KeyspaceLeading, host: (any RecordHost)?) {
     (self.leader, instance, database) = (leader, host, (leader as? any NodeLeading)?.database ?? 0)
     let checksName: Bool = host?.mixesVersions == false
-    host?.declare(ObjectIdentifier(Value.self), command: PutRecord.self) { [schema, state] engine in
+    host?.declare(ObjectIdentifier(Value.self), commands: [PutRecord.self, VersionOffer.self]) { [schema, state] engine in
       do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return state.refuse(error) }
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
@@ -173,16 +173,25 @@ public struct RecordCollection<Value: Record>: Sendable {
   public func observe(limit: Int? = nil) -> LiveQuery<Value> { self.where(.all).observe(limit: limit) }
 
   /// One error for each key of the collection that is not a readable record (``TernError/Code/notConvertible``, ``TernError/Code/newerVersion``), and for each record that
-  /// violates a unique index (``TernError/Code/duplicate``); a thousand at most. Each names the key. Such data come from Redis clients, from
+  /// violates a unique index (``TernError/Code/duplicate``) or refers to a missing one (``TernError/Code/reference``); a thousand at most. Each names the key. Such data come from Redis clients, from
   /// a newer version of the program, or from before an index was added.
   ///
-  /// It reads a snapshot. With a unique index, that takes time in proportion to the records.
+  /// It reads a snapshot. With a unique index or a reference, that takes time in proportion to the records.
   ///
   /// - Throws: as ``RecordSelection/count()``.
   public func problems() throws -> [TernError] {
-    try search { view, budget in
+    let everything: RecordSearch<Value> = try RecordSearch(Value.where(.all), schema)
+    return try search { [schema] view, budget in
       guard budget == .max else { return nil }
-      return view.problems(limit: 1000).map { TernError($0.error?.code ?? .duplicate, $0.message) }
+      var found: [TernError] = view.problems(limit: 1000).map { TernError($0.error?.code ?? .duplicate, $0.message) }
+      for source in everything.plan(limit: .max, in: view).sources where !schema.references.isEmpty {
+        view.walk(source, batch: .max) { hit in
+          guard let record: Value = everything.match(hit.value) else { return true }
+          found += (try? schema.brokenReferences(of: record) { $0.withKeyspaceBytes(view.exists) }) ?? []
+          return found.count < 1000
+        }
+      }
+      return Array(found.prefix(1000))
     }
   }
 }

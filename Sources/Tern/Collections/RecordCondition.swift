@@ -68,6 +68,11 @@ public struct RecordCondition<Value: Record>: @unchecked Sendable {
     RecordCondition(RecordField(field), prefix: prefix, isOptional: true)
   }
 
+  /// The text begins with the prefix, whatever their case and accents.
+  public static func hasPrefix(_ field: KeyPath<Value, FoldedText>, _ prefix: String) -> RecordCondition {
+    RecordCondition(RecordField(field), prefix: prefix.folded.description, isOptional: false)
+  }
+
   /// Both hold.
   public static func && (a: RecordCondition, b: RecordCondition) -> RecordCondition {
     RecordCondition(

@@ -6,13 +6,23 @@ internal import TernIndex
 protocol NamedSchema: DocumentSchema {
   /// `Chat.Message`; nil if the type has chosen its collection's name, and so may share it on purpose.
   var defaultNamedType: String? { get }
+  /// The same on two instances if their indexes have the same entries, as far as declarations tell.
+  var fingerprint: Int64 { get }
+  /// The newest that it reads.
+  var version: Int { get }
+
+  /// Its records that refer to one of any collection.
+  func referrers(to target: RecordAddress, in db: borrowing Reader) throws -> [(record: RecordAddress, rule: RecordRemovalRule)]
 }
 
 /// What a ``Record`` type declares, in the form that the indexes need, and the conversions between its values and keys.
 final class RecordSchema<Value: Record>: NamedSchema {
   let defaultNamedType: String? = DefaultNameProbe.isDefault(for: Value.self) ? String(reflecting: Value.self) : nil
   let layout: DocumentLayout
+  let fingerprint: Int64
+  let version: Int = (Value.self as? any Versioned.Type)?.version ?? 1
   let fields: [RecordField<Value>]
+  let references: [Reference<Value>]
   /// `(email); (owner, title)`, by which instances compare them.
   let uniqueIndexes: String
   /// Why the type cannot be used.
@@ -49,9 +59,13 @@ final class RecordSchema<Value: Record>: NamedSchema {
       if !positions.isEmpty { indexes.append(DocumentLayout.Index(positions, isUnique: index.isUnique)) }
     }
     self.fields = fields
+    references = declared.compactMap { $0.reference as? Reference<Value> }
     layout = DocumentLayout(
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
       fields: fields.map { DocumentLayout.Field($0.name, isArray: $0.isArray) }, indexes: indexes, isEvictable: Value.isEvictable)
+    let types: [String] = fields.map { "\($0.name): \($0.typeDescription)" }
+    let declaration: String = "\(name) \(Value.ID.self) \(version) \(types) \(indexes.map(\.fields))"
+    fingerprint = declaration.withKeyspaceBytes { Int64(truncatingIfNeeded: XXH3.hash($0)) }
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
     let reason: String? =
       name.isEmpty
@@ -179,10 +193,11 @@ final class RecordSchema<Value: Record>: NamedSchema {
   // MARK: indexes
 
   /// The indexes in a closure's engine, which may be incomplete.
-  func indexes(in database: TernEngine.Database) throws(TernError) -> IndexView {
+  func indexes(in db: borrowing Reader) throws(TernError) -> IndexView {
     if let problem { throw problem }
-    guard let view: IndexView = IndexView(database.engine, where: { $0.schema === self }) else { throw noIndexes }
-    if view.isEmpty { try database.engine.checkFirstSync() }
+    guard var view: IndexView = IndexView(db.database.engine, where: { $0.schema === self }) else { throw noIndexes }
+    if view.isEmpty { try db.database.engine.checkFirstSync() }
+    view.reads = db.direct.watch?.ranges
     return view
   }
 

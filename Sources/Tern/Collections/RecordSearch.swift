@@ -59,9 +59,9 @@ struct RecordSearch<Value: Record>: Sendable {
   }
 
   /// Throws if a result may be incomplete, or in another order than Swift's. It follows the search, which may reveal the latter.
-  func checkResult(in view: IndexView) throws(TernError) {
+  func checkResult(in view: IndexView, isOrdered: Bool = true) throws(TernError) {
     if !query.skipsUnreadable { try view.checkReadable() }
-    try checkOrder()
+    if isOrdered { try checkOrder() } else { try RawOrder.check(query.condition.compared) }
   }
 
   func checkOrder() throws(TernError) { try RawOrder.check(query.condition.compared + query.order.map(\.field.path)) }
@@ -104,9 +104,14 @@ struct RecordSearch<Value: Record>: Sendable {
     return key
   }
 
+  /// An indexed record, if it meets the condition.
+  func match(_ json: RawBytes) -> Value? {
+    (try? RecordJSON.decode(Value.self, from: json)).flatMap { condition.holds(for: $0) ? $0 : nil }
+  }
+
   /// The row of an indexed record; nil if it does not meet the condition.
   func row(id: RawBytes, json: RawBytes) -> RecordRow? {
-    guard let record: Value = try? RecordJSON.decode(Value.self, from: json), condition.holds(for: record) else { return nil }
+    guard let record: Value = match(json) else { return nil }
     return RecordRow(sortKey: sortKey(of: record, id: id), id: Array(id), json: Array(json), decoded: RecordRow.Decoded(record))
   }
 
@@ -158,7 +163,7 @@ struct RecordSearch<Value: Record>: Sendable {
     for source in plan.sources where budget >= 0 {
       view.walk(source, batch: .max) { hit in
         budget -= 1 + hit.value.count >> 10
-        let holds: Bool = plan.isExact || (try? RecordJSON.decode(Value.self, from: hit.value)).map(condition.holds) ?? false
+        let holds: Bool = plan.isExact || match(hit.value) != nil
         if holds, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted { count += 1 }
         return budget >= 0
       }

@@ -77,6 +77,22 @@ public struct RecordSelection<Value: Record>: Sendable {
     return try await collection.search(consistency) { try search.count(budget: &$1, in: $0) }
   }
 
+  /// Removes the matching records in one transaction, and returns their number. It holds this node's lock while it reads them.
+  ///
+  /// - Throws: as ``page(_:after:)`` and ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``;
+  ///   ``TernError/Code/reference``.
+  @discardableResult
+  public nonisolated(nonsending) func delete() async throws -> Int { try await collection.transaction { try $0.delete(query) } }
+
+  /// Changes the matching records in one transaction, and returns their number. It holds this node's lock meanwhile.
+  ///
+  /// - Parameter change: may be called several times for a record, so it must have no side effects.
+  /// - Throws: as ``delete()`` and ``RecordCollection/update(_:_:)``.
+  @discardableResult
+  public nonisolated(nonsending) func update(_ change: (inout Value) throws -> Void) async throws -> Int {
+    try await collection.transaction { try $0.update(query, change) }
+  }
+
   /// How the query would find its records now.
   ///
   /// - Parameter limit: the size of the page; nil: all records.

@@ -57,7 +57,7 @@ extension Reader {
   /// Runs a search without a limit.
   borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView, inout Int) throws -> Result?) throws -> Result {
     var budget: Int = .max
-    return try Node.result(try search(try schema.indexes(in: database).complete(), &budget))
+    return try Node.result(try search(try schema.indexes(in: self).complete(), &budget))
   }
 }
 
@@ -85,7 +85,7 @@ extension Writer {
     let schema: RecordSchema<Value> = try reader.schema()
     let key: RecordSchema<Value>.Key = try schema.key(record.id)
     guard !exists(key.name) else { throw TernError.exists(key.name) }
-    try set(key.name, try checked(try schema.encode(record, at: key), at: key, schema), expiresIn: lifetime)
+    try upsert(record, expiresIn: lifetime)
   }
 
   /// See ``RecordCollection/insert(expiresIn:_:)``.
@@ -108,6 +108,7 @@ extension Writer {
   public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     let schema: RecordSchema<Value> = try reader.schema()
     let key: RecordSchema<Value>.Key = try schema.key(record.id)
+    try checkReferences(of: record, old: nil, schema)
     try set(key.name, try checked(try schema.encode(record, at: key), at: key, schema), expiresIn: lifetime)
   }
 
@@ -117,7 +118,12 @@ extension Writer {
     let schema: RecordSchema<Value> = try reader.schema()
     let key: RecordSchema<Value>.Key = try schema.key(id)
     guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
-    let (record, json): (Value, Bytes) = try schema.update(old, at: key, change)
+    var before: Value?
+    let (record, json): (Value, Bytes) = try schema.update(old, at: key) { record in
+      if !schema.references.isEmpty { before = record }
+      try change(&record)
+    }
+    try checkReferences(of: record, old: before, schema)
     let value: Bytes = try checked(json, at: key, schema)
     try key.name.withKeyspaceBytes { name in try value.withKeyspaceBytes { try changing(name).replace(name, $0) } }
     return record
@@ -126,7 +132,30 @@ extension Writer {
   /// See ``RecordCollection/delete(_:)``.
   @discardableResult
   public borrowing func delete<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Bool {
-    delete(try (try reader.schema() as RecordSchema<Value>).key(id).name)
+    let schema: RecordSchema<Value> = try reader.schema()
+    let record: RecordAddress = try schema.address(id)
+    guard schema.isReferredTo, exists(record.key) else { return delete(record.key) }
+    // Without indexes, as on a Redis Cluster, the referring records cannot be found.
+    _ = try schema.indexes(in: reader)
+    try delete(withReferrers: [record])
+    return true
+  }
+
+  /// See ``RecordSelection/delete()``.
+  @discardableResult
+  public borrowing func delete<Value>(_ query: RecordQuery<Value>) throws -> Int {
+    let schema: RecordSchema<Value> = try reader.schema()
+    let records: [RecordAddress] = try all(query).map { try schema.address($0.id) }
+    try delete(withReferrers: records)
+    return records.count
+  }
+
+  /// See ``RecordSelection/update(_:)``. If it throws and the closure goes on, the earlier records stay changed.
+  @discardableResult
+  public borrowing func update<Value>(_ query: RecordQuery<Value>, _ change: (inout Value) throws -> Void) throws -> Int {
+    let records: [Value] = try all(query)
+    for record in records { try update(Value.self, id: record.id, change) }
+    return records.count
   }
 
   /// See ``RecordCollection/expire(_:in:)``.
@@ -137,9 +166,16 @@ extension Writer {
     return expire(key, in: lifetime)
   }
 
+  private borrowing func checkReferences<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
+    guard !schema.references.isEmpty else { return }
+    // Otherwise the removal of the other record would not find this one.
+    _ = try schema.indexes(in: reader)
+    if let error: TernError = try schema.brokenReferences(of: record, old: old, exists: { exists($0) }).first { throw error }
+  }
+
   private borrowing func checked<Value>(_ json: Bytes, at key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) throws -> Bytes {
     guard !schema.uniqueIndexes.isEmpty else { return json }
-    do { try schema.indexes(in: database).checkUnique(json, id: key.id) } catch let error as DocumentError {
+    do { try schema.indexes(in: reader).checkUnique(json, id: key.id) } catch let error as DocumentError {
       throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
     }
     return json

@@ -1,5 +1,5 @@
-/// Runs closures as transactions, and commands by themselves: a ``Node``, or the `SimulatedCluster` of the product `TernTesting`. Code
-/// written for this protocol can be tested on a cluster that loses its leader: <doc:Testing>. Only this package adds conformances.
+/// Runs closures as transactions, and commands by themselves: a ``Node``, or a `SimulatedInstance` or `SimulatedCluster` of the product
+/// `TernTesting`. Code written for this protocol can be tested on a cluster that loses its leader: <doc:Testing>. Only this package adds conformances.
 ///
 /// ```swift
 /// struct Stock<Store: KeyspaceTransacting>: Sendable {
@@ -7,7 +7,7 @@
 ///   private let items = Namespace("stock")
 ///
 ///   func take(_ item: String) async throws -> Bool {
-///     try await store.write(durability: .configured) { db in
+///     try await store.transaction { db in
 ///       guard try db.get(items[item], as: Int.self) ?? 0 > 0 else { return false }
 ///       try db.increment(items[item], by: -1)
 ///       return true

@@ -31,9 +31,8 @@ public protocol KeyspaceLeading: Sendable {
 extension Leader: KeyspaceLeading {}
 
 /// The leader of a store that also runs closures.
-package protocol NodeLeading: KeyspaceLeading {
+package protocol NodeLeading: KeyspaceLeading, TransactionHost {
   var store: any KeyspaceTransacting { get }
-  var database: Int { get }
   var recordHost: any RecordHost { get }
 }
 

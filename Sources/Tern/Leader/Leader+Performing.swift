@@ -38,7 +38,7 @@ extension Leader {
       if let unclear, Task.isCancelled { throw Self.uncertain(unclear) }
       try Task.checkCancellation()
       let outcome: LeaderAttempt<Value>
-      switch try place(wantsToken: wantsToken) {
+      switch try place(wantsToken: wantsToken || WriteTokens.current != nil) {
       case .here: outcome = try await here(end)
       case .at(let host, let port): outcome = try await there(host, port, end)
       case .unknown(let reason): outcome = .again(reason)
@@ -122,11 +122,17 @@ extension Leader {
   func there(
     _ batch: ForwardedBatch, _ host: String, _ port: Int, until end: ContinuousClock.Instant
   ) async throws -> LeaderAttempt<ForwardedBatch.Outcome> {
+    let tokens: WriteTokens? = batch.writes ? WriteTokens.current : nil
+    var batch: ForwardedBatch = batch
+    if tokens != nil { batch.wantsToken = true }
     let left = max(1, (end - node.clock.now).wholeMilliseconds)
     let (bytes, count) = batch.encoded(diskMilliseconds: left)
     let kind = self.kind == .disk && !batch.isDisk ? .plain : self.kind
     switch await node.forward(bytes, replies: count, to: host, port, kind, database: database, withinMilliseconds: left) {
-    case .success(let replies): return try batch.verdict(on: replies)
+    case .success(let replies):
+      let verdict: LeaderAttempt<ForwardedBatch.Outcome> = try batch.verdict(on: replies)
+      if case .done(let outcome) = verdict, let token: ConsistencyToken = outcome.token { tokens?.note(token) }
+      return verdict
     case .failure(.notSent(let reason)):
       try Task.checkCancellation()
       return .again(reason)

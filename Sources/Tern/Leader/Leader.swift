@@ -16,7 +16,7 @@ internal import TernNode
 /// quorum (`tern-durability quorum`). Otherwise they return the primary's latest data.
 ///
 /// Swift closures cannot be sent: ``Node/write(database:fileID:line:_:)-q74t`` on a node that does not lead throws ``TernError/Code/readOnly``,
-/// with a message that names the leader. For changes that must happen together or not at all, define a ``CustomCommand``.
+/// with a message that names the leader. For changes that must happen together or not at all, use `node.transaction`.
 public struct Leader: Sendable {
   let node: Node
   /// The number of the database.
@@ -57,7 +57,7 @@ public struct Leader: Sendable {
 
   /// Runs commands on the leader as one transaction (`MULTI`, `EXEC`), which others see as a whole. As in Redis, a command that fails does
   /// not undo the others: each has its own result. If a command is malformed, none of them runs. For changes that must happen together or
-  /// not at all, such as a transfer of money, define a ``CustomCommand``.
+  /// not at all, such as a transfer of money, use `node.transaction`.
   ///
   /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
   public func transaction<each Value>(

@@ -48,7 +48,7 @@ extension Node {
         return try body(reader)
       }
     }
-    if case .local = consistency { return try attempt(site, if: { _ in true }, transaction).value() }
+    if case .local = consistency { return try readExclusively(at: site, transaction) }
     let end = clock.after(limit ?? leaderTimeout)
     var reason = "the data of this node are not recent enough"
     while true {
@@ -158,21 +158,15 @@ extension Node {
 
   // MARK: waiting for the stream
 
-  private enum Attempt<Value> {
-    case done(Value, HistoryPosition)
-    /// `signal` is set when the data have changed.
-    case behind(HistoryPosition, WakeSignal)
-
-    func value() throws(TernError) -> Value {
-      guard case .done(let value, _) = self else { throw TernError(.stale, "the data of this node are not recent enough") }
-      return value
-    }
+  /// Runs `body` as a read, while no other thread reads.
+  func readExclusively<Value>(at site: CallSite, _ body: (NodeCore) throws -> Value) throws -> Value {
+    try attempt(site, if: { _ in true }, body).value()
   }
 
   /// Runs `body` if the data are fresh enough, under the same lock.
   private func attempt<Value>(
     _ site: CallSite, if condition: (NodeCore) -> Bool, _ body: (NodeCore) throws -> Value
-  ) throws -> Attempt<Value> {
+  ) throws -> ReadAttempt<Value> {
     let thread = HostThread.current
     try check(thread)
     let now = host.clock.wallMilliseconds()
@@ -206,6 +200,17 @@ extension Node {
     } onCancel: {
       signal.set()
     }
+  }
+}
+
+private enum ReadAttempt<Value> {
+  case done(Value, HistoryPosition)
+  /// `signal` is set when the data have changed.
+  case behind(HistoryPosition, WakeSignal)
+
+  func value() throws(TernError) -> Value {
+    guard case .done(let value, _) = self else { throw TernError(.stale, "the data of this node are not recent enough") }
+    return value
   }
 }
 

@@ -102,6 +102,7 @@ extension Node {
         try await clock.sleep(for: .milliseconds(pause))
       }
     }
+    let tokens: WriteTokens? = writes ? WriteTokens.current : nil
     return try await withCheckedThrowingContinuation { continuation in
       var held: Int64 = 0
       defer { if let site { closures.note(held, site) } }
@@ -122,9 +123,12 @@ extension Node {
             try core.transact(writes: writes, isUndoable: isUndoable, awaitsQuorum: waitsForQuorum, now: now) { _ in try body(core) }
           }
           let outcome = after(core, value)
+          let token: ConsistencyToken? = tokens == nil ? nil : ConsistencyToken(core.notePosition())
           let finish: @Sendable (WriteOutcome) -> Void = { result in
             switch result {
-            case .durable: continuation.resume(returning: outcome)
+            case .durable:
+              if let token { tokens?.note(token) }
+              continuation.resume(returning: outcome)
             case .uncertain(let line): continuation.resume(throwing: TernError(.outcomeUnknown, line))
             }
           }

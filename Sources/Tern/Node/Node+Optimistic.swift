@@ -20,8 +20,8 @@ extension Node {
   ///   - keys: the keys that the decision depends on, in `database`. A key that was removed or has expired counts as changed.
   ///   - attempts: how often to try before giving up.
   ///   - compute: may be called several times, so it must have no side effects.
-  ///   - body: as in `write`. An error undoes the write and ends the call.
-  /// - Throws: ``TernError/Code/conflict`` if all attempts failed, and `CancellationError`. Nothing was written in either case.
+  ///   - body: as in ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``. An error undoes the write and ends the call.
+  /// - Throws: ``TernError/Code/conflict`` if all attempts failed, and nothing was written; as `transaction`.
   public nonisolated(nonsending) func optimistic<Key: KeyspaceBytes, Plan, Value>(
     watching keys: [Key], database: Int = 0, attempts: Int = 16, fileID: StaticString = #fileID, line: UInt = #line,
     compute: nonisolated(nonsending) (Snapshot) async throws -> Plan, write body: (borrowing Writer, Plan) throws -> Value
@@ -38,11 +38,10 @@ extension Node {
       defer { host.soon { $0.engine.watches.end(watch) } }
       let plan = try await compute(snapshot)
       try Task.checkCancellation()
-      let site = CallSite(fileID, line)
-      let outcome: Value? = try enter(writes: true, isUndoable: true, at: site) { (engine) -> Value? in
-        if engine.watches.isBroken(watch) { return nil }
-        engine.watches.end(watch)
-        return try checkingSlots(site) { keys in try body(try Writer(engine, database, coder: coder, watch: keys), plan) }
+      let outcome: Value? = try await transaction(database: database, fileID: fileID, line: line) { db in
+        // The watch covers the time until this attempt, and the leader's validation the rest.
+        db.reader.direct.watch?.dependencies = names.map { Bytes($0) }
+        return db.database.engine.watches.isBroken(watch) ? nil : .some(try body(db, plan))
       }
       if let outcome { return outcome }
     }

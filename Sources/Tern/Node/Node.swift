@@ -78,7 +78,10 @@ public final class Node: Service, Sendable {
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     let retained = Int64(max(0, configuration.changeLogBytes))
-    host.withCore { $0.program.feeds.retainedBytes = retained }
+    host.withCore { core in
+      core.program.feeds.retainedBytes = retained
+      _ = try? core.engine.register(Commit.definition(for: commands))
+    }
   }
 
   deinit {

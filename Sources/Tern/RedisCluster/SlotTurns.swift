@@ -7,7 +7,7 @@ final class SlotTurns: Sendable {
   private let waiting = Mutex<[Int: [CheckedContinuation<Void, Never>]]>([:])
 
   /// Returns when it is the caller's turn. `end` must follow.
-  func begin(_ slot: Int) async {
+  nonisolated(nonsending) func begin(_ slot: Int) async {
     await withCheckedContinuation { continuation in
       let isFree = waiting.withLock { waiting in
         if waiting[slot] == nil {

@@ -1,14 +1,14 @@
 /// The place of a closure or a command in the source. Created for each of them, so it must cost nothing.
-struct CallSite: Sendable, CustomStringConvertible {
-  private let file: StaticString
-  private let line: UInt
+package struct CallSite: Sendable, CustomStringConvertible {
+  package let file: StaticString
+  package let line: UInt
 
   init(_ file: StaticString, _ line: UInt) {
     self.file = file
     self.line = line
   }
 
-  var description: String { "\(file):\(line)" }
+  package var description: String { "\(file):\(line)" }
 
   /// Methods of this module create commands, too. Their places would not help anyone.
   var isInProgram: Bool { !"\(file)".hasPrefix("Tern/") }

@@ -106,7 +106,10 @@ public struct Reader: ~Copyable {
   public var unixMilliseconds: Int64 { database.now }
 
   /// The number of keys, including expired ones that have not been removed yet. O(1).
-  public var count: Int { database.count }
+  public var count: Int {
+    direct.watch?.hasUnnamedKeys = true
+    return database.count
+  }
 }
 
 /// How long a key lives.

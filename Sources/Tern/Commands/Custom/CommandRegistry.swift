@@ -13,6 +13,8 @@ final class CommandRegistry: CommandHost {
   private let host: NodeHost
   private let closures: ClosureWatch
   package let coder: any ValueCoder
+  let transactions: TransactionState = TransactionState(
+    name: (0..<2).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined())
 
   init(host: NodeHost, coder: any ValueCoder, closures: ClosureWatch) {
     self.host = host

@@ -21,13 +21,14 @@ extension Leader {
   public func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
     let record = RecordReference(try node.commands.record(of: Command.self))
     let database = self.database
+    var offers: Int = 0
     return try await attempt { end in
       try await here(isRepeatable: false, until: end) { [commands = node.commands] core in
         try command.perform(in: core.engine, database: database, record.pointer, for: commands)
       }
     } there: { host, port, end in
       let batch = ForwardedBatch([try KeyspaceRequest(command)], node)
-      return try await there(batch, host, port, until: end, Command.self)
+      return try await there(batch, host, port, until: end, Command.self, offers: &offers)
     }
   }
 
@@ -51,6 +52,7 @@ extension Leader {
     let words = try ArgumentEncoder.words(of: command)
     let once = try OnceRecord(id, lifetime: lifetime, words: words)
     let database = self.database
+    var offers: Int = 0
     return try await attempt { end in
       try await here(isRepeatable: true, until: end) { [commands = node.commands] core in
         try command.perform(in: core.engine, database: database, record.pointer, for: commands, once)
@@ -58,7 +60,7 @@ extension Leader {
     } there: { host, port, end in
       var batch = ForwardedBatch([KeyspaceRequest(words: once.words(words))], node)
       batch.isRepeatable = true
-      return try await there(batch, host, port, until: end, Command.self)
+      return try await there(batch, host, port, until: end, Command.self, offers: &offers)
     }
   }
 
@@ -83,8 +85,9 @@ extension Leader {
     }
   }
 
+  /// - Parameter offers: counts how often the call has made a `VersionOffer`.
   private func there<Command: CustomCommand>(
-    _ batch: ForwardedBatch, _ host: String, _ port: Int, until end: ContinuousClock.Instant, _ type: Command.Type
+    _ batch: ForwardedBatch, _ host: String, _ port: Int, until end: ContinuousClock.Instant, _ type: Command.Type, offers: inout Int
   ) async throws -> LeaderAttempt<Command.Output> {
     if let invalid = batch.invalid { throw invalid }
     var batch = batch
@@ -100,6 +103,10 @@ extension Leader {
           throw error.after(write: true)
         }
       case .failure(let error)? where batch.isRepeatable && error.mayPass: return .again(error.message)
+      case .failure(let error)? where error.code == .newerVersion && offers < VersionOffer.triesMax:
+        offers += 1
+        await node.leader(within: end - node.clock.now).takeOverIfNewer()
+        return .again(error.message)
       case .failure(let error)?: throw TernError.unknownCommand(Command.name, answer: error)
       case nil: throw TernError(.other, "the command gave no reply").after(write: true)
       }

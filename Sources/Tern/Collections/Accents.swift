@@ -1,7 +1,5 @@
-internal import Tern
-
 /// The accents of Latin and Greek letters. In other scripts, a mark makes another letter.
-enum Accents {
+package enum Accents {
   /// The plain letter for each composed one.
   private static let plain: [Unicode.Scalar: Unicode.Scalar] = {
     let marks: [Unicode.Scalar] = [0x300...0x314, 0x31B...0x31B, 0x323...0x331].joined().compactMap { Unicode.Scalar(UInt32($0)) }
@@ -23,7 +21,7 @@ enum Accents {
   }
 
   /// The text as UTF-8.
-  static func removed(from text: String) -> [UInt8] {
+  package static func removed(from text: String) -> [UInt8] {
     guard text.utf8.contains(where: { $0 >= 0x80 }) else { return Array(text.utf8) }
     var bytes: [UInt8] = []
     var takesAccents: Bool = false

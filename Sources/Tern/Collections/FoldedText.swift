@@ -1,0 +1,34 @@
+/// Text without case and accents, for orders, lookups and unique indexes that ignore them. `String.folded` makes one.
+///
+/// ```swift
+/// struct Member: Record {
+///   var id: Int, name: String, email: String
+///   static let indexes = [index(\.name.folded), unique(\.email.folded)]
+/// }
+/// ```
+///
+/// "Émile", "emile" and "EMILE" are equal, as are "Straße" and "STRASSE". Only Latin and Greek letters lose their accents, and letters such
+/// as "ø" stay. The order is that of the remaining Unicode scalars, not that of a language.
+public struct FoldedText: Indexable, Hashable, Comparable, ExpressibleByStringLiteral, CustomStringConvertible {
+  /// The text in lower case, and without accents.
+  public let description: String
+
+  /// Folds the text.
+  public init(_ text: String) {
+    description = String(decoding: Accents.removed(from: text.lowercased().uppercased().lowercased()), as: UTF8.self)
+  }
+
+  /// Folds the text.
+  public init(stringLiteral text: String) { self.init(text) }
+
+  /// The folded text.
+  public func encode(forIndex encoder: inout IndexEncoder) { encoder.append(description) }
+
+  /// As an index orders them.
+  public static func < (a: FoldedText, b: FoldedText) -> Bool { a.description < b.description }
+}
+
+extension String {
+  /// This text without case and accents: see ``FoldedText``.
+  public var folded: FoldedText { FoldedText(self) }
+}

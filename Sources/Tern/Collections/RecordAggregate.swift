@@ -1,0 +1,103 @@
+internal import TernIndex
+
+/// A result that is computed from one field of a query's records.
+@_documentation(visibility: internal)
+public struct RecordAggregate<Value: Record, Result: Sendable>: Sendable {
+  let search: RecordCollection<Value>.Search<Result>
+}
+
+/// A key path, which is immutable.
+private struct Path<Value, Field>: @unchecked Sendable { let path: KeyPath<Value, Field> }
+
+extension RecordQuery {
+  func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws(TernError) -> RecordAggregate<Value, Field.Sum> {
+    try total(field) { sum, _ in sum }
+  }
+
+  func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws(TernError) -> RecordAggregate<Value, Field.Average?> {
+    try total(field) { sum, count in count == 0 ? nil : Field.average(of: sum, count: count) }
+  }
+
+  /// - Parameter finish: gets the sum, and the number of values that are not nil
+  private func total<Field: Summable, Result>(
+    _ field: KeyPath<Value, Field>, _ finish: @escaping @Sendable (Field.Sum, Int) -> Result
+  ) throws(TernError) -> RecordAggregate<Value, Result> {
+    let search: RecordSearch<Value> = try search(by: field, .ascending, skipsNil: true)
+    let field: Path<Value, Field> = Path(path: field)
+    return RecordAggregate { view, budget in
+      var sum: Field.Sum? = .zero
+      var count: Int = 0
+      let isComplete: Bool = try search.forEachValue(of: field.path, budget: &budget, in: view) { value in
+        sum = sum.flatMap(value.added)
+        count += 1
+      }
+      guard isComplete else { return nil }
+      guard let sum else {
+        throw TernError(.notConvertible, "the sum of '\(RecordField(field.path).name)' in '\(search.schema.layout.name)' is out of range")
+      }
+      return finish(sum, count)
+    }
+  }
+
+  func counts<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>) throws(TernError) -> RecordAggregate<Value, [Field: Int]> {
+    let search: RecordSearch<Value> = try search(by: field, .ascending, skipsNil: false)
+    let field: Path<Value, Field> = Path(path: field)
+    return RecordAggregate { view, budget in
+      var counts: [Field: Int] = [:]
+      return try search.forEachValue(of: field.path, budget: &budget, in: view) { counts[$0, default: 0] += 1 } ? counts : nil
+    }
+  }
+
+  /// The first value in this direction that is not nil.
+  func extreme<Field: Indexable>(
+    _ field: KeyPath<Value, Field>, _ direction: RecordOrder
+  ) throws(TernError) -> RecordAggregate<Value, Field?> {
+    let search: RecordSearch<Value> = try search(by: field, direction, skipsNil: true)
+    let field: Path<Value, Field> = Path(path: field)
+    return RecordAggregate { view, budget in
+      guard let found: FoundRows = try search.find(1, after: nil, budget: &budget, in: view) else { return nil }
+      return .some(try search.page(1, of: found).first?[keyPath: field.path])
+    }
+  }
+
+  /// The same records in the order of the field, so that an index with that field is preferred.
+  private func search<Field: Indexable>(
+    by field: KeyPath<Value, Field>, _ direction: RecordOrder, skipsNil: Bool
+  ) throws(TernError) -> RecordSearch<Value> {
+    var query: RecordQuery = RecordQuery(condition: condition, skipsUnreadable: skipsUnreadable).order(by: field, direction)
+    if skipsNil, let null: Field = Optional<Any>.none as? Field { query = query.where(field != null) }
+    return try RecordSearch(query, .shared)
+  }
+}
+
+extension RecordSearch {
+  /// Visits a field of each matching record, in no order. The search must be ordered by that field alone. If an index has that order, only
+  /// one record is decoded for each different value.
+  ///
+  /// - Returns: false if the budget is not enough
+  fileprivate func forEachValue<Field: Indexable>(
+    of field: KeyPath<Value, Field>, budget: inout Int, in view: IndexView, _ body: (Field) -> Void
+  ) throws(TernError) -> Bool {
+    let plan: Plan = plan(limit: .max, in: view)
+    review(plan, limit: .max, in: view)
+    let hasRuns: Bool = plan.isExact && schema.position(of: RecordField(field)) != SortField.id
+    var run: (bytes: [UInt8], value: Field)?
+    var seen: Set<[UInt8]> = []
+    for source in plan.sources where budget >= 0 {
+      view.walk(source, batch: .max) { hit in
+        budget -= 1 + hit.value.count >> 10
+        guard budget >= 0, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted else { return budget >= 0 }
+        let bytes: Slice<RawBytes>? = hasRuns ? hit.sortKey?.dropLast(hit.id.count) : nil
+        if let run, let bytes, bytes.elementsEqual(run.bytes) {
+          body(run.value)
+        } else if let record: Value = match(hit.value) {
+          run = bytes.map { (Array($0), record[keyPath: field]) }
+          body(record[keyPath: field])
+        }
+        return true
+      }
+    }
+    try checkResult(in: view, isOrdered: false)
+    return budget >= 0
+  }
+}

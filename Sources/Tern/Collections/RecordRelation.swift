@@ -1,0 +1,100 @@
+internal import TernEngine
+internal import TernIndex
+
+/// The records that belong to one of another collection: see ``RecordSelecting/page(_:after:including:)``.
+public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Sendable {
+  /// It only holds key paths and queries.
+  fileprivate let read: (Value, borrowing Reader) throws -> Related
+
+  /// The record whose id is in a field: `.one(Project.self, by: \.project)`. It is nil if that record does not exist.
+  public static func one<Target: Record>(_ type: Target.Type, by field: KeyPath<Value, Target.ID>) -> RecordRelation
+  where Related == Target? {
+    RecordRelation { try $1.get(type, id: $0[keyPath: field]) }
+  }
+
+  /// The same for a field that may be nil.
+  public static func one<Target: Record>(_ type: Target.Type, by field: KeyPath<Value, Target.ID?>) -> RecordRelation
+  where Related == Target? {
+    RecordRelation { record, db in
+      guard let id: Target.ID = record[keyPath: field] else { return nil }
+      return try db.get(type, id: id)
+    }
+  }
+
+  /// The first results of a query for each record: `.many { Issue.where(\.project == $0.id) }`.
+  ///
+  /// - Parameter limit: for each record; nil: all.
+  public static func many<Target: Record>(limit: Int? = nil, _ query: @escaping @Sendable (Value) -> RecordQuery<Target>) -> RecordRelation
+  where Related == [Target] {
+    RecordRelation { try $1.page(query($0), size: limit ?? .max).records }
+  }
+
+  /// Two relations at once.
+  public static func both<First, Second>(_ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>) -> RecordRelation
+  where Related == (First, Second) {
+    RecordRelation { (try first.read($0, $1), try second.read($0, $1)) }
+  }
+}
+
+/// A page of records, each with those that belong to it.
+public struct RelatedPage<Value: Record, Related: Sendable>: RandomAccessCollection, Sendable {
+  fileprivate let page: RecordPage<Value>
+  fileprivate let related: [Related]
+
+  /// Continues after the last record; nil if there are no more.
+  public var next: RecordCursor? { page.next }
+  /// 0.
+  public var startIndex: Int { 0 }
+  /// The number of records.
+  public var endIndex: Int { related.count }
+  /// One record with its related ones. Traps if the position is out of range, like an array.
+  public subscript(position: Int) -> (record: Value, related: Related) { (page[position], related[position]) }
+}
+
+extension RecordSelecting {
+  /// Up to `size` records of this instance's data with their related ones, all at one moment. It reads a snapshot.
+  ///
+  /// - Throws: as ``RecordSelection/page(_:after:)``, for both collections.
+  public func page<Related>(
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
+  ) throws -> RelatedPage<Value, Related> {
+    let selection: RecordSelection<Value> = self.where(.all)
+    let host: any RecordHost = try selection.collection.host
+    return try host.read { try selection.prepare(size, cursor, relation, in: $0, host) }()
+  }
+
+  /// The same, as fresh as asked for. It waits for indexes that are being built.
+  public func page<Related>(
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+  ) async throws -> RelatedPage<Value, Related> {
+    let selection: RecordSelection<Value> = self.where(.all)
+    let host: any RecordHost = try selection.collection.host
+    while true {
+      do {
+        return try await host.read(consistency) { try selection.prepare(size, cursor, relation, in: $0, host) }()
+      } catch let error as TernError where error.serverCode == NotLeading.indexing {
+        while try host.read({ $0.database.engine.derived.build(steps: 1) }) { _ = try await host.wait(for: nil, round: 0) }
+      }
+    }
+  }
+}
+
+extension RecordSelection {
+  /// Returns the work that is left for after the lock.
+  fileprivate func prepare<Related>(
+    _ size: Int, _ cursor: RecordCursor?, _ relation: RecordRelation<Value, Related>, in db: borrowing Reader, _ host: any RecordHost
+  ) throws -> @Sendable () throws -> RelatedPage<Value, Related> {
+    @Sendable func read(_ db: borrowing Reader) throws -> RelatedPage<Value, Related> {
+      let page: RecordPage<Value> = try db.page(query, size: size, after: cursor)
+      var related: [Related] = []
+      for record in page { related.append(try relation.read(record, db)) }
+      return RelatedPage(page: page, related: related)
+    }
+    // A snapshot cannot tell missing records from data that have not arrived.
+    if try collection.schema.indexes(in: db).isEmpty == false, let snapshot: Snapshot = host.snapshot(of: db.database.engine) {
+      return { try snapshot.read(read) }
+    }
+    let page: RelatedPage<Value, Related> = try read(db)
+    return { page }
+  }
+}

@@ -1,0 +1,165 @@
+/// A ``RecordCollection``, or a ``RecordSelection`` of one. Only this package adds conformances.
+public protocol RecordSelecting: Sendable {
+  /// The type of the records.
+  associatedtype Value: Record
+
+  /// The records that also meet this condition.
+  func `where`(_ condition: RecordCondition<Value>) -> RecordSelection<Value>
+}
+
+extension RecordCollection: RecordSelecting {}
+extension RecordSelection: RecordSelecting {}
+
+extension RecordSelecting {
+  /// The sum of a field in this instance's data; 0 without records. O(n) for n matching records.
+  ///
+  /// - Throws: ``TernError/Code/notConvertible`` if it is out of range; as ``RecordSelection/page(_:after:)``.
+  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Sum { try aggregate { try $0.sum(field) } }
+
+  /// The same, as fresh as asked for.
+  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field.Sum {
+    try await aggregate(consistency) { try $0.sum(field) }
+  }
+
+  /// The average of a field's values that are not nil; nil if there are none. Costs and errors are those of ``sum(_:)``.
+  public func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Average? { try aggregate { try $0.average(field) } }
+
+  /// The same, as fresh as asked for.
+  public func average<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field.Average? {
+    try await aggregate(consistency) { try $0.average(field) }
+  }
+
+  /// The number of records for each value of a field. O(n) for n matching records.
+  ///
+  /// - Throws: as ``RecordSelection/page(_:after:)``.
+  public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>) throws -> [Field: Int] {
+    try aggregate { try $0.counts(by: field) }
+  }
+
+  /// The same, as fresh as asked for.
+  public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> [Field:
+    Int]
+  {
+    try await aggregate(consistency) { try $0.counts(by: field) }
+  }
+
+  /// The least value of a field; nil without records. It costs as much as the first record in that order.
+  ///
+  /// - Throws: as ``RecordSelection/page(_:after:)``.
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? {
+    try aggregate { try $0.extreme(field, .ascending) }
+  }
+
+  /// The same, as fresh as asked for.
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field? {
+    try await aggregate(consistency) { try $0.extreme(field, .ascending) }
+  }
+
+  /// The least value of an optional field that is not nil; nil if there is none.
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? {
+    try aggregate { try $0.extreme(field, .ascending) } ?? nil
+  }
+
+  /// The same, as fresh as asked for.
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws -> Field? {
+    try await aggregate(consistency) { try $0.extreme(field, .ascending) } ?? nil
+  }
+
+  /// The greatest value of a field; nil without records. It costs as much as the first record in that order.
+  ///
+  /// - Throws: as ``RecordSelection/page(_:after:)``.
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? {
+    try aggregate { try $0.extreme(field, .descending) }
+  }
+
+  /// The same, as fresh as asked for.
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field? {
+    try await aggregate(consistency) { try $0.extreme(field, .descending) }
+  }
+
+  /// The greatest value of an optional field that is not nil; nil if there is none.
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? {
+    try aggregate { try $0.extreme(field, .descending) } ?? nil
+  }
+
+  /// The same, as fresh as asked for.
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws -> Field? {
+    try await aggregate(consistency) { try $0.extreme(field, .descending) } ?? nil
+  }
+
+  private func aggregate<Result>(_ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>) throws -> Result {
+    let selection: RecordSelection<Value> = self.where(.all)
+    return try selection.collection.search(try make(selection.query).search)
+  }
+
+  private func aggregate<Result>(
+    _ consistency: ReadConsistency, _ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>
+  ) async throws -> Result {
+    let selection: RecordSelection<Value> = self.where(.all)
+    return try await selection.collection.search(consistency, try make(selection.query).search)
+  }
+}
+
+/// The `db` of a closure: a ``Reader`` or a ``Writer``. Only this package adds conformances.
+public protocol RecordAggregating: ~Copyable {
+  /// The other methods call this.
+  @_documentation(visibility: internal)
+  borrowing func aggregate<Value, Result>(_ aggregate: RecordAggregate<Value, Result>) throws -> Result
+}
+
+extension Reader: RecordAggregating {
+  /// Computes it in this database.
+  @_documentation(visibility: internal)
+  public borrowing func aggregate<Value, Result>(_ aggregate: RecordAggregate<Value, Result>) throws -> Result {
+    try search(try schema() as RecordSchema<Value>, aggregate.search)
+  }
+}
+
+extension Writer: RecordAggregating {
+  /// Computes it in this database.
+  @_documentation(visibility: internal)
+  public borrowing func aggregate<Value, Result>(_ aggregate: RecordAggregate<Value, Result>) throws -> Result {
+    try reader.aggregate(aggregate)
+  }
+}
+
+extension RecordAggregating where Self: ~Copyable {
+  /// See ``RecordSelecting/sum(_:)``.
+  public borrowing func sum<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field.Sum {
+    try aggregate(try query.sum(field))
+  }
+
+  /// See ``RecordSelecting/average(_:)``.
+  public borrowing func average<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field
+    .Average?
+  {
+    try aggregate(try query.average(field))
+  }
+
+  /// See ``RecordSelecting/count(by:)``.
+  public borrowing func count<Value, Field: Indexable & Hashable>(by field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws
+    -> [Field: Int]
+  {
+    try aggregate(try query.counts(by: field))
+  }
+
+  /// The least value of a field; nil without records.
+  public borrowing func minimum<Value, Field: Indexable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field? {
+    try aggregate(try query.extreme(field, .ascending))
+  }
+
+  /// The least value of an optional field that is not nil; nil if there is none.
+  public borrowing func minimum<Value, Field: Indexable>(_ field: KeyPath<Value, Field?>, of query: RecordQuery<Value>) throws -> Field? {
+    try aggregate(try query.extreme(field, .ascending)) ?? nil
+  }
+
+  /// The greatest value of a field; nil without records.
+  public borrowing func maximum<Value, Field: Indexable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field? {
+    try aggregate(try query.extreme(field, .descending))
+  }
+
+  /// The greatest value of an optional field that is not nil; nil if there is none.
+  public borrowing func maximum<Value, Field: Indexable>(_ field: KeyPath<Value, Field?>, of query: RecordQuery<Value>) throws -> Field? {
+    try aggregate(try query.extreme(field, .descending)) ?? nil
+  }
+}

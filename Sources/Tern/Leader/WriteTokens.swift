@@ -1,0 +1,37 @@
+internal import Synchronization
+internal import TernNode
+
+extension ConsistencyToken {
+  /// Runs `body`, and returns a token that covers what it and its child tasks have written: records, transactions, jobs, and everything
+  /// else that goes through ``Node/leader``. The token is nil if nothing was written.
+  ///
+  /// ```swift
+  /// let (_, token) = try await ConsistencyToken.ofWrites { try await tickets.delete(7) }
+  /// ```
+  ///
+  /// With ``ReadConsistency/after(_:)``, every instance of the same cluster then shows these writes, without asking the leader.
+  public nonisolated(nonsending) static func ofWrites<Value>(
+    _ body: nonisolated(nonsending) () async throws -> Value
+  ) async rethrows -> (value: Value, token: ConsistencyToken?) {
+    let tokens: WriteTokens = WriteTokens(outer: WriteTokens.current)
+    let value: Value = try await WriteTokens.$current.withValue(tokens) { try await body() }
+    return (value, tokens.latest.withLock { $0 })
+  }
+}
+
+/// Collects the positions of a task's acknowledged writes.
+package final class WriteTokens: Sendable {
+  @TaskLocal package static var current: WriteTokens?
+
+  private let outer: WriteTokens?
+  fileprivate let latest: Mutex<ConsistencyToken?> = Mutex(nil)
+
+  fileprivate init(outer: WriteTokens?) { self.outer = outer }
+
+  package func note(_ token: ConsistencyToken) {
+    latest.withLock { latest in
+      if token.position.offset >= latest?.position.offset ?? 0 { latest = token }
+    }
+    outer?.note(token)
+  }
+}

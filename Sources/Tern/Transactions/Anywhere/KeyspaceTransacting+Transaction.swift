@@ -1,0 +1,31 @@
+extension KeyspaceTransacting {
+  /// Runs a closure as one serializable transaction, on any instance of a cluster. See <doc:Transactions>.
+  ///
+  /// ```swift
+  /// try await node.transaction { db in
+  ///   guard try db.increment("balance:ada", by: -amount) >= 0 else { throw NotEnough() }
+  ///   try db.increment("balance:bob", by: amount)
+  /// }
+  /// ```
+  ///
+  /// It returns when the changes are durable, and this instance shows them. They are applied once, also if the leader fails meanwhile.
+  ///
+  /// - Parameters:
+  ///   - limit: how long all attempts may take; nil: ``Node/Configuration/leaderTimeout``.
+  ///   - durability: nil: as the leader is configured.
+  ///   - body: runs under this node's lock, and again after a conflict. Keep it short, and change nothing except through `db`.
+  /// - Throws: errors of `body`, as they are; ``TernError/Code/conflict`` or ``TernError/Code/unavailable`` if the time is over;
+  ///   ``TernError/Code/unknownCommand`` if the leader is not an instance with this release of Tern; `CancellationError`. Nothing was
+  ///   applied in these cases. ``TernError/Code/outcomeUnknown``: a reply was lost, and no leader could be asked before the time was over
+  ///   or the task was cancelled.
+  @discardableResult
+  public nonisolated(nonsending) func transaction<Value>(
+    database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil, fileID: StaticString = #fileID,
+    line: UInt = #line, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    guard let host: any TransactionHost = leader(database: database, within: limit, durability: durability) as? any TransactionHost else {
+      throw TernError(.refused, "\(Self.self) does not support transactions")
+    }
+    return try await TransactionRun.perform(on: host, at: CallSite(fileID, line), body)
+  }
+}

@@ -1,0 +1,25 @@
+/// Mistakes that the tests of transactions must find. Only a build with `TERN_PLANTED_BUGS` has them.
+package enum TransactionPlants {
+  package enum Plant: CaseIterable, Sendable {
+    /// The leader misses a record that has come into a query's range, or has changed within it.
+    case ignoresPhantoms
+    /// The leader misses a record that has left a query's range.
+    case ignoresRemovals
+    /// An attempt after a lost reply does not look at the receipt.
+    case ignoresReceipts
+    /// A closure's error on a follower is thrown without asking the leader.
+    case trustsErrors
+    /// A query leaves out the records that its instance cannot read.
+    case skipsUnreadable
+  }
+
+  @TaskLocal package static var planted: Plant?
+
+  #if TERN_PLANTED_BUGS
+    package static let areCompiledIn: Bool = true
+    static func has(_ plant: Plant) -> Bool { planted == plant }
+  #else
+    package static let areCompiledIn: Bool = false
+    @inline(__always) static func has(_ plant: Plant) -> Bool { false }
+  #endif
+}

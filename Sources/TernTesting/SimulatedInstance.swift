@@ -1,0 +1,165 @@
+internal import Foundation
+public import Tern
+internal import TernEngine
+internal import TernNode
+internal import TernSimulation
+
+/// One instance of your program in a ``SimulatedCluster``. It stands where the program has its `Node`, and behaves like one: it reads its
+/// own data, which may be behind, and while it follows, it only writes through `transaction`, collections and `leader()`.
+///
+/// The handle stays valid when the instance restarts. While the instance is down or suspended, its calls throw `notRunning`.
+public struct SimulatedInstance: KeyspaceTransacting {
+  let cluster: SimulatedCluster
+  /// For the cluster's faults: `node-0`.
+  public let name: String
+
+  /// The cluster's.
+  public var coder: any ValueCoder { cluster.coder }
+
+  /// Whether it takes itself for the leader at the moment.
+  public var isLeader: Bool { cluster.turn.withLock { (try? cluster.running(name))?.core?.leaderPlace == .here } }
+
+  /// Sends commands to the leader that this instance knows, as soon as it can reach it.
+  public func leader(database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil) -> SimulatedLeader {
+    SimulatedLeader(cluster: cluster, database: database, limit: limit, durability: durability, instance: name, sender: name)
+  }
+
+  /// Makes commands known to this instance, also after its restarts. See `Node.register`.
+  public func register(_ commands: any CustomCommand.Type...) { cluster.add(SimulatedProgram(commands: commands), to: name) }
+
+  /// Runs a command here, on database 0.
+  public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
+    let writes: Bool = try request.writes(in: cluster.commands)
+    do {
+      return writes ? try write { try $0.execute(request) } : try read { try $0.execute(request) }
+    } catch {
+      throw error as? TernError ?? TernError(.other, "\(error)")
+    }
+  }
+
+  /// Runs a command of the program here. See `Node.run`.
+  @discardableResult
+  public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {
+    try cluster.turn.withLock {
+      guard cluster.knows(Command.self, on: name) else { throw TernError.unregistered(Command.self) }
+      return try write(database: database) { try $0.run(command) }
+    }
+  }
+
+  // MARK: closures
+
+  /// Reads this instance's data.
+  public func read<Value>(
+    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Reader) throws -> Value
+  ) throws -> Value {
+    try read(.nothing, database, "\(fileID):\(line)", body)
+  }
+
+  /// Reads what no failover can undo. On a follower it throws `refused`.
+  public func read<Value: Sendable>(
+    database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
+    _ body: (borrowing Reader) throws -> Value
+  ) throws -> Value {
+    try read(.asked(durability), database, "\(fileID):\(line)", body)
+  }
+
+  /// Lets time pass until this instance's data are fresh enough, and reads them.
+  ///
+  /// - Throws: errors of `body`; `stale` if that takes longer than `limit`.
+  public func read<Value: Sendable>(
+    _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID,
+    line: UInt = #line, _ body: (borrowing Reader) throws -> Value
+  ) throws -> Value {
+    try cluster.turn.withLock {
+      let limit: Duration = limit ?? cluster.commandLimit
+      guard try becomesFresh(consistency, until: cluster.world.now + limit.wholeMilliseconds) else {
+        throw TernError(.stale, "the data of this node did not become recent enough within \(limit)")
+      }
+      return try read(.nothing, database, "\(fileID):\(line)", body)
+    }
+  }
+
+  /// Writes without waiting for the quorum. On a follower it throws `readOnly`.
+  @discardableResult
+  public func write<Value>(
+    database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
+  ) throws -> Value {
+    try write(.moment, database, "\(fileID):\(line)", body, after: { $1 })
+  }
+
+  /// The same with an explicit durability.
+  @discardableResult
+  public func write<Value: Sendable>(
+    database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
+    _ body: (borrowing Writer) throws -> Value
+  ) throws -> Value {
+    try write(.asked(durability), database, "\(fileID):\(line)", body, after: { $1 })
+  }
+
+  /// The same, and also returns the position in the log after the write.
+  public func writeWithToken<Value: Sendable>(
+    database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
+    _ body: (borrowing Writer) throws -> Value
+  ) throws -> (value: Value, token: ConsistencyToken) {
+    try write(.asked(durability), database, "\(fileID):\(line)", body) { ($1, ConsistencyToken($0.notePosition())) }
+  }
+
+  private func read<Value>(
+    _ wait: SimulatedCluster.Wait, _ database: Int, _ site: String, _ body: (borrowing Reader) throws -> Value
+  ) throws -> Value {
+    try cluster.perform(on: name, writes: false, wait, nil) { core in
+      try cluster.checkingSlots(site) { try body(try Reader(core.engine, database, coder: coder, watch: $0)) }
+    } after: {
+      $1
+    }
+  }
+
+  private func write<Value, Outcome>(
+    _ wait: SimulatedCluster.Wait, _ database: Int, _ site: String, _ body: (borrowing Writer) throws -> Value,
+    after: (NodeCore, Value) -> Outcome
+  ) throws -> Outcome {
+    try cluster.perform(on: name, writes: true, wait, nil) { core in
+      try cluster.checkingSlots(site) { try body(try Writer(core.engine, database, coder: coder, watch: $0)) }
+    } after: {
+      after($0, $1)
+    }
+  }
+
+  // MARK: waiting for the leader's data
+
+  private func becomesFresh(_ consistency: ReadConsistency, until end: Int64) throws -> Bool {
+    let node: SimulatedNode = try cluster.running(name)
+    switch consistency {
+    case .local: return true
+    case .after(let token):
+      // Writes that a quorum acknowledged are in every later history, also if the token's is no longer known.
+      if reaches(token, until: end) { return true }
+      guard node.core?.offersQuorum == true else { return false }
+    case .atMost, .leader: break
+    }
+    while cluster.world.now < end {
+      let sender: SimulatedLeader = leader(within: .milliseconds(end - cluster.world.now))
+      do {
+        if reaches(try sender.runWithToken(.command("EXISTS", "")).token, until: end) { return true }
+      } catch let error as TernError where error.code == .unavailable {}
+    }
+    return false
+  }
+
+  /// Lets time pass until this instance has the token's data, or is beyond its offset in another history.
+  @discardableResult
+  func reaches(_ token: ConsistencyToken, until end: Int64) -> Bool {
+    cluster.turn.withLock {
+      guard let node: SimulatedNode = try? cluster.running(name) else { return false }
+      func hasIt() -> Bool { node.core?.includes(token.position) ?? false }
+      func isOver() -> Bool { hasIt() || node.core.map { $0.position.offset > token.position.offset } ?? true }
+      if !isOver() { _ = cluster.world.run(for: max(0, end - cluster.world.now)) { _ in isOver() } }
+      return hasIt()
+    }
+  }
+}
+
+extension SimulatedCluster {
+  /// A handle for each data node, in the order of ``nodeNames``.
+  public var instances: [SimulatedInstance] { nodeNames.map { SimulatedInstance(cluster: self, name: $0) } }
+}

@@ -1,0 +1,181 @@
+import Tern
+import TernTesting
+import TernWire
+import TestSupport
+import Testing
+import VirtualClock
+
+private struct Refusal: Error, Equatable { var code: Int }
+
+/// A simulated cluster whose instances have tickets 1 to 30.
+private struct Desk {
+  let cluster = SimulatedCluster(seed: 1, instances: 3)
+  let leader: SimulatedInstance
+  /// The slower one.
+  let follower: SimulatedInstance
+
+  init() async throws {
+    leader = try #require(cluster.instances.first { $0.isLeader })
+    follower = try #require(cluster.instances.last { !$0.isLeader })
+    for instance in cluster.instances { _ = instance.collection(Ticket.self) }
+    try await follower.transaction { db in for id in 1...30 { try db.insert(Ticket(id: id, owner: id % 10 == 0 ? "bob" : "ada")) } }
+    try cluster.setLag(.milliseconds(100), of: follower.name)
+  }
+
+  /// How often a follower's closure runs after a write that the follower has not seen yet.
+  func runs(after write: (borrowing Writer) throws -> Void, _ body: (borrowing Writer) throws -> Void) async throws -> Int {
+    var runs = 0
+    try leader.write(write)
+    try await follower.transaction { db in
+      runs += 1
+      try body(db)
+    }
+    return runs
+  }
+}
+
+@Suite(.timeLimit(.minutes(5))) struct TransactionTests {
+  @Test func `a follower runs its closure again only if what it has read has changed`() async throws {
+    let desk = try await Desk()
+    let (adas, bobs) = (Ticket.where(\.owner == "ada"), Ticket.where(\.owner == "bob"))
+    #expect(try await desk.runs(after: { try $0.set("a", 1) }, { try $0.increment("b") }) == 1)
+    #expect(try await desk.runs(after: { try $0.set("b", 5) }, { try $0.increment("b") }) == 2)
+    #expect(try await desk.runs(after: { try $0.insert(Ticket(id: 31)) }, { _ = try $0.all(bobs) }) == 1)
+    #expect(try await desk.runs(after: { try $0.insert(Ticket(id: 32, owner: "bob")) }, { _ = try $0.all(bobs) }) == 2)
+    #expect(try await desk.runs(after: { try $0.delete(Ticket.self, id: 32) }, { _ = try $0.count(of: bobs) }) == 2)
+    #expect(try await desk.runs(after: { try $0.update(Ticket.self, id: 25) { $0.cost = 1 } }, { _ = try $0.first(adas) }) == 1)
+    #expect(try await desk.runs(after: { try $0.update(Ticket.self, id: 1) { $0.cost = 1 } }, { _ = try $0.first(adas) }) == 2)
+    let last = adas.order(by: \.opened, .descending)
+    #expect(try await desk.runs(after: { try $0.delete(Ticket.self, id: 1) }, { _ = try $0.first(last) }) == 1)
+    #expect(try await desk.runs(after: { try $0.insert(Ticket(id: 33)) }, { _ = try $0.first(last) }) == 2)
+    #expect(try await desk.runs(after: { try $0.set("c", 1) }, { _ = $0.count }) == 2)
+    #expect(try await desk.runs(after: { try $0.set("d", 1) }, { _ = try $0.command("KEYS", "x*") }) == 2)
+    let script = "return redis.call('incr', 'e')"
+    #expect(try await desk.runs(after: { try $0.set("e", 1) }, { _ = try $0.command("EVAL", script, 0) }) == 2)
+    #expect(try await desk.runs(after: { $0.removeAll() }, { _ = $0.exists("b") }) == 2)
+    #expect(desk.cluster.verify() == [])
+  }
+
+  @Test func `a follower's changes reach the leader as they were made, and none of a closure that throws`() async throws {
+    let desk = try await Desk()
+    let (member, id) = try await desk.follower.transaction { db in
+      try db.sadd("set", members: Array(1...100))
+      try db.set("short", "x", expiresIn: .seconds(5))
+      return (try db.command("SPOP", "set").string, try db.command("XADD", "stream", "*", "a", 1).string)
+    }
+    try desk.leader.read { (db) throws in
+      #expect(try !db.contains("set", member: member ?? "1") && db.command("SCARD", "set").integer == 99)
+      #expect(try db.command("XRANGE", "stream", "-", "+")[0][0].string == id && db.lifetime(of: "short") != .unlimited)
+    }
+    await #expect(throws: Refusal(code: 7)) {
+      try await desk.follower.transaction { db in
+        try db.delete(Ticket.where(.all))
+        throw Refusal(code: 7)
+      }
+    }
+    desk.cluster.advance(by: .seconds(6))
+    #expect(try await desk.follower.transaction { try $0.append("short", "y") } == 1)
+    #expect(try await desk.follower.transaction(database: 3) { try $0.increment("short") } == 1)
+    #expect(try desk.follower.collection(Ticket.self).count() == 30 && desk.cluster.verify() == [])
+  }
+
+  @Test func `an instance fails where a node would`() async throws {
+    let desk = try await Desk()
+    let take = { (store: SimulatedInstance) in try store.write(durability: .configured) { try $0.increment("stock", by: -1) } }
+    #expect(await failure { _ = try take(desk.follower) }.hasPrefix("readOnly"))
+    #expect(await failure { try desk.follower.set("a", value: "1") }.hasPrefix("readOnly"))
+    let (_, token) = try await ConsistencyToken.ofWrites { try take(desk.leader) }
+    #expect(try !desk.follower.read { $0.exists("stock") })
+    #expect(try await desk.follower.read(.after(#require(token))) { $0.exists("stock") })
+    #expect(try desk.cluster.incr("stock") == 0)
+    #expect(try await desk.follower.read(.leader) { try $0.get("stock", as: Int.self) } == 0)
+    try desk.cluster.isolate(desk.follower.name)
+    #expect(await failure { try await desk.follower.transaction(within: .seconds(1)) { try $0.set("a", 1) } }.hasPrefix("unavailable"))
+    #expect(await failure { try await desk.follower.read(.leader, within: .seconds(1)) { _ in } }.hasPrefix("stale"))
+    try desk.cluster.crash(desk.follower.name)
+    #expect(await failure { _ = try desk.follower.read { $0.count } }.hasPrefix("notRunning"))
+  }
+
+  @Test func `a leader that is cut off learns from its successor that its transaction was lost`() async throws {
+    let desk = try await Desk()
+    try desk.cluster.isolate(desk.leader.name)
+    #expect(
+      await failure { _ = try await desk.leader.transaction(within: .milliseconds(50)) { try $0.increment("n") } }.hasPrefix(
+        "outcomeUnknown"))
+    var runs = 0
+    let value = try await desk.follower.transaction { try $0.increment("m") }
+    try await desk.leader.transaction { db in
+      runs += 1
+      desk.cluster.heal()
+      try db.increment("m")
+    }
+    #expect(try value == 1 && runs > 1 && desk.leader.read { [try $0.get("n", as: Int.self), try $0.get("m", as: Int.self)] } == [nil, 2])
+  }
+
+  @Test @MainActor func `a follower gets its turn at a key that the leader writes without a pause`() async throws {
+    let desk = try await Desk()
+    try desk.cluster.setLag(.milliseconds(60), of: desk.follower.name)
+    let busy = Task { while !Task.isCancelled { try await desk.leader.transaction { try $0.increment("hot") } } }
+    var runs = 0
+    for _ in 0..<5 {
+      try await desk.follower.transaction { db in
+        runs += 1
+        try db.increment("hot")
+      }
+    }
+    busy.cancel()
+    _ = await busy.result
+    #expect((6...20).contains(runs))
+  }
+
+  @Test func `over sockets, tasks of all members count each step once, also while the leader changes`() async throws {
+    let trio = try await VirtualTrio()
+    let first = try await trio.leader()
+    let followers = (0..<3).filter { $0 != first }.compactMap { trio[$0] }
+    func count(on nodes: [Node]) async throws {
+      try await withThrowingDiscardingTaskGroup { group in
+        for node in nodes + nodes {
+          group.addTask { for _ in 0..<10 { try await node.transaction(within: .seconds(600)) { try $0.increment("n") } } }
+        }
+      }
+    }
+    try await count(on: trio.all)
+    async let stopped: Void = trio.stop(first)
+    try await count(on: followers)
+    await stopped
+    let second = try await trio.leader()
+    let follower = try #require(trio[3 - first - second])
+    let (_, token) = try await ConsistencyToken.ofWrites {
+      try await follower.optimistic(watching: ["n"]) {
+        try $0.get("n", as: Int.self) ?? 0
+      } write: {
+        try $0.set("copy", $1)
+      }
+    }
+    for node in followers { #expect(try await node.read(.after(#require(token))) { try $0.get("copy", as: Int.self) } == 100) }
+    await trio.stopAll()
+  }
+
+  @Test func `a client cannot use the commit to exceed its rights, and a malformed one changes nothing`() throws {
+    var configuration = Node.Configuration(port: 0)
+    configuration.text = "user few on >p ~app:* +@all\nuser careful on >p ~* &* +@all -flushall"
+    let node = try runningNode(configuration)
+    defer { node.stop() }
+    let client = try TestClient(port: try #require(node.port))
+    func commit(_ rest: String) throws -> String? {
+      let reply = try client.command("TERN.COMMIT __tern:commit:a 1 1 1000 0 0 x 0 \(rest)".split(separator: " ").map(String.init))
+      return reply.text ?? reply.elements?.first?.text
+    }
+    for rest in ["0 0 1 4 SET a 1", "0 0 1 -1 a", "9 a 1 0 0", "0 0 0 extra", "0 0 1 2 GET a", "0 0 1 3 EVAL return 0"] {
+      #expect(try commit(rest)?.hasPrefix("ERR") == true, "\(rest)")
+    }
+    #expect(try commit("0 0 2 3 SET a 1 3 LPUSH a 1")?.hasPrefix("WRONGTYPE") == true)
+    #expect(try commit("1 a 0 0 1 3 SET a 1") == "conflict")
+    _ = try client.command("AUTH", "few", "p")
+    #expect(try commit("0 0 1 3 SET app:a 1")?.hasPrefix("NOPERM") == true)
+    _ = try client.command("AUTH", "careful", "p")
+    #expect(try commit("0 0 1 1 FLUSHALL")?.hasPrefix("NOPERM") == true && node.read { $0.count } == 0)
+    for _ in 0..<2 { #expect(try commit("0 0 1 2 INCR a") == "done") }
+    #expect(try node.get("a", as: Int.self) == 1)
+  }
+}
