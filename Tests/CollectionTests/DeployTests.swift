@@ -1,0 +1,169 @@
+import Tern
+import TernTesting
+import TernWire
+import TestSupport
+import Testing
+
+private struct Board: Record { var id: Int }
+
+/// One version of a card. The points of all cards add up to the key `total`.
+private protocol Card: Record where ID == Int {
+  init(id: Int, board: Int, label: String, weight: Int)
+  var weight: Int { get set }
+}
+
+private struct FirstCard: Card {
+  static let collectionName = "card"
+  static let indexes = [reference(\.board, to: Board.self, onDelete: .cascade), unique(\.label)]
+  var id: Int, board: Int, label: String, weight: Int
+}
+
+private struct RenamedCard: Card {
+  static let collectionName = "card"
+  static let indexes = [reference(\.board, to: Board.self, onDelete: .cascade), unique(\.title)]
+  enum CodingKeys: String, CodingKey {
+    case id, board, weight
+    case title = "label"
+  }
+  var id: Int, board: Int, title: String, weight: Int
+  init(id: Int, board: Int, label: String, weight: Int) { (self.id, self.board, title, self.weight) = (id, board, label, weight) }
+}
+
+private struct SplitCard: Card, Versioned {
+  static let collectionName = "card"
+  static let version = 2
+  static let indexes = [reference(\.board, to: Board.self, onDelete: .cascade), unique(\.title)]
+  var id: Int, board: Int, title: String, parts: [Int]
+  var weight: Int {
+    get { parts.reduce(0, +) }
+    set { parts = [newValue] }
+  }
+  init(id: Int, board: Int, label: String, weight: Int) { (self.id, self.board, title, parts) = (id, board, label, [weight]) }
+  init(migrating old: RenamedCard) { self.init(id: old.id, board: old.board, label: old.title, weight: old.weight) }
+}
+
+private struct Weigh<Version: Card>: CustomCommand {
+  static var name: String { "CARDS.WEIGH" }
+  func run(_ db: borrowing Writer) throws -> Int { try db.all(Version.where(.all)).reduce(0) { $0 + $1.weight } }
+}
+
+@MainActor private final class Rollout {
+  let cluster: SimulatedCluster
+  var random: SplitMix64
+  var versions: [any Card.Type] = []
+  var violations: [String] = []
+  var (commits, refusals) = (0, 0)
+
+  init(seed: UInt64) {
+    cluster = SimulatedCluster(seed: seed, instances: 3)
+    cluster.commandLimit = .seconds(120)
+    random = SplitMix64(seed: seed)
+    versions = [FirstCard.self, FirstCard.self, FirstCard.self]
+    for instance in cluster.instances { declare(FirstCard.self, on: instance) }
+  }
+
+  func draw(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
+
+  func declare<Version: Card>(_ version: Version.Type, on instance: SimulatedInstance) {
+    _ = (instance.collection(Board.self), instance.collection(version))
+    instance.register(Weigh<Version>.self)
+  }
+
+  func deploy(_ version: any Card.Type, to number: Int) throws {
+    try cluster.deploy(SimulatedProgram(), to: cluster.nodeNames[number])
+    declare(version, on: cluster.instances[number])
+    versions[number] = version
+  }
+
+  func request<Version: Card>(_ version: Version.Type, on instance: SimulatedInstance) async throws {
+    let (kind, board, id, label) = (draw(8), draw(3), draw(12), "\(draw(16))")
+    try await instance.transaction { db in
+      if kind == 0 {
+        let before = try db.all(Version.where(.all)).reduce(0) { $0 + $1.weight }
+        try db.delete(Board.self, id: board)
+        try db.increment("total", by: try db.all(Version.where(.all)).reduce(0) { $0 + $1.weight } - before)
+      } else if try db.update(version, id: id, { $0.weight += 1 }) != nil {
+        try db.increment("total")
+      } else {
+        if kind > 1 { try db.upsert(Board(id: board)) }
+        try db.insert(Version(id: id, board: board, label: label, weight: 5))
+        try db.increment("total", by: 5)
+      }
+    }
+  }
+
+  /// Reads the keys as the newest version does, without any instance's indexes.
+  func check() throws {
+    try cluster.read { db in
+      let cards = try (0..<12).compactMap { try db.get(SplitCard.self, id: $0) }
+      if try cards.reduce(0, { $0 + $1.weight }) != db.get("total", as: Int.self) ?? 0 { violations.append("the sum differs") }
+      if Set(cards.map(\.title)).count < cards.count { violations.append("a title is taken twice") }
+      for card in cards where try db.get(Board.self, id: card.board) == nil { violations.append("card \(card.id) has no board") }
+    }
+  }
+
+  /// - Parameter refuses: whether an instance may meet a version that it cannot read
+  func load(refuses: Bool) async throws {
+    if draw(2) == 0 { cluster.failover() }
+    let tasks = (0..<3).map { number in
+      Task {
+        for _ in 0..<8 {
+          do {
+            try await request(versions[number], on: cluster.instances[number])
+            commits += 1
+          } catch let error as TernError where error.code == .newerVersion && refuses && versions[number] != SplitCard.self {
+            refusals += 1
+          } catch let error as TernError where error.code == .duplicate || error.code == .reference {}
+          try check()
+        }
+      }
+    }
+    for task in tasks { try await task.value }
+  }
+
+  func run() async throws {
+    try await load(refuses: false)
+    let steps: [(version: any Card.Type, instances: [Int], refuses: Bool)] = [
+      (RenamedCard.self, [0, 1], false), (FirstCard.self, [1], false), (RenamedCard.self, [1, 2], false), (SplitCard.self, [2, 1], true),
+      (RenamedCard.self, [1], true), (SplitCard.self, [0, 1], true),
+    ]
+    for step in steps {
+      for number in step.instances {
+        try deploy(step.version, to: number)
+        try await load(refuses: step.refuses)
+      }
+    }
+  }
+}
+
+@Suite(.timeLimit(.minutes(10))) @MainActor struct DeployTests {
+  @Test(arguments: testSeeds(1...2))
+  func `sums, references and unique values hold through a rename, a new version and their rollbacks`(seed: UInt64) async throws {
+    let rollout = Rollout(seed: seed)
+    try await rollout.run()
+    #expect(rollout.violations == [], "\(rollout.cluster.faultLog)")
+    #expect(rollout.commits > 100 && rollout.refusals > 0)
+  }
+
+  @Test(.enabled(if: TransactionPlants.areCompiledIn)) func `the test finds queries that skip what they cannot read`() async throws {
+    for seed: UInt64 in 1...20 {
+      let rollout = Rollout(seed: seed)
+      try await TransactionPlants.$planted.withValue(.skipsUnreadable) { try await rollout.run() }
+      if !rollout.violations.isEmpty { return }
+    }
+    Issue.record("the planted bug was not found")
+  }
+
+  @Test func `a new instance takes over when its command fails on an old leader, and an old one does not`() async throws {
+    let rollout = Rollout(seed: 3)
+    let followers = rollout.cluster.instances.indices.filter { !rollout.cluster.instances[$0].isLeader }
+    try rollout.deploy(SplitCard.self, to: followers[0])
+    let (new, old, leader) = (rollout.cluster.instances[followers[0]], rollout.cluster.instances[followers[1]], rollout.cluster.leader)
+    try await new.collection(Board.self).insert(Board(id: 1))
+    try await new.collection(SplitCard.self).insert(SplitCard(id: 1, board: 1, label: "a", weight: 7))
+    #expect { try old.leader().run(Weigh<FirstCard>()) } throws: { ($0 as? TernError)?.code == .newerVersion }
+    #expect(rollout.cluster.leader == leader)
+    #expect(try new.leader().run(Weigh<SplitCard>()) == 7 && new.isLeader)
+    #expect(try old.leader().run(Weigh<FirstCard>()) == 7)
+  }
+}

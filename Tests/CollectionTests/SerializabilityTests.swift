@@ -1,0 +1,117 @@
+import Tern
+import TernTesting
+import TernWire
+import TestSupport
+import Testing
+
+private struct Booking: Record {
+  var id: Int, room: Int, seats: Int
+  static let indexes = [index(\.room)]
+}
+
+private struct Missing: Error {}
+
+/// Tasks on all instances keep rules that only hold if their transactions are serializable, while leaders crash and change. They share the
+/// main actor, so a seed decides their order.
+@MainActor private final class Hotel {
+  static let slots = 6
+  let cluster: SimulatedCluster
+  var random: SplitMix64
+  var violations: [String] = []
+  /// By task.
+  var (acknowledged, unknown) = ([Int: Int](), [Int: Int]())
+  var (runs, receipts) = (0, 0)
+
+  init(seed: UInt64) {
+    cluster = SimulatedCluster(seed: seed, instances: 3)
+    cluster.commandLimit = .seconds(120)
+    random = SplitMix64(seed: seed)
+    for instance in cluster.instances { _ = instance.collection(Booking.self) }
+  }
+
+  func draw(_ count: Int) -> Int { Int.random(in: 0..<count, using: &random) }
+
+  /// A room has two to four bookings, with twelve seats at most.
+  func step(_ task: Int) async throws {
+    let (instance, room, kind, seats) = (cluster.instances[draw(3)], draw(4) / 3, draw(3), 1 + draw(6))
+    let id = room * Self.slots + draw(Self.slots)
+    let inRoom = Booking.where(\.room == room)
+    do {
+      try await instance.transaction { db in
+        runs += 1
+        try db.increment("steps:\(task)")
+        if let booking = try db.get(Booking.self, id: id) {
+          if kind == 0, try db.sum(\.seats, of: inRoom) - booking.seats + seats <= 12 {
+            try db.update(Booking.self, id: id) { $0.seats = seats }
+          } else if kind > 0, try db.count(of: inRoom) > 2 {
+            try db.delete(Booking.self, id: id)
+          }
+        } else if try db.count(of: inRoom) < 4, try db.sum(\.seats, of: inRoom) < 12 {
+          try db.insert(Booking(id: id, room: room, seats: 1))
+        }
+      }
+      acknowledged[task, default: 0] += 1
+      try await cluster.instances[draw(3)].transaction { [done = acknowledged[task, default: 0]] db in
+        guard try db.get("steps:\(task)", as: Int.self) ?? 0 >= done else { throw Missing() }
+      }
+    } catch is Missing {
+      violations.append("task \(task) missed its own step")
+    } catch let error as TernError where error.isOutcomeUnknown || error.code == .notRunning {
+      if error.isOutcomeUnknown { unknown[task, default: 0] += 1 }
+    }
+    let bookings = try cluster.read { try $0.all(inRoom) }
+    if !(2...4).contains(bookings.count) || bookings.reduce(0, { $0 + $1.seats }) > 12 { violations.append("\(bookings)") }
+  }
+
+  func disturb() {
+    cluster.restartAll()
+    switch draw(40) {
+    case 0: cluster.crashBeforeNextAcknowledgement()
+    case 1: cluster.failover()
+    default: break
+    }
+  }
+
+  func run(steps: Int) async throws {
+    try await cluster.transaction { db in
+      for id in [0, 1, Self.slots, Self.slots + 1] { try db.insert(Booking(id: id, room: id / Self.slots, seats: 3)) }
+    }
+    let tasks = (0..<6).map { task in
+      Task {
+        for _ in 0..<steps where violations.isEmpty {
+          try await step(task)
+          disturb()
+        }
+      }
+    }
+    for task in tasks { try await task.value }
+    for task in 0..<6 {
+      let (stored, least) = (try cluster.read { try $0.get("steps:\(task)", as: Int.self) } ?? 0, acknowledged[task, default: 0])
+      if !(least...least + unknown[task, default: 0]).contains(stored) { violations.append("task \(task): \(stored) of \(least) steps") }
+    }
+    receipts = try cluster.read { try $0.command("KEYS", "__tern:commit:*").elements?.count } ?? 0
+  }
+}
+
+@Suite(.timeLimit(.minutes(10))) @MainActor struct SerializabilityTests {
+  @Test(arguments: testSeeds(1...2)) func `transactions on all instances are serializable, and apply once`(seed: UInt64) async throws {
+    let hotel = Hotel(seed: seed)
+    try await hotel.run(steps: 30)
+    #expect(hotel.violations == [], "\(hotel.cluster.faultLog)")
+    let done = hotel.acknowledged.values.reduce(0, +)
+    #expect(done > 150 && hotel.runs > done && hotel.receipts <= 19)
+    #expect(hotel.cluster.verify() == [])
+  }
+
+  @Test(
+    .enabled(if: TransactionPlants.areCompiledIn),
+    arguments: [TransactionPlants.Plant.ignoresPhantoms, .ignoresRemovals, .ignoresReceipts, .trustsErrors])
+  func `the test finds a planted bug`(plant: TransactionPlants.Plant) async throws {
+    for seed: UInt64 in 1...20 {
+      let hotel = Hotel(seed: seed)
+      try await TransactionPlants.$planted.withValue(plant) { try await hotel.run(steps: 30) }
+      if !hotel.violations.isEmpty { return }
+    }
+    Issue.record("\(plant) was not found")
+  }
+}
