@@ -4,6 +4,7 @@ import RouterClient
 import Tern
 import TernHummingbird
 import TernServices
+import TernTesting
 import Testing
 
 private struct User: Codable, Equatable, Sendable {
@@ -60,6 +61,28 @@ private func started() throws -> Node {
     #expect(try await client.execute(uri: "/", method: .get, headers: [.authorization: "bob"]).status == .ok)
     let uncounted = try await client.execute(uri: "/", method: .get)
     #expect(uncounted.status == .ok && uncounted.headers[remaining] == nil)
+  }
+
+  @Test func `with its cookie, a client sees its write on an instance that lags`() async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    let followers = cluster.instances.filter { !$0.isLeader }
+    try cluster.setLag(.milliseconds(200), of: followers[1].name)
+    let clients = followers.map { instance in
+      let router = Router()
+      router.add(middleware: ReadYourWritesMiddleware(instance))
+      router.post("/") { _, _ in "\(try await instance.transaction { try $0.increment("n") })" }
+      router.get("/") { _, _ in "\(try instance.read { try $0.get("n", as: Int.self) } ?? 0)" }
+      return RouterClient(router)
+    }
+    func seen(_ cookie: String) async throws -> String {
+      let response = try await clients[1].execute(uri: "/", method: .get, headers: [.cookie: cookie])
+      #expect(response.headers[.setCookie] == nil)
+      return String(buffer: response.body)
+    }
+    let cookie = try #require(try await clients[0].execute(uri: "/", method: .post).headers[.setCookie]?.prefix { $0 != ";" })
+    #expect(try await [seen("tern-token=nonsense"), seen(String(cookie))] == ["0", "1"])
+    _ = try await clients[0].execute(uri: "/", method: .post)
+    #expect(try await seen(cookie + "000") == "2")
   }
 
   @Test func `a session lasts from request to request, and takes over no id that it did not make`() async throws {
@@ -157,6 +180,7 @@ private func started() throws -> Node {
     router.add(middleware: TernErrorMiddleware())  // 503: try again; 500: a retry is useless or unsafe
     router.add(middleware: RateLimitMiddleware(logins) { request, _ in request.headers[.authorization] })
     router.add(middleware: SessionMiddleware(sessions))
+    router.add(middleware: ReadYourWritesMiddleware(node))  // local reads include the client's writes on other instances
     router.post("login") { request, context in
       context.session.value = User(name: "ada")
       context.session.renewID()  // an id from before the login becomes useless

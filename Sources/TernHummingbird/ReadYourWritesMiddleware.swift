@@ -1,0 +1,58 @@
+public import Hummingbird
+public import Tern
+
+/// Lets a client see its own writes, whichever instance a load balancer sends it to.
+///
+/// ```swift
+/// router.add(middleware: ReadYourWritesMiddleware(node))
+/// ```
+///
+/// The response to a request that has written carries a `ConsistencyToken` in a cookie. A request with that cookie waits until this
+/// instance has the writes, so its handler can use local reads. A handler that throws sets no cookie.
+public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddleware {
+  /// The wait for a token, which may be forged, or belong to writes that a failover has lost. Then the leader is asked instead.
+  private static var patience: Duration { .seconds(1) }
+
+  private let store: any KeyspaceTransacting
+  private let cookie: String
+  private let lifetime: Duration
+  private let isSecure: Bool
+
+  /// - Parameters:
+  ///   - store: this instance's node.
+  ///   - cookie: the cookie's name.
+  ///   - lifetime: how long a client keeps the cookie. It should exceed the lag of any instance that gets requests.
+  ///   - isSecure: whether browsers send the cookie over HTTPS only. Turn it off for tests without HTTPS.
+  public init(_ store: any KeyspaceTransacting, cookie: String = "tern-token", lifetime: Duration = .seconds(60), isSecure: Bool = true) {
+    self.store = store
+    self.cookie = cookie
+    self.lifetime = lifetime
+    self.isSecure = isSecure
+  }
+
+  /// Runs the request once this instance has the client's earlier writes.
+  ///
+  /// - Throws: 503 if it cannot get them.
+  public func handle(
+    _ request: Request, context: Context, next: (Request, Context) async throws -> Response
+  ) async throws -> Response {
+    if let token: ConsistencyToken = request.cookies[cookie].flatMap({ ConsistencyToken($0.value) }) {
+      do { try await catchUp(with: token) } catch let error as TernError { throw error.asHTTPError(context) }
+    }
+    let outcome: (value: Response, token: ConsistencyToken?) = try await ConsistencyToken.ofWrites { try await next(request, context) }
+    guard let token: ConsistencyToken = outcome.token else { return outcome.value }
+    var response: Response = outcome.value
+    let seconds: Int = max(1, Int(lifetime.components.seconds))
+    response.setCookie(
+      Cookie(name: cookie, value: "\(token)", maxAge: seconds, path: "/", secure: isSecure, httpOnly: true, sameSite: .lax))
+    return response
+  }
+
+  private func catchUp(with token: ConsistencyToken) async throws {
+    do {
+      try await store.read(.after(token), within: Self.patience) { _ in }
+    } catch let error as TernError where error.code == .stale {
+      try await store.read(.leader) { _ in }
+    }
+  }
+}
