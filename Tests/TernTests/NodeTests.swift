@@ -147,7 +147,7 @@ final class TemporaryFolder: Sendable {
     let node = try Node(configuration: .init(port: 0))
     let group = ServiceGroup(services: [node], logger: Logger(label: "test"))
     async let running: Void = group.run()
-    for _ in 0..<2000 where node.port == nil { try await Task.sleep(for: .milliseconds(5)) }
+    for _ in 0..<2000 where (try? node.exists("a")) == nil { try await Task.sleep(for: .milliseconds(5)) }
     let port = try #require(node.port)
     #expect(try TestClient(port: port).command("PING").text == "PONG")
     await group.triggerGracefulShutdown()
