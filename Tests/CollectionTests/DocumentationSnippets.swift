@@ -106,6 +106,7 @@ import Testing
       let found = members.where(\.name.folded == text.folded)
       #expect(try found.all().map(\.id) == ids && !found.explain().scans)
     }
+    #expect("Łódź Øre".folded == "lodz ore" && "й".folded != "и")
     #expect(try members.where(.hasPrefix(\.name.folded, "ÈM")).count() == 2)
     #expect(await failure { try await members.insert(Member(id: 99, name: "", email: "zoe1@X")) }.hasPrefix("duplicate"))
   }
