@@ -79,6 +79,21 @@ private struct Desk {
     #expect(try desk.follower.collection(Ticket.self).count() == 30 && desk.cluster.verify() == [])
   }
 
+  @Test @MainActor func `a lifetime that ends before the leader has the changes holds for all of them`() async throws {
+    let desk = try await Desk()
+    var delay: Task<Void, Never>?
+    try await desk.follower.transaction { db in
+      for key in ["gone", "kept"] { try db.set(key, 10, expiresIn: .milliseconds(1)) }
+      try db.increment("gone")
+      db.persist("kept")
+      _ = try [db.command("PFADD", "seen", "a"), db.command("PFCOUNT", "seen")]
+      // It gets the main actor when the transaction is about to send its changes.
+      delay = Task { desk.cluster.advance(by: .milliseconds(50)) }
+    }
+    await delay?.value
+    #expect(try desk.leader.read { [try $0.get("gone", as: Int.self), try $0.get("kept", as: Int.self)] } == [nil, 10])
+  }
+
   @Test func `an instance fails where a node would`() async throws {
     let desk = try await Desk()
     let take = { (store: SimulatedInstance) in try store.write(durability: .configured) { try $0.increment("stock", by: -1) } }
@@ -112,9 +127,10 @@ private struct Desk {
     #expect(try value == 1 && runs > 1 && desk.leader.read { [try $0.get("n", as: Int.self), try $0.get("m", as: Int.self)] } == [nil, 2])
   }
 
-  @Test @MainActor func `a follower gets its turn at a key that the leader writes without a pause`() async throws {
+  @Test(arguments: [60, 400]) @MainActor
+  func `a follower gets its turn at a key that the leader writes without a pause`(lag: Int) async throws {
     let desk = try await Desk()
-    try desk.cluster.setLag(.milliseconds(60), of: desk.follower.name)
+    try desk.cluster.setLag(.milliseconds(lag), of: desk.follower.name)
     let busy = Task { while !Task.isCancelled { try await desk.leader.transaction { try $0.increment("hot") } } }
     var runs = 0
     for _ in 0..<5 {
@@ -163,7 +179,7 @@ private struct Desk {
     defer { node.stop() }
     let client = try TestClient(port: try #require(node.port))
     func commit(_ rest: String) throws -> String? {
-      let reply = try client.command("TERN.COMMIT __tern:commit:a 1 1 1000 0 0 x 0 \(rest)".split(separator: " ").map(String.init))
+      let reply = try client.command("TERN.COMMIT __tern:commit:a 1 1 1000 0 0 x 0 0 \(rest)".split(separator: " ").map(String.init))
       return reply.text ?? reply.elements?.first?.text
     }
     for rest in ["0 0 1 4 SET a 1", "0 0 1 -1 a", "9 a 1 0 0", "0 0 0 extra", "0 0 1 2 GET a", "0 0 1 3 EVAL return 0"] {

@@ -81,7 +81,8 @@ struct ForwardedBatch {
     // Redis does not know it.
     let tellsWrites = runsScripts && values.popFirst().map { $0.errorLine == nil } ?? false
     if isAsking { _ = values.popFirst() }
-    let token = wantsToken ? values.popLast().flatMap(Self.token) : nil
+    let info: RESPValue? = wantsToken ? values.popLast() : nil
+    let token = info.flatMap(Self.token)
     let disk = isDisk ? values.popLast() : nil
     for value in values {
       guard let line = value.errorLine, line.hasPrefix("UNCERTAIN") else { continue }
@@ -112,7 +113,10 @@ struct ForwardedBatch {
         .outcomeUnknown,
         "UNCERTAIN the leader's disk did not take the write in time (\(disk.errorLine ?? "no answer")); it may or may not survive")
     }
-    if wantsToken, token == nil { throw TernError(writes ? .outcomeUnknown : .other, "the leader did not report its position") }
+    if wantsToken, token == nil {
+      let cause: String = info?.errorLine.map { ": \($0)" } ?? ""
+      throw TernError(writes ? .outcomeUnknown : .other, "the leader did not report its position" + cause)
+    }
     return .done(Outcome(replies: zip(commands, replies).map { Self.result($1, of: $0, tellsWrites) }, token: token))
   }
 

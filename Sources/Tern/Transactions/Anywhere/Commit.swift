@@ -5,7 +5,7 @@ internal import TernNode
 /// An attempt at a transaction, as a follower sends it to the leader.
 ///
 /// ```
-/// TERN.COMMIT receipt first attempt milliseconds queues isInDoubt history offset
+/// TERN.COMMIT receipt first attempt milliseconds patience isInDoubt history offset time
 ///   count (key exists)…   count (prefix schema tree lower upper entries)…   count (count word…)…
 /// ```
 ///
@@ -14,23 +14,26 @@ package struct Commit {
   package static let command: String = "TERN.COMMIT"
 
   var receipt: Receipt
-  /// It wants a place among the `Contenders` if it fails.
-  var queues: Bool
+  /// How many milliseconds it wants to keep a place among the `Contenders` if it fails; 0 for no place.
+  var patience: Int
   /// An earlier attempt may still arrive, and must not be applied then.
   var isInDoubt: Bool
   /// That of the data that it has read.
   var position: HistoryPosition
+  /// When it ran, in milliseconds since 1970.
+  var time: Int64
   var footprint: Footprint = Footprint()
   var effects: [[Bytes]] = []
 
   var request: KeyspaceRequest {
     var request: KeyspaceRequest = KeyspaceRequest(word: Bytes(Self.command))
     request.add(receipt.key)
-    for number in [receipt.first, receipt.attempt, Int(receipt.lifetime.wholeMilliseconds), queues ? 1 : 0, isInDoubt ? 1 : 0] {
+    for number in [receipt.first, receipt.attempt, Int(receipt.lifetime.wholeMilliseconds), patience, isInDoubt ? 1 : 0] {
       request.add(number)
     }
     request.add(position.replid)
     request.add(position.offset)
+    request.add(time)
     request.add(footprint.keys.count)
     for key in footprint.keys { request = request.value(key.name).value(key.exists ? 1 : 0) }
     request.add(footprint.ranges.count)
@@ -47,7 +50,7 @@ package struct Commit {
   package static func definition(for host: some CommandHost) -> CustomCommandSpec {
     CustomCommandSpec(
       command, summary: "Applies a transaction of another instance, unless what it has read has changed.",
-      arguments: [.init("argument", "string", isOptional: false)], arity: -12, identity: ObjectIdentifier(Commit.self), keys: { _ in [] },
+      arguments: [.init("argument", "string", isOptional: false)], arity: -13, identity: ObjectIdentifier(Commit.self), keys: { _ in [] },
       run: { [weak host] (call) throws(CommandError) in
         // Its ranges tell about keys that it does not name.
         guard call.readableKeys == nil, call.writableKeys == nil else {
@@ -85,9 +88,10 @@ extension Commit {
   fileprivate init(_ call: Call) throws(CommandError) {
     var next: Arguments = Arguments(call: call)
     receipt = try Receipt(key: next.bytes(), first: next.integer(), attempt: next.integer(), lifetime: .milliseconds(next.integer()))
-    queues = try next.integer() != 0
+    patience = try next.integer()
     isInDoubt = try next.integer() != 0
     position = try HistoryPosition(replid: String(next.bytes()), offset: Int64(next.integer()))
+    time = Int64(try next.integer())
     guard receipt.key.starts(with: "__tern:commit:".utf8) else { throw CommandError("ERR '\(receipt.key)' is not the key of a receipt") }
     for _ in try next.repetitions() { footprint.keys.append((try next.bytes(), try next.integer() != 0)) }
     for _ in try next.repetitions() {

@@ -35,15 +35,15 @@ final class Referee {
       return .done(attempt: attempt)
     }
     if !commit.effects.isEmpty, let key: Bytes = contenders.reserved(among: commit.footprint.keys.map(\.name), for: name, now: now) {
-      if commit.queues { contenders.keepPlace(of: name, commit.footprint, hadConflict: false, now: now) }
+      contenders.keepPlace(of: name, commit.footprint, for: commit.patience, hadConflict: false, now: now)
       return .reserved(key)
     }
     if let key: Bytes = conflict(of: commit, in: db, of: core) {
-      if commit.queues { contenders.keepPlace(of: name, commit.footprint, hadConflict: true, now: now) }
+      contenders.keepPlace(of: name, commit.footprint, for: commit.patience, hadConflict: true, now: now)
       return .conflict(key)
     }
     contenders.leave(name)
-    for effect in commit.effects { try apply(effect, in: db) }
+    try Rehearsal.replay(in: core.engine, at: commit.time) { for effect in commit.effects { try apply(effect, in: db) } }
     if !commit.effects.isEmpty || commit.isInDoubt { try commit.receipt.write(in: db) }
     return .done(attempt: commit.receipt.attempt)
   }
@@ -68,7 +68,7 @@ final class Referee {
 
   /// Follows the closure of one of the leader's own transactions, and undoes it if a follower goes first. Returns the key that the follower
   /// uses.
-  func conclude(_ name: Bytes, keys: [Bytes], queues: Bool, in engine: Engine) -> Bytes? {
+  func conclude(_ name: Bytes, keys: [Bytes], patience: Int, in engine: Engine) -> Bytes? {
     let now: Int64 = engine.database(0).now
     guard needsKeys, engine.hasHostChanges, let key: Bytes = contenders.reserved(among: keys, for: name, now: now) else {
       contenders.leave(name)
@@ -77,7 +77,7 @@ final class Referee {
     engine.discardHostChanges()
     var footprint: Footprint = Footprint()
     footprint.keys = keys.map { ($0, true) }
-    if queues { contenders.keepPlace(of: name, footprint, hadConflict: false, now: now) }
+    contenders.keepPlace(of: name, footprint, for: patience, hadConflict: false, now: now)
     return key
   }
 }

@@ -21,6 +21,8 @@ struct TransactionRun<Value> {
   private var doubt: String?
   /// The turn that it holds since its first conflict.
   private var turn: Int?
+  /// How long the last attempt took, if it got a verdict.
+  private var lastAttempt: Duration = .zero
   /// The present attempt writes its receipt.
   private var leavesReceipt: Bool = false
 
@@ -34,7 +36,7 @@ struct TransactionRun<Value> {
     }
     let result: Result<Value, any Error>
     do { result = try await run.attempts(body) } catch {
-      guard let doubt: String = run.doubt else { throw error }
+      guard let doubt: String = run.doubt, (error as? TernError)?.message != doubt else { throw error }
       throw TernError(.outcomeUnknown, "\(doubt), and the transaction could not find out: \(error)")
     }
     return try result.get()
@@ -50,6 +52,9 @@ struct TransactionRun<Value> {
 
   private var timeLeft: Duration { max(.zero, end - host.uptime) }
 
+  /// See `Commit.patience`. One that waits for its turn in this process must not hold others up.
+  private var patience: Int { turn == nil ? 0 : 250 + 3 * Int(lastAttempt.wholeMilliseconds) }
+
   private nonisolated(nonsending) mutating func attempts(
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> Result<Value, any Error> {
@@ -61,7 +66,10 @@ struct TransactionRun<Value> {
       let obstacle: TernError
       var pause: Int = 0
       do {
-        switch try await host.leads ? lead(body) : follow(body) {
+        let start: Duration = host.uptime
+        let verdict: Verdict = try await host.leads ? lead(body) : follow(body)
+        lastAttempt = host.uptime - start
+        switch verdict {
         case .done(let attempt):
           guard let result: Result<Value, any Error> = results[attempt] else { throw TernError(.other, "'\(receipt.key)' was overwritten") }
           return result
@@ -76,10 +84,12 @@ struct TransactionRun<Value> {
         results[receipt.attempt] = nil
       } catch let error as TernError {
         obstacle = try survive(error)
+        lastAttempt = .zero
         pause = Self.pauses[min(failures, Self.pauses.count - 1)]
         failures += 1
       }
-      guard timeLeft > .milliseconds(pause) else { throw obstacle }
+      // An attempt that the time limit cuts off would have an unknown outcome.
+      guard timeLeft > .milliseconds(pause) + min(lastAttempt * 3, limit / 4) else { throw obstacle }
       if pause > 0 { try await host.pause(for: .milliseconds(pause)) }
     }
   }
@@ -143,7 +153,7 @@ struct TransactionRun<Value> {
         let referee: Referee = Referee.of(core)
         var watch: KeyWatch? = referee.needsKeys ? KeyWatch() : nil
         if try !run(body, in: core.engine, watch: &watch) { core.engine.discardHostChanges() }
-        if let key: Bytes = referee.conclude(receipt.key, keys: watch?.keys ?? [], queues: turn != nil, in: core.engine) {
+        if let key: Bytes = referee.conclude(receipt.key, keys: watch?.keys ?? [], patience: patience, in: core.engine) {
           return verdict = .reserved(key)
         }
         // Without a quorum, no other node can tell what has become of it.
@@ -182,7 +192,8 @@ struct TransactionRun<Value> {
     let effects: [UInt8] = Rehearsal.run(in: core.engine, database: host.database) {
       succeeded = Result { try run(body, in: core.engine, watch: &watch) }
     }
-    var commit: Commit = Commit(receipt: receipt, queues: turn != nil, isInDoubt: doubt != nil, position: core.position)
+    var commit: Commit = Commit(
+      receipt: receipt, patience: patience, isInDoubt: doubt != nil, position: core.position, time: db.unixMilliseconds)
     if let watch { commit.footprint = Footprint(watch, in: db) }
     guard try succeeded.get() else { return commit }
     var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
