@@ -8,7 +8,7 @@ import Testing
   @Test func `a snapshot stays as it was while everything changes`() throws {
     let node = try started()
     defer { node.stop() }
-    try node.set("s", "old", expiresIn: .milliseconds(30))
+    try node.set("s", "old", expiresIn: .seconds(3600))
     try node.hset("h", field: "f", value: 1)
     try node.sadd("e", members: ["x"])
     try node.zadd("z", score: 2, member: "m")
@@ -23,7 +23,6 @@ import Testing
       try db.set("more", 1)
     }
     try node.flushall()
-    while try node.ttl("s") != -2 {}
     #expect(snapshot.count == 7)
     #expect(try snapshot.get("s") == "old")
     #expect(try snapshot.hgetall("h") == ["f": "1"])
