@@ -77,7 +77,7 @@ private func started() throws -> Node {
     func seen(_ cookie: String) async throws -> String {
       let response = try await clients[1].execute(uri: "/", method: .get, headers: [.cookie: cookie])
       #expect(response.headers[.setCookie] == nil)
-      return String(buffer: response.body)
+      return response.text
     }
     let cookie = try #require(try await clients[0].execute(uri: "/", method: .post).headers[.setCookie]?.prefix { $0 != ";" })
     #expect(try await [seen("tern-token=nonsense"), seen(String(cookie))] == ["0", "1"])
