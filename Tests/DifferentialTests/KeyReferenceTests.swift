@@ -68,6 +68,9 @@ struct KeyReferenceTests {
       let step = Step(Self.client, writer.write(writer.pick(targets)))
       guard !namesMore(step), ReplyRule.reasonToLeaveOut(step) == nil else { continue }
       guard step.name != "xadd" || Runner.clockArgument(step) == nil else { continue }
+      // No key may expire within a step.
+      whole.fixedTime = NodeUnderTest.clock()
+      part.fixedTime = whole.fixedTime
       let names = found(whole, step.words)
       copy(names, whole, part)
       let before = keys(whole)

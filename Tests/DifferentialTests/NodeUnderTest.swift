@@ -11,6 +11,8 @@ final class NodeUnderTest {
   /// All log bytes, as a replica receives them.
   private(set) var log: [UInt8] = []
   private var logOffset: Int64 = 0
+  /// The time of the commands that are sent, instead of the wall clock's.
+  var fixedTime: Int64?
 
   static func clock() -> Int64 { Int64(Date().timeIntervalSince1970 * 1000) }
 
@@ -47,7 +49,7 @@ final class NodeUnderTest {
     guard let session = session(client) else { return [:] }
     var input = (leftovers[client] ?? []) + bytes
     while !input.isEmpty {
-      let consumed = input.withUnsafeBytes { core.receive(session, $0, now: Self.clock()) }
+      let consumed = input.withUnsafeBytes { core.receive(session, $0, now: fixedTime ?? Self.clock()) }
       if consumed == 0 { break }
       input.removeFirst(consumed)
     }
