@@ -12,6 +12,25 @@ private protocol Card: Record where ID == Int {
   var weight: Int { get set }
 }
 
+extension Card {
+  fileprivate static func total(_ db: borrowing Writer) throws -> Int { try db.all(Self.where(.all)).reduce(0) { $0 + $1.weight } }
+
+  /// Deletes a board, or changes or adds a card, perhaps on a missing board.
+  fileprivate static func change(_ db: borrowing Writer, kind: Int, board: Int, id: Int, label: String) throws {
+    if kind == 0 {
+      let before = try total(db)
+      try db.delete(Board.self, id: board)
+      try db.increment("total", by: try total(db) - before)
+    } else if try db.update(Self.self, id: id, { $0.weight += 1 }) != nil {
+      try db.increment("total")
+    } else {
+      if kind > 1 { try db.upsert(Board(id: board)) }
+      try db.insert(Self(id: id, board: board, label: label, weight: 5))
+      try db.increment("total", by: 5)
+    }
+  }
+}
+
 private struct FirstCard: Card {
   static let collectionName = "card"
   static let indexes = [reference(\.board, to: Board.self, onDelete: .cascade), unique(\.label)]
@@ -44,7 +63,7 @@ private struct SplitCard: Card, Versioned {
 
 private struct Weigh<Version: Card>: CustomCommand {
   static var name: String { "CARDS.WEIGH" }
-  func run(_ db: borrowing Writer) throws -> Int { try db.all(Version.where(.all)).reduce(0) { $0 + $1.weight } }
+  func run(_ db: borrowing Writer) throws -> Int { try Version.total(db) }
 }
 
 @MainActor private final class Rollout {
@@ -75,21 +94,9 @@ private struct Weigh<Version: Card>: CustomCommand {
     versions[number] = version
   }
 
-  func request<Version: Card>(_ version: Version.Type, on instance: SimulatedInstance) async throws {
-    let (kind, board, id, label) = (draw(8), draw(3), draw(12), "\(draw(16))")
-    try await instance.transaction { db in
-      if kind == 0 {
-        let before = try db.all(Version.where(.all)).reduce(0) { $0 + $1.weight }
-        try db.delete(Board.self, id: board)
-        try db.increment("total", by: try db.all(Version.where(.all)).reduce(0) { $0 + $1.weight } - before)
-      } else if try db.update(version, id: id, { $0.weight += 1 }) != nil {
-        try db.increment("total")
-      } else {
-        if kind > 1 { try db.upsert(Board(id: board)) }
-        try db.insert(Version(id: id, board: board, label: label, weight: 5))
-        try db.increment("total", by: 5)
-      }
-    }
+  func request(on number: Int) async throws {
+    let (version, kind, board, id, label) = (versions[number], draw(8), draw(3), draw(12), "\(draw(16))")
+    try await cluster.instances[number].transaction { try version.change($0, kind: kind, board: board, id: id, label: label) }
   }
 
   /// Reads the keys as the newest version does, without any instance's indexes.
@@ -109,7 +116,7 @@ private struct Weigh<Version: Card>: CustomCommand {
       Task {
         for _ in 0..<8 {
           do {
-            try await request(versions[number], on: cluster.instances[number])
+            try await request(on: number)
             commits += 1
           } catch let error as TernError where error.code == .newerVersion && refuses && versions[number] != SplitCard.self {
             refusals += 1
