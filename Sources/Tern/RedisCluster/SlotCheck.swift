@@ -66,10 +66,10 @@ extension KeyspaceRequest {
 }
 
 extension Node {
+  /// Most programs do not check, and should not pay for it.
+  @inline(__always)
   func checkingSlots<Value>(_ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    // Most programs do not check, and should not pay for it.
-    if closures.slotCheck == .off { return try body(nil) }
-    return try closures.slotCheck.run(at: "\(site)", warn: { closures.tell($0) }, body)
+    closures.slotCheck == .off ? try body(nil) : try closures.checkingSlots(site, body)
   }
 
   /// For commands that are not in a closure.
@@ -81,5 +81,12 @@ extension Node {
   /// For commands that another node runs, and those that wait.
   func checkSlots(_ commands: [KeyspaceRequest]) throws(TernError) {
     try closures.slotCheck.check(commands, in: host.commandTable, warn: { closures.tell($0) })
+  }
+}
+
+extension ClosureWatch {
+  @inline(never)
+  fileprivate func checkingSlots<Value>(_ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+    try slotCheck.run(at: "\(site)", warn: { tell($0) }, body)
   }
 }
