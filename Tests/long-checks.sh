@@ -39,8 +39,8 @@ macos         platforms   tests      3        0       1       any
 swift62       platforms   unstable   20       0       1       root
 swift62_macos platforms   unstable   10       0       1       root
 arm64_cluster arm64       arm64      3        0       1       root
-arm64_engine  arm64       arm64      40       0       1       root
-arm64_faults  arm64       arm64      40       0       1       root
+arm64_engine  arm64       arm64      25       0       1       root
+arm64_faults  arm64       arm64      55       0       1       root
 arm64_api     arm64       arm64      40       0       1       root
 arm64_rest    arm64       arm64      40       0       1       root
 image         platforms   none       25       0       1       root
