@@ -49,7 +49,9 @@ package struct Effects: @unchecked Sendable {
 
   /// Records the effects of `body` as a primary would, and returns them. `undo` must remove them.
   func capture(inDatabase database: Int, _ body: () -> Void, undo: () -> Void) -> [UInt8] {
-    let (before, wasActive, start): (State, Bool, Int) = (state.pointee, log.isActive, staging.count)
+    let before: State = state.pointee
+    let wasActive: Bool = log.isActive
+    let start: Int = staging.count
     state.pointee = State(count: before.count, selectedDatabase: database)
     log.isActive = true
     body()
