@@ -132,7 +132,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
     switch consistency {
     case .local: return true
     case .after(let token):
-      // Writes that a quorum acknowledged are in every later history, also if the token's is no longer known.
+      // With a quorum, the leader has every acknowledged write, so it can stand in for a token of an unknown history.
       if reaches(token, until: end) { return true }
       guard node.core?.offersQuorum == true else { return false }
     case .atMost, .leader: break

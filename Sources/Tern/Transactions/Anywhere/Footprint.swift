@@ -38,7 +38,7 @@ struct Footprint {
 
   var isEmpty: Bool { keys.isEmpty && ranges.isEmpty }
 
-  /// A key, or the prefix of a range, that is no longer as the transaction saw it; nil if there is none.
+  /// The first key or range prefix that has changed since the transaction read it; nil if none has.
   ///
   /// - Parameter changed: the keys that have changed since
   func conflict(with changed: Set<Bytes>, in db: borrowing Reader) -> Bytes? {
