@@ -39,23 +39,21 @@ struct Footprint {
   var isEmpty: Bool { keys.isEmpty && ranges.isEmpty }
 
   /// The first key or range prefix that has changed since the transaction read it; nil if none has.
-  ///
-  /// - Parameter changed: the keys that have changed since
-  func conflict(with changed: Set<Bytes>, in db: borrowing Reader) -> Bytes? {
-    for key in keys where changed.contains(key.name) || db.exists(key.name) != key.exists { return key.name }
-    for range in ranges where !Self.isUnchanged(range, despite: changed, in: db.database.engine) { return range.prefix }
+  func conflict(with changes: RecentChanges, after offset: Int64, in db: borrowing Reader) -> Bytes? {
+    for key in keys where changes.hasChanged(key.name, after: offset) || db.exists(key.name) != key.exists { return key.name }
+    for range in ranges where Self.hasChanged(range, by: changes, after: offset, in: db.database.engine) { return range.prefix }
     return nil
   }
 
-  private static func isUnchanged(_ range: Range, despite changed: Set<Bytes>, in engine: Engine) -> Bool {
-    let near: [Bytes] = changed.filter { $0.starts(with: range.prefix) }
-    guard !near.isEmpty else { return true }
+  private static func hasChanged(_ range: Range, by changes: RecentChanges, after offset: Int64, in engine: Engine) -> Bool {
+    guard changes.hasChanged(after: offset, where: { $0.starts(with: range.prefix) }) else { return false }
     // An instance with other indexes cannot tell whether a change is in the range.
     guard let tree: Int = range.tree,
       let view: IndexView = IndexView(engine, where: { ($0.schema as? any NamedSchema)?.fingerprint == range.schema }), view.progress == nil
-    else { return false }
-    guard view.entryCount(tree: tree, in: range.bounds) == range.entries || TransactionPlants.has(.ignoresRemovals) else { return false }
-    return TransactionPlants.has(.ignoresPhantoms)
-      || !near.contains { $0.withKeyspaceBytes { view.mayHaveEntry(for: $0, tree: tree, in: range.bounds) } }
+    else { return true }
+    let entries: Int? = view.entryCount(tree: tree, in: range.bounds)
+    guard entries == range.entries || TransactionPlants.has(.ignoresRemovals) else { return true }
+    guard entries != 0, !TransactionPlants.has(.ignoresPhantoms) else { return false }
+    return changes.hasChanged(after: offset) { key in key.withKeyspaceBytes { view.mayHaveEntry(for: $0, tree: tree, in: range.bounds) } }
   }
 }

@@ -50,8 +50,8 @@ final class Referee {
 
   private func conflict(of commit: Commit, in db: borrowing Writer, of core: NodeCore) -> Bytes? {
     guard !commit.footprint.isEmpty else { return nil }
-    guard let changed: Set<Bytes> = changes.keys(after: commit.position, in: core) else { return "" }
-    return commit.footprint.conflict(with: changed, in: db.reader)
+    guard changes.cover(commit.position, in: core) else { return "" }
+    return commit.footprint.conflict(with: changes, after: commit.position.offset, in: db.reader)
   }
 
   /// The unique indexes of the leader also hold for a follower that lacks them.
