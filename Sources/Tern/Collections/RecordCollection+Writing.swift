@@ -6,13 +6,13 @@ extension RecordCollection {
   private typealias Key = RecordSchema<Value>.Key
   private static var updateAttempts: Int { 64 }
 
-  /// Adds a record.
+  /// Adds a record, as a transaction: it is applied once, also if the leader fails meanwhile.
   ///
   /// - Parameter lifetime: after which the record is removed; nil: never.
   /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are. ``TernError/Code/notEncodable`` if it
   ///   exceeds a limit (<doc:Limits>), or has NaN. ``TernError/Code/reference`` if it refers to a record that does not exist.
   ///   ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
-  ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `Leader.run`.
+  ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `transaction`.
   public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
     guard try await put(record, .new, lifetime) else { throw TernError.exists(try key(of: record.id)) }
   }
@@ -66,10 +66,16 @@ extension RecordCollection {
         try $0.update(Value.self, id: id, change)
       }
     }
-    _ = try hostIfAny
+    let host: any RecordHost = try host
     let turn: Int = id.hashValue
     await turns.begin(turn)
     defer { turns.end(turn) }
+    // A follower's own copy is usually current. Without a record, or after an error, only the leader's counts.
+    if !host.leads, let old: Bytes = try? host.string(at: key.name),
+      let (record, json): (Value, Bytes) = try? schema.update(old, at: key, change), try await put(json, at: key, .equal, old: old, nil)
+    {
+      return record
+    }
     for _ in 0..<Self.updateAttempts {
       guard let old: Bytes = try await stored(at: key) else { return nil }
       let (record, json): (Value, Bytes) = try schema.update(old, at: key, change)
@@ -124,8 +130,7 @@ extension RecordCollection {
 
   nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
     _ = try host
-    guard let host: any TransactionHost = leader as? any TransactionHost else { throw schema.noIndexes }
-    return try await TransactionRun.perform(on: host, at: CallSite(#fileID, #line), body)
+    return try await leader.transaction(body)
   }
 
   /// Returns false if the condition does not hold.
@@ -152,12 +157,26 @@ extension RecordCollection {
     -> Bool
   {
     if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
-    var put: PutRecord = PutRecord(
+    let put: PutRecord = PutRecord(
       collection: schema.layout.name, key: key.name, value: json, condition: condition, old: old,
       milliseconds: lifetime?.wholeMilliseconds ?? 0,
       uniqueIndexes: schema.uniqueIndexes)
+    // A write that depends on no earlier value needs no transaction, and then has no conflicts.
+    if condition != .any, try hostIfAny != nil {
+      do {
+        if let isWritten: Bool = try await commit(put, at: key) { return isWritten }
+      } catch let error as TernError where error.code == .newerVersion || error.code == .notConvertible {
+        // The leader may read the records that this instance cannot.
+      }
+    }
+    return try await send(put, at: key)
+  }
+
+  /// Leaves the checks to the leader, as far as it can make them.
+  private func send(_ put: PutRecord, at key: Key) async throws -> Bool {
     if put.uniqueIndexes.isEmpty, try hostIfAny?.leads ?? true { return try await leader.run(put.plain) }
     _ = try host
+    var put: PutRecord = put
     while true {
       do {
         return try await send(try .command(put))
@@ -170,7 +189,7 @@ extension RecordCollection {
           return isWritten
         }
         guard isUnknown || error.code == .noIndex && !put.uniqueIndexes.isEmpty else { throw error }
-        if !put.uniqueIndexes.isEmpty { try await checkUniqueHere(json, at: key) }
+        if !put.uniqueIndexes.isEmpty { try await checkUniqueHere(put.value, at: key) }
         if isUnknown { return try await send(put.plain) }
         put.uniqueIndexes = ""
       }
@@ -179,14 +198,12 @@ extension RecordCollection {
 
   /// Writes with the unique indexes of this instance. Returns nil if the leader has no transactions.
   private func commit(_ put: PutRecord, at key: Key) async throws -> Bool? {
-    do {
-      return try await transaction { db in
+    try await leader.transactionIfOffered { db in
+      if !put.uniqueIndexes.isEmpty {
         guard put.isAllowed(in: db) else { return false }
         try schema.indexes(in: db.reader).checkUnique(put.value, id: key.id)
-        return try db.run(put.plain)
       }
-    } catch let error as TernError where error.code == .unknownCommand {
-      return nil
+      return try db.run(put.plain)
     }
   }
 

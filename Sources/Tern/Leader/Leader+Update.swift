@@ -12,7 +12,7 @@ extension KeyspaceLeading {
   /// concurrent writers, define a ``CustomCommand`` instead, which needs one attempt.
   ///
   /// - Parameter change: may be called several times, so it must have no side effects.
-  /// - Throws: errors of `change`; ``TernError/Code/conflict`` if the value changed during every attempt; as ``Leader/run(_:)``.
+  /// - Throws: errors of `change`; ``TernError/Code/conflict`` if the value changed during every attempt; as `transaction`.
   @discardableResult
   public nonisolated(nonsending) func update<Value: Codable>(
     _ key: Key<Value>, _ change: (inout Value?) throws -> Void
@@ -27,17 +27,20 @@ extension KeyspaceLeading {
       try change(&value)
       guard let value else {
         guard let old else { return nil }
-        if try await run(.command("DELIFEQ", key, old)).integer == 1 { return nil }
+        if try await commit(.command("DELIFEQ", key, old)).integer == 1 { return nil }
         continue
       }
       let new = try coder.bytes(of: value, replacing: old, at: key.name)
-      let reply =
-        if let old { try await run(.command("SET", key, new, "IFEQ", old, "KEEPTTL")) } else {
-          try await run(.command("SET", key, new, "NX"))
-        }
+      let reply = try await commit(old.map { .command("SET", key, new, "IFEQ", $0, "KEEPTTL") } ?? .command("SET", key, new, "NX"))
       if !reply.isNull { return value }
     }
     throw TernError(.conflict, "the value at '\(key.name)' changed during each of \(Self.updateAttempts) attempts")
+  }
+
+  /// As a transaction, the command is applied once through a failover.
+  private func commit(_ command: KeyspaceCommand<Reply>) async throws -> Reply {
+    if let reply: Reply = try await transactionIfOffered({ try $0.run(command) }) { return reply }
+    return try await run(command)
   }
 
   private static var updateAttempts: Int { 64 }

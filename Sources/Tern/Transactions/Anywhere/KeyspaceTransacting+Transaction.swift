@@ -23,9 +23,6 @@ extension KeyspaceTransacting {
     database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil, fileID: StaticString = #fileID,
     line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
-    guard let host: any TransactionHost = leader(database: database, within: limit, durability: durability) as? any TransactionHost else {
-      throw TernError(.refused, "\(Self.self) does not support transactions")
-    }
-    return try await TransactionRun.perform(on: host, at: CallSite(fileID, line), body)
+    try await leader(database: database, within: limit, durability: durability).transaction(fileID: fileID, line: line, body)
   }
 }
