@@ -25,12 +25,3 @@ struct Delivery: Job {
   static let queue = "{shop}deliveries"
   var order: Int
 }
-
-/// Counts a delivery and completes its job in one transaction, so that it is counted once even if the job runs twice.
-struct Deliver: CustomCommand {
-  var order: Int, job: JobTicket
-  func run(_ db: borrowing Writer) throws -> Int? {
-    try db.complete(job)
-    return try db.update(Order.self, id: order) { $0.deliveries += 1 }?.deliveries
-  }
-}

@@ -30,12 +30,18 @@ if let servers = environment["SHOP_SERVERS"] {
   var configuration = try Node.Configuration(environment: environment)
   configuration.persistence = .appendOnly(.everySecond)
   let node = try Node(configuration: configuration, logger: logger)
-  node.register(Buy.self, Deliver.self)
+  node.register(Buy.self)
   background.append(node)
   store = node.leader
 }
 let (orders, services) = (store.collection(Order.self), Services(store, logger: logger))
-background.append(services.jobs(Delivery.self).worker(concurrency: 8) { try await store.run(Deliver(order: $0.order, job: $1.ticket)) })
+let worker = services.jobs(Delivery.self).worker(concurrency: 8) { delivery, job in
+  // Both happen or neither, so a delivery is counted once even if its job runs twice.
+  try await store.transaction { db in
+    try db.complete(job.ticket)
+    try db.update(Order.self, id: delivery.order) { $0.deliveries += 1 }
+  }
+}
 
 let (router, limiter) = (Router(), services.rateLimiter("shop", .slidingWindow(100, per: .seconds(1))))
 router.add(middleware: TernErrorMiddleware())
@@ -69,5 +75,5 @@ router.get("health") { _, _ in
 
 let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8001)
 // They stop in reverse order: first the web server, then the worker, and last the node, which hands over its leadership.
-let app = Application(router: router, configuration: .init(address: address), services: background, logger: logger)
+let app = Application(router: router, configuration: .init(address: address), services: background + [worker], logger: logger)
 try await app.runService()

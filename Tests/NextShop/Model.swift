@@ -31,13 +31,3 @@ struct Delivery: Job {
   var order: Int
   @Default var rings: Int = 2
 }
-
-struct Deliver: CustomCommand {
-  static let name: String = "SHOP.DELIVER"
-  var order: Int, job: JobTicket
-
-  func run(_ db: borrowing Writer) throws -> Int? {
-    try db.complete(job)
-    return try db.update(Order.self, id: order) { $0.deliveries += 1 }?.deliveries
-  }
-}
