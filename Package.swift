@@ -229,7 +229,7 @@ let package = Package(
     tests("SearchTests", ["TernEngine", "TernServerCommands", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     program("tern-member", "Tests/Member", ["Tern", logging, lifecycle, signals]),
     tests("TernSearchTests", ["Tern", "TernJSON", "TernSearch", "TernTesting"]),
-    tests("TernTestingTests", ["Tern", "TernTesting", "TernDocuments", "TernQueryEngine"]),
+    tests("TernTestingTests", ["Tern", "TernTesting", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     // The slots, and clusters of real redis-servers.
     tests("RedisClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),
     // Compiled as a program of somebody else: it sees what is public, and may use what is deprecated.

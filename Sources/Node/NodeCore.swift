@@ -40,7 +40,7 @@ package final class NodeCore {
   /// Only with `tern-durability quorum`.
   @exclusivity(unchecked) package internal(set) var quorum: QuorumNode?
   var coordination: Coordination? { quorum?.coordination }
-  var relay: Relay? { quorum?.relay }
+  package var relay: Relay? { quorum?.relay }
 
   /// Nil: there is no mirror.
   package var mirror: MirrorStatus?

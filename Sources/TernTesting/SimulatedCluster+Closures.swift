@@ -205,12 +205,10 @@ extension SimulatedCluster {
   /// Runs `body` on the leader as one transaction, and lets time pass until that is durable enough. If it was certainly not applied, it is
   /// tried again.
   ///
-  /// - Parameters:
-  ///   - sender: the node that makes the call; nil for the test itself.
-  ///   - after: makes the result, after everything is logged.
+  /// - Parameter after: makes the result, after everything is logged.
   func perform<Value, Outcome>(
-    writes: Bool, _ wait: Wait, _ limit: Duration?, from sender: String? = nil, _ fileID: StaticString, _ line: UInt,
-    _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Outcome
+    writes: Bool, _ wait: Wait, _ limit: Duration?, _ fileID: StaticString, _ line: UInt, _ body: (NodeCore) throws -> Value,
+    after: (NodeCore, Value) -> Outcome
   ) throws -> Outcome {
     turn.lock()
     defer { turn.unlock() }
@@ -220,7 +218,7 @@ extension SimulatedCluster {
     var reason = "there is no leader"
     var told: String?
     while true {
-      if let node = try sender.map({ try leadingNode(knownTo: $0) }) ?? leadingNode {
+      if let node = leadingNode {
         if told != node.name { world.note("\(node.name): a closure of \(fileID):\(line)") }
         told = node.name
         switch try attempt(on: node, writes: writes, wait, until: end, body, after: after) {
@@ -233,6 +231,35 @@ extension SimulatedCluster {
         throw TernError(.unavailable, "no leader took it within \(limit), and nothing was applied: \(reason)")
       }
       world.run(for: min(20, end - world.now))
+    }
+  }
+
+  /// As above, for an instance, which sends its calls to the leader that it knows.
+  ///
+  /// - Parameter relayed: one attempt, if the call goes through the instance's relay
+  func perform<Value>(
+    from sender: SimulatedInstance, writes: Bool, _ leader: SimulatedLeader, _ body: (NodeCore) throws -> Value,
+    after: (NodeCore, Value) -> Value, relayed: (_ end: Int64) throws -> LeaderAttempt<Value>
+  ) throws -> Value {
+    turn.lock()
+    defer { turn.unlock() }
+    var attempts: LeaderAttempts = try LeaderAttempts(within: leader.timeLimit, database: leader.database)
+    let end: Int64 = world.now + leader.timeLimit.wholeMilliseconds
+    while true {
+      var outcome: LeaderAttempt<Value> = .again("there is no leader")
+      if try sender.isRelayed {
+        outcome = try relayed(end)
+      } else if let node: SimulatedNode = try leadingNode(knownTo: sender.name) {
+        switch try attempt(on: node, writes: writes, leader.wait, until: end, body, after: after) {
+        case .done(let value): outcome = .done(value)
+        case .refused(let line): outcome = .again(line)
+        case .notHere: break
+        }
+      }
+      switch try attempts.step(after: outcome, timeLeft: .milliseconds(end - world.now)) {
+      case .done(let value): return value
+      case .pause(let duration): world.run(for: duration.wholeMilliseconds)
+      }
     }
   }
 

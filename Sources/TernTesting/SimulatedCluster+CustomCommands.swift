@@ -17,31 +17,31 @@ extension SimulatedCluster {
   /// - Throws: errors of the command, and those of ``write(database:fileID:line:_:)``; `unknownCommand` if it is not registered.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command, database: Int) throws -> Command.Output {
-    try run(command, database: database, once: nil, .moment, nil) { $0 }
-  }
-
-  /// - Parameter converted: makes the caller's error of one that the command has thrown.
-  fileprivate func run<Command: CustomCommand>(
-    _ command: Command, database: Int, once: OnceRecord?, _ wait: Wait, _ limit: Duration?, from sender: String? = nil,
-    converted: (any Error) -> any Error
-  ) throws -> Command.Output {
-    // The reply of another version is read after the transaction, which has happened even if that fails.
-    let output: () throws -> Command.Output = try perform(writes: true, wait, limit, from: sender, #fileID, #line) { core in
-      guard let record = try record(of: Command.self, in: core) else {
-        let reply: Reply = try command.send(to: Writer(core.engine, database, coder: coder), once)
-        return { try Command.output(in: reply) }
-      }
-      do {
-        let output: Command.Output =
-          if let once { try command.perform(in: core.engine, database: database, record, for: self, once) } else {
-            try command.perform(in: core.engine, database: database, record, for: self)
-          }
-        return { output }
-      } catch { throw converted(error) }
+    let output: () throws -> Command.Output = try perform(writes: true, .moment, nil, #fileID, #line) { core in
+      try run(command, in: core, database: database, once: nil) { $0 }
     } after: {
       $1
     }
     return try output()
+  }
+
+  /// Returns a closure, as the reply of another version is read after the transaction, which has happened even if that fails.
+  ///
+  /// - Parameter converted: makes the caller's error of one that the command has thrown.
+  fileprivate func run<Command: CustomCommand>(
+    _ command: Command, in core: NodeCore, database: Int, once: OnceRecord?, converted: (any Error) -> any Error
+  ) throws -> () throws -> Command.Output {
+    guard let record = try record(of: Command.self, in: core) else {
+      let reply: Reply = try command.send(to: Writer(core.engine, database, coder: coder), once)
+      return { try Command.output(in: reply) }
+    }
+    do {
+      let output: Command.Output =
+        if let once { try command.perform(in: core.engine, database: database, record, for: self, once) } else {
+          try command.perform(in: core.engine, database: database, record, for: self)
+        }
+      return { output }
+    } catch { throw converted(error) }
   }
 
   func knows(_ type: any CustomCommand.Type, on name: String) -> Bool {
@@ -113,25 +113,17 @@ extension SimulatedLeader {
 
   private func perform<Command: CustomCommand>(_ command: Command, once: OnceRecord?, within limit: Duration?) throws -> Command.Output {
     if let sender, !cluster.knows(Command.self, on: sender) { throw TernError.unregistered(Command.self) }
-    var offers: Int = 0
-    while true {
-      do {
-        return try cluster.run(command, database: database, once: once, wait, limit, from: sender) { TernError(ofCommand: $0) }
-      } catch let error as TernError where error.code == .newerVersion && !error.isOutcomeUnknown && offers < VersionOffer.triesMax {
-        offers += 1
-        guard let sender, try !leads else { throw error }
-        try takeOverIfNewer(sender)
-      }
+    var leader: SimulatedLeader = self
+    leader.limit = limit
+    let output: () throws -> Command.Output = try leader.perform(writes: true) { core in
+      try cluster.run(command, in: core, database: database, once: once) { TernError(ofCommand: $0) }
+    } after: {
+      $1
+    } relayed: { sender, end in
+      let batch: ForwardedBatch = try ForwardedBatch(command, once: once, cluster.commands)
+      let attempt: LeaderAttempt<ForwardedBatch.Outcome> = try sender.forward(batch, database: database, durability: durability, until: end)
+      return try attempt.flatMap { try batch.output(of: Command.self, in: $0) }.flatMap { output in .done({ output }) }
     }
-  }
-
-  private func takeOverIfNewer(_ sender: String) throws {
-    cluster.turn.lock()
-    defer { cluster.turn.unlock() }
-    guard let core: NodeCore = try cluster.running(sender).core, let name: String = VersionOffer.memberName(of: core),
-      (try? run(.command(VersionOffer(core.engine)))) == true
-    else { return }
-    cluster.leadingNode?.take(["TERN", "HANDOVER", name])
-    _ = cluster.world.run(for: 2000) { _ in core.leaderPlace == .here }
+    return try output()
   }
 }

@@ -72,10 +72,12 @@ public struct SimulatedInstance: KeyspaceTransacting {
   ) throws -> Value {
     try cluster.turn.withLock {
       let limit: Duration = limit ?? cluster.commandLimit
-      guard try becomesFresh(consistency, until: cluster.world.now + limit.wholeMilliseconds) else {
-        throw TernError(.stale, "the data of this node did not become recent enough within \(limit)")
-      }
-      return try read(.nothing, database, "\(fileID):\(line)", body)
+      let end: Int64 = cluster.world.now + limit.wholeMilliseconds
+      repeat {
+        if let value: Value = try fresh(consistency, until: end, { try read($0, database, "\(fileID):\(line)", body) }) { return value }
+        cluster.world.run(for: 10)
+      } while cluster.world.now < end
+      throw TernError(.stale, "the data of this node did not become recent enough within \(limit)")
     }
   }
 
@@ -127,23 +129,28 @@ public struct SimulatedInstance: KeyspaceTransacting {
 
   // MARK: waiting for the leader's data
 
-  private func becomesFresh(_ consistency: ReadConsistency, until end: Int64) throws -> Bool {
+  /// One attempt at a read; nil if another is worthwhile.
+  private func fresh<Value>(_ consistency: ReadConsistency, until end: Int64, _ read: (SimulatedCluster.Wait) throws -> Value) throws
+    -> Value?
+  {
     let node: SimulatedNode = try cluster.running(name)
-    switch consistency {
-    case .local: return true
-    case .after(let token):
+    if case .after(let token) = consistency, !reaches(token, until: end) {
       // With a quorum, the leader has every acknowledged write, so it can stand in for a token of an unknown history.
-      if reaches(token, until: end) { return true }
-      guard node.core?.offersQuorum == true else { return false }
-    case .atMost, .leader: break
+      return node.core?.offersQuorum == true ? try fresh(.leader, until: end, read) : nil
     }
-    while cluster.world.now < end {
+    guard let request: ProgramCall.Request = consistency.firstRequest else { return try read(.nothing) }
+    guard try isRelayed else {
       let sender: SimulatedLeader = leader(within: .milliseconds(end - cluster.world.now))
       do {
-        if reaches(try sender.runWithToken(.command("EXISTS", "")).token, until: end) { return true }
-      } catch let error as TernError where error.code == .unavailable {}
+        return reaches(try sender.runWithToken(.command("EXISTS", "")).token, until: end) ? try read(.usual) : nil
+      } catch let error as TernError where error.code == .unavailable || error.code == .outcomeUnknown {
+        return nil
+      }
     }
-    return false
+    guard case .success = try relay(request, until: end), let position: HistoryPosition = node.core?.position else { return nil }
+    let value: Value = try read(.nothing)
+    if consistency == .leader, case .failure = try relay(.commit(position), until: end) { return nil }
+    return value
   }
 
   /// Lets time pass until this instance has the token's data, or is beyond its offset in another history.

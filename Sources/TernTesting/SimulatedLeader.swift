@@ -24,14 +24,14 @@ public struct SimulatedLeader: KeyspaceLeading {
   /// - Throws: the command's error reply, `unavailable`, `outcomeUnknown`, `refused`, `noSuchDatabase`, `reentrant`.
   @discardableResult
   public func run<Value>(_ command: KeyspaceCommand<Value>) throws -> Value {
-    let replies = try perform([command.request]) { _, replies in replies }
-    return try decoded(command, replies.first).get()
+    try decoded(command, try perform([command.request]).replies.first).get()
   }
 
   /// As ``run(_:)``, and also returns the position in the leader's log after the command.
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) throws -> (value: Value, token: ConsistencyToken) {
-    let (replies, token) = try perform([command.request]) { core, replies in (replies, ConsistencyToken(core.notePosition())) }
-    return (try decoded(command, replies.first).get(), token)
+    let outcome: ForwardedBatch.Outcome = try perform([command.request], wantsToken: true)
+    guard let token: ConsistencyToken = outcome.token else { throw TernError(.other, "the leader did not report its position") }
+    return (try decoded(command, outcome.replies.first).get(), token)
   }
 
   /// Runs commands as one transaction. A command that fails does not undo the others: each has its own result.
@@ -40,8 +40,7 @@ public struct SimulatedLeader: KeyspaceLeading {
   public func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) throws -> (repeat Result<each Value, TernError>) {
     var requests: [KeyspaceRequest] = []
     repeat requests.append((each commands).request)
-    let answers = try perform(requests) { _, replies in replies }
-    var replies = answers.makeIterator()
+    var replies = try perform(requests, isTransaction: true).replies.makeIterator()
     func next<One>(_ command: KeyspaceCommand<One>) -> Result<One, TernError> {
       decoded(command, replies.next())
     }
@@ -53,31 +52,50 @@ public struct SimulatedLeader: KeyspaceLeading {
   /// - Throws: as above.
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
-    let replies = try perform(commands.map { $0.request }) { _, replies in replies }
+    let replies = try perform(commands.map { $0.request }, isTransaction: true).replies
     return zip(commands, replies).map { decoded($0, $1) }
   }
 
-  private func perform<Outcome>(
-    _ requests: [KeyspaceRequest], after: (NodeCore, [Result<Reply, TernError>]) -> Outcome
-  ) throws -> Outcome {
-    var writes = false
-    for request in requests where try request.writes(in: cluster.commands) { writes = true }
-    return try cluster.perform(writes: writes, wait, limit, from: sender, #fileID, #line) { core in
-      try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { watch in
-        let writer = try Writer(core.engine, database, coder: cluster.coder, watch: watch)
-        var replies: [Result<Reply, TernError>] = []
-        for request in requests {
-          do throws(TernError) {
-            replies.append(.success(try writer.execute(request)))
-          } catch {
-            if requests.count == 1, error.serverCode == NotLeading.indexing { throw error }
-            replies.append(.failure(error))
-          }
+  private func perform(_ requests: [KeyspaceRequest], isTransaction: Bool = false, wantsToken: Bool = false) throws
+    -> ForwardedBatch.Outcome
+  {
+    var batch: ForwardedBatch = ForwardedBatch(requests, cluster.commands)
+    if let invalid: TernError = batch.invalid { throw invalid }
+    if isTransaction { batch.isTransaction = true }
+    batch.wantsToken = wantsToken
+    return try perform(writes: batch.writes) { core in
+      ForwardedBatch.Outcome(replies: try execute(requests, in: core), token: nil)
+    } after: { core, outcome in
+      ForwardedBatch.Outcome(replies: outcome.replies, token: wantsToken ? ConsistencyToken(core.notePosition()) : nil)
+    } relayed: { sender, end in
+      try cluster.slotRule.check(requests, in: cluster.commands) { cluster.warnings.append($0.message) }
+      return try sender.forward(batch, database: database, durability: durability, until: end)
+    }
+  }
+
+  /// Runs `body` on the leader, or `relayed` on a follower that sends the call there.
+  func perform<Value>(
+    writes: Bool, _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Value,
+    relayed: (SimulatedInstance, _ end: Int64) throws -> LeaderAttempt<Value>
+  ) throws -> Value {
+    guard let sender else { return try cluster.perform(writes: writes, wait, limit, #fileID, #line, body, after: after) }
+    let instance: SimulatedInstance = SimulatedInstance(cluster: cluster, name: sender)
+    return try cluster.perform(from: instance, writes: writes, self, body, after: after) { try relayed(instance, $0) }
+  }
+
+  private func execute(_ requests: [KeyspaceRequest], in core: NodeCore) throws -> [Result<Reply, TernError>] {
+    try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { watch in
+      let writer = try Writer(core.engine, database, coder: cluster.coder, watch: watch)
+      var replies: [Result<Reply, TernError>] = []
+      for request in requests {
+        do throws(TernError) {
+          replies.append(.success(try writer.execute(request)))
+        } catch {
+          if requests.count == 1, error.serverCode == NotLeading.indexing { throw error }
+          replies.append(.failure(error))
         }
-        return replies
       }
-    } after: {
-      after($0, $1)
+      return replies
     }
   }
 

@@ -161,16 +161,46 @@ private struct Weigh<Version: Card>: CustomCommand {
     Issue.record("the planted bug was not found")
   }
 
-  @Test func `a new instance takes over when its command fails on an old leader, and an old one does not`() async throws {
+  @Test func `a new instance takes over without a failed request, also after an old one was elected`() async throws {
     let rollout = Rollout(seed: 3)
-    let followers = rollout.cluster.instances.indices.filter { !rollout.cluster.instances[$0].isLeader }
+    let (cluster, followers) = (rollout.cluster, rollout.cluster.instances.indices.filter { !rollout.cluster.instances[$0].isLeader })
     try rollout.deploy(SplitCard.self, to: followers[0])
-    let (new, old, leader) = (rollout.cluster.instances[followers[0]], rollout.cluster.instances[followers[1]], rollout.cluster.leader)
+    let (new, old) = (cluster.instances[followers[0]], cluster.instances[followers[1]])
+    cluster.run(for: .seconds(2))
+    #expect(new.isLeader)
     try await new.collection(Board.self).insert(Board(id: 1))
     try await new.collection(SplitCard.self).insert(SplitCard(id: 1, board: 1, label: "a", weight: 7))
-    #expect { try old.leader().run(Weigh<FirstCard>()) } throws: { ($0 as? TernError)?.code == .newerVersion }
-    #expect(rollout.cluster.leader == leader)
-    #expect(try new.leader().run(Weigh<SplitCard>()) == 7 && new.isLeader)
     #expect(try old.leader().run(Weigh<FirstCard>()) == 7)
+
+    try cluster.crash(new.name)
+    #expect { try old.leader().run(Weigh<FirstCard>()) } throws: { ($0 as? TernError)?.code == .newerVersion }
+    cluster.restartAll()
+    cluster.run(for: .seconds(10))
+    #expect(try old.leader().run(Weigh<FirstCard>()) == 7 && new.isLeader)
+  }
+
+  @Test func `a command that follows the new version's first write at once waits for the takeover`() async throws {
+    let rollout = Rollout(seed: 4)
+    let number = try #require(rollout.cluster.instances.firstIndex { !$0.isLeader })
+    try rollout.deploy(SplitCard.self, to: number)
+    let new = rollout.cluster.instances[number]
+    try await new.transaction { try SplitCard.change($0, kind: 2, board: 1, id: 1, label: "a") }
+    #expect(try new.leader().run(Weigh<SplitCard>()) == 5 && new.isLeader)
+  }
+
+  @Test func `the role stays where it is if neither of two versions reads all that the other does`() throws {
+    struct OldBoard: Codable { var id: Int }
+    struct NewBoard: Record, Versioned {
+      static let collectionName = "board"
+      static let version = 2
+      var id: Int
+      init(migrating old: OldBoard) { id = old.id }
+    }
+    let cluster = SimulatedCluster(seed: 5, instances: 3)
+    let leader = try #require(cluster.instances.first { $0.isLeader })
+    _ = leader.collection(SplitCard.self)
+    for instance in cluster.instances where !instance.isLeader { _ = instance.collection(NewBoard.self) }
+    cluster.run(for: .seconds(5))
+    #expect(leader.isLeader)
   }
 }

@@ -1,19 +1,7 @@
 package import TernEngine
 internal import TernNode
 
-/// The kind of connection that a forwarded request needs.
-package enum LeaderLinkKind: Hashable, Sendable {
-  /// The leader's own default.
-  case plain
-  /// `CLIENT DURABILITY async`.
-  case asynchronous
-  /// `CLIENT DURABILITY quorum`. A leader that does not support it gets no request.
-  case quorum
-  /// For a single request, followed by a wait for the disk. If the leader has no append-only file, or never syncs it, nothing is sent.
-  case disk
-}
-
-/// The connections to the present leader and to former ones. Used on the main loop.
+/// A program's connections to a primary without a relay, such as a Redis or an earlier release, and to former ones. Used on the main loop.
 ///
 /// A request whose caller has given up may still arrive. It must not overwrite what the caller writes next. On the same connection it cannot;
 /// before another one is used, a new generation of connections supersedes all earlier ones (`Origin`).
@@ -21,7 +9,7 @@ final class LeaderLinks: @unchecked Sendable {
   /// Requests with the same target share a connection.
   private struct Target: Hashable {
     let address: ServerAddress
-    let kind: LeaderLinkKind
+    let kind: ForwardedCommands.Durability
     let database: Int
   }
 
@@ -49,7 +37,9 @@ final class LeaderLinks: @unchecked Sendable {
   var isEmpty: Bool { links.isEmpty && leaving.isEmpty }
 
   /// Returns the connection on which the request must be sent; nil if the node is stopping.
-  func link(for request: LinkRequest, _ host: NodeHost, _ address: ServerAddress, _ kind: LeaderLinkKind, _ database: Int) -> ServerLink? {
+  func link(for request: LinkRequest, _ host: NodeHost, _ address: ServerAddress, _ kind: ForwardedCommands.Durability, _ database: Int)
+    -> ServerLink?
+  {
     guard !isClosed else { return nil }
     let target = Target(address: address, kind: kind, database: database)
     let now: Int64 = host.clock.monotonicNanoseconds()
@@ -72,7 +62,7 @@ final class LeaderLinks: @unchecked Sendable {
   }
 
   private func connection(to target: Target, _ host: NodeHost) -> ServerLink {
-    let (address, kind): (ServerAddress, LeaderLinkKind) = (target.address, target.kind)
+    let (address, kind): (ServerAddress, ForwardedCommands.Durability) = (target.address, target.kind)
     if kind != .disk, let link = links[target], !link.isOver { return link }
     leaving.removeAll(where: \.link.isOver)
     // Links to former leaders.
@@ -150,16 +140,11 @@ final class LeaderLinks: @unchecked Sendable {
 
 extension NodeHost {
   /// Sends commands to another node over a shared connection, and returns their replies. `completion` is called once, on any thread.
-  ///
-  /// - Parameters:
-  ///   - bytes: the encoded commands
-  ///   - replies: the number of commands
-  ///   - database: the database to select; nothing is sent to a node that does not have it
   package func forward(
-    _ bytes: [UInt8], replies: Int, to name: String, _ port: Int, _ kind: LeaderLinkKind, database: Int, withinMilliseconds limit: Int64,
+    _ commands: ForwardedCommands, to address: ServerAddress, withinMilliseconds limit: Int64,
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
   ) -> LinkRequest {
-    let request = LinkRequest(bytes, replies: replies, completion)
+    let request = LinkRequest(commands.bytes, replies: commands.count, completion)
     let stopped = companions.hasStopped
     guard !stopped else {
       request.finish(.failure(.notSent("the node is stopping")))
@@ -167,7 +152,7 @@ extension NodeHost {
     }
     mainLoop.execute { [self] in
       guard !request.isOver else { return }
-      guard let link = effects.leaderLinks.link(for: request, self, ServerAddress(host: name, port: port), kind, database) else {
+      guard let link = effects.leaderLinks.link(for: request, self, address, commands.durability, commands.database) else {
         return request.finish(.failure(.notSent("the node is stopping")))
       }
       link.send(request, withinMilliseconds: limit, else: "the leader at \(link.address) did not answer in time")

@@ -148,6 +148,13 @@ package final class NodeHost: @unchecked Sendable {
     mainLoop.execute { self.effects.drain() }
   }
 
+  /// Passes a call of the program to the relay. The main loop sends all that have arrived by its next turn together.
+  package func relay(_ call: ProgramCall) {
+    lock.lock()
+    core.relay?.begin(call)
+    if isDrainScheduled || !call.isUnderWay { lock.unlock() } else { leaveAndDrain() }
+  }
+
   /// Like `leave`, after commands of clients. Their replies must follow their effects: a client that has its answer from CONFIG SET relies
   /// on the setting. So other loops wait here for the main loop. They need not wait for the stream to replicas, which most writes have.
   func leaveBeforeReplies(on loop: ClientLoop) {

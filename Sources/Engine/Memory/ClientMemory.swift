@@ -1,6 +1,6 @@
 /// The number of connections of each kind, for INFO.
 struct ClientSums {
-  /// Replicas, the primary's link and loaders, which INFO does not count as clients.
+  /// Replicas, the primary's link, loaders and the calls of followers' programs, which INFO does not count as clients.
   var nodeLinks = 0
   var inputBytesMax = 0
   var outputBytesMax = 0
@@ -10,7 +10,7 @@ struct ClientSums {
   var watching = 0
 
   mutating func add(_ session: Session) {
-    guard session.gates.isDisjoint(with: [.loader, .primaryLink, .replica]) else {
+    guard session.gates.isDisjoint(with: [.loader, .primaryLink, .replica, .program]) else {
       nodeLinks += 1
       return
     }

@@ -47,6 +47,8 @@ package final class Deferral {
   package var watches: Bool = false
   /// The first command follows CLIENT REPLY SKIP.
   package var isMuted: Bool = false
+  /// `run` must not begin unless the leader can wait for its disk.
+  package var needsDisk: Bool = false
   /// Further commands may join `run`.
   var isOpen: Bool = false
   /// The leader has this session's watches.

@@ -180,6 +180,8 @@ package struct Routing {
 
   /// A member vouches for the names of its clients' users. That must not give it the leader's administration.
   func refusal(ofForwarded call: Call) -> CommandError? {
+    // A program's calls run as the member's own user.
+    guard !call.session.gates.contains(.program) else { return nil }
     let flags: CommandFlags = call.command.pointee.flags
     if Self.joinsRun(flags.subtracting(.blocking)) {
       return rules.writes ? nil : CommandError("READONLY The leader does not have 'tern-forward yes'.")

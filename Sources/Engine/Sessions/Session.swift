@@ -55,6 +55,8 @@ package final class Session {
     static let signsWrites: Self = Self(rawValue: 1 << 26)
     /// It has connected beyond `maxclients`: see `SurplusSession`.
     package static let surplus: Self = Self(rawValue: 1 << 27)
+    /// It carries calls of a follower's program, there or on the leader, and does not count as a client.
+    package static let program: Self = Self(rawValue: 1 << 28)
     /// The commands of such sessions need `Tracking.beginSpecial`.
     static let special: Self = [.tracking, .noTouch, .signsWrites]
   }
@@ -184,7 +186,7 @@ package final class Session {
     set { hot.pointee.isOnFlushList = newValue }
   }
 
-  init(id: Int64, address: String, localAddress: String, now: Int64) {
+  package init(id: Int64, address: String, localAddress: String, now: Int64) {
     self.id = id
     self.address = address
     self.localAddress = localAddress

@@ -122,6 +122,8 @@ extension NodeCore {
 extension NodeCore: FollowerContext, LeaderContext {
   var runID: String { process.identity.runID }
   var streamLink: Int { upstream.link }
+  var isSyncing: Bool { upstream.isSyncing }
+  var isReady: Bool { status.unreadiness(isStrict: false) == nil }
   var isStopping: Bool { shutdown.isUnderWay }
 
   func confirmPosition(_ completion: @escaping (_ position: [Int64], _ isCommitted: Bool) -> Void) {

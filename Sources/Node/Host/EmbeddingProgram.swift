@@ -8,6 +8,8 @@ package struct EmbeddingProgram {
   var libraries = HostLibraries()
   /// What the library keeps about the transactions of the cluster's instances.
   package var referee: AnyObject?
+  /// The versions of its collections, except for those with version 1.
+  package var versions: [String: Int] = [:]
 
   /// The program may return to a place in the log, so the log must be written even if nothing else needs it.
   var needsLog: Bool { feeds.isUsed || positions.isUsed }

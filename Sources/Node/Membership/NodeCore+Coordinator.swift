@@ -174,7 +174,7 @@ extension NodeCore {
   }
 
   @discardableResult
-  private func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool {
+  func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool {
     let refusal: String? =
       if let coordination { coordination.coordinator.handOver(to: name) } else { "the sentinels hold the elections: use SENTINEL FAILOVER" }
     if let refusal {

@@ -53,15 +53,31 @@ final class HeldReads: NodePart {
     if output.isWaiting { holding.keepOpenWhileHeld(session) }
   }
 
+  /// For a read of the embedding program, which has seen the log up to `offset`.
+  func wait(for offset: Int64, _ completion: @escaping (WriteOutcome) -> Void) {
+    queue.append(.write(completion), offset: offset, since: steadyTime)
+  }
+
   /// The log is committed up to `offset`. That may be under a later leader, if it has continued this node's log.
   func release(upTo offset: Int64) {
-    while case .output(let session, _)? = queue.next(upTo: offset) { holding.release(session, upTo: offset) }
+    while let item: HoldQueue.Item = queue.next(upTo: offset) {
+      switch item {
+      case .output(let session, _): holding.release(session, upTo: offset)
+      case .write(let completion): completion(.durable)
+      case .done: break
+      }
+    }
   }
 
   /// Replaces the replies that have waited since `time` by errors.
   func expire(since time: Int64) {
-    while queue.oldest ?? .max <= time, case .output(let session, let part)? = queue.next(upTo: .max) {
-      holding.fail(part, of: session, "NOLEADER no leader has confirmed the data that were read; try again")
+    while queue.oldest ?? .max <= time, let item: HoldQueue.Item = queue.next(upTo: .max) {
+      let line: String = "NOLEADER no leader has confirmed the data that were read; try again"
+      switch item {
+      case .output(let session, let part): holding.fail(part, of: session, line)
+      case .write(let completion): completion(.uncertain(line))
+      case .done: break
+      }
     }
   }
 }

@@ -3,23 +3,26 @@ internal import TernEngine
 /// Lets a follower answer every client (rule 14). It has one connection to its leader besides the stream, for all of its clients:
 ///
 ///     REPLCONF TERN-FROM run number                      ◀─ +OK: see `Origin`
-///     REPLCONF TERN-RELAY                                ◀─ +OK
+///     REPLCONF TERN-RELAY                                ◀─ +OK programs
 ///     REPLCONF TERN-READ                                 ◀─ [position, epoch, end of the data, end of the log, time] or [noPosition]
 ///     REPLCONF TERN-RUN client database flags user address bytes…
 ///                                                        ◀─ [output, client, database, bytes] …, [retry, client] or [lost, client]
 ///     REPLCONF TERN-END client
 ///     REPLCONF TERN-LIMITS client rules                  the rights of its user on the follower
 ///     REPLCONF TERN-LISTEN client kind name 0|1          a subscription ends or begins
+///     REPLCONF TERN-VERSIONS member (collection version)…  see `Takeover`
 ///     REPLCONF TERN-PING number time                     ◀─ [pong, number, that time, the leader's time]
 ///                                                        ◀─ [beat] or [superseded, runs], unasked
 ///
-/// The leader keeps a session for each client, so transactions, WATCH and blocking commands are those of the engine.
+/// The leader keeps a session for each client, so transactions, WATCH and blocking commands are those of the engine. Each call of
+/// the follower's program is such a client (`ProgramCall`).
 ///
 /// Both ends send a sign of life at every tick, and count the ticks without one. The leader stops serving a silent link before the follower
 /// gives it up, so a client that has got UNCERTAIN for BLPOP takes no later element. A pause of a process does not count as silence.
 ///
-/// Earlier releases refuse TERN-FROM, and know neither the last three requests nor signs of life.
-final class Relay: NodePart {
+/// Earlier releases answer TERN-RELAY with a plain OK, and know neither programs nor TERN-VERSIONS. The first ones also refuse TERN-FROM, and
+/// know neither the last four requests nor signs of life.
+package final class Relay: NodePart {
   enum Frame: Int64 {
     case position = 1
     /// The follower needs a new link.
@@ -34,6 +37,8 @@ final class Relay: NodePart {
     case beat
     /// The link takes no more commands. Only so many TERN-RUN have arrived, and later ones will never be executed.
     case superseded
+    /// A program's call has not run, for the reason that follows.
+    case refused
   }
 
   /// The letters in the flags of TERN-RUN, after the version of the protocol.
@@ -42,8 +47,12 @@ final class Relay: NodePart {
     static let hasWatches: UInt8 = UInt8(ascii: "w")
     static let isNoTouch: UInt8 = UInt8(ascii: "t")
     static let isNoLoop: UInt8 = UInt8(ascii: "n")
+    /// It runs with the rights of the link's own user.
+    static let isProgram: UInt8 = UInt8(ascii: "p")
+    static let needsDisk: UInt8 = UInt8(ascii: "d")
   }
 
+  static let greeting: String = "OK programs"
   static let endlessWait: String = "relay-blocking"
   /// The message on this channel is `run client`: see `Session.signature`.
   static let writerChannel: String = "__tern:writer"
@@ -67,6 +76,17 @@ final class Relay: NodePart {
     follower.forwardsWrites = configuration.membership.forwards
     silentTicksMax = max(configuration.electionTimeout, configuration.ternLease, 600) / Int(Self.tickMilliseconds)
   }
+
+  // MARK: the embedding program
+
+  /// Whether the program's calls go through the relay while this node follows.
+  package var carriesProgram: Bool { follower.carriesProgram }
+
+  /// The driver must take the node's effects afterwards.
+  package func begin(_ call: ProgramCall) { follower.begin(call) }
+  package func giveUp(_ call: ProgramCall, _ reason: String) { follower.giveUp(call, reason) }
+
+  // MARK: events
 
   /// Called after each event.
   ///

@@ -13,29 +13,35 @@ protocol FollowerContext: AnyObject {
   var isConnectedToPrimary: Bool { get }
   /// `UpstreamMachine.link`
   var streamLink: Int { get }
+  var isSyncing: Bool { get }
+  /// As for TERN READY.
+  var isReady: Bool { get }
+  var program: EmbeddingProgram { get }
+  func includes(_ position: HistoryPosition) -> Bool
 }
 
 /// The follower's end of the relay. It blocks sessions whose commands wait for the leader, and forwards their writes.
+/// The embedding program's calls are such sessions, too.
 ///
 /// Reads are linearizable (rule 14). A read runs when the log has reached a position that the leader has named after its arrival. A
 /// follower applies writes before they are committed, so the reply may have to wait for a later position.
 final class RelayFollower<Member: FollowerContext>: NodePart {
-  private unowned(unsafe) let member: Member
+  unowned(unsafe) let member: Member
   private let holding: Holding
   private let subscribers: SubscriberReports
+  let program: ProgramCalls
   var memberLogin: [[UInt8]]?
   var forwardsWrites: Bool = false
   /// The present one comes last, if there is one. The others only wait for their last replies.
-  private var links: [RelayLink] = []
+  private(set) var links: [RelayLink] = []
   private var nextLink: Int = -1
   /// The earliest times for the next link, with and without clients that wait for it.
   private var opensAt: (urgent: Int64, idle: Int64) = (.min, .min)
-  /// The link of the stream whose leader does not relay: it is of an earlier release, or refuses this member.
-  private var refusedStream: Int?
-  /// The link of the stream for which a failure of the relay was logged.
-  private var loggedStream: Int?
+  /// The links of two streams: the one whose leader does not relay, because it is of an earlier release or refuses this member, and the one
+  /// for which a failure of the relay was logged.
+  private(set) var streams: (refused: Int?, logged: Int?)
   /// Blocked sessions for which nothing has been sent.
-  private var waiting: [Session] = []
+  var waiting: [Session] = []
   /// Replies that have seen more of the log than `confirmed`.
   let held: HeldReads
   /// The present leader has committed all data up to here.
@@ -47,6 +53,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   init(_ member: Member, _ holding: Holding) {
     (self.member, self.holding) = (member, holding)
     (held, subscribers) = (HeldReads(holding), SubscriberReports(holding))
+    program = ProgramCalls(holding.engine, holding.effects)
     super.init(holding.engine, holding.effects)
   }
 
@@ -57,17 +64,21 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
     !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit || member.isConnectedToPrimary
+      || !program.isEmpty
   }
+  /// During a full sync, clients wait for its end, but the program can already write.
+  private var needsLink: Bool { member.isConnectedToPrimary || member.isSyncing && !program.isEmpty }
   /// By the steady clock.
   var nextDeadline: Int64? {
-    current == nil && !waiting.isEmpty && member.isConnectedToPrimary ? max(opensAt.urgent, steadyTime + 1) : nil
+    guard current == nil, !waiting.isEmpty, needsLink else { return program.nextDeadline }
+    return min(max(opensAt.urgent, steadyTime + 1), program.nextDeadline ?? .max)
   }
   private func timeout(at clock: Int64) -> Int64 { member.quorum?.timeout(at: clock) ?? 0 }
 
-  private func plants(_ plant: Plant) -> Bool { member.quorum?.plants.has(plant) ?? false }
+  func plants(_ plant: Plant) -> Bool { member.quorum?.plants.has(plant) ?? false }
 
   func updateDeferralRules() {
-    let isRefused: Bool = refusedStream == member.streamLink
+    let isRefused: Bool = streams.refused == member.streamLink
     engine.deferring.writes = forwardsWrites && (!isRefused || member.leads)
     engine.deferring.reads = !isRefused && (engine.deferring.writes || member.isConnectedToPrimary)
   }
@@ -89,10 +100,12 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   func serveDeferred() {
     reviewLinks()
+    endOverdueCalls()
     if holdsMessages { holding.release(upTo: committed) }
     if let link = current {
       while let batch = link.catchingUp.first, batch.offset <= engine.log.endOffset || plants(.readsBehindLeader) {
         link.catchingUp.removeFirst()
+        program.freshAt = batch.askedAt
         for session in batch.readers { replay(session, with: .confirmed) }
         counts.reads += batch.readers.count
       }
@@ -114,15 +127,21 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     deferral.since = since
     let isOutdated: Bool = deferral.kind == .transaction && session.gates.contains(.watchBroken)
     if deferral.kind == .rest || isOutdated || !engine.gates.contains(.notLeader) { return replay(session, with: []) }
+    let isProgram: Bool = session.gates.contains(.program)
     // CLIENT PAUSE on this member holds back its clients, and does not count as waiting for a leader.
-    if engine.gates.contains(.paused), engine.pause.isOn(.client), engine.pause.allCommands || deferral.kind != .read && deferral.writes {
+    if engine.gates.contains(.paused), !isProgram, engine.pause.isOn(.client),
+      engine.pause.allCommands || deferral.kind != .read && deferral.writes
+    {
       deferral.since = nil
       return waiting.append(session)
     }
-    if !engine.deferring.reads || clock - since > timeout(at: clock) {
+    guard isProgram ? carriesProgram : engine.deferring.reads, clock - since <= timeout(at: clock) else {
       return replay(session, with: .undeferred)
     }
-    guard deferral.kind != .read, let link = current, link.phase == .ready else { return waiting.append(session) }
+    guard deferral.kind != .read, let link = current, link.phase == .ready, isProgram || member.isConnectedToPrimary else {
+      return waiting.append(session)
+    }
+    if isProgram { reportVersions(on: link) }
     link.forward(session, deferral, engine)
     counts.forwards += deferral.count
   }
@@ -139,6 +158,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// Executes the session's deferred commands, until one of them must wait.
   private func replay(_ session: Session, with gates: Session.Gates) {
     guard let deferral = session.deferral, !session.gates.contains(.closing) else { return }
+    if session.gates.contains(.program) { return resumeProgram(session, deferral, with: gates) }
     invariant(session.neededBytes == 0, "deferred commands meet the parser's state of a later request")
     invariant(links.allSatisfy { $0.runs[session.id] == nil }, "a client's commands run while the leader has earlier ones")
     let bytes: [UInt8] = deferral.take()
@@ -176,7 +196,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   /// One question is open at a time. All reads that arrive meanwhile share the next.
   private func askPosition(_ link: RelayLink) {
-    guard link.question == nil else { return }
+    guard link.question == nil, member.isConnectedToPrimary else { return }
     let readers: [Session] = waiting.filter { $0.deferral?.kind == .read }
     guard !readers.isEmpty || awaitsCommit else { return }
     waiting.removeAll { $0.deferral?.kind == .read }
@@ -195,7 +215,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     }
     confirmed = max(confirmed, logEnd)
     held.release(upTo: logEnd)
-    if !question.readers.isEmpty { link.catchingUp.append((dataEnd, question.readers)) }
+    if !question.readers.isEmpty { link.catchingUp.append((dataEnd, question.readers, question.at)) }
   }
 
   /// Holds the replies of reads that have seen more than is known to be committed.
@@ -229,7 +249,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   // MARK: the link
 
   private func openLink() {
-    guard member.isConnectedToPrimary, !member.isMixed, refusedStream != member.streamLink, let leader = member.primaryEndpoint,
+    guard needsLink, !member.isMixed, streams.refused != member.streamLink, let leader = member.primaryEndpoint,
       steadyTime >= (waiting.isEmpty && !awaitsCommit ? opensAt.idle : opensAt.urgent)
     else { return }
     links.append(RelayLink(id: nextLink, stream: member.streamLink))
@@ -243,7 +263,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let clock: Int64 = steadyTime
     let timeout: Int64 = timeout(at: clock)
     if let link = current,
-      !member.isConnectedToPrimary || link.stream != member.streamLink || clock - (link.question?.at ?? clock) > timeout
+      !member.isConnectedToPrimary && !member.isSyncing || link.stream != member.streamLink
+        || clock - (link.question?.at ?? clock) > timeout
     {
       retire(link)
     }
@@ -254,6 +275,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// Sends a sign of life, and gives up silent links. If the whole leader is silent, an election decides whether to wait for it.
   func tick(hasStreamMoved: Bool, silentTicksMax: Int) {
     let timeout: Int64 = timeout(at: steadyTime)
+    if let link = current, link.phase == .ready { reportVersions(on: link) }
     for link in links {
       link.silence.ticks += 1
       if hasStreamMoved { link.silence.besideStream += 1 }
@@ -324,8 +346,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       // A long reply is under way.
       if link.parser.bufferedByteCount > 0 { link.silence = RelayLink.Silence() }
     } catch {
-      if loggedStream != link.stream { log(.notice, "The leader does not relay the commands of this member's clients: \(error)") }
-      loggedStream = link.stream
+      if streams.logged != link.stream { log(.notice, "The leader does not relay the commands of this member's clients: \(error)") }
+      streams.logged = link.stream
       close(link)
       opensAt.urgent = steadyTime + 50
     }
@@ -338,7 +360,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       if ["NOLEADER", "LOADING", "BUSY", "ERR max number"].contains(where: { text.hasPrefix($0) }) { throw .init(text) }
       guard left == 1 else {
         // Other errors will not end before the stream does.
-        refusedStream = link.stream
+        streams.refused = link.stream
         updateDeferralRules()
         throw .init(text)
       }
@@ -347,6 +369,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     link.silence = RelayLink.Silence()
     link.phase = left > 0 ? .greeting(left) : .ready
     guard left == 0 else { return }
+    link.takesPrograms = reply.text == Relay.greeting
+    if !link.takesPrograms { program.refusedStream = link.stream }
     engine.deferring.subscribers = !link.isLegacy
     if link.isLegacy { subscribers.end(committed: committed) } else { subscribers.reportAll(on: link) }
   }
@@ -374,6 +398,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     case .noPosition: retire(link)
     case .output: takeOutput(fields.last?.bytes ?? [], of: try number(1), database: Int(try number(2)), link)
     case .lost: if fields.count > 2 { refuse(try number(1), on: link) } else { lose(try number(1), on: link) }
+    case .refused:
+      if let session = link.runs[try number(1)]?.session { endCall(of: session, failure: .refused(fields.last?.text ?? "")) }
     case .retry:
       retire(link)
       retry(try number(1), on: link)
@@ -403,7 +429,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
         at = end
       }
     }
-    engine.sessions.touch(run.session)
+    if !run.session.gates.contains(.program) { engine.sessions.touch(run.session) }
     guard run.missing == 0 else { return link.runs[client] = run }
     link.runs[client] = nil
     // The transaction may have had a SELECT.
@@ -420,6 +446,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if let session = engine.sessions[client] { loseWatches(of: session) }
     guard let run = link.runs.removeValue(forKey: client), let deferral = run.session.deferral else { return }
     guard deferral.writes || run.missing < deferral.count, !plants(.repeatsForwarded) else { return waiting.append(run.session) }
+    if run.session.gates.contains(.program) { return endCall(of: run.session, failure: .lost("the leader did not answer")) }
     for _ in 0..<run.missing where !deferral.isMuted {
       run.session.reply.error("UNCERTAIN the leader did not answer; the command may or may not have been applied")
       engine.statistics.noteError("UNCERTAIN")

@@ -6,6 +6,10 @@ protocol LeaderContext: AnyObject {
   var now: Int64 { get }
   var leads: Bool { get }
   var isStopping: Bool { get }
+  var diskRefusal: CommandError? { get }
+  var program: EmbeddingProgram { get }
+  /// Returns false if it is refused.
+  func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool
   /// Answers when everything that the leader has now is committed, and while no other leader can exist.
   func confirmPosition(_ completion: @escaping (_ position: [Int64], _ isCommitted: Bool) -> Void)
   func holdNewOutput()
@@ -53,7 +57,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       if carrier.isLegacy { engine.sessions.introduce(session, as: Origin(name: [], number: 0)) }
       // The replies of its clients are held before they get here.
       (session.isAsynchronous, session.name) = (true, Array("tern-relay".utf8))
-      call.reply.ok()
+      call.reply.simple(Relay.greeting)
       requests.append((carrier, request))
     default:
       guard let carrier = carriers[session.id] else { throw CommandError("ERR REPLCONF TERN-RELAY must come first") }
@@ -79,19 +83,35 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         carrier.users[client] = nil
         if let proxy = carrier.proxies[client] { close(proxy) }
       case .run(let run) where !member.leads || member.isStopping || carrier.isSuperseded: send(.retry, [run.client], to: carrier)
-      // In the engine's own pause, a change of the leader would answer it with an error.
-      case .run where engine.gates.contains(.paused): requests.append((carrier, request))
+      case .run(let run) where mustWait(run, carrier): requests.append((carrier, request))
       case .run(let run): begin(run, carrier)
       case .limits(let client, let limits):
         carrier.users[client] = limits.isEmpty ? nil : engine.access.foreignUser(limits: limits)
         guard let session = carrier.proxies[client]?.session, session.blocked != nil else { break }
         engine.routing.impersonate(session.user?.name, foreign: carrier.users[client], in: session)
       case .listen(let client, let kind, let name, let isSubscribed): listen(client, kind, name, isSubscribed, carrier)
+      case .versions(let takeover):
+        carrier.takeover = takeover
+        offerLeadership(to: carrier)
       case .ping(let number, let time):
         carrier.hasPinged = true
         send(.pong, [number, time, member.now], to: carrier)
       }
     }
+  }
+
+  private func mustWait(_ run: RelayRequest.Run, _ carrier: Carrier) -> Bool {
+    // In the engine's own pause, a change of the leader would answer it with an error, which only a program retries.
+    run.isProgram ? carrier.takeover?.holdsCalls(beside: member.program.versions) == true : engine.gates.contains(.paused)
+  }
+
+  private func offerLeadership(to carrier: Carrier) {
+    guard member.leads, !carrier.isSuperseded, let name: String = carrier.takeover?.successor(of: member.program.versions) else { return }
+    var hasBegun: Bool = false
+    hasBegun = member.handOver(to: name) { _ in if hasBegun { carrier.takeover?.end() } }
+    guard hasBegun else { return }
+    carrier.takeover?.begin()
+    log(.notice, "Handing over to \(name), which reads newer versions of the program's records")
   }
 
   private func send(_ frame: Relay.Frame, _ numbers: [Int64], bytes: [UInt8]? = nil, to carrier: Carrier) {
@@ -110,6 +130,8 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
   func tick(silentTicksMax: Int) {
     guard !carriers.isEmpty else { return }
     for carrier in carriersInOrder where carrier.hasPinged {
+      carrier.takeover?.tick()
+      offerLeadership(to: carrier)
       carrier.silentTicks = carrier.session.lastInteraction == carrier.heardAt ? carrier.silentTicks + 1 : 0
       carrier.heardAt = carrier.session.lastInteraction
       if carrier.silentTicks >= silentTicksMax { carrier.session.gates.insert(.superseded) }
@@ -128,6 +150,8 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       removeSubscribers(of: carrier)
       for (client, proxy) in carrier.proxies.sorted(by: { $0.key < $1.key }) {
         proxy.session.gates.insert(.superseded)
+        // A program's call waits for the disk after its write.
+        guard !proxy.session.gates.contains(.program) else { continue }
         switch proxy.session.blocked {
         case .keys?, .wait?:
           send(.retry, [client], to: carrier)
@@ -164,15 +188,19 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
 
   private func begin(_ run: RelayRequest.Run, _ carrier: Carrier) {
     let known: Proxy? = carrier.proxies[run.client]
-    if known == nil, clientLimit.isReached {
+    if run.isProgram, let refusal: CommandError = refusal(of: run) {
+      return send(.refused, [run.client], bytes: Array(refusal.line.utf8), to: carrier)
+    }
+    if known == nil, !run.isProgram, clientLimit.isReached {
       carrier.users[run.client] = nil
       engine.statistics.connectionsRejected += 1
       return send(.lost, [run.client, 1], to: carrier)
     }
-    let proxy: Proxy = known ?? openProxy(for: run.client, at: run.address, carrier)
+    let proxy: Proxy = known ?? openProxy(for: run, carrier)
     let session: Session = proxy.session
     invariant(proxy.rest.isEmpty && session.blocked == nil, "a follower sends a client's commands before the earlier ones are answered")
-    engine.routing.impersonate(run.user, foreign: carrier.users.isEmpty ? nil : carrier.users[run.client], in: session)
+    let user: [UInt8]? = session.gates.contains(.program) ? carrier.session.user?.name : run.user
+    engine.routing.impersonate(user, foreign: carrier.users.isEmpty ? nil : carrier.users[run.client], in: session)
     (session.databaseIndex, session.isAsynchronous) = (run.database, run.flags.contains(Relay.Flag.isAsynchronous))
     session.reply.isRESP3 = run.flags.first == UInt8(ascii: "3")
     if run.flags.contains(Relay.Flag.isNoTouch) { session.gates.insert(.noTouch) } else { session.gates.remove(.noTouch) }
@@ -188,13 +216,23 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     execute(proxy)
   }
 
-  private func openProxy(for client: Int64, at address: String, _ carrier: Carrier) -> Proxy {
+  private func refusal(of run: RelayRequest.Run) -> CommandError? {
+    guard run.database < engine.databaseCount else { return .databaseOutOfRange }
+    return run.flags.contains(Relay.Flag.needsDisk) ? member.diskRefusal : nil
+  }
+
+  private func openProxy(for run: RelayRequest.Run, _ carrier: Carrier) -> Proxy {
     let link: Session = carrier.session
-    let session: Session = engine.openSession(address: address.isEmpty ? link.address : address, localAddress: link.localAddress)
+    let session: Session = engine.openSession(address: run.address.isEmpty ? link.address : run.address, localAddress: link.localAddress)
     session.libraryName = Array("tern-forwarded".utf8)
-    let proxy: Proxy = Proxy(session, carrier: carrier, client: client)
+    if run.isProgram {
+      session.gates.insert(.program)
+      session.origin = link.origin
+      clientLimit.noteMember(session)
+    }
+    let proxy: Proxy = Proxy(session, carrier: carrier, client: run.client)
     proxies[session.id] = proxy
-    carrier.proxies[client] = proxy
+    carrier.proxies[run.client] = proxy
     return proxy
   }
 
@@ -202,6 +240,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     guard proxies.removeValue(forKey: proxy.session.id) != nil else { return }
     proxy.carrier.proxies[proxy.client] = nil
     member.forgetWaits(of: proxy.session)
+    clientLimit.forget(proxy.session)
     engine.closeSession(proxy.session)
   }
 
@@ -263,6 +302,7 @@ private final class Carrier {
   /// The number of TERN-RUN that have arrived.
   var runCount: Int64 = 0
   var isWoundDown: Bool = false
+  var takeover: Takeover?
 
   init(_ session: Session, isLegacy: Bool) { (self.session, self.isLegacy) = (session, isLegacy) }
 

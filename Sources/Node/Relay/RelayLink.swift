@@ -34,13 +34,17 @@ final class RelayLink {
   var phase: Phase = .connecting
   /// The leader is of a release without TERN-FROM.
   var isLegacy: Bool = false
+  /// The leader knows `Relay.Flag.isProgram` and TERN-VERSIONS.
+  var takesPrograms: Bool = false
+  /// Those that the leader has been told.
+  var versions: [String: Int] = [:]
   var silence: Silence = Silence()
   var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
   var output: [UInt8] = []
   /// The readers for which the position was asked, and when; nil if no question is open.
   var question: (readers: [Session], at: Int64)?
   /// Readers that wait until the log has reached the position.
-  var catchingUp: [(offset: Int64, readers: [Session])] = []
+  var catchingUp: [(offset: Int64, readers: [Session], askedAt: Int64)] = []
   var runs: [Int64: Run] = [:]
   /// The clients for which the leader keeps a session, with the `User.limits` that it knows.
   var clients: [Int64: [UInt8]] = [:]
@@ -75,6 +79,8 @@ final class RelayLink {
     let bytes: [UInt8] = isTransaction ? engine.routing.encodedTransaction(of: session) : deferral.run
     var flags: [UInt8] = [session.reply.isRESP3 ? UInt8(ascii: "3") : UInt8(ascii: "2")]
     if session.isAsynchronous { flags.append(Relay.Flag.isAsynchronous) }
+    if session.gates.contains(.program) { flags.append(Relay.Flag.isProgram) }
+    if deferral.needsDisk { flags.append(Relay.Flag.needsDisk) }
     if deferral.watchesAtLeader { flags.append(Relay.Flag.hasWatches) }
     if session.gates.contains(.noTouch) { flags.append(Relay.Flag.isNoTouch) }
     if session.gates.contains(.tracking), session.tracking?.isNoLoop == true { flags.append(Relay.Flag.isNoLoop) }

@@ -11,6 +11,8 @@ enum RelayRequest {
     /// Empty unless the client is new.
     let address: String
     let bytes: [UInt8]
+
+    var isProgram: Bool { flags.contains(Relay.Flag.isProgram) }
   }
 
   case from(Origin)
@@ -21,6 +23,7 @@ enum RelayRequest {
   case limits(client: Int64, [UInt8])
   case listen(client: Int64, SubscriptionKind, name: [UInt8], isSubscribed: Bool)
   case ping(number: Int64, time: Int64)
+  case versions(Takeover)
 
   /// nil for other options of REPLCONF.
   init?(_ call: Call) throws(CommandError) {
@@ -29,7 +32,9 @@ enum RelayRequest {
     case 8... where call.is(1, "TERN-RUN"):
       var bytes: [UInt8] = call.bytes(7)
       for index in 8..<call.count { bytes += call[index].buffer }
-      let database: Int64 = try call.integer(3, in: 0...Int64(call.engine.databaseCount - 1), or: .databaseOutOfRange)
+      // A program's call gets an error of its own.
+      let databases: Int = call[4].buffer.contains(Relay.Flag.isProgram) ? .max : call.engine.databaseCount
+      let database: Int64 = try call.integer(3, in: 0...Int64(databases - 1), or: .databaseOutOfRange)
       self = .run(
         Run(
           client: try call.integer(2, in: 0...Int64.max, or: .notInteger), database: Int(database), flags: call.bytes(4),
@@ -43,6 +48,11 @@ enum RelayRequest {
     case 6 where call.is(1, "TERN-LISTEN"):
       guard let kind = SubscriptionKind(rawValue: try number(3)) else { throw .syntax }
       self = .listen(client: try number(2), kind, name: call.bytes(4), isSubscribed: try number(5) != 0)
+    case 3... where call.is(1, "TERN-VERSIONS"):
+      guard !call.count.isMultiple(of: 2) else { throw .syntax }
+      var versions: [String: Int] = [:]
+      for index in stride(from: 3, to: call.count, by: 2) { versions[call.text(index)] = Int(try number(index + 1)) }
+      self = .versions(Takeover(by: printable(call.bytes(2)), versions: versions))
     default: return nil
     }
   }

@@ -53,7 +53,7 @@ extension ClientCommands {
   }
 
   static func kill(_ call: Call) throws(CommandError) {
-    let candidates = call.engine.sessions.inOrder.filter { $0.gates.isDisjoint(with: [.loader, .closing]) }
+    let candidates = call.engine.sessions.inOrder.filter { $0.gates.isDisjoint(with: [.loader, .program, .closing]) }
     // The form before Redis 2.8.12: an address, which may be the caller's own.
     if call.count == 3 {
       let address = call.text(2)

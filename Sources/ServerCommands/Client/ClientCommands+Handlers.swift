@@ -33,14 +33,14 @@ extension ClientCommands {
   static func list(_ call: Call) throws(CommandError) {
     let engine = call.engine
     var shown: [Session] = []
-    func all() -> [Session] { engine.sessions.inOrder.filter { !$0.gates.contains(.loader) } }
+    func all() -> [Session] { engine.sessions.inOrder.filter { $0.gates.isDisjoint(with: [.loader, .program]) } }
     if call.count == 4, call.is(2, "TYPE") {
       let type = try ClientType(call, 3)
       shown = all().filter { ClientType($0) == type }
     } else if call.count > 3, call.is(2, "ID") {
       var ids: [Int64] = []
       for i in 3..<call.count { ids.append(try call.integer(i, or: CommandError("ERR Invalid client ID"))) }
-      shown = ids.compactMap { engine.sessions[$0] }.filter { !$0.gates.contains(.loader) }
+      shown = ids.compactMap { engine.sessions[$0] }.filter { $0.gates.isDisjoint(with: [.loader, .program]) }
     } else if call.count == 2 {
       shown = all()
     } else {

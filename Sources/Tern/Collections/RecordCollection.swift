@@ -1,6 +1,7 @@
 internal import Synchronization
 internal import TernEngine
 internal import TernIndex
+internal import TernNode
 
 extension KeyspaceTransacting {
   /// The records of a type. This declares its indexes on this node, so call it on every instance, before the node starts or later, and keep
@@ -39,10 +40,13 @@ public struct RecordCollection<Value: Record>: Sendable {
   package init(leader: any KeyspaceLeading, host: (any RecordHost)?) {
     (self.leader, instance, database) = (leader, host, (leader as? any NodeLeading)?.database ?? 0)
     let checksName: Bool = host?.mixesVersions == false
-    host?.declare(ObjectIdentifier(Value.self), commands: [PutRecord.self, VersionOffer.self]) { [schema, state] engine in
+    host?.declare(ObjectIdentifier(Value.self), commands: [PutRecord.self]) { [schema, state] engine in
       do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return state.refuse(error) }
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
+      if schema.version > 1 {
+        (engine.delegate as? NodeCore)?.program.versions.merge([schema.layout.name: schema.version], uniquingKeysWith: max)
+      }
     }
   }
 

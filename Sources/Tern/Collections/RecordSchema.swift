@@ -9,7 +9,6 @@ protocol NamedSchema: DocumentSchema {
   /// The same on two instances if their indexes have the same entries, as far as declarations tell.
   var fingerprint: Int64 { get }
   /// The newest that it reads.
-  var version: Int { get }
 
   /// Its records that refer to one of any collection.
   func referrers(to target: RecordAddress, in db: borrowing Reader) throws -> [(record: RecordAddress, rule: RecordRemovalRule)]

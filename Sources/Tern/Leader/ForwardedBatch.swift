@@ -3,12 +3,12 @@ package import TernEngine
 internal import TernNode
 
 /// Commands that are sent to the leader: their encoding, and the meaning of its replies.
-struct ForwardedBatch {
+package struct ForwardedBatch: Sendable {
   let commands: [KeyspaceRequest]
   /// At least one command writes, so the batch must not be sent again if it was not answered.
-  let writes: Bool
-  var isTransaction = false
-  var wantsToken = false
+  package let writes: Bool
+  package var isTransaction = false
+  package var wantsToken = false
   var isDisk = false
   /// The leader runs it at most once, even if it is sent several times.
   var isRepeatable = false
@@ -18,16 +18,21 @@ struct ForwardedBatch {
   var isAsking = false
   /// The leader is asked to report whether failed scripts have changed anything.
   let runsScripts: Bool
-  let invalid: TernError?
+  package let invalid: TernError?
 
-  struct Outcome {
-    var replies: [Result<Reply, TernError>]
-    var token: ConsistencyToken?
+  package struct Outcome: Sendable {
+    package var replies: [Result<Reply, TernError>]
+    package var token: ConsistencyToken?
+
+    package init(replies: [Result<Reply, TernError>], token: ConsistencyToken?) {
+      self.replies = replies
+      self.token = token
+    }
   }
 
   init(_ commands: [KeyspaceRequest], _ node: Node) { self.init(commands, node.host.commandTable) }
 
-  init(_ commands: [KeyspaceRequest], _ table: CommandTable) {
+  package init(_ commands: [KeyspaceRequest], _ table: CommandTable) {
     self.commands = commands
     var writes = false
     var waits = false
@@ -46,6 +51,28 @@ struct ForwardedBatch {
     runsScripts = commands.contains(where: \.runsWritingScript)
     // A blocking command would delay all others on the shared connection. Within EXEC, commands do not block.
     isTransaction = waits
+  }
+
+  /// A command of the program.
+  package init(_ command: some CustomCommand, once: OnceRecord?, _ table: CommandTable) throws {
+    let words: [Bytes] = try command.words()
+    self.init([KeyspaceRequest(words: once?.words(words) ?? words)], table)
+    isRepeatable = once != nil
+    if let invalid { throw invalid }
+  }
+
+  /// The result of a batch with one command of the program.
+  package func output<Command: CustomCommand>(of type: Command.Type, in outcome: Outcome) throws(TernError) -> LeaderAttempt<Command.Output>
+  {
+    switch outcome.replies.first {
+    case .success(let reply)?:
+      do { return .done(try CommandValue.output(Command.Output.self, in: reply, of: Command.name)) } catch {
+        throw error.after(write: true)
+      }
+    case .failure(let error)? where isRepeatable && error.mayPass: return .again(error.message)
+    case .failure(let error)?: throw TernError.unknownCommand(Command.name, answer: error)
+    case nil: throw TernError(.other, "the command gave no reply").after(write: true)
+    }
   }
 
   /// Whether a second run could have another result because of the first. That includes a cursor of a search, which would skip rows.
@@ -131,17 +158,6 @@ struct ForwardedBatch {
     return ConsistencyToken(info: text)
   }
 }
-
-/// How an attempt on the leader has ended.
-enum LeaderAttempt<Value> {
-  case done(Value)
-  /// Nothing was applied. Another attempt may succeed.
-  case again(String)
-  /// It may have been applied, and another attempt does no harm.
-  case unclear(String)
-}
-
-extension LeaderAttempt: Sendable where Value: Sendable {}
 
 /// Errors of a node that does not lead, or not yet. Nothing was applied.
 package enum NotLeading {

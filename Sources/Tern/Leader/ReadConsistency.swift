@@ -1,7 +1,7 @@
 internal import Synchronization
 internal import TernDrivers
 internal import TernEngine
-internal import TernNode
+package import TernNode
 
 /// How fresh a read must be; see ``Node/read(_:within:database:fileID:line:_:)``.
 public enum ReadConsistency: Hashable, Sendable {
@@ -18,6 +18,15 @@ public enum ReadConsistency: Hashable, Sendable {
   /// Everything up to a ``ConsistencyToken``, for instance your own writes, and perhaps writes that are not acknowledged yet. Sends
   /// nothing.
   case after(ConsistencyToken)
+
+  /// What a follower asks of its relay before it reads; nil if it needs no leader.
+  package var firstRequest: ProgramCall.Request? {
+    switch self {
+    case .local, .after: nil
+    case .atMost(let age): .catchUp(behind: age.wholeNanoseconds / 1_000_000)
+    case .leader: .catchUp(behind: 0)
+    }
+  }
 }
 
 /// The leader's position when it was last asked.
@@ -69,7 +78,15 @@ extension Node {
   private nonisolated(nonsending) func fresh<Value: Sendable>(
     _ consistency: ReadConsistency, _ site: CallSite, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
   ) async throws -> Value? {
-    let (place, isQuorum) = try enterCoreTyped(refuses: false) { core in (core.leaderPlace, core.offersQuorum) }
+    let (place, isQuorum, isRelayed) = try enterCoreTyped(refuses: false) { core in
+      (core.leaderPlace, core.offersQuorum, core.relay?.carriesProgram == true)
+    }
+    if isRelayed, place != .here, let request: ProgramCall.Request = consistency.firstRequest {
+      try await relay(request, until: end)
+      let read: (value: Value, position: HistoryPosition) = try readExclusively(at: site) { (try body($0), $0.position) }
+      if consistency == .leader { try await relay(.commit(read.position), until: end) }
+      return read.value
+    }
     switch consistency {
     case .local: return nil
     case .after(let token):
@@ -109,6 +126,12 @@ extension Node {
     }
   }
 
+  private func relay(_ request: ProgramCall.Request, until end: ContinuousClock.Instant) async throws(TernError) {
+    let left: Int64 = max(1, (end - clock.now).wholeMilliseconds)
+    guard case .failure(let failure) = await PendingCall.relay(request, from: self, withinMilliseconds: left) else { return }
+    throw TernError(.unavailable, failure.reason)
+  }
+
   /// This node leads. The quorum, if there is one, must confirm that.
   private nonisolated(nonsending) func confirmed<Value: Sendable>(
     _ site: CallSite, _ isQuorum: Bool, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
@@ -121,7 +144,7 @@ extension Node {
     }
   }
 
-  /// The leader's position: at least everything that it had acknowledged when it was asked.
+  /// The position of a leader that is asked without the relay: at least everything that it had acknowledged when it was asked.
   func look(until end: ContinuousClock.Instant) async throws -> LeaderSight {
     let askedAt = host.clock.monotonicNanoseconds()
     let left = end - clock.now

@@ -107,11 +107,9 @@ extension Leader {
         }
       }
       return try outcome(failure)
-    } there: { host, port, end in
-      let (request, left): ([UInt8], Int64) = (
-        RESPCommand.encode(words: ["TERN"] + words), max(1, (end - node.clock.now).wholeMilliseconds)
-      )
-      switch await node.forward(request, replies: 1, to: host, port, .plain, database: 0, withinMilliseconds: left) {
+    } there: { route, end in
+      let request: ForwardedCommands = ForwardedCommands(RESPCommand.encode(words: ["TERN"] + words), count: 1)
+      switch await PendingCall.forward(request, route, from: node, withinMilliseconds: max(1, (end - node.clock.now).wholeMilliseconds)) {
       case .success(let replies): return try outcome(replies.first { $0.isError }?.text)
       case .failure(.notSent(let reason)): return .again(reason)
       case .failure(.refused(let line)): return try outcome(line)

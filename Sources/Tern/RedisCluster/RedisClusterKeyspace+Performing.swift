@@ -121,10 +121,10 @@ extension RedisClusterKeyspace {
   ) async -> (Result<[RESPValue], LeaderLinkFailure>, ServerAddress?) {
     let (bytes, count) = batch.encoded(diskMilliseconds: 0)
     let server = Mutex<ServerAddress?>(nil)
-    let call = ForwardedCall()
+    let call: FirstOutcome<Result<[RESPValue], LeaderLinkFailure>> = FirstOutcome()
     let outcome = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
-        call.begin(continuation)
+        call.resume(continuation)
         client.send(bytes, replies: count, to: target, withinMilliseconds: max(1, (end - .now).wholeMilliseconds)) { outcome, address in
           server.withLock { $0 = address }
           call.finish(outcome)

@@ -21,14 +21,12 @@ extension Leader {
   public func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
     let record = RecordReference(try node.commands.record(of: Command.self))
     let database = self.database
-    var offers: Int = 0
     return try await attempt { end in
       try await here(isRepeatable: false, until: end) { [commands = node.commands] core in
         try command.perform(in: core.engine, database: database, record.pointer, for: commands)
       }
-    } there: { host, port, end in
-      let batch = ForwardedBatch([try KeyspaceRequest(command)], node)
-      return try await there(batch, host, port, until: end, Command.self, offers: &offers)
+    } there: { route, end in
+      try await there(command, once: nil, route, until: end)
     }
   }
 
@@ -49,18 +47,14 @@ extension Leader {
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
   ) async throws -> Command.Output {
     let record = RecordReference(try node.commands.record(of: Command.self))
-    let words = try ArgumentEncoder.words(of: command)
-    let once = try OnceRecord(id, lifetime: lifetime, words: words)
+    let once = try OnceRecord(id, lifetime: lifetime, words: try command.words())
     let database = self.database
-    var offers: Int = 0
     return try await attempt { end in
       try await here(isRepeatable: true, until: end) { [commands = node.commands] core in
         try command.perform(in: core.engine, database: database, record.pointer, for: commands, once)
       }
-    } there: { host, port, end in
-      var batch = ForwardedBatch([KeyspaceRequest(words: once.words(words))], node)
-      batch.isRepeatable = true
-      return try await there(batch, host, port, until: end, Command.self, offers: &offers)
+    } there: { route, end in
+      try await there(command, once: once, route, until: end)
     }
   }
 
@@ -85,32 +79,11 @@ extension Leader {
     }
   }
 
-  /// - Parameter offers: counts how often the call has made a `VersionOffer`.
   private func there<Command: CustomCommand>(
-    _ batch: ForwardedBatch, _ host: String, _ port: Int, until end: ContinuousClock.Instant, _ type: Command.Type, offers: inout Int
+    _ command: Command, once: OnceRecord?, _ route: Route, until end: ContinuousClock.Instant
   ) async throws -> LeaderAttempt<Command.Output> {
-    if let invalid = batch.invalid { throw invalid }
-    var batch = batch
-    batch.isDisk = durability == .disk
-    let attempt = try await node.withForwardSpan(batch, host, port) { try await there(batch, host, port, until: end) }
-    switch attempt {
-    case .again(let reason): return .again(reason)
-    case .unclear(let reason): return .unclear(reason)
-    case .done(let outcome):
-      switch outcome.replies.first {
-      case .success(let reply)?:
-        do throws(TernError) { return .done(try CommandValue.output(Command.Output.self, in: reply, of: Command.name)) } catch {
-          throw error.after(write: true)
-        }
-      case .failure(let error)? where batch.isRepeatable && error.mayPass: return .again(error.message)
-      case .failure(let error)? where error.code == .newerVersion && offers < VersionOffer.triesMax:
-        offers += 1
-        await node.leader(within: end - node.clock.now).takeOverIfNewer()
-        return .again(error.message)
-      case .failure(let error)?: throw TernError.unknownCommand(Command.name, answer: error)
-      case nil: throw TernError(.other, "the command gave no reply").after(write: true)
-      }
-    }
+    let batch: ForwardedBatch = try ForwardedBatch(command, once: once, node.host.commandTable)
+    return try await there(batch, route, until: end).flatMap { try batch.output(of: Command.self, in: $0) }
   }
 }
 

@@ -1,0 +1,60 @@
+/// How an attempt on the leader has ended.
+package enum LeaderAttempt<Value> {
+  case done(Value)
+  /// Nothing was applied. Another attempt may succeed.
+  case again(String)
+  /// It may have been applied, and another attempt does no harm.
+  case unclear(String)
+
+  package func flatMap<Other>(_ next: (Value) throws -> LeaderAttempt<Other>) rethrows -> LeaderAttempt<Other> {
+    switch self {
+    case .done(let value): try next(value)
+    case .again(let reason): .again(reason)
+    case .unclear(let reason): .unclear(reason)
+    }
+  }
+}
+
+extension LeaderAttempt: Sendable where Value: Sendable {}
+
+/// Decides whether a call on the leader is tried again, and when. A node and a simulated instance carry that out.
+package struct LeaderAttempts {
+  package enum Step<Value> {
+    case done(Value)
+    case pause(Duration)
+  }
+
+  /// In milliseconds. A leader that hands over is replaced within a few; a failover takes seconds.
+  private static let pauses: [Int64] = [2, 5, 10, 20, 50, 100]
+
+  private let limit: Duration
+  private var count: Int = 0
+  /// The error for giving up, once an attempt may have been applied.
+  package private(set) var doubt: TernError?
+
+  package init(within limit: Duration, database: Int) throws(TernError) {
+    // SELECT refuses these with another error.
+    guard database >= 0, database <= Int(Int32.max) else { throw TernError(.noSuchDatabase, "there is no database \(database)") }
+    self.limit = limit
+  }
+
+  /// - Throws: `unavailable` or `outcomeUnknown` if the time is over.
+  package mutating func step<Value>(after attempt: LeaderAttempt<Value>, timeLeft: @autoclosure () -> Duration) throws(TernError)
+    -> Step<Value>
+  {
+    let reason: String
+    switch attempt {
+    case .done(let value): return .done(value)
+    case .again(let why): reason = why
+    case .unclear(let why):
+      reason = why
+      doubt = TernError(.outcomeUnknown, why.hasPrefix("UNCERTAIN") ? why : "UNCERTAIN \(why); it may or may not have been applied")
+    }
+    let pause: Duration = .milliseconds(Self.pauses[min(count, Self.pauses.count - 1)])
+    count += 1
+    guard pause < timeLeft() else {
+      throw doubt ?? TernError(.unavailable, "no leader took it within \(limit), and nothing was applied: \(reason)")
+    }
+    return .pause(pause)
+  }
+}

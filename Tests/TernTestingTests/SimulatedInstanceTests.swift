@@ -1,0 +1,109 @@
+import Tern
+import TernNode
+import TernQuorum
+import TernSimulation
+import TernWire
+import TestSupport
+import Testing
+
+@testable import TernTesting
+
+/// The calls of a follower's program cross the simulated network, through the node's relay.
+@Suite(.timeLimit(.minutes(5))) struct SimulatedInstanceTests {
+  private func roles(_ cluster: SimulatedCluster) throws -> (leader: SimulatedInstance, follower: SimulatedInstance) {
+    (try #require(cluster.instances.first { $0.isLeader }), try #require(cluster.instances.last { !$0.isLeader }))
+  }
+
+  private func field(_ name: String, on instance: SimulatedInstance) throws -> String? {
+    InfoText(try instance.command("INFO", "everything").string ?? "")[name]
+  }
+
+  @Test func `writes and fresh reads are counted by the relay, and are no clients of the leader`() throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    let (leader, follower) = try roles(cluster)
+    let clients = try field("connected_clients", on: leader)
+    try leader.command("CONFIG", "SET", "maxclients", "1")
+    #expect(try follower.leader().run(.incr("n")) == 1)
+    #expect(try follower.read(.leader) { try $0.get("n", as: Int.self) } == 1)
+    #expect(try follower.read(.atMost(behind: .seconds(10))) { try $0.get("n", as: Int.self) } == 1)
+    #expect(try field("forwarded_commands", on: follower) == "1" && field("follower_reads", on: follower) == "1")
+    #expect(try field("connected_clients", on: leader) == clients)
+  }
+
+  @Test func `a leader runs nothing in a database that it lacks, or without the disk that is asked for`() throws {
+    let cluster = SimulatedCluster(seed: 2, instances: 3)
+    let (leader, follower) = try roles(cluster)
+    #expect { try follower.leader(database: 16).run(.incr("n")) } throws: { ($0 as? TernError)?.code == .noSuchDatabase }
+    #expect(try follower.leader(database: 3, durability: .disk).run(.incr("n")) == 1)
+    try leader.command("CONFIG", "SET", "appendfsync", "no")
+    #expect { try follower.leader(durability: .disk).run(.incr("n")) } throws: { ($0 as? TernError)?.code == .refused }
+    #expect(try follower.leader().run(.incr("n")) == 1)
+  }
+
+  @Test func `a write whose reply is late has an unknown outcome, and does not overtake the next`() throws {
+    let cluster = SimulatedCluster(seed: 3, instances: 3)
+    let (leader, follower) = try roles(cluster)
+    try cluster.setLag(.milliseconds(150), of: leader.name)
+    #expect { try follower.leader(within: .milliseconds(20)).run(.set("k", "old")) } throws: { ($0 as? TernError)?.code == .outcomeUnknown }
+    try cluster.setLag(.zero, of: leader.name)
+    try follower.leader().run(.set("k", "new"))
+    cluster.run(for: .seconds(2))
+    #expect(try cluster.get("k") == "new")
+  }
+
+  @Test func `insert and update are applied once if the leader fails before it answers`() async throws {
+    struct Visit: Record { var id: Int, count: Int }
+    let cluster = SimulatedCluster(seed: 4, instances: 3)
+    for round in 1...3 {
+      cluster.restartAll()
+      #expect(cluster.run(for: .seconds(30), untilSettled: true))
+      let follower = try roles(cluster).follower
+      let visits = follower.collection(Visit.self)
+      cluster.crashBeforeNextAcknowledgement()
+      switch round {
+      case 1: try await visits.insert(Visit(id: 1, count: 1))
+      case 2: try await visits.update(1) { $0.count += 1 }
+      default: try await follower.leader().update(Key<Visit>("visit:1")) { $0?.count += 1 }
+      }
+      #expect(try await visits.get(1, .leader)?.count == round && !cluster.crashesNext)
+    }
+  }
+
+  /// Counts on all instances under random faults. A linearizable read lies between the acknowledged increments and those that may have run.
+  private func violations(seed: UInt64, plants: QuorumPlants = []) -> [String] {
+    let cluster = SimulatedCluster(seed: seed, instances: 3)
+    for node in cluster.world.nodes {
+      node.plants = plants
+      node.core?.quorum?.plants = plants
+    }
+    cluster.sufferFaults(.mixed, for: .seconds(40))
+    var random = SplitMix64(seed: seed)
+    var (least, most, reads) = (0, 0, 0)
+    var found: [String] = []
+    let end = cluster.elapsed + .seconds(45)
+    while cluster.elapsed < end {
+      let instance = cluster.instances[Int.random(in: 0..<3, using: &random)]
+      let writes = Bool.random(using: &random)
+      do {
+        if writes { most += 1 }
+        let seen = try writes ? instance.leader().run(.incr("n")) : instance.read(.leader) { try $0.get("n", as: Int.self) ?? 0 }
+        if !(least + (writes ? 1 : 0)...most ~= seen) { found.append("\(instance.name) saw \(seen), not \(least) to \(most)") }
+        least = min(seen, most)
+        if !writes { reads += 1 }
+      } catch {
+        if writes, (error as? TernError)?.isOutcomeUnknown == false { most -= 1 }
+      }
+      cluster.run(for: .milliseconds(Int.random(in: 0..<30, using: &random)))
+    }
+    return found + (least > 10 && reads > 10 ? [] : ["only \(least) writes and \(reads) reads"])
+  }
+
+  @Test(arguments: testSeeds(1...3)) func `the calls of all instances are linearizable under faults`(seed: UInt64) {
+    #expect(violations(seed: seed) == [])
+  }
+
+  @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: [Plant.readsBehindLeader, .repeatsForwarded])
+  func `the test finds bugs that are planted in the relay`(plant: Plant) {
+    #expect((1...60).contains { violations(seed: $0, plants: [plant]).contains { $0.contains("saw") } })
+  }
+}
