@@ -173,6 +173,7 @@ private struct Weigh<Version: Card>: CustomCommand {
     #expect(try old.leader().run(Weigh<FirstCard>()) == 7)
 
     try cluster.crash(new.name)
+    cluster.run(for: .seconds(5))
     #expect { try old.leader().run(Weigh<FirstCard>()) } throws: { ($0 as? TernError)?.code == .newerVersion }
     cluster.restartAll()
     cluster.run(for: .seconds(10))

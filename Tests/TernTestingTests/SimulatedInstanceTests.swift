@@ -22,7 +22,7 @@ import Testing
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let (leader, follower) = try roles(cluster)
     let clients = try field("connected_clients", on: leader)
-    try leader.command("CONFIG", "SET", "maxclients", "1")
+    try cluster.running(leader.name).take(["CONFIG", "SET", "maxclients", "1"])
     #expect(try follower.leader().run(.incr("n")) == 1)
     #expect(try follower.read(.leader) { try $0.get("n", as: Int.self) } == 1)
     #expect(try follower.read(.atMost(behind: .seconds(10))) { try $0.get("n", as: Int.self) } == 1)
@@ -35,7 +35,7 @@ import Testing
     let (leader, follower) = try roles(cluster)
     #expect { try follower.leader(database: 16).run(.incr("n")) } throws: { ($0 as? TernError)?.code == .noSuchDatabase }
     #expect(try follower.leader(database: 3, durability: .disk).run(.incr("n")) == 1)
-    try leader.command("CONFIG", "SET", "appendfsync", "no")
+    try cluster.running(leader.name).take(["CONFIG", "SET", "appendfsync", "no"])
     #expect { try follower.leader(durability: .disk).run(.incr("n")) } throws: { ($0 as? TernError)?.code == .refused }
     #expect(try follower.leader().run(.incr("n")) == 1)
   }
@@ -44,9 +44,11 @@ import Testing
     let cluster = SimulatedCluster(seed: 3, instances: 3)
     let (leader, follower) = try roles(cluster)
     try cluster.setLag(.milliseconds(150), of: leader.name)
-    #expect { try follower.leader(within: .milliseconds(20)).run(.set("k", "old")) } throws: { ($0 as? TernError)?.code == .outcomeUnknown }
+    #expect { try follower.leader(within: .milliseconds(20)).run(.command("SET", "k", "old")) } throws: {
+      ($0 as? TernError)?.code == .outcomeUnknown
+    }
     try cluster.setLag(.zero, of: leader.name)
-    try follower.leader().run(.set("k", "new"))
+    try follower.leader().run(.command("SET", "k", "new"))
     cluster.run(for: .seconds(2))
     #expect(try cluster.get("k") == "new")
   }
