@@ -15,6 +15,7 @@ from typing import Any
 
 import redis
 import redis.asyncio
+import redis.cache
 from redis.utils import HIREDIS_AVAILABLE
 
 import differences
@@ -393,7 +394,6 @@ def scripts(r):
 def invalidations(_):
     if protocol == 2:
         return
-    # redis-py's own cache wants a server that says 7.4; the invalidations are the same.
     cached, other, dropped = connect(single_connection_client=True), connect(), []
     cached.connection._parser.set_invalidation_push_handler(dropped.append)
     assert cached.execute_command("CLIENT", "TRACKING", "ON") == b"OK"
@@ -412,6 +412,22 @@ def invalidations(_):
     while not dropped and time.time() < deadline:
         cached.ping()
     assert dropped == [[b"invalidate", [b"cached"]]], dropped
+    cached.close()
+    other.close()
+
+
+@part
+def client_side_cache(r):
+    # redis-py refuses it for a server before 7.4.
+    if protocol == 2 or r.info("server")["redis_version"].startswith(("7.0", "7.2")):
+        return
+    cached, other = connect(cache_config=redis.cache.CacheConfig()), connect()
+    other.set("kept", 1)
+    assert cached.get("kept") == b"1" and cached.get_cache().size == 1
+    other.set("kept", 2)
+    deadline = time.time() + 10
+    while cached.get("kept") != b"2":
+        assert time.time() < deadline
     cached.close()
     other.close()
 

@@ -267,6 +267,7 @@ class Models:
         class Order(redis_om.HashModel, index=True):
             email: str = redis_om.Field(index=True)
             total: float = redis_om.Field(index=True)
+            token: Optional[str] = redis_om.Field(None, expire=3600)
 
             class Meta:
                 database = client
@@ -276,7 +277,7 @@ class Models:
 
     def write(self, n):
         self.Customer(n=n, about=phrase(n), skills=["c++", "skill %d" % n], address=self.Address(city="São Paulo"), taste=embed(phrase(n))).save()
-        self.Order(email="user-%d@example.org" % n, total=n + 0.5).save()
+        self.Order(email="user-%d@example.org" % n, total=n + 0.5, token="t").save()
 
     def check(self, n):
         Customer, Order = self.Customer, self.Order
@@ -287,6 +288,8 @@ class Models:
     def finish(self, numbers):
         Customer, n = self.Customer, numbers[0]
         assert [customer.n for customer in Customer.find(Customer.n >= 0).sort_by("-n").all() if customer.n in numbers] == numbers[::-1]
+        order = self.Order.find(self.Order.email == "user-%d@example.org" % n).first()
+        assert 0 < order.db().httl(order.key(), "token")[0] <= 3600
         nearest = redis_om.KNNExpression(k=1, vector_field=Customer.taste, score_field=Customer.distance, reference_vector=packed(phrase(n)))
         assert [customer.n for customer in Customer.find(knn=nearest).all()] == [n]
         Customer.find(Customer.n == n).first().update(address__city="Oslo")

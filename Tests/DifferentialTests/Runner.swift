@@ -45,7 +45,7 @@ final class Runner {
     let before = try counters()
     for (i, step) in script.steps.enumerated() where !node.isBlocked(step.client) {
       index = i
-      if ReplyRule.reasonToLeaveOut(step) != nil { continue }
+      if ReplyRule.reasonToLeaveOut(step) != nil || BitRange.isMalformed(in: step.words) { continue }
       if try dependsOnInternals(step) { continue }
       // Blocking commands count and report their misses and hits at other times.
       if Self.isBlockingRead(step) {

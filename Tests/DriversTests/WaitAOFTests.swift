@@ -82,6 +82,8 @@ import Testing
     let node = try Self.node(nil, on: memoryDisk())
     #expect(try Self.answer(node, "WAITAOF", "1", "0", "0") == Self.disabled)
     #expect(try Self.answer(node, "WAITAOF", "0", "0", "0") == "*2\r\n:0\r\n:0\r\n")
+    // A script does not wait.
+    #expect(try Self.answer(node, "EVAL", "return redis.call('WAITAOF', 0, 1, 0)", "0") == "*2\r\n:0\r\n:0\r\n")
   }
 
   @Test func `waiting clients get an error when the file is switched off`() throws {
@@ -193,7 +195,7 @@ import Testing
   @Test func `it is in the table of commands`() throws {
     let node = try Self.node(nil, on: memoryDisk())
     let info = try #require(try Self.answer(node, "COMMAND", "INFO", "WAITAOF"))
-    let head = "$7\r\nwaitaof\r\n:4\r\n*1\r\n+noscript\r\n"
+    let head = "$7\r\nwaitaof\r\n:4\r\n*0\r\n"
     for part in [head, "+@connection", "+@slow", "request_policy:all_shards"] {
       #expect(info.contains(part), "\(part) in \(info)")
     }

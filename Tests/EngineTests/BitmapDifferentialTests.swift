@@ -1,3 +1,4 @@
+import TestSupport
 import Testing
 
 @testable import TernEngine
@@ -51,7 +52,19 @@ import Testing
     }
     if random.chance(40) { out.removeLast() }
     if random.chance(40) { out.append("extra") }
-    return words(out)
+    return BitRange.isMalformed(in: words(out)) ? next(&random) : words(out)
+  }
+
+  @Test(arguments: ["text", "list", "none"]) func `a range is checked whatever the key holds`(key: String) {
+    let server = ServerTestEngine()
+    let client = server.connect()
+    client.send("SET", "text", "abc")
+    client.send("RPUSH", "list", "a")
+    let notInteger = "ERR value is not an integer or out of range"
+    #expect(client.text("BITCOUNT", key, "x", "1") == notInteger && client.text("BITPOS", key, "1", "0", "y") == notInteger)
+    #expect(
+      client.text("BITCOUNT", key, "0") == "ERR syntax error" && client.text("BITCOUNT", key, "-1", "-2", "bits") == "ERR syntax error")
+    #expect(client.text("BITPOS", key, "1", "0", "1", "bits") == "ERR syntax error")
   }
 
   @Test(arguments: FamilyDifferential.seeds)

@@ -187,8 +187,8 @@ struct CountingTests {
 
   @Test func `HELLO and LOLWUT return the version of Redis that the commands match`() {
     let test = TestEngine()
-    #expect(test.ask("HELLO").hasPrefix("[server, redis, version, 7.2.4, proto, 2, id, "))
-    #expect(test.ask("LOLWUT").contains("Redis ver. 7.2.4"))
+    #expect(test.ask("HELLO").hasPrefix("[server, redis, version, 7.4.1, proto, 2, id, "))
+    #expect(test.ask("LOLWUT").contains("Redis ver. 7.4.1"))
   }
 
   @Test func `a move leaves each key its own frequency`() {

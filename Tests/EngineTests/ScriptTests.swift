@@ -186,9 +186,13 @@ struct ScriptTests {
     let script = "local a = redis.call('TIME') for i = 1, 1e5 do end local b = redis.call('TIME') return a[1] == b[1] and a[2] == b[2]"
     #expect(client.send("EVAL", script, "0") == .integer(1))
     #expect(client.send("EVAL", "return redis.call('BLPOP', 'none', 0)", "0") == .null)
-    #expect(
-      client.text("EVAL", "return redis.call('xread', 'BLOCK', 0, 'STREAMS', 's', '$')", "0").hasPrefix(
-        "ERR xread command is not allowed with BLOCK option from scripts"))
+    #expect(client.send("EVAL", "return redis.call('xread', 'BLOCK', 0, 'STREAMS', 's', '$')", "0") == .null)
+    client.send("XGROUP", "CREATE", "s", "g", "$", "MKSTREAM")
+    #expect(client.send("EVAL", "return redis.call('xreadgroup', 'GROUP', 'g', 'c', 'BLOCK', 0, 'STREAMS', 's', '>')", "0") == .null)
+  }
+
+  @Test func `a script can measure its own time`() {
+    #expect(server.connect().send("EVAL", "local a = os.clock() return a >= 0 and os.clock() > a", "0") == .integer(1))
   }
 
   @Test func `commands that a script may not call count as rejected`() throws {

@@ -48,9 +48,16 @@ struct UserTests {
     try Data("user ada nonsense\n".utf8).write(to: file)
     #expect(try client.command("ACL", "LOAD").text?.hasPrefix("ERR users.acl:1: Syntax error.") == true)
     #expect(try client.command("ACL", "USERS").elements?.count == 3)
-    try Data("user bob on\n".utf8).write(to: file)
+    try Data("user bob on nopass +acl\nuser eve on nopass +acl\n".utf8).write(to: file)
+    #expect(try client.command("ACL", "LOAD").text == "OK")
+    let (bob, eve) = (try TestClient(port: try #require(node.port)), try TestClient(port: try #require(node.port)))
+    #expect(try bob.command("AUTH", "bob", "any").text == "OK" && eve.command("AUTH", "eve", "any").text == "OK")
+    try Data("user bob on +acl|whoami\n".utf8).write(to: file)
     #expect(try client.command("ACL", "LOAD").text == "OK")
     #expect(try client.command("ACL", "USERS").elements?.compactMap(\.text) == ["bob", "default"])
+    // A user who stays keeps the connection, with the new rights.
+    #expect(try bob.command("ACL", "WHOAMI").text == "bob" && bob.command("ACL", "USERS").text?.hasPrefix("NOPERM") == true)
+    #expect(throws: (any Error).self) { try eve.command("ACL", "WHOAMI") }
   }
 
   @Test func `a file of users that is missing keeps the node from starting, and is named`() throws {

@@ -82,11 +82,10 @@ package final class AccessControl {
     return user
   }
 
-  /// Replaces all users by those of a file or a configuration. The default user keeps its identity. If it is not described, it may do
-  /// everything.
+  /// Replaces all users by those of a file or a configuration. Those that stay keep their identity, and so their connections. If the default
+  /// user is not described, it may do everything.
   func replaceAll(with described: [[UInt8]: UserRights]) {
-    for user in users.values where user !== defaultUser { user.isDeleted = true }
-    users = [Self.defaultName: defaultUser]
+    for name in users.keys where described[name] == nil { _ = remove(name) }
     defaultUser.rights = described[Self.defaultName] ?? .unlimited(table)
     for (name, rights) in described where name != Self.defaultName { set(name, to: rights) }
   }

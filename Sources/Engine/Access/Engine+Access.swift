@@ -43,7 +43,7 @@ extension Engine {
     updateAccess(of: session)
   }
 
-  /// Replaces all users by those of a file or a configuration. As in Redis 7.2, all connections close except those of the default user.
+  /// Replaces all users by those of a file or a configuration.
   package func adopt(_ file: AccessFile, caller: Session? = nil) {
     access.replaceAll(with: file.users)
     accessHasChanged(caller: caller)

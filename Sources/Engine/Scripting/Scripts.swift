@@ -43,6 +43,8 @@ final class Scripts {
     session = Session(id: 0, address: "lua", localAddress: "", now: engine.now)
     var settings = LuaSettings()
     settings.memoryLimit = engine.scripting.settings.bytesMax
+    let (clock, start): (@Sendable () -> Int64, Int64) = (engine.monotonicNanoseconds, engine.monotonicNanoseconds())
+    settings.clock = { Double(clock() &- start) / 1e9 }
     do throws(LuaSetupError) {
       lua = try LuaInterpreter.make(settings)
     } catch {

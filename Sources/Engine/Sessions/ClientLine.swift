@@ -51,6 +51,7 @@ extension Call {
     line.append(" psub=", session.subscriptions.patterns.count)
     line.append(" ssub=", session.subscriptions.shards.count)
     line.append(" multi=", session.gates.contains(.inMulti) ? session.transaction.count : -1)
+    line.append(" watch=", session.transaction.watchCount)
     describeMemory(of: session, into: &line)
     line.append(" events=", session.unsentBytes > 0 ? "rw" : "r")
     line.append(" cmd=", session.lastCommand?.pointee.fullName ?? "NULL")

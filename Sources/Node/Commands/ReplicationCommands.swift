@@ -42,7 +42,7 @@ enum ReplicationCommands {
       tips: ["request_policy:all_shards", "response_policy:agg_min"],
       arguments: [CommandArgument("numreplicas", .integer), CommandArgument("timeout", .integer)], handler: wait),
     CommandSpec(
-      "WAITAOF", arity: 4, flags: [.noScript], categories: [.connection], group: .generic, since: "7.2.0",
+      "WAITAOF", arity: 4, flags: [], categories: [.connection], group: .generic, since: "7.2.0",
       summary: "Waits until the append-only files of this node and of replicas hold the writes made so far on disk.", complexity: "O(1)",
       tips: ["request_policy:all_shards", "response_policy:agg_min"],
       arguments: [

@@ -10,6 +10,8 @@ extension ClientCommands {
     var address: String?
     var localAddress: String?
     var user: User?
+    /// MAXAGE: only connections that began by then, in milliseconds since 1970.
+    var createdBy: Int64 = .max
     var skipsCaller = true
 
     init(_ call: Call) throws(CommandError) {
@@ -30,6 +32,10 @@ extension ClientCommands {
         } else if call.is(i, "USER") {
           user = call.engine.access.user(call[i + 1].buffer)
           if user == nil { throw CommandError("ERR No such user '\(call.text(i + 1))'") }
+        } else if call.is(i, "MAXAGE") {
+          let seconds: Int64 = try call.integer(i + 1, or: CommandError("ERR maxage is not an integer or out of range"))
+          guard seconds > 0 else { throw CommandError("ERR maxage should be greater than 0") }
+          createdBy = call.engine.now - min(seconds, .max / 2000) * 1000
         } else if call.is(i, "SKIPME") {
           guard call.is(i + 1, "YES") || call.is(i + 1, "NO") else { throw .syntax }
           skipsCaller = call.is(i + 1, "YES")
@@ -48,7 +54,7 @@ extension ClientCommands {
       if let address, session.address != address { return false }
       if let localAddress, session.localAddress != localAddress { return false }
       if let user, session.user !== user || session.gates.contains(.unauthenticated) { return false }
-      return !(skipsCaller && session === caller)
+      return session.createdAt <= createdBy && !(skipsCaller && session === caller)
     }
   }
 

@@ -52,6 +52,7 @@ enum ClientCommands {
           history: [
             .init("2.8.12", "Filters by name and value."), .init("2.8.12", "Filter `ID`."), .init("3.2.0", "Filter `TYPE` knows `master`."),
             .init("5.0.0", "Filter `TYPE` knows `replica`, and `slave` as before."), .init("6.2.0", "Filter `LADDR`."),
+            .init("7.4.0", "Filter `MAXAGE`."),
           ],
           arguments: [
             CommandArgument(
@@ -77,6 +78,7 @@ enum ClientCommands {
                     CommandArgument(
                       "skipme", .oneOf([CommandArgument("yes", .pureToken, token: "YES"), CommandArgument("no", .pureToken, token: "NO")]),
                       token: "SKIPME", optional: true),
+                    CommandArgument("maxage", .integer, token: "MAXAGE", since: "7.4.0", optional: true),
                   ]), multiple: true),
               ]))
           ],

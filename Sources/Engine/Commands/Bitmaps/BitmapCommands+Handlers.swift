@@ -32,14 +32,16 @@ extension BitmapCommands {
 
   /// BITCOUNT key [start end [BYTE | BIT]]. As in Redis 7.0, a missing key gives 0 even if the other arguments are invalid.
   static func count(_ call: Call) throws(CommandError) {
-    guard let entry = try call.database.stringEntry(call.key(1)) else { return call.reply.integer(0) }
-    if call.count == 2 { return call.reply.integer(entry.withStringBytes { BitString.count($0) }) }
+    if call.count == 2 {
+      return call.reply.integer(try call.database.stringEntry(call.key(1))?.withStringBytes { BitString.count($0) } ?? 0)
+    }
     guard call.count == 4 || call.count == 5 else { throw .syntax }
     let start = try call.integer(2)
     let end = try call.integer(3)
-    // As in Redis, this check comes before that of the unit.
-    if start < 0, end < 0, start > end { return call.reply.integer(0) }
     let inBits = call.count == 5 ? try isBits(call, 4) : false
+    guard let entry = try call.database.stringEntry(call.key(1)), start >= 0 || end >= 0 || start <= end else {
+      return call.reply.integer(0)
+    }
     guard let range = range(start, end, total: entry.stringCount << (inBits ? 3 : 0)) else { return call.reply.integer(0) }
     let bits = inBits ? range : range.lowerBound << 3...(range.upperBound << 3 | 7)
     call.reply.integer(
@@ -72,11 +74,11 @@ extension BitmapCommands {
   static func position(_ call: Call) throws(CommandError) {
     let bit = try call.integer(2)
     guard bit == 0 || bit == 1 else { throw CommandError("ERR The bit argument must be 1 or 0.") }
-    guard let entry = try call.database.stringEntry(call.key(1)) else { return call.reply.integer(bit == 1 ? -1 : 0) }
     guard call.count <= 6 else { throw .syntax }
     let start = call.count > 3 ? try call.integer(3) : 0
     let inBits = call.count == 6 ? try isBits(call, 5) : false
     let end = call.count > 4 ? try call.integer(4) : -1
+    guard let entry = try call.database.stringEntry(call.key(1)) else { return call.reply.integer(bit == 1 ? -1 : 0) }
     guard let range = range(start, end, total: entry.stringCount << (inBits ? 3 : 0)) else { return call.reply.integer(-1) }
     let bits = inBits ? range : range.lowerBound << 3...(range.upperBound << 3 | 7)
     let found = entry.withStringBytes { BitString.firstPosition(of: bit == 1, in: $0, from: bits.lowerBound, to: bits.upperBound + 1) }

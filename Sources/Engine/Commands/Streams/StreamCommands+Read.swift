@@ -22,11 +22,6 @@ extension StreamCommands {
     while i < call.count, options.keys == 0 {
       let more = call.count - i - 1
       if more >= 1, call.is(i, "BLOCK") {
-        // Other blocking commands return an empty reply within scripts.
-        if call.isOfScript {
-          let words: StaticString = " command is not allowed with BLOCK option from scripts"
-          throw CommandError("ERR ", quoting: [call[0].buffer, UnsafeRawBufferPointer(start: nil, count: 0)], between: words)
-        }
         i += 1
         options.deadline = .some(try call.deadline(milliseconds: i))
       } else if more >= 1, call.is(i, "COUNT") {
