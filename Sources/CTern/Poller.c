@@ -19,6 +19,15 @@ int tern_poll(struct tern_watch *watched, size_t count, int milliseconds) {
   return found < 0 ? 0 : found;
 }
 
+bool tern_has_hung_up(int descriptor) {
+#if defined(POLLRDHUP)
+  struct pollfd watched = {.fd = descriptor, .events = POLLRDHUP};
+#else
+  struct pollfd watched = {.fd = descriptor, .events = POLLIN};
+#endif
+  return poll(&watched, 1, 0) > 0 && (watched.revents & ~POLLIN) != 0;
+}
+
 // TERN_KQUEUE is for a test on Linux, with a library that imitates kqueue.
 #if defined(__APPLE__) || defined(TERN_KQUEUE)
 #include <sys/event.h>

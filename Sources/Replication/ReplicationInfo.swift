@@ -17,6 +17,8 @@ package struct ReplicationInfo {
   package var isIdle = false
   /// A command of the primary could not be applied. Tools only know the state of the link, so that is shown as down.
   package var hasDiverged: Bool = false
+  /// The ids of replicas that have gone, although the machine does not know it yet.
+  package var goneReplicas: [Int] = []
 
   package init(history: ReplicationHistory, log: LogBounds?, now: Int64) {
     self.history = history
@@ -28,9 +30,10 @@ package struct ReplicationInfo {
   package func write(_ primary: DownstreamMachine, _ replica: UpstreamMachine, into info: inout InfoBuilder) {
     info.field("role", replica.isReplica || isIdle ? "slave" : "master")
     if let endpoint = replica.primary ?? (isIdle ? Self.nobody : nil) { writeLink(replica, endpoint, into: &info) }
-    info.field("connected_slaves", primary.replicas.count)
+    let replicas: [DownstreamMachine.Replica] = primary.replicas.filter { !goneReplicas.contains($0.id) }
+    info.field("connected_slaves", replicas.count)
     if let good = primary.goodReplicas(now: now) { info.field("min_slaves_good_slaves", good) }
-    for (number, other) in primary.replicas.enumerated() {
+    for (number, other) in replicas.enumerated() {
       guard let state = other.infoState else { continue }
       // No field more: clients that look for replicas pass over a line that they cannot parse.
       info.field(

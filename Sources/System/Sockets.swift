@@ -62,6 +62,9 @@ package enum Sockets {
     tern_peek(descriptor, room, count)
   }
 
+  /// Whether the other side has closed the connection, even if there are still bytes to receive.
+  package static func hasHungUp(_ descriptor: Int32) -> Bool { tern_has_hung_up(descriptor) }
+
   /// The other side reads what was sent, and then finds the end of the connection.
   package static func endSending(_ descriptor: Int32) { tern_end_sending(descriptor) }
 

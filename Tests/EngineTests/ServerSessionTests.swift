@@ -20,13 +20,46 @@ struct ServerSessionTests {
     #expect(lines.count == 2)
     let keys = lines[0].split(separator: " ").map { $0.prefix { $0 != "=" } }
     let expected =
-      "id addr laddr fd name age idle flags db sub psub ssub multi qbuf qbuf-free argv-mem multi-mem rbs rbp obl oll omem tot-mem events cmd user redir resp lib-name lib-ver"
+      "id addr laddr fd name age idle flags db sub psub ssub multi watch qbuf qbuf-free argv-mem multi-mem rbs rbp obl oll omem tot-mem events cmd user redir resp lib-name lib-ver"
     #expect(keys.map(String.init) == expected.split(separator: " ").map(String.init))
-    #expect(lines[0].contains(" name=one age=5 idle=5 flags=x db=0 sub=0 psub=0 ssub=0 multi=1 "))
+    #expect(lines[0].contains(" name=one age=5 idle=5 flags=x db=0 sub=0 psub=0 ssub=0 multi=1 watch=1 "))
     #expect(lines[0].hasSuffix(" cmd=multi user=default redir=-1 resp=2 lib-name= lib-ver="))
     #expect(lines[1].contains("addr=10.0.0.1:77 laddr=127.0.0.1:6379 "))
     #expect(lines[1].contains(" cmd=client|list "))
     #expect(second.text("CLIENT", "LIST", "ID", "1").split(separator: "\n").count == 1)
+  }
+
+  @Test func `CLIENT KILL MAXAGE closes the connections that have reached that age`() {
+    let old = server.connect()
+    server.advance(3000)
+    let (young, caller) = (server.connect(), server.connect())
+    server.advance(2000)
+    #expect(caller.text("CLIENT", "KILL", "MAXAGE", "0") == "ERR maxage should be greater than 0")
+    #expect(caller.send("CLIENT", "KILL", "MAXAGE", "9223372036854775807") == .integer(0))
+    #expect(caller.send("CLIENT", "KILL", "MAXAGE", "5") == .integer(1))
+    #expect(old.session.gates.contains(.closing) && !young.session.gates.contains(.closing))
+  }
+
+  @Test func `a waiting command that loses its right counts as rejected`() {
+    let (admin, waiter) = (server.connect(), server.connect())
+    admin.send("ACL", "SETUSER", "ann", "on", "nopass", "~q", "+@all")
+    waiter.send("AUTH", "ann", "any")
+    waiter.write(RESPCommand.encode("BLPOP", "q", "0"))
+    admin.send("ACL", "SETUSER", "ann", "resetkeys")
+    admin.send("RPUSH", "q", "x")
+    #expect(waiter.received().first?.text?.hasPrefix("NOPERM") == true)
+    let record = server.engine.table.find("blpop")?.pointee
+    #expect(record?.rejected == 1 && record?.failed == 0 && record?.calls == 0)
+  }
+
+  @Test func `a key no longer counts as awaiting its removal when only other waits are left`() {
+    let (client, popper, reader) = (server.connect(), server.connect(), server.connect())
+    popper.write(RESPCommand.encode("BLPOP", "q", "0"))
+    client.send("XGROUP", "CREATE", "q", "g", "$", "MKSTREAM")
+    reader.write(RESPCommand.encode("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "q", ">"))
+    #expect(server.engine.blocking.removalQueues == 1)
+    client.send("DEL", "q")
+    #expect(server.engine.blocking.removalQueues == 0 && server.engine.blocking.waitCount == 1)
   }
 
   @Test func `CLIENT KILL closes others at once and the caller after its reply`() {

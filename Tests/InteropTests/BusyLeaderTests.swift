@@ -6,6 +6,19 @@ import Testing
 
 /// Real processes tell a leader that works from one that hangs.
 @Suite(.timeLimit(.minutes(5))) struct BusyLeaderTests {
+  @Test func `a long script sees that a replica has gone`() async throws {
+    let primary = try await ServerProcess.start(.tern, configuration: ["busy-reply-threshold 10", "tern-script-time-limit 60000"])
+    let replica = try await ServerProcess.start(.tern)
+    try await replica.follow(primary.port)
+    let connection = try await primary.connect(commandTimeout: .seconds(90))
+    let script = "repeat until redis.call('INFO', 'replication'):find('connected_slaves:0') return 'alone'"
+    async let replies = connection.pipeline([["EVAL", script, "0"]])
+    try await primary.wait("a busy script", within: .seconds(30)) { try await primary.ask("PING").isError ? nil : "it answers" }
+    try await replica.kill()
+    #expect(try await replies.first?.text == "alone")
+    try await primary.kill()
+  }
+
   private static func startCluster(_ lines: [String]) async throws -> (leader: ServerProcess, followers: [ServerProcess]) {
     let first = try FreePorts.consecutive(3)
     let join = "tern-join " + (0..<3).map { "127.0.0.1:\(first + $0)" }.joined(separator: " ")

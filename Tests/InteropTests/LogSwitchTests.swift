@@ -11,7 +11,7 @@ import Testing
       ["DEBUG", "POPULATE", "100000"], ["CONFIG", "SET", "appendonly", "yes"], ["INFO", "persistence"],
     ])
     var info: InfoFields = InfoFields(replies.last?.text ?? "")
-    #expect(info["aof_enabled"] == "1")
+    #expect(info["aof_enabled"] == "1" && info["aof_rewrite_in_progress"] == "1")
     while info["aof_rewrite_in_progress"] != "0" || info["aof_rewrite_scheduled"] != "0" { info = try await server.info("persistence") }
     try await server.kill()
     server = try await server.restarted(configuration: ["appendonly yes"])

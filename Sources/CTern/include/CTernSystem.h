@@ -117,6 +117,8 @@ struct tern_watch {
   int16_t wanted, found;
 };
 int tern_poll(struct tern_watch *watched, size_t count, int milliseconds);
+/// Whether the peer has closed the connection, even if there are still bytes to read.
+bool tern_has_hung_up(int descriptor);
 
 struct tern_ready {
   int32_t descriptor;

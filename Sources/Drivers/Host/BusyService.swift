@@ -117,6 +117,9 @@ final class BusyService {
     nextMeasurement = now + 100_000_000
     let usage: ProcessUsage = ProcessUsage.current()
     (core.process.cpu.user, core.process.cpu.system, core.process.memory) = (usage.cpu.user, usage.cpu.system, usage.memory)
+    for session in core.engine.sessions.values where session.gates.contains(.replica) {
+      if let client = session.connection, isHeld(client.loop), Sockets.hasHungUp(client.descriptor) { session.gates.insert(.hungUp) }
+    }
   }
 
   /// The first request on an encrypted connection may have come with the end of the handshake.

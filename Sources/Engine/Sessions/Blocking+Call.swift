@@ -5,6 +5,13 @@ extension Call {
     !engine.isExecutingTransaction && session.gates.isDisjoint(with: [.primaryLink, .loader])
   }
 
+  /// The statistics count the blocked command as rejected, and not as a call.
+  func rejectAfterWait(_ error: CommandError) -> CommandError {
+    command.pointee.rejected &+= 1
+    session.unfinished = nil
+    return error
+  }
+
   /// If this call is another attempt of a blocked command, lets its wait continue and returns true.
   func keepsWaiting() -> Bool {
     if engine.blocking.isTryingAgain { engine.blocking.mustWaitOn = true }

@@ -119,8 +119,8 @@ extension Engine {
     if isSpecial { tracking.beginSpecial(call) }
     let outcome = outcomeOf { () throws(CommandError) -> Bool in
       // There may have been enough memory when the wait began.
-      if call.command.pointee.flags.contains(.denyOOM), isOutOfMemory() { throw .outOfMemory }
-      if let refusal = accessRefusal(call) { throw refusal }
+      if call.command.pointee.flags.contains(.denyOOM), isOutOfMemory() { throw call.rejectAfterWait(.outOfMemory) }
+      if let refusal = accessRefusal(call) { throw call.rejectAfterWait(refusal) }
       guard let key else { return try executeAgain(call) }
       if mustDecideAnew(wait), try executeAgain(call) { return true }
       return try wait.attempt(key)

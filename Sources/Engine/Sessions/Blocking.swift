@@ -66,7 +66,9 @@ final class WaitQueue {
   private(set) var head = 0
   private(set) var liveCount = 0
   private var wantedTypes: UInt8 = 0
-  private(set) var wakesOnRemoval = false
+  /// The number of live waits that wake when the key is removed.
+  private var removalCount: Int = 0
+  var wakesOnRemoval: Bool { removalCount > 0 }
   /// The key is in the list of ready keys.
   var isReady = false
   /// Another queue with the same hash.
@@ -90,11 +92,12 @@ final class WaitQueue {
     waits.append(wait)
     liveCount += 1
     wantedTypes |= 1 << wait.type.rawValue
-    if wait.wakesOnRemoval { wakesOnRemoval = true }
+    if wait.wakesOnRemoval { removalCount += 1 }
   }
 
-  fileprivate func noteEnd() {
+  fileprivate func noteEnd(of wait: KeyWait) {
     liveCount -= 1
+    if wait.wakesOnRemoval { removalCount -= 1 }
     while head < waits.count, waits[head].isOver { head += 1 }
     guard waits.count > 32, waits.count > liveCount * 2 else { return }
     waits = waits[head...].filter { !$0.isOver }
@@ -189,7 +192,8 @@ package struct BlockedKeys {
     wait.isOver = true
     waitCount -= 1
     for queue in wait.queues {
-      queue.noteEnd()
+      queue.noteEnd(of: wait)
+      if wait.wakesOnRemoval, !queue.wakesOnRemoval { removalQueues -= 1 }
       if queue.liveCount == 0 { remove(queue) }
     }
     wait.queues = []
@@ -199,7 +203,6 @@ package struct BlockedKeys {
   private mutating func remove(_ queue: WaitQueue) {
     let slot = Self.slot(queue.hash, queue.database)
     keyCount -= 1
-    if queue.wakesOnRemoval { removalQueues -= 1 }
     guard let first = queues[slot] else { return }
     if first === queue {
       queues[slot] = queue.next

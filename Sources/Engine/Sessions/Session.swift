@@ -57,6 +57,8 @@ package final class Session {
     package static let surplus: Self = Self(rawValue: 1 << 27)
     /// It carries calls of a follower's program, there or on the leader, and does not count as a client.
     package static let program: Self = Self(rawValue: 1 << 28)
+    /// A replica has closed its connection during a long script, after which the session will end.
+    package static let hungUp: Self = Self(rawValue: 1 << 29)
     /// The commands of such sessions need `Tracking.beginSpecial`.
     static let special: Self = [.tracking, .noTouch, .signsWrites]
   }

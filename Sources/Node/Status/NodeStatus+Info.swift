@@ -164,8 +164,8 @@ extension NodeStatus {
     // Another thread begins the files. Until they have all data, INFO must not look as if they had.
     let needsFiles: Bool = node.configuration.appendonly && loading == nil && aof.needsNewFiles && !aof.isRewriting
     info.field("aof_enabled", node.configuration.appendonly ? 1 : 0)
-    info.field("aof_rewrite_in_progress", aof.isRewriting ? 1 : 0)
-    info.field("aof_rewrite_scheduled", aof.rewriting.isScheduled || needsFiles ? 1 : 0)
+    info.field("aof_rewrite_in_progress", aof.isRewriting || needsFiles && aof.lastRewriteSucceeded ? 1 : 0)
+    info.field("aof_rewrite_scheduled", aof.rewriting.isScheduled || needsFiles && !aof.lastRewriteSucceeded ? 1 : 0)
     info.field("aof_last_rewrite_time_sec", aof.rewriting.lastSeconds)
     info.field("aof_current_rewrite_time_sec", aof.rewriting.startedAt.map { (node.now - $0) / 1000 } ?? -1)
     info.field("aof_last_bgrewrite_status", aof.lastRewriteSucceeded ? "ok" : "err")

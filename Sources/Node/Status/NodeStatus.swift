@@ -57,6 +57,7 @@ package struct NodeStatus {
     info.isAnnounced = node.configuration.replicaAnnounced
     info.failoverState = node.failover?.name ?? "no-failover"
     info.isIdle = node.isIdle
+    info.goneReplicas = node.downstream.replicas.map(\.id).filter { node.engine.sessions[Int64($0)]?.gates.contains(.hungUp) == true }
     return info
   }
 
