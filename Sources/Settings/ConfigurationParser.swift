@@ -19,6 +19,8 @@ package struct ConfigurationParser {
 
   package private(set) var configuration: Configuration
   package private(set) var sentinelLines: [SentinelLine] = []
+  /// The lines of the main text that have replaced another value of `requirepass` or `masterauth`.
+  private(set) var replacedPasswords: [(line: Int, directive: String)] = []
 
   private let environment: ConfigurationEnvironment
   private let isSentinel: Bool
@@ -78,11 +80,14 @@ package struct ConfigurationParser {
     let name = Directive.lowercased(first)
     let arguments = Array(words.dropFirst())
     if let index = Directive.index(named: first) {
+      let before: (own: [UInt8]?, primary: [UInt8]?) = (configuration.requirepass, configuration.masterauth)
+      let wasGiven: Bool = configuration.given.contains(index)
       do throws(ConfigurationReason) {
         try assign(index, arguments)
       } catch {
         throw .reason(error.description)
       }
+      if depth == 0, wasGiven, before != (configuration.requirepass, configuration.masterauth) { replacedPasswords.append((number, name)) }
       return
     }
     // Non-breaking spaces, as copied from a web page, look correct but are part of the word.

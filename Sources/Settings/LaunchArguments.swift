@@ -31,6 +31,8 @@ package struct LaunchArguments: Sendable {
   package let sentinelLines: [ConfigurationParser.SentinelLine]
   /// If there are none, redis-server warns that it uses the defaults.
   package let hasArguments: Bool
+  /// The options that replace another password of the file, which CONFIG REWRITE may have saved there.
+  package private(set) var replacedPasswords: [String] = []
 
   /// - Parameter arguments: the program's name first
   package init(_ arguments: [String], environment: ConfigurationEnvironment) throws(ConfigurationError) {
@@ -131,6 +133,8 @@ package struct LaunchArguments: Sendable {
         throw ConfigurationError(.log(error.description), product: environment.product)
       }
       try parser.parse(text + [UInt8(ascii: "\n")] + lines.text)
+      let fileLines: Int = text.count { $0 == UInt8(ascii: "\n") } + 1
+      replacedPasswords = parser.replacedPasswords.filter { file != nil && $0.line > fileLines }.map(\.directive)
     }
     self.mode = mode
     configuration = parser.configuration

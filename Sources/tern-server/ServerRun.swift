@@ -207,6 +207,11 @@ final class ServerRun: @unchecked Sendable {
       .notice, .child,
       "Tern version=\(ServerProgram.version), compatible with Redis version=\(ServerProgram.compatibleVersion), bits=\(Int.bitWidth), "
         + "pid=\(processID), just started")
+    for name in launch.replacedPasswords {
+      say(
+        .warning, .child, "--\(name) replaces a different password in the configuration file. To use the file's, start without that option."
+      )
+    }
     if launch.hasArguments {
       say(.notice, .child, "Configuration loaded")
     } else {

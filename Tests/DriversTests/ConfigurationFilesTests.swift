@@ -18,6 +18,14 @@ import Testing
     try LaunchArguments(["tern-server", path], environment: ConfigurationFiles.environment(product: "Tern"))
   }
 
+  @Test(arguments: [("saved", ["--requirepass", "old"], ["requirepass"]), ("old", ["--requirepass", "old"], []), ("saved", [], [])])
+  func `an option that replaces the file's password is noticed`(saved: String, options: [String], noticed: [String]) throws {
+    let directory = try TemporaryDirectory()
+    try directory.write(Array("requirepass first\nrequirepass \(saved)".utf8), to: "server.conf")
+    let arguments = ["tern-server", directory.file("server.conf")] + options + ["--masterauth", "new"]
+    #expect(try LaunchArguments(arguments, environment: ConfigurationFiles.environment(product: "Tern")).replacedPasswords == noticed)
+  }
+
   @Test(arguments: encodings.keys.sorted())
   func `a server has its password in whatever encoding its file is, also when that was rewritten`(encoding: String) throws {
     let encode = try #require(Self.encodings[encoding])
