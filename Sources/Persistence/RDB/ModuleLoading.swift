@@ -23,6 +23,9 @@ package enum MissingModule {
   /// Why a value with this id cannot be loaded.
   static func refusal(ofType id: UInt64, _ modules: [Module]) -> String {
     let what: String = "data of the module type '\(ModuleID.name(id))' in version \(id & 1023)"
+    if ModuleID.name(id) == "ReJSON-RL", id & 1023 > 3 {
+      return "\(what): JSON documents of Redis 8.8 or later, which Tern cannot read. Samples/move-json.lua converts them"
+    }
     guard let name = name(inFiles: ModuleID.name(id)), !modules.contains(where: { $0.name == name }) else {
       return "\(what), which Tern does not have"
     }
