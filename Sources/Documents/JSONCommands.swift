@@ -102,15 +102,20 @@ package enum JSONCommands {
     ]
   }
 
-  @_optimize(none)
+  @inline(never)
   private static func spec(
     _ name: StaticString, _ arity: Int, _ flags: CommandFlags, _ summary: StaticString,
     cost: StaticString = "O(log N) for each match, with N siblings", since: StaticString = "1.0.0", keys: KeySpec? = nil,
     _ arguments: [CommandArgument], _ handler: @escaping CommandSpec.Handler
   ) -> CommandSpec {
-    CommandSpec(
+    let hasOnePath: Bool = keys == nil
+    let write: CommandSpec.Handler = { call throws(CommandError) in
+      try call.writeDocument(hasOnePath && call.count > 2 ? .path(call) : .any, handler)
+    }
+    return CommandSpec(
       name, arity: arity, flags: flags,
       keys: [keys ?? .one(flags.contains(.write) ? [.readWrite, .access, .update] : [.readOnly, .access])], categories: .json,
-      group: .module(module), since: since, summary: summary, complexity: cost, arguments: arguments, handler: handler)
+      group: .module(module), since: since, summary: summary, complexity: cost, arguments: arguments,
+      handler: flags.contains(.write) ? write : handler)
   }
 }

@@ -86,7 +86,9 @@ package struct JSONPath: Sendable {
     self.shortcut = shortcut
   }
 
-  static func isRoot(_ text: UnsafeRawBufferPointer) -> Bool { text.count == 1 && (text[0] == .dot || text[0] == UInt8(ascii: "$")) }
+  package static func isRoot(_ text: UnsafeRawBufferPointer) -> Bool {
+    text.count == 1 && (text[0] == .dot || text[0] == UInt8(ascii: "$"))
+  }
 
   private static func isLegacy(_ text: UnsafeRawBufferPointer) -> Bool {
     text.first != UInt8(ascii: "$") || !(text.count == 1 || text[1] == .dot || text[1] == .openBracket || text[1].isBlank)
@@ -104,6 +106,17 @@ package struct JSONPath: Sendable {
 
   /// Whether it has at most one match in any document (RFC 9535, section 2.3.5.1).
   package var isSingular: Bool { segments.allSatisfy { $0.single != nil } }
+
+  /// Whether no change of what `changed` selects can change what this path finds: their first names lead to different members.
+  package func isApart(from changed: JSONPath) -> Bool {
+    // A filter can refer to any part of the document.
+    for segment in segments { for case .filter in segment.selectors { return false } }
+    for (own, other) in zip(segments, changed.segments) {
+      guard case .name(let name)? = own.single, case .name(let otherName)? = other.single else { return false }
+      if name != otherName { return true }
+    }
+    return false
+  }
 
   /// Visits the matches until `body` returns false. Throws if that takes too many steps: see `PathEvaluator`.
   package func forEachMatch(in document: JSONView, _ body: (JSONView) -> Bool) throws(CommandError) {

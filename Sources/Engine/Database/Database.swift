@@ -143,7 +143,9 @@ package struct Database {
   /// Derived data follow at once, within the transaction. Notifications wait for its commit.
   @inline(never)
   private func signalObserved(_ key: KeyView, _ kind: KeyEventKind, _ event: StaticString) {
-    if hot.pointee.followedKeys & (key.count > 1 ? DerivedData.bit(key.bytes) : 1) != 0, index == 0 { engine.derived.follow(key) }
+    if hot.pointee.followedKeys & (key.count > 1 ? DerivedData.bit(key.bytes) : 1) != 0, index == 0 {
+      engine.derived.follow(key, after: kind, event)
+    }
     if hot.pointee.isObservedByClients { engine.tellObservers(kind, event, key, in: index) }
   }
 

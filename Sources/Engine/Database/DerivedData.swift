@@ -27,6 +27,12 @@ extension KeyFollower {
   package func unreadiness(at place: DerivedPlace) -> String? { nil }
 }
 
+/// Keeps memory and snapshots between commands, as the cursors of searches do.
+package protocol MemoryKeeper: AnyObject {
+  /// Frees what is no longer needed, and returns the bytes that are left. Called at every tick.
+  func maintain(in engine: Engine) -> Int
+}
+
 /// What a `KeyFollower` works with: its value, and the keys.
 package struct DerivedPlace {
   fileprivate let database: Database
@@ -54,6 +60,8 @@ package struct DerivedPlace {
     database.forEachKey(count, { database.key(name($0)) }) { i, key in body(i, database.table.locate(key.hash, key.bytes, key.count)?.entry)
     }
   }
+
+  package var writes: IndexedWrites { database.engine.derived.writes }
 
   /// The follower has left work for `build`.
   package func requestBuilding() { database.engine.derived.isIncomplete = true }
@@ -83,6 +91,8 @@ package final class DerivedData {
   @exclusivity(unchecked) fileprivate var isIncomplete: Bool = false
   /// Counts how often all keys were replaced.
   package private(set) var generation: Int = 0
+  let writes: IndexedWrites = IndexedWrites()
+  package var keeper: (any MemoryKeeper)?
 
   init(_ databases: Databases) { self.databases = databases }
 
@@ -135,6 +145,14 @@ package final class DerivedData {
     for i in prefixes.indices where roots[i].pointee != nil && prefixes[i].contains(where: { key.buffer.starts(with: $0) }) {
       DeepStack.run { followers[i].follow(key.buffer, at: place(of: i)) }
     }
+  }
+
+  /// The same after the event that the change has caused.
+  func follow(_ key: KeyView, after kind: KeyEventKind, _ event: StaticString) {
+    guard kind == .generic, event.utf8CodeUnitCount > 3, ["expire", "persist"].contains("\(event)") else { return follow(key) }
+    writes.change = .expiry
+    follow(key)
+    writes.change = .any
   }
 
   /// Whether a follower protects this key of database 0 from eviction.

@@ -17,7 +17,7 @@ extension Engine {
     memory.lateLog = logBytes - memory.backlog
     memory.replicaLog = min(memory.lateLog, max(0, unsentLog(of: nil) - memory.backlog))
     let channels = pubsub.channelCount + pubsub.shardChannelCount + pubsub.patternCount
-    memory.tables = tracking.table.memoryBytes + channels * 128 + commandLogs.count * 256
+    memory.tables = tracking.table.memoryBytes + channels * 128 + commandLogs.count * 256 + (derived.keeper?.maintain(in: self) ?? 0)
     measureScripts()
     memory.startup = startupBytes
     applyMemoryLimits()

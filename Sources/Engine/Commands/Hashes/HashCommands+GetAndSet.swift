@@ -107,7 +107,9 @@ extension HashCommands {
     }
   }
 
-  static func setAndExpire(_ call: Call) throws(CommandError) {
+  static func setAndExpire(_ call: Call) throws(CommandError) { try call.writeDocument(.any, setFieldsAndExpire) }
+
+  private static func setFieldsAndExpire(_ call: Call) throws(CommandError) {
     var requiresFields: Bool?
     var keepsExpiry = false
     var time: Int64?

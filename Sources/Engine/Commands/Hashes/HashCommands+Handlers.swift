@@ -6,15 +6,23 @@ extension HashCommands {
     return try call.database.setFields(call.key(1), call.count / 2 - 1) { (call[2 + $0 * 2].buffer, call[3 + $0 * 2].buffer) }
   }
 
-  static func set(_ call: Call) throws(CommandError) { call.reply.integer(try setFields(call)) }
+  static func set(_ call: Call) throws(CommandError) {
+    try call.writeDocument(.fields(call)) { call throws(CommandError) in
+      call.reply.integer(try setFields(call))
+    }
+  }
 
   static func setMany(_ call: Call) throws(CommandError) {
-    _ = try setFields(call)
-    call.reply.ok()
+    try call.writeDocument(.fields(call)) { call throws(CommandError) in
+      _ = try setFields(call)
+      call.reply.ok()
+    }
   }
 
   static func setIfAbsent(_ call: Call) throws(CommandError) {
-    call.reply.integer(try call.database.setFieldIfAbsent(call.key(1), call[2].buffer, call[3].buffer) ? 1 : 0)
+    try call.writeDocument(.fields(call)) { call throws(CommandError) in
+      call.reply.integer(try call.database.setFieldIfAbsent(call.key(1), call[2].buffer, call[3].buffer) ? 1 : 0)
+    }
   }
 
   static func get(_ call: Call) throws(CommandError) {
@@ -72,16 +80,22 @@ extension HashCommands {
   }
 
   static func delete(_ call: Call) throws(CommandError) {
-    call.reply.integer(try call.database.removeFields(call.key(1), call.count - 2) { call[2 + $0].buffer })
+    try call.writeDocument(.fields(call)) { call throws(CommandError) in
+      call.reply.integer(try call.database.removeFields(call.key(1), call.count - 2) { call[2 + $0].buffer })
+    }
   }
 
   static func incrementBy(_ call: Call) throws(CommandError) {
     let delta = try call.integer(3)
-    call.reply.integer(try call.database.incrementField(call.key(1), call[2].buffer, by: delta))
+    try call.writeDocument(.fields(call)) { call throws(CommandError) in
+      call.reply.integer(try call.database.incrementField(call.key(1), call[2].buffer, by: delta))
+    }
   }
 
   static func incrementByFloat(_ call: Call) throws(CommandError) {
-    call.reply.bulk(try call.database.incrementField(call.key(1), call[2].buffer, byFloat: call[3].buffer))
+    try call.writeDocument(.fields(call)) { call throws(CommandError) in
+      call.reply.bulk(try call.database.incrementField(call.key(1), call[2].buffer, byFloat: call[3].buffer))
+    }
   }
 
   static func randomField(_ call: Call) throws(CommandError) {
