@@ -15,7 +15,7 @@ if [ "$(uname)" != Linux ] || [ "$(id -u)" != 0 ] || ! unshare --net --mount --p
   exit 0
 fi
 if [ -z "${TERN_CONTAINED:-}" ]; then
-  need_packages busybox-static binutils ca-certificates iproute2 rclone redis-tools dpkg-dev python3
+  need_packages busybox-static binutils ca-certificates iproute2 libstemmer0d rclone redis-tools dpkg-dev python3
   binaries=${1:-}
   if [ -z "$binaries" ]; then
     need_swift

@@ -75,7 +75,7 @@ Version: $version
 Architecture: $architecture
 Maintainer: $maintainer
 Installed-Size: $(du -sk --exclude=DEBIAN "$package" | cut -f 1)
-Depends: ${libraries:+$libraries, }libssl3 | libssl3t64, passwd
+Depends: ${libraries:+$libraries, }libssl3 | libssl3t64, libstemmer0d, passwd
 Recommends: redis-tools
 Section: database
 Priority: optional

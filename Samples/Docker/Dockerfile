@@ -7,7 +7,7 @@
 # The compose files in this folder start clusters.
 FROM swift:6.3.1-bookworm AS build
 RUN apt-get update \
-  && apt-get install -y --no-install-recommends busybox-static ca-certificates liblz4-dev libssl3 pkg-config rclone redis-tools \
+  && apt-get install -y --no-install-recommends busybox-static ca-certificates liblz4-dev libssl3 libstemmer0d pkg-config rclone redis-tools \
   && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY . .

@@ -5,7 +5,7 @@
 #   Samples/Docker/image-root.sh DIRECTORY PROGRAM…
 #
 # With tern-server come its links with Redis's names, redis-cli, rclone, the entrypoint and the health check.
-# Needs Debian's or Ubuntu's packages busybox-static, binutils, ca-certificates, libssl3, rclone, redis-tools and util-linux.
+# Needs Debian's or Ubuntu's packages busybox-static, binutils, ca-certificates, libssl3, libstemmer0d, rclone, redis-tools and util-linux.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 [ $# -ge 2 ] || { sed -n '2,/^set /s/^# \{0,1\}//p' "${BASH_SOURCE[0]}" >&2; exit 1; }
@@ -44,8 +44,11 @@ for program in "$@"; do
   for link in tern-sentinel redis-server redis-sentinel redis-check-rdb redis-check-aof; do ln -s tern-server "$root/usr/local/bin/$link"; done
   copy "$(command -v redis-cli)" /usr/local/bin/redis-cli
   copy "$(command -v rclone)" /usr/bin/rclone
-  # The server loads OpenSSL only when it needs it, so ldd does not list it. OpenSSL looks for the system's authorities in /usr/lib/ssl.
-  copy "$(PATH=$PATH:/sbin ldconfig -p | awk '$1 == "libssl.so.3" && !found++ { print $NF }')"
+  # The server loads these only when it needs them, so ldd does not list them.
+  for loaded in libssl.so.3 libstemmer.so.0d; do
+    copy "$(PATH=$PATH:/sbin ldconfig -p | awk -v name=$loaded '$1 == name && !found++ { print $NF }')"
+  done
+  # OpenSSL looks for the system's authorities in /usr/lib/ssl.
   mkdir -p "$root/usr/lib/ssl"
   ln -s /etc/ssl/certs/ca-certificates.crt "$root/usr/lib/ssl/cert.pem"
   copy "$(command -v setpriv)" /usr/bin/setpriv

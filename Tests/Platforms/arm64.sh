@@ -24,7 +24,7 @@ unpack() {
   gcc=$(g++ -dumpversion)
   (cd "$work/packages" && apt-get download -qq linux-libc-dev swiftlang-dev \
     {swiftlang,libswiftlang,libc6,libc6-dev,libstdc++6,"libstdc++-$gcc-dev",libgcc-s1,"libgcc-$gcc-dev",liblz4-1,liblz4-dev}:arm64 \
-    {libssl3t64,libzstd1,zlib1g,libxxhash0,libxxhash-dev,lua5.1,libreadline8t64,libtinfo6}:arm64)
+    {libssl3t64,libstemmer0d,libzstd1,zlib1g,libxxhash0,libxxhash-dev,lua5.1,libreadline8t64,libtinfo6}:arm64)
   for package in "$work"/packages/*.deb; do
     dpkg-deb --fsys-tarfile "$package" | tar -x -C "$system" --exclude '*/swift/bin/*' --exclude '*/host/*' --exclude '*/embedded/*' \
       --exclude '*/pm/*' --exclude '*lldb*' --exclude '*sourcekit*'

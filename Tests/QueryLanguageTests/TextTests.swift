@@ -20,6 +20,12 @@ import Testing
     #expect(words(bytes(" ,\n\\")).isEmpty)
   }
 
+  @Test func `each ideograph is a word, and their punctuation separates`() {
+    #expect(words(bytes("iPhone手机，OK。か 한")) == ["iphone 0..<6", "手 6..<9", "机 9..<12", "ok 15..<17", "か 20..<23", "한 24..<27"])
+    #expect(words(bytes(#"a\-b\鳥Ü"#)) == ["a-b 0..<5", "鳥 5..<8", "ü 8..<10"])
+    #expect(string(CaseFolding.folded(bytes("İzmir I\u{307}z"))) == "izmir iz")
+  }
+
   @Test func `case folding is Unicode's, and keeps broken bytes`() {
     #expect(string(CaseFolding.folded(bytes("Maße ẞ ΟΔΟΣ οδος Ж ﬁ 鳥 ı"))) == "masse ss οδοσ οδοσ ж fi 鳥 ı")
     #expect(CaseFolding.folded([0xC3, 65, 0xFF, 0xE2, 0x82]) == [0xC3, 97, 0xFF, 0xE2, 0x82])
@@ -31,7 +37,8 @@ import Testing
     for i in 0..<4000 {
       let text: [UInt8] = Array(repeating: 97, count: i % 11) + (0...i % 4).map { _ in alphabet.randomElement(using: &random)! }
       #expect(text.withUnsafeBytes(isValidUTF8) == (String(validating: text, as: UTF8.self) != nil), "\(text)")
-      #expect(words(text).count <= 1)
+      // These bytes can form Hangul and rare ideographs.
+      #expect(words(text).count <= (text.contains(0xED) || text.contains(0xF0) ? 3 : 1))
       #expect((text + bytes("ied")).withUnsafeBytes(EnglishStemmer.stem).count > 1)
     }
   }

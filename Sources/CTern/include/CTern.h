@@ -35,6 +35,11 @@ void tern_fold_bits(const void *bytes, size_t count, uint64_t state, const uint6
 static inline int tern_memcmp(const void *a, const void *b, size_t n) { return n == 0 ? 0 : __builtin_memcmp(a, b, n); }
 static inline bool tern_contains_byte(const void *bytes, uint8_t byte, size_t n) { return __builtin_memchr(bytes, byte, n) != NULL; }
 
+/// A stemmer of Snowball's libstemmer for UTF-8, which is loaded at the first call; NULL if the library or the language is missing.
+void *tern_stemmer(const char *language);
+/// The stem, which is valid until the stemmer's next use; NULL without memory.
+const uint8_t *tern_stem(void *stemmer, const void *word, int count, int *stem_count);
+
 /// Where `pattern` begins in `text`, from `start` on, or -1.
 long tern_find_bytes(const void *text, size_t n, size_t start, const void *pattern, size_t m);
 

@@ -1,7 +1,7 @@
 /// Splits text into words as RediSearch does.
 ///
 /// Spaces, tabs and ASCII punctuation other than `_` separate words, unless a backslash precedes them. Other control characters, even line
-/// breaks, are dropped without ending the word.
+/// breaks, are dropped without ending the word. Unlike there, each of the `Ideographs` is a word.
 package struct Tokenizer {
   private var word: [UInt8] = Array(repeating: 0, count: 64)
   private var folded: [UInt8] = []
@@ -12,7 +12,9 @@ package struct Tokenizer {
   }
   private static let separator: UInt8 = 0, control: UInt8 = 1, escape: UInt8 = 2
 
-  package init() {}
+  private let splitsIdeographs: Bool
+
+  package init(splitsIdeographs: Bool = true) { self.splitsIdeographs = splitsIdeographs }
 
   /// `body` gets each word folded, valid while it runs, and its place in `text`. Stop words are included.
   package mutating func forEachWord(in text: UnsafeRawBufferPointer, _ body: (_ word: UnsafeRawBufferPointer, _ range: Range<Int>) -> Void)
@@ -26,13 +28,33 @@ package struct Tokenizer {
       var all: UInt8 = 0
       while !word.withUnsafeMutableBytes({ Self.copyWord(text, &i, classes, to: $0, &length, &all) }) { word += word }
       if length == 0 { continue }
-      word.withUnsafeBytes { buffer in
-        if all < 0x80 { return body(buffer.part(0..<length), start..<i) }
-        folded.removeAll(keepingCapacity: true)
-        CaseFolding.append(buffer.part(0..<length), to: &folded)
-        folded.withUnsafeBytes { body($0, start..<i) }
+      if all < 0x80 {
+        word.withUnsafeBytes { body($0.part(0..<length), start..<i) }
+      } else {
+        forEachWord(in: text, start..<i, length, body)
       }
     }
+  }
+
+  /// For a word beyond ASCII, of which `word` has a copy with this length.
+  @inline(never)
+  private mutating func forEachWord(in text: Bytes, _ range: Range<Int>, _ length: Int, _ body: (Bytes, Range<Int>) -> Void) {
+    guard let parts: [Range<Int>] = Ideographs.ranges(in: text.part(range), splitsLetters: splitsIdeographs) else {
+      return fold(length) { body($0, range) }
+    }
+    for part in parts {
+      let place: Range<Int> = range.lowerBound + part.lowerBound..<range.lowerBound + part.upperBound
+      var (i, length): (Int, Int) = (0, 0)
+      var all: UInt8 = 0
+      _ = word.withUnsafeMutableBytes { Self.copyWord(text.part(place), &i, Self.classes, to: $0, &length, &all) }
+      if length > 0 { fold(length) { body($0, place) } }
+    }
+  }
+
+  private mutating func fold(_ length: Int, _ body: (Bytes) -> Void) {
+    folded.removeAll(keepingCapacity: true)
+    word.withUnsafeBytes { CaseFolding.append($0.part(0..<length), to: &folded) }
+    folded.withUnsafeBytes(body)
   }
 
   /// Returns false if `out` is full before the word ends. `all` collects the bits of the word's bytes.

@@ -31,7 +31,7 @@ extension UnsafeRawBufferPointer {
   }
 
   /// The character beyond ASCII that begins at `index`; nil if the bytes are not well-formed (RFC 3629, section 4).
-  fileprivate func scalar(at index: Int) -> (scalar: Unicode.Scalar, length: Int)? {
+  func scalar(at index: Int) -> (scalar: Unicode.Scalar, length: Int)? {
     let length: Int = (~self[index]).leadingZeroBitCount
     guard length >= 2, length <= 4, length <= count - index else { return nil }
     var value: UInt32 = UInt32(self[index] & (0x7F >> length))
@@ -91,7 +91,12 @@ package enum CaseFolding {
         i += 1
         continue
       }
-      if scalar.value < alphabets.count {
+      if scalar.value == 0x130 {
+        // Turkish İ would otherwise become an i with a second dot.
+        folded.append(UInt8(ascii: "i"))
+      } else if scalar.value == 0x307, folded.last == UInt8(ascii: "i") {
+        // The same letter, decomposed or as other software folds it.
+      } else if scalar.value < alphabets.count {
         for byte in alphabets[Int(scalar.value)] { folded.append(byte) }
       } else if !(0x2E00..<0xA640).contains(scalar.value), let mapping: [UInt8] = mapping(of: scalar) {
         folded += mapping
