@@ -2,7 +2,7 @@ package import TernEngine
 
 /// The commands of indexes and queries. Source: https://redis.io/docs/latest/commands/?group=search
 ///
-/// An index is not a key, so they declare none. A query returns only the keys that its user may read.
+/// An index is not a key, so they declare none. Each needs the right to read all keys with the index's prefixes.
 package enum SearchCommands {
   private static let module: Module = Module("search", version: 21_005, definitions: IndexFile.self)
 

@@ -1,4 +1,6 @@
+import TernDocuments
 import TernNode
+import TernQueryEngine
 import Testing
 
 @testable import TernEngine
@@ -43,6 +45,16 @@ struct GateWalkTests {
     "shutdown", "slaveof", "slowlog", "sync", "tern", "time", "command|docs", "lolwut",
   ]
 
+  /// Calls that find the indexes and documents of `nodes`. Other commands of modules get random arguments.
+  private static let moduleCalls: [String: String] = [
+    "ft.search": "FT.SEARCH i @t:{x}", "ft.aggregate": "FT.AGGREGATE j * GROUPBY 1 @t", "ft.tagvals": "FT.TAGVALS alias t",
+    "ft.info": "FT.INFO j", "ft.explain": "FT.EXPLAIN i x", "ft.explaincli": "FT.EXPLAINCLI i x", "ft.create": "FT.CREATE k SCHEMA t TAG",
+    "ft.alter": "FT.ALTER i SCHEMA ADD n NUMERIC", "ft.dropindex": "FT.DROPINDEX i DD", "ft.drop": "FT.DROP j",
+    "ft.aliasadd": "FT.ALIASADD more i", "ft.aliasupdate": "FT.ALIASUPDATE alias j", "ft.aliasdel": "FT.ALIASDEL alias",
+    "json.get": "JSON.GET json", "json.mget": "JSON.MGET json $", "json.arrlen": "JSON.ARRLEN json $.a", "json.del": "JSON.DEL json",
+  ]
+
+  private static func words(_ line: String) -> Words { words(line.split(separator: " ").map(String.init)) }
   private static func words(_ texts: [String]) -> Words { texts.map { Array($0.utf8) } }
 
   private static func targets(_ node: NodeUnderTest) -> [CommandWriter.Target] {
@@ -55,7 +67,15 @@ struct GateWalkTests {
 
   /// A node with data of all types under the names that `CommandWriter` uses, and an empty one.
   private static func nodes() throws -> [NodeUnderTest] {
-    let nodes: [NodeUnderTest] = [try NodeUnderTest(seed: 1), try NodeUnderTest(seed: 1)]
+    let nodes: [NodeUnderTest] = try (0..<2).map { _ in
+      try NodeUnderTest(seed: 1, commands: NodeCommands.all + JSONCommands.all + SearchCommands.make())
+    }
+    for node in nodes {
+      for line in ["FT.CREATE i SCHEMA t TAG", "FT.CREATE j ON JSON SCHEMA $.t AS t TAG", "FT.ALIASADD alias i"] {
+        _ = node.ask(words(line))
+      }
+    }
+    for line in ["HSET doc t x", #"JSON.SET json $ {"t":"x","a":[1]}"#] { _ = nodes[0].ask(words(line)) }
     let adding: Set<String> = ["set", "rpush", "hset", "sadd", "zadd", "xadd", "geoadd", "pfadd", "xgroup|create"]
     let writes: [CommandWriter.Target] = targets(nodes[0]).filter { adding.contains($0.name) }
     var writer: CommandWriter = CommandWriter(random: SplitMix64(seed: 1), payloads: [])
@@ -80,13 +100,13 @@ struct GateWalkTests {
   }
 
   /// The names of the commands that have shown data.
-  private static func leaks(_ nodes: [NodeUnderTest], calls: Int = 2) -> Set<String> {
+  private static func leaks(_ nodes: [NodeUnderTest], calls: Int = 2, of isWalked: (String) -> Bool = { _ in true }) -> Set<String> {
     var writer: CommandWriter = CommandWriter(random: SplitMix64(seed: 2), payloads: [])
     var found: Set<String> = []
-    for target in targets(nodes[0]) {
+    for target in targets(nodes[0]) where isWalked(target.name) {
       for route in routes {
         for call in 0..<calls {
-          let command: Words = words(route) + writer.write(target)
+          let command: Words = words(route) + (moduleCalls[target.name].map(words) ?? writer.write(target))
           let commands: [Words] = call % 2 == 0 ? [command] : [words(["MULTI"]), command, words(["EXEC"])]
           if replies(nodes[0], commands) != replies(nodes[1], commands) { found.insert(target.name) }
         }
@@ -105,6 +125,16 @@ struct GateWalkTests {
 
   @Test func `with open gates the walk does see the data`() throws {
     #expect(Self.leaks(try Self.nodes(), calls: 1).count > 20)
+    let queries: Set<String> = ["ft.search", "ft.aggregate", "ft.tagvals", "ft.info", "json.get"]
+    #expect(Self.leaks(try Self.nodes(), calls: 1, of: queries.contains) == queries)
+  }
+
+  @Test func `no command of a module shows or changes keys that its user may not read`() throws {
+    let nodes: [NodeUnderTest] = try Self.nodes()
+    for node in nodes { _ = node.ask("ACL", "SETUSER", "default", "resetkeys", "~unused:*") }
+    let changes: Int64 = nodes[0].core.engine.dirty
+    #expect(Self.leaks(nodes) { $0.hasPrefix("ft.") || $0.hasPrefix("json.") } == [])
+    #expect(nodes[0].core.engine.dirty == changes)
   }
 
   @Test(arguments: [Gate.notLeader, .emptyStart, .moved]) func `DEBUG shows no key behind a closed gate`(gate: Gate) throws {

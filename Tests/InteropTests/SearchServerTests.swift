@@ -54,6 +54,69 @@ import Testing
     try await ServerProcess.kill([restarted, replica])
   }
 
+  @Test func `a cursor reads one moment page by page, and gives its snapshot back`() async throws {
+    let server: ServerProcess = try await ServerProcess.start(.tern, configuration: ["maxmemory 40mb", "save ''"])
+    let connection: RedisConnection = try await server.connect(commandTimeout: .seconds(60))
+    func fill(_ letter: String) async throws {
+      _ = try await connection.pipeline(
+        (0..<200).map { ["HSET", "d:\($0)", "n", "\($0)", "body", String(repeating: letter, count: 40_000)] })
+    }
+    func megabytes() async throws -> Int { (Int(try await server.info("memory")["used_memory"]) ?? 0) >> 20 }
+    func open() async throws -> String {
+      let reply: RESPValue = try await server.ask("FT.AGGREGATE", "i", "*", "LOAD", "*", "WITHCURSOR", "COUNT", "1", "TIMEOUT", "0")
+      return "\(try #require(reply.elements?.last?.integerValue))"
+    }
+    _ = try await server.ask("FT.CREATE", "i", "SCHEMA", "n", "NUMERIC")
+    try await fill("a")
+    let before: Int = try await megabytes()
+    var cursors: [String] = []
+    for _ in 0..<10 { cursors.append(try await open()) }
+    #expect(try await megabytes() <= before + 2)
+    try await fill("b")
+    let row: [RESPValue] = try await server.ask("FT.CURSOR", "READ", "i", cursors[0]).elements?.first?.elements?.last?.elements ?? []
+    #expect(row.compactMap { $0.text?.prefix(4) }.sorted() == ["1", "aaaa", "body", "n"])
+    // The old values of two moments take more than a quarter of the memory.
+    let last: String = try await open()
+    try await fill("c")
+    try await server.wait("the end of the oldest cursors", within: .seconds(30)) {
+      try await server.ask("FT.CURSOR", "READ", "i", cursors[9]).text == "Cursor not found" ? nil : "they are open"
+    }
+    _ = try await server.ask("FT.CURSOR", "DEL", "i", last)
+    try await server.wait("free memory", within: .seconds(30)) { try await megabytes() <= before + 2 ? nil : "it is in use" }
+    try await server.kill()
+  }
+
+  @Test func `without libstemmer, a language is refused by name, also in an index that is loaded`() async throws {
+    let server: ServerProcess = try await ServerProcess.start(.tern, environment: ["TERN_STEMMER_LIBRARY=/nowhere"])
+    let refusal: String = "ERR the language german needs Snowball's libstemmer"
+    #expect(try await server.ask("FT.CREATE", "i", "LANGUAGE", "german", "SCHEMA", "t", "TEXT").text?.hasPrefix(refusal) == true)
+    #expect(try await server.ask("FT.CREATE", "zh", "LANGUAGE", "chinese", "SCHEMA", "t", "TEXT").text == "OK")
+    guard Stemmers.areInstalled else { return try await server.kill() }
+    let primary: ServerProcess = try await ServerProcess.start(.tern)
+    _ = try await primary.ask("FT.CREATE", "i", "LANGUAGE_FIELD", "l", "SCHEMA", "t", "TEXT")
+    _ = try await primary.ask("HSET", "a", "l", "german", "t", "Kinder")
+    try await server.follow(primary.port)
+    #expect(try await server.ask("FT.SEARCH", "i", "kind").text?.hasPrefix(refusal) == true)
+    #expect(try await server.ask("FT.SEARCH", "i", "kinder", "VERBATIM").elements?.first == .integer(1))
+    try await ServerProcess.kill([server, primary])
+  }
+
+  @Test func `the script for Redis 8.8 packs documents into hashes, and restores them`() async throws {
+    let path: String = URL(fileURLWithPath: #filePath + "/../../../Samples/move-json.lua").standardized.path
+    let (script, server): (String, ServerProcess) = (
+      try String(contentsOfFile: path, encoding: .utf8), try await ServerProcess.start(.tern)
+    )
+    _ = try await server.ask("JSON.SET", "d", "$", #"{"a":[1.5,"é"]}"#)
+    _ = try await server.ask("PEXPIREAT", "d", "9000000000000")
+    _ = try await server.ask("HSET", "h", "f", "v")
+    #expect(try await server.ask("EVAL", script, "0", "pack") == .integer(1))
+    #expect(try await server.ask("TYPE", "d").text == "hash")
+    #expect(try await server.ask("EVAL", script, "0", "unpack") == .integer(1))
+    #expect(try await server.ask("JSON.GET", "d").text == #"{"a":[1.5,"é"]}"#)
+    #expect(try await server.ask("PEXPIRETIME", "d") == .integer(9_000_000_000_000))
+    try await server.kill()
+  }
+
   @Test func `a Redis without the modules refuses its primary by name after the first document`() async throws {
     let primary: ServerProcess = try await ServerProcess.start(.tern)
     let replica: ServerProcess = try await ServerProcess.start(.redis, configuration: ["repl-diskless-load swapdb"])

@@ -10,6 +10,7 @@ private final class Hits: RowSource {
   let rows: [[RowValue?]]
   var reads: [Int] = [0, 0, 0, 0]
   var count: Int { rows.count }
+  let byteCount: Int = 0
   let computedNames: [[UInt8]] = []
 
   init(_ rows: [String] = ["x p 1 e", "x q 2 -", "x q 7 -", "Y,z p 0.5 -", "- p - -"]) {
@@ -43,7 +44,7 @@ private func parse(_ steps: String) throws -> Aggregation {
 }
 
 private func table(_ steps: String, _ hits: Hits = Hits(), bytesMax: Int = 64 << 20, _ limit: WorkLimit = WorkLimit()) throws -> RowTable {
-  try parse(steps).run(hits, rowsMax: 500, bytesMax: bytesMax, limit)
+  try parse(steps).run(hits, rowsMax: 500, bytesMax: bytesMax, limit).table(limit)
 }
 
 private func result(_ steps: String, _ hits: Hits = Hits(), bytesMax: Int = 64 << 20, _ limit: WorkLimit = WorkLimit()) -> String {
@@ -132,9 +133,10 @@ private func result(_ steps: String, _ hits: Hits = Hits(), bytesMax: Int = 64 <
   @Test func `a cursor pages, belongs to its user, and expires`() throws {
     let cursors: Cursors = Cursors(countMax: 2)
     let options: CursorOptions = try #require(try parse("WITHCURSOR COUNT 1 MAXIDLE 100").cursor)
-    let rows: RowTable = try table("LOAD 1 u")
+    let rows: Cursors.Rows = .pending(try parse("LOAD 1 u").run(Hits(), rowsMax: 500, WorkLimit()))
     func open(in cursors: Cursors, index: UInt8 = 1, seed: UInt64 = 1) -> Int64? {
-      let reply: String = written { try cursors.open(rows, options, index: [index], user: [7], seed: seed, now: 0, reply: $0) }
+      let owner: Cursors.Owner = Cursors.Owner(index: [index], prefixes: [], user: [7])
+      let reply: String = written { try cursors.open(rows, options, for: owner, seed: seed, now: 0, WorkLimit(), reply: $0) }
       return Int64(reply.split(separator: ":").last!)
     }
     func read(_ id: Int64, count: Int? = nil, user: UInt8 = 7, now: Int64) -> String {
@@ -154,5 +156,10 @@ private func result(_ steps: String, _ hits: Hits = Hits(), bytesMax: Int = 64 <
     #expect([cursors.count(of: [1], now: 100), cursors.count(of: nil, now: 100), cursors.count(of: nil, now: 101)] == [0, 1, 0])
     #expect(open(in: Cursors(), seed: 2) != id)
     #expect(open(in: Cursors(bytesMax: 100)) == nil)
+
+    let limited: Cursors = Cursors()
+    #expect(open(in: limited) != nil && open(in: limited, seed: 2) != nil)
+    #expect(limited.limit(to: 300, snapshotBytes: 0) == 240 && open(in: limited, seed: 3) == nil)
+    #expect(limited.limit(to: 300, snapshotBytes: 100) == 120)
   }
 }

@@ -77,25 +77,6 @@ struct QueryTests {
     #expect(node.ask("FT.SEARCH i '*=>[KNN 1 @v $q]' DIALECT 2 PARAMS 2 q", blob(.infinity, 0)).contains("has NaN or an infinity"))
   }
 
-  @Test func `a user sees nothing of keys that it may not read`() {
-    node.ask("FT.CREATE i SCHEMA t TAG n NUMERIC v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2")
-    node.ask("HSET own:1 t mine n 1 v", blob(5))
-    node.ask("HSET other:1 t secret n 10 v", blob(0))
-    node.ask("HSET other:2 n classified")
-    node.ask("ACL SETUSER ann on nopass ~own:* %W~other:* +@search +eval (~* +get)")
-    node.ask("AUTH ann any")
-    #expect(node.find("*") == "own:1")
-    #expect(node.ask("FT.SEARCH i '*=>[KNN 1 @v $q]' NOCONTENT DIALECT 2 PARAMS 2 q", blob(0)) == "[1, own:1]")
-    #expect(node.ask("FT.AGGREGATE i * GROUPBY 0 REDUCE SUM 1 @n AS sum") == "[1, [sum, 1]]")
-    #expect(node.ask("FT.TAGVALS i t") == "[mine]")
-    #expect(node.ask(#"EVAL 'return redis.call("FT.SEARCH", "i", "*", "NOCONTENT")' 0"#) == "[1, own:1]")
-    #expect(!node.ask("FT.INFO i").contains("classified"))
-    node.ask("AUTH default any")
-    node.ask("ACL SETUSER ann resetkeys ~own:*")
-    node.ask("AUTH ann any")
-    #expect(node.ask("FT.DROPINDEX i DD").hasPrefix("NOPERM"))
-  }
-
   @Test func `describing and listing indexes need the categories of Redis 8`() {
     node.ask("FT.CREATE i SCHEMA t TAG")
     node.ask("ACL SETUSER reader on nopass ~* +@read")

@@ -1,6 +1,7 @@
 import Foundation
 import Tern
 import TernSearch
+import TestSupport
 import Testing
 
 struct Note: SearchableRecord {
@@ -25,6 +26,38 @@ struct Note: SearchableRecord {
   }
 
   private func ids(_ selection: SearchSelection<Note>) throws -> [Int] { try selection.best(.max).map(\.record.id) }
+
+  @Test func `words are found inside Chinese sentences, and İ is an i`() throws {
+    defer { node.stop() }
+    try node.write { db in
+      try db.insert(Note(id: 1, title: "今天天气很好。İzmir"))
+      try db.insert(Note(id: 2, title: "气候天空"))
+    }
+    #expect(try ids(notes.search("天气")) == [1] && ids(notes.search("很好，今天 izmir", typos: 1)) == [1])
+    #expect(try ids(notes.search("天空", completesLastWord: true)) == [2])
+  }
+
+  @Test(.enabled(if: Stemmers.areInstalled)) func `a type, or each record, can have another language`() throws {
+    struct Artikel: SearchableRecord {
+      var id: Int, body: String
+      static let searchFields = [language(.german), text(\.body)]
+    }
+    struct Post: SearchableRecord {
+      var id: Int, language: SearchLanguage, body: String
+      static let searchFields = [text(\.body), language(\.language)]
+    }
+    defer { node.stop() }
+    let (articles, posts) = (node.collection(Artikel.self), node.collection(Post.self))
+    try node.write { db in
+      try db.insert(Artikel(id: 1, body: "Fahrräder für Kinder"))
+      try db.insert(Post(id: 1, language: .french, body: "journaux"))
+      try db.insert(Post(id: 2, language: .english, body: "journals"))
+      try db.insert(Post(id: 3, language: .english, body: "journaux"))
+    }
+    #expect(try articles.search("kind fahrrad", in: [\.body]).best(5).count == 1)
+    #expect(try posts.search("journal").best(5).map(\.record.id).sorted() == [1, 2])
+    #expect(try node.get("post:1", as: String.self)?.contains(#""language":"french""#) == true)
+  }
 
   @Test func `a search text is words, and never syntax`() throws {
     defer { node.stop() }

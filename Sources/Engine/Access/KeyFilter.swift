@@ -5,6 +5,10 @@ package struct KeyFilter: Sendable {
   fileprivate let needed: KeyPermissions
 
   package func allows(_ key: UnsafeRawBufferPointer) -> Bool { rights.allSatisfy { $0.contains { $0.allows(key, needed) } } }
+
+  package func allowsKeys(beginningWith prefix: [UInt8]) -> Bool {
+    rights.allSatisfy { $0.contains { $0.allowsKeys(beginningWith: prefix, needed) } }
+  }
 }
 
 extension Call {

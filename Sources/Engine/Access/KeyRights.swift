@@ -27,6 +27,10 @@ package struct KeyRights: Sendable {
     allowsAll || sets[Int(needed.rawValue)].matches(key)
   }
 
+  func allowsKeys(beginningWith prefix: [UInt8], _ needed: KeyPermissions) -> Bool {
+    allowsAll || sets[Int(needed.rawValue)].matchesAll(beginningWith: prefix)
+  }
+
   /// The prefixes of all patterns like `user:*` that give these permissions.
   func prefixes(_ needed: KeyPermissions) -> [[UInt8]] { sets[Int(needed.rawValue)].prefixes }
 

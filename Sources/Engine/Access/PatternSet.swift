@@ -43,6 +43,15 @@ struct PatternSet {
     return others.contains { Glob.matches($0, text) }
   }
 
+  /// Whether one pattern matches every text that begins with `prefix`.
+  func matchesAll(beginningWith prefix: [UInt8]) -> Bool {
+    if prefixes.contains(where: { prefix.starts(with: $0) }) { return true }
+    // The second text rules out a last star that is escaped, or part of a class.
+    return others.contains { pattern in
+      pattern.last == UInt8(ascii: "*") && [prefix, prefix + [0, 0]].allSatisfy { $0.withUnsafeBytes { Glob.matches(pattern, $0) } }
+    }
+  }
+
   private static func firstIndex(above text: [UInt8], in sorted: [[UInt8]]) -> Int {
     text.withUnsafeBytes { firstIndex(above: $0, in: sorted) }
   }

@@ -16,18 +16,26 @@ enum AggregateCommands {
     }
     let user: [UInt8]? = call.session.user?.name
     let seed: UInt64 = aggregation.cursor == nil ? 0 : call.engine.random.next()
-    try request.run(call) { [request, aggregation, addsScores] (reader, limit, reply) throws(CommandError) in
-      let rows: HitRows = try HitRows(try request.hits(in: reader, limit), addsScores: addsScores, listsMatches: request.dialect > 2)
-      let table: RowTable = try aggregation.run(rows, rowsMax: request.settings.rowsMax, limit)
-      guard let options: CursorOptions = aggregation.cursor else { return table.write(to: reply) }
-      let index: [UInt8] = reader.index.definition.name
-      try state.cursors.open(table, options, index: index, user: user, seed: seed, now: reader.keys.now, reply: reply)
+    // The engine of a snapshot has no delegate, and no memory of its own.
+    if aggregation.cursor != nil, call.engine.delegate != nil {
+      call.engine.derived.keeper = state
+      _ = state.maintain(in: call.engine)
+    }
+    try request.run(call, leases: aggregation.cursor == nil ? nil : state.leases) {
+      [request, aggregation, addsScores] (reader, limit, reply) throws(CommandError) in
+      let source: HitRows = try HitRows(try request.hits(in: reader, limit), addsScores: addsScores, listsMatches: request.dialect > 2)
+      let rows: PendingRows = try aggregation.run(source, rowsMax: request.settings.rowsMax, limit)
+      guard let options: CursorOptions = aggregation.cursor else { return try rows.table(limit).write(to: reply) }
+      let owner: Cursors.Owner = Cursors.Owner(index: reader.index.definition.name, prefixes: reader.index.prefixes, user: user)
+      let kept: Cursors.Rows = reader.lease == nil ? .read(try rows.table(limit)) : .pending(rows)
+      try state.cursors.open(kept, options, for: owner, seed: seed, now: reader.keys.now, limit, reply: reply)
     }
   }
 
   @_optimize(none)
   static func cursor(_ call: Call, _ state: SearchState) throws(CommandError) {
     let id: Int64 = try call.integer(3, or: CommandError("Bad cursor ID"))
+    try IndexDefinition.authorize(call.readableKeys, for: state.cursors.owner(of: id)?.prefixes ?? [])
     guard call.is(1, "READ") else {
       guard state.cursors.remove(id, user: call.session.user?.name) else { throw CommandError("Cursor does not exist") }
       return call.reply.ok()
@@ -38,22 +46,20 @@ enum AggregateCommands {
     try state.cursors.read(id, count: count, user: call.session.user?.name, now: call.engine.dataTime, reply: call.reply)
   }
 
-  /// Only the tags of documents that the client may read.
   static func tagValues(_ call: Call, _ state: SearchState) throws(CommandError) {
     guard SearchIndex.find(call[1].buffer, in: call.engine.derived.followers) != nil else { throw CommandError("Unknown Index name") }
     let request: QueryRequest = QueryRequest(call, state)
     try request.run(call) { [name = call.bytes(2)] (reader, limit, reply) throws(CommandError) in
       guard let field: Int = reader.index.definition.field(named: name) else { throw CommandError("No such field") }
       guard case .tags = reader.index.definition.fields[field].kind else { throw CommandError("Not a tag field") }
+      try request.options.requireComplete(reader.root)
       try request.options.requireReady(field, in: reader.root)
-      let (terms, filter): (TermTable, KeyFilter?) = (reader.root.header.pointee.terms, request.options.readableKeys)
-      func isVisible(_ slot: UInt32) -> Bool {
-        limit.allows(nanoseconds: 50) && !reader.isExpired(slot) && reader.root.record(slot).map { filter?.allows($0.key) ?? true } == true
-      }
+      let terms: TermTable = reader.root.header.pointee.terms
+      func isVisible(_ slot: UInt32) -> Bool { limit.allows(nanoseconds: 50) && !reader.isExpired(slot) }
       var tags: [RawBytes] = []
       terms.forEach(beginningWith: [], in: TermTable.space(ofTags: field)) { number, _ in
         guard let term: TermTable.Term = terms[number] else { return true }
-        if filter == nil && !reader.hasExpiries || term.documents.slots.contains(where: isVisible) { tags.append(term.name.after(2)) }
+        if !reader.hasExpiries || term.documents.slots.contains(where: isVisible) { tags.append(term.name.after(2)) }
         return limit.allows(nanoseconds: 100 + term.documents.count)
       }
       try limit.spend(nanoseconds: 0)
@@ -82,6 +88,7 @@ private final class HitRows: RowSource {
   }
 
   var count: Int { order.count }
+  var byteCount: Int { 12 * order.count + 8 * (scores.count + (hits.nearest?.count ?? 0)) }
 
   func column(named name: [UInt8], isLoaded: Bool) throws(CommandError) -> (number: Int, isSortable: Bool)? {
     var column: DocumentColumn = DocumentColumn(name, hits.reader.index.definition)

@@ -17,9 +17,12 @@ struct Highlighter: Sendable {
   struct Marker {
     private let options: Highlighter
     private let reader: IndexReader
-    private let words: Set<UInt32>
+    private let words: Set<[UInt8]>
 
-    init(_ options: Highlighter, _ hits: Hits) { (self.options, reader, words) = (options, hits.reader, Set(hits.matcher.words)) }
+    init(_ options: Highlighter, _ hits: Hits) {
+      (self.options, reader) = (options, hits.reader)
+      words = Set(hits.matcher.words.compactMap { hits.reader.root.header.pointee.terms[$0].map { Array($0.name.after(2)) } })
+    }
 
     /// nil unless it is the text of a field that is highlighted.
     func mark(_ value: RowValue, of field: Int?) -> RowValue? {
@@ -29,8 +32,14 @@ struct Highlighter: Sendable {
       var (marked, copied, tokenizer): ([UInt8], Int, Tokenizer) = ([], 0, Tokenizer())
       text.withUnsafeBytes { bytes in
         tokenizer.forEachWord(in: bytes) { word, range in
-          guard reader.term(word, in: TermTable.words).map(words.contains) == true else { return }
-          for part in [text[copied..<range.lowerBound], options.tags.open[...], text[range], options.tags.close[...]] { marked += part }
+          guard words.contains(Array(word)) else { return }
+          // Ideographs that follow each other share their tags.
+          if copied > 0, copied == range.lowerBound {
+            marked.removeLast(options.tags.close.count)
+          } else {
+            marked += text[copied..<range.lowerBound] + options.tags.open
+          }
+          marked += text[range] + options.tags.close
           copied = range.upperBound
         }
       }

@@ -7,8 +7,13 @@ enum IndexCommands {
   /// Each write looks at the prefixes of all of them.
   static let indexesMax: Int = 4096
 
-  private static func find(_ call: Call, _ argument: Int = 1, byAlias: Bool = true) -> (number: Int, index: SearchIndex)? {
-    SearchIndex.find(call[argument].buffer, in: call.engine.derived.followers, byAlias: byAlias)
+  /// Throws if the name is that of an index, or of an alias, that the client may not use. Otherwise it could hide one behind the other.
+  private static func find(_ call: Call, _ argument: Int = 1, byAlias: Bool = true) throws(CommandError) -> (
+    number: Int, index: SearchIndex
+  )? {
+    let followers: [any KeyFollower] = call.engine.derived.followers
+    try SearchIndex.find(call[argument].buffer, in: followers)?.index.definition.authorize(call.readableKeys)
+    return SearchIndex.find(call[argument].buffer, in: followers, byAlias: byAlias)
   }
 
   private static func isReplay(_ call: Call) -> Bool { !call.session.gates.isDisjoint(with: [.primaryLink, .loader]) }
@@ -32,7 +37,7 @@ enum IndexCommands {
   @_optimize(none)
   static func create(_ call: Call, isRepeatable: Bool) throws(CommandError) {
     guard call.database.index == 0 else { throw CommandError("Cannot create index on db != 0") }
-    guard find(call, byAlias: false) == nil else {
+    guard try find(call, byAlias: false) == nil else {
       guard isRepeatable else { throw CommandError("Index already exists") }
       return call.reply.ok()
     }
@@ -41,6 +46,7 @@ enum IndexCommands {
     }
     var parser: DefinitionParser = DefinitionParser(ArgumentReader(call, from: 2), isLenient: isReplay(call))
     let definition: IndexDefinition = try parser.definition(named: call.bytes(1))
+    try definition.authorize(call.readableKeys)
     guard !definition.fields.isEmpty else {
       call.engine.delegate?.report(
         .log(.warning, "The index '\(printable(definition.name))' has only shapes, which Tern does not support."))
@@ -55,7 +61,7 @@ enum IndexCommands {
   /// SKIPINITIALSCAN is accepted, but the new fields of existing documents are indexed anyway.
   @_optimize(none)
   static func alter(_ call: Call, isRepeatable: Bool) throws(CommandError) {
-    guard let found = find(call) else { throw CommandError("Unknown index name") }
+    guard let found = try find(call) else { throw CommandError("Unknown index name") }
     var parser: DefinitionParser = DefinitionParser(ArgumentReader(call, from: 2), isLenient: isReplay(call))
     _ = parser.reader.take("SKIPINITIALSCAN")
     guard parser.reader.take("SCHEMA") else { throw CommandError("ALTER must be followed by SCHEMA") }
@@ -69,7 +75,7 @@ enum IndexCommands {
   /// - Parameter deletes: whether the documents are deleted without an option, as by FT.DROP
   @_optimize(none)
   static func drop(_ call: Call, deletes: Bool, isRepeatable: Bool, _ state: SearchState) throws(CommandError) {
-    guard let (number, index) = find(call) else {
+    guard let (number, index) = try find(call) else {
       guard isRepeatable else { throw CommandError("Unknown Index name") }
       return call.reply.ok()
     }
@@ -114,7 +120,9 @@ enum IndexCommands {
     let alias: [UInt8] = call.bytes(1)
     let followers: [any KeyFollower] = call.engine.derived.followers
     let owner: Int? = followers.firstIndex { SearchIndex.stored($0)?.definition.aliases.contains(alias) == true }
-    let target: (number: Int, index: SearchIndex)? = call.count > 2 ? find(call, 2, byAlias: false) : nil
+    _ = try find(call)
+    try owner.flatMap { SearchIndex.stored(followers[$0]) }?.definition.authorize(call.readableKeys)
+    let target: (number: Int, index: SearchIndex)? = call.count > 2 ? try find(call, 2, byAlias: false) : nil
     if call.count > 2, target == nil { throw CommandError("Unknown index name (or name is an alias itself)") }
     switch (change, owner != nil) {
     case (.add, true): throw CommandError("Alias already exists")
@@ -133,7 +141,8 @@ enum IndexCommands {
 
   @_optimize(none)
   static func list(_ call: Call) {
-    let names: [[UInt8]] = call.engine.derived.followers.compactMap { SearchIndex.stored($0)?.definition.name }
+    let all: [IndexDefinition] = call.engine.derived.followers.compactMap { SearchIndex.stored($0)?.definition }
+    let names: [[UInt8]] = all.filter { (try? $0.authorize(call.readableKeys)) != nil }.map(\.name)
     call.reply.set(names.count)
     for name in names { call.reply.name(name) }
   }

@@ -45,16 +45,16 @@ struct IndexReport {
 
   private let index: SearchIndex
   private let root: SearchRoot?
-  private let readableKeys: KeyFilter?
 
   @_optimize(none)
   static func answer(_ call: Call, _ state: SearchState) throws(CommandError) {
     guard let (number, index) = SearchIndex.find(call[1].buffer, in: call.engine.derived.followers) else {
       throw CommandError("Unknown index name")
     }
+    try index.definition.authorize(call.readableKeys)
     let place: DerivedPlace = call.engine.derived.place(of: number)
     let report: IndexReport = IndexReport(
-      index: index, root: IndexReader(index, root: place.root, keys: place.reader)?.root, readableKeys: call.readableKeys)
+      index: index, root: IndexReader(index, root: place.root, keys: place.reader)?.root)
     let cursors: [Int] = [nil, index.definition.name].map { state.cursors.count(of: $0, now: call.engine.dataTime) }
     Value.map(report.definition() + report.sizes() + report.activity(cursors: cursors, cursorsMax: state.cursors.countMax)).write(
       to: call.reply)
@@ -67,7 +67,8 @@ struct IndexReport {
       ("key_type", .word(own.isOfDocuments ? "JSON" : "HASH")), ("prefixes", .list(own.prefixes.map(Value.name))),
     ]
     if let text: [UInt8] = own.filter?.text { rule.append(("filter", .name(text))) }
-    if own.language != 0 { rule.append(("default_language", .word(IndexDefinition.languages[own.language]))) }
+    if own.language != .english { rule.append(("default_language", .word(own.language.name))) }
+    if let name: [UInt8] = own.languageField { rule.append(("language_field", .name(name))) }
     rule.append(("default_score", .number(own.score)))
     if let name: [UInt8] = own.scoreField { rule.append(("score_field", .name(name))) }
     let hints: [Value] = IndexDefinition.Hints.names.filter { own.hints.contains($0.0) }.map { .word($0.1) }
@@ -106,6 +107,7 @@ struct IndexReport {
     let fields: [SearchRoot.Field] = root.map { Array(UnsafeBufferPointer(start: $0.fields, count: index.definition.fields.count)) } ?? []
     let (postings, ordered): (Int, Int) = (header?.terms.postingCount ?? 0, fields.reduce(0) { $0 + $1.column.order.count })
     let inverted: Int = 3 * postings + 18 * ordered + fields.reduce(0) { $0 + $1.column.values.byteCount }
+    let sorted: Int = fields.reduce(0) { $0 + 24 * $1.sorted.entries.count }
     let vectors: Int = fields.reduce(0) { $0 + $1.vectors.byteCount }
     let documents: Int = header.map { $0.recordBytes + $0.documents.byteCount + $0.expiries.byteCount + $0.scores.byteCount } ?? 0
     let (keys, terms): (Int, Int) = (header?.slots.byteCount ?? 0, 100 * (header?.terms.numbers.count ?? 0))
@@ -114,9 +116,13 @@ struct IndexReport {
     pairs += [
       ("inverted_sz_mb", .megabytes(inverted)), ("vector_index_sz_mb", .megabytes(vectors)), ("total_inverted_index_blocks", .count(0)),
     ]
-    pairs += Value.zeros("offset_vectors_sz_mb") + [("doc_table_size_mb", .megabytes(documents))] + Value.zeros("sortable_values_size_mb")
+    pairs +=
+      Value.zeros("offset_vectors_sz_mb") + [("doc_table_size_mb", .megabytes(documents))] + [
+        ("sortable_values_size_mb", .megabytes(sorted))
+      ]
     pairs += [("key_table_size_mb", .megabytes(keys))] + Value.zeros("tag_overhead_sz_mb") + [("text_overhead_sz_mb", .megabytes(terms))]
-    pairs += [("total_index_memory_sz_mb", .megabytes(inverted + vectors + documents + keys + terms))] + Value.zeros("geoshapes_sz_mb")
+    pairs +=
+      [("total_index_memory_sz_mb", .megabytes(inverted + vectors + documents + keys + terms + sorted))] + Value.zeros("geoshapes_sz_mb")
     pairs.append(("records_per_doc_avg", .number(Double(postings + ordered) / Double(max(1, root?.count ?? 0)))))
     pairs.append(("bytes_per_record_avg", .number(Double(inverted) / Double(max(1, postings + ordered)))))
     return pairs + Value.zeros("offsets_per_term_avg offset_bits_per_record_avg")
@@ -144,11 +150,9 @@ struct IndexReport {
     return pairs + [("Index Errors", errors(failures[nil])), ("field statistics", .list(fields))]
   }
 
-  /// The reason may quote a value, so it needs the right to read the key.
   @_optimize(none)
   private func errors(_ failures: IndexStatistics.Failures?) -> Value {
-    var last: (reason: String, key: [UInt8]) = ("N/A", Array("N/A".utf8))
-    if let own = failures?.last, own.key.withUnsafeBytes({ readableKeys?.allows($0) ?? true }) { last = own }
+    let last: (reason: String, key: [UInt8]) = failures?.last ?? ("N/A", Array("N/A".utf8))
     return .map([
       ("indexing failures", .count(failures?.count ?? 0)), ("last indexing error", .word(last.reason)),
       ("last indexing error key", .text(last.key)),

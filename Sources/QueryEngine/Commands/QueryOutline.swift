@@ -3,7 +3,8 @@ internal import TernQueryLanguage
 
 /// FT.EXPLAIN: how a query is understood, as indented lines.
 struct QueryOutline {
-  private let stems: Bool
+  /// nil if words are not stemmed.
+  private let language: Language?
   private var lines: [String] = []
   private var depth: Int = 0
 
@@ -14,8 +15,9 @@ struct QueryOutline {
       try SearchRequest(call, state).request, SearchIndex.find(call[1].buffer, in: call.engine.derived.followers)?.index
     )
     guard let index else { throw QueryRequest.noIndex(call[1].buffer) }
+    try index.definition.authorize(call.readableKeys)
     let query: Query = try request.query(for: index)
-    var outline: QueryOutline = QueryOutline(stems: request.options.stems && index.definition.language == 0)
+    var outline: QueryOutline = QueryOutline(language: request.options.stems ? request.options.language ?? index.definition.language : nil)
     outline.add(query.root, scope: "")
     if let clause: VectorClause = query.nearest { outline.lines.append(describe(clause)) }
     guard asLines else { return call.reply.bulk(outline.lines.map { $0 + "\n" }.joined()) }
@@ -23,7 +25,7 @@ struct QueryOutline {
     for line in outline.lines { call.reply.name(Array(line.utf8)) }
   }
 
-  private init(stems: Bool) { self.stems = stems }
+  private init(language: Language?) { self.language = language }
 
   private static func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
 
@@ -54,8 +56,8 @@ struct QueryOutline {
   @_optimize(none)
   private mutating func addLeaf(_ kind: QueryNode.Kind, scope: String) {
     switch kind {
-    case .word(.exact(let word)) where stems:
-      let stem: [UInt8] = word.withUnsafeBytes(EnglishStemmer.stem)
+    case .word(.exact(let word)) where language != nil:
+      let stem: [UInt8] = word.withUnsafeBytes { language?.stem($0) } ?? word
       let forms: [String] = [Self.text(word), "+\(Self.text(stem))(expanded)"] + (stem == word ? [] : ["\(Self.text(stem))(expanded)"])
       block(scope + "UNION", forms.map { scope + $0 })
     case .word(let pattern): line(scope + Self.describe(pattern))

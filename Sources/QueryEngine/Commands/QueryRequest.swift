@@ -20,11 +20,13 @@ struct QueryRequest: Sendable {
   private var parameters: [(name: [UInt8], value: [UInt8])] = []
   private var timeoutMilliseconds: Int
   private var keepsStopWords: Bool = false
+  private let readableKeys: KeyFilter?
 
   init(_ call: Call, _ state: SearchState) {
     settings = state.settings.withLock { $0 }
     (dialect, timeoutMilliseconds) = (settings.dialect, settings.timeoutMilliseconds)
-    (options.prefixMin, options.acceptsPartial, options.readableKeys) = (settings.prefixMin, settings.acceptsPartial, call.readableKeys)
+    (options.prefixMin, options.acceptsPartial) = (settings.prefixMin, settings.acceptsPartial)
+    readableKeys = call.readableKeys
   }
 
   /// Reads the query after the index's name.
@@ -68,7 +70,9 @@ struct QueryRequest: Sendable {
     case "INORDER": options.isInOrder = true
     case "INFIELDS": options.fields = try reader.list(for: "INFIELDS")
     case "INKEYS": options.keys = try reader.list(for: "INKEYS")
-    case "LANGUAGE": if try reader.language() != 0 { options.stems = false }
+    case "LANGUAGE":
+      options.language = try reader.language()
+      try options.language?.requireStems()
     case "WITHCOUNT", "WITHOUTCOUNT": break
     case "SCORER":
       let wanted: String = printable(try reader.view(for: "SCORER"))
@@ -97,8 +101,11 @@ struct QueryRequest: Sendable {
     return query
   }
 
-  func hits(in reader: IndexReader, _ limit: WorkLimit) throws(CommandError) -> Hits {
+  func hits(in reader: IndexReader, _ limit: WorkLimit, page: FirstPage? = nil) throws(CommandError) -> Hits {
     try limit.spend(nanoseconds: 20 * text.count)
+    var options: QueryOptions = options
+    // The highest score may be on any page.
+    if !options.normalizesScores { options.page = page }
     return try Hits(try query(for: reader.index), in: reader, options, limit)
   }
 
@@ -110,9 +117,12 @@ struct QueryRequest: Sendable {
   static func noIndex(_ name: some Sequence<UInt8>) -> CommandError { CommandError("\(printable(name, count: 256)): no such index") }
 
   /// Answers under the lock. If that takes long, or the index is being built, a client waits while it runs on a snapshot.
-  func run(_ call: Call, _ answer: @escaping Answer) throws(CommandError) {
+  ///
+  /// - Parameter leases: lends the reader a snapshot, so that it outlives the command. That needs a client's command on a built index.
+  func run(_ call: Call, leases: SnapshotLeases? = nil, _ answer: @escaping Answer) throws(CommandError) {
     let derived: DerivedData = call.engine.derived
     guard let (number, index) = SearchIndex.find(call[1].buffer, in: derived.followers) else { throw Self.noIndex(call[1].buffer) }
+    try index.definition.authorize(readableKeys)
     index.statistics.uses.wrappingAdd(1, ordering: .relaxed)
     index.statistics.dialects.bitwiseOr(1 << dialect, ordering: .relaxed)
     let (clock, mayLeave): (@Sendable () -> Int64, Bool) = (call.engine.monotonicNanoseconds, call.mayReadOnSnapshot)
@@ -123,20 +133,32 @@ struct QueryRequest: Sendable {
     while steps > 0, place.root.map(SearchRoot.init)?.isBuilt != true, derived.build(steps: 1),
       clock() < min(deadline, started + Self.buildNanosecondsMax)
     { steps -= 1 }
+    let lease: SnapshotLease? =
+      leases != nil && mayLeave && IndexReader(index, root: place.root, keys: place.reader)?.isBuilt == true
+      ? leases?.take(from: call.engine) : nil
     let limit: WorkLimit = WorkLimit { mayLeave ? clock() &+ Int64($0) > started + Self.lockedNanosecondsMax : clock() > deadline }
     do throws(CommandError) {
-      guard let reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader) else { throw QueryOptions.notReady }
+      guard var reader: IndexReader = IndexReader(index, root: place.root, keys: place.reader) else { throw QueryOptions.notReady }
+      reader.lease = lease
       return try answer(reader, limit, call.reply)
     } catch {
       guard mayLeave, limit.isExceeded || error == QueryOptions.notReady else { throw Self.explained(error, place.root) }
     }
-    _ = call.readOnSnapshot { [name = call.bytes(1)] (snapshot, reply, isCancelled) throws(CommandError) in
+    readOnSnapshot(call, lease, until: deadline, answer)
+  }
+
+  private func readOnSnapshot(_ call: Call, _ lease: SnapshotLease?, until deadline: Int64, _ answer: @escaping Answer) {
+    let clock: @Sendable () -> Int64 = call.engine.monotonicNanoseconds
+    _ = call.readOnSnapshot { [name = call.bytes(1), readableKeys] (latest, reply, isCancelled) throws(CommandError) in
+      let snapshot: Snapshot = lease?.snapshot ?? latest
       guard let (number, index) = name.withUnsafeBytes({ SearchIndex.find($0, in: snapshot.derived.followers) }) else {
         throw Self.noIndex(name)
       }
+      try index.definition.authorize(readableKeys)
       let root: ValueBlock? = snapshot.derived.roots[number]
       do throws(CommandError) {
-        guard let reader: IndexReader = IndexReader(index, root: root, keys: snapshot.reader(of: 0)) else { throw QueryOptions.notReady }
+        guard var reader: IndexReader = IndexReader(index, root: root, keys: snapshot.reader(of: 0)) else { throw QueryOptions.notReady }
+        reader.lease = lease
         try answer(reader, WorkLimit { _ in clock() > deadline || isCancelled() }, reply)
         return .done
       } catch {

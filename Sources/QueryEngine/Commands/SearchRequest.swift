@@ -91,10 +91,13 @@ struct SearchRequest: Sendable {
 
   @Sendable
   private func answer(_ reader: IndexReader, _ limit: WorkLimit, _ reply: ReplyBuffer) throws(CommandError) {
-    let hits: Hits = try request.hits(in: reader, limit)
+    let count: Int = page.isEmpty ? 0 : page.upperBound
+    let field: (field: Int, isDescending: Bool)? = order.flatMap { order in
+      reader.index.definition.field(named: order.name).map { ($0, order.isDescending) }
+    }
+    let hits: Hits = try request.hits(in: reader, limit, page: count == 0 || field != nil ? FirstPage(count: count, order: field) : nil)
     let scores: [Double] = !page.isEmpty && (hasScores || order == nil) ? try hits.scores() : []
     var sortKey: (Int) -> RowValue? = { _ in nil }
-    let count: Int = page.isEmpty ? 0 : page.upperBound
     let rows: ArraySlice<Int> = (order == nil ? try hits.best(count, scores) : try sorted(count, hits, limit, &sortKey)).dropFirst(
       page.lowerBound)
     let outputs: [(label: [UInt8], source: Source)] = hasContent ? outputs(hits) : []
@@ -104,12 +107,12 @@ struct SearchRequest: Sendable {
     let parts: Int = 1 + (hasScores ? 1 : 0) + (hasSortKeys ? 1 : 0) + (hasContent ? 1 : 0)
     if reply.isRESP3 {
       reply.raw("%5\r\n+attributes\r\n*0\r\n+total_results\r\n")
-      reply.integer(hits.slots.count)
+      reply.integer(hits.total)
       reply.raw("+format\r\n+STRING\r\n+results\r\n")
       reply.array(rows.count)
     } else {
       reply.array(1 + rows.count * parts)
-      reply.integer(hits.slots.count)
+      reply.integer(hits.total)
     }
     func label(_ text: StaticString) { if reply.isRESP3 { reply.simple(text) } }
     for row in rows {

@@ -41,9 +41,18 @@ struct SearchSettings: Sendable {
 }
 
 /// What the search commands of one node share. It is not replicated.
-final class SearchState: Sendable {
+final class SearchState: MemoryKeeper, Sendable {
   let settings: Mutex<SearchSettings> = Mutex(SearchSettings())
   let cursors: Cursors = Cursors()
+  let leases: SnapshotLeases = SnapshotLeases()
+
+  /// Cursors may take a quarter of `maxmemory`, together with the old values that snapshots keep.
+  func maintain(in engine: Engine) -> Int {
+    let share: Int = engine.settings.memory.bytesMax / 4
+    cursors.expire(now: engine.dataTime)
+    leases.release(in: engine)
+    return cursors.limit(to: share > 0 ? share : .max, snapshotBytes: engine.retiredBytes)
+  }
 
   @_optimize(none)
   func get(_ call: Call) {

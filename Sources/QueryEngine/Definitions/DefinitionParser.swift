@@ -33,6 +33,8 @@ struct DefinitionParser {
         index.filter = (Array(text), try Expression(parsing: text))
       } else if reader.take("LANGUAGE") {
         index.language = try reader.language()
+      } else if reader.take("LANGUAGE_FIELD") {
+        index.languageField = try reader.bytes(for: "LANGUAGE_FIELD")
       } else if reader.take("SCORE") {
         index.score = try reader.number(for: "SCORE")
         guard (0...1).contains(index.score) else { throw CommandError("Invalid score: it must be between 0 and 1") }
@@ -44,7 +46,7 @@ struct DefinitionParser {
         skipsInitialScan = true
       } else if let hint: Int = reader.take(anyOf: IndexDefinition.Hints.names.map(\.1)) {
         index.hints.insert(IndexDefinition.Hints.names[hint].0)
-      } else if reader.take(anyOf: ["TEMPORARY", "LANGUAGE_FIELD", "PAYLOAD_FIELD"]) != nil {
+      } else if reader.take(anyOf: ["TEMPORARY", "PAYLOAD_FIELD"]) != nil {
         _ = try reader.view(for: "FT.CREATE")
         try omit(printable(next).uppercased())
       } else if !reader.take("ASYNC") {
@@ -55,6 +57,7 @@ struct DefinitionParser {
     if index.prefixes.isEmpty { index.prefixes = [[]] }
     guard index.prefixes.count <= 1024 else { throw CommandError("An index has at most 1024 prefixes") }
     try addFields(to: &index, skipsKnown: false)
+    if !isLenient { for language in [index.language] + (index.languageField == nil ? [] : [.german]) { try language.requireStems() } }
     return index
   }
 
@@ -95,6 +98,7 @@ struct DefinitionParser {
     default: throw CommandError("Invalid field type for field `\(printable(name))`")
     }
     while take([.sortable, .unnormalized, .noIndex, .indexMissing], into: &options) {}
+    if isOfDocuments, options.contains(.sortable) { options.insert(.unnormalized) }
     if case .number? = kind, options.contains(.sortable) { options.insert(.unnormalized) }
     guard let kind else { return nil }
     return IndexField(name, kind, options: options, identifier: Array(identifier), path: isOfDocuments ? try JSONPath(identifier) : nil)
@@ -206,11 +210,9 @@ extension ArgumentReader {
   /// The position of the word that was passed.
   mutating func take(anyOf words: [StaticString]) -> Int? { words.firstIndex { take($0) } }
 
-  mutating func language() throws(CommandError) -> Int {
-    guard let number: Int = IndexDefinition.languages.firstIndex(of: printable(try view(for: "LANGUAGE")).lowercased()) else {
-      throw CommandError("Invalid language")
-    }
-    return number
+  mutating func language() throws(CommandError) -> Language {
+    guard let language: Language = Language(try view(for: "LANGUAGE")) else { throw CommandError("Invalid language") }
+    return language
   }
 
   /// Reads arguments that do not come from a call.

@@ -9,9 +9,10 @@ extension IndexDefinition {
   func arguments() -> [[UInt8]] {
     var words: [[UInt8]] = Array(texts: "ON", isOfDocuments ? "JSON" : "HASH", "PREFIX", prefixes.count) + prefixes
     if let filter { words += Array(texts: "FILTER") + [filter.text] }
+    if let languageField { words += Array(texts: "LANGUAGE_FIELD") + [languageField] }
     if let scoreField { words += Array(texts: "SCORE_FIELD") + [scoreField] }
     if let stopWords { words += Array(texts: "STOPWORDS", stopWords.words.count) + stopWords.words }
-    words += Array(texts: "LANGUAGE", Self.languages[language], "SCORE", score)
+    words += Array(texts: "LANGUAGE", language.name, "SCORE", score)
     for (hint, name) in Hints.names where hints.contains(hint) { words += Array(texts: name) }
     words += Array(texts: "SCHEMA")
     for field in fields { words += field.arguments() }

@@ -29,12 +29,6 @@ package struct IndexDefinition: Sendable {
   }
 
   static let fieldsMax: Int = 1024
-  /// In the order of their numbers in files. Only English words are stemmed.
-  static let languages: [String] = [
-    "english", "arabic", "basque", "catalan", "chinese", "danish", "dutch", "finnish", "french", "german", "greek", "hindi", "hungarian",
-    "italian", "indonesian", "irish", "lithuanian", "nepali", "norwegian", "portuguese", "romanian", "russian", "spanish", "swedish",
-    "tamil", "turkish", "armenian", "serbian", "yiddish",
-  ]
 
   package let name: [UInt8]
   package var source: Source
@@ -42,7 +36,9 @@ package struct IndexDefinition: Sendable {
   package var fields: [IndexField]
   var aliases: [[UInt8]] = []
   var filter: (text: [UInt8], expression: Expression)?
-  var language: Int = 0
+  package var language: Language = .english
+  /// Documents can have a language of their own. The reader of a program finds it itself.
+  package var languageField: [UInt8]?
   var score: Double = 1
   var scoreField: [UInt8]?
   var hints: Hints = []
@@ -54,6 +50,17 @@ package struct IndexDefinition: Sendable {
   }
 
   var isOfDocuments: Bool { if case .documents = source { true } else { false } }
+
+  /// Those that its documents can have.
+  var languages: [Language] { languageField == nil ? [language] : Language.all }
+
+  /// An index shows its keys in counts, scores and errors, so every command on it needs the right to read them all.
+  func authorize(_ filter: KeyFilter?) throws(CommandError) { try Self.authorize(filter, for: prefixes) }
+
+  static func authorize(_ filter: KeyFilter?, for prefixes: [[UInt8]]) throws(CommandError) {
+    guard let filter, !prefixes.allSatisfy(filter.allowsKeys) else { return }
+    throw CommandError("NOPERM User does not have the required permissions to query the index: it needs to read all keys with its prefixes")
+  }
 
   func field(named name: [UInt8]) -> Int? { fields.firstIndex { $0.name == name } }
 }

@@ -94,8 +94,8 @@ enum IndexFile: DefinitionFormat {
       }
       string(Array((index.isOfDocuments ? "JSON" : "HASH").utf8) + [0])
       names(index.prefixes)
-      for name in [index.filter?.text, nil, index.scoreField, nil] { optional(name) }
-      items += [.double(index.score), .unsigned(UInt64(index.language))]
+      for name in [index.filter?.text, index.languageField, index.scoreField, nil] { optional(name) }
+      items += [.double(index.score), .unsigned(UInt64(index.language.number))]
       if let stopWords: StopWords = index.stopWords { names(stopWords.words, end: []) }
       counts(-1000)
       names(index.aliases)
@@ -120,7 +120,7 @@ enum IndexFile: DefinitionFormat {
       for option in ["FILTER", "LANGUAGE_FIELD", "SCORE_FIELD", "PAYLOAD_FIELD"] {
         if let value: [UInt8] = try input.optional() { words += Array(texts: option) + [value] }
       }
-      words += Array(texts: "SCORE", try input.double(), "LANGUAGE", try input.choice(of: IndexDefinition.languages))
+      words += Array(texts: "SCORE", try input.double(), "LANGUAGE", try input.choice(of: Language.names))
       if flags & hasStopWords != 0 {
         let stopWords: [[UInt8]] = try input.names(haveEnds: false)
         words += Array(texts: "STOPWORDS", stopWords.count) + stopWords

@@ -37,6 +37,19 @@ struct DocumentColumn: Sendable {
     }
   }
 
+  /// Whether the change leaves its value as it is.
+  ///
+  /// - Parameter path: that of the change, if it has one
+  func survives(_ change: KeyChange, _ path: JSONPath?) -> Bool {
+    switch (place, change) {
+    case (.key, _), (.nowhere, _), (_, .expiry): true
+    case (.field(let name), .fields(let call)):
+      name.withUnsafeBytes { name in !(2..<call.count).contains { call[$0].buffer.isEqual(to: name) } }
+    case (.path(let own), .path): path.map(own.isApart) ?? false
+    default: false
+    }
+  }
+
   var isKey: Bool { if case .key = place { true } else { false } }
 
   /// - Parameters:

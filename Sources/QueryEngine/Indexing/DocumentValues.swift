@@ -1,7 +1,7 @@
 internal import TernDataTypes
 package import TernEngine
 package import TernIndex
-internal import TernQueryLanguage
+package import TernQueryLanguage
 package import TernVectors
 
 /// Finds the indexed values in a key.
@@ -14,8 +14,15 @@ package protocol DocumentReader: Sendable {
 package struct IndexingFailure: Error, Sendable {
   package let reason: String
   package let field: Int?
+  /// The document is valid, but too large.
+  private(set) var isBeyondLimit: Bool = false
 
   package init(_ reason: String, field: Int?) { (self.reason, self.field) = (reason, field) }
+
+  init(beyond limit: Int, _ unit: StaticString, field: Int) {
+    self.init("The document has more than \(limit) \(unit)", field: field)
+    isBeyondLimit = true
+  }
 }
 
 /// The values of one document, checked and in the form that the index needs. Nothing changes in the index before they are complete. An index
@@ -30,7 +37,7 @@ package struct DocumentValues {
   /// More would hold the lock for too long.
   static let textBytesMax: Int = 8 << 20
   static let itemsMax: Int = 1 << 20
-  static let vectorsMax: Int = 1024
+  static let vectorsMax: Int = 32_768
   /// Stands between two texts of a field.
   static let gap: UInt64 = 0
 
@@ -40,6 +47,8 @@ package struct DocumentValues {
   private(set) var items: Scratch<UInt64> = Scratch()
   private var names: Scratch<UInt8> = Scratch()
   private(set) var vectors: [Vector] = []
+  /// That of the texts that are added next.
+  package var language: Language = .english
   private var textBytes: Int = 0
   private var tokenizer: Tokenizer = Tokenizer()
   private var folded: [UInt8] = []
@@ -62,6 +71,9 @@ package struct DocumentValues {
     textBytes = 0
   }
 
+  /// They take more than half of a limit.
+  var areLarge: Bool { textBytes > Self.textBytesMax / 2 || items.count > Self.itemsMax / 2 || vectors.count > Self.vectorsMax / 2 }
+
   func name(_ item: UInt64) -> RawBytes { RawBytes(names[Int(item >> 32)..<Int(item >> 32) &+ Int(item & 0xFFFF_FFFF)]) }
 
   /// The field is not missing, even if it has no values.
@@ -72,7 +84,7 @@ package struct DocumentValues {
   private mutating func endValue(of field: Int) throws(IndexingFailure) {
     spans.elements[field].end = items.count
     guard items.count <= Self.itemsMax else {
-      throw IndexingFailure("The document has more than \(Self.itemsMax) indexed values", field: field)
+      throw IndexingFailure(beyond: Self.itemsMax, "indexed values", field: field)
     }
   }
 
@@ -81,7 +93,7 @@ package struct DocumentValues {
     notePresent(number)
     textBytes += text.count
     guard textBytes <= Self.textBytesMax else {
-      throw IndexingFailure("The document has more than \(Self.textBytesMax) bytes of indexed text", field: number)
+      throw IndexingFailure(beyond: Self.textBytesMax, "bytes of indexed text", field: number)
     }
     switch field.kind {
     case .text: if !field.options.contains(.noIndex) { addWords(text, to: number, indexesEmpty: field.options.contains(.indexEmpty)) }
@@ -115,7 +127,7 @@ package struct DocumentValues {
 
   package mutating func add(vector: Vector, to field: Int) throws(IndexingFailure) {
     guard vectors.count < Self.vectorsMax else {
-      throw IndexingFailure("The document has more than \(Self.vectorsMax) vectors", field: field)
+      throw IndexingFailure(beyond: Self.vectorsMax, "vectors", field: field)
     }
     let span: Span = spans.elements[field]
     spans.elements[field] = Span(start: span.start == span.end ? vectors.count : span.start, end: vectors.count + 1, isPresent: true)
@@ -125,9 +137,10 @@ package struct DocumentValues {
   private static func isSpace(_ byte: UInt8) -> Bool { byte == 32 || byte &- 9 < 5 }
 
   private mutating func addWords(_ text: RawBytes, to field: Int, indexesEmpty: Bool) {
+    let space: UInt16 = TermTable.space(ofWordsIn: language)
     if items.count > spans.elements[field].start { items.append(Self.gap) }
-    if text.isEmpty, indexesEmpty { Self.append(text, in: TermTable.words, &names, &items) }
-    tokenizer.forEachWord(in: text) { word, _ in if !stopWords.contains(word) { Self.append(word, in: TermTable.words, &names, &items) } }
+    if text.isEmpty, indexesEmpty { Self.append(text, in: space, &names, &items) }
+    tokenizer.forEachWord(in: text) { word, _ in if !stopWords.contains(word) { Self.append(word, in: space, &names, &items) } }
   }
 
   private mutating func addTag(_ tag: RawBytes, to field: Int, folds: Bool) {

@@ -20,8 +20,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   /// The numbers and layouts of the fields that have a graph.
   private let graphFields: [(number: Int, layout: VectorLayout)]
   private let reader: any DocumentReader
-  private let filterColumns: [DocumentColumn]
-  private let scoreColumn: DocumentColumn?
+  private let columns: IndexColumns
   @exclusivity(unchecked) private var writer: IndexWriter
   private var skipsScan: Bool
   /// Options of a file or a primary that were left out, until they are logged.
@@ -39,8 +38,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     graphFields = definition.fields.enumerated().compactMap { number, field in
       if case .vector(let layout) = field.kind, layout.graph != nil { (number, layout) } else { nil }
     }
-    filterColumns = definition.filter?.expression.properties.map { DocumentColumn($0, definition) } ?? []
-    scoreColumn = definition.scoreField.map { DocumentColumn($0, definition) }
+    columns = IndexColumns(definition)
     switch definition.source {
     case .hashes: reader = HashReader()
     case .documents: reader = JSONReader()
@@ -74,7 +72,14 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   package func keysWereReplaced() { skipsScan = false }
 
   package func follow(_ key: RawBytes, at place: DerivedPlace) {
-    _ = follow(key, place.entry(key), at: place)
+    let entry: Entry? = place.entry(key)
+    if entry == nil { place.writes.noteRemoved(key) }
+    if let entry, columns.survive(place.writes.change),
+      let slot: UInt32 = root(at: place)?.slot(of: key, hash: place.reader.hash.short(key))
+    {
+      return setExpiry(of: entry, at: slot, place)
+    }
+    _ = follow(key, entry, at: place)
     if !graphFields.isEmpty { place.requestBuilding() }
   }
 
@@ -120,9 +125,13 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   /// Whether the key belongs into the index. It leaves its values in `writer`.
   func accepts(_ entry: Entry) throws(IndexingFailure) -> Bool {
     if let filter: Expression = definition.filter?.expression {
-      guard (try? filter.evaluate(filterColumns.map { $0.value(in: entry, at: .min) }))?.isTrue == true else { return false }
+      guard (try? filter.evaluate(columns.filter.map { $0.value(in: entry, at: .min) }))?.isTrue == true else { return false }
     }
     writer.values.reset(fields: definition.fields.count)
+    writer.values.language = definition.language
+    if case .text(let name)? = columns.language?.value(in: entry, at: .min), let own: Language = Language(name) {
+      writer.values.language = own
+    }
     return try reader.read(entry, definition.fields, into: &writer.values)
   }
 
@@ -133,6 +142,7 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     let code: UInt32 = hash.short(key)
     present.header.pointee.slots.prefetch(code)
     var document: Entry?
+    var excess: IndexingFailure?
     do throws(IndexingFailure) {
       if let entry, try accepts(entry) {
         guard max(present.count, present.header.pointee.terms.numbers.count) < SlotTable.countMax else {
@@ -140,19 +150,51 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
         }
         document = entry
       }
-    } catch { statistics.note(error, of: key) }
-    let known: UInt32? = present.slot(of: key, hash: code)
+    } catch {
+      statistics.note(error, of: key)
+      if error.isBeyondLimit { excess = error }
+    }
+    if excess != nil || present.header.pointee.oversized.entries.count > 0 { note(excess, of: key, at: place) }
+    if document != nil, writer.values.areLarge { place.writes.noteLarge(key) }
+    let known: UInt32? = place.root.flatMap { SearchRoot($0).slot(of: key, hash: code) }
     guard document != nil || known != nil, let root: SearchRoot = editableRoot(at: place) else { return 1000 }
     let (header, heap): (UnsafeMutablePointer<SearchRoot.Header>, ValueHeap) = (root.header, place.heap)
     let slot: UInt32 = known ?? header.pointee.slots.add(code, heap)
-    let expiry: Int64 = document?.expiry.map { max($0, 1) } ?? 0
-    if root.expiry(slot) != expiry { header.pointee.expiries.editable(Int(slot), heap).pointee = expiry }
-    if let scoreColumn, let document {
+    setExpiry(of: document, at: slot, place)
+    if let scoreColumn: DocumentColumn = columns.score, let document {
       let score: Double = scoreColumn.value(in: document, at: .min)?.asNumber.flatMap { $0.isFinite ? $0 : nil } ?? definition.score
       header.pointee.scores.editable(Int(slot), heap).pointee = Float(score)
     }
     if document == nil { writer.values.reset(fields: definition.fields.count) }
+    for column in columns.sorted { sort(document, at: slot, by: column, root, heap) }
     return writer.write(document == nil ? nil : key, at: slot, definition.fields, root, hash, heap)
+  }
+
+  private func setExpiry(of document: Entry?, at slot: UInt32, _ place: DerivedPlace) {
+    let expiry: Int64 = document?.expiry.map { max($0, 1) } ?? 0
+    guard place.root.map(SearchRoot.init)?.expiry(slot) != expiry else { return }
+    editableRoot(at: place)?.header.pointee.expiries.editable(Int(slot), place.heap).pointee = expiry
+  }
+
+  /// `writer` has the document's values.
+  @inline(never)
+  private func sort(_ document: Entry?, at slot: UInt32, by column: DocumentColumn, _ root: SearchRoot, _ heap: ValueHeap) {
+    guard let field: Int = column.field else { return }
+    let span: DocumentValues.Span = writer.values.spans.elements[field]
+    let entry: [UInt8]? = document.flatMap { document in
+      guard definition.fields[field].isNumber else { return SortOrder.entry(column.value(in: document, at: .min), key: document.keyBytes) }
+      return writer.values.items[span.start..<span.end].first.map { SortOrder.entry(number: $0, key: document.keyBytes) }
+    }
+    root.fields[field].sorted.set(entry, of: slot, heap)
+  }
+
+  /// A write that takes a document beyond a limit is refused. Where that is impossible, queries fail until the document fits.
+  @inline(never)
+  private func note(_ excess: IndexingFailure?, of key: RawBytes, at place: DerivedPlace) {
+    guard editableRoot(at: place)?.header.pointee.oversized.set(key, isIncluded: excess != nil, place.reader.hash, place.heap) == true,
+      let excess
+    else { return }
+    place.writes.refuse(CommandError("ERR \(excess.reason), which is the limit of the index '\(printable(definition.name))'"))
   }
 
   /// Creates the root, or makes room for new fields.

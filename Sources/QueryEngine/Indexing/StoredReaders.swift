@@ -28,7 +28,8 @@ struct HashReader: DocumentReader {
   }
 }
 
-/// Reads what the paths of fields find in JSON documents. The elements of an array count as several values, and null as none.
+/// Reads what the paths of fields find in JSON documents. The elements of an array count as several values, and null as none,
+/// although the field is not missing.
 struct JSONReader: DocumentReader {
   func read(_ entry: Entry, _ fields: [IndexField], into values: inout DocumentValues) throws(IndexingFailure) -> Bool {
     guard let document: JSONView = JSONView.document(entry) else { return false }
@@ -52,7 +53,7 @@ struct JSONReader: DocumentReader {
     func add(text: RawBytes) { do throws(IndexingFailure) { try values.add(text: text, to: number, field) } catch { failure = error } }
     func invalid(_ rule: StaticString) -> IndexingFailure { IndexingFailure("Invalid JSON type: \(rule)", field: number) }
     switch (value.kind, field.kind) {
-    case (.null, _): break
+    case (.null, _): values.notePresent(number)
     case (.string, .number): return invalid("String type can represent only TEXT, TAG and GEO fields")
     case (.string, _): value.withString(add(text:))
     case (.boolean, .tags): Array((value.boolean == true ? "true" : "false").utf8).withUnsafeBytes(add(text:))

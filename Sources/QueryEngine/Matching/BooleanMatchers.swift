@@ -41,6 +41,7 @@ final class AllMatcher: Matcher {
 
   override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { parts.reduce(0) { $0 + $1.weight * $1.score(slot, scorer) } }
 
+  override func bounds(of field: Int) -> ClosedRange<UInt64>? { parts.lazy.compactMap { $0.bounds(of: field) }.first }
   override var hasUniformScore: Bool { parts.allSatisfy(\.hasUniformScore) }
   override var hasPositions: Bool { !worded.isEmpty }
   override var words: [UInt32] { parts.flatMap(\.words) }

@@ -23,19 +23,31 @@ package struct QueryOptions: Sendable {
   package var prefixMin: Int = 2
   /// An index that is being built answers with the documents that it has so far.
   var acceptsPartial: Bool = false
-  var readableKeys: KeyFilter?
+  /// That of the query's words; nil: that of each document.
+  var language: Language?
+  /// Only these results are needed, and the number of all.
+  var page: FirstPage?
 
   package init() {}
+
+  /// Throws unless the index has all of its documents.
+  func requireComplete(_ root: SearchRoot) throws(CommandError) {
+    try requireReady(0, in: root)
+    guard !acceptsPartial, let key: [UInt8] = root.header.pointee.oversized.example else { return }
+    throw CommandError("ERR The index lacks '\(printable(key, count: 256))', which is beyond its limits: shorten or delete that document")
+  }
 
   func requireReady(_ field: Int, in root: SearchRoot) throws(CommandError) {
     guard field < root.header.pointee.readyFields || acceptsPartial else { throw Self.notReady }
   }
 }
 
-/// The documents that a query finds, which the client may read, and which have not expired. A *row* is a position in `slots`.
+/// The documents that a query finds and that have not expired. A *row* is a position in `slots`.
 package final class Hits {
   package let reader: IndexReader
   @exclusivity(unchecked) package private(set) var slots: [UInt32] = []
+  /// The number of matches, if `slots` has only the candidates for `QueryOptions.page`.
+  private var matchCount: Int?
   /// For KNN, of each row. They are nearest first then.
   @exclusivity(unchecked) package private(set) var nearest: [Double]?
   /// The names of the distances: that of KNN, then those of ranges.
@@ -51,20 +63,20 @@ package final class Hits {
   ) throws(CommandError) {
     (self.reader, self.options, self.limit) = (reader, options, limit)
     var builder: MatcherBuilder = MatcherBuilder(reader, options, limit)
-    try options.requireReady(0, in: reader.root)
+    try options.requireComplete(reader.root)
     let scope: [Int] = reader.index.textFields
     matcher = try builder.matcher(query.root, scope: options.fields.map { builder.narrow(scope, to: $0) } ?? scope)
     ranges = builder.distances.map(\.probe)
     guard let clause: VectorClause = query.nearest else {
       distanceNames = builder.distances.map(\.name)
-      slots = matching(isIncluded)
+      if let page: FirstPage = options.page, isIncluded == nil { find(page) } else { slots = matching(isIncluded) }
       try limit.spend(nanoseconds: 0)
       return
     }
     distanceNames = [clause.distanceName ?? Array("__".utf8) + clause.field + Array("_score".utf8)] + builder.distances.map(\.name)
     var found: [Neighbor] = []
     if let probe: VectorProbe = try builder.probe(clause) {
-      let isUnfiltered: Bool = matcher.matchesAll && options.keys == nil && options.readableKeys == nil && isIncluded == nil
+      let isUnfiltered: Bool = matcher.matchesAll && options.keys == nil && isIncluded == nil
       if isUnfiltered { found = probe.search(among: nil, reader.root, limit) }
       if !isUnfiltered || found.contains(where: { reader.isExpired($0.slot) }) {
         found = probe.search(among: matching(isIncluded), reader.root, limit)
@@ -81,6 +93,22 @@ package final class Hits {
     try limit.spend(nanoseconds: 0)
   }
 
+  var total: Int { matchCount ?? slots.count }
+
+  private func find(_ page: FirstPage) {
+    if options.keys == nil, !reader.hasExpiries, let count: Int = matcher.knownCount {
+      matchCount = count
+      slots = page.candidates(of: count, matcher, in: reader, isMatch: matcher.matches) ?? matching(nil)
+      return
+    }
+    slots = matching(nil)
+    guard slots.count > 64 + 8 * page.count else { return }
+    var bits: SlotBits = SlotBits(reader.root)
+    for slot in slots { bits.insert(slot) }
+    matchCount = slots.count
+    slots = page.candidates(of: slots.count, matcher, in: reader, isMatch: bits.contains) ?? slots
+  }
+
   private func matching(_ isIncluded: ((UInt32) -> Bool)?) -> [UInt32] {
     let root: SearchRoot = reader.root
     var slots: [UInt32]
@@ -91,9 +119,6 @@ package final class Hits {
       slots = matcher.collect()
     }
     if reader.hasExpiries { slots.keep(limit, nanosecondsEach: 3) { !reader.isExpired($0) } }
-    if let filter: KeyFilter = options.readableKeys {
-      slots.keep(limit, nanosecondsEach: 100) { root.record($0).map { filter.allows($0.key) } ?? false }
-    }
     if let isIncluded { slots.keep(limit, nanosecondsEach: 2000, where: isIncluded) }
     return slots
   }

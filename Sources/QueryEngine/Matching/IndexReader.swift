@@ -7,6 +7,8 @@ package struct IndexReader {
   package let index: SearchIndex
   let root: SearchRoot
   package let keys: KeyReader
+  /// Keeps its data for as long as the reader exists.
+  var lease: SnapshotLease?
 
   /// nil if the build has not begun, as the node is loading its data.
   package init?(_ index: SearchIndex, root block: ValueBlock?, keys: KeyReader) {

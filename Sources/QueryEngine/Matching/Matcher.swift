@@ -27,6 +27,11 @@ class Matcher {
   func matches(_ slot: UInt32) -> Bool { true }
   var matchesAll: Bool { type(of: self) == Matcher.self }
 
+  /// The number of matches, if it is known without finding them.
+  var knownCount: Int? { matchesAll ? root.count : nil }
+  /// The `ValueKey`s that all matches have in a field, if it limits them.
+  func bounds(of field: Int) -> ClosedRange<UInt64>? { nil }
+
   /// Of a document that matches, without `weight`.
   func score(_ slot: UInt32, _ scorer: Scorer) -> Double { scorer.score(frequency: 1, rarity: 1, of: slot) }
 

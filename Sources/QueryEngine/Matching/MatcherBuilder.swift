@@ -9,12 +9,16 @@ struct MatcherBuilder {
   private let limit: WorkLimit
   /// As in Redis Stack, a negation excludes only the very word.
   private var stems: Bool
+  /// Those of the documents.
+  private let languages: [Language]
   /// The vector ranges whose distances have names.
   private(set) var distances: [(name: [UInt8], probe: VectorProbe)] = []
 
   init(_ reader: IndexReader, _ options: QueryOptions, _ limit: WorkLimit) {
     (self.reader, self.options, self.limit) = (reader, options, limit)
-    stems = options.stems && reader.index.definition.language == 0
+    stems = options.stems
+    let possible: [Language] = reader.index.definition.languages
+    languages = possible.count == 1 ? possible : possible.filter(reader.root.header.pointee.terms.hasWords)
   }
 
   private var root: SearchRoot { reader.root }
@@ -52,11 +56,10 @@ struct MatcherBuilder {
   private mutating func leaf(_ kind: QueryNode.Kind, scope: [Int]) throws(CommandError) -> Matcher {
     switch kind {
     case .everything: return Matcher(root, limit)
-    case .word(let pattern): return try word(pattern, scope: scope, stems: stems)
-    case .phrase(let words):
-      var parts: [Matcher] = []
-      for text in words.isEmpty ? [[]] : words { parts.append(try word(.exact(text), scope: scope, stems: false)) }
-      return parts.count == 1 ? parts[0] : AllMatcher(parts, slop: 0, isInOrder: true, root, limit)
+    case .word(let pattern):
+      guard let words: [TermPattern] = try pattern.splitAtIdeographs() else { return try word(pattern, scope: scope, stems: stems) }
+      return try phrase(words.filter { !$0.isStopWord(of: reader.index.stopWords) }, scope: scope, stems: stems)
+    case .phrase(let words): return try phrase((words.isEmpty ? [[]] : words).map(TermPattern.exact), scope: scope, stems: false)
     case .tags(let name, let patterns): return try tags(patterns, in: name)
     case .range(let name, let range):
       guard let (number, field) = try field(name), field.isNumber, range.lower <= range.upper else { return nothing }
@@ -116,6 +119,12 @@ struct MatcherBuilder {
     return members.isEmpty ? nothing : TermMatcher(members, groups: members.count, uses: [], tagField: number, root, limit)
   }
 
+  private func phrase(_ words: [TermPattern], scope: [Int], stems: Bool) throws(CommandError) -> Matcher {
+    var parts: [Matcher] = []
+    for pattern in words { parts.append(try word(pattern, scope: scope, stems: stems)) }
+    return parts.count <= 1 ? parts.first ?? nothing : AllMatcher(parts, slop: 0, isInOrder: true, root, limit)
+  }
+
   private func word(_ pattern: TermPattern, scope: [Int], stems: Bool) throws(CommandError) -> Matcher {
     guard let last: Int = scope.last else { return nothing }
     try options.requireReady(last, in: root)
@@ -127,20 +136,35 @@ struct MatcherBuilder {
     }
     for number in scope { uses[number].isIncluded = true }
     var members: [TermMatcher.Member] = []
-    try expand(pattern, in: TermTable.words, into: &members)
     if case .exact(let text) = pattern {
       if text.isEmpty, !scope.contains(where: { fields[$0].options.contains(.indexEmpty) }) { throw Self.emptyIsNotIndexed }
-      if stems, !text.isEmpty {
-        let stem: [UInt8] = text.withUnsafeBytes(EnglishStemmer.stem)
-        if stem != text, let term: UInt32 = reader.term(stem, in: TermTable.words) {
-          members.append(TermMatcher.Member(term: term, group: members.count, isStemmed: true))
-        }
-        let group: Int = members.count
-        members += root.header.pointee.terms.words(ofStem: stem).map { TermMatcher.Member(term: $0, group: group, isStemmed: true) }
-      }
+      members = try forms(of: text, stems: stems && !text.isEmpty)
+    } else {
+      for language in languages { try expand(pattern, in: TermTable.space(ofWordsIn: language), into: &members) }
     }
     // Without members, it still has positions: a phrase with an unknown word has no match.
     return TermMatcher(members, groups: members.count, uses: uses, tagField: nil, root, limit)
+  }
+
+  /// Up to three groups: the word, its stem, and the other words with that stem.
+  private func forms(of word: [UInt8], stems: Bool) throws(CommandError) -> [TermMatcher.Member] {
+    var groups: [[UInt32]] = [[], [], []]
+    for language in languages {
+      try limit.spend(nanoseconds: 300)
+      let space: UInt16 = TermTable.space(ofWordsIn: language)
+      if let term: UInt32 = reader.term(word, in: space) { groups[0].append(term) }
+      guard stems else { continue }
+      try language.requireStems()
+      let stem: [UInt8] = word.withUnsafeBytes((options.language ?? language).stem)
+      if stem != word, let term: UInt32 = reader.term(stem, in: space) { groups[1].append(term) }
+      groups[2] += root.header.pointee.terms.words(ofStem: stem, in: language)
+    }
+    var members: [TermMatcher.Member] = []
+    for (kind, terms) in groups.enumerated() {
+      let group: Int = members.count
+      for term in terms { members.append(TermMatcher.Member(term: term, group: group, isStemmed: kind > 0)) }
+    }
+    return members
   }
 
   /// Adds each term that matches, in a group of its own.

@@ -124,6 +124,7 @@ final class TermMatcher: Matcher {
     return total
   }
 
+  override var knownCount: Int? { sets.count == 1 && !needsRecord ? cost : nil }
   override var hasUniformScore: Bool { tagField != nil && members.count == 1 }
   override var hasPositions: Bool { tagField == nil }
   override var words: [UInt32] { tagField == nil ? members.map(\.term) : [] }

@@ -53,6 +53,12 @@ final class RangeMatcher: Matcher {
     return limit.allows(nanoseconds: 20 * values.count) && values.contains(where: contains)
   }
 
+  override var knownCount: Int? { bounds(of: field).map(root.fields[field].column.count) }
+
+  override func bounds(of field: Int) -> ClosedRange<UInt64>? {
+    field == self.field && circle == nil && !root.fields[field].column.mayRepeat ? range : nil
+  }
+
   private func contains(_ value: UInt64) -> Bool {
     range.contains(value) && (circle.map { $0.distance(to: ValueKey.point(value)) <= $1 } ?? true)
   }

@@ -29,6 +29,7 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
     /// Only with SCORE_FIELD.
     var scores: PagedArray<Float>
     var terms: TermTable
+    var oversized: OversizedKeys
     var totalLength: LengthSum
     var recordBytes: Int
     /// The number of writes, for FT.INFO.
@@ -38,6 +39,7 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
   struct Field {
     var column: ValueColumn
     var vectors: VectorIndex
+    var sorted: SortOrder
   }
 
   let block: ValueBlock
@@ -88,12 +90,12 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
 
   // MARK: freeing
 
-  private static let sharedParts: Int = 9
+  private static let sharedParts: Int = 10
 
   /// The cursor is the number of a part in 20 bits, and the part's own cursor in 44.
   static func free(_ block: ValueBlock, in heap: ValueHeap, from cursor: inout UInt64?, steps: Int) -> Int {
     let root: SearchRoot = SearchRoot(block)
-    let parts: Int = sharedParts + 3 * root.header.pointee.fieldCount
+    let parts: Int = sharedParts + 4 * root.header.pointee.fieldCount
     var (part, done, left): (Int, Int, Int) = (Int((cursor ?? 0) >> 44), Int((cursor ?? 0) & (1 << 44 - 1)), steps)
     while part < parts, left > 0 { if root.discard(part, &done, &left, heap) { (part, done) = (part + 1, 0) } }
     cursor = part < parts ? UInt64(part << 44 | done) : nil
@@ -114,11 +116,13 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
     case 6: return header.documents.discard(from: &done, steps: &steps, heap) { $1 -= Self.discard($0, heap) }
     case 7: return header.terms.terms.discard(from: &done, steps: &steps, heap) { $1 -= Self.discard($0, heap) }
     case 8: tree = header.terms.order
+    case 9: tree = header.oversized.entries
     default:
-      let field: Field = fields[(part - Self.sharedParts) / 3]
-      if part % 3 == 0 { return field.vectors.discard(from: &done, steps: &steps, heap) }
-      if part % 3 == 1 { return field.column.values.discard(from: &done, steps: &steps, heap) }
-      tree = field.column.order
+      let (number, piece): (Int, Int) = (part - Self.sharedParts).quotientAndRemainder(dividingBy: 4)
+      let field: Field = fields[number]
+      if piece == 0 { return field.vectors.discard(from: &done, steps: &steps, heap) }
+      if piece == 1 { return field.column.values.discard(from: &done, steps: &steps, heap) }
+      tree = piece == 2 ? field.column.order : field.sorted.entries
     }
     tree.discard(from: &done, steps: &steps, heap)
     return done == tree.count

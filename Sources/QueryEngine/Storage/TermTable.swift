@@ -4,11 +4,11 @@ internal import TernQueryLanguage
 
 /// The words and tags of an index, each with a number and its documents. A term exists as long as a document has it.
 ///
-/// A term's name begins with two bytes for its space: that of all words, or that of one tag field. Stems are not terms: `order` lists the
+/// A term's name begins with two bytes for its space: that of the words of one language, or that of one tag field. Stems are not terms: `order` lists the
 /// words of each stem, so a word is stemmed when it first appears, and not for each document.
 ///
 /// ```
-/// key in `order`   name, or `stems` and the stem of a word (at most `orderedBytesMax`) │ 0 │ number UInt32
+/// key in `order`   name, or a language's space of stems and the stem of a word (at most `orderedBytesMax`) │ 0 │ number UInt32
 /// ```
 struct TermTable {
   struct Term {
@@ -25,11 +25,12 @@ struct TermTable {
     }
   }
 
-  static let words: UInt16 = 0
+  /// The first spaces of words and of stems. Each language has one of both.
+  private static let words: UInt16 = 0xFE00
   private static let stems: UInt16 = 0xFF00
   private static let orderedBytesMax: Int = 200
-  private static let stemmedBytesMax: Int = 64
 
+  static func space(ofWordsIn language: Language) -> UInt16 { words + UInt16(language.number) }
   static func space(ofTags field: Int) -> UInt16 { UInt16(truncatingIfNeeded: field + 1) }
   static func name(_ text: some Sequence<UInt8>, in space: UInt16) -> [UInt8] { [UInt8(space >> 8), UInt8(space & 255)] + text }
 
@@ -45,7 +46,8 @@ struct TermTable {
   func number(of name: RawBytes, hash: UInt32) -> UInt32? { numbers.find(hash) { self[$0]?.name.isEqual(to: name) == true } }
 
   /// The number of words and stems.
-  var wordCount: Int { rank(Self.words + 1) + order.count - rank(Self.stems) }
+  var wordCount: Int { order.count - rank(Self.words) }
+  func hasWords(in language: Language) -> Bool { rank(Self.space(ofWordsIn: language) + 1) > rank(Self.space(ofWordsIn: language)) }
   private func rank(_ space: UInt16) -> Int { Self.name([], in: space).withUnsafeBytes(order.rank) }
 
   /// Visits the terms whose text begins with `prefix`, and perhaps others if it is very long, until `body` returns false.
@@ -56,9 +58,9 @@ struct TermTable {
   }
 
   /// The words with this stem, other than the stem itself.
-  func words(ofStem stem: [UInt8]) -> [UInt32] {
+  func words(ofStem stem: [UInt8], in language: Language) -> [UInt32] {
     var words: [UInt32] = []
-    walk(Self.name(stem + [0], in: Self.stems)) { number, key in
+    walk(Self.name(stem + [0], in: Self.stems + UInt16(language.number))) { number, key in
       if key.count == stem.count + 2 { words.append(number) }
       return true
     }
@@ -121,9 +123,9 @@ struct TermTable {
       }
     }
     emit(name)
-    guard name.count <= stemmedBytesMax, name.loadUnaligned(as: UInt16.self) == words else { return }
-    let stem: [UInt8] = EnglishStemmer.stem(name.after(2))
-    if !stem.elementsEqual(name.after(2)) { Self.name(stem, in: stems).withUnsafeBytes(emit) }
+    guard name[0] == words >> 8 else { return }
+    let stem: [UInt8] = Language.all[Int(name[1])].stem(name.after(2))
+    if !stem.elementsEqual(name.after(2)) { Self.name(stem, in: stems + UInt16(name[1])).withUnsafeBytes(emit) }
   }
 }
 

@@ -45,6 +45,13 @@ struct ValueColumn {
     }
   }
 
+  /// Visits entries that end with a slot, until `body` returns false.
+  func walk(_ range: ClosedRange<UInt64>, isDescending: Bool, _ body: (RawBytes) -> Bool) {
+    _ = Self.withKey(range.lowerBound, 0) { lower in
+      Self.withKey(range.upperBound, .max) { order.walk(from: lower, to: $0, isDescending: isDescending, body) }
+    }
+  }
+
   /// - Parameter old: the values in the document's record
   mutating func set(_ new: UnsafeMutableBufferPointer<UInt64>, of slot: UInt32, old: () -> [UInt64], _ heap: ValueHeap) {
     let (before, after): (UInt64, UInt64) = (self[slot], new.count > 1 ? ValueKey.several : new.first ?? ValueKey.none)

@@ -34,7 +34,7 @@ package struct Aggregation: Sendable {
   /// - Parameter rowsMax: more rows in the result are an error
   package func run(
     _ source: any RowSource, rowsMax: Int, bytesMax: Int = Aggregation.bytesMax, _ limit: WorkLimit
-  ) throws(CommandError) -> RowTable {
+  ) throws(CommandError) -> PendingRows {
     let run: AggregationRun = AggregationRun(source, limit, bytesMax: bytesMax)
     var pipeline: Pipeline = Pipeline(run)
     for step in steps { try pipeline.add(step) }

@@ -96,24 +96,24 @@ struct Pipeline {
     return .column(column.number)
   }
 
-  func finish(rowsMax: Int) throws(CommandError) -> RowTable {
-    var table: RowTable = RowTable()
+  func finish(rowsMax: Int) throws(CommandError) -> PendingRows {
+    var result: PendingRows = PendingRows(run, properties: properties, loadAllPosition: loadAllPosition)
     var row: PendingRow = PendingRow(number: 0)
     for hit in 0..<run.source.count {
       row.number = hit
       row.values.removeAll(keepingCapacity: true)
-      guard try push(&row, from: 0, into: &table, rowsMax) else { break }
+      guard try push(&row, from: 0, into: &result, rowsMax) else { break }
     }
     for i in stages.indices {
-      try stages[i].flush { (row: inout PendingRow) throws(CommandError) -> Bool in try push(&row, from: i + 1, into: &table, rowsMax) }
+      try stages[i].flush { (row: inout PendingRow) throws(CommandError) -> Bool in try push(&row, from: i + 1, into: &result, rowsMax) }
     }
-    table.total = run.total
-    return table
+    result.total = run.total
+    return result
   }
 
   /// Returns false if no more rows are needed.
   @inline(never)
-  private func push(_ row: inout PendingRow, from first: Int, into table: inout RowTable, _ rowsMax: Int) throws(CommandError) -> Bool {
+  private func push(_ row: inout PendingRow, from first: Int, into result: inout PendingRows, _ rowsMax: Int) throws(CommandError) -> Bool {
     try run.limit.spend(nanoseconds: 20 * (stages.count - first + 1))
     var needsMore: Bool = true
     for i in first..<stages.count {
@@ -121,29 +121,8 @@ struct Pipeline {
       if verdict == .taken { return needsMore }
       if verdict == .passLast { needsMore = false }
     }
-    guard table.rows.count < rowsMax else { throw CommandError("The aggregation has more than \(rowsMax) rows: add a LIMIT") }
-    var cells: RowTable.Row = []
-    cells.reserveCapacity(properties.count)
-    try hold(48 + 24 * properties.count, in: &table)
-    for position in 0...properties.count {
-      if position == loadAllPosition {
-        for cell in run.source.allValues(inRow: row.number) where positions[cell.name] == nil {
-          try hold(64 + cell.name.count + cell.value.bytes, in: &table)
-          cells.append(cell)
-        }
-      }
-      guard position < properties.count, let value: RowValue = try run.value(properties[position].slot, row) else { continue }
-      // The name is shared, but each row of the reply repeats it.
-      try hold(properties[position].name.count + value.bytes, in: &table)
-      cells.append((properties[position].name, value))
-    }
-    table.rows.append(cells)
+    guard result.count < rowsMax else { throw CommandError("The aggregation has more than \(rowsMax) rows: add a LIMIT") }
+    try run.hold(result.append(row))
     return needsMore
-  }
-
-  private func hold(_ bytes: Int, in table: inout RowTable) throws(CommandError) {
-    table.bytes += bytes
-    try run.hold(bytes)
-    try run.limit.spend(nanoseconds: bytes / 2)
   }
 }

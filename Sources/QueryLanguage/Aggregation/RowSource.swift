@@ -4,6 +4,8 @@ package import TernEngine
 package protocol RowSource: AnyObject {
   /// The hits, in their order.
   var count: Int { get }
+  /// An estimate of its memory.
+  var byteCount: Int { get }
   /// Distances and `__score`. Every row begins with them, and they are the columns from 0.
   var computedNames: [[UInt8]] { get }
   /// Returns nil for an unknown name.

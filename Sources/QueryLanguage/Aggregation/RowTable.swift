@@ -11,19 +11,17 @@ package struct RowTable: Sendable {
   /// An estimate of its memory.
   package internal(set) var bytes: Int = 0
 
-  package func write(to reply: ReplyBuffer) { write(rows.indices, to: reply) }
-
-  func write(_ range: Range<Int>, to reply: ReplyBuffer) {
+  package func write(to reply: ReplyBuffer) {
     if reply.isRESP3 {
       reply.raw("%5\r\n+attributes\r\n*0\r\n+total_results\r\n")
       reply.integer(total)
       reply.raw("+format\r\n+STRING\r\n+results\r\n")
-      reply.array(range.count)
+      reply.array(rows.count)
     } else {
-      reply.array(range.count + 1)
+      reply.array(rows.count + 1)
       reply.integer(total)
     }
-    for row in rows[range] {
+    for row in rows {
       if reply.isRESP3 { reply.raw("%2\r\n+extra_attributes\r\n") }
       reply.map(row.count)
       for (name, value) in row {

@@ -21,7 +21,7 @@ final class AggregationRun {
   /// See `RowTable.total`.
   @exclusivity(unchecked) var total: Int
   @exclusivity(unchecked) private var bytes: Int = 0
-  private let bytesMax: Int
+  let bytesMax: Int
 
   init(_ source: any RowSource, _ limit: WorkLimit, bytesMax: Int) {
     (self.source, self.limit, self.bytesMax, total) = (source, limit, bytesMax, source.count)

@@ -31,6 +31,7 @@ struct RankedSearch<Value: SearchableRecord>: Sendable {
     let schema: SearchSchema<Value> = records.searchFields as? SearchSchema<Value> ?? SearchSchema()
     func invalid(_ reason: String) -> TernError { TernError(.invalidQuery, "a search of '\(Value.collectionName)' \(reason)") }
     if let problem: String = schema.problem { throw TernError(.configuration, "\(Value.self) has \(problem)") }
+    if let problem: String = schema.languageProblem { throw TernError(.configuration, "\(Value.self) cannot be searched: \(problem)") }
     guard count > 0, offset >= 0 else { throw invalid("cannot have \(count) records after \(offset)") }
     // No index has more records.
     let (first, length): (Int, Int) = (min(offset, 1 << 32), min(count, 1 << 32))

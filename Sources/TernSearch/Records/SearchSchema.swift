@@ -2,15 +2,33 @@ internal import Tern
 internal import TernEngine
 internal import TernIndex
 internal import TernQueryEngine
+internal import TernQueryLanguage
 internal import TernVectors
 
 /// The text and vector fields of a record type, and their index in an engine. A field's name there is its position.
-struct SearchSchema<Value: SearchableRecord>: RecordSearchFields {
+struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sendable {
   private static var fieldsMax: Int { 64 }
 
-  let fields: [SearchField<Value>] = Value.searchFields
+  /// Those with texts and vectors.
+  private(set) var fields: [SearchField<Value>] = []
+  private var language: SearchLanguage = .english
+  fileprivate private(set) var languageField: ((Value) -> SearchLanguage)?
+
+  init() {
+    for field in Value.searchFields {
+      switch field.content {
+      case .text, .vector: fields.append(field)
+      case .language(let fixed): language = fixed
+      case .languageField(let read): languageField = read
+      }
+    }
+  }
+
+  /// The collection works without its language's library, but its searches do not.
+  var languageProblem: String? { Language(language.rawValue.utf8)?.problem ?? (languageField == nil ? nil : Language.german.problem) }
 
   var problem: String? {
+    guard Language(language.rawValue.utf8) != nil else { return "the unknown language '\(language.rawValue)' in its searchFields" }
     guard (1...Self.fieldsMax).contains(fields.count) else { return "\(fields.count) searchFields, not 1 to \(Self.fieldsMax)" }
     for (number, field) in fields.enumerated() {
       guard position(of: field.path) == number else { return "\(field.path) twice in its searchFields" }
@@ -19,6 +37,7 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields {
       case .vector(let layout, _):
         guard !(1...VectorLayout.dimensionMax).contains(layout.dimension) else { continue }
         return "the dimension \(layout.dimension) for \(field.path), not 1 to \(VectorLayout.dimensionMax)"
+      case .language, .languageField: break
       }
     }
     return nil
@@ -37,16 +56,20 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields {
 
   func declare(in engine: Engine) {
     guard problem == nil, index(in: engine) == nil else { return }
-    let reader: RecordReader<Value> = RecordReader(fields: fields)
-    let indexed: [TernQueryEngine.IndexField] = fields.enumerated().map { number, field in
+    let reader: RecordReader<Value> = RecordReader(schema: self)
+    let indexed: [TernQueryEngine.IndexField] = fields.enumerated().compactMap { number, field in
       switch field.content {
       case .text(let weight, let stems, _):
         TernQueryEngine.IndexField([UInt8(number)], .text(weight: weight), options: stems ? [] : .noStem)
       case .vector(let layout, _): TernQueryEngine.IndexField([UInt8(number)], .vector(layout))
+      case .language, .languageField: nil
       }
     }
     let prefix: [UInt8] = reader.records.layout.prefix
-    engine.derived.add(SearchIndex(IndexDefinition(name: prefix, source: .program(reader), prefixes: [prefix], fields: indexed)))
+    var definition: IndexDefinition = IndexDefinition(name: prefix, source: .program(reader), prefixes: [prefix], fields: indexed)
+    definition.language = Language(language.rawValue.utf8) ?? .english
+    if languageField != nil { definition.languageField = [] }
+    engine.derived.add(SearchIndex(definition))
   }
 
   /// nil if the engine has not declared it.
@@ -63,13 +86,15 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields {
 
 private struct RecordReader<Value: SearchableRecord>: DocumentReader {
   let records: RecordAccess<Value> = RecordAccess()
-  let fields: [SearchField<Value>]
+  let schema: SearchSchema<Value>
 
   func read(_ entry: Entry, _ indexed: [TernQueryEngine.IndexField], into values: inout DocumentValues) throws(IndexingFailure) -> Bool {
     // The collection's other indexes report such a key.
     guard let record: Value = records.record(in: entry) else { return false }
-    for (number, field) in fields.enumerated() {
+    if let own: Language = schema.languageField.flatMap({ Language($0(record).rawValue.utf8) }) { values.language = own }
+    for (number, field) in schema.fields.enumerated() {
       switch field.content {
+      case .language, .languageField: break
       case .text(_, _, let read):
         for text in read(record) {
           try text.separatedWords.withKeyspaceBytes { (text) throws(IndexingFailure) in

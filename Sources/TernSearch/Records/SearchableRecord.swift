@@ -14,7 +14,7 @@ internal import TernVectors
 /// `collection(_:)` declares the fields along with the other indexes. Each node builds its own index, which is neither saved nor visible to
 /// Redis clients.
 public protocol SearchableRecord: Record, _SearchedRecord {
-  /// The fields, made with ``text(_:weight:stems:)`` and ``vector(_:dimension:metric:algorithm:)``; at most 64.
+  /// The fields, made with ``text(_:weight:stems:)`` and ``vector(_:dimension:metric:algorithm:)``; at most 64. `language` adds the language.
   static var searchFields: [SearchField<Self>] { get }
 }
 
@@ -23,7 +23,7 @@ extension SearchableRecord {
   ///
   /// - Parameters:
   ///   - weight: multiplies the scores of its words.
-  ///   - stems: a word also matches its other English forms: `running` finds `runs`.
+  ///   - stems: a word also matches its other forms: `running` finds `runs`.
   public static func text(_ field: KeyPath<Self, some SearchableText>, weight: Double = 1, stems: Bool = true) -> SearchField<Self> {
     SearchField(path: field, content: .text(weight: weight, stems: stems) { $0[keyPath: field].searchableTexts })
   }
@@ -45,6 +45,16 @@ extension SearchableRecord {
     return SearchField(path: field, content: .vector(layout) { $0[keyPath: field].searchableVector })
   }
 
+  /// The language of the texts, if it is not English. Without its library, the collection's searches throw `configuration`.
+  public static func language(_ language: SearchLanguage) -> SearchField<Self> {
+    SearchField(path: \Self.self, content: .language(language))
+  }
+
+  /// A property with the language of each record. A search takes its words to be of each language in turn.
+  public static func language(_ field: KeyPath<Self, SearchLanguage>) -> SearchField<Self> {
+    SearchField(path: field, content: .languageField { $0[keyPath: field] })
+  }
+
   /// For the collection.
   public static var _searchFields: any Sendable { SearchSchema<Self>() }
 }
@@ -54,6 +64,8 @@ public struct SearchField<Value>: @unchecked Sendable {
   enum Content {
     case text(weight: Double, stems: Bool, (Value) -> [String])
     case vector(VectorLayout, (Value) -> [Float])
+    case language(SearchLanguage)
+    case languageField((Value) -> SearchLanguage)
   }
 
   /// Key paths are immutable, and the closures capture nothing else.

@@ -24,7 +24,7 @@ struct TextSearch: Sendable {
     guard (0...3).contains(typos) else { throw TernError(.invalidQuery, "a search allows 0 to 3 typos, not \(typos)") }
     guard text.utf8.count <= Self.bytesMax else { throw TernError(.invalidQuery, "a search text has at most \(Self.bytesMax) bytes") }
     var words: [[UInt8]] = []
-    var tokenizer: Tokenizer = Tokenizer()
+    var tokenizer: Tokenizer = Tokenizer(splitsIdeographs: false)
     text.separatedWords.withUnsafeBytes { tokenizer.forEachWord(in: $0) { word, _ in words.append(Array(word)) } }
     let beginning: [UInt8]? = completesLastWord ? words.popLast() : nil
     var seen: Set<[UInt8]> = []
@@ -63,8 +63,6 @@ extension String {
         case 0xC2 where [0x85, 0xA0, 0xA1, 0xAB, 0xBB, 0xBF].contains(bytes[i + 1]): 2
         // U+2000 to U+203F, but not the joiners.
         case 0xE2 where bytes[i + 1] == 0x80 && bytes[i + 2] & 0xFE != 0x8C: 3
-        // U+3000 to U+3002
-        case 0xE3 where bytes[i + 1] == 0x80 && bytes[i + 2] <= 0x82: 3
         default: 0
         }
       for place in i..<i + count { bytes[place] = UInt8(ascii: " ") }
