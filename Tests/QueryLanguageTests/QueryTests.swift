@@ -130,7 +130,8 @@ import Testing
     for (dialect, open) in [(1, "(y "), (2, "(y "), (1, "@f:"), (1, "-"), (2, "~")] {
       let nested: @Sendable (Int) -> String = { depth in
         let text: String = String(repeating: open, count: depth) + "x" + String(repeating: open == "(y " ? ")" : "", count: depth)
-        return outcome { try Self.parse(bytes(text), dialect).nearest == nil ? "parsed" : "" }
+        // As in a command. Without optimization, the levels need more than this stack.
+        return outcome { try DeepStack.run { try Self.parse(bytes(text), dialect) }.nearest == nil ? "parsed" : "" }
       }
       #expect(await onSmallStack { nested(Query.depthMax) } == "parsed")
       #expect(await onSmallStack { nested(Query.depthMax + 1) } == "-The query has more than 40 levels of nesting")
