@@ -8,6 +8,7 @@
   … with WAIT         SET and WAIT 1 0 on the first peer. This is weaker: the replica need not have synced the write
   etcd                Put by gRPC, on its leader
   Swift on the leader, Swift on a follower      tasks instead of connections, which call `node.leader.set`
+  insert on the leader, insert on a follower    tasks that call `insert { id in … }` of a collection with one index
 
 Values have 64 bytes. The client is load.c, except for Swift. Prints medians as a table (Markdown); ratios are taken within a round.
 """
@@ -93,8 +94,8 @@ def main():
     def connections(port, way):
         return lambda count: output_of([load, port, count, arguments.seconds, way, VALUE_BYTES])
 
-    def tasks(process):
-        return lambda count: print(count, arguments.seconds, VALUE_BYTES, file=process.stdin) or process.stdout.readline()
+    def tasks(process, inserts):
+        return lambda count: print(count, arguments.seconds, VALUE_BYTES, inserts, file=process.stdin) or process.stdout.readline()
 
     for _ in range(arguments.rounds):
         for path, name in zip(paths, names):
@@ -108,8 +109,9 @@ def main():
                 measure("etcd", connections(port, ETCD))
         if arguments.writer:
             with trio("swift", paths[0], arguments.writer) as (cluster, primary):
-                measure("Swift on the leader", tasks(cluster.processes["node", primary]))
-                measure("Swift on a follower", tasks(cluster.processes["node", "abc".replace(primary, "")[0]]))
+                for inserts, call in enumerate(["Swift", "insert"]):
+                    measure(call + " on the leader", tasks(cluster.processes["node", primary], inserts))
+                    measure(call + " on a follower", tasks(cluster.processes["node", "abc".replace(primary, "")[0]], inserts))
     etcd = "; etcd " + output_of([arguments.etcd, "--version"]).split()[2] if arguments.etcd else ""
     print("%s%s. %d rounds of %g s; medians (least-greatest). %s.\n" % (title_of(paths), etcd, arguments.rounds, arguments.seconds, machine()))
     print("| connections or tasks | writer | writes a second | p50 ms | p99 ms | ratio |\n|---|---|---|---|---|---|")
