@@ -178,7 +178,7 @@ import Testing
     #expect(accepted > 100)
     for _ in 0..<200 {
       let value: [UInt8] = bytes(string(mutated(inputs, &random)))
-      let word: QueryNode = QueryNode(.word(TermPattern.exact(value).folded), fields: [[119]])
+      let word: QueryNode = QueryNode(.word(TermPattern.exact(value).map(CaseFolding.foldedWord)), fields: [[119]])
       let expected: QueryNode = QueryNode(.all([QueryNode(.tags(field: [116], [.exact(value), .prefix(value)])), word]))
       #expect(Self.source(try Self.parse(bytes("@t:{$v|$v*} @w:$v"), 2, ["v": string(value)]).root) == Self.source(expected))
     }

@@ -4,7 +4,7 @@ internal import TernQueryLanguage
 /// FT.EXPLAIN: how a query is understood, as indented lines.
 struct QueryOutline {
   /// nil if words are not stemmed.
-  private let language: Language?
+  private var language: Language?
   private var lines: [String] = []
   private var depth: Int = 0
 
@@ -47,7 +47,10 @@ struct QueryOutline {
     switch node.kind {
     case .all(let nodes): block(scope + "INTERSECT", [], nodes, scope: scope)
     case .any(let nodes): block(scope + "UNION", [], nodes, scope: scope)
-    case .not(let part): block("NOT", [], [part], scope: scope)
+    case .not(let part):
+      let stemmed: Language? = language.take()
+      block("NOT", [], [part], scope: scope)
+      language = stemmed
     case .optional(let part): block("OPTIONAL", [], [part], scope: scope)
     default: addLeaf(node.kind, scope: scope)
     }

@@ -57,8 +57,17 @@ struct DefinitionParser {
     if index.prefixes.isEmpty { index.prefixes = [[]] }
     guard index.prefixes.count <= 1024 else { throw CommandError("An index has at most 1024 prefixes") }
     try addFields(to: &index, skipsKnown: false)
-    if !isLenient { for language in [index.language] + (index.languageField == nil ? [] : [.german]) { try language.requireStems() } }
+    if !isLenient { try Self.requireLanguages(of: index) }
     return index
+  }
+
+  private static func requireLanguages(of index: IndexDefinition) throws(CommandError) {
+    try index.language.requireStems()
+    guard let name: [UInt8] = index.languageField else { return }
+    if let problem: String = Language.problemOfField { throw CommandError("ERR \(problem)") }
+    guard !index.isOfDocuments || name.first == UInt8(ascii: "$") || index.field(named: name) != nil else {
+      throw CommandError("ERR LANGUAGE_FIELD of an index on JSON is a path such as $.language, not '\(printable(name))'")
+    }
   }
 
   @_optimize(none)

@@ -140,7 +140,9 @@ package struct DocumentValues {
     let space: UInt16 = TermTable.space(ofWordsIn: language)
     if items.count > spans.elements[field].start { items.append(Self.gap) }
     if text.isEmpty, indexesEmpty { Self.append(text, in: space, &names, &items) }
-    tokenizer.forEachWord(in: text) { word, _ in if !stopWords.contains(word) { Self.append(word, in: space, &names, &items) } }
+    tokenizer.forEachWord(in: text) { word, range in
+      if !stopWords.contains(word) || Ideographs.adjoin(range, in: text) { Self.append(word, in: space, &names, &items) }
+    }
   }
 
   private mutating func addTag(_ tag: RawBytes, to field: Int, folds: Bool) {

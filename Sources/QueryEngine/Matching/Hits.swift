@@ -53,6 +53,7 @@ package final class Hits {
   /// The names of the distances: that of KNN, then those of ranges.
   let distanceNames: [[UInt8]]
   let matcher: Matcher
+  let phrases: [[TermPattern]]
   private let ranges: [VectorProbe]
   private let options: QueryOptions
   private let limit: WorkLimit
@@ -67,6 +68,7 @@ package final class Hits {
     let scope: [Int] = reader.index.textFields
     matcher = try builder.matcher(query.root, scope: options.fields.map { builder.narrow(scope, to: $0) } ?? scope)
     ranges = builder.distances.map(\.probe)
+    phrases = builder.phrases
     guard let clause: VectorClause = query.nearest else {
       distanceNames = builder.distances.map(\.name)
       if let page: FirstPage = options.page, isIncluded == nil { find(page) } else { slots = matching(isIncluded) }

@@ -13,6 +13,8 @@ struct MatcherBuilder {
   private let languages: [Language]
   /// The vector ranges whose distances have names.
   private(set) var distances: [(name: [UInt8], probe: VectorProbe)] = []
+  /// Quoted ones, and the words that consist of ideographs.
+  private(set) var phrases: [[TermPattern]] = []
 
   init(_ reader: IndexReader, _ options: QueryOptions, _ limit: WorkLimit) {
     (self.reader, self.options, self.limit) = (reader, options, limit)
@@ -57,8 +59,12 @@ struct MatcherBuilder {
     switch kind {
     case .everything: return Matcher(root, limit)
     case .word(let pattern):
-      guard let words: [TermPattern] = try pattern.splitAtIdeographs() else { return try word(pattern, scope: scope, stems: stems) }
-      return try phrase(words.filter { !$0.isStopWord(of: reader.index.stopWords) }, scope: scope, stems: stems)
+      guard let phrases: [[TermPattern]] = try pattern.splitAtIdeographs() else { return try word(pattern, scope: scope, stems: stems) }
+      var parts: [Matcher] = []
+      for words in phrases where words.count > 1 || !words[0].isStopWord(of: reader.index.stopWords) {
+        parts.append(try phrase(words, scope: scope, stems: stems))
+      }
+      return parts.count <= 1 ? parts.first ?? nothing : AllMatcher(parts, slop: nil, isInOrder: false, root, limit)
     case .phrase(let words): return try phrase((words.isEmpty ? [[]] : words).map(TermPattern.exact), scope: scope, stems: false)
     case .tags(let name, let patterns): return try tags(patterns, in: name)
     case .range(let name, let range):
@@ -114,12 +120,13 @@ struct MatcherBuilder {
     var members: [TermMatcher.Member] = []
     for pattern in patterns {
       if case .exact(let text) = pattern, text.isEmpty, !field.options.contains(.indexEmpty) { throw Self.emptyIsNotIndexed }
-      try expand(isCaseSensitive ? pattern : pattern.folded, in: TermTable.space(ofTags: number), into: &members)
+      try expand(isCaseSensitive ? pattern : pattern.map(CaseFolding.folded), in: TermTable.space(ofTags: number), into: &members)
     }
     return members.isEmpty ? nothing : TermMatcher(members, groups: members.count, uses: [], tagField: number, root, limit)
   }
 
-  private func phrase(_ words: [TermPattern], scope: [Int], stems: Bool) throws(CommandError) -> Matcher {
+  private mutating func phrase(_ words: [TermPattern], scope: [Int], stems: Bool) throws(CommandError) -> Matcher {
+    phrases.append(words)
     var parts: [Matcher] = []
     for pattern in words { parts.append(try word(pattern, scope: scope, stems: stems)) }
     return parts.count <= 1 ? parts.first ?? nothing : AllMatcher(parts, slop: 0, isInOrder: true, root, limit)

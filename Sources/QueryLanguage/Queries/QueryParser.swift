@@ -198,7 +198,7 @@ struct QueryParser {
       while distance < 3, lexer.take(.percent) { distance += 1 }
       let word: [UInt8] = try checkedPattern(try plainValue())
       for _ in 0..<distance { try lexer.expect(.percent) }
-      return QueryNode(.word(.fuzzy(CaseFolding.folded(word), distance: distance)))
+      return QueryNode(.word(.fuzzy(CaseFolding.foldedWord(word), distance: distance)))
     case .word where lexer.value.spells("ismissing") && lexer.following == .open:
       lexer.advance()
       lexer.advance()
@@ -207,10 +207,16 @@ struct QueryParser {
       return QueryNode(.missing(field: field))
     default:
       let isLiteral: Bool = lexer.isPlainWord
-      let pattern: TermPattern = try pattern().folded
-      if isLiteral, case .exact(let word) = pattern, word.withUnsafeBytes(stopWords.contains) { return nil }
+      let pattern: TermPattern = try pattern().map(CaseFolding.foldedWord)
+      if isLiteral, case .exact(let word) = pattern, isSkipped(word) { return nil }
       return QueryNode(.word(pattern))
     }
+  }
+
+  /// Stop words, and the punctuation of ideographs.
+  private func isSkipped(_ word: [UInt8]) -> Bool {
+    guard let phrases: [[[UInt8]]] = Ideographs.phrases(in: word) else { return word.withUnsafeBytes(stopWords.contains) }
+    return phrases.allSatisfy { $0.count == 1 && $0[0].withUnsafeBytes(stopWords.contains) }
   }
 
   // MARK: Values

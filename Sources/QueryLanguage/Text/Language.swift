@@ -13,11 +13,14 @@ package struct Language: Hashable, Sendable {
   package static let all: [Language] = names.indices.map { Language(number: $0) }
   package static let english: Language = Language(number: 0)
   /// Every release of the library has it.
-  package static let german: Language = Language(number: 9)
+  private static let german: Language = Language(number: 9)
   /// It has no stems.
   private static let chinese: Language = Language(number: 4)
+  private static let turkish: Language = Language(number: 25)
   /// A longer word is its own stem.
   private static let wordBytesMax: Int = 160
+  private static let lacksLibrary: String =
+    "needs Snowball's libstemmer: install the package libstemmer0d or name its file in TERN_STEMMER_LIBRARY, and start again"
   private static let stemmers: [Stemmer] = names.map(Stemmer.init)
 
   package let number: Int
@@ -35,8 +38,11 @@ package struct Language: Hashable, Sendable {
   /// nil if its words can be stemmed. That does not change while the process runs, or an index would lack the stems of its earlier words.
   package var problem: String? {
     guard self != .english, self != Self.chinese, Self.stemmers[number].stem(Bytes(start: nil, count: 0)) == nil else { return nil }
-    return "the language \(name) needs Snowball's libstemmer (package libstemmer0d): install it, and start again"
+    return "the language \(name) \(Self.lacksLibrary)"
   }
+
+  /// The same for an index whose documents name their languages.
+  package static var problemOfField: String? { german.problem.map { _ in "a language for each document \(lacksLibrary)" } }
 
   package func requireStems() throws(CommandError) { if let problem { throw CommandError("ERR \(problem)") } }
 
@@ -44,8 +50,22 @@ package struct Language: Hashable, Sendable {
   package func stem(_ word: UnsafeRawBufferPointer) -> [UInt8] {
     guard word.count <= Self.wordBytesMax, self != Self.chinese else { return Array(word) }
     if self == .english { return EnglishStemmer.stem(word) }
-    guard isValidUTF8(word), let stem: [UInt8] = Self.stemmers[number].stem(word), !stem.isEmpty else { return Array(word) }
-    return stem
+    guard isValidUTF8(word) else { return Array(word) }
+    let stemmer: Stemmer = Self.stemmers[number]
+    let stem: [UInt8]? =
+      self == Self.turkish ? Self.inHarmony(word).withUnsafeBytes(stemmer.stem).map(CaseFolding.foldedWord) : stemmer.stem(word)
+    return stem.flatMap { $0.isEmpty ? nil : $0 } ?? Array(word)
+  }
+
+  /// Folding has made each ı an i, but Turkish endings must agree with the vowel before them: after a, o and u it is an ı again.
+  private static func inHarmony(_ word: Bytes) -> [UInt8] {
+    let letters: String.UnicodeScalarView = String(decoding: word, as: UTF8.self).unicodeScalars
+    let (back, others): (String.UnicodeScalarView, String.UnicodeScalarView) = ("aou".unicodeScalars, "aoueöü".unicodeScalars)
+    var isBack: Bool = letters.first(where: others.contains).map(back.contains) ?? false
+    return letters.flatMap { (letter: Unicode.Scalar) -> Unicode.Scalar.UTF8View in
+      if others.contains(letter) { isBack = back.contains(letter) }
+      return (letter == "i" && isBack ? "ı" : letter).utf8
+    }
   }
 }
 

@@ -1,14 +1,14 @@
 internal import CTern
 
 extension TermPattern {
-  package var folded: TermPattern {
+  package func map(_ change: ([UInt8]) -> [UInt8]) -> TermPattern {
     switch self {
-    case .exact(let text): .exact(CaseFolding.folded(text))
-    case .prefix(let text): .prefix(CaseFolding.folded(text))
-    case .suffix(let text): .suffix(CaseFolding.folded(text))
-    case .infix(let text): .infix(CaseFolding.folded(text))
-    case .wildcard(let text): .wildcard(CaseFolding.folded(text))
-    case .fuzzy(let text, let distance): .fuzzy(CaseFolding.folded(text), distance: distance)
+    case .exact(let text): .exact(change(text))
+    case .prefix(let text): .prefix(change(text))
+    case .suffix(let text): .suffix(change(text))
+    case .infix(let text): .infix(change(text))
+    case .wildcard(let text): .wildcard(change(text))
+    case .fuzzy(let text, let distance): .fuzzy(change(text), distance: distance)
     }
   }
 

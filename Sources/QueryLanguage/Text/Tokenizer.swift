@@ -5,6 +5,8 @@
 package struct Tokenizer {
   private var word: [UInt8] = Array(repeating: 0, count: 64)
   private var folded: [UInt8] = []
+  /// Where the last word ends, if it is one of the `Ideographs`.
+  private var ideographEnd: Int?
 
   /// For each byte, its lower case if it is part of a word, or one of the three classes below.
   private static let classes: [UInt8] = (0...255 as ClosedRange<UInt8>).map {
@@ -21,6 +23,7 @@ package struct Tokenizer {
   {
     let classes: [UInt8] = Self.classes
     var i: Int = 0
+    ideographEnd = nil
     while i < text.count {
       while i < text.count, classes[Int(text[i])] <= Self.control { i &+= 1 }
       let start: Int = i
@@ -29,6 +32,7 @@ package struct Tokenizer {
       while !word.withUnsafeMutableBytes({ Self.copyWord(text, &i, classes, to: $0, &length, &all) }) { word += word }
       if length == 0 { continue }
       if all < 0x80 {
+        ideographEnd = nil
         word.withUnsafeBytes { body($0.part(0..<length), start..<i) }
       } else {
         forEachWord(in: text, start..<i, length, body)
@@ -40,6 +44,7 @@ package struct Tokenizer {
   @inline(never)
   private mutating func forEachWord(in text: Bytes, _ range: Range<Int>, _ length: Int, _ body: (Bytes, Range<Int>) -> Void) {
     guard let parts: [Range<Int>] = Ideographs.ranges(in: text.part(range), splitsLetters: splitsIdeographs) else {
+      ideographEnd = nil
       return fold(length) { body($0, range) }
     }
     for part in parts {
@@ -47,13 +52,22 @@ package struct Tokenizer {
       var (i, length): (Int, Int) = (0, 0)
       var all: UInt8 = 0
       _ = word.withUnsafeMutableBytes { Self.copyWord(text.part(place), &i, Self.classes, to: $0, &length, &all) }
-      if length > 0 { fold(length) { body($0, place) } }
+      guard length > 0 else {
+        // A line break.
+        if ideographEnd == place.lowerBound { ideographEnd = place.upperBound }
+        continue
+      }
+      let isIdeograph: Bool = splitsIdeographs && Ideographs.isLetter(text.part(place))
+      if isIdeograph, let end: Int = ideographEnd, end < place.lowerBound { Ideographs.gap.withUnsafeBytes { body($0, end..<end) } }
+      ideographEnd = isIdeograph ? place.upperBound : nil
+      fold(length) { body($0, place) }
     }
   }
 
   private mutating func fold(_ length: Int, _ body: (Bytes) -> Void) {
     folded.removeAll(keepingCapacity: true)
     word.withUnsafeBytes { CaseFolding.append($0.part(0..<length), to: &folded) }
+    CaseFolding.addDots(to: &folded)
     folded.withUnsafeBytes(body)
   }
 

@@ -82,6 +82,28 @@ package enum CaseFolding {
     return folded
   }
 
+  /// For text, but not for tags, which must stay apart.
+  package static func foldedWord(_ text: [UInt8]) -> [UInt8] {
+    var word: [UInt8] = folded(text)
+    addDots(to: &word)
+    return word
+  }
+
+  /// Makes each ı an i. In Turkish, I is the capital of ı, and elsewhere that of i.
+  static func addDots(to word: inout [UInt8]) {
+    guard word.contains(0xC4) else { return }
+    var count: Int = 0
+    for i in word.indices {
+      if word[i] == 0xB1, count > 0, word[count - 1] == 0xC4 {
+        word[count - 1] = UInt8(ascii: "i")
+      } else {
+        word[count] = word[i]
+        count += 1
+      }
+    }
+    word.removeLast(word.count - count)
+  }
+
   @inline(never)
   private static func appendUnicode(_ text: Bytes, to folded: inout [UInt8]) {
     var i: Int = 0

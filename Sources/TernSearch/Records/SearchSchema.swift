@@ -25,7 +25,7 @@ struct SearchSchema<Value: SearchableRecord>: RecordSearchFields, @unchecked Sen
   }
 
   /// The collection works without its language's library, but its searches do not.
-  var languageProblem: String? { Language(language.rawValue.utf8)?.problem ?? (languageField == nil ? nil : Language.german.problem) }
+  var languageProblem: String? { Language(language.rawValue.utf8)?.problem ?? (languageField == nil ? nil : Language.problemOfField) }
 
   var problem: String? {
     guard Language(language.rawValue.utf8) != nil else { return "the unknown language '\(language.rawValue)' in its searchFields" }
