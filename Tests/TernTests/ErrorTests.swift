@@ -124,6 +124,12 @@ import Testing
           return error?.code == .other && error?.isOutcomeUnknown == isUnknown
         }
       }
+      // Without MULTI, the command has run by itself.
+      #expect {
+        _ = try batch.verdict(on: [.error(Array("NOPERM no MULTI".utf8)), .integer(1), .error(Array("ERR EXEC without MULTI".utf8))])
+      } throws: { error in
+        (error as? TernError)?.isOutcomeUnknown == isUnknown
+      }
       // If EXEC itself was refused, nothing was executed.
       #expect {
         _ = try batch.verdict(on: queued + [.error(Array("EXECABORT Transaction discarded".utf8))])

@@ -123,6 +123,10 @@ package struct ForwardedBatch: Sendable {
       // The error of the first bad command says more than EXECABORT.
       if let line = last.errorLine {
         let first = values.lazy.compactMap(\.errorLine).first ?? line
+        let hasRun: Bool = values.contains { $0.errorLine == nil } || runsScripts && !NotLeading.isSaid(by: first)
+        if hasEffects, values.first?.errorLine != nil, hasRun {
+          throw TernError(.outcomeUnknown, "the leader refused MULTI, and may have run the commands one by one: \(first)")
+        }
         if NotLeading.isSaid(by: first) || NotLeading.isSaid(by: line) { return .again(first) }
         throw TernError(CommandError(first))
       }
@@ -133,7 +137,7 @@ package struct ForwardedBatch: Sendable {
       replies = elements
     } else {
       replies = Array(values)
-      if let line = replies.first?.errorLine, NotLeading.isSaid(by: line) { return .again(line) }
+      if let line = replies.first?.errorLine, saysNotLeading(line, tellsWrites) { return .again(line) }
     }
     if writes, let disk, disk.elements?.first?.integerValue ?? 0 < 1 {
       throw TernError(
@@ -141,10 +145,21 @@ package struct ForwardedBatch: Sendable {
         "UNCERTAIN the leader's disk did not take the write in time (\(disk.errorLine ?? "no answer")); it may or may not survive")
     }
     if wantsToken, token == nil {
-      let cause: String = info?.errorLine.map { ": \($0)" } ?? ""
-      throw TernError(writes ? .outcomeUnknown : .other, "the leader did not report its position" + cause)
+      if !isTransaction, let line: String = replies.first?.errorLine, let command: KeyspaceRequest = commands.first {
+        throw command.error(line: line, tellsWrites: tellsWrites)
+      }
+      let cause: TernError? = info?.errorLine.map(TernError.init(line:))
+      throw TernError(
+        writes ? .outcomeUnknown : .other, "the leader did not report its position" + (cause.map { ": \($0)" } ?? ""),
+        serverCode: cause?.serverCode)
     }
     return .done(Outcome(replies: zip(commands, replies).map { Self.result($1, of: $0, tellsWrites) }, token: token))
+  }
+
+  /// A script can write, and then answer with the same code. Where the leader does not tell, only Redis's own words are believed.
+  private func saysNotLeading(_ line: String, _ tellsWrites: Bool) -> Bool {
+    guard NotLeading.isSaid(by: line), !line.hasSuffix(CommandError.writtenMark) else { return false }
+    return !runsScripts || tellsWrites || NotLeading.redisLines.contains(where: line.hasPrefix)
   }
 
   private static func result(_ value: RESPValue, of command: KeyspaceRequest, _ tellsWrites: Bool) -> Result<Reply, TernError> {
@@ -164,6 +179,11 @@ package enum NotLeading {
   /// The code of a query whose index is still being built. It also comes from within a custom command, which is undone.
   package static let indexing: String = "INDEXING"
   private static let words = ["READONLY", "LOADING", "MASTERDOWN", "NOLEADER", "NOQUORUM", "PAUSED", indexing]
+
+  /// How Redis and Valkey begin them.
+  fileprivate static let redisLines: [String] = [
+    "READONLY You can't write", "READONLY Can not run", "LOADING Redis is", "LOADING Valkey is", "MASTERDOWN Link with",
+  ]
 
   package static func isSaid(by line: String) -> Bool {
     words.contains {
@@ -192,7 +212,8 @@ extension KeyspaceRequest {
     guard runsWritingScript else { return TernError(line: line) }
     let hasWritten = line.hasSuffix(CommandError.writtenMark)
     let error = TernError(line: hasWritten ? String(line.dropLast(CommandError.writtenMark.count)) : line)
-    return error.after(write: hasWritten || !tellsWrites && error.serverCode != "NOSCRIPT")
+    let hasNotBegun: Bool = error.serverCode == "NOSCRIPT" || error.serverCode == "NOPERM" && line.contains("no permissions to run")
+    return error.after(write: hasWritten || !tellsWrites && !hasNotBegun)
   }
 
   /// The command's name and its arguments.
