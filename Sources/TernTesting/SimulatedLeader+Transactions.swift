@@ -41,6 +41,11 @@ extension SimulatedLeader: TransactionHost {
     return try leader.runWithToken(command)
   }
 
+  package nonisolated(nonsending) func runAtOnce(_ command: KeyspaceCommand<Int>, within limit: Duration) async throws -> Int {
+    try SimulatedLeader(cluster: cluster, database: database, limit: limit, durability: .async, instance: instance, sender: sender)
+      .run(command)
+  }
+
   package nonisolated(nonsending) func catchUp(with token: ConsistencyToken, within limit: Duration) async {
     guard let instance else { return }
     SimulatedInstance(cluster: cluster, name: instance).reaches(token, until: cluster.virtualMilliseconds + limit.wholeMilliseconds)

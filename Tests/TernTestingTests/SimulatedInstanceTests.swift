@@ -71,6 +71,40 @@ import Testing
     }
   }
 
+  @Test func `a new id is not given again if a failover undoes its increment`() async throws {
+    struct Visit: Record { var id: Int }
+    let cluster = SimulatedCluster(seed: 5, instances: 3)
+    let (leader, follower) = try roles(cluster)
+    for instance in [leader, follower] {
+      let visits = instance.collection(Visit.self)
+      let first = try await visits.insert { id in
+        try cluster.set("tern:ids:visit", id - 1)
+        return Visit(id: id)
+      }
+      try await visits.delete(first.id)
+      #expect(try await visits.insert { Visit(id: $0) }.id == first.id + 1)
+    }
+  }
+
+  @Test func `an insert gets its id although the leader fails meanwhile`() async throws {
+    struct Visit: Record { var id: Int }
+    let cluster = SimulatedCluster(seed: 6, instances: 3)
+    let (leader, follower) = try roles(cluster)
+    try cluster.putToSleep(leader.name)
+    let visits = follower.collection(Visit.self)
+    let visit = try await visits.insert { Visit(id: $0) }
+    #expect(try await visits.all(.leader).map(\.id) == [visit.id])
+  }
+
+  @Test func `a script that writes and then says READONLY runs once`() throws {
+    let cluster = SimulatedCluster(seed: 7, instances: 3)
+    let script = "redis.call('INCR', KEYS[1]) return redis.error_reply('READONLY the account is frozen')"
+    #expect { try roles(cluster).follower.leader().run(.command("EVAL", script, 1, "n")) } throws: {
+      ($0 as? TernError)?.isOutcomeUnknown == true
+    }
+    #expect(try cluster.get("n") == "1")
+  }
+
   /// Counts on all instances under random faults. A linearizable read lies between the acknowledged increments and those that may have run.
   private func violations(seed: UInt64, plants: QuorumPlants = []) -> [String] {
     let cluster = SimulatedCluster(seed: seed, instances: 3)

@@ -28,8 +28,9 @@ extension RecordCollection {
     _ = try hostIfAny
     var step: Int = 1
     while true {
-      let record: Value = try Self.made(by: make, id: try await leader.run(.incrby(schema.counterKey, increment: step)))
-      if try await put(record, .new, lifetime) { return record }
+      let id: NewID = try await NewID.take(from: schema.counterKey, step: step, on: leader)
+      let record: Value = try Self.made(by: make, id: id.number)
+      if try await put(record, .new, lifetime, id) { return record }
       // Others have chosen ids themselves, perhaps millions.
       step = min(step * 2, 1 << 32)
     }
@@ -128,16 +129,18 @@ extension RecordCollection {
 
   // MARK: sending
 
-  nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
+  nonisolated(nonsending) func transaction<Result>(
+    using newID: NewID? = nil, _ body: (borrowing Writer) throws -> Result
+  ) async throws -> Result {
     _ = try host
-    return try await leader.transaction(body)
+    return try await leader.transaction(using: newID, body)
   }
 
   /// Returns false if the condition does not hold.
-  private func put(_ record: Value, _ condition: PutRecord.Condition, _ lifetime: Duration?) async throws -> Bool {
+  private func put(_ record: Value, _ condition: PutRecord.Condition, _ lifetime: Duration?, _ newID: NewID? = nil) async throws -> Bool {
     let key: Key = try schema.key(record.id)
-    guard !schema.references.isEmpty else { return try await put(try schema.encode(record, at: key), at: key, condition, lifetime) }
-    return try await transaction { db in
+    guard !schema.references.isEmpty else { return try await put(try schema.encode(record, at: key), at: key, condition, lifetime, newID) }
+    return try await transaction(using: newID) { db in
       if condition == .new, db.exists(key.name) { return false }
       try db.upsert(record, expiresIn: lifetime)
       return true
@@ -153,7 +156,9 @@ extension RecordCollection {
   }
 
   /// Returns false if the condition does not hold.
-  private func put(_ json: Bytes, at key: Key, _ condition: PutRecord.Condition, old: Bytes = "", _ lifetime: Duration?) async throws
+  private func put(
+    _ json: Bytes, at key: Key, _ condition: PutRecord.Condition, old: Bytes = "", _ lifetime: Duration?, _ newID: NewID? = nil
+  ) async throws
     -> Bool
   {
     if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
@@ -164,7 +169,7 @@ extension RecordCollection {
     // A write that depends on no earlier value needs no transaction, and then has no conflicts.
     if condition != .any, try hostIfAny != nil {
       do {
-        if let isWritten: Bool = try await commit(put, at: key) { return isWritten }
+        if let isWritten: Bool = try await commit(put, at: key, newID) { return isWritten }
       } catch let error as TernError where error.code == .newerVersion || error.code == .notConvertible {
         // The leader may read the records that this instance cannot.
       }
@@ -197,8 +202,8 @@ extension RecordCollection {
   }
 
   /// Writes with the unique indexes of this instance. Returns nil if the leader has no transactions.
-  private func commit(_ put: PutRecord, at key: Key) async throws -> Bool? {
-    try await leader.transactionIfOffered { db in
+  private func commit(_ put: PutRecord, at key: Key, _ newID: NewID? = nil) async throws -> Bool? {
+    try await leader.transactionIfOffered(using: newID) { db in
       if !put.uniqueIndexes.isEmpty {
         guard put.isAllowed(in: db) else { return false }
         try schema.indexes(in: db.reader).checkUnique(put.value, id: key.id)

@@ -6,7 +6,7 @@ internal import TernNode
 ///
 /// ```
 /// TERN.COMMIT receipt first attempt milliseconds patience isInDoubt history offset time
-///   count (key exists)…   count (prefix schema tree lower upper entries)…   count (count word…)…
+///   count (key exists)…   count (prefix schema tree lower upper entries)…   count (count word…)…   [counter id]
 /// ```
 ///
 /// The reply is `done` and the number of an attempt, or `conflict` or `reserved` and a key.
@@ -24,6 +24,7 @@ package struct Commit {
   var time: Int64
   var footprint: Footprint = Footprint()
   var effects: [[Bytes]] = []
+  var newID: NewID?
 
   var request: KeyspaceRequest {
     var request: KeyspaceRequest = KeyspaceRequest(word: Bytes(Self.command))
@@ -43,6 +44,7 @@ package struct Commit {
     }
     request.add(effects.count)
     for effect in effects { request = request.value(effect.count).values(effect) }
+    if let newID { request = request.value(newID.counter).value(newID.number) }
     return request
   }
 
@@ -106,6 +108,7 @@ extension Commit {
       try Rehearsal.checkEffect(in: call, at: words)
       effects.append(words.map { Bytes(call.bytes($0)) })
     }
+    if next.position + 2 == call.count { newID = try NewID(counter: next.bytes(), number: next.integer()) }
     guard next.position == call.count else { throw .syntax }
   }
 }

@@ -44,6 +44,7 @@ final class Referee {
     }
     contenders.leave(name)
     try Rehearsal.replay(in: core.engine, at: commit.time) { for effect in commit.effects { try apply(effect, in: db) } }
+    try commit.newID?.keep(in: db)
     if !commit.effects.isEmpty || commit.isInDoubt { try commit.receipt.write(in: db) }
     return .done(attempt: commit.receipt.attempt)
   }

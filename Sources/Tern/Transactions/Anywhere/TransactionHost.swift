@@ -22,6 +22,8 @@ package protocol TransactionHost: Sendable {
   nonisolated(nonsending) func send(
     _ command: KeyspaceCommand<Reply>, within limit: Duration
   ) async throws -> (value: Reply, token: ConsistencyToken)
+  /// As `Leader.run` with the durability `async`.
+  nonisolated(nonsending) func runAtOnce(_ command: KeyspaceCommand<Int>, within limit: Duration) async throws -> Int
   /// Returns when this instance has the token's data, or the time is over.
   nonisolated(nonsending) func catchUp(with token: ConsistencyToken, within limit: Duration) async
   nonisolated(nonsending) func pause(for duration: Duration) async throws
@@ -57,6 +59,10 @@ extension Leader: TransactionHost {
     _ command: KeyspaceCommand<Reply>, within limit: Duration
   ) async throws -> (value: Reply, token: ConsistencyToken) {
     try await node.leader(database: database, within: limit, durability: durability).runWithToken(command)
+  }
+
+  package nonisolated(nonsending) func runAtOnce(_ command: KeyspaceCommand<Int>, within limit: Duration) async throws -> Int {
+    try await node.leader(database: database, within: limit, durability: .async).run(command)
   }
 
   package nonisolated(nonsending) func catchUp(with token: ConsistencyToken, within limit: Duration) async {

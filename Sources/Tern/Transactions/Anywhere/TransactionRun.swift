@@ -12,6 +12,7 @@ struct TransactionRun<Value> {
 
   private let host: any TransactionHost
   private let site: CallSite
+  private let newID: NewID?
   private let limit: Duration
   private let end: Duration
   private var receipt: Receipt
@@ -27,9 +28,9 @@ struct TransactionRun<Value> {
   private var leavesReceipt: Bool = false
 
   static nonisolated(nonsending) func perform(
-    on host: any TransactionHost, at site: CallSite, _ body: (borrowing Writer) throws -> Value
+    on host: any TransactionHost, at site: CallSite, using newID: NewID? = nil, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
-    var run: TransactionRun = TransactionRun(host, site)
+    var run: TransactionRun = TransactionRun(host, site, newID)
     defer {
       host.transactions.giveBack(run.receipt)
       run.turn.map(host.transactions.turns.end)
@@ -42,8 +43,9 @@ struct TransactionRun<Value> {
     return try result.get()
   }
 
-  private init(_ host: any TransactionHost, _ site: CallSite) {
+  private init(_ host: any TransactionHost, _ site: CallSite, _ newID: NewID?) {
     self.host = host
+    self.newID = newID
     self.site = site
     limit = max(.zero, min(host.timeLimit, .longest))
     end = host.uptime + limit
@@ -75,6 +77,8 @@ struct TransactionRun<Value> {
           return result
         case .conflict(let key):
           obstacle = await queue(for: key)
+          // It has waited for a sync, which says nothing about the next attempt.
+          if key.isEmpty { lastAttempt = .zero }
           // The follower's clock may differ, or its link may be down.
           if receipt.attempt - receipt.first > 2 { pause = 1 }
         case .reserved(let key):
@@ -98,9 +102,11 @@ struct TransactionRun<Value> {
   private mutating func survive(_ error: TernError) throws(TernError) -> TernError {
     if error.isOutcomeUnknown, leavesReceipt {
       doubt = error.message
+      guard error.serverCode != "NOPERM" else { throw error }
       return error
     }
     results[receipt.attempt] = nil
+    guard error.serverCode != "NOPERM" else { throw TernError(line: error.message.hasPrefix("NOPERM") ? error.message : "NOPERM \(error)") }
     guard error.code == .outcomeUnknown || error.code == .unavailable || error.mayPass || NotLeading.isSaid(by: error.message) else {
       throw error
     }
@@ -156,6 +162,7 @@ struct TransactionRun<Value> {
         if let key: Bytes = referee.conclude(receipt.key, keys: watch?.keys ?? [], patience: patience, in: core.engine) {
           return verdict = .reserved(key)
         }
+        try newID?.keep(in: db)
         // Without a quorum, no other node can tell what has become of it.
         leavesReceipt = doubt != nil || core.offersQuorum && core.engine.hasHostChanges
         isUnrepeatable = !leavesReceipt && core.engine.hasHostChanges
@@ -193,7 +200,7 @@ struct TransactionRun<Value> {
       succeeded = Result { try run(body, in: core.engine, watch: &watch) }
     }
     var commit: Commit = Commit(
-      receipt: receipt, patience: patience, isInDoubt: doubt != nil, position: core.position, time: db.unixMilliseconds)
+      receipt: receipt, patience: patience, isInDoubt: doubt != nil, position: core.position, time: db.unixMilliseconds, newID: newID)
     if let watch { commit.footprint = Footprint(watch, in: db) }
     guard try succeeded.get() else { return commit }
     var parser: RESPReplyParser = RESPReplyParser(limits: .trusted)
