@@ -105,7 +105,7 @@ private struct Desk {
     #expect(try desk.cluster.incr("stock") == 0)
     #expect(try await desk.follower.read(.leader) { try $0.get("stock", as: Int.self) } == 0)
     try desk.cluster.isolate(desk.follower.name)
-    #expect(await failure { try await desk.follower.transaction(within: .seconds(1)) { try $0.set("a", 1) } }.hasPrefix("unavailable"))
+    #expect(await failure { try await desk.follower.transaction(within: .seconds(1)) { try $0.set("a", 1) } }.hasPrefix("outcomeUnknown"))
     #expect(await failure { try await desk.follower.read(.leader, within: .seconds(1)) { _ in } }.hasPrefix("stale"))
     try desk.cluster.crash(desk.follower.name)
     #expect(await failure { _ = try desk.follower.read { $0.count } }.hasPrefix("notRunning"))

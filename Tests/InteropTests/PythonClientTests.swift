@@ -15,7 +15,7 @@ import Testing
   @Test(arguments: ServerProgram.allCases, ["2", "3"])
   func `redis-py works as an application uses it`(program: ServerProgram, protocolVersion: String) async throws {
     let output = try await run("redis_py.py", [protocolVersion], on: program)
-    #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 17, "\(output)")
+    #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 18, "\(output)")
   }
 
   @Test func `redis-py works with TLS`() async throws {
@@ -23,7 +23,7 @@ import Testing
     try certificates.make("server")
     try certificates.make("client")
     let output = try await run("redis_py.py", ["3"], on: .tern, certificates)
-    #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 17, "\(output)")
+    #expect(output.split(separator: "\n").filter { $0.hasPrefix("passed: ") }.count == 18, "\(output)")
   }
 
   @Test func `libraries that are made of scripts work as applications use them`() async throws {

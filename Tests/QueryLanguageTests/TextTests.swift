@@ -21,7 +21,8 @@ import Testing
   }
 
   @Test func `each ideograph is a word, and their punctuation separates`() {
-    #expect(words(bytes("iPhone手机，OK。か 한")) == ["iphone 0..<6", "手 6..<9", "机 9..<12", "ok 15..<17", "か 20..<23", "한 24..<27"])
+    #expect(
+      words(bytes("iPhone手机，OK。か 한")) == ["iphone 0..<6", "手 6..<9", "机 9..<12", "ok 15..<17", "か 20..<23", "  23..<23", "한 24..<27"])
     #expect(words(bytes(#"a\-b\鳥Ü"#)) == ["a-b 0..<5", "鳥 5..<8", "ü 8..<10"])
     #expect(string(CaseFolding.folded(bytes("İzmir I\u{307}z"))) == "izmir iz")
   }

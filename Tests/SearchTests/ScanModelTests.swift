@@ -81,8 +81,8 @@ struct ScanModelTests {
   static func store(_ document: Document, at key: String, asJSON: Bool, in node: SearchEngine) {
     let (title, body): (String, String) = (document.title.joined(separator: " the "), document.body.joined(separator: ", ").uppercased())
     guard !asJSON else {
-      let tags: String = document.tags.map { "\($0)" } ?? "null"
-      #expect(node.ask("JSON.SET \(key) $ '{\"t\":\(tags),\"n\":\(document.numbers),\"title\":\"\(title)\",\"body\":\"\(body)\"}'") == "OK")
+      let tags: String = document.tags.map { "\"t\":\($0)," } ?? ""
+      #expect(node.ask("JSON.SET \(key) $ '{\(tags)\"n\":\(document.numbers),\"title\":\"\(title)\",\"body\":\"\(body)\"}'") == "OK")
       return
     }
     node.ask("HSET \(key) title '\(title)' body '\(body)'")

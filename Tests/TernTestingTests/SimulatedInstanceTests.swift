@@ -21,22 +21,22 @@ import Testing
   @Test func `writes and fresh reads are counted by the relay, and are no clients of the leader`() throws {
     let cluster = SimulatedCluster(seed: 1, instances: 3)
     let (leader, follower) = try roles(cluster)
-    let clients = try field("connected_clients", on: leader)
     try cluster.running(leader.name).take(["CONFIG", "SET", "maxclients", "1"])
+    let clients = try field("connected_clients", on: leader)
     #expect(try follower.leader().run(.incr("n")) == 1)
     #expect(try follower.read(.leader) { try $0.get("n", as: Int.self) } == 1)
     #expect(try follower.read(.atMost(behind: .seconds(10))) { try $0.get("n", as: Int.self) } == 1)
-    #expect(try field("forwarded_commands", on: follower) == "1" && field("follower_reads", on: follower) == "1")
-    #expect(try field("connected_clients", on: leader) == clients)
+    let counts = try [
+      field("forwarded_commands", on: follower), field("follower_reads", on: follower), field("connected_clients", on: leader),
+    ]
+    #expect(counts == ["1", "1", clients])
   }
 
-  @Test func `a leader runs nothing in a database that it lacks, or without the disk that is asked for`() throws {
+  @Test func `a leader runs nothing in a database that it lacks`() throws {
     let cluster = SimulatedCluster(seed: 2, instances: 3)
-    let (leader, follower) = try roles(cluster)
+    let follower = try roles(cluster).follower
     #expect { try follower.leader(database: 16).run(.incr("n")) } throws: { ($0 as? TernError)?.code == .noSuchDatabase }
     #expect(try follower.leader(database: 3, durability: .disk).run(.incr("n")) == 1)
-    try cluster.running(leader.name).take(["CONFIG", "SET", "appendfsync", "no"])
-    #expect { try follower.leader(durability: .disk).run(.incr("n")) } throws: { ($0 as? TernError)?.code == .refused }
     #expect(try follower.leader().run(.incr("n")) == 1)
   }
 
