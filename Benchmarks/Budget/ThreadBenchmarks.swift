@@ -1,16 +1,18 @@
 import Dispatch
 import Foundation
+import Synchronization
 import Tern
 import TernMicro
 
 /// Gets and sets of 32 bytes from several threads. The numbers of threads take turns in short rounds, so that other load affects all alike.
 enum ThreadBenchmarks {
-  private static let rounds: Int = 45
+  private static let rounds: Int = 15
   private static let operations: Int = 1_200_000
 
   static func run() throws {
     let running = try RunningNode(NodeBenchmarks.keys, [], NodeBenchmarks.value)
-    print("| operations | one thread, ns | two threads / one | eight threads / one |\n|---|---|---|---|")
+    print(
+      "| operations | one thread, ns | two threads / one | eight threads / one | p99.99 of two, µs | of eight |\n|---|---|---|---|---|---|")
     let mixes: [(name: String, period: Int)] = [
       ("only gets", .max), ("1 set in 1000", 1000), ("1 in 100", 100), ("1 in 30", 30), ("1 in 10", 10), ("1 in 2", 2),
       ("only sets", 1),
@@ -18,7 +20,8 @@ enum ThreadBenchmarks {
     for (name, period) in mixes {
       let times: [[Double]] = (0..<rounds).map { _ in [1, 2, 8].map { nanoseconds(running.node, threads: $0, period) } }
       let columns: [String] = [spread(times.map { $0[0] }, "%.0f")] + [1, 2].map { i in spread(times.map { $0[0] / $0[i] }, "%.2f") }
-      print("| \(name) | \(columns.joined(separator: " | ")) |")
+      let tails: [String] = [2, 8].map { threads in spread((0..<5).map { _ in tail(running.node, threads: threads, period) }, "%.0f") }
+      print("| \(name) | \((columns + tails).joined(separator: " | ")) |")
     }
   }
 
@@ -42,20 +45,41 @@ enum ThreadBenchmarks {
   ///
   /// - Parameter period: every so many operations, one is a set
   private static func nanoseconds(_ node: Node, threads: Int, _ period: Int) -> Double {
-    let group = DispatchGroup()
     let began: DispatchTime = .now()
+    run(threads: threads) { work(node, count: operations / threads, period) {} }
+    return Double(DispatchTime.now().uptimeNanoseconds - began.uptimeNanoseconds) / Double(operations)
+  }
+
+  /// The microseconds that one operation in 10 000 exceeds. It has runs of its own, since reading the clock takes as long as a get.
+  private static func tail(_ node: Node, threads: Int, _ period: Int) -> Double {
+    let slow: Mutex<[UInt64]> = Mutex([])
+    run(threads: threads) {
+      var own: [UInt64] = []
+      var last: UInt64?
+      work(node, count: operations / threads, period) {
+        let now: UInt64 = DispatchTime.now().uptimeNanoseconds
+        if let last, now - last > 1000 { own.append(now - last) }
+        last = now
+      }
+      slow.withLock { $0 += own }
+    }
+    return Double(slow.withLock { $0.sorted(by: >).dropFirst(operations / 10_000).first } ?? 1000) / 1000
+  }
+
+  private static func run(threads: Int, _ body: @escaping @Sendable () -> Void) {
+    let group: DispatchGroup = DispatchGroup()
     for _ in 0..<threads {
       group.enter()
       Thread.detachNewThread {
-        work(node, count: operations / threads, period)
+        body()
         group.leave()
       }
     }
     group.wait()
-    return Double(DispatchTime.now().uptimeNanoseconds - began.uptimeNanoseconds) / Double(operations)
   }
 
-  private static func work(_ node: Node, count: Int, _ period: Int) {
+  @inline(__always)
+  private static func work(_ node: Node, count: Int, _ period: Int, afterEach: () -> Void) {
     // Its own copies, since threads that share an array also share its reference count.
     let keys: [[UInt8]] = NodeBenchmarks.keys.map { $0.map(\.self) }
     let value: [UInt8] = NodeBenchmarks.value.map(\.self)
@@ -70,6 +94,7 @@ enum ThreadBenchmarks {
           } else if try node.withBytes(at: key, \.count) != value.count {
             fail("a get has not found its value")
           }
+          afterEach()
         }
       }
     } catch {
