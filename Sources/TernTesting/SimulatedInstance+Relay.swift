@@ -34,7 +34,7 @@ extension SimulatedInstance {
   {
     if batch.writes { cluster.questions = 0 }
     let left: Int64 = max(1, end - cluster.world.now)
-    let forwarding: Forwarding = Forwarding(batch, database: database, durability: durability, withinMilliseconds: left)
+    let forwarding: Forwarding = Forwarding(batch, isRelayed: true, database: database, durability: durability, withinMilliseconds: left)
     let outcome: ProgramCall.Outcome = try relay(.commands(forwarding.commands), until: end)
     if batch.writes, cluster.crashesNext, case .done = try forwarding.verdict(on: ProgramCall.replies(in: outcome)),
       let leader: SimulatedNode = cluster.leadingNode

@@ -7,6 +7,7 @@ internal import TernEngine
 ///     REPLCONF TERN-READ                                 ◀─ [position, epoch, end of the data, end of the log, time] or [noPosition]
 ///     REPLCONF TERN-RUN client database flags user address bytes…
 ///                                                        ◀─ [output, client, database, bytes] …, [retry, client] or [lost, client]
+///     REPLCONF TERN-POSITION                             ◀─ [history, offset]: within the bytes of a program's TERN-RUN
 ///     REPLCONF TERN-END client
 ///     REPLCONF TERN-LIMITS client rules                  the rights of its user on the follower
 ///     REPLCONF TERN-LISTEN client kind name 0|1          a subscription ends or begins

@@ -5,6 +5,7 @@ internal import TernQuorum
 protocol LeaderContext: AnyObject {
   var now: Int64 { get }
   var leads: Bool { get }
+  var position: HistoryPosition { get }
   var isStopping: Bool { get }
   var diskRefusal: CommandError? { get }
   var program: EmbeddingProgram { get }
@@ -49,6 +50,11 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       clientLimit.noteMember(session)
       engine.sessions.introduce(session, as: origin)
       call.reply.ok()
+    case .position:
+      let position: HistoryPosition = member.position
+      call.reply.array(2)
+      call.reply.bulk(position.replid)
+      call.reply.integer(position.offset)
     case .begin:
       guard member.leads else { throw CommandError(engine.settings.notLeaderText) }
       let carrier: Carrier = carriers[session.id] ?? Carrier(session, isLegacy: session.origin == nil)
@@ -73,7 +79,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     requests = []
     for (carrier, request) in batch where !carrier.session.gates.contains(.closing) {
       switch request {
-      case .from, .begin: windDownSuperseded()
+      case .from, .position, .begin: windDownSuperseded()
       case .read:
         member.confirmPosition { [unowned self, time = member.now] position, isCommitted in
           send(isCommitted ? .position : .noPosition, position + [time], to: carrier)

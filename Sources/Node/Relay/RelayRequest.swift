@@ -18,6 +18,8 @@ enum RelayRequest {
   case from(Origin)
   case begin
   case read
+  /// The last command of a program's call that wants a token.
+  case position
   case run(Run)
   case end(client: Int64)
   case limits(client: Int64, [UInt8])
@@ -40,6 +42,7 @@ enum RelayRequest {
           client: try call.integer(2, in: 0...Int64.max, or: .notInteger), database: Int(database), flags: call.bytes(4),
           user: call[5].count == 0 ? nil : call.bytes(5), address: call[6].count == 0 ? "" : printable(call.bytes(6)), bytes: bytes))
     case 2 where call.is(1, "TERN-READ"): self = .read
+    case 2 where call.is(1, "TERN-POSITION"): self = .position
     case 2 where call.is(1, "TERN-RELAY"): self = .begin
     case 3 where call.is(1, "TERN-END"): self = .end(client: try number(2))
     case 4 where call.is(1, "TERN-PING"): self = .ping(number: try number(2), time: try number(3))

@@ -12,9 +12,10 @@ public struct ConsistencyToken: Hashable, Sendable, Codable, LosslessStringConve
   init?(info text: String) {
     var id: String?
     var offset: Int64?
-    for line in text.split(whereSeparator: \.isNewline) {
-      if line.hasPrefix("master_replid:") { id = String(line.dropFirst(14)) }
-      if line.hasPrefix("master_repl_offset:") { offset = Int64(line.dropFirst(19)) }
+    // By bytes, as a walk over characters takes longer than the write.
+    for line in Array(text.utf8).split(whereSeparator: { $0 == 10 || $0 == 13 }) {
+      if line.starts(with: "master_replid:".utf8) { id = String(decoding: line.dropFirst(14), as: UTF8.self) }
+      if line.starts(with: "master_repl_offset:".utf8) { offset = Int64(String(decoding: line.dropFirst(19), as: UTF8.self)) }
     }
     guard let id, id.utf8.count == 40, let offset, offset >= 0 else { return nil }
     position = HistoryPosition(replid: id, offset: offset)

@@ -10,6 +10,8 @@ package struct ForwardedBatch: Sendable {
   package var isTransaction = false
   package var wantsToken = false
   var isDisk = false
+  /// It goes through the relay, which tells its position at less cost than INFO.
+  var isRelayed: Bool = false
   /// The leader runs it at most once, even if it is sent several times.
   var isRepeatable = false
   /// Once it is sent, a cancelled task still waits for the reply, which may hold the only copy of an element.
@@ -98,7 +100,7 @@ package struct ForwardedBatch: Sendable {
     }
     if isTransaction { add("EXEC") }
     if isDisk { add("WAITAOF", "1", "0", "\(diskMilliseconds)") }
-    if wantsToken { add("INFO", "replication") }
+    if wantsToken { isRelayed ? add("REPLCONF", "TERN-POSITION") : add("INFO", "replication") }
     return (bytes, count)
   }
 
@@ -167,8 +169,11 @@ package struct ForwardedBatch: Sendable {
     return .success(Reply(value))
   }
 
-  /// From the text of `INFO replication`.
+  /// From the relay's answer, or the text of `INFO replication`.
   static func token(_ value: RESPValue) -> ConsistencyToken? {
+    if case .array(let parts) = value, let replid: String = parts.first?.text, let offset: Int64 = parts.last?.integerValue {
+      return ConsistencyToken(HistoryPosition(replid: replid, offset: offset))
+    }
     guard let text = value.text, value.errorLine == nil else { return nil }
     return ConsistencyToken(info: text)
   }

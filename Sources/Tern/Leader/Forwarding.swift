@@ -6,8 +6,9 @@ package struct Forwarding {
   private let batch: ForwardedBatch
   private let tokens: WriteTokens?
 
-  package init(_ batch: ForwardedBatch, database: Int, durability: Node.Durability?, withinMilliseconds limit: Int64) {
+  package init(_ batch: ForwardedBatch, isRelayed: Bool, database: Int, durability: Node.Durability?, withinMilliseconds limit: Int64) {
     var batch: ForwardedBatch = batch
+    batch.isRelayed = isRelayed
     tokens = batch.writes ? WriteTokens.current : nil
     if tokens != nil { batch.wantsToken = true }
     batch.isDisk = durability == .disk && batch.writes

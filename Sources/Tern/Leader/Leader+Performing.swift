@@ -95,7 +95,8 @@ extension Leader {
   {
     try await node.withForwardSpan(batch, route.address.host, route.address.port) {
       let left: Int64 = max(1, (end - node.clock.now).wholeMilliseconds)
-      let forwarding: Forwarding = Forwarding(batch, database: database, durability: durability, withinMilliseconds: left)
+      let forwarding: Forwarding = Forwarding(
+        batch, isRelayed: route.isRelayed, database: database, durability: durability, withinMilliseconds: left)
       return try forwarding.verdict(on: await PendingCall.forward(forwarding.commands, route, from: node, withinMilliseconds: left))
     }
   }

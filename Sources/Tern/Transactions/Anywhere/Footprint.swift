@@ -36,8 +36,6 @@ struct Footprint {
     }
   }
 
-  var isEmpty: Bool { keys.isEmpty && ranges.isEmpty }
-
   /// The first key or range prefix that has changed since the transaction read it; nil if none has.
   func conflict(with changes: RecentChanges, after offset: Int64, in db: borrowing Reader) -> Bytes? {
     for key in keys where changes.hasChanged(key.name, after: offset) || db.exists(key.name) != key.exists { return key.name }

@@ -50,7 +50,10 @@ final class Referee {
   }
 
   private func conflict(of commit: Commit, in db: borrowing Writer, of core: NodeCore) -> Bytes? {
-    guard !commit.footprint.isEmpty else { return nil }
+    // Keys that are still absent are as they were, whatever the log says. That is all that an insert has read.
+    if commit.footprint.ranges.isEmpty, !commit.footprint.keys.contains(where: \.exists) {
+      return commit.footprint.keys.first { db.exists($0.name) }?.name
+    }
     guard changes.cover(commit.position, in: core) else { return "" }
     return commit.footprint.conflict(with: changes, after: commit.position.offset, in: db.reader)
   }
