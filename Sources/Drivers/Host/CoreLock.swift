@@ -1,10 +1,9 @@
 internal import CTern
-internal import Synchronization
 
 /// The lock of a node's core.
 ///
 /// With one event loop it is a plain mutex. Several loops often find it taken, but only for some microseconds, which is less than sleeping
-/// and being woken would take. So they try for a moment before they sleep. So do threads of the program, which also back off.
+/// and being woken would take. So they try for a moment before they sleep. So do threads of the program.
 ///
 /// Taking the lock also waits for the threads that read without it.
 struct CoreLock: ~Copyable, @unchecked Sendable {
@@ -15,11 +14,6 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   private let mutex = HostLock()
   private let isContested: Bool
   private let loops: [ClientLoop]
-  /// By `SharedReads.home`. Threads rarely share one.
-  private let contenders: [Contender] = (0..<SharedReads.slotCount).map { _ in Contender() }
-  private let sleepers: Atomic<Int> = Atomic(0)
-
-  private final class Contender: Sendable { let backoff: Mutex<Backoff> = Mutex(Backoff()) }
 
   init(_ loops: [ClientLoop]) {
     isContested = loops.count > 1
@@ -78,13 +72,6 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   /// Returns false, without the lock, if a reader no longer needs it.
   @inline(never)
   private func contend(isReader: Bool) -> Bool {
-    let contender: Contender = contenders[SharedReads.home(of: HostThread.current)]
-    let start: Int64 = FileClock.monotonicNanoseconds()
-    if contender.backoff.withLock({ $0.collide(now: start) }), !loops.contains(where: \.reactor.isCurrent) {
-      FileClock.sleep(microseconds: Backoff.microseconds(sleepers: sleepers.add(1, ordering: .relaxed).newValue))
-      sleepers.subtract(1, ordering: .relaxed)
-    }
-    defer { contender.backoff.withLock { $0.noteWait(since: start, now: FileClock.monotonicNanoseconds()) } }
     for _ in 0..<Self.attemptsMax {
       if isReader, sharedReads.isOpen { return false }
       if mutex.tryLock() { return true }

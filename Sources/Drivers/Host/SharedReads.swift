@@ -130,7 +130,7 @@ struct SharedReads {
 
   /// The first slot that a thread tries. Threads are numbered by the addresses of their stacks, which Fibonacci hashing spreads evenly.
   @inline(__always)
-  static func home(of thread: UInt) -> Int { Int(truncatingIfNeeded: (UInt64(thread) &* 0x9e37_79b9_7f4a_7c15) &>> 58) }
+  private static func home(of thread: UInt) -> Int { Int(truncatingIfNeeded: (UInt64(thread) &* 0x9e37_79b9_7f4a_7c15) &>> 58) }
 
   /// Looks up a key. Returns nil if the caller has to take the lock.
   ///
