@@ -186,7 +186,7 @@ private struct Desk {
       #expect(try commit(rest)?.hasPrefix("ERR") == true, "\(rest)")
     }
     #expect(try commit("0 0 2 3 SET a 1 3 LPUSH a 1")?.hasPrefix("WRONGTYPE") == true)
-    #expect(try commit("1 a 0 0 1 3 SET a 1") == "conflict")
+    #expect(try commit("1 a 1 0 1 3 SET a 1") == "conflict")
     _ = try client.command("AUTH", "few", "p")
     #expect(try commit("0 0 1 3 SET app:a 1")?.hasPrefix("NOPERM") == true)
     _ = try client.command("AUTH", "careful", "p")

@@ -27,7 +27,7 @@ import Testing
     #expect(try follower.read(.leader) { try $0.get("n", as: Int.self) } == 1)
     #expect(try follower.read(.atMost(behind: .seconds(10))) { try $0.get("n", as: Int.self) } == 1)
     let counts = try [
-      field("forwarded_commands", on: follower), field("follower_reads", on: follower), field("connected_clients", on: leader),
+      field("tern_forwarded_commands", on: follower), field("tern_follower_reads", on: follower), field("connected_clients", on: leader),
     ]
     #expect(counts == ["1", "1", clients])
   }

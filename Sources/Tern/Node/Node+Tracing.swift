@@ -13,6 +13,7 @@ extension Node {
   ) async throws -> Value {
     #if Tracing
       try await withSpan("tern.forward", ofKind: .client) { span in
+        guard span.isRecording else { return try await body() }
         span.attributes["server.address"] = host
         span.attributes["server.port"] = port
         span.attributes["db.system.name"] = "redis"
