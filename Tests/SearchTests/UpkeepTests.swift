@@ -88,9 +88,9 @@ struct UpkeepTests {
     for round in 0..<4 {
       for _ in 0..<250 { write() }
       node.undoing { for _ in 0..<20 { write() } }
-      if round == 3 { for key in 0..<100 { node.ask("PEXPIRE k\(key) 5") } }
+      if round >= 2 { for key in 0..<100 { node.ask("PEXPIRE k\(key) \(1 + draw(25))") } }
       node.now += 10
-      for query in ["*", "@k:{1}", "@n:[3 9]", "@m:[20 150] -@k:{2}"] {
+      for query in ["*", "@k:{1}", "@n:[3 9]", "@m:[20 150] -@k:{2}", "@k:{0|1} -@s:{a}", "(@k:{1})|(@s:{ab})", "-@k:{1}", "a @k:{2}"] {
         for order in ["s", "s DESC", "w", "w DESC", "n", "n DESC", "m", "m DESC"] {
           func keys(_ count: Int) -> [String] {
             let words = ["FT.SEARCH", "i", query] + "NOCONTENT LIMIT 0 \(count) SORTBY \(order)".split(separator: " ").map(String.init)
@@ -104,10 +104,11 @@ struct UpkeepTests {
   }
 
   /// The clock advances with each reading, and a query reads it in proportion to its work.
-  @Test(arguments: ["* SORTBY s", "@k:{1} SORTBY s DESC", "'@n:[100 inf]' SORTBY n", "* SORTBY m DESC"])
+  @Test(arguments: ["* SORTBY s", "@k:{1} SORTBY s DESC", "'@n:[100 inf]' SORTBY n", "* SORTBY m DESC", "'@k:{0|1} -@s:{3}' SORTBY m"])
   func `a first page does not look at all matches`(query: String) {
     node.ask("FT.CREATE i SCHEMA s TAG SORTABLE n NUMERIC SORTABLE m NUMERIC k TAG")
     for i in 0..<8000 { node.ask("HSET k\(i) s \(i % 7) n \(i % 300) m \(i) k \(i % 2)") }
+    node.ask("EXPIRE k1 1000")
     node.clock.step.store(1, ordering: .relaxed)
     func readings(_ command: String) -> Int64 {
       let before = node.clock.time.load(ordering: .relaxed)
@@ -116,5 +117,19 @@ struct UpkeepTests {
     }
     let least = readings("FT.SEARCH i @k:{none}")
     #expect(readings("FT.SEARCH i \(query)") == least && readings("FT.SEARCH i \(query) LIMIT 7990 10") > least)
+  }
+
+  @Test func `the counts of combined tags leave out expired documents`() {
+    node.ask("FT.CREATE i SCHEMA a TAG b TAG")
+    let all = 0..<20_000
+    for i in all { node.ask("HSET k\(i) a \(i % 2) b \(i % 3 == 0 ? 0 : i % 50)") }
+    for i in all where i % 997 == 0 { node.ask("PEXPIRE k\(i) \(i < 10_000 ? 5 : 50)") }
+    node.now += 10
+    let live = all.filter { $0 % 997 != 0 || $0 >= 10_000 }.map { (a: $0 % 2, b: $0 % 3 == 0 ? 0 : $0 % 50) }
+    let counts = [
+      "@a:{1} @b:{0|7}": live.count { $0.a == 1 && [0, 7].contains($0.b) }, "@a:{0} -@b:{0}": live.count { $0.a == 0 && $0.b != 0 },
+      "(@a:{1})|(@b:{4})": live.count { $0.a == 1 || $0.b == 4 }, "-@b:{0}": live.count { $0.b != 0 }, "*": live.count,
+    ]
+    for (query, count) in counts { #expect(node.ask("FT.SEARCH i '\(query)' LIMIT 0 0 DIALECT 2") == "[\(count)]", "\(query)") }
   }
 }

@@ -55,11 +55,12 @@ enum AggregateCommands {
       try request.options.requireComplete(reader.root)
       try request.options.requireReady(field, in: reader.root)
       let terms: TermTable = reader.root.header.pointee.terms
+      let hasExpired: Bool = reader.expiredCount > 0
       func isVisible(_ slot: UInt32) -> Bool { limit.allows(nanoseconds: 50) && !reader.isExpired(slot) }
       var tags: [RawBytes] = []
       terms.forEach(beginningWith: [], in: TermTable.space(ofTags: field)) { number, _ in
         guard let term: TermTable.Term = terms[number] else { return true }
-        if !reader.hasExpiries || term.documents.slots.contains(where: isVisible) { tags.append(term.name.after(2)) }
+        if !hasExpired || term.documents.slots.contains(where: isVisible) { tags.append(term.name.after(2)) }
         return limit.allows(nanoseconds: 100 + term.documents.count)
       }
       try limit.spend(nanoseconds: 0)

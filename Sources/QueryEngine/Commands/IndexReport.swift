@@ -109,7 +109,7 @@ struct IndexReport {
     let inverted: Int = 3 * postings + 18 * ordered + fields.reduce(0) { $0 + $1.column.values.byteCount }
     let sorted: Int = fields.reduce(0) { $0 + 24 * $1.sorted.entries.count }
     let vectors: Int = fields.reduce(0) { $0 + $1.vectors.byteCount }
-    let documents: Int = header.map { $0.recordBytes + $0.documents.byteCount + $0.expiries.byteCount + $0.scores.byteCount } ?? 0
+    let documents: Int = header.map { $0.recordBytes + $0.documents.byteCount + $0.expiries.values.byteCount + $0.scores.byteCount } ?? 0
     let (keys, terms): (Int, Int) = (header?.slots.byteCount ?? 0, 100 * (header?.terms.numbers.count ?? 0))
     var pairs: [(String, Value)] = [("num_docs", .count(root?.count ?? 0)), ("max_doc_id", .count(Int(header?.sequence ?? 0)))]
     pairs += [("num_terms", .count(header?.terms.wordCount ?? 0)), ("num_records", .count(postings + ordered))]

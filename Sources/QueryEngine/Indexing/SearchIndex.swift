@@ -171,9 +171,14 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
   }
 
   private func setExpiry(of document: Entry?, at slot: UInt32, _ place: DerivedPlace) {
-    let expiry: Int64 = document?.expiry.map { max($0, 1) } ?? 0
-    guard place.root.map(SearchRoot.init)?.expiry(slot) != expiry else { return }
-    editableRoot(at: place)?.header.pointee.expiries.editable(Int(slot), place.heap).pointee = expiry
+    var key: UInt64 = document?.expiry.map(SearchRoot.expiryKey) ?? ValueKey.none
+    guard place.root.map(SearchRoot.init)?.header.pointee.expiries[slot] != key, let root: SearchRoot = editableRoot(at: place) else {
+      return
+    }
+    let count: Int = key == ValueKey.none ? 0 : 1
+    withUnsafeMutablePointer(to: &key) {
+      root.header.pointee.expiries.set(UnsafeMutableBufferPointer(start: $0, count: count), of: slot, old: { [] }, place.heap)
+    }
   }
 
   /// `writer` has the document's values.

@@ -41,6 +41,16 @@ final class AllMatcher: Matcher {
 
   override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { parts.reduce(0) { $0 + $1.weight * $1.score(slot, scorer) } }
 
+  override func exactBits() -> SlotBits? {
+    guard proximity == nil, parts.count <= Self.combinedPartsMax, var all: SlotBits = byCost.first?.exactBits() else { return nil }
+    for part in byCost.dropFirst() where !part.matchesAll {
+      let excluded: Matcher? = (part as? NotMatcher)?.part
+      guard limit.allows(nanoseconds: root.count / 32), let bits: SlotBits = (excluded ?? part).exactBits() else { return nil }
+      if excluded == nil { all.combine(with: bits, &) } else { all.combine(with: bits) { $0 & ~$1 } }
+    }
+    return all
+  }
+
   override func bounds(of field: Int) -> ClosedRange<UInt64>? { parts.lazy.compactMap { $0.bounds(of: field) }.first }
   override var hasUniformScore: Bool { parts.allSatisfy(\.hasUniformScore) }
   override var hasPositions: Bool { !worded.isEmpty }
@@ -116,6 +126,16 @@ final class AnyMatcher: Matcher {
 
   override func collect() -> [UInt32] { union().slots }
 
+  override func exactBits() -> SlotBits? {
+    guard parts.count <= Self.combinedPartsMax else { return nil }
+    var all: SlotBits = SlotBits(root)
+    for part in parts {
+      guard limit.allows(nanoseconds: root.count / 32), let bits: SlotBits = part.exactBits() else { return nil }
+      all.combine(with: bits, |)
+    }
+    return all
+  }
+
   override func retain(_ slots: inout [UInt32]) {
     guard slots.count * parts.count > cost + root.count / 256 else { return super.retain(&slots) }
     let bits: SlotBits = union()
@@ -140,7 +160,7 @@ final class AnyMatcher: Matcher {
 
 /// The documents that do not match its part.
 final class NotMatcher: Matcher {
-  private let part: Matcher
+  let part: Matcher
 
   init(_ part: Matcher) {
     self.part = part
@@ -156,6 +176,7 @@ final class NotMatcher: Matcher {
     slots.keep(limit, nanosecondsEach: 2) { !bits.contains($0) }
   }
 
+  override var knownCount: Int? { part.knownCount.map { root.count - $0 } }
   override func matches(_ slot: UInt32) -> Bool { !part.matches(slot) }
   override func score(_ slot: UInt32, _ scorer: Scorer) -> Double { 0 }
 }

@@ -8,6 +8,9 @@ struct FirstPage {
   /// nil for the order of the scores.
   let order: (field: Int, isDescending: Bool)?
 
+  /// Otherwise all matches are needed, for their scores.
+  var needsFew: Bool { count == 0 || order != nil }
+
   /// Some of the `total` matches, which include the page; nil if it is cheaper, or necessary, to sort them all.
   func candidates(of total: Int, _ matcher: Matcher, in reader: IndexReader, isMatch: (UInt32) -> Bool) -> [UInt32]? {
     guard count > 0 else { return [] }

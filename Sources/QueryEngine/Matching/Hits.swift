@@ -98,13 +98,16 @@ package final class Hits {
   var total: Int { matchCount ?? slots.count }
 
   private func find(_ page: FirstPage) {
-    if options.keys == nil, !reader.hasExpiries, let count: Int = matcher.knownCount {
+    if options.keys == nil, page.needsFew, let all: Int = matcher.knownCount, reader.expiredCount <= all {
+      var expired: [UInt32] = reader.expiredSlots
+      if !expired.isEmpty { matcher.retain(&expired) }
+      let count: Int = all - expired.count
       matchCount = count
-      slots = page.candidates(of: count, matcher, in: reader, isMatch: matcher.matches) ?? matching(nil)
+      slots = page.candidates(of: count, matcher, in: reader) { matcher.matches($0) && !reader.isExpired($0) } ?? matching(nil)
       return
     }
     slots = matching(nil)
-    guard slots.count > 64 + 8 * page.count else { return }
+    guard page.needsFew, slots.count > 64 + 8 * page.count else { return }
     var bits: SlotBits = SlotBits(reader.root)
     for slot in slots { bits.insert(slot) }
     matchCount = slots.count
@@ -120,7 +123,7 @@ package final class Hits {
     } else {
       slots = matcher.collect()
     }
-    if reader.hasExpiries { slots.keep(limit, nanosecondsEach: 3) { !reader.isExpired($0) } }
+    if reader.expiredCount > 0 { slots.keep(limit, nanosecondsEach: 3) { !reader.isExpired($0) } }
     if let isIncluded { slots.keep(limit, nanosecondsEach: 2000, where: isIncluded) }
     return slots
   }

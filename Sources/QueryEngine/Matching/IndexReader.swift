@@ -31,8 +31,19 @@ package struct IndexReader {
     }
   }
 
-  func isExpired(_ slot: UInt32) -> Bool { root.expiry(slot) != 0 && root.expiry(slot) <= keys.now }
-  var hasExpiries: Bool { root.header.pointee.expiries.byteCount > 0 }
+  /// The keys of the times that have passed.
+  private var past: ClosedRange<UInt64> { SearchRoot.expiryKey(0)...SearchRoot.expiryKey(keys.now) }
+
+  func isExpired(_ slot: UInt32) -> Bool { past.contains(root.header.pointee.expiries[slot]) }
+
+  /// Of the documents that have expired, and are not removed yet.
+  var expiredCount: Int { root.header.pointee.expiries.order.count == 0 ? 0 : root.header.pointee.expiries.count(in: past) }
+
+  var expiredSlots: [UInt32] {
+    var slots: [UInt32] = []
+    if expiredCount > 0 { root.header.pointee.expiries.appendSlots(in: past, to: &slots) }
+    return slots
+  }
 
   func term(_ text: some Sequence<UInt8>, in space: UInt16) -> UInt32? {
     TermTable.name(text, in: space).withUnsafeBytes { root.header.pointee.terms.number(of: $0, hash: keys.hash.short($0)) }

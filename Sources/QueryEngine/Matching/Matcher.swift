@@ -6,6 +6,9 @@ internal import TernQueryLanguage
 /// When the limit of work is exceeded, the methods return early with any result. The caller checks the limit at the end. This class itself
 /// matches every document.
 class Matcher {
+  /// For `exactBits`, where each part costs a pass over all slots.
+  static let combinedPartsMax: Int = 32
+
   final let root: SearchRoot
   final let limit: WorkLimit
   @exclusivity(unchecked) final var weight: Double = 1
@@ -28,7 +31,9 @@ class Matcher {
   var matchesAll: Bool { type(of: self) == Matcher.self }
 
   /// The number of matches, if it is known without finding them.
-  var knownCount: Int? { matchesAll ? root.count : nil }
+  var knownCount: Int? { matchesAll ? root.count : cost > root.header.pointee.slots.last / 64 ? exactBits()?.count : nil }
+  /// The matches, if the sets of terms alone decide. They are combined 64 documents at a time.
+  func exactBits() -> SlotBits? { nil }
   /// The `ValueKey`s that all matches have in a field, if it limits them.
   func bounds(of field: Int) -> ClosedRange<UInt64>? { nil }
 
@@ -75,6 +80,16 @@ struct SlotBits {
 
   @inline(__always) func contains(_ slot: UInt32) -> Bool { words[Int(slot &>> 6)] &>> UInt64(slot) & 1 == 1 }
   @inline(__always) mutating func insert(_ slot: UInt32) { words[Int(slot &>> 6)] |= 1 &<< UInt64(slot) }
+
+  var count: Int { words.reduce(0) { $0 &+ $1.nonzeroBitCount } }
+
+  mutating func insert(_ set: SlotSet) { words.withUnsafeMutableBufferPointer { set.add(to: $0) } }
+
+  /// Both are of one index.
+  @inline(__always)
+  mutating func combine(with other: SlotBits, _ operation: (UInt64, UInt64) -> UInt64) {
+    words.withUnsafeMutableBufferPointer { own in for i in own.indices { own[i] = operation(own[i], other.words[i]) } }
+  }
 
   /// In ascending order.
   var slots: [UInt32] {

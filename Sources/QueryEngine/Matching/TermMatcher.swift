@@ -49,10 +49,13 @@ final class TermMatcher: Matcher {
   }
 
   private func union() -> SlotBits {
-    if let bits { return bits }
+    if bits == nil { bits = newUnion() }
+    return bits ?? SlotBits(root)
+  }
+
+  private func newUnion() -> SlotBits {
     var union: SlotBits = SlotBits(root)
-    for set in sets where limit.allows(nanoseconds: 50 + 2 * set.count) { set.forEach { union.insert($0) } }
-    bits = union
+    for set in sets where limit.allows(nanoseconds: 50 + min(2 * set.count, root.count / 8)) { union.insert(set) }
     return union
   }
 
@@ -124,7 +127,8 @@ final class TermMatcher: Matcher {
     return total
   }
 
-  override var knownCount: Int? { sets.count == 1 && !needsRecord ? cost : nil }
+  override var knownCount: Int? { sets.count == 1 && !needsRecord ? cost : super.knownCount }
+  override func exactBits() -> SlotBits? { needsRecord ? nil : newUnion() }
   override var hasUniformScore: Bool { tagField != nil && members.count == 1 }
   override var hasPositions: Bool { tagField == nil }
   override var words: [UInt32] { tagField == nil ? members.map(\.term) : [] }

@@ -24,8 +24,8 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
     var position: UInt64
     var slots: SlotTable
     var documents: PagedArray<Document>
-    /// Milliseconds since 1970; 0 for none.
-    var expiries: PagedArray<Int64>
+    /// See `expiryKey`.
+    var expiries: ValueColumn
     /// Only with SCORE_FIELD.
     var scores: PagedArray<Float>
     var terms: TermTable
@@ -66,7 +66,9 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
   @inline(__always) func document(_ slot: UInt32) -> Document? { header.pointee.documents.address(Int(slot))?.pointee }
   @inline(__always) func record(_ slot: UInt32) -> DocumentRecord? { document(slot)?.block.map(DocumentRecord.init) }
   @inline(__always) func key(_ slot: UInt32) -> RawBytes { record(slot)?.key ?? RawBytes(start: nil, count: 0) }
-  @inline(__always) func expiry(_ slot: UInt32) -> Int64 { header.pointee.expiries.address(Int(slot))?.pointee ?? 0 }
+
+  /// For milliseconds since 1970. It is neither of the special `ValueKey`s.
+  @inline(__always) static func expiryKey(_ time: Int64) -> UInt64 { UInt64(max(time, 0)) &+ 2 }
 
   /// Lets the cache misses of several documents overlap.
   func prefetch(_ slots: ArraySlice<UInt32>, withRecords: Bool) {
@@ -90,7 +92,7 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
 
   // MARK: freeing
 
-  private static let sharedParts: Int = 10
+  private static let sharedParts: Int = 11
 
   /// The cursor is the number of a part in 20 bits, and the part's own cursor in 44.
   static func free(_ block: ValueBlock, in heap: ValueHeap, from cursor: inout UInt64?, steps: Int) -> Int {
@@ -111,12 +113,13 @@ struct SearchRoot: HeapValue, @unchecked Sendable {
     switch part {
     case 0, 1: return [header.slots, header.terms.numbers][part].heads.discard(from: &done, steps: &steps, heap)
     case 2, 3: return [header.slots, header.terms.numbers][part - 2].links.discard(from: &done, steps: &steps, heap)
-    case 4: return header.expiries.discard(from: &done, steps: &steps, heap)
+    case 4: return header.expiries.values.discard(from: &done, steps: &steps, heap)
     case 5: return header.scores.discard(from: &done, steps: &steps, heap)
     case 6: return header.documents.discard(from: &done, steps: &steps, heap) { $1 -= Self.discard($0, heap) }
     case 7: return header.terms.terms.discard(from: &done, steps: &steps, heap) { $1 -= Self.discard($0, heap) }
     case 8: tree = header.terms.order
     case 9: tree = header.oversized.entries
+    case 10: tree = header.expiries.order
     default:
       let (number, piece): (Int, Int) = (part - Self.sharedParts).quotientAndRemainder(dividingBy: 4)
       let field: Field = fields[number]

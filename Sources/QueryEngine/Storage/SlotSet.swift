@@ -41,6 +41,22 @@ struct SlotSet {
     }
   }
 
+  /// Sets a bit for each slot. `words` has room for all of them.
+  func add(to words: UnsafeMutableBufferPointer<UInt64>) {
+    func add(_ slot: UInt32) { words[Int(slot &>> 6)] |= 1 &<< UInt64(slot) }
+    guard let root, !root.isSparse else { return forEach(add) }
+    for number in 0..<root.capacity(Part?.self) {
+      guard let chunk: Part = root.elements(Part?.self)[number] else { continue }
+      let base: UInt32 = UInt32(truncatingIfNeeded: number) &<< Self.chunkBits
+      guard !chunk.isSparse else {
+        chunk.forEachOffset { add(base | UInt32($0)) }
+        continue
+      }
+      let first: Int = Int(base &>> 6)
+      for i in 0..<min(Self.bitmapBytes / 8, words.count - first) { words[first &+ i] |= chunk.elements(UInt64.self)[i] }
+    }
+  }
+
   var slots: [UInt32] {
     [UInt32](unsafeUninitializedCapacity: count) { buffer, filled in
       var count: Int = 0
