@@ -215,7 +215,7 @@ In this table, *redis* stands for the first peer.
 
 Three nodes with `appendfsync always` share the cores and the disk with the client. The peers get `SET` and `WAITAOF 1 1 0`; with `WAIT 1 0`
 the replica need not have synced. On a single connection their `WAITAOF` takes up to a second, so that ratio is to `WAIT`. The rows of Swift
-call `node.leader.set`, and all others have the same client.
+call `node.leader.set`, those of inserts `insert {{ id in … }}` with one index, and all others have the same client.
 
 {whole(parts["Durable writes"])}
 
@@ -225,7 +225,7 @@ call `node.leader.set`, and all others have the same client.
 
 ### Threads of your program
 
-Operations a second of all threads together, 45 rounds.
+Operations a second of all threads together, 15 rounds. If eight threads share fewer cores, their slowest calls are time slices of the system.
 
 {whole(parts["Threads"])}
 
