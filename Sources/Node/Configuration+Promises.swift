@@ -1,8 +1,8 @@
 package import TernEngine
 internal import TernPersistence
 
-/// Settings that promise safety or restrict access, but are not implemented. Other directives without effect are only listed in the log.
-/// These prevent the start, since users would rely on them.
+/// Unsupported settings that promise safety or restrict access prevent the start, since users would rely on them. Other directives without
+/// effect are only listed in the log.
 extension Configuration {
   /// Why a node must not start with this configuration; nil if it may.
   package var unkeptPromise: (name: String, reason: String)? { unkeptPromise(with: NodeModules()) }

@@ -29,7 +29,7 @@ extension KeyFollower {
 
 /// Keeps memory and snapshots between commands, as the cursors of searches do.
 package protocol MemoryKeeper: AnyObject {
-  /// Frees what is no longer needed, and returns the bytes that are left. Called at every tick.
+  /// Frees unused memory, and returns the number of bytes still in use. Called at every tick.
   func maintain(in engine: Engine) -> Int
 }
 

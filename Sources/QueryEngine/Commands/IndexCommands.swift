@@ -7,7 +7,7 @@ enum IndexCommands {
   /// Each write looks at the prefixes of all of them.
   static let indexesMax: Int = 4096
 
-  /// Throws if the name is that of an index, or of an alias, that the client may not use. Otherwise it could hide one behind the other.
+  /// Checks the client's rights for both an index and an alias with this name, so that it cannot shadow another user's.
   private static func find(_ call: Call, _ argument: Int = 1, byAlias: Bool = true) throws(CommandError) -> (
     number: Int, index: SearchIndex
   )? {

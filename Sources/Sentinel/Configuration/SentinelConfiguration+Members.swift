@@ -43,7 +43,7 @@ extension SentinelConfiguration {
   }
 }
 
-/// The placeholder run id of a sentinel whose first hello has not arrived yet.
+/// The temporary run id of a sentinel whose first hello has not arrived yet.
 enum SentinelSeed {
   private static let prefix = "seed"
   static func runID(_ n: Int) -> String {

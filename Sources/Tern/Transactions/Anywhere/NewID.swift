@@ -3,7 +3,7 @@ internal import TernEngine
 /// An id that a counter has given.
 ///
 /// Taking it waits for neither the quorum nor the disk, so a failover can undo that. The transaction that uses the id therefore raises the
-/// counter to it on the leader, which is no read and so no conflict. An insert then waits once, and no stored id is given again.
+/// counter to it on the leader, without causing a conflict. An insert then waits once, and a committed id is not reused.
 struct NewID {
   let counter: Bytes
   let number: Int

@@ -6,7 +6,7 @@ internal import TernSharding
 struct RecentChanges {
   /// Bounds the work under the lock. A follower that is further behind catches up, and tries again.
   private static let bytesMax: Int64 = 1 << 20
-  /// Reading on is cheaper than beginning anew, if another follower that is further behind is likely to ask.
+  /// A gap of up to this size is parsed rather than skipped, since a slower follower may still need the earlier changes.
   private static let gapBytesMax: Int64 = 16 << 10
 
   /// `end` is the offset after the command. Databases are not told apart.
