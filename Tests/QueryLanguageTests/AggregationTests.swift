@@ -10,6 +10,7 @@ private final class Hits: RowSource {
   let rows: [[RowValue?]]
   var reads: [Int] = [0, 0, 0, 0]
   var count: Int { rows.count }
+  var total: Int { count }
   let byteCount: Int = 0
   let computedNames: [[UInt8]] = []
 

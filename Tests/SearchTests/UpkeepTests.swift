@@ -90,17 +90,58 @@ struct UpkeepTests {
       node.undoing { for _ in 0..<20 { write() } }
       if round >= 2 { for key in 0..<100 { node.ask("PEXPIRE k\(key) \(1 + draw(25))") } }
       node.now += 10
-      for query in ["*", "@k:{1}", "@n:[3 9]", "@m:[20 150] -@k:{2}", "@k:{0|1} -@s:{a}", "(@k:{1})|(@s:{ab})", "-@k:{1}", "a @k:{2}"] {
+      for query in [
+        "*", "@k:{1}", "@n:[3 9]", "@m:[20 150] -@k:{2}", "@k:{0|1} -@s:{a}", "(@k:{1})|(@s:{ab})", "-@k:{1}", "a @k:{2}",
+        "@k:{1} @m:[9 180]",
+      ] {
         for order in ["s", "s DESC", "w", "w DESC", "n", "n DESC", "m", "m DESC"] {
-          func keys(_ count: Int) -> [String] {
-            let words = ["FT.SEARCH", "i", query] + "NOCONTENT LIMIT 0 \(count) SORTBY \(order)".split(separator: " ").map(String.init)
+          func keys(_ count: Int, _ option: String = "") -> [String] {
+            let words =
+              ["FT.SEARCH", "i", query] + "NOCONTENT LIMIT 0 \(count) SORTBY \(order) \(option)".split(separator: " ").map(String.init)
             return node.send(words.map { Array($0.utf8) }).elements?.map(\.plain) ?? ["error"]
           }
           let count = draw(12)
-          #expect(keys(count) == Array(keys(9999).prefix(1 + count)), "\(query) by \(order)")
+          let page = Array(keys(9999).prefix(1 + count))
+          #expect(keys(count) == page, "\(query) by \(order)")
+          #expect(keys(count, "WITHOUTCOUNT") == (count == 0 ? page : ["\(page.count - 1)"] + page.dropFirst()), "\(query) by \(order)")
+          let sort = "@" + order + ["", "", " @k DESC", " @m"][draw(4)]
+          let load = ["LOAD 1 @__key", "LOAD 2 @__key @\(order.prefix(1))", "LOAD *", "LOAD 4 @__key @k AS \(order.prefix(1))"][draw(4)]
+          expectPageOfFullSort(query, load, sort, count)
         }
       }
     }
+  }
+
+  /// A FILTER before SORTBY keeps the aggregation from using the index's order.
+  private func expectPageOfFullSort(_ query: String, _ load: String, _ sort: String, _ count: Int) {
+    let rest = "SORTBY \(sort.split(separator: " ").count) \(sort) LIMIT 1 \(count)"
+    let page = node.ask("FT.AGGREGATE i '\(query)' \(load) \(rest)")
+    #expect(page.hasPrefix("[") && page == node.ask("FT.AGGREGATE i '\(query)' \(load) FILTER 1 \(rest)"), "\(query) \(load) \(rest)")
+  }
+
+  @Test(arguments: [#"{"s":null,"n":null}"#, #"{"s":true,"n":[7]}"#, #"{"s":["z","a"],"n":[]}"#, "{}"])
+  func `the first rows of an aggregation of JSON are those of a full sort`(odd: String) {
+    node.ask("FT.CREATE i ON JSON SCHEMA $.s AS s TAG SORTABLE $.n AS n NUMERIC SORTABLE $.n AS m NUMERIC")
+    for i in 0..<200 { node.ask(#"JSON.SET k\#(i) $ '{"s":"t\#(i % 70)","n":\#(i % 90)}'"#) }
+    for key in ["a", "b"] { node.ask("JSON.SET \(key) $ '\(odd)'") }
+    for sort in ["@s", "@s DESC", "@n", "@n DESC", "@m", "@m DESC", "@s @n DESC"] {
+      for load in ["LOAD 1 @__key", "LOAD 3 @__key @s @n DIALECT 3"] { expectPageOfFullSort("*", load, sort, 4) }
+    }
+  }
+
+  @Test(arguments: ["FT.AGGREGATE i * SORTBY 2 @s DESC MAX", #"FT.SEARCH i '"big cat"' SORTBY s WITHOUTCOUNT LIMIT 0"#])
+  func `sorted rows, and a page of a phrase without its count, do not look at all matches`(command: String) {
+    node.ask("FT.CREATE i SCHEMA s TAG SORTABLE t TEXT")
+    for i in 0..<8000 { node.ask("HSET k\(i) s \(i % 7) t 'big cat'") }
+    node.clock.step.store(1, ordering: .relaxed)
+    #expect(readings("\(command) 10") == readings("FT.SEARCH i @s:{none}"))
+    #expect(readings("\(command) 8000") > readings("FT.SEARCH i @s:{none}"))
+  }
+
+  private func readings(_ command: String) -> Int64 {
+    let before = node.clock.time.load(ordering: .relaxed)
+    #expect(node.ask(command).hasPrefix("["))
+    return node.clock.time.load(ordering: .relaxed) - before
   }
 
   /// The clock advances with each reading, and a query reads it in proportion to its work.
@@ -110,11 +151,6 @@ struct UpkeepTests {
     for i in 0..<8000 { node.ask("HSET k\(i) s \(i % 7) n \(i % 300) m \(i) k \(i % 2)") }
     node.ask("EXPIRE k1 1000")
     node.clock.step.store(1, ordering: .relaxed)
-    func readings(_ command: String) -> Int64 {
-      let before = node.clock.time.load(ordering: .relaxed)
-      #expect(node.ask(command).hasPrefix("["))
-      return node.clock.time.load(ordering: .relaxed) - before
-    }
     let least = readings("FT.SEARCH i @k:{none}")
     #expect(readings("FT.SEARCH i \(query)") == least && readings("FT.SEARCH i \(query) LIMIT 7990 10") > least)
   }

@@ -23,7 +23,9 @@ enum AggregateCommands {
     }
     try request.run(call, leases: aggregation.cursor == nil ? nil : state.leases) {
       [request, aggregation, addsScores] (reader, limit, reply) throws(CommandError) in
-      let source: HitRows = try HitRows(try request.hits(in: reader, limit), addsScores: addsScores, listsMatches: request.dialect > 2)
+      let listsMatches: Bool = request.dialect > 2
+      let page: FirstPage? = aggregation.firstSort.flatMap { FirstPage($0, in: reader, listsMatches: listsMatches) }
+      let source: HitRows = try HitRows(try request.hits(in: reader, limit, page: page), addsScores: addsScores, listsMatches: listsMatches)
       let rows: PendingRows = try aggregation.run(source, rowsMax: request.settings.rowsMax, limit)
       guard let options: CursorOptions = aggregation.cursor else { return try rows.table(limit).write(to: reply) }
       let owner: Cursors.Owner = Cursors.Owner(index: reader.index.definition.name, prefixes: reader.index.prefixes, user: user)
@@ -89,6 +91,7 @@ private final class HitRows: RowSource {
   }
 
   var count: Int { order.count }
+  var total: Int { hits.total }
   var byteCount: Int { 12 * order.count + 8 * (scores.count + (hits.nearest?.count ?? 0)) }
 
   func column(named name: [UInt8], isLoaded: Bool) throws(CommandError) -> (number: Int, isSortable: Bool)? {

@@ -73,7 +73,8 @@ struct QueryRequest: Sendable {
     case "LANGUAGE":
       options.language = try reader.language()
       try options.language?.requireStems()
-    case "WITHCOUNT", "WITHOUTCOUNT": break
+    case "WITHCOUNT": options.countsAll = true
+    case "WITHOUTCOUNT": options.countsAll = false
     case "SCORER":
       let wanted: String = printable(try reader.view(for: "SCORER"))
       options.normalizesScores = wanted.uppercased() == "BM25STD.NORM"

@@ -187,7 +187,13 @@ package final class SearchIndex: KeyFollower, @unchecked Sendable {
     guard let field: Int = column.field else { return }
     let span: DocumentValues.Span = writer.values.spans.elements[field]
     let entry: [UInt8]? = document.flatMap { document in
-      guard definition.fields[field].isNumber else { return SortOrder.entry(column.value(in: document, at: .min), key: document.keyBytes) }
+      let isNumber: Bool = definition.fields[field].isNumber
+      let value: RowValue? = isNumber && !definition.isOfDocuments ? nil : column.value(in: document, at: .min)
+      switch value {
+      case nil, .number: break
+      default: if isNumber || value == .null { root.fields[field].sorted.hadOtherValues = true }
+      }
+      guard isNumber else { return SortOrder.entry(value, key: document.keyBytes) }
       return writer.values.items[span.start..<span.end].first.map { SortOrder.entry(number: $0, key: document.keyBytes) }
     }
     root.fields[field].sorted.set(entry, of: slot, heap)

@@ -44,6 +44,7 @@ final class AllMatcher: Matcher {
   override func exactBits() -> SlotBits? {
     guard proximity == nil, parts.count <= Self.combinedPartsMax, var all: SlotBits = byCost.first?.exactBits() else { return nil }
     for part in byCost.dropFirst() where !part.matchesAll {
+      if let range: RangeMatcher = part as? RangeMatcher, range.retain(bits: &all) { continue }
       let excluded: Matcher? = (part as? NotMatcher)?.part
       guard limit.allows(nanoseconds: root.count / 32), let bits: SlotBits = (excluded ?? part).exactBits() else { return nil }
       if excluded == nil { all.combine(with: bits, &) } else { all.combine(with: bits) { $0 & ~$1 } }

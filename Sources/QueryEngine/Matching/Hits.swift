@@ -27,6 +27,8 @@ package struct QueryOptions: Sendable {
   var language: Language?
   /// Only these results are needed, and the number of all.
   var page: FirstPage?
+  /// False for WITHOUTCOUNT: the number of results that a sorted page reports ends with the page.
+  var countsAll: Bool = true
 
   package init() {}
 
@@ -71,7 +73,11 @@ package final class Hits {
     phrases = builder.phrases
     guard let clause: VectorClause = query.nearest else {
       distanceNames = builder.distances.map(\.name)
-      if let page: FirstPage = options.page, isIncluded == nil { find(page) } else { slots = matching(isIncluded) }
+      if let page: FirstPage = options.page, isIncluded == nil, distanceNames.isEmpty {
+        find(page)
+      } else {
+        slots = matching(isIncluded)
+      }
       try limit.spend(nanoseconds: 0)
       return
     }
@@ -98,16 +104,22 @@ package final class Hits {
   var total: Int { matchCount ?? slots.count }
 
   private func find(_ page: FirstPage) {
+    func isMatch(_ slot: UInt32) -> Bool { matcher.matches(slot) && !reader.isExpired(slot) }
+    if !options.countsAll, options.keys == nil, page.count > 0, page.order != nil {
+      slots = page.candidates(of: matcher.cost, matcher, in: reader, isMatch: isMatch) ?? matching(nil)
+      matchCount = min(slots.count, page.count)
+      return
+    }
     if options.keys == nil, page.needsFew, let all: Int = matcher.knownCount, reader.expiredCount <= all {
       var expired: [UInt32] = reader.expiredSlots
       if !expired.isEmpty { matcher.retain(&expired) }
       let count: Int = all - expired.count
       matchCount = count
-      slots = page.candidates(of: count, matcher, in: reader) { matcher.matches($0) && !reader.isExpired($0) } ?? matching(nil)
+      slots = page.candidates(of: count, matcher, in: reader, isMatch: isMatch) ?? matching(nil)
       return
     }
     slots = matching(nil)
-    guard page.needsFew, slots.count > 64 + 8 * page.count else { return }
+    guard page.needsFew, slots.count / 8 - 8 > page.count else { return }
     var bits: SlotBits = SlotBits(reader.root)
     for slot in slots { bits.insert(slot) }
     matchCount = slots.count

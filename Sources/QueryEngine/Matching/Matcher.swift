@@ -91,6 +91,12 @@ struct SlotBits {
     words.withUnsafeMutableBufferPointer { own in for i in own.indices { own[i] = operation(own[i], other.words[i]) } }
   }
 
+  /// Replaces the bits of each 64 slots.
+  @inline(__always)
+  mutating func update(_ body: (_ firstSlot: Int, _ bits: UInt64) -> UInt64) {
+    words.withUnsafeMutableBufferPointer { own in for i in own.indices { own[i] = body(i &<< 6, own[i]) } }
+  }
+
   /// In ascending order.
   var slots: [UInt32] {
     var slots: [UInt32] = []

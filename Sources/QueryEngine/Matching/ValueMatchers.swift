@@ -1,5 +1,6 @@
 internal import TernDataTypes
 internal import TernEngine
+internal import TernIndex
 internal import TernQueryLanguage
 internal import TernVectors
 
@@ -44,6 +45,23 @@ final class RangeMatcher: Matcher {
     guard circle == nil, !column.mayRepeat else { return slots.keep(limit, nanosecondsEach: 50, where: matches) }
     let (lower, width): (UInt64, UInt64) = (range.lowerBound, range.upperBound - range.lowerBound)
     slots.keep(limit, nanosecondsEach: 3) { column[$0] &- lower <= width }
+  }
+
+  /// Removes the documents that do not match. Returns false if that takes more than a comparison for each.
+  func retain(bits: inout SlotBits) -> Bool {
+    guard bounds(of: field) != nil, limit.allows(nanoseconds: root.count / 4) else { return false }
+    let values: PagedArray<UInt64> = root.fields[field].column.values
+    let (lower, width): (UInt64, UInt64) = (range.lowerBound, range.upperBound - range.lowerBound)
+    bits.update { first, word in
+      guard word != 0, let page: UnsafePointer<UInt64> = values.address(first) else { return 0 }
+      var (rest, kept): (UInt64, UInt64) = (word, 0)
+      while rest != 0 {
+        kept |= rest & (0 &- rest) & (page[rest.trailingZeroBitCount] &- lower <= width ? .max : 0)
+        rest &= rest &- 1
+      }
+      return kept
+    }
+    return true
   }
 
   override func matches(_ slot: UInt32) -> Bool {

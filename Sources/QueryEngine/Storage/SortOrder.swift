@@ -17,6 +17,8 @@ struct SortOrder {
   private static let bytesMax: Int = 200
 
   private(set) var entries: ByteTree
+  /// A JSON document has had null, or an array in place of a number. An aggregation sorts those differently.
+  var hadOtherValues: Bool
 
   /// Whether `walk` has all documents that have a value.
   var isComplete: Bool { [UInt8(1)].withUnsafeBytes(entries.rank) == [UInt8(2)].withUnsafeBytes(entries.rank) }
@@ -28,6 +30,11 @@ struct SortOrder {
     guard case .text(let text)? = value else { return value == nil || value == .null ? nil : [1] }
     let head: ArraySlice<UInt8> = text.prefix(bytesMax).prefix { $0 > 1 }
     return [0] + head + (head.count < text.count ? [1] : ending(key))
+  }
+
+  /// The beginning of an entry that `walk` visits, which all documents with the same value share.
+  static func value(in entry: RawBytes, isNumber: Bool) -> RawBytes {
+    entry.first(isNumber ? 9 : 1 + (entry.dropFirst().firstIndex { $0 <= 1 } ?? 0))
   }
 
   private static func ending(_ key: RawBytes) -> [UInt8] { [0] + bytes(UInt32(truncatingIfNeeded: key.count)) + key.prefix(bytesMax) }

@@ -23,6 +23,19 @@ package struct Aggregation: Sendable {
     /// Nil is 10, as in RediSearch.
     var count: Int?
     var hasLimit: Bool = false
+
+    var range: Range<Int> { offset..<offset + min(count ?? 10, .max - offset) }
+  }
+
+  /// A SORTBY that gets all hits, and keeps only the first.
+  package struct FirstSort {
+    /// Of the first sort key.
+    package let name: [UInt8]
+    package let isAscending: Bool
+    package let hasFurtherKeys: Bool
+    /// A LOAD precedes it that has the key's value.
+    package let isLoaded: Bool
+    package let count: Int
   }
 
   package var cursor: CursorOptions?
@@ -30,6 +43,28 @@ package struct Aggregation: Sendable {
   private var parts: Int = 0
 
   package init() {}
+
+  /// nil if an earlier step drops or groups rows, or computes the first sort key.
+  package var firstSort: FirstSort? {
+    var computed: [[UInt8]] = [Array("__score".utf8)]
+    var loaded: [[UInt8]] = []
+    var loadsAll: Bool = false
+    for step in steps {
+      switch step {
+      case .loadAll: loadsAll = true
+      case .load(let path, let name): if path == name { loaded.append(name) } else { computed.append(name) }
+      case .apply(_, let name): computed.append(name)
+      case .filter, .group: return nil
+      case .arrange(let sort):
+        guard let key: (name: [UInt8], isAscending: Bool) = sort.keys.first, !computed.contains(key.name) else { return nil }
+        return FirstSort(
+          name: key.name, isAscending: key.isAscending, hasFurtherKeys: sort.keys.count > 1,
+          isLoaded: loadsAll || loaded.contains(key.name),
+          count: sort.range.upperBound)
+      }
+    }
+    return nil
+  }
 
   /// - Parameter rowsMax: more rows in the result are an error
   package func run(

@@ -31,10 +31,9 @@ struct Pipeline {
     case .filter(let expression): stages.append(ExpressionStage(run, expression, try slots(of: expression), isFilter: true))
     case .group(let keys, let reducers): try addGroup(keys, reducers)
     case .arrange(let arrangement):
-      let range: Range<Int> = arrangement.offset..<arrangement.offset + min(arrangement.count ?? 10, .max - arrangement.offset)
       var keys: [(slot: Slot, isAscending: Bool)] = []
       for key in arrangement.keys { keys.append((try slot(key.name, "Property", " not loaded nor in schema"), key.isAscending)) }
-      stages.append(keys.isEmpty ? LimitStage(range) : SortStage(run, keys, range))
+      stages.append(keys.isEmpty ? LimitStage(arrangement.range) : SortStage(run, keys, arrangement.range))
     }
   }
 

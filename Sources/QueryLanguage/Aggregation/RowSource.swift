@@ -4,6 +4,8 @@ package import TernEngine
 package protocol RowSource: AnyObject {
   /// The hits, in their order.
   var count: Int { get }
+  /// Also counts the hits that are left out, because they cannot be among those of `Aggregation.firstSort`.
+  var total: Int { get }
   /// An estimate of its memory.
   var byteCount: Int { get }
   /// Distances and `__score`. Every row begins with them, and they are the columns from 0.

@@ -24,7 +24,7 @@ final class AggregationRun {
   let bytesMax: Int
 
   init(_ source: any RowSource, _ limit: WorkLimit, bytesMax: Int) {
-    (self.source, self.limit, self.bytesMax, total) = (source, limit, bytesMax, source.count)
+    (self.source, self.limit, self.bytesMax, total) = (source, limit, bytesMax, source.total)
   }
 
   @inline(never)
