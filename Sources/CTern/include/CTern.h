@@ -30,6 +30,15 @@ int tern_has_carryless_multiply(void);
 /// `far` are what 16 and 64 bytes of distance multiply by.
 void tern_fold_bits(const void *bytes, size_t count, uint64_t state, const uint64_t near[2], const uint64_t far[2], void *rest);
 
+// MARK: bits
+
+size_t tern_count_bits(const void *bytes, size_t count);
+
+/// Raises each of `count` bytes, a multiple of 32, to the next 6 bits of `packed`. The low bits of a byte come first.
+void tern_raise_to_packed(uint8_t *registers, const void *packed, size_t count);
+/// Writes `count` bytes, a multiple of 32, as 6 bits each.
+void tern_pack_registers(void *packed, const uint8_t *registers, size_t count);
+
 // MARK: bytes
 
 static inline int tern_memcmp(const void *a, const void *b, size_t n) { return n == 0 ? 0 : __builtin_memcmp(a, b, n); }

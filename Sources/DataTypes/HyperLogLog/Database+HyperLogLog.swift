@@ -122,13 +122,7 @@ extension Database {
       var edited = editor(position)
       do {
         if isDense { try edited.makeDense() }
-        if !edited.isDense {
-          // Each register is searched in the sparse form, so those that would not change are left out.
-          try HyperLogLog.forEachRun(edited.bytes) { first, count, value in
-            for i in first..<first + count where value > 0 && maxima[i] <= value { maxima[i] = 0 }
-          }
-        }
-        for i in 0..<HyperLogLog.registers where maxima[i] > 0 { _ = try edited.raise(i, to: maxima[i]) }
+        try edited.raise(to: maxima)
       } catch {
         throw Self.corruptedHyperLogLog
       }

@@ -1,3 +1,4 @@
+internal import CTern
 internal import TernEngine
 
 /// An approximate count of distinct elements (Flajolet et al., 2007; the estimator of Ertl, 2017), in Redis's format, so that either server
@@ -157,8 +158,8 @@ enum HyperLogLog {
 
   /// Raises each of `maxima` to this one's register.
   static func merge(_ bytes: UnsafeRawBufferPointer, into maxima: UnsafeMutableBufferPointer<UInt8>) throws(Corrupted) {
+    if isDense(bytes) { return tern_raise_to_packed(maxima.baseAddress, bytes.baseAddress?.advanced(by: headerBytes), registers) }
     try forEachRun(bytes) { first, count, value in
-      guard count > 1 else { return maxima[first] = max(maxima[first], value) }
       guard value > 0 else { return }
       for i in first..<first + count { maxima[i] = max(maxima[i], value) }
     }
@@ -171,9 +172,12 @@ enum HyperLogLog {
   }
 
   static func cardinality(ofRegisters values: UnsafeMutableBufferPointer<UInt8>) -> UInt64 {
-    var histogram = [Int](repeating: 0, count: 64)
-    for value in values { histogram[Int(value & 63)] &+= 1 }
-    return estimate(histogram)
+    // Neighbours are often equal. With one counter for each value, each increment would wait for the one before.
+    var counts: [Int] = [Int](repeating: 0, count: 4 * 64)
+    counts.withUnsafeMutableBufferPointer { counts in
+      for group in 0..<registers / 4 { for i in 0..<4 { counts[64 &* i &+ Int(values[4 &* group &+ i] & 63)] &+= 1 } }
+    }
+    return estimate((0..<64).map { value in (0..<4).reduce(0) { $0 + counts[64 * $1 + value] } })
   }
 
   // MARK: the estimate

@@ -1,3 +1,4 @@
+internal import CTern
 internal import TernEngine
 
 /// The bytes of a HyperLogLog that is being changed, with room to grow.
@@ -36,6 +37,16 @@ struct HyperLogLogEditor: ~Copyable {
     if isDense { return HyperLogLog.raiseDense(editable, index, to: value) }
     if value > HyperLogLog.sparseValueMax { return try raiseAfterPromotion(index, to: value) }
     return try raiseSparse(index, to: value)
+  }
+
+  /// Raises all registers to `maxima`, which include their present values. It may change `maxima`.
+  mutating func raise(to maxima: UnsafeMutableBufferPointer<UInt8>) throws(HyperLogLog.Corrupted) {
+    if isDense { return tern_pack_registers(base + HyperLogLog.headerBytes, maxima.baseAddress, HyperLogLog.registers) }
+    // Each register is searched in the sparse form, so those that would not change are left out.
+    try HyperLogLog.forEachRun(bytes) { first, count, value in
+      for i in first..<first + count where value > 0 && maxima[i] <= value { maxima[i] = 0 }
+    }
+    for i in 0..<HyperLogLog.registers where maxima[i] > 0 { _ = try raise(i, to: maxima[i]) }
   }
 
   /// Turns the sparse form into the dense one. The cached cardinality stays.

@@ -1,21 +1,8 @@
+internal import CTern
+
 /// Bits of byte strings as Redis numbers them: bit 0 is the top bit of byte 0.
 enum BitString {
-  static func count(_ bytes: UnsafeRawBufferPointer) -> Int {
-    guard let base = bytes.baseAddress else { return 0 }
-    var total = 0
-    var i = 0
-    while i &+ 32 <= bytes.count {
-      total &+=
-        load8(base, i).nonzeroBitCount &+ load8(base, i &+ 8).nonzeroBitCount
-        &+ load8(base, i &+ 16).nonzeroBitCount &+ load8(base, i &+ 24).nonzeroBitCount
-      i &+= 32
-    }
-    while i < bytes.count {
-      total &+= base.load(fromByteOffset: i, as: UInt8.self).nonzeroBitCount
-      i &+= 1
-    }
-    return total
-  }
+  static func count(_ bytes: UnsafeRawBufferPointer) -> Int { tern_count_bits(bytes.baseAddress, bytes.count) }
 
   /// The first bit with that value from `from` on and before `end` (bit numbers within `bytes`); nil if there is none.
   static func firstPosition(of bit: Bool, in bytes: UnsafeRawBufferPointer, from: Int, to end: Int) -> Int? {
