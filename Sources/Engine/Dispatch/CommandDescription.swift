@@ -1,3 +1,5 @@
+internal import Synchronization
+
 /// Writes the declaration of a command in the format of COMMAND INFO and COMMAND DOCS.
 ///
 /// Sources: https://redis.io/docs/latest/commands/command/ and …/command-docs/
@@ -5,6 +7,21 @@ package enum CommandDescription {
   // MARK: INFO
 
   package static func info(_ table: CommandTable, _ id: Int, _ reply: ReplyBuffer) {
+    guard id < table.declaredCount else { return describe(table, id, reply) }
+    let place: Int = 2 * id + (reply.isRESP3 ? 1 : 0)
+    table.descriptions.withLock { known in
+      if known[place].isEmpty {
+        let scratch: ReplyBuffer = ReplyBuffer()
+        defer { scratch.destroy() }
+        scratch.isRESP3 = reply.isRESP3
+        describe(table, id, scratch)
+        known[place] = Array(scratch.bytes)
+      }
+      known[place].withUnsafeBytes { reply.raw($0) }
+    }
+  }
+
+  private static func describe(_ table: CommandTable, _ id: Int, _ reply: ReplyBuffer) {
     let record = table.records[id]
     let spec = record.spec
     let range = spec.legacyKeyRange
@@ -22,7 +39,7 @@ package enum CommandDescription {
     reply.set(spec.keys.count)
     for key in spec.keys { keySpec(key, reply) }
     reply.set(table.children[id].count)
-    for child in table.children[id] { info(table, child, reply) }
+    for child in table.children[id] { describe(table, child, reply) }
   }
 
   private static func words(_ words: [StaticString], _ reply: ReplyBuffer) {

@@ -54,7 +54,7 @@ package final class CommandTable: @unchecked Sendable {
     UnsafeMutableBufferPointer(start: storage, count: recordCount.load(ordering: .acquiring))
   }
   /// The number of records that fit.
-  let capacity: Int
+  var capacity: Int { declaredCount + Self.customCommandsMax }
   /// The number of declared commands. The program's custom commands follow them.
   let declaredCount: Int
   /// Top-level commands in the order of declaration, without the program's own.
@@ -74,7 +74,12 @@ package final class CommandTable: @unchecked Sendable {
   private let slots: UnsafeMutablePointer<Int16>
   private let names: UnsafeMutablePointer<NameKey>
   private let multiplier: UInt64
-  private let shift: UInt64
+  package let modules: [Module]
+  /// The reply of COMMAND INFO for each declared command, in RESP2 and RESP3; empty until it is asked for.
+  let descriptions: Mutex<[[UInt8]]>
+
+  /// With n names, about exp(n² / (2 × slots)) attempts are needed: 30 for 330 names, and half a million with a quarter of the slots.
+  @inline(__always) private static var slotBits: UInt64 { 14 }
 
   private struct Renamed {
     var id: Int
@@ -144,9 +149,10 @@ package final class CommandTable: @unchecked Sendable {
       }
     }
     declaredCount = flat.count
-    capacity = flat.count + Self.customCommandsMax
+    modules = Self.modules(of: flat.map(\.spec))
+    descriptions = Mutex(Array(repeating: [], count: 2 * flat.count))
     recordCount = Atomic(flat.count)
-    storage = .allocate(capacity: capacity)
+    storage = .allocate(capacity: flat.count + Self.customCommandsMax)
     for (i, item) in flat.enumerated() {
       (storage + i).initialize(
         to: CommandRecord(
@@ -165,22 +171,19 @@ package final class CommandTable: @unchecked Sendable {
     // There may be no multiplier that separates names chosen by a user. So these are compared one by one if the hash finds nothing.
     topLevel.removeAll { id in renamed.values.contains { $0.id == id } }
 
-    // With n names, about exp(n² / (2 × slots)) attempts are needed: 30 for 330 names, and half a million with a quarter of the slots.
-    let bits = UInt64(14)
-    shift = 64 - bits
     let keys = topLevel.map { id in
       var name = "\(flat[id].spec.name)"
       return name.withUTF8 { NameKey(UnsafeRawPointer($0.baseAddress!), $0.count) }
     }
     names = .allocate(capacity: flat.count)
     names.initialize(repeating: NameKey(UnsafeRawPointer(slotlessName.utf8Start), 0), count: flat.count)
-    slots = .allocate(capacity: 1 << Int(bits))
+    slots = .allocate(capacity: 1 << Int(Self.slotBits))
     // Other tables in this process had the same names, so their result comes first.
     var multiplier = CommandTable.found.withLock { $0[keys.count] } ?? 0x9e37_79b9_7f4a_7c15
     search: while true {
-      slots.initialize(repeating: -1, count: 1 << Int(bits))
+      slots.initialize(repeating: -1, count: 1 << Int(Self.slotBits))
       for (key, id) in zip(keys, topLevel) {
-        let slot = Int(CommandTable.mix(key, multiplier) &>> shift)
+        let slot = Int(CommandTable.mix(key, multiplier) &>> (64 - Self.slotBits))
         if slots[slot] != -1 {
           multiplier = multiplier &* 0xd134_2543_de82_ef95 &+ 2
           continue search
@@ -222,7 +225,7 @@ package final class CommandTable: @unchecked Sendable {
   @_disfavoredOverload
   package func find(_ name: UnsafeRawPointer, _ count: Int) -> UnsafeMutablePointer<CommandRecord>? {
     let key = NameKey(name, count)
-    let id = Int(slots[Int(CommandTable.mix(key, multiplier) &>> shift)])
+    let id = Int(slots[Int(CommandTable.mix(key, multiplier) &>> (64 - Self.slotBits))])
     guard id >= 0, names[id] == key else { return find(other: name, count) }
     // The key covers names of up to 16 bytes. Longer ones need a full comparison.
     if count > 16, !matches(storage[id].spec.name, name, count) { return find(other: name, count) }

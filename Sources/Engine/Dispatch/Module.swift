@@ -28,15 +28,14 @@ package protocol DefinitionFormat: Sendable {
 }
 
 extension CommandTable {
-  package var modules: [Module] {
-    records.reduce(into: []) { modules, record in
-      if case .module(let module) = record.spec.group, modules.last != module { modules.append(module) }
+  static func modules(of specs: [CommandSpec]) -> [Module] {
+    specs.reduce(into: []) { modules, spec in
+      if case .module(let module) = spec.group, modules.last != module { modules.append(module) }
     }
   }
 
   /// The reply of MODULE LIST.
   package func listModules(_ reply: ReplyBuffer) {
-    let modules: [Module] = modules
     reply.array(modules.count)
     for module in modules {
       reply.map(4)
