@@ -93,6 +93,12 @@ import Testing
     send(word("SET"), word("string"), Self.text(900_000, seed: 1))
     send(word("SET"), word("random"), Self.text(900_000, seed: 2, isRandom: true), word("PX"), word("100000000"))
     send(word("SET"), Self.text(300_000, seed: 3), word("long key"))
+    // Small collections with a long element, which the long key keeps from being written at once.
+    let long = Self.text(70, seed: 4)
+    send(word("SADD"), Self.text(300_001, seed: 3), long)
+    send(word("ZADD"), Self.text(300_002, seed: 3), word("1.5"), long)
+    send(word("HSET"), Self.text(300_003, seed: 3), word("f"), long)
+    send(word("HSETEX"), Self.text(300_004, seed: 3), word("EX"), word("100000"), word("FIELDS"), word("1"), word("f"), long)
     for i in 0..<4000 {
       send(word("RPUSH"), word("list"), Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)))
       send(word("SADD"), word("set"), Self.text(i == 2000 ? 600_000 : 100, seed: UInt64(i)) + word("\(i)"))
@@ -116,14 +122,14 @@ import Testing
       for pieceBytes in [1, 64 << 10] {
         let pieces = Self.encoded(entry, compression: compression, pieceBytes: pieceBytes)
         #expect(pieces.bytes == whole, "\(entry.type)")
-        // The name of a group or a consumer is not divided.
+        // The name of a group or a consumer is not divided, and neither is the key of a collection.
         #expect(
-          pieces.largestPiece <= pieceBytes + RDBStringWriter.wholeBytesMax + (entry.type == .stream ? 301_000 : 1000), "\(entry.type)")
+          pieces.largestPiece <= pieceBytes + RDBStringWriter.wholeBytesMax + (entry.type == .stream || entry.isLargePack ? 301_000 : 1000), "\(entry.type)")
         if whole.count > 300_000 { #expect(pieces.largestPiece > 0, "\(entry.type)") }
       }
       seen += 1
     }
-    #expect(seen == 9)
+    #expect(seen == 13)
 
     // And back: the long strings are loaded in parts, into the same keyspace.
     let file = loaded.rdb(compression: compression)

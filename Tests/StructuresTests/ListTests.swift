@@ -242,7 +242,7 @@ import Testing
     #expect(!list.value.reader.isSmall)
     list.value.pop(4860, from: .left) { _ in }
     #expect(list.value.reader.isSmall && !list.value.isFlat)
-    #expect(list.value.reader.byteCount < 3200)
+    #expect(list.value.reader.byteCount < 2 * 140 * 14, "less than twice the elements")
     list.value.pop(130, from: .right) { _ in }
     #expect(list.value.isFlat)
     #expect(list.value.reader.byteCount < 300)

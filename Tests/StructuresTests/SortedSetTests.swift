@@ -37,7 +37,7 @@ private final class SortedSetPair {
   func set(_ member: [UInt8], _ score: Double) {
     member.withUnsafeBytes { member in
       withKey { key, position in
-        var editor = position.map { SortedSetEditor(table, limits, $0.entry) } ?? SortedSetEditor(table, limits, first: member)
+        var editor = position.map { SortedSetEditor(table, limits, $0.entry) } ?? SortedSetEditor(table, limits)
         _ = editor.update(member) { _ in score }
         store(key, position, editor)
       }

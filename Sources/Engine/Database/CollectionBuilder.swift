@@ -64,12 +64,7 @@ extension Entry {
   }
 
   /// The value's listpack if it equals one of Redis: a small list, set or sorted set, or a small hash without expiring fields.
-  package var flatBytes: UnsafeRawBufferPointer? {
-    switch layout {
-    case .flat, .flatLarge: ListpackBlock(valueBlock).listpack.bytes
-    default: nil
-    }
-  }
+  package var flatBytes: UnsafeRawBufferPointer? { layout == .flat ? ListpackBlock(valueBlock).listpack.bytes : nil }
 
   /// The listpack of a small hash with expiring fields: field, value, expiry.
   package var timedFlatBytes: UnsafeRawBufferPointer? {
@@ -77,7 +72,7 @@ extension Entry {
   }
 
   /// The value's intset, if it has this encoding.
-  package var intsetBytes: UnsafeRawBufferPointer? { layout == .integers ? IntsetBlock(valueBlock).intset.bytes : nil }
+  package var intsetBytes: UnsafeRawBufferPointer? { type == .set && layout == .integers ? IntsetBlock(valueBlock).intset.bytes : nil }
 
   /// The listpacks of a list, from head to tail.
   package func forEachListpack(_ body: (UnsafeRawBufferPointer) -> Void) { ListReader(self).forEachListpack(body) }

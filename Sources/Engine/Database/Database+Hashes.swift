@@ -39,7 +39,8 @@ extension Database {
   ) throws(CommandError) -> Int {
     let position = try hashForWrite(key, count) { pair($0).field }
     var editor = position.map { hashEditor($0.entry) } ?? HashEditor(table.heap, byteHash, hot.pointee.limits)
-    prepare(&editor, count, pair)
+    // As in Redis, also if some of the fields are the same.
+    if count > editor.entriesMax { editor.makeTable() }
     var fresh = 0
     for i in 0..<count {
       let (field, value) = pair(i)
@@ -59,20 +60,6 @@ extension Database {
     hot.pointee.dirty &+= Int64(count - 1)
     changed(key, .hash, "hset")
     return fresh
-  }
-
-  /// As in Redis, many fields or a long argument convert the hash to the large encoding before the first field is set.
-  @inline(__always)
-  private func prepare(
-    _ editor: inout HashEditor, _ count: Int, _ pair: (Int) -> (field: UnsafeRawBufferPointer, value: UnsafeRawBufferPointer)
-  ) {
-    guard !editor.view.isTree else { return }
-    var isSmall = count <= editor.entriesMax
-    for i in 0..<count where isSmall {
-      let (field, value) = pair(i)
-      isSmall = editor.isShort(field.count) && editor.isShort(value.count)
-    }
-    if !isSmall { editor.makeTable() }
   }
 
   @inline(__always)

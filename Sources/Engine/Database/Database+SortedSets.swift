@@ -57,7 +57,7 @@ extension Database {
     if position == nil, condition.presence == .ifPresent || count == 0 { return (0, 0) }
     var editor =
       position.map { SortedSetEditor(table, hot.pointee.limits, $0.entry) }
-      ?? SortedSetEditor(table, hot.pointee.limits, first: pair(0).member)
+      ?? SortedSetEditor(table, hot.pointee.limits)
     var added = 0
     var updated = 0
     let recordsEach = effects.isRecording && !condition.isPlain
@@ -98,7 +98,7 @@ extension Database {
     let position = try collectionForWrite(key, .sortedSet)
     if position == nil, condition.presence == .ifPresent { return nil }
     var editor =
-      position.map { SortedSetEditor(table, hot.pointee.limits, $0.entry) } ?? SortedSetEditor(table, hot.pointee.limits, first: member)
+      position.map { SortedSetEditor(table, hot.pointee.limits, $0.entry) } ?? SortedSetEditor(table, hot.pointee.limits)
     var sum: Double?
     var isNaN = false
     let (_, hasChanged) = editor.update(member) { old in

@@ -117,7 +117,9 @@ struct ChangedKey {
 extension Entry {
   /// The block of a small collection, which contains no pointers.
   fileprivate var shortValueBlock: Block? {
-    guard layout == .flat || layout == .flatLarge || layout == .integers, Heap.sizedBytes(valueBlock) <= 1024 else { return nil }
+    guard layout == .flat || layout == .flatLarge || layout == .integers && type == .set, Heap.sizedBytes(valueBlock) <= 1024 else {
+      return nil
+    }
     return valueBlock
   }
 }

@@ -1,7 +1,7 @@
 extension Entry {
   /// The approximate number of allocations that Redis would free. It decides whether Redis frees a value lazily.
   var partCount: Int {
-    guard layout == .tree || (type == .hash && layout == HashView.timedTree) || layout == .flatLarge else { return 1 }
+    guard layout == .tree || (type == .hash && layout == HashView.timedTree) || isLargePack else { return 1 }
     return switch type {
     case .list: layout == .tree ? ListRoot(valueBlock).treeCount + 2 : 1
     case .set: SetView(self).count

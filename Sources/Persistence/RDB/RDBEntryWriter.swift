@@ -48,6 +48,11 @@ package struct RDBEntryWriter {
     let form = ValueForm(entry, fieldExpiries: writer.options.fieldExpiries)
     writer.prefix(form.type, expireAt: entry.expiry, eviction: eviction)
     put(entry.keyBytes, &writer)
+    guard !entry.isLargePack else {
+      drainItems(&writer)
+      writer.value(of: entry, form) { _ in }
+      return
+    }
     switch form {
     case .string:
       switch entry.string {

@@ -20,7 +20,7 @@ extension RDBWriter {
     value(of: entry, form) { _ in }
   }
 
-  private mutating func value(of entry: Entry, _ form: ValueForm, _ flush: Flush) {
+  mutating func value(of entry: Entry, _ form: ValueForm, _ flush: Flush) {
     switch form {
     case .string:
       switch entry.string {

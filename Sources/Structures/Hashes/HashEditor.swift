@@ -1,7 +1,6 @@
 /// A hash that is being changed, with its current layout and block. The caller stores both in the entry afterwards.
 ///
-/// A few short fields form a listpack, anything else a table; a table never turns back. The first expiry of a field changes to a timed
-/// layout.
+/// A few fields form a listpack, anything else a table; a table never turns back. The first expiry of a field changes to a timed layout.
 struct HashEditor {
   /// How setting a field's value affects its expiry.
   enum Expiry {
@@ -42,8 +41,11 @@ struct HashEditor {
   @inline(__always) private var pack: ListpackBlock { ListpackBlock(block) }
   var value: CollectionValue { CollectionValue(.hash, layout, block) }
 
-  /// Whether a field or value of this length may be in a listpack.
-  @inline(__always) func isShort(_ count: Int) -> Bool { count <= valueBytesMax }
+  /// Whether Redis would add them to the listpack.
+  @inline(__always)
+  private func areShort(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) -> Bool {
+    field.count <= valueBytesMax && value.count <= valueBytesMax && pack.hasRoom(field.count &+ value.count &+ 48)
+  }
 
   // MARK: values
 
@@ -52,23 +54,26 @@ struct HashEditor {
   mutating func set(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Expiry = .clear) -> Bool {
     if layout == .flat, case .clear = expiry { return setFlat(field, value) }
     if layout == .tree, case .clear = expiry { return setInTable(field, value, nil) }
-    return setTimed(field, value, expiry)
+    return setInAnyLayout(field, value, expiry)
   }
 
   /// - Parameter mayExist: false saves the search for a field that is known to be new
   @inline(__always)
   fileprivate mutating func setFlat(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, mayExist: Bool = true) -> Bool {
-    guard isShort(field.count), isShort(value.count), pack.hasRoom(field.count &+ value.count &+ 32) else {
-      makeTable()
-      return setInTable(field, value, nil)
-    }
+    guard areShort(field, value) else { return setInAnyLayout(field, value, .clear) }
+    let isNew: Bool = setInPack(field, value, mayExist: mayExist)
+    if isNew, pack.listpack.count / 2 > entriesMax { makeTable() }
+    return isNew
+  }
+
+  @inline(__always)
+  private mutating func setInPack(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, mayExist: Bool) -> Bool {
     let listpack = pack.listpack
     if mayExist, let offset = listpack.find(field.baseAddress ?? emptyBytes, field.count, skip: 1) {
       block = pack.replacing(heap, at: listpack.behind(offset), ListpackValue(value)).block
       return false
     }
     block = pack.appending(heap, ListpackValue(field), ListpackValue(value)).block
-    if count > entriesMax { makeTable() }
     return true
   }
 
@@ -84,27 +89,32 @@ struct HashEditor {
   }
 
   @inline(never)
-  private mutating func setTimed(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Expiry) -> Bool {
-    let old = view.field(field)
+  private mutating func setInAnyLayout(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ expiry: Expiry) -> Bool {
     let time: Int64? =
       switch expiry {
       case .clear: nil
-      case .keep: old?.expiry
+      case .keep: view.field(field)?.expiry
       case .at(let time): time
       }
     if time != nil { makeTimed() }
-    if !view.isTree, !isShort(field.count) || !isShort(value.count) || !pack.hasRoom(field.count &+ value.count &+ 48) { makeTable() }
+    if !view.isTree, !areShort(field, value) { makeLarge(for: field.count + value.count) }
     if view.isTree {
       let isNew = setInTable(field, value, time)
       if let time { noteExpiry(time) }
       return isNew
     }
-    if layout == .flat { return setFlat(field, value) }
-    // Moves the triple to the place that its expiry requires.
-    removeTriple(field)
-    insertTriple(field, value, time)
-    if count > entriesMax { makeTable() }
-    return old == nil
+    let isNew: Bool
+    if view.isTimed {
+      // Moves the triple to the place that its expiry requires.
+      isNew = !remove(field)
+      insertTriple(field, value, time)
+    } else {
+      isNew = setInPack(field, value, mayExist: true)
+    }
+    if count > entriesMax || view.isLargePack && !ListpackBlock.suitsLongElements(count: count, bytes: pack.listpack.byteCount) {
+      makeTable()
+    }
+    return isNew
   }
 
   /// Returns false if it is not there.
@@ -132,7 +142,7 @@ struct HashEditor {
     guard view.isTimed, let old = view.field(field), old.expiry != time else { return }
     guard view.isTree else {
       let value = old.value.copy
-      removeTriple(field)
+      _ = remove(field)
       return value.withUnsafeBytes { insertTriple(field, $0, time) }
     }
     let base = field.baseAddress ?? emptyBytes
@@ -227,11 +237,6 @@ struct HashEditor {
 
   // MARK: a timed listpack
 
-  private mutating func removeTriple(_ field: UnsafeRawBufferPointer) {
-    guard let offset = pack.listpack.find(field.baseAddress ?? emptyBytes, field.count, skip: 2) else { return }
-    block = pack.removing(heap, at: offset, count: 3).block
-  }
-
   /// The bytes must not be part of the listpack.
   private mutating func insertTriple(_ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ time: Int64?) {
     let listpack = pack.listpack
@@ -261,7 +266,7 @@ struct HashEditor {
     @inline(never) get {
       guard view.isTimed, view.nextExpiry == nil else { return self }
       var editor: HashEditor = self
-      editor.layout = view.isTree ? .tree : .flat
+      editor.layout = view.isTree ? .tree : view.isLargePack ? .flatLarge : .flat
       guard !view.isTree else { return editor }
       var plain: ListpackBlock = ListpackBlock.create(heap, capacity: pack.listpack.byteCount)
       view.forEachWhile { field, value, _ in
@@ -283,7 +288,7 @@ struct HashEditor {
       root.extra.storeBytes(of: .max, toByteOffset: 16, as: Int64.self)
       block = root.root
       layout = HashView.timedTree
-    case .flat:
+    case .flat, .flatLarge:
       var timed = ListpackBlock.create(heap, capacity: pack.listpack.byteCount + view.count * 2)
       view.forEachWhile { field, value, _ in
         timed = timed.appending(heap, ListpackValue(field), ListpackValue(value)).appending(heap, ListpackValue(0))
@@ -291,9 +296,15 @@ struct HashEditor {
       }
       heap.discard(block, .sized)
       block = timed.block
-      layout = HashView.timedFlat
+      layout = layout == .flat ? HashView.timedFlat : HashView.timedFlatLarge
     default: break
     }
+  }
+
+  /// Before a long field or value is added to a listpack.
+  private mutating func makeLarge(for bytes: Int) {
+    guard ListpackBlock.suitsLongElements(count: count, bytes: max(bytes, pack.listpack.byteCount)) else { return makeTable() }
+    layout = view.isTimed ? HashView.timedFlatLarge : .flatLarge
   }
 
   @inline(never)

@@ -3,14 +3,15 @@
 /// ```
 /// flat      listpack of field, value
 /// timedFlat listpack of field, value, expiry (ms since 1970, 0: none): those that expire first, soonest first, then the others
+/// flatLarge, timedFlatLarge: the same after a long field or value
 /// tree      FieldTable, none of whose entries has an expiry
 /// timedTree FieldTable, whose extra words are: a lower bound of the expiry times, and two of the walk for what is due (`HashEditor`)
 /// ```
 ///
-/// The names of the layouts in an entry are `flat`, `inlineRaw`, `tree` and `block`: the second and the fourth mean something else in
-/// strings.
+/// The timed layouts have the codes of layouts of strings and sets.
 package struct HashView {
   static let timedFlat = ValueLayout.inlineRaw
+  static let timedFlatLarge: ValueLayout = .integers
   static let timedTree = ValueLayout.block
 
   let layout: ValueLayout
@@ -26,9 +27,11 @@ package struct HashView {
   @inline(__always) var listpack: Listpack { ListpackBlock(block).listpack }
   @inline(__always) var table: KeyTable { FieldTable(block).table }
   @inline(__always) var isTree: Bool { layout == .tree || layout == Self.timedTree }
-  @inline(__always) var isTimed: Bool { layout == Self.timedFlat || layout == Self.timedTree }
+  @inline(__always) var isTimedPack: Bool { layout == Self.timedFlat || layout == Self.timedFlatLarge }
+  @inline(__always) var isTimed: Bool { isTimedPack || layout == Self.timedTree }
+  @inline(__always) var isLargePack: Bool { layout == .flatLarge || layout == Self.timedFlatLarge }
   /// Elements of a listpack that a field takes.
-  @inline(__always) var step: Int { layout == Self.timedFlat ? 3 : 2 }
+  @inline(__always) var step: Int { isTimedPack ? 3 : 2 }
 
   /// Fields that have expired and are still there count.
   @inline(__always)
@@ -41,7 +44,7 @@ package struct HashView {
       let time = FieldTable(block).extra.load(as: Int64.self)
       return time == .max ? nil : time
     }
-    guard layout == Self.timedFlat, let field = listpack.first else { return nil }
+    guard isTimedPack, let field = listpack.first else { return nil }
     return expiry(at: listpack.behind(listpack.behind(field)))
   }
 
@@ -72,7 +75,7 @@ package struct HashView {
     let base = field.baseAddress ?? emptyBytes
     switch layout {
     case .tree: return table.locate(table.hash(base, field.count), base, field.count).map { Self.value($0.entry) }
-    case .flat:
+    case .flat, .flatLarge:
       guard let offset = listpack.find(base, field.count, skip: 1) else { return nil }
       return listpack.element(at: listpack.behind(offset))
     default:
@@ -91,7 +94,7 @@ package struct HashView {
     }
     guard let offset = listpack.find(base, field.count, skip: step - 1) else { return nil }
     let value = listpack.behind(offset)
-    let time = layout == Self.timedFlat ? expiry(at: listpack.behind(value)) : nil
+    let time = isTimedPack ? expiry(at: listpack.behind(value)) : nil
     return Field(value: listpack.element(at: value), expiry: time)
   }
 

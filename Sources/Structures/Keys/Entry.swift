@@ -35,9 +35,9 @@ package enum ValueLayout: UInt8, Sendable {
   case block = 3
   /// A pointer to a `ListpackBlock`; OBJECT ENCODING says `listpack`.
   case flat = 4
-  /// A pointer to a `ListpackBlock`. Redis reports the value's large form, which it never gives up.
+  /// A pointer to a `ListpackBlock` that has had a long element. Commands and files show the large form, which Redis would have taken.
   case flatLarge = 5
-  /// A pointer to an `IntsetBlock`.
+  /// A pointer to an `IntsetBlock`. For a hash: as `flatLarge`, with the times of its fields.
   case integers = 6
   /// A pointer to the root block of the type's large structure.
   case tree = 7
@@ -101,7 +101,10 @@ package struct Entry {
   /// A string that is stored as an integer.
   @inline(__always) var isInteger: Bool { tag & 0x7f == ValueLayout.integer.rawValue &<< 4 }
   /// A hash in one of the layouts whose fields may expire.
-  @inline(__always) var holdsTimedFields: Bool { tag & 0x6f == ValueType.hash.rawValue | ValueLayout.inlineRaw.rawValue &<< 4 }
+  @inline(__always) var holdsTimedFields: Bool { tag & 0x2f == ValueType.hash.rawValue | 0x20 && layout != .tree }
+
+  /// A hash, set or sorted set in a listpack, which Redis would keep in a table.
+  @inline(__always) package var isLargePack: Bool { layout == .flatLarge || type == .hash && layout == HashView.timedFlatLarge }
 
   /// The value area has the address of a `sized` block.
   @inline(__always) var hasValueBlock: Bool { layout.rawValue >= ValueLayout.block.rawValue || (layout == .inlineRaw && type != .string) }

@@ -17,6 +17,9 @@ package struct ListpackBlock {
   /// Whether `bytes` more stay below `bytesMax`.
   @inline(__always) func hasRoom(_ bytes: Int) -> Bool { listpack.byteCount &+ bytes <= ListpackBlock.bytesMax }
 
+  /// Whether a hash, set or sorted set with a long element stays packed, as `ValueLayout.flatLarge`. A table takes 2 KB more.
+  static func suitsLongElements(count: Int, bytes: Int) -> Bool { count <= 128 && bytes <= 16 << 10 }
+
   /// An empty one, with room for `capacity` bytes of elements.
   static func create(_ heap: Heap, capacity: Int = 0) -> ListpackBlock {
     let new = ListpackBlock(heap.allocateSized(headerBytes + Listpack.headerBytes + 1 + capacity))
@@ -46,7 +49,7 @@ package struct ListpackBlock {
 
   /// Replaces `removed` bytes at `offset` by a gap of `inserted` bytes, and changes the count by `countChange`. The caller must fill the
   /// gap at once. A block of up to 512 bytes grows to the exact size (there are many, and copying one costs less than a cache miss); a
-  /// larger one gets an eighth more, so that appending to a list does not copy it each time.
+  /// larger one gets a sixteenth more if that holds another such insertion, so that appending does not copy it each time.
   @inline(__always)
   func splice(_ heap: Heap, at offset: Int, removing removed: Int, inserting inserted: Int, countChange: Int)
     -> (block: ListpackBlock, gap: UnsafeMutableRawPointer)
@@ -84,8 +87,8 @@ package struct ListpackBlock {
   {
     let old = listpack
     let stored = old.storedCount
-    let grows = newBytes > old.byteCount && newBytes > 512
-    let new = ListpackBlock(heap.allocateSized(ListpackBlock.headerBytes + newBytes + (grows ? newBytes / 8 : 0)))
+    let grows = newBytes > old.byteCount && newBytes > 512 && inserted - removed <= newBytes / 16
+    let new = ListpackBlock(heap.allocateSized(ListpackBlock.headerBytes + newBytes + (grows ? newBytes / 16 : 0)))
     new.start.copyMemory(from: start, byteCount: offset)
     let tail = old.byteCount - offset - removed
     (new.start + (offset + inserted)).copyMemory(from: start + (offset + removed), byteCount: tail)

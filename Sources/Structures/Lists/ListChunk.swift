@@ -65,8 +65,8 @@ struct ListChunk {
 
   // MARK: the ends
 
-  /// With another element at an end; nil if the chunk is full. Chunks double (nearly) up to `limits.bytesMax`; one that has its room on
-  /// the other side is moved within its block if that room is worth it. So a push moves few bytes, averaged over many.
+  /// With another element at an end; nil if the chunk is full. Chunks grow by an eighth up to `limits.bytesMax`; one that has its room
+  /// on the other side is moved within its block if that room is worth it. So a push moves few bytes, averaged over many.
   @inline(__always)
   func pushing(_ heap: Heap, _ value: ListpackValue, at end: ListEnd, _ limits: ListLimits) -> ListChunk? {
     let size = value.elementBytes
@@ -100,17 +100,17 @@ struct ListChunk {
     let offset = end == .right ? listpack.end : Listpack.headerBytes
     if !heap.isFrozen(block) {
       let free = capacity - bytes
-      if free >= size, free >= bytes / 4 {
+      if free >= size, free >= bytes / 16 {
         slide(to: end == .right ? ListChunk.headerBytes : ListChunk.headerBytes + free)
         return pushing(heap, value, at: end, limits)
       }
       // Small growth would copy a nearly full chunk for every few elements, so a new chunk is better.
-      guard min(limits.bytesMax, needed + needed / 2) - needed >= needed / 8 else { return nil }
+      guard limits.bytesMax - needed >= needed / 32 || size >= needed / 32 else { return nil }
     }
-    let room = max(0, min(limits.bytesMax, needed + needed / 2 + 32) - needed)
-    // Keeps up to a quarter of the room on the other side, so that alternating pushes at both ends do not move the content back and forth.
-    let front = end == .left ? room : min(frontRoom, needed / 4)
-    let back = end == .right ? room : min(backRoom, needed / 4)
+    let room: Int = max(0, min(limits.bytesMax - needed, needed / 8 + 32)) / size * size
+    // Keeps some of the room on the other side, so that alternating pushes at both ends do not move the content back and forth.
+    let front = end == .left ? room : min(frontRoom, needed / 16)
+    let back = end == .right ? room : min(backRoom, needed / 16)
     let (chunk, gap) = copied(heap, at: offset, removing: 0, inserting: size, countChange: 1, front: front, back: back)
     value.write(to: gap)
     return chunk

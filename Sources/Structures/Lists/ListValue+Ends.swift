@@ -28,8 +28,8 @@ extension ListValue {
 
   private func newChunk(_ value: ListpackValue, at end: ListEnd, isLong: Bool) -> ListChunk {
     let needed = ListChunk.emptyBytes + value.elementBytes
-    // A long list's chunks are made whole at once; a short one's grow.
-    let capacity = isLong ? limits.bytesMax : min(limits.bytesMax, max(1024, needed))
+    // A long list's chunks are made whole at once, unless long elements would leave much of them empty.
+    let capacity: Int = isLong && needed <= limits.bytesMax / 16 ? limits.bytesMax : min(limits.bytesMax, 1024)
     let chunk = ListChunk.create(heap, capacity: max(needed, capacity), growing: end)
     let (filled, gap) = chunk.splice(
       heap, at: Listpack.headerBytes, removing: 0, inserting: value.elementBytes, countChange: 1)
@@ -40,7 +40,7 @@ extension ListValue {
   /// The chunk at that end is full: it goes into the tree, and another takes its place.
   @inline(never)
   private func pushChunk(_ value: ListpackValue, at end: ListEnd, _ root: ListRoot) {
-    let chunk = newChunk(value, at: end, isLong: root.treeCount >= 2 && limits.countMax == .max)
+    let chunk = newChunk(value, at: end, isLong: root.treeCount >= 8 && limits.countMax == .max)
     if root.count == 1 {
       // The first element, too long for the chunk of a list that was only just made.
       heap.discard(root.tail.block, .sized)

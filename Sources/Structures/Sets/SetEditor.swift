@@ -1,7 +1,7 @@
 /// A set that is being changed, with its current layout and block. The caller stores both in the entry afterwards.
 ///
-/// Which form a set has follows Redis 7.2: integers alone are an intset, few short members a listpack, everything else a table; none goes
-/// back to a smaller form.
+/// Which form a set has follows Redis 7.2: integers alone are an intset, few members a listpack, everything else a table; none goes back
+/// to a smaller form.
 struct SetEditor {
   /// The limits for sets, as an editor is created for each command.
   private struct Limits {
@@ -99,7 +99,10 @@ struct SetEditor {
   private mutating func addToListpack(_ member: UnsafeRawBufferPointer, _ base: UnsafeRawPointer) -> Bool {
     let pack = ListpackBlock(block)
     guard pack.listpack.find(base, member.count) == nil else { return false }
-    guard pack.listpack.count < limits.setEntries, member.count <= limits.setValueBytes, pack.hasRoom(member.count &+ 32) else {
+    if member.count > limits.setValueBytes { layout = .flatLarge }
+    guard pack.listpack.count < limits.setEntries, pack.hasRoom(member.count &+ 32),
+      layout == .flat || ListpackBlock.suitsLongElements(count: pack.listpack.count + 1, bytes: pack.listpack.byteCount + member.count)
+    else {
       makeTable()
       return addToTable(base, member.count)
     }
@@ -113,17 +116,16 @@ struct SetEditor {
     let set = IntsetBlock(block).intset
     let count = set.count
     let longest = count == 0 ? 0 : max(digits(set.value(at: 0)), digits(set.value(at: count - 1)))
-    guard count < limits.setEntries, member.count <= limits.setValueBytes, longest <= limits.setValueBytes else {
+    guard count < limits.setEntries else {
       makeTable()
       return addToTable(member.baseAddress ?? emptyBytes, member.count)
     }
     var pack = ListpackBlock.create(heap, capacity: set.byteCount + member.count)
     for i in 0..<count { pack = pack.appending(heap, ListpackValue(set.value(at: i))) }
-    pack = pack.appending(heap, ListpackValue(member))
     heap.discard(block, .sized)
-    layout = .flat
+    layout = longest <= limits.setValueBytes ? .flat : .flatLarge
     block = pack.block
-    return true
+    return addToListpack(member, member.baseAddress ?? emptyBytes)
   }
 
   private func digits(_ value: Int64) -> Int { Decimal.digitCount(value.magnitude) + (value < 0 ? 1 : 0) }

@@ -39,10 +39,13 @@ enum ScoreText {
   @inline(__always)
   static func with<R>(_ score: Double, _ body: (UnsafeRawBufferPointer) -> R) -> R { DoubleText.with(score, body) }
 
-  /// `body` gets the score as a listpack keeps it. As in Redis, whole numbers up to 2^62 are integers there, and `-0` is 0.
+  /// `body` gets the score as a listpack keeps it. As in Redis, whole numbers up to 2^62 are integers there, and `-0` is 0 in the small
+  /// form.
   @inline(__always)
-  static func withValue<R>(_ score: Double, _ body: (ListpackValue) -> R) -> R {
-    if let integer = Int64(exactly: score), integer.magnitude <= 1 << 62 { return body(ListpackValue(integer)) }
+  static func withValue<R>(_ score: Double, in layout: ValueLayout, _ body: (ListpackValue) -> R) -> R {
+    if let integer = Int64(exactly: score), integer.magnitude <= 1 << 62, integer != 0 || layout == .flat || score.sign == .plus {
+      return body(ListpackValue(integer))
+    }
     return with(score) { body(ListpackValue($0)) }
   }
 

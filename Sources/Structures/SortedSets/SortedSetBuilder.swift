@@ -56,7 +56,9 @@ package struct SortedSetBuilder {
         small[known].score = join(small[known].score, score)
         return false
       }
-      if small.count < min(limits.sortedSetEntries, 256), member.count <= limits.sortedSetValueBytes {
+      if small.count < min(limits.sortedSetEntries, 256),
+        longest <= limits.sortedSetValueBytes || ListpackBlock.suitsLongElements(count: small.count + 1, bytes: bytes.count + member.count)
+      {
         small.append(Small(score: score, start: bytes.count, count: member.count, hash: hash))
         bytes.append(contentsOf: member)
         return true
@@ -120,18 +122,19 @@ package struct SortedSetBuilder {
       discard()
       return nil
     }
-    guard count <= limits.sortedSetEntries, longest <= limits.sortedSetValueBytes, bytes.count < ListpackBlock.bytesMax else {
+    let layout: ValueLayout = longest <= limits.sortedSetValueBytes ? .flat : .flatLarge
+    guard count <= limits.sortedSetEntries, layout == .flat || large == nil, bytes.count < ListpackBlock.bytesMax else {
       return finishLarge()
     }
     // The size comes first, so that the block need not grow with each member.
     var size: Int = 0
-    forEach { member, score in size += ListpackValue(member).elementBytes + ScoreText.withValue(score) { $0.elementBytes } }
+    forEach { member, score in size += ListpackValue(member).elementBytes + ScoreText.withValue(score, in: layout) { $0.elementBytes } }
     let empty: ListpackBlock = .create(heap, capacity: size)
     let (flat, start) = empty.splice(heap, at: Listpack.headerBytes, removing: 0, inserting: size, countChange: 2 * count)
     var gap: UnsafeMutableRawPointer = start
-    forEach { member, score in gap = ScoreText.withValue(score) { $0.write(to: ListpackValue(member).write(to: gap)) } }
+    forEach { member, score in gap = ScoreText.withValue(score, in: layout) { $0.write(to: ListpackValue(member).write(to: gap)) } }
     discard()
-    return CollectionValue(.sortedSet, .flat, flat.block)
+    return CollectionValue(.sortedSet, layout, flat.block)
   }
 
   private mutating func finishLarge() -> CollectionValue? {

@@ -16,12 +16,12 @@ struct SortedSetEditor {
     block = entry.valueBlock
   }
 
-  /// An empty set that `first` will be the first member of.
-  init(_ table: KeyTable, _ limits: EncodingLimits, first: UnsafeRawBufferPointer) {
+  /// An empty set.
+  init(_ table: KeyTable, _ limits: EncodingLimits) {
     heap = table.heap
     hash = table.state.pointee.hash
     self.limits = limits
-    if limits.sortedSetEntries == 0 || first.count > limits.sortedSetValueBytes {
+    if limits.sortedSetEntries == 0 {
       layout = .tree
       block = LargeSortedSet.create(heap, hash).fields.root
     } else {
@@ -95,8 +95,12 @@ struct SortedSetEditor {
     let set = FlatSortedSet(block)
     guard let offset = set.find(member) else {
       guard let score = change(nil) else { return (nil, false) }
-      let isTooLong = member.count > limits.sortedSetValueBytes || !ListpackBlock(block).hasRoom(member.count &+ 64)
-      if isTooLong || set.count >= limits.sortedSetEntries {
+      if member.count > limits.sortedSetValueBytes { layout = .flatLarge }
+      let fits: Bool =
+        layout == .flat
+        ? ListpackBlock(block).hasRoom(member.count &+ 64)
+        : ListpackBlock.suitsLongElements(count: set.count + 1, bytes: set.pack.byteCount + member.count)
+      if !fits || set.count >= limits.sortedSetEntries {
         convertToLarge()
         insertLarge(LargeSortedSet(block).key(member), score)
       } else {
@@ -113,7 +117,7 @@ struct SortedSetEditor {
 
   private mutating func insertFlat(_ member: UnsafeRawBufferPointer, _ score: Double) {
     let offset = FlatSortedSet(block).place(score, member)
-    block = ScoreText.withValue(score) { ListpackBlock(block).inserting(heap, at: offset, ListpackValue(member), $0).block }
+    block = ScoreText.withValue(score, in: layout) { ListpackBlock(block).inserting(heap, at: offset, ListpackValue(member), $0).block }
   }
 
   private mutating func convertToLarge() {

@@ -6,9 +6,11 @@ package struct SortedSetView {
     case large(LargeSortedSet)
   }
   private let form: Form
+  private let layout: ValueLayout
 
   @inline(__always)
   init(_ layout: ValueLayout, _ block: Block) {
+    self.layout = layout
     form = layout == .tree ? .large(LargeSortedSet(block)) : .flat(FlatSortedSet(block))
   }
 
@@ -81,6 +83,9 @@ package struct SortedSetView {
     from cursor: UInt64, count: Int, _ body: (_ member: UnsafeRawBufferPointer, _ score: UnsafeRawBufferPointer) -> Void
   ) -> UInt64 {
     switch form {
+    case .flat where layout == .flatLarge:
+      forEach { member, score in DoubleText.withSeventeenDigits(score) { body(member, $0) } }
+      return 0
     case .flat(let set):
       var offset = Listpack.headerBytes
       while !set.isEnd(offset) {

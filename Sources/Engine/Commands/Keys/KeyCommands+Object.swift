@@ -10,7 +10,7 @@ extension KeyCommands {
     case .inlineRaw: entry.type == .string ? "raw" : "listpackex"
     case .block: entry.type == .string ? "raw" : "hashtable"
     case .flat: "listpack"
-    case .integers: "intset"
+    case .integers: entry.type == .set ? "intset" : "hashtable"
     case .flatLarge, .tree:
       switch entry.type {
       case .list: entry.listEncoding
