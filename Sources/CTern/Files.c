@@ -42,6 +42,9 @@ long tern_write(int descriptor, const void *bytes, size_t count) { return REPEAT
 long tern_read_at(int descriptor, void *bytes, size_t count, int64_t offset) {
   return REPEATED(pread(descriptor, bytes, limited(count), offset));
 }
+long tern_write_at(int descriptor, const void *bytes, size_t count, int64_t offset) {
+  return REPEATED(pwrite(descriptor, bytes, limited(count), offset));
+}
 int tern_truncate(int descriptor, int64_t bytes) { return REPEATED(ftruncate(descriptor, bytes)); }
 
 // On Linux fdatasync is sufficient for a file: it includes a changed size, and only times may be lost. On macOS fsync stops at the drive's

@@ -30,8 +30,10 @@ package enum Descriptor {
   }
 
   /// Returns the number of bytes that were written.
-  package static func write(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer) throws(SystemError) -> Int {
-    let count: Int = try checked(tern_write(descriptor, bytes.baseAddress, bytes.count))
+  package static func write(_ descriptor: Int32, _ bytes: UnsafeRawBufferPointer, at offset: Int? = nil) throws(SystemError) -> Int {
+    let count: Int = try checked(
+      offset.map { tern_write_at(descriptor, bytes.baseAddress, bytes.count, Int64($0)) }
+        ?? tern_write(descriptor, bytes.baseAddress, bytes.count))
     // This should never happen. If it did, a caller that writes in a loop would never finish.
     if count == 0, !bytes.isEmpty { throw SystemError(Errno.noSpace) }
     return count

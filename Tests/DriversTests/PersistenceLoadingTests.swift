@@ -41,7 +41,7 @@ private final class GatedDisk: FileSystem {
       self.from = from
     }
     var path: String { file.path }
-    func write(_ bytes: UnsafeRawBufferPointer) throws(FileSystemError) -> Int { try file.write(bytes) }
+    func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int { try file.write(bytes, at: offset) }
     func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(FileSystemError) -> Int {
       if offset >= from { gate.pass() }
       return try file.read(into: buffer, at: offset)

@@ -38,6 +38,7 @@ int tern_open(const char *path, int mode, uint32_t permissions);
 int tern_close(int descriptor);
 long tern_read(int descriptor, void *bytes, size_t count);
 long tern_read_at(int descriptor, void *bytes, size_t count, int64_t offset);
+long tern_write_at(int descriptor, const void *bytes, size_t count, int64_t offset);
 long tern_write(int descriptor, const void *bytes, size_t count);
 int tern_truncate(int descriptor, int64_t bytes);
 int tern_sync(int descriptor);

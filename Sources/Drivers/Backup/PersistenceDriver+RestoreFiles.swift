@@ -26,13 +26,14 @@ extension PersistenceDriver {
   private func restoreLog(_ given: AOFStore.Configuration, _ configuration: Configuration) throws(AOFError) {
     var files: AOFStore.Configuration = given
     files.sealsOutside = (try? fileSystem.status(of: given.sealPath)) == nil
-    if let damage = try LogAudit(fileSystem, files).damage, damage.kind != .malformed {
+    let audit: LogAudit = try LogAudit(fileSystem, files)
+    if let damage = audit.damage, damage.kind != .malformed {
       guard damage.kind == .shortened else {
         throw AOFError(.malformed, file: damage.file, offset: damage.offset, "\(damage.file) \(damage.reason)")
       }
       core.log(.warning, "The copy lacks its last writes: \(damage)")
     }
-    try replay(try AOFStore.reading(fileSystem, files).loadPlan(), configuration, from: fileSystem)
+    try replay(audit.trimming(try AOFStore.reading(fileSystem, files).loadPlan()), configuration, from: fileSystem)
   }
 
   private func restoreSnapshot(_ path: String, _ configuration: Configuration) throws(StartError) {

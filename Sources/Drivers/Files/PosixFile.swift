@@ -35,8 +35,9 @@ final class PosixFile: OpenFile {
     self.descriptor = PosixDescriptor(descriptor)
   }
 
-  func write(_ bytes: UnsafeRawBufferPointer) throws(FileSystemError) -> Int {
-    bytes.isEmpty ? 0 : try PosixFileSystem.check(.write, path) { () throws(SystemError) in try Descriptor.write(descriptor.value, bytes) }
+  func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int {
+    bytes.isEmpty
+      ? 0 : try PosixFileSystem.check(.write, path) { () throws(SystemError) in try Descriptor.write(descriptor.value, bytes, at: offset) }
   }
 
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(FileSystemError) -> Int {

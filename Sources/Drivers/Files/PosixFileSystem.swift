@@ -13,6 +13,7 @@ package struct PosixFileSystem: FileSystem {
       case .read: .read
       case .append: .append
       case .replace: .replace
+      case .overwrite: .readAndWrite
       }
     return PosixFile(path: path, descriptor: try Self.check(.open, path) { () throws(SystemError) in try SystemFile.open(path, opening) })
   }

@@ -13,6 +13,7 @@ extension Configuration {
       directory: dataDirectory, directoryName: appenddirname, fileName: appendfilename, temporaryTag: tag, keepsHistory: aofDisableAutoGc)
     files.hasChecksums = ternAofChecksums
     files.sealsOutside = hasFellowMembers
+    files.fillsAhead = hasFellowMembers && appendfsync == .always
     return files
   }
 

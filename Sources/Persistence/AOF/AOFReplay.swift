@@ -144,9 +144,10 @@ package struct AOFReplay: Sendable {
     let offset = current.offset
     let handle = current.handle
     let wasUntold = offset == 0
+    let countMax: Int = current.file.byteCountMax - offset
     let count = try AOFStore.fs("Unrecoverable error reading the append only file \(current.file.name)") { () throws(FileSystemError) in
       try chunk.withUnsafeMutableBufferPointer { chunk throws(FileSystemError) in
-        try handle.read(into: UnsafeMutableRawBufferPointer(chunk), at: offset)
+        min(countMax, try handle.read(into: UnsafeMutableRawBufferPointer(chunk), at: offset))
       }
     }
     if count == 0 {

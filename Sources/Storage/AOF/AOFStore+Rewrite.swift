@@ -86,6 +86,7 @@ extension AOFStore {
       if configuration.hasChecksums, let tail, tail.byteCount != sealing.synced(tail.increment).first?.byteCount ?? 0 {
         try syncUncounted()
       }
+      removeFiller()
     } else {
       try createDirectory()
       if manifest.isEmpty { try AOFStore.fs { () throws(FileSystemError) in try removeSeal() } }

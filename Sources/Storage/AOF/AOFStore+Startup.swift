@@ -109,6 +109,8 @@ package struct AOFLoadPlan: Hashable, Sendable {
     /// Only the last file may end in the middle of a command.
     package var isLast: Bool
     package var byteCount: Int
+    /// Nothing beyond it is read.
+    package var byteCountMax: Int = .max
   }
 
   package var files: [File]
@@ -241,6 +243,7 @@ extension AOFStore {
     defer { (self.tail, sealing.file) = (nil, nil) }
     if case .failed(let error) = health { throw failedBefore(error) }
     try sync()
+    removeFiller()
     try AOFStore.fs { () throws(FileSystemError) in try tail.file.close() }
   }
 

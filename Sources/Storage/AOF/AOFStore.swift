@@ -21,6 +21,8 @@ package struct AOFStore: Sendable {
     package var hasChecksums: Bool = false
     /// The seal is next to the log's directory, so that it notices when that is replaced or removed. For members of a quorum.
     package var sealsOutside: Bool = false
+    /// With checksums, blocks overwrite `LogFiller`. For members of a quorum that sync every write.
+    package var fillsAhead: Bool = false
 
     package init(
       directory: String, directoryName: String = "appendonlydir", fileName: String = "appendonly.aof", temporaryTag: String = "1",
@@ -65,6 +67,16 @@ package struct AOFStore: Sendable {
     var isListed: Bool
     /// The log's offset up to which a completed fsync has covered it.
     var syncedOffset: Int64
+    /// nil until a block is written with `fillsAhead`.
+    var filling: Filling?
+  }
+
+  struct Filling: Sendable {
+    /// The increment, opened a second time for writes at an offset.
+    let file: any OpenFile
+    /// With the filler.
+    var byteCount: Int
+    var usualBlockBytes: Int = 0
   }
 
   package private(set) var configuration: Configuration
@@ -143,7 +155,7 @@ extension AOFStore {
     do throws(FileSystemError) {
       if configuration.hasChecksums, !bytes.isEmpty {
         let block: LogBlock = LogBlock(bytes, isCounted: isCounted, after: tail.digest.sum)
-        let count: Int = try Self.write(block, bytes, to: tail.file)
+        let count: Int = try write(block, bytes, to: tail)
         self.tail?.digest.add(block, count: count)
         currentByteCount += count
       } else {
@@ -161,16 +173,42 @@ extension AOFStore {
   }
 
   /// Returns the length with the line. A short block is copied, which costs less than a second system call.
-  private static func write(_ block: LogBlock, _ bytes: UnsafeRawBufferPointer, to file: any OpenFile) throws(FileSystemError) -> Int {
+  private mutating func write(_ block: LogBlock, _ bytes: UnsafeRawBufferPointer, to tail: Tail) throws(FileSystemError) -> Int {
     let isShort: Bool = bytes.count <= 64 << 10
     var first: [UInt8] = []
     first.reserveCapacity(LogBlock.lineBytesMax + (isShort ? bytes.count : 0))
     block.write(to: &first)
     let count: Int = first.count + bytes.count
-    if isShort { first.append(contentsOf: bytes) }
-    try file.writeAll(first)
-    if !isShort { try file.writeAll(bytes) }
+    let end: Int = tail.byteCount + count
+    var filling: Filling? = tail.filling
+    if filling == nil, configuration.fillsAhead, health == .healthy, !tail.digest.hasLoose {
+      filling = Filling(file: try fileSystem.open(tail.file.path, for: .overwrite), byteCount: tail.byteCount)
+    }
+    var filler: [UInt8] = []
+    if let old: Filling = filling {
+      let usual: Int = (3 * old.usualBlockBytes + count) / 4
+      filler = LogFiller.bytes(LogFiller.range(after: end, fileByteCount: old.byteCount, usualBlockBytes: usual))
+      filling = Filling(file: old.file, byteCount: max(old.byteCount, end + filler.count), usualBlockBytes: usual)
+    }
+    let file: any OpenFile = filling?.file ?? tail.file
+    func place(_ offset: Int) -> Int? { filling == nil ? nil : offset }
+    if isShort {
+      first.append(contentsOf: bytes)
+      first.append(contentsOf: filler)
+    }
+    try file.writeAll(first, at: place(tail.byteCount))
+    if !isShort {
+      try file.writeAll(bytes, at: place(end - bytes.count))
+      try file.writeAll(filler, at: place(end))
+    }
+    self.tail?.filling = filling
     return count
+  }
+
+  /// Before an increment is closed. If this fails, the lines stay in the file, where they do no harm.
+  mutating func removeFiller() {
+    guard let tail, let filling: Filling = tail.filling else { return }
+    if filling.byteCount == tail.byteCount || (try? tail.file.truncate(to: tail.byteCount)) != nil { self.tail?.filling = nil }
   }
 
   /// Cuts off the remains of a failed write, so that the next command does not begin in the middle of another.
@@ -178,6 +216,7 @@ extension AOFStore {
     do throws(FileSystemError) {
       // After a failed write the file is cut even if nothing seems to have been written.
       try tail.file.truncate(to: tail.byteCount)
+      self.tail?.filling = nil
       if case .failed = health {} else { health = .writeFailed(error) }
     } catch let truncation {
       health = .failed(error)

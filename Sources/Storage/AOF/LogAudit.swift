@@ -38,6 +38,13 @@ package struct LogAudit: Sendable {
   package private(set) var torn: (file: String, offset: Int, isCounted: Bool)?
   var digests: [String: FileDigest] = [:]
 
+  /// Leaves out the filler of the last file, and a block that was being written over it.
+  package func trimming(_ plan: AOFLoadPlan) -> AOFLoadPlan {
+    var plan: AOFLoadPlan = plan
+    if let last: Int = plan.files.indices.last { plan.files[last].byteCountMax = digests[plan.files[last].name]?.byteCount ?? .max }
+    return plan
+  }
+
   /// - Parameter pace: see `LogFileWalk`
   package init(
     _ fileSystem: any FileSystem, _ configuration: AOFStore.Configuration, ignoresSeal: Bool = false,
@@ -73,7 +80,8 @@ package struct LogAudit: Sendable {
     guard try fileSystem.status(of: path)?.isDirectory == false else { return damage = Damage(.missing, file: file.name, "is missing") }
     let walk: LogFileWalk
     do throws(FileSystemError) {
-      walk = try LogFileWalk(try fileSystem.open(path, for: .read), isBase: file.type == .base, mark: record?.byteCount ?? 0, pace: pace)
+      walk = try LogFileWalk(
+        try fileSystem.open(path, for: .read), isBase: file.type == .base, isLast: isLast, mark: record?.byteCount ?? 0, pace: pace)
     } catch {
       // EIO
       guard error.operation == .read, error.code == 5 else { throw error }

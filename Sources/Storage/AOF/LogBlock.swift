@@ -97,11 +97,13 @@ struct FileDigest: Sendable {
   private(set) var sum: UInt32 = 0
   /// The checksum of the first block, which names a random replication id. It tells a shortened file from a foreign one.
   private(set) var head: UInt32 = 0
+  private(set) var hasLoose: Bool = false
 
   var value: UInt32 { loose.value ^ sum }
 
   mutating func add(loose bytes: UnsafeRawBufferPointer) {
     loose.update(bytes)
+    hasLoose = hasLoose || !bytes.isEmpty
     byteCount += bytes.count
   }
 

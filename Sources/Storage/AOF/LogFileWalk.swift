@@ -3,7 +3,7 @@
 package struct LogFileWalk {
   package enum End: Hashable, Sendable {
     case whole
-    /// The file ends within the block whose line begins here.
+    /// The file ends within the block whose line begins here, or `LogFiller` shows that nothing from here on is complete.
     case torn(at: Int, isCounted: Bool)
     /// The block whose line begins here does not have its checksum.
     case damaged(at: Int)
@@ -19,7 +19,9 @@ package struct LogFileWalk {
   private(set) var markedValue: UInt32?
 
   private let file: any OpenFile
-  private let byteCount: Int
+  /// Without filler, once that is found.
+  private var byteCount: Int
+  private let isLast: Bool
   private let pace: (Int) -> Bool
   private var window: [UInt8] = []
   private var windowStart: Int = 0
@@ -29,9 +31,13 @@ package struct LogFileWalk {
 
   /// - Parameters:
   ///   - isBase: the file has no blocks
+  ///   - isLast: the file may end in filler
   ///   - pace: is told the size of each read; returning false ends the walk with an error
-  package init(_ file: any OpenFile, isBase: Bool, mark: Int = 0, pace: @escaping (Int) -> Bool = { _ in true }) throws(FileSystemError) {
+  package init(_ file: any OpenFile, isBase: Bool, isLast: Bool = false, mark: Int = 0, pace: @escaping (Int) -> Bool = { _ in true })
+    throws(FileSystemError)
+  {
     self.file = file
+    self.isLast = isLast
     self.pace = pace
     byteCount = try file.byteCount()
     while digest.byteCount < byteCount, end == .whole, !isBase {
@@ -49,6 +55,7 @@ package struct LogFileWalk {
   private mutating func step() throws(FileSystemError) {
     let start: Int = digest.byteCount
     guard let line = try line(at: start), line.last == 13, let block = LogBlock(line: line.dropLast()) else {
+      if try endsAtFiller(in: start..<start + LogBlock.lineBytesMax) { return }
       guard let next = try endOfItem(at: start) else { return end = .malformed(at: start) }
       return try addLoose(upTo: min(next, byteCount))
     }
@@ -60,8 +67,29 @@ package struct LogFileWalk {
       if intactByteCount == start { intactByteCount = limit }
       return digest.add(block, count: limit - start)
     }
+    if try endsAtFiller(in: start..<limit) { return }
     if block.isCounted, try isContinued(first..<min(limit, byteCount)) { return try addLoose(upTo: first) }
     end = limit > byteCount ? .torn(at: start, isCounted: block.isCounted) : .damaged(at: start)
+  }
+
+  /// Ends the walk before a block, or the place of one, that is not completely written over the filler.
+  private mutating func endsAtFiller(in block: Range<Int>) throws(FileSystemError) -> Bool {
+    guard isLast, intactByteCount == block.lowerBound else { return false }
+    var (hasFiller, hasOther): (Bool, Bool) = (false, false)
+    var at: Int = block.lowerBound
+    while at < byteCount, hasFiller || at < block.upperBound {
+      let sector: ArraySlice<UInt8> = try bytes(at: at, count: LogFiller.sectorBytes - at % LogFiller.sectorBytes)
+      switch LogFiller.sector(sector, at: at) {
+      case .filler: hasFiller = true
+      case .continued: return false
+      case .other: hasOther = hasOther || sector != [UInt8(ascii: "#")]
+      }
+      at += sector.count
+    }
+    guard hasFiller else { return false }
+    end = .torn(at: block.lowerBound, isCounted: hasOther)
+    byteCount = block.lowerBound
+    return true
   }
 
   /// Whether a block was cut after a command, and a later start has appended to it. Each start begins with an annotation, which no block of

@@ -105,15 +105,15 @@ private final class FaultyFile<Base: FileSystem>: OpenFile {
 
   var path: String { file.path }
 
-  func write(_ bytes: UnsafeRawBufferPointer) throws(FileSystemError) -> Int {
+  func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int {
     let fault = fileSystem.fault(.write, path)
     if isFull.exchange(false, ordering: .acquiringAndReleasing) { throw FileSystemError(.write, path: path, linuxCode: 28) }
-    guard let fault else { return try file.write(bytes) }
+    guard let fault else { return try file.write(bytes, at: offset) }
     guard case .shortWrite(let limit) = fault else { throw FileSystemError(.write, path: path, linuxCode: fault.code) }
-    guard limit < bytes.count else { return try file.write(bytes) }
+    guard limit < bytes.count else { return try file.write(bytes, at: offset) }
     guard limit > 0 else { throw FileSystemError(.write, path: path, linuxCode: 28) }
     isFull.store(true, ordering: .releasing)
-    return try file.write(UnsafeRawBufferPointer(rebasing: bytes[..<limit]))
+    return try file.write(UnsafeRawBufferPointer(rebasing: bytes[..<limit]), at: offset)
   }
 
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(FileSystemError) -> Int {

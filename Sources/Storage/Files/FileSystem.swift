@@ -28,6 +28,8 @@ package enum FileAccess: Hashable, Sendable {
   case append
   /// For writing; created when missing, emptied when there.
   case replace
+  /// For writing at offsets; created when missing.
+  case overwrite
 }
 
 package struct FileStatus: Hashable, Sendable {
@@ -46,8 +48,10 @@ package struct FileStatus: Hashable, Sendable {
 /// Closed by `close`, or with its last reference.
 package protocol OpenFile: AnyObject, Sendable {
   var path: String { get }
-  /// Appends, and answers how many bytes it took: fewer than given when the disk is full in their midst. At least one, or an error.
-  func write(_ bytes: UnsafeRawBufferPointer) throws(FileSystemError) -> Int
+  /// Returns how many bytes it took: fewer than given when the disk is full in their midst. At least one, or an error.
+  ///
+  /// - Parameter offset: at most the size, for `FileAccess.overwrite`; nil for the others, which append
+  func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int
   /// Fills `buffer` from `offset` on, and answers how many bytes there were; 0 at the end.
   func read(into buffer: UnsafeMutableRawBufferPointer, at offset: Int) throws(FileSystemError) -> Int
   func byteCount() throws(FileSystemError) -> Int
@@ -81,15 +85,15 @@ extension OpenFile {
   }
 
   /// Writes all of `bytes` or throws; then any prefix of them may be in the file.
-  package func writeAll(_ bytes: UnsafeRawBufferPointer) throws(FileSystemError) {
+  package func writeAll(_ bytes: UnsafeRawBufferPointer, at offset: Int? = nil) throws(FileSystemError) {
     var written = 0
     while written < bytes.count {
-      written += try write(UnsafeRawBufferPointer(rebasing: bytes[written...]))
+      written += try write(UnsafeRawBufferPointer(rebasing: bytes[written...]), at: offset.map { $0 + written })
     }
   }
 
-  package func writeAll(_ bytes: [UInt8]) throws(FileSystemError) {
-    try bytes.withUnsafeBufferPointer { bytes throws(FileSystemError) in try writeAll(UnsafeRawBufferPointer(bytes)) }
+  package func writeAll(_ bytes: [UInt8], at offset: Int? = nil) throws(FileSystemError) {
+    try bytes.withUnsafeBufferPointer { bytes throws(FileSystemError) in try writeAll(UnsafeRawBufferPointer(bytes), at: offset) }
   }
 }
 

@@ -30,11 +30,11 @@ final class MemoryFile: LossyFile, @unchecked Sendable {
     }
   }
 
-  func write(_ bytes: UnsafeRawBufferPointer) throws(FileSystemError) -> Int {
-    guard access != .read else { throw MemoryFileSystem.error(.write, path, 9) }
+  func write(_ bytes: UnsafeRawBufferPointer, at offset: Int?) throws(FileSystemError) -> Int {
+    guard access != .read, (offset != nil) == (access == .overwrite) else { throw MemoryFileSystem.error(.write, path, 9) }
     if bytes.isEmpty { return 0 }
     return try call(.write) { node in
-      node.append(bytes)
+      node.write(bytes, at: offset ?? node.bytes.count)
       return bytes.count
     }
   }

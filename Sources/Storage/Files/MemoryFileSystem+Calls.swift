@@ -80,7 +80,7 @@ extension MemoryFileSystem {
       let node = place.directory.entries[place.name] ?? Node(isDirectory: false)
       place.directory.entries[place.name] = node
       node.truncate(to: 0)
-      Array(owner.utf8).withUnsafeBytes { node.append($0) }
+      Array(owner.utf8).withUnsafeBytes { node.write($0, at: 0) }
       return MemoryLock(key: key, epoch: disk.epoch, fileSystem: self)
     }
   }

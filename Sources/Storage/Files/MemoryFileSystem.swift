@@ -14,7 +14,7 @@ package final class MemoryFileSystem: FileSystem {
   /// A journal may write one change and not another.
   package typealias Keep = (_ path: String) -> Bool
 
-  /// Whether a block that `Tear` kept was not written although a later one was: it reads as zeros.
+  /// Whether a block that `Tear` kept was not written although a later one was: it has its old bytes, or zeros.
   package typealias Hole = (_ path: String, _ block: Range<Int>) -> Bool
 
   final class Node {
@@ -23,6 +23,8 @@ package final class MemoryFileSystem: FileSystem {
     /// append is not copied each time.
     private(set) var durableByteCount = 0
     private var diverged: [UInt8]?
+    /// The disk's bytes of the blocks of that prefix that were overwritten since, by their offsets.
+    private var overwritten: [Int: [UInt8]] = [:]
     var isDirectory: Bool
     var entries: [String: Node] = [:]
     var durableEntries: [String: Node] = [:]
@@ -30,10 +32,32 @@ package final class MemoryFileSystem: FileSystem {
 
     init(isDirectory: Bool) { self.isDirectory = isDirectory }
 
-    func append(_ slice: UnsafeRawBufferPointer) { bytes.append(contentsOf: slice) }
+    func write(_ slice: UnsafeRawBufferPointer, at offset: Int) {
+      if offset > bytes.count { truncate(to: offset) }
+      let blockBytes: Int = MemoryFileSystem.blockBytes
+      if diverged == nil, offset < durableByteCount {
+        for start in stride(from: offset / blockBytes * blockBytes, to: min(offset + slice.count, durableByteCount), by: blockBytes)
+        where overwritten[start] == nil { overwritten[start] = Array(bytes[start..<min(start + blockBytes, durableByteCount)]) }
+      }
+      bytes.replaceSubrange(offset..<min(offset + slice.count, bytes.count), with: slice)
+    }
+
+    /// The content of the disk.
+    private var durable: [UInt8] {
+      if let diverged { return diverged }
+      var durable: [UInt8] = Array(bytes[..<durableByteCount])
+      for (start, old) in overwritten { durable.replaceSubrange(start..<start + old.count, with: old) }
+      return durable
+    }
+
+    private func becomeDurable() {
+      diverged = nil
+      overwritten = [:]
+      durableByteCount = bytes.count
+    }
 
     func truncate(to byteCount: Int) {
-      if byteCount < durableByteCount, diverged == nil { diverged = Array(bytes[..<durableByteCount]) }
+      if byteCount < durableByteCount { diverged = durable }
       if byteCount < bytes.count {
         bytes.removeLast(bytes.count - max(0, byteCount))
       } else {
@@ -41,20 +65,15 @@ package final class MemoryFileSystem: FileSystem {
       }
     }
 
-    func sync() {
-      if hasLost { return }
-      diverged = nil
-      durableByteCount = bytes.count
-    }
+    func sync() { if !hasLost { becomeDurable() } }
 
     func loseUnsynced(atOnce: Bool) {
       guard atOnce else {
         hasLost = true
         return
       }
-      bytes = diverged ?? Array(bytes[..<durableByteCount])
-      diverged = nil
-      durableByteCount = bytes.count
+      bytes = durable
+      becomeDurable()
     }
 
     func powerLoss(tear: (Int) -> Int, keepsCut: Bool, hole: (Range<Int>) -> Bool) {
@@ -69,10 +88,20 @@ package final class MemoryFileSystem: FileSystem {
           if hole(start..<end) { for i in start..<end { bytes[i] = 0 } }
           start = end
         }
+        loseOverwritten(tear: tear, hole: hole)
       }
-      diverged = nil
-      durableByteCount = bytes.count
+      becomeDurable()
       hasLost = false
+    }
+
+    private func loseOverwritten(tear: (Int) -> Int, hole: (Range<Int>) -> Bool) {
+      guard !overwritten.isEmpty else { return }
+      let blockBytes: Int = MemoryFileSystem.blockBytes
+      let keptCount: Int = tear(overwritten.count * blockBytes) / blockBytes
+      for (number, (start, old)) in overwritten.sorted(by: { $0.key < $1.key }).enumerated() {
+        let block: Range<Int> = start..<min(start + blockBytes, bytes.count)
+        if number >= keptCount || hole(block) { bytes.replaceSubrange(block, with: old + repeatElement(0, count: block.count - old.count)) }
+      }
     }
 
     /// Nodes that are reached on two ways stay one.
@@ -83,6 +112,7 @@ package final class MemoryFileSystem: FileSystem {
       copy.bytes = bytes
       copy.durableByteCount = durableByteCount
       copy.diverged = diverged
+      copy.overwritten = overwritten
       copy.hasLost = hasLost
       copy.entries = entries.mapValues { $0.copy(&copies) }
       copy.durableEntries = durableEntries.mapValues { $0.copy(&copies) }

@@ -1,0 +1,60 @@
+/// Lines of `#` after the last block of an increment, which later blocks overwrite. An fsync is faster if the file's size stays, and Redis
+/// skips such lines.
+///
+/// ```
+/// sectors   │ block  block  ######\r\n │ ########\r\n ########\r\n │ ########\r\n
+/// ```
+///
+/// A disk writes each sector whole or not at all. So a block that fails its checksum is *torn*, not damaged, if one of its sectors still has
+/// filler. Filler ends in the middle of a sector, where nothing of a torn block can follow it: anything there was appended by another server.
+/// Only a file that consists of blocks gets filler.
+enum LogFiller {
+  static let sectorBytes: Int = 512
+  /// Each line ends at a multiple of this.
+  private static let lineBytes: Int = sectorBytes / 2
+  /// More at once would delay that fsync too much.
+  private static let bytesMax: Int = 64 << 10
+  /// Longer blocks would use up the filler within a few syncs.
+  private static let usualBlockBytesMax: Int = bytesMax / 8
+
+  /// The offsets to fill after a block that ends at `end`.
+  ///
+  /// - Parameter usualBlockBytes: the average of recent blocks
+  static func range(after end: Int, fileByteCount: Int, usualBlockBytes: Int) -> Range<Int> {
+    if fileByteCount - end >= sectorBytes {
+      // A line must not begin with CR or LF.
+      return end..<end + (end % lineBytes >= lineBytes - 2 ? lineBytes - end % lineBytes : 0)
+    }
+    guard fileByteCount > end || usualBlockBytes <= usualBlockBytesMax else { return end..<end }
+    return end..<(end + min(bytesMax, max(2 * sectorBytes, end))) / sectorBytes * sectorBytes + lineBytes
+  }
+
+  /// The filler for these offsets, if a block ends at the first.
+  static func bytes(_ range: Range<Int>) -> [UInt8] {
+    var bytes: [UInt8] = [UInt8](repeating: UInt8(ascii: "#"), count: range.count)
+    for end in stride(from: (range.lowerBound + 2) / lineBytes * lineBytes + lineBytes, through: range.upperBound, by: lineBytes) {
+      bytes[end - 2 - range.lowerBound] = 13
+      bytes[end - 1 - range.lowerBound] = 10
+    }
+    return bytes
+  }
+
+  enum Sector {
+    case filler
+    /// Another server has continued the file after the filler.
+    case continued
+    case other
+  }
+
+  /// - Parameter bytes: from `offset` to the end of its sector, or of the file
+  static func sector(_ bytes: ArraySlice<UInt8>, at offset: Int) -> Sector {
+    // The line of a block begins with `#`, too.
+    guard bytes.starts(with: "##".utf8) || bytes.starts(with: "#\r".utf8) else { return .other }
+    let filler: [UInt8] = Self.bytes(offset..<offset + sectorBytes - offset % sectorBytes)
+    if filler.starts(with: bytes) { return .filler }
+    let firstLine: Int = lineBytes - offset % sectorBytes
+    guard firstLine > 0, bytes.starts(with: filler.prefix(firstLine)) else { return .other }
+    // A power failure may leave a larger size without the bytes.
+    return bytes.dropFirst(firstLine).allSatisfy { $0 == 0 } ? .filler : .continued
+  }
+}
