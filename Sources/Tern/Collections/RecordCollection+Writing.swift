@@ -6,7 +6,8 @@ extension RecordCollection {
   private typealias Key = RecordSchema<Value>.Key
   private static var updateAttempts: Int { 64 }
 
-  /// Adds a record, as a transaction: it is applied once, also if the leader fails meanwhile.
+  /// Adds a record, as a transaction: it is applied once, also if the leader fails meanwhile. Concurrent inserts through one
+  /// collection share a transaction, but each has its own result.
   ///
   /// - Parameter lifetime: after which the record is removed; nil: never.
   /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are. ``TernError/Code/notEncodable`` if it
@@ -14,6 +15,8 @@ extension RecordCollection {
   ///   ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
   ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `transaction`.
   public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
+    batches.begin()
+    defer { batches.end() }
     guard try await put(record, .new, lifetime) else { throw TernError.exists(try key(of: record.id)) }
   }
 
@@ -26,9 +29,11 @@ extension RecordCollection {
     expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
   ) async throws -> Value where Value.ID: FixedWidthInteger {
     _ = try hostIfAny
+    batches.begin()
+    defer { batches.end() }
     var step: Int = 1
     while true {
-      let id: NewID = try await NewID.take(from: schema.counterKey, step: step, on: leader)
+      let id: NewID = try await batches.takeID(from: schema.counterKey, step: step, on: leader)
       let record: Value = try Self.made(by: make, id: id.number)
       if try await put(record, .new, lifetime, id) { return record }
       // Others have chosen ids themselves, perhaps millions.
@@ -203,7 +208,14 @@ extension RecordCollection {
 
   /// Writes with the unique indexes of this instance. Returns nil if the leader has no transactions.
   private func commit(_ put: PutRecord, at key: Key, _ newID: NewID? = nil) async throws -> Bool? {
-    try await leader.transactionIfOffered(using: newID) { db in
+    if put.condition == .new,
+      try await batches.commit(
+        InsertBatches.Insert(put: put, id: key.id, newID: newID), on: leader,
+        { [schema] put, id, db in if !put.uniqueIndexes.isEmpty { try schema.indexes(in: db.reader).checkUnique(put.value, id: id) } })
+    {
+      return true
+    }
+    return try await leader.transactionIfOffered(using: newID) { db in
       if !put.uniqueIndexes.isEmpty {
         guard put.isAllowed(in: db) else { return false }
         try schema.indexes(in: db.reader).checkUnique(put.value, id: key.id)

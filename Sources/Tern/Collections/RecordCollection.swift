@@ -36,6 +36,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   private let state: CollectionState = CollectionState()
   /// Updates of one record take turns in this process. Side by side, all but one would have to begin again.
   let turns: SlotTurns = SlotTurns()
+  let batches: InsertBatches = InsertBatches()
 
   package init(leader: any KeyspaceLeading, host: (any RecordHost)?) {
     (self.leader, instance, database) = (leader, host, (leader as? any NodeLeading)?.database ?? 0)

@@ -13,6 +13,7 @@ struct TransactionRun<Value> {
   private let host: any TransactionHost
   private let site: CallSite
   private let newID: NewID?
+  private let checksSlots: Bool
   private let limit: Duration
   private let end: Duration
   private var receipt: Receipt
@@ -27,10 +28,12 @@ struct TransactionRun<Value> {
   /// The present attempt writes its receipt.
   private var leavesReceipt: Bool = false
 
+  /// - Parameter checksSlots: false for a batch of calls that would be separate on a Redis Cluster
   static nonisolated(nonsending) func perform(
-    on host: any TransactionHost, at site: CallSite, using newID: NewID? = nil, _ body: (borrowing Writer) throws -> Value
+    on host: any TransactionHost, at site: CallSite, using newID: NewID? = nil, checksSlots: Bool = true,
+    _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
-    var run: TransactionRun = TransactionRun(host, site, newID)
+    var run: TransactionRun = TransactionRun(host, site, newID, checksSlots: checksSlots)
     defer {
       host.transactions.giveBack(run.receipt)
       run.turn.map(host.transactions.turns.end)
@@ -43,7 +46,8 @@ struct TransactionRun<Value> {
     return try result.get()
   }
 
-  private init(_ host: any TransactionHost, _ site: CallSite, _ newID: NewID?) {
+  private init(_ host: any TransactionHost, _ site: CallSite, _ newID: NewID?, checksSlots: Bool) {
+    self.checksSlots = checksSlots
     self.host = host
     self.newID = newID
     self.site = site
@@ -132,11 +136,12 @@ struct TransactionRun<Value> {
   private mutating func run(_ body: (borrowing Writer) throws -> Value, in engine: Engine, watch: inout KeyWatch?) throws -> Bool {
     let host: any TransactionHost = host
     do {
-      let value: Value = try host.checkingSlots(at: site) { checked in
+      func run(checking checked: KeyWatch?) throws -> Value {
         checked?.ranges = watch?.ranges
         watch = checked ?? watch
         return try body(try Writer(engine, host.database, coder: host.coder, watch: watch))
       }
+      let value: Value = checksSlots ? try host.checkingSlots(at: site) { try run(checking: $0) } : try run(checking: nil)
       if let failure: CommandError = engine.hostTransactionFailure { throw TernError(failure) }
       results[receipt.attempt] = .success(value)
       return true
