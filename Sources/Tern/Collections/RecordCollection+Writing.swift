@@ -75,19 +75,53 @@ extension RecordCollection {
     let host: any RecordHost = try host
     let turn: Int = id.hashValue
     await turns.begin(turn)
-    defer { turns.end(turn) }
-    // A follower's own copy is usually current. Without a record, or after an error, only the leader's counts.
-    if !host.leads, let old: Bytes = try? host.string(at: key.name),
-      let (record, json): (Value, Bytes) = try? schema.update(old, at: key, change), try await put(json, at: key, .equal, old: old, nil)
-    {
-      return record
+    var hasTurn: Bool = true
+    func endTurn() {
+      if hasTurn { turns.end(turn) }
+      hasTurn = false
     }
+    defer { endTurn() }
+    // On the leader, the next update sees this one before it is durable.
+    let leads: Bool = host.leads
+    if let record: Value? = try await updateFromOwnCopy(at: key, on: host, change, written: { if leads { endTurn() } }) { return record }
     for _ in 0..<Self.updateAttempts {
       guard let old: Bytes = try await stored(at: key) else { return nil }
       let (record, json): (Value, Bytes) = try schema.update(old, at: key, change)
       if try await put(json, at: key, .equal, old: old, nil) { return record }
     }
     throw TernError(.conflict, "'\(key.name)' changed during each of \(Self.updateAttempts) attempts")
+  }
+
+  /// Updates in one transaction, which runs `change` before each attempt, and not under the lock. Returns nil if nothing was applied, and the
+  /// leader must be asked for the record.
+  ///
+  /// - Parameter written: called under the lock, when an attempt has written
+  private nonisolated(nonsending) func updateFromOwnCopy(
+    at key: Key, on host: any RecordHost, _ change: (inout Value) throws -> Void, written: () -> Void
+  ) async throws -> Value?? {
+    var old: Bytes?
+    var new: Result<(record: Value, json: Bytes)?, any Error> = .success(nil)
+    for _ in 0..<Self.updateAttempts {
+      do {
+        let outcome: UpdateOutcome<Value>? = try await leader.transactionIfOffered {
+          old = try? host.string(at: key.name)
+          new = Result { try old.map { try schema.update($0, at: key, change) } }
+        } _: { db in
+          guard try schema.naming(key, { try db.get(key.name, as: Bytes.self) }) == old else { return .changedMeanwhile }
+          guard let (record, json): (Value, Bytes) = try new.get() else { return .done(nil) }
+          if !schema.uniqueIndexes.isEmpty { try schema.indexes(in: db.reader).checkUnique(json, id: key.id) }
+          _ = try db.execute(KeyspaceRequest("SET").value(key.name).value(json).word("KEEPTTL"))
+          written()
+          return .done(record)
+        }
+        guard let outcome else { return nil }
+        if case .done(let record) = outcome { return .some(record) }
+      } catch let error as TernError where error.code == .newerVersion || error.code == .notConvertible {
+        // The leader may read the other records that a unique index needs.
+        return nil
+      }
+    }
+    return nil
   }
 
   /// Removes a record, or whatever else its key holds. Returns whether there was something.
@@ -234,6 +268,12 @@ extension RecordCollection {
       return true
     }
   }
+}
+
+private enum UpdateOutcome<Value> {
+  /// nil if there is no record.
+  case done(Value?)
+  case changedMeanwhile
 }
 
 extension TernError {

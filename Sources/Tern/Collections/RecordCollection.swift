@@ -101,7 +101,16 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// The record, as fresh as asked for. A Redis Cluster is always asked.
   ///
   /// - Throws: as above; ``TernError/Code/stale``.
-  public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? { try await get([id], consistency).first ?? nil }
+  public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
+    let key: RecordSchema<Value>.Key = try schema.key(id)
+    let value: Bytes? =
+      if let host: any RecordHost = try hostIfAny {
+        try await host.read(consistency) { [schema] in try $0.strings([key], schema)[0] }
+      } else {
+        try await stored(at: key)
+      }
+    return try value.map { try schema.decode($0.array, id: key.id) }
+  }
 
   /// The records, as fresh as asked for. On a Redis Cluster they are read one after the other.
   ///

@@ -36,14 +36,20 @@ package struct Commit {
     request.add(position.offset)
     request.add(time)
     request.add(footprint.keys.count)
-    for key in footprint.keys { request = request.value(key.name).value(key.exists ? 1 : 0) }
+    for key in footprint.keys {
+      request.add(key.name)
+      request.add(key.exists ? 1 : 0)
+    }
     request.add(footprint.ranges.count)
     for range in footprint.ranges {
       request = request.value(range.prefix).value(range.schema).value(range.tree ?? -1)
       request = request.value(Bytes(range.bounds.lower)).value(Bytes(range.bounds.upper)).value(range.entries)
     }
     request.add(effects.count)
-    for effect in effects { request = request.value(effect.count).values(effect) }
+    for effect in effects {
+      request.add(effect.count)
+      for word in effect { request.add(word) }
+    }
     if let newID { request = request.value(newID.counter).value(newID.number) }
     return request
   }

@@ -17,16 +17,21 @@ extension KeyspaceLeading {
     return try await cluster.transact([], until: TaskClock.system.after(cluster.limit), body)
   }
 
-  nonisolated(nonsending) func transaction<Value>(using newID: NewID?, _ body: (borrowing Writer) throws -> Value) async throws -> Value {
-    guard let host: any TransactionHost = self as? any TransactionHost else { return try await transaction(body) }
-    return try await TransactionRun.perform(on: host, at: CallSite(#fileID, #line), using: newID, body)
+  nonisolated(nonsending) func transaction<Value>(
+    using newID: NewID?, preparing prepare: () -> Void = {}, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    guard let host: any TransactionHost = self as? any TransactionHost else {
+      prepare()
+      return try await transaction(body)
+    }
+    return try await TransactionRun.perform(on: host, at: CallSite(#fileID, #line), using: newID, preparing: prepare, body)
   }
 
   /// Returns nil, and has applied nothing, if the leader is a Redis or of an earlier release, or does not allow this member transactions.
   nonisolated(nonsending) func transactionIfOffered<Value>(
-    using newID: NewID? = nil, _ body: (borrowing Writer) throws -> Value
+    using newID: NewID? = nil, preparing prepare: () -> Void = {}, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value? {
-    do { return try await transaction(using: newID, body) } catch let error as TernError
+    do { return try await transaction(using: newID, preparing: prepare, body) } catch let error as TernError
       where error.code == .unknownCommand || error.serverCode == "NOPERM" && !error.isOutcomeUnknown
     {
       return nil

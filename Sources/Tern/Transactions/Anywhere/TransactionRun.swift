@@ -28,9 +28,12 @@ struct TransactionRun<Value> {
   /// The present attempt writes its receipt.
   private var leavesReceipt: Bool = false
 
-  /// - Parameter checksSlots: false for a batch of calls that would be separate on a Redis Cluster
+  /// - Parameters:
+  ///   - checksSlots: false for a batch of calls that would be separate on a Redis Cluster
+  ///   - prepare: runs before each attempt, without the lock
   static nonisolated(nonsending) func perform(
     on host: any TransactionHost, at site: CallSite, using newID: NewID? = nil, checksSlots: Bool = true,
+    preparing prepare: () -> Void = {},
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     var run: TransactionRun = TransactionRun(host, site, newID, checksSlots: checksSlots)
@@ -39,7 +42,7 @@ struct TransactionRun<Value> {
       run.turn.map(host.transactions.turns.end)
     }
     let result: Result<Value, any Error>
-    do { result = try await run.attempts(body) } catch {
+    do { result = try await run.attempts(prepare, body) } catch {
       guard let doubt: String = run.doubt, (error as? TernError)?.message != doubt else { throw error }
       throw TernError(.outcomeUnknown, "\(doubt), and the transaction could not find out: \(error)")
     }
@@ -62,11 +65,12 @@ struct TransactionRun<Value> {
   private var patience: Int { turn == nil ? 0 : 250 + 3 * Int(lastAttempt.wholeMilliseconds) }
 
   private nonisolated(nonsending) mutating func attempts(
-    _ body: (borrowing Writer) throws -> Value
+    _ prepare: () -> Void, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Result<Value, any Error> {
     var failures: Int = 0
     while true {
       try Task.checkCancellation()
+      prepare()
       receipt.attempt += 1
       leavesReceipt = false
       let obstacle: TernError
