@@ -1,3 +1,4 @@
+import Synchronization
 import TernDrivers
 import TernIndex
 import TernNode
@@ -78,13 +79,19 @@ import Testing
     #expect(try tickets.count() == 2)
     // The others elect a leader while the query waits for the commit.
     let start: Duration = cluster.elapsed
-    async let repair: Void = {
+    let isDelivered = Mutex(false)
+    let repair: Task<Void, any Error> = Task {
       try await waitUntil("virtual time") { cluster.elapsed > start + .seconds(10) }
       try cluster.write(durability: .quorum) { try $0.insert(Ticket(id: 3)) }
       cluster.heal()
-      cluster.advance(by: .seconds(20))
-    }()
+      // The query may have used up its own 15 seconds, and its next result also needs time to be committed.
+      try await waitUntil("the update") {
+        cluster.advance(by: .milliseconds(100))
+        return isDelivered.withLock { $0 }
+      }
+    }
     #expect(try await updates.next()?.map(\.id) == [1, 3])
-    try await repair
+    isDelivered.withLock { $0 = true }
+    try await repair.value
   }
 }
