@@ -57,21 +57,21 @@ enum JSONDate {
       return true
     }
     @inline(__always)
-    func number(digitsMax: Int = 2, in range: ClosedRange<Int>) -> Int? {
-      let start: UnsafePointer<UInt8> = next
-      var value: Int = 0
-      while next.pointee &- 0x30 < 10, next - start < digitsMax { (value, next) = (value &* 10 &+ Int(next.pointee &- 0x30), next + 1) }
-      return next > start && range.contains(value) ? value : nil
+    func number(digitsMax: Int = 2, from least: Int = 0, to most: Int) -> Int? {
+      var (value, count): (Int, Int) = (0, 0)
+      while count < digitsMax, next[count] &- 0x30 < 10 { (value, count) = (value &* 10 &+ Int(next[count] &- 0x30), count &+ 1) }
+      next += count
+      return count > 0 && value >= least && value <= most ? value : nil
     }
     let era: Int = skip("-") ? -1 : 1
-    guard let year = number(digitsMax: 6, in: 0...(era < 0 ? 4713 : 999_999)), skip("-"), let month = number(in: 1...12), skip("-"),
-      let day = number(in: 1...31), skip("T"), let hour = number(in: 0...24), skip(":"), let minute = number(in: 0...59), skip(":"),
-      let second = number(in: 0...60)
+    guard let year = number(digitsMax: 6, to: era < 0 ? 4713 : 999_999), skip("-"), let month = number(from: 1, to: 12), skip("-"),
+      let day = number(from: 1, to: 31), skip("T"), let hour = number(to: 24), skip(":"), let minute = number(to: 59), skip(":"),
+      let second = number(to: 60)
     else { return nil }
     var nanoseconds: Int = 0
     if skip(".") {
       let start: UnsafePointer<UInt8> = next
-      guard let fraction = number(digitsMax: 9, in: 0...999_999_999) else { return nil }
+      guard let fraction = number(digitsMax: 9, to: 999_999_999) else { return nil }
       nanoseconds = fraction
       for _ in (next - start)..<9 { nanoseconds &*= 10 }
       while next.pointee &- 0x30 < 10 { next += 1 }
@@ -79,9 +79,9 @@ enum JSONDate {
     var offset: Int = 0
     if !skip("Z"), !skip("z") {
       let sign: Int = skip("-") ? -1 : 1
-      guard sign < 0 || skip("+"), let hours = number(in: 0...24) else { return nil }
+      guard sign < 0 || skip("+"), let hours = number(to: 24) else { return nil }
       _ = skip(":")
-      offset = sign * (hours * 3600 + (number(in: 0...99) ?? 0) * 60)
+      offset = sign * (hours * 3600 + (number(to: 99) ?? 0) * 60)
     }
     guard skip("\"") else { return nil }
     let days: Int = dayNumber(era * year, month, day) - referenceDay

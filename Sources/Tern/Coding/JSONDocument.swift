@@ -72,7 +72,10 @@ final class JSONDocument {
     return copy.withUTF8 { wanted in
       let end: Int32 = tokens[object].next
       var key: Int = Int(tokens[object].cursor)
-      for _ in 0..<tokens[object].count {
+      var left: Int32 = tokens[object].count
+      // Here and below, `for` would take most of the time in a debug build.
+      while left > 0 {
+        left &-= 1
         let following: Int32 = tokens[key &+ 1].next
         let next: Int = following == end ? object &+ 1 : Int(following)
         if tokens[key].isComplex ? isComplexKey(key, name) : Self.isEqual(text(at: key, inset: 1), wanted) {
@@ -92,8 +95,9 @@ final class JSONDocument {
   @inline(__always)
   private static func isEqual(_ first: UnsafeBufferPointer<UInt8>, _ second: UnsafeBufferPointer<UInt8>) -> Bool {
     guard first.count == second.count else { return false }
-    for index in 0..<first.count where first[index] != second[index] { return false }
-    return true
+    var index: Int = 0
+    while index < first.count, first[index] == second[index] { index &+= 1 }
+    return index == first.count
   }
 
   /// The key of a member's value.

@@ -101,7 +101,16 @@ struct RecordField<Value>: @unchecked Sendable {
   init<Field: IndexField>(_ path: KeyPath<Value, Field>) {
     self.path = path
     isArray = Field.hasIndexElements
-    encode = { $0[keyPath: path].encodeIndexElements(to: &$1) }
+    // To follow a key path takes longer than to encode the value.
+    guard let offset: Int = MemoryLayout<Value>.offset(of: path) else {
+      encode = { $0[keyPath: path].encodeIndexElements(to: &$1) }
+      return
+    }
+    encode = { record, encoder in
+      withUnsafePointer(to: record) {
+        (UnsafeRawPointer($0) + offset).assumingMemoryBound(to: Field.self).pointee.encodeIndexElements(to: &encoder)
+      }
+    }
   }
 
   /// The name of its type, and the cases of an enum, whose places may be in the index.
