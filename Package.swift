@@ -24,6 +24,9 @@ let cold: [SwiftSetting] = settings + [.unsafeFlags(["-Onone", "-assert-config",
 /// `TERN_PLANTED_BUGS=1 swift build …` compiles in the bugs that the simulator must find. No other build contains them.
 let plants: [SwiftSetting] = Context.environment["TERN_PLANTED_BUGS"] == nil ? [] : [.define("TERN_PLANTED_BUGS")]
 
+/// For a small module whose loops would take most of the time of a program's debug build. The tests' checked build keeps its checks.
+let alwaysHot: [SwiftSetting] = hot + (plants.isEmpty ? [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug))] : [])
+
 /// The folders under Sources. RESP, Structures and Engine share one target, so that the optimizer sees the
 /// parser, the table and the commands as one module (no call on the hot path is left uninlined).
 let engineFolders = ["RESP", "Structures", "Engine"]
@@ -114,7 +117,7 @@ let package = Package(
       name: "TernEngine", dependencies: ["CTern", "TernWire", "TernLua"], path: "Sources", exclude: otherFolders + ["README.md"],
       sources: engineFolders, swiftSettings: hot),
     tern("DataTypes", ["CTern", "TernEngine"], hot),
-    tern("Index", ["CTern", "TernEngine"], hot),
+    tern("Index", ["CTern", "TernEngine"], alwaysHot),
     tern("Documents", ["CTern", "TernEngine"], hot),
     .target(name: "CTernVectors", path: "Sources/Vectors/Kernels"),
     tern("Vectors", ["CTernVectors", "TernEngine", "TernIndex"], hot, exclude: ["Kernels"]),
