@@ -170,6 +170,7 @@ let package = Package(
     .target(name: "TernMicro", dependencies: ["TernEngine", "TernPersistence"], path: "Benchmarks/Operations", swiftSettings: hot),
     program("tern-jobs", "Benchmarks/Jobs", ["Tern", "TernServices"], settings),
     program("tern-writer", "Benchmarks/Writer", ["Tern"], hot),
+    program("tern-service", "Benchmarks/Service", ["Tern", "TernDrivers", "TernWire"], hot),
     program("tern-budget", "Benchmarks/Budget", ["TernMicro", "Tern"], hot),
 
     .target(
