@@ -113,6 +113,17 @@ import Testing
     #expect(try LogAudit(disk, Self.configuration()).damage?.kind == .shortened)
   }
 
+  @Test func `a sector of filler among synced blocks is damage, not the end of the log`() throws {
+    let disk = MemoryFileSystem()
+    var log = try Log(disk)
+    for _ in 0..<20 { try log.append(bytes: 100) }
+    try log.store.sync()
+    var bytes = try disk.bytes(log.path)
+    bytes.replaceSubrange(1024..<1536, with: LogFiller.bytes(1024..<1536))
+    try disk.write(bytes, to: log.path)
+    #expect(try LogAudit(disk, Self.configuration()).damage?.kind == .changed)
+  }
+
   @Test(arguments: 204...209) func `Redis continues after the filler, and its writes stay`(bytes: Int) throws {
     let directory = try TemporaryDirectory()
     var log = try Log(PosixFileSystem(), in: directory.path)

@@ -103,6 +103,7 @@ package struct LogAudit: Sendable {
     if case .damaged(let at) = walk.end { return Damage(.changed, file: file.name, offset: at, "has a block with a wrong checksum") }
     let size: Int = walk.digest.byteCount
     if let record, size < record.byteCount {
+      if walk.hasGap { return Damage(.changed, file: file.name, offset: size, "lacks a block that was on disk, and has later ones") }
       let isPrefix: Bool = if case .malformed = walk.end { false } else { isLast && file.type != .base }
       return Damage(
         isPrefix ? .shortened : .changed, file: file.name, offset: size, "had \(record.byteCount) bytes on disk, and has \(size)")

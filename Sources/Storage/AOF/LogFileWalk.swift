@@ -14,6 +14,8 @@ package struct LogFileWalk {
   package private(set) var end: End = .whole
   /// The end of the verified blocks with which the file begins.
   package private(set) var intactByteCount: Int = 0
+  /// The walk has ended at filler, and other bytes follow that.
+  private(set) var hasGap: Bool = false
   private(set) var digest: FileDigest = FileDigest()
   /// The digest of the first `mark` bytes, if a block or a command ends there.
   private(set) var markedValue: UInt32?
@@ -75,19 +77,21 @@ package struct LogFileWalk {
   /// Ends the walk before a block, or the place of one, that is not completely written over the filler.
   private mutating func endsAtFiller(in block: Range<Int>) throws(FileSystemError) -> Bool {
     guard isLast, intactByteCount == block.lowerBound else { return false }
-    var (hasFiller, hasOther): (Bool, Bool) = (false, false)
+    var firstFiller: Int?
+    var lastOther: Int?
     var at: Int = block.lowerBound
-    while at < byteCount, hasFiller || at < block.upperBound {
+    while at < byteCount, firstFiller != nil || at < block.upperBound {
       let sector: ArraySlice<UInt8> = try bytes(at: at, count: LogFiller.sectorBytes - at % LogFiller.sectorBytes)
       switch LogFiller.sector(sector, at: at) {
-      case .filler: hasFiller = true
+      case .filler: firstFiller = firstFiller ?? at
       case .continued: return false
-      case .other: hasOther = hasOther || sector != [UInt8(ascii: "#")]
+      case .other: if sector != [UInt8(ascii: "#")] { lastOther = at }
       }
       at += sector.count
     }
-    guard hasFiller else { return false }
-    end = .torn(at: block.lowerBound, isCounted: hasOther)
+    guard let firstFiller else { return false }
+    end = .torn(at: block.lowerBound, isCounted: lastOther != nil)
+    hasGap = lastOther ?? 0 > firstFiller
     byteCount = block.lowerBound
     return true
   }
