@@ -6,14 +6,14 @@
 # Runs most scripts of this folder, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report). If one script fails,
 # the others still run. Throughput, memory, waits, durable writes and failovers are compared with all peers, and the rest with the first.
 #
-# Without --b, micromamba installs the peers and etcd from conda-forge into .build/peers. The rows of Swift need tern-writer and tern-budget
-# next to TERN_SERVER.
+# Without --b, micromamba installs the peers and etcd from conda-forge into .build/peers. The rows of Swift need tern-writer, tern-service and
+# tern-budget next to TERN_SERVER, and the service needs Valkey as the first peer.
 #
 #   (no option)      more than an hour
-#   --short          fewer rounds and smaller sizes: 40 minutes
+#   --short          fewer rounds and smaller sizes: 50 minutes
 #   --full           also 10 million keys and elements in stress.py: half an hour more
 #   --quick          only checks that everything works
-#   --again PATTERN  repeats only the parts whose headings match, in an existing report: for those that other load has disturbed
+#   --again PATTERN  runs only the parts whose headings match, and keeps the others of an existing report
 #   --documentation  also updates Benchmarks/Measurements.md and the table in README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -37,7 +37,7 @@ need_packages redis-server redis-tools python3
 if [ -z "$a" ]; then
   need_swift
   need_build_packages
-  build_programs tern-server tern-writer tern-budget
+  build_programs tern-server tern-writer tern-service tern-budget
   a=$binaries/tern-server
 fi
 # conda_package NAME SPECIFICATION: each has its own folder, so that their dependencies cannot conflict.
@@ -59,18 +59,20 @@ first=${b%%,*} programs=$(dirname "$a")
 mkdir -p "$out"
 
 compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks --awake --rounds 5) scale=() scripts=()
-large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() failover=(--durability quorum)
+large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() service=() sweep=() failover=(--durability quorum)
 if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
   compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
   light=(--tests "set get lpush hset zadd" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
   large+=(--seconds 0.3) failover+=(--rounds 3) commands=(--rounds 3) durable+=(--seconds 1.5)
+  service=(--seconds 2) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
   memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 1) replication+=(--size 256mb --rounds 1)
   stress+=(--keys 300000 --elements 300000 --expiring 100000 --idle 1)
   scale=(--only connections sizes keys replicas locks --minutes 1 --rounds 1 --seconds 0.2)
 fi
 if [ "$quick" = yes ]; then
   compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick --rounds 1) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
+  service=(--rounds 1 --seconds 0.5) sweep=(--counts 1 --sizes 65)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
   large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1) durable+=(--rounds 1 --seconds 1.5) scripts=(--rounds 1)
 fi
@@ -98,8 +100,9 @@ part() { # heading charts command…
   note "$heading: $((SECONDS - started)) s"
 }
 
-[ -n "$again" ] || printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" \
+[ -n "$again" ] && [ -e "$out/report.md" ] || printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" \
   "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" >"$out/report.md"
+[ ! -x "$programs/tern-service" ] || part "A service" "" python3 Benchmarks/service.py --service "$programs/tern-service" --valkey "$first" "${service[@]}"
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Throughput with a client that costs little" compare-light.svg \
   python3 Benchmarks/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"
@@ -107,6 +110,7 @@ part "Large values" "" python3 Benchmarks/compare.py --a "$a" --b "$b" "${large[
 part "Several event loops" "" python3 Benchmarks/loops.py --a "$a" --b "$first" "${loops[@]}"
 part "Every command" "" python3 Benchmarks/commands.py --a "$a" --b "$first" --out "$out" "${commands[@]}"
 part "Memory" memory.svg python3 Benchmarks/memory.py --a "$a" --b "$b" --out "$out" "${memory[@]}"
+part "Memory of collections" "" python3 Benchmarks/sweep.py --a "$a" --b "$b" --out "$out" "${sweep[@]}"
 part "Saving and loading (redis stands for $(basename "$first"))" "" python3 Benchmarks/persistence.py --tern "$a" --redis "$first" "${persistence[@]}"
 part "Full sync (redis stands for $(basename "$first"))" "" python3 Benchmarks/replication.py --tern "$a" --redis "$first" "${replication[@]}"
 part "Durable writes" "" python3 Benchmarks/durable.py --a "$a" --b "$b" "${durable[@]}"

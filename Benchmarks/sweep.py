@@ -81,8 +81,8 @@ def main():
             lines.append("| %d | %s |" % (count, " | ".join("%.2f" % row[-1] for row in rows[-len(arguments.sizes):])))
             print(kind, lines[-1], file=sys.stderr, flush=True)
     worst = max(rows, key=lambda row: row[-1])
-    lines += ["", "Geometric mean %.2f. %d of %d points are above 1.1; the worst is %.2f (%s, %d elements of %d bytes)."
-              % (statistics.geometric_mean(row[-1] for row in rows), sum(row[-1] > 1.1 for row in rows), len(rows), worst[-1], *worst[:3])]
+    lines += ["", "Geometric mean of %d points: %.2f. %d are above 1.1; the worst is %.2f (%s, %d elements of %d bytes)."
+              % (len(rows), statistics.geometric_mean(row[-1] for row in rows), sum(row[-1] > 1.1 for row in rows), worst[-1], *worst[:3])]
     write_report(arguments.out, "sweep", "\n".join(lines), ["type", "elements", "bytes", *names, "ratio"], rows)
 
 
