@@ -6,6 +6,9 @@
 #
 # Each has its own build, which takes several minutes. Under AddressSanitizer, Tern's own heap poisons what it frees, and the hot modules
 # are optimized: see Package.swift.
+#
+# ThreadSanitizer does not see that Swift's `Mutex` orders the threads that had to wait for it. It reports races between two closures of
+# `withLock`, so its run fails, and only its other reports count.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
