@@ -214,8 +214,9 @@ are in Redis's own compact formats, so they can differ only in the overhead of k
     "Memory of collections": lambda parts: f"""
 {whole(parts["Memory of collections"])}
 
-Up to 128 elements and 16 KB stay in one block, also if they are long. The points above 1.1 have short elements: a tiny collection takes a block
-besides its key's, and the smallest table has 2 KB.
+Up to 128 elements and 16 KB stay in one block, also if they are long. A tiny collection loses because it takes a block besides its key's, a set of 129
+because the smallest table has 2 KB, and a short stream because its last node keeps room to grow. Single points vary between runs, as resident memory
+grows in steps.
 """,
     "Saves": lambda parts: f"""
 In this table, *redis* stands for the first peer.
