@@ -124,7 +124,8 @@ import Testing
         #expect(pieces.bytes == whole, "\(entry.type)")
         // The name of a group or a consumer is not divided, and neither is the key of a collection.
         #expect(
-          pieces.largestPiece <= pieceBytes + RDBStringWriter.wholeBytesMax + (entry.type == .stream || entry.isLargePack ? 301_000 : 1000), "\(entry.type)")
+          pieces.largestPiece <= pieceBytes + RDBStringWriter.wholeBytesMax + (entry.type == .stream || entry.isLargePack ? 301_000 : 1000),
+          "\(entry.type)")
         if whole.count > 300_000 { #expect(pieces.largestPiece > 0, "\(entry.type)") }
       }
       seen += 1
