@@ -24,7 +24,10 @@ final class AggregationRun {
   let bytesMax: Int
 
   init(_ source: any RowSource, _ limit: WorkLimit, bytesMax: Int) {
-    (self.source, self.limit, self.bytesMax, total) = (source, limit, bytesMax, source.total)
+    self.source = source
+    self.limit = limit
+    self.bytesMax = bytesMax
+    total = source.total
   }
 
   @inline(never)
