@@ -133,7 +133,7 @@ let package = Package(
     tern("Replication", ["TernWire", "TernQuorum"], hot + plants),
     tern("Sentinel", ["TernWire", "TernQuorum"], cold + plants),
     tern("Settings", ["TernWire", "TernQuorum", "TernReplication"], cold),
-    tern("Sharding", ["TernEngine", "TernPersistence"], hot),
+    tern("Sharding", ["TernEngine", "TernIndex", "TernPersistence"], hot),
     tern(
       "Node",
       [
@@ -141,7 +141,7 @@ let package = Package(
         "TernMembership", "TernBackup",
       ],
       hot + plants),
-    tern("Mirror", ["TernEngine", "TernPersistence", "TernNode", "TernSharding"], hot),
+    tern("Mirror", ["TernEngine", "TernIndex", "TernPersistence", "TernNode", "TernSharding"], hot),
     tern(
       "Simulation", ["TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernNode", "TernSentinel"], hot),
     tern("Drivers", ["TernNode", "TernQuorum", "TernSentinel", "TernSharding", "TernMirror", "TernSystem", "CTern"], hot),
@@ -156,7 +156,7 @@ let package = Package(
         nio("NIOPosix"),
         nio("NIOHTTP1"),
       ], cold, exclude: ["Page"]),
-    tern("TernServices", ["Tern", "TernWire", logging, metrics, lifecycle], hot),
+    tern("TernServices", ["Tern", "TernSharding", "TernWire", logging, metrics, lifecycle], hot),
     // The same for Swift programs, also in a Hummingbird application.
     tern("TernConsole", ["TernServices", "TernWeb", "TernDrivers", "TernNode", hummingbird, lifecycle], settings),
     tern("TernJSON", ["Tern", "TernDocuments"], hot),
@@ -217,7 +217,9 @@ let package = Package(
     tests("SentinelTests", ["TernQuorum", "TernSentinel"]),
     tests("NodeTests", ["TernNode", "TestSupport"]),
     tests("DifferentialTests", ["TernNode", "TernDocuments", "TernQueryEngine", "TestSupport"]),
-    .target(name: "MirrorTrials", dependencies: ["TernMirror", "TernSimulation"], path: "Tests/Simulate/Mirror", swiftSettings: settings),
+    .target(
+      name: "MirrorTrials", dependencies: ["TernIndex", "TernMirror", "TernSimulation"], path: "Tests/Simulate/Mirror",
+      swiftSettings: settings),
     program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials", "MirrorTrials"]),
     tests("SimulationTests", ["TernSimulation", "TernNode", "SimulationTrials"]),
     tests("MirrorTests", ["TernMirror", "MirrorTrials"]),
@@ -235,7 +237,7 @@ let package = Package(
     tests("TernSearchTests", ["Tern", "TernJSON", "TernSearch", "TernTesting", "TestSupport"]),
     tests("TernTestingTests", ["Tern", "TernTesting", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     // The slots, and clusters of real redis-servers.
-    tests("RedisClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport"]),
+    tests("RedisClusterTests", ["TernSharding", "Tern", "TernServices", "TernTesting", "TestSupport", "MirrorTrials"]),
     // Compiled as a program of somebody else: it sees what is public, and may use what is deprecated.
     .testTarget(
       name: "APITests", dependencies: ["Tern", "TernJSON", "TernSearch", "TernTesting"], path: "Tests/APITests", packageAccess: false,

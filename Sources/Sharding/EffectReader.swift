@@ -50,6 +50,8 @@ package struct EffectReader {
   package private(set) var boundary: Int64
   /// Selected there.
   package private(set) var database: Int
+  /// `next` also returns `PUBLISH` and `SPUBLISH`.
+  package var includesMessages: Bool = false
 
   package init(_ table: CommandTable, from offset: Int64, database: Int) {
     self.table = table
@@ -76,7 +78,8 @@ package struct EffectReader {
       case "MULTI": isInTransaction = true
       case "EXEC": isInTransaction = false
       case "SELECT": database = words.last.flatMap { Decimal.parse($0) }.map { Int($0) } ?? database
-      case "PING", "REPLCONF", "PUBLISH", "SPUBLISH": continue
+      case "PUBLISH", "SPUBLISH": if includesMessages { return LoggedEffect(words: words, database: database) }
+      case "PING", "REPLCONF": continue
       default:
         let effect = effect(name, words)
         if !effect.changed.isEmpty || effect.isWhole || effect.changesFunctions || effect.changesDefinitions { return effect }

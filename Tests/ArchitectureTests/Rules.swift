@@ -34,13 +34,13 @@ enum ImportRules {
     "Membership": ["TernWire", "TernQuorum"],
     "Replication": ["TernWire", "TernQuorum", "Synchronization"],
     "Sentinel": ["TernWire", "TernQuorum", "Synchronization"],
-    "Sharding": ["TernEngine", "TernPersistence", "Synchronization"],
+    "Sharding": ["TernEngine", "TernIndex", "TernPersistence", "Synchronization"],
     "Settings": ["TernWire", "TernQuorum", "TernReplication"],
     "Node": [
       "TernEngine", "TernDataTypes", "TernServerCommands", "TernSettings", "TernPersistence", "TernQuorum", "TernReplication",
       "TernMembership", "TernBackup", "Synchronization",
     ],
-    "Mirror": ["TernEngine", "TernPersistence", "TernNode", "TernSharding"],
+    "Mirror": ["TernEngine", "TernIndex", "TernPersistence", "TernNode", "TernSharding"],
     "Simulation": [
       "TernEngine", "TernPersistence", "TernQuorum", "TernReplication", "TernMembership", "TernSentinel", "TernNode", "Synchronization",
     ],

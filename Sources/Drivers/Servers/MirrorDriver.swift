@@ -1,4 +1,4 @@
-internal import TernEngine
+package import TernEngine
 package import TernMirror
 internal import TernNode
 internal import TernPersistence
@@ -53,14 +53,28 @@ package final class MirrorDriver: @unchecked Sendable {
     guard !host.companions.hasStopped, let targets = try? ServerAddress.list(wanted.targets), !targets.isEmpty else {
       return
     }
-    var access: ServerAccess = ServerAccess(
-      name: MirrorMachine.clientName, user: wanted.user.map { Array($0.utf8) }, password: wanted.password)
-    access.identity = { [security = host.security] in security.migrationIdentity }
-    access.source = configuration.bindSourceAddress
+    let access: ServerAccess = Self.access(as: MirrorMachine.clientName, configuration, host)
     let reactor: Reactor = Reactor(clock: host.clock)
     let machine: MirrorMachine = MirrorMachine(
       Environment(host: host, reactor: reactor, network: SocketNetwork(reactor, targets, access)), to: targets)
     lock.withLock { running = (machine, reactor) }
+  }
+
+  private static func access(as name: String, _ configuration: Configuration, _ host: NodeHost) -> ServerAccess {
+    var access: ServerAccess = ServerAccess(
+      name: name, user: configuration.mirrorUser.map { Array($0.utf8) }, password: configuration.mirrorAuth)
+    access.identity = { [security = host.security] in security.migrationIdentity }
+    access.source = configuration.bindSourceAddress
+    return access
+  }
+
+  /// A client of the target for the embedding program, which logs in as the mirror does.
+  ///
+  /// - Parameter server: one that `MOVED` has named
+  package static func client(of host: NodeHost, knowing server: ServerAddress) -> ServerClient {
+    let (configuration, known): (Configuration, [String]) = host.withCore { ($0.configuration, $0.engine.relocation?.addresses ?? []) }
+    let seeds: [ServerAddress] = ((try? ServerAddress.list(configuration.mirrorTo)) ?? []) + known.compactMap { ServerAddress($0) }
+    return ServerClient([server] + seeds, access(as: "tern-client", configuration, host))
   }
 
   /// Blocks.

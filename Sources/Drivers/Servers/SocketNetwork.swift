@@ -1,5 +1,5 @@
-internal import TernEngine
-internal import TernSharding
+package import TernEngine
+package import TernSharding
 
 /// The network of a `ServerPool`, with the sockets and timers of an event loop.
 struct SocketNetwork: ServerNetwork {
@@ -27,3 +27,16 @@ struct SocketNetwork: ServerNetwork {
 }
 
 extension ServerLink: ServerChannel {}
+
+extension ServerClient {
+  /// A client with an event loop of its own.
+  package convenience init(_ seeds: [ServerAddress], _ access: ServerAccess) {
+    let reactor: Reactor = Reactor()
+    self.init(SocketNetwork(reactor, seeds, access), seeds) {
+      reactor.execute($0)
+    } stop: {
+      // The loop's thread cannot wait for itself.
+      BackgroundThread.run { reactor.stop() }
+    }
+  }
+}

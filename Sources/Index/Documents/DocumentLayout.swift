@@ -47,7 +47,7 @@ package struct DocumentLayout: Sendable {
   /// Longer values would be decoded for too long under the lock.
   package static let documentBytesMax: Int = 1 << 20
   /// An entry has this much of its values: see `Postings`.
-  static let entryBytesMax: Int = 1024
+  package static let entryBytesMax: Int = 1024
   /// For all entries of one document together.
   static let entriesBytesMax: Int = 16 << 10
 
@@ -62,6 +62,9 @@ package struct DocumentLayout: Sendable {
     (self.name, self.prefix, self.ids, self.fields, self.indexes) = (name, prefix, ids, fields, indexes)
     self.isEvictable = isEvictable
   }
+
+  /// The number of the tree that has an index's entries. The ids are in tree 0.
+  package static func tree(ofIndex number: Int) -> Int { IndexRoot.firstIndex + number }
 
   package var hasUniqueIndex: Bool { indexes.contains(where: \.isUnique) }
 

@@ -93,6 +93,17 @@ package struct IndexView {
     }
   }
 
+  /// The first document with these values in an index.
+  package func holder(of values: [UInt8], inIndex number: Int) -> Entry? {
+    let index: Int = DocumentLayout.tree(ofIndex: number)
+    var found: Entry?
+    tree(index).walk(ByteRange(prefix: values)) { key in
+      found = entry(of: key.id(inTree: index))
+      return found == nil
+    }
+    return found
+  }
+
   package enum Uniqueness {
     case holds
     /// A sentence about the other document.

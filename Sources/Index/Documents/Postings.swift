@@ -13,11 +13,11 @@ internal import TernEngine
 /// Values beyond `entryBytesMax` are cut there, and followed by 00 and their hash. Entries with the same beginning are then next to each
 /// other in no order, and the hash tells unique indexes whether they are equal.
 package struct Postings {
-  struct Posting {
-    let tree: Int
-    let values: RawBytes
+  package struct Posting {
+    package let tree: Int
+    package let values: RawBytes
     /// It is exempt from uniqueness.
-    let hasNull: Bool
+    package let hasNull: Bool
 
     var byteCount: Int { (values.count < 255 ? 2 : 4) + values.count }
   }
@@ -88,7 +88,7 @@ package struct Postings {
 
   /// In the order of their trees. The values are valid only during the call.
   @inline(__always)
-  func forEach(_ body: (Posting) -> Void) {
+  package func forEach(_ body: (Posting) -> Void) {
     bytes.withUnsafeBytes { bytes in
       var start: Int = Int(bytes.last ?? 0)
       while start < bytes.count - 1 {
@@ -125,6 +125,9 @@ extension Postings.Posting {
 }
 
 extension FieldValues {
+  /// The first value of a field; empty if it has none.
+  package func bytes(ofField field: Int) -> [UInt8] { values(of: field).first.map { Array(bytes[range($0)]) } ?? [] }
+
   /// The positions of a field's values.
   fileprivate func values(of field: Int) -> Range<Int> {
     func first(from field: Int) -> Int {

@@ -28,13 +28,13 @@ package struct SortField: Hashable, Sendable {
 package struct Plan: Sendable {
   /// A range of one tree.
   package struct Source: Sendable {
-    let tree: Int
-    var range: ByteRange
+    package let tree: Int
+    package var range: ByteRange
     /// The bytes that all its keys have before the fields of the query's order; nil if it has another order.
     var fixed: [UInt8]?
     package var isDescending: Bool = false
 
-    var sortKeyStart: Int? { fixed?.count }
+    package var sortKeyStart: Int? { fixed?.count }
     package var isOrdered: Bool { fixed != nil }
 
     /// The part after a sort key, or the part up to and including it. A source with another order stays as it is, and a long key leaves
@@ -68,6 +68,9 @@ package struct Plan: Sendable {
 
   /// The number of entries in the sources. O(log n) for each.
   package func entryCount(in view: IndexView) -> Int { sources.reduce(0) { $0 + view.tree($1.tree).count(in: $1.range) } }
+
+  /// For indexes that cannot be counted at hand: each filter is assumed to leave a thirtieth.
+  package var estimatedEntryCount: Int { sources.count * max(1, 1_000_000 >> (5 * min(usedFilters, 4))) }
 
   /// `(owner, opened)`, `(id)`
   package func indexNames(_ layout: DocumentLayout) -> [String] {

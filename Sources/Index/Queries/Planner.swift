@@ -95,7 +95,8 @@ package struct Planner {
   /// - Parameters:
   ///   - order: ends with the id; empty if any will do
   ///   - limit: the number of documents that are wanted
-  package func plan(_ filters: [Filter], order: [SortField], limit: Int, in view: IndexView) -> Plan {
+  ///   - view: nil if the indexes are on other servers
+  package func plan(_ filters: [Filter], order: [SortField], limit: Int, in view: IndexView?) -> Plan {
     var candidates: [Plan] = []
     for match in matches(filters) {
       // Without a filter or the order, an index is no better than the documents' tree.
@@ -105,7 +106,7 @@ package struct Planner {
       if plan.usedFilters > 0 || plan.isOrdered || match.tree == IndexRoot.documents { candidates.append(plan) }
     }
     candidates += unions(filters, order: order, limit: limit, in: view)
-    let counts: [Int] = candidates.map { $0.entryCount(in: view) }
+    let counts: [Int] = candidates.map { view.map($0.entryCount) ?? $0.estimatedEntryCount }
     let fewest: Double = Double(max(1, counts.min() ?? 1))
     func cost(_ i: Int) -> (Double, Int) {
       let (plan, count): (Plan, Double) = (candidates[i], Double(counts[i]))
@@ -119,7 +120,7 @@ package struct Planner {
   }
 
   /// For each `either` whose branches all have an index: the union of their plans.
-  private func unions(_ filters: [Filter], order: [SortField], limit: Int, in view: IndexView) -> [Plan] {
+  private func unions(_ filters: [Filter], order: [SortField], limit: Int, in view: IndexView?) -> [Plan] {
     filters.indices.compactMap { i -> Plan? in
       guard case .either(let branches) = filters[i] else { return nil }
       // The other alternatives are not multiplied out.

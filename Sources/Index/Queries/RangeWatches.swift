@@ -98,7 +98,7 @@ package final class RangeWatches {
     }
   }
 
-  func noteAll() { for watch in watches.values { watch.note(nil) } }
+  package func noteAll() { for watch in watches.values { watch.note(nil) } }
 
   private static func note(_ id: RawBytes, at key: RawBytes, below root: Node?) {
     var next: Node? = root

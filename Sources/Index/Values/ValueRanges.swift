@@ -76,6 +76,9 @@ package struct ValueRanges: Hashable, Sendable {
 
   package var isSingleValue: Bool { ranges.count == 1 && ranges[0].isPoint }
 
+  /// The values; nil if a range has more than one.
+  package var points: [[UInt8]]? { ranges.allSatisfy(\.isPoint) ? ranges.map(\.lower) : nil }
+
   /// For text: a bound has more than ASCII.
   package var mayHaveUnicode: Bool { ranges.contains { ($0.lower + $0.upper).contains { (0x80..<ByteRange.last).contains($0) } } }
 

@@ -1,4 +1,4 @@
-internal import TernEngine
+package import TernEngine
 
 /// Requests of the embedding program that outlive its transactions.
 package struct EmbeddingProgram {
@@ -10,6 +10,8 @@ package struct EmbeddingProgram {
   package var referee: AnyObject?
   /// The versions of its collections, except for those with version 1.
   package var versions: [String: Int] = [:]
+  /// Called after a mirror has sent the clients to its target.
+  package var onSwitch: (@Sendable (Engine) -> Void)?
 
   /// The program may return to a place in the log, so the log must be written even if nothing else needs it.
   var needsLog: Bool { feeds.isUsed || positions.isUsed }

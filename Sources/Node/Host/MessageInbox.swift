@@ -84,6 +84,13 @@ package final class MessageInbox: Sendable {
     }
   }
 
+  /// For a message from a Redis Cluster, which waits for no log.
+  package func deliver(_ item: Item) {
+    append(item)
+    stamp(.min)
+    _ = release(upTo: .min)
+  }
+
   /// The new entries depend on the log up to `offset`.
   func stamp(_ offset: Int64) {
     state.withLock { state in

@@ -38,6 +38,7 @@ extension NodeCore {
     }
     engine.commitHostTransaction()
     engine.relocate(to: relocation)
+    if relocation != nil { program.onSwitch?(engine) }
     engine.endPause(.handover)
     afterEvent()
   }
@@ -68,6 +69,7 @@ extension NodeCore {
     let text = relocationText
     if text == engine.relocation?.text { return }
     engine.relocate(to: text.flatMap { Relocation(text: $0) })
+    if engine.relocation != nil { program.onSwitch?(engine) }
   }
 
   /// From now on nothing is written, until `resumeWrites` or `relocate`.

@@ -1,5 +1,5 @@
+internal import Synchronization
 package import TernEngine
-package import TernSharding
 
 /// Sends commands to the servers of a cluster, or to a single server, over connections that all callers share. From any thread.
 package final class ServerClient: Sendable {
@@ -13,31 +13,61 @@ package final class ServerClient: Sendable {
     case server(ServerAddress)
   }
 
-  private let reactor: Reactor
-  private let pool: ServerPool
+  /// Runs a closure on the network's thread.
+  package typealias Executor = @Sendable (@escaping @Sendable () -> Void) -> Void
 
-  package init(_ seeds: [ServerAddress], _ access: ServerAccess) {
-    let reactor = Reactor()
-    self.reactor = reactor
-    pool = ServerPool(SocketNetwork(reactor, seeds, access), seeds)
+  private let pool: ServerPool
+  private let subscriptions: ServerSubscriptions
+  private let execute: Executor
+  private let stop: @Sendable () -> Void
+  private let listenerCount: Atomic<Int> = Atomic(0)
+
+  /// - Parameter stop: ends the network's thread. It is called there, after the client was released.
+  package init(_ network: any ServerNetwork, _ seeds: [ServerAddress], execute: @escaping Executor, stop: @escaping @Sendable () -> Void) {
+    pool = ServerPool(network, seeds)
+    subscriptions = ServerSubscriptions(pool)
+    self.execute = execute
+    self.stop = stop
   }
 
   deinit {
-    // The last reference may go on the reactor's own thread, which cannot wait for itself.
-    BackgroundThread.run { [reactor, pool] in
-      reactor.executeAndWait { pool.close("the client is closed") }
-      reactor.stop()
+    close()
+    execute(stop)
+  }
+
+  /// Requests that were sent are lost, and later ones are not sent.
+  package func close() {
+    execute { [pool, subscriptions] in
+      subscriptions.close()
+      pool.close("the client is closed")
     }
+  }
+
+  package var monotonicNanoseconds: Int64 { pool.network.monotonicNanoseconds }
+
+  package func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) {
+    execute { [pool] in pool.network.schedule(inMilliseconds: delay, body) }
+  }
+
+  /// Returns a closure that ends the subscription.
+  ///
+  /// - Parameter hear: gets the position of the topic, on the network's thread
+  package func listen(
+    to topics: [ServerSubscriptions.Topic], _ hear: @escaping @Sendable (Int, ServerSubscriptions.Event) -> Void
+  ) -> @Sendable () -> Void {
+    let id: Int = listenerCount.wrappingAdd(1, ordering: .relaxed).newValue
+    execute { [subscriptions] in for (i, topic) in topics.enumerated() { subscriptions.add(topic, id: id) { hear(i, $0) } } }
+    return { [self] in execute { [subscriptions] in for topic in topics { subscriptions.remove(topic, id: id) } } }
   }
 
   /// Asks the servers for the owners of all slots.
   package func refresh(_ completion: @escaping @Sendable (Result<SlotMap, ServerFailure>) -> Void) {
-    reactor.execute { [pool] in pool.refresh(completion) }
+    execute { [pool] in pool.refresh(completion) }
   }
 
   /// A server has said that the slot has moved.
   package func note(_ slot: Int, movedTo address: ServerAddress) {
-    reactor.execute { [pool] in
+    execute { [pool] in
       pool.note(slot, movedTo: address)
       pool.refresh { _ in }
     }
@@ -50,7 +80,7 @@ package final class ServerClient: Sendable {
     _ bytes: [UInt8], replies count: Int, to target: Target, withinMilliseconds limit: Int64,
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>, ServerAddress?) -> Void
   ) {
-    reactor.execute { [pool] in
+    execute { [pool] in
       var (address, isReplica) = (nil as ServerAddress?, false)
       let shards = pool.map?.shards ?? []
       switch target {
