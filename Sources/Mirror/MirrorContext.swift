@@ -8,8 +8,9 @@ final class MirrorContext: @unchecked Sendable {
   let limits: MirrorLimits
   let pool: ServerPool
   var status: MirrorStatus = MirrorStatus()
-  /// The number of keys that each server had evicted when a full copy began.
-  var evictions: [ServerAddress: Int] = [:]
+  private(set) var targetKeys: TargetKeys = TargetKeys()
+  /// Otherwise records are copied like any other key, and the first client moves them into their buckets.
+  var placesRecords: Bool = true
   var knownServers: KnownServers = KnownServers()
   private var notedAt: Int64 = 0
   private var loggedProblem: String?
@@ -30,6 +31,14 @@ final class MirrorContext: @unchecked Sendable {
   var primaries: [ServerAddress] { pool.map?.shards.map(\.primary) ?? [] }
 
   func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try environment.withCore(body) }
+
+  /// Looks for collections that the program has declared. Returns whether records belong elsewhere than before.
+  @discardableResult
+  func reviewCollections() -> Bool {
+    let former: String = targetKeys.signature
+    targetKeys = placesRecords ? withCore { TargetKeys($0.engine, isRedisCluster: isRedisCluster) } : TargetKeys()
+    return targetKeys.signature != former
+  }
 
   func log(_ level: LogLevel, _ text: String) { environment.log(level, "Mirror to \(status.target): \(text)") }
 

@@ -24,8 +24,8 @@ package struct MirrorLimits: Sendable {
   package var stepKeys: Int = 512
   /// Unanswered bytes for one server. More waits in the ledger, where several changes of a key become one.
   package var openBytes: Int = 4 << 20
-  /// Keys whose values are compared before a switch.
-  package var sampleKeys: Int = 1000
+  /// The slots that get a `Witness`; nil for all.
+  package var witnessedSlots: [Int]?
 
   package init() {}
 }

@@ -80,8 +80,6 @@ final class MirrorStart: @unchecked Sendable {
       target.isValkey = facts["valkey_version"] != nil
       if target.version.isEmpty || !version.compareVersion(with: target.version.versionNumbers) { target.version = version }
       target.keys += facts.keyCount
-      // Evictions from a server that has keys of an earlier mirror may have hit those.
-      if target.keys == 0 { context.evictions[server] = facts["evicted_keys"].flatMap { Int($0) } }
       let id = facts["run_id"] ?? ""
       if id == context.withCore({ $0.process.identity.runID }) { return finish(.refused("\(server) is this node itself")) }
       target.runIDs[server] = id
@@ -104,7 +102,7 @@ final class MirrorStart: @unchecked Sendable {
     ("RESTORE", ["RESTORE", String(decoding: Checkpoint.key, as: UTF8.self), "0", ""]),
     ("DUMP", ["DUMP", String(decoding: Checkpoint.key, as: UTF8.self)]),
     ("SCAN", ["SCAN", "0", "COUNT", "1"]), ("CLIENT PAUSE", ["CLIENT", "PAUSE", "0", "WRITE"]),
-    ("CLIENT TRACKING", ["CLIENT", "TRACKING", "OFF"]),
+    ("CLIENT TRACKING", ["CLIENT", "TRACKING", "OFF"]), ("EVAL", ["EVAL", "return 0", "0"]),
   ]
 
   private func probe(_ target: Target, at server: ServerAddress) {
@@ -121,6 +119,8 @@ final class MirrorStart: @unchecked Sendable {
       if let obstacle = context.returnObstacle { context.log(.warning, "\(obstacle).") }
       var target = target
       target.takesPayloads = target.knowsPayloads && !context.status.forbidden.contains("RESTORE")
+      context.placesRecords = target.knowsPayloads && !context.status.forbidden.contains("EVAL")
+      context.reviewCollections()
       probeModules(target, at: server)
     }
   }
@@ -157,7 +157,7 @@ final class MirrorStart: @unchecked Sendable {
   }
 
   private func continueOrCopy(_ target: Target, checkpointAt server: ServerAddress) {
-    if let position = target.checkpoint.flatMap(Checkpoint.position), context.knownServers.areIntact(in: target.runIDs),
+    if let position = target.checkpoint.flatMap({ Checkpoint.position($0, context) }), context.knownServers.areIntact(in: target.runIDs),
       let cursor = context.withCore({ LogCursor($0, from: position, now: context.wallMilliseconds) })
     {
       return finish(.ready(target, cursor))

@@ -6,7 +6,8 @@ import Testing
 
 @testable import MirrorTrials
 
-/// Sequences of faults that the trials find in fewer than one of a hundred seeds. Values are not compared before a switch.
+/// Sequences of faults that the trials find in fewer than one of a hundred seeds. Where they can, they look at the target before the
+/// audit of a switch repairs it.
 @Suite final class MirrorFaultTests {
   private let scene: Scene = Scene()
   private var shard: ModelShard { scene.cluster.shards[0] }
@@ -22,7 +23,7 @@ import Testing
     scene.time.run(for: 300)
     shard.crash(.restartWithoutTail)
     scene.time.run(for: 2000)
-    #expect(scene.switchOver() && scene.targetValue == "2")
+    #expect(scene.settledValue == "2" && scene.switchOver())
   }
 
   @Test func `a failover after a return loses no write that clients made there`() {
@@ -34,7 +35,7 @@ import Testing
     shard.crash(.failover)
     shard.replicaLag = 1
     scene.time.run(for: 4000)
-    #expect(scene.switchOver() && scene.targetValue == "2")
+    #expect(scene.settledValue == "2" && scene.switchOver())
   }
 
   @Test func `a switch waits for a replica that has just joined`() {
@@ -54,7 +55,7 @@ import Testing
     scene.time.run(for: 100)
     scene.restartMirror()
     scene.time.run(for: 3000)
-    #expect(scene.switchOver() && scene.targetValue == "2")
+    #expect(scene.settledValue == "2" && scene.switchOver())
   }
 
   @Test func `an abandoned return does not end the pause of a later one`() {
@@ -80,7 +81,50 @@ import Testing
     for _ in 0..<20 { scene.cluster.reshard(HashSlot.of(Scene.key)) }
     scene.time.run(for: delay + 3000)
     scene.write("INCR {3}n")
-    #expect(scene.switchOver() && scene.targetValue == "2")
+    #expect(scene.settledValue == "2" && scene.switchOver())
+  }
+
+  @Test func `an element that moves after a failed write is copied`() {
+    for command in ["RPUSH {3}l a b", "RPUSH {3}m c"] { scene.write(command) }
+    scene.time.run(for: 500)
+    // The target lacks the expiry that the second one expects, so its check fails.
+    shard.call([words("LSET {3}l 0 x")])
+    for command in ["PEXPIRE {3}l 100000", "PERSIST {3}l", "LMOVE {3}l {3}m LEFT RIGHT"] { scene.write(command) }
+    scene.time.run(for: 500)
+    #expect(shard.call([words("LINDEX {3}m 1")]).first?.text == "a")
+  }
+
+  @Test func `a switch repairs a value that differs, and removes a key that is only there`() {
+    shard.call([words("SET {3}n 7"), words("SET {3}stray 1")])
+    #expect(scene.switchOver() && scene.targetValue == "1" && !shard.has(Array("{3}stray".utf8)))
+  }
+
+  @Test(arguments: [ModelShard.Crash.restartEmpty, .restartWithoutTail])
+  func `a server that restarts without its data removes no key here, also after a client has written there`(crash: ModelShard.Crash) {
+    #expect(scene.switchOver())
+    shard.replicaLag = 10_000
+    shard.call([words("SET {3}late 5")])
+    scene.time.run(for: 500)
+    shard.crash(crash)
+    scene.time.run(for: 1000) { shard.core != nil }
+    shard.call([words("SET {3}new 6")])
+    scene.time.run(for: 2000)
+    scene.restartMirror()
+    scene.time.run(for: 500)
+    #expect(scene.returnHere(holdingMilliseconds: 0))
+    #expect(["{3}n", "{3}late", "{3}new"].map(scene.sourceValue) == ["1", "5", "6"])
+    shard.replicaLag = 1
+    #expect(scene.settledValue == "1")
+  }
+
+  @Test func `a key that was removed while no mirror ran is removed here, also after a failover`() {
+    #expect(scene.switchOver())
+    scene.restartMirror()
+    shard.call([words("DEL {3}n")])
+    shard.replicateAll()
+    shard.crash(.failover)
+    scene.time.run(for: 3000)
+    #expect(scene.returnHere() && scene.sourceValue("{3}n") == nil)
   }
 
   @Test func `a key that moves between servers does not survive FLUSHALL`() {
@@ -89,7 +133,7 @@ import Testing
     scene.time.run(for: 100)
     // It does nothing when it draws the present owner.
     for _ in 0..<20 { scene.cluster.reshard(HashSlot.of(Scene.key)) }
-    #expect(scene.switchOver() && scene.targetValue == nil)
+    #expect(scene.settledValue == nil && scene.switchOver())
   }
 }
 
@@ -120,12 +164,20 @@ private final class Scene: MirrorEnvironment, ServerNetwork, @unchecked Sendable
 
   var targetValue: String? { cluster.holder(of: Self.key).call([words("GET {3}n")]).first?.text }
 
+  /// The same after the mirror has had time.
+  var settledValue: String? {
+    time.run(for: 2000)
+    return targetValue
+  }
+
+  func sourceValue(_ key: String) -> String? { source.call([words("GET \(key)")], now: time.now).first?.text }
+
   func write(_ command: String) { source.call([words(command)], now: time.now) }
 
   func restartMirror() {
     mirror?.stop()
     var limits: MirrorLimits = MirrorLimits()
-    limits.sampleKeys = 0
+    limits.witnessedSlots = [HashSlot.of(Self.key)]
     mirror = MirrorMachine(self, to: cluster.shards.map(\.address), limits: limits)
   }
 

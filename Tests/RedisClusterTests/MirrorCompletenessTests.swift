@@ -36,20 +36,19 @@ import Testing
     }
   }
 
-  @Test func `one missing key among many that expire stops the switch, and is repaired`() async throws {
+  @Test func `one missing key among many that expire is repaired by the switch`() async throws {
     defer { node.stop() }
     let target: RedisServer = try RedisServer(port: try FreePorts.one())
     let mirror: Node.Mirror = try await mirror(to: target)
     try target.call("DEL", "other:7")
-    await #expect(throws: TernError.self) { try await mirror.switchOver() }
-    try await waitUntil("it is back") { try target.call("EXISTS", "other:7").integerValue == 1 && mirror.status.isInStep }
     #expect(try await mirror.switchOver().keys == 3000)
+    #expect(try target.call("EXISTS", "other:7").integerValue == 1)
   }
 
-  @Test func `a target that forbids RESTORE, CLUSTER and CLIENT PAUSE still takes the data`() async throws {
+  @Test func `a target that forbids RESTORE, CLUSTER, CLIENT PAUSE and CLIENT TRACKING still takes the data`() async throws {
     defer { node.stop() }
     let target: RedisServer = try RedisServer(port: try FreePorts.one())
-    try target.call("ACL", "SETUSER", "default", "-restore", "-cluster", "-client|pause")
+    try target.call("ACL", "SETUSER", "default", "-restore", "-cluster", "-client|pause", "-client|tracking")
     _ = try node.command("RPUSH", "list", "a", "b")
     let mirror: Node.Mirror = try await mirror(to: target)
     #expect(try node.command("INFO", "replication").string?.contains("tern_mirror_forbidden:RESTORE,CLIENT PAUSE") == true)

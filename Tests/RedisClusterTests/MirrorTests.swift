@@ -63,7 +63,7 @@ import Testing
 
     let report = try await mirror.switchOver(within: .seconds(Int64.max))
     #expect(report.keys == 50 * 6 + 6)
-    #expect(report.keysCompared > 200)
+    #expect(report.keysCompared == report.keys)
     do {
       try node.set("a", "2")
       Issue.record("a write stays here")
@@ -159,8 +159,8 @@ import Testing
     #expect(try mirror.status.canReturn)
     target.stop()
     let successor = try RedisServer(port: port)
+    try successor.call("SET", "new", "2")
     try await waitUntil("the loss is seen") { try mirror.status.problem == "127.0.0.1:\(port) came back without its keys; they stay here" }
-    await #expect(throws: TernError.self) { try await mirror.returnHere(within: .milliseconds(100)) }
     try await mirror.returnWithoutTarget()
     #expect(try node.get("k", as: String.self) == "1")
     #expect(node.mirror == nil)

@@ -5,18 +5,24 @@ internal import TernSharding
 /// The mirror's own key in the target, which tells a later mirror where to continue. Its value is one of
 ///
 ///     0                           the keys are those of a mirror, which cannot be continued
-///     1 REPLID OFFSET DATABASE    the target has everything up to this position of the log
+///     1 REPLID OFFSET DATABASE    the target has everything up to this position of the log; `TargetKeys.signature` may follow
 ///     2 REPLID OFFSET             clients were sent here (`NodeCore.switchMark`)
 final class Checkpoint: @unchecked Sendable {
   static let key: [UInt8] = Array("__tern:mirror".utf8)
   static let slot: Int = HashSlot.of(key)
   static let none: String = "0"
 
-  static func text(_ position: LogPosition) -> String { "1 \(position.replid) \(position.offset) \(position.database)" }
+  static func text(_ position: LogPosition, _ context: MirrorContext) -> String {
+    let signature: String = context.targetKeys.signature
+    return "1 \(position.replid) \(position.offset) \(position.database)" + (signature.isEmpty ? "" : " \(signature)")
+  }
 
-  static func position(_ text: String) -> LogPosition? {
+  /// nil also if the records were stored for other declarations.
+  static func position(_ text: String, _ context: MirrorContext) -> LogPosition? {
     let parts: [Substring] = text.split(separator: " ")
-    guard parts.count == 4, parts[0] == "1", let offset = Int64(parts[2]), let database = Int(parts[3]), database >= 0 else { return nil }
+    guard parts.count >= 4, parts[0] == "1", let offset = Int64(parts[2]), let database = Int(parts[3]), database >= 0,
+      parts.dropFirst(4).joined() == context.targetKeys.signature
+    else { return nil }
     return LogPosition(replid: String(parts[1]), offset: offset, database: database)
   }
 
@@ -39,20 +45,15 @@ final class Checkpoint: @unchecked Sendable {
   func invalidate() { (stored, isOutdated) = (nil, true) }
 
   /// Once a second, stores the position up to which no write is pending.
-  func tick(_ now: Int64, _ log: borrowing LogCursor) {
-    guard now >= nextWrite else { return }
-    nextWrite = now + 1_000_000_000
+  func tick(_ context: MirrorContext, _ log: borrowing LogCursor) {
+    guard context.now >= nextWrite else { return }
+    nextWrite = context.now + 1_000_000_000
     if isOutdated { return write(Self.none) { [self] in if $0 { isOutdated = false } } }
     guard log.reader.bufferedByteCount == 0 else { return }
     ledger.close(at: .init(offset: log.reader.boundary, database: log.reader.database))
     guard let place = ledger.settledPlace() else { return }
-    let text: String = Self.text(LogPosition(replid: log.replid, offset: place.offset, database: place.database))
+    let text: String = Self.text(LogPosition(replid: log.replid, offset: place.offset, database: place.database), context)
     if text != stored { write(text) { [self] in if $0 { stored = text } } }
-  }
-
-  /// A comparison counts this key. If `FLUSHALL` has removed it, one key too many in the target would go unnoticed.
-  func ensureStored(_ completion: @escaping @Sendable (_ isStored: Bool) -> Void) {
-    if stored == nil || isOutdated { write(Self.none, completion) } else { completion(true) }
   }
 
   func write(_ text: String, _ completion: @escaping @Sendable (_ isStored: Bool) -> Void) {

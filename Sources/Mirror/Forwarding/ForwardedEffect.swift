@@ -14,12 +14,17 @@ struct ForwardedEffect: Sendable {
     case found
     /// No -2 among the results: all fields were there.
     case fieldsFound
+    /// As `found`, for an element that moves to another key. It is another one if an earlier write to its list has failed.
+    case moved
+    /// `BucketScript` has completed.
+    case done
 
     /// False: the target's value is uncertain, and must be copied.
     func passes(_ reply: RESPValue) -> Bool {
       switch self {
       case .none: true
-      case .found: reply != .null && reply.integerValue != 0
+      case .done: reply.elements?.first?.text == "done"
+      case .found, .moved: reply != .null && reply.integerValue != 0
       case .fieldsFound: reply.elements?.contains { $0.integerValue == -2 } == false
       }
     }
@@ -42,7 +47,7 @@ struct ForwardedEffect: Sendable {
     case "HPEXPIREAT", "HPERSIST": check = .fieldsFound
     case "LMOVE", "RPOPLPUSH", "SMOVE":
       if effect.keys.contains(where: mayExpire) { return nil }
-      check = .found
+      check = .moved
     case "DEL", "UNLINK", "MSET": break
     default: if Set(effect.keys).count > 1 { return nil }
     }

@@ -37,6 +37,8 @@ final class Forwarder: @unchecked Sendable {
   private let report: (_ refusal: String?) -> Void
   /// Nil after `close`.
   private(set) var log: LogCursor?
+  /// From the first attempt at a switch on.
+  private(set) var audit: Audit?
   private var isPumpScheduled: Bool = false
   /// Everything in the log was read.
   private var isAtEnd: Bool = false
@@ -49,7 +51,25 @@ final class Forwarder: @unchecked Sendable {
     sweep = Sweep(context, ledger, servers)
     checkpoint = Checkpoint(ledger, servers, stored: target.checkpoint)
     servers.onProgress = { [weak self] in self?.schedulePump() }
+    ledger.isOfNode = { key in
+      switch context.targetKeys.role(of: key) {
+      case .plain, .source: true
+      case .record(let record): !record.placement.isSpread
+      case .claim, .index, .note, .ignored: false
+      }
+    }
   }
+
+  /// Begins an audit, or keeps the present one for another minute.
+  func continueAudit() -> Audit {
+    let audit: Audit = audit ?? Audit(context, ledger) { [weak self] in self?.schedulePump() }
+    self.audit = audit
+    audit.keptUntil = context.now + 60_000_000_000
+    return audit
+  }
+
+  /// The audit's path outlives this forwarder.
+  func releaseAudit() { audit.take()?.path.endAudit() }
 
   /// Continues where an earlier mirror was, of this process or of another member that has led.
   func resume(_ cursor: LogCursor) {
@@ -97,15 +117,19 @@ final class Forwarder: @unchecked Sendable {
   /// Releases the feed and the snapshots.
   private func endReading() {
     sender.cancel()
+    audit.take()?.path.close()
     if let feed = log.take()?.feed { context.withCore { $0.closeFeed(feed) } }
   }
 
   func tick(isSwitching: Bool) {
     guard log != nil else { return }
+    if context.reviewCollections() { servers.dataLoss = "the declarations of the collections have changed" }
     if context.status.phase != .switching, let reason = servers.dataLoss.take() { copyAgain(reason) }
     servers.tick(isUrgent: isSwitching)
     // A switch leaves its own mark there.
-    if !isSwitching, let log { checkpoint.tick(context.now, log) }
+    if !isSwitching, let log { checkpoint.tick(context, log) }
+    if !isSwitching, let audit, context.now >= audit.keptUntil { self.audit.take()?.path.close() }
+    audit?.path.tick()
     if !ledger.isCopying { sweep.startIfPending() }
     schedulePump()
     if servers.areConnected, ledger.refusedCount == 0 { context.forgetOldProblem() }
@@ -198,7 +222,10 @@ final class Forwarder: @unchecked Sendable {
     if effect.changed.contains(where: { $0.database != 0 }), context.isRedisCluster {
       return report("database \(effect.database) was written to, and a cluster has only database 0")
     }
-    let pipeline: Pipeline? = servers.readyPipeline(for: first.slot)
+    for key in effect.changed { audit?.noteChange(of: key) }
+    // Records are always copied, as their index entries need the whole value.
+    let arePlain: Bool = effect.keys.allSatisfy { if case .plain = context.targetKeys.role(of: $0) { true } else { false } }
+    let pipeline: Pipeline? = arePlain ? servers.readyPipeline(for: first.slot) : nil
     let forwarded: ForwardedEffect? = ForwardedEffect(effect) { key in context.withCore { key.entry(in: $0)?.expiry != nil } }
     guard ledger.takesEffect(effect, isReady: pipeline != nil && forwarded != nil), let pipeline, let forwarded else { return }
     var commands: KeyCopier.Commands = KeyCopier.Commands()

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernIndex
 internal import TernNode
 internal import TernSharding
 
@@ -34,6 +35,9 @@ final class KeySender {
     let items: [(key: MirrorKey, entry: Entry?)]
   }
 
+  /// The records of a snapshot wait in the ledger under the target's names.
+  private static let waitingMax: Int = 20_000
+
   private let context: MirrorContext
   private let ledger: MirrorLedger
   private let servers: TargetServers
@@ -55,18 +59,47 @@ final class KeySender {
     for case let snapshot? in [walk.take()?.snapshot, copies.take()?.snapshot] { context.withCore { $0.engine.release(snapshot) } }
   }
 
-  private func send(_ key: MirrorKey, _ entry: Entry?, _ generation: Int) {
-    guard let (pipeline, isAsking) = servers.route(key) else { return ledger.fail([key], generation) }
-    var commands: KeyCopier.Commands = KeyCopier.Commands(isAsking: isAsking)
-    if let entry {
-      do throws(Malformed) { try copier.copy(key.name, entry, into: &commands) } catch {
-        context.note("\(key) cannot be copied: \(error)")
-        return ledger.refuse(key, generation)
-      }
-    } else {
-      commands.add([Array("DEL".utf8), key.name])
+  /// - Parameter entry: that of `TargetKeys.entry`
+  private func send(_ key: MirrorKey, _ entry: Entry?, _ generation: Int, isOfSnapshot: Bool = false) {
+    let role: TargetKeys.Role = context.role(of: key)
+    guard let wanted: TargetKeys.Wanted = context.targetKeys.wanted(at: key, role, entry) else { return ledger.settle(generation) }
+    if case .source(let placement) = role {
+      for derived in TargetKeys.derived(from: key, entry, placement) { ledger.doubt(derived, generation) }
+      if isOfSnapshot, !wanted.exists { return ledger.settle(generation) }
     }
-    pipeline.add(commands, PendingWrite(keys: [key], generation: generation, isCopy: true), database: key.database)
+    guard !isOfSnapshot || servers.readyPipeline(for: key.slot) != nil, let (pipeline, isAsking) = servers.route(key) else {
+      return ledger.fail([key], generation)
+    }
+    var commands: KeyCopier.Commands = KeyCopier.Commands(isAsking: isAsking)
+    var write: PendingWrite = PendingWrite(keys: [key], generation: generation, isCopy: true)
+    func run(_ change: RecordWrite) {
+      if !pipeline.hasScript { pipeline.ask(BucketScript.loading) { _ in } }
+      pipeline.hasScript = true
+      commands.add(SlotCommit(records: [change]).call.words())
+    }
+    do throws(Malformed) {
+      switch wanted {
+      case .value(let entry?):
+        // A record was replaced by something else.
+        if case .record(let record) = role { run(RecordWrite(record, .delete)) }
+        try copier.copy(key.name, entry, into: &commands)
+      case .value(nil): commands.add([Array("DEL".utf8), key.name])
+      case .text(let text):
+        if case .claim(_, nil, _) = role { write.tellsKeys = true }
+        let name: String = write.tellsKeys ? (text == nil ? "GETDEL" : "GETSET") : text == nil ? "DEL" : "SET"
+        commands.add([Array(name.utf8), key.name] + (text.map { [$0] } ?? []))
+      case .record(let record, let entry):
+        if let error = record.error, record.placement.isPartitioned { throw Malformed("it \(error.reason), so its partition is unknown") }
+        let value: [UInt8] = entry?.withStringBytes { Array($0) } ?? []
+        run(RecordWrite(record, entry == nil ? .delete : .copy, value, expiry: entry?.expiry.map { .at($0) } ?? .never))
+        write.check = .done
+        write.tellsKeys = true
+      }
+    } catch {
+      context.note("\(key) cannot be copied: \(error)")
+      return ledger.refuse(key, generation)
+    }
+    pipeline.add(commands, write, database: key.database)
   }
 
   // MARK: uncertain keys
@@ -77,10 +110,14 @@ final class KeySender {
   /// Looks up keys whose state in the target is uncertain.
   func takeCopies() {
     guard copies == nil, ledger.uncertainCount > 0 else { return }
+    let targetKeys: TargetKeys = context.targetKeys
+    guard targetKeys.placements.isEmpty || context.withCore(targetKeys.areIndexesBuilt) else { return }
     let keys: [MirrorKey] = ledger.take(atMost: context.limits.stepKeys / 2) { servers.readyPipeline(for: $0) != nil }
     guard !keys.isEmpty else { return }
+    let roles: [TargetKeys.Role] = keys.map { targetKeys.role(of: $0) }
     copies = context.withCore { core in
-      Copies(snapshot: core.engine.takeSnapshot(), end: core.engine.log.endOffset, items: keys.map { ($0, $0.entry(in: core)) })
+      let items: [(key: MirrorKey, entry: Entry?)] = zip(keys, roles).map { ($0, targetKeys.entry(for: $0, $1, in: core)) }
+      return Copies(snapshot: core.engine.takeSnapshot(), end: core.engine.log.endOffset, items: items)
     }
   }
 
@@ -103,6 +140,7 @@ final class KeySender {
   func sendSnapshotPart() -> Bool {
     // While a server is missing, its keys would fill the memory.
     guard let snapshot = walk?.snapshot, servers.areReady || snapshot.keyCount == 0 else { return false }
+    guard context.targetKeys.placements.isEmpty || ledger.uncertainCount < Self.waitingMax else { return false }
     for _ in 0..<context.limits.stepKeys {
       guard let (entry, database) = walk?.next() else {
         walk = nil
@@ -114,8 +152,7 @@ final class KeySender {
       }
       context.status.keysCopied += 1
       let key: MirrorKey = MirrorKey(Array(entry.keyBytes), database: database)
-      guard key.name != NodeCore.relocationKey, ledger.takesItem(key) else { continue }
-      if servers.readyPipeline(for: key.slot) == nil { ledger.fail([key], ledger.generation) } else { send(key, entry, ledger.generation) }
+      if ledger.isOfNode(key), ledger.takesItem(key) { send(key, entry, ledger.generation, isOfSnapshot: true) }
     }
     return true
   }

@@ -44,6 +44,8 @@ final class MirrorLedger {
   var isCertain = true
   /// The target is so slow that effects are not forwarded one by one: several changes of a key become one copy.
   var isLate = false
+  /// Whether a snapshot can have a key with this name.
+  var isOfNode: (MirrorKey) -> Bool = { _ in true }
 
   var uncertainCount: Int { uncertain.count }
   var takenCount: Int { taken.count }
@@ -77,7 +79,7 @@ final class MirrorLedger {
   /// The state of this key over there is uncertain.
   func doubt(_ key: MirrorKey, _ generation: Int? = nil) {
     let generation = max(generation ?? self.generation, firstGeneration)
-    changedSince?.insert(key)
+    outdate(key)
     let slot = key.slot
     if let known = uncertain[key] {
       guard generation < known else { return }
@@ -88,6 +90,8 @@ final class MirrorLedger {
     }
     uncertain[key] = open(in: generation)
   }
+
+  private func outdate(_ key: MirrorKey) { if isCopying, isOfNode(key) { changedSince?.insert(key) } }
 
   /// The target does not take the key. It is tried again after `retryRefused`.
   func refuse(_ key: MirrorKey, _ generation: Int) {
@@ -176,7 +180,7 @@ final class MirrorLedger {
     while keys.count < limit, let key = queues[slot].popFirst(), let generation = uncertain.removeValue(forKey: key) {
       keys.append(key)
       // The key may have been uncertain since before the snapshot, whose older value must not overwrite this copy.
-      changedSince?.insert(key)
+      outdate(key)
       if let former = taken.updateValue(generation, forKey: key) { settle(former) }
     }
     guard queues[slot].isEmpty else { return }

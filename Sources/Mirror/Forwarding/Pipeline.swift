@@ -9,6 +9,10 @@ struct PendingWrite: Sendable {
   /// It sets whole values.
   var isCopy: Bool
   var check: ForwardedEffect.Check = .none
+  /// The reply may name further keys: see `TargetKeys.outdated`.
+  var tellsKeys: Bool = false
+  /// The number of its pipeline's writes that had failed when it was added.
+  fileprivate(set) var failureCount: Int = 0
 }
 
 /// The commands for one server, in order.
@@ -18,6 +22,8 @@ struct PendingWrite: Sendable {
 final class Pipeline: @unchecked Sendable {
   enum Event {
     case settled(PendingWrite)
+    /// For a write that `tellsKeys`, before it is settled.
+    case answered(PendingWrite, RESPValue)
     /// The server has answered with an error.
     case refused(PendingWrite, String)
     case failed(PendingWrite)
@@ -60,6 +66,9 @@ final class Pipeline: @unchecked Sendable {
   private var batch: Batch = Batch()
   private var unconfirmed: Unconfirmed = Unconfirmed()
   private var database: Int = 0
+  private var failureCount: Int = 0
+  /// `BucketScript` was sent over this connection.
+  var hasScript: Bool = false
 
   init(_ connection: any ServerChannel, _ context: MirrorContext, _ report: @escaping (Pipeline, Event) -> Void) {
     self.connection = connection
@@ -81,6 +90,8 @@ final class Pipeline: @unchecked Sendable {
     if commands.bytes.count >= Self.batchBytes { flush() }
     select(database)
     if batch.bytes.isEmpty { batch.bytes = commands.bytes } else { batch.bytes += commands.bytes }
+    var write: PendingWrite = write
+    write.failureCount = failureCount
     batch.writes.append((write, batch.replyCount..<batch.replyCount + commands.count))
     batch.replyCount += commands.count
     context.status.commandsSent += commands.count
@@ -108,8 +119,14 @@ final class Pipeline: @unchecked Sendable {
   }
 
   private func take(_ replies: ArraySlice<RESPValue>?, for write: PendingWrite) {
-    if let error = replies?.first(where: \.isError) { return report(self, .refused(write, error.text ?? "")) }
-    guard let reply = replies?.first, write.check.passes(reply) else { return report(self, .failed(write)) }
+    // ASKING may come first.
+    guard replies?.contains(where: \.isError) == false, let reply = replies?.last, write.check.passes(reply),
+      write.check != .moved || write.failureCount == failureCount
+    else {
+      failureCount += 1
+      return report(self, replies?.first(where: \.isError).map { .refused(write, $0.text ?? "") } ?? .failed(write))
+    }
+    if write.tellsKeys { report(self, .answered(write, reply)) }
     if replicas > 0 { unconfirmed.writes.append(write) } else { report(self, .settled(write)) }
   }
 

@@ -50,8 +50,8 @@ final class Sweep: @unchecked Sendable {
     pipeline.ask(["SCAN", cursor, "COUNT", "1000"].map { Array($0.utf8) }, in: database) { [self] reply in
       guard let parts = reply?.elements, parts.count == 2, let next = parts[0].text else { return endScan(hasFailed: true) }
       let keys: [MirrorKey] = (parts[1].elements ?? []).compactMap(\.bytes).map { MirrorKey($0, database: database) }
-      let gone: [MirrorKey] = context.withCore { core in keys.filter { $0.entry(in: core) == nil } }
-      for key in gone where key != MirrorKey(Checkpoint.key) { ledger.doubt(key) }
+      let isSwept: Bool = context.withWanted(keys) { i, _, _, wanted in if wanted?.exists == false { ledger.doubt(keys[i]) } }
+      guard isSwept else { return endScan(hasFailed: true) }
       scan(pipeline, next == "0" ? databases.dropFirst() : databases, cursor: next)
     }
   }

@@ -130,6 +130,8 @@ final class TargetServers: @unchecked Sendable {
       } else {
         context.knownServers.unreplicated.remove(pipeline.address)
       }
+    case .answered(let write, let reply):
+      for key in write.keys.flatMap({ context.targetKeys.outdated(after: reply, to: $0) }) { ledger.doubt(key, write.generation) }
     case .failed(let write): ledger.fail(write.keys, write.generation)
     case .refused(let write, let error): handle(error, of: write, from: pipeline)
     case .unconfirmed: refreshSoon()
@@ -157,6 +159,7 @@ final class TargetServers: @unchecked Sendable {
       context.note("\(pipeline.address): \(reason)")
       backOff(milliseconds: 200)
       refreshSoon()
+    case nil where error.hasPrefix("NOSCRIPT"): pipeline.hasScript = false
     case nil where error.hasPrefix("OOM"):
       context.note("\(pipeline.address) is out of memory")
       backOff(milliseconds: 1000)

@@ -7,6 +7,9 @@ struct KeyQueue {
 
   var count: Int { order.count }
   var isEmpty: Bool { order.isEmpty }
+  var keys: Set<MirrorKey> { members }
+
+  func contains(_ key: MirrorKey) -> Bool { members.contains(key) }
 
   mutating func insert(_ key: MirrorKey) { if members.insert(key).inserted { order.append(key) } }
 

@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernNode
 internal import TernSharding
 
-/// The way back of the clients: writes pause on the target, the rest comes here, both sides are compared, and clients are served here.
+/// The way back of the clients: writes pause on the target, the rest comes here, and clients are served here.
 final class ReturnAttempt: @unchecked Sendable {
   private enum Stage {
     /// Writes continue there until little is left to read.
@@ -52,9 +52,9 @@ final class ReturnAttempt: @unchecked Sendable {
       pausedAt = now
       fenceAndPause()
     case .draining:
-      guard path.changed.isEmpty, path.reading.open == 0 else { return }
+      guard path.changed.isEmpty, path.reading.open == 0, path.isComplete else { return }
       stage = .finishing
-      compare()
+      takeFunctions()
     case .pausing, .finishing: break
     }
   }
@@ -97,7 +97,7 @@ final class ReturnAttempt: @unchecked Sendable {
     guard let place, let server = context.pool.map?.primary(of: Checkpoint.slot), let watch = path.watches[server] else {
       return abandon("the target is gone")
     }
-    let text = Checkpoint.text(place)
+    let text = Checkpoint.text(place, context)
     let select = context.isRedisCluster ? [] : [["SELECT", "0"]]
     let store = [["CLIENT", "UNPAUSE"], ["SET", String(decoding: Checkpoint.key, as: UTF8.self), text], Self.pause]
     watch.ask(select + store) { [self] in
@@ -117,7 +117,7 @@ final class ReturnAttempt: @unchecked Sendable {
           return abandon("slots are being moved there; try again when that is over")
         }
       } else if let watch = path.allWatches.first {
-        path.note(watch, .success(answers.first ?? []))
+        path.note(watch, InfoText(answers.first?.first ?? .null))
       }
       let paused: [ServerAddress] = path.allWatches.map(\.address)
       // Slots may have moved since the last look, also to a server that is not paused.
@@ -128,25 +128,6 @@ final class ReturnAttempt: @unchecked Sendable {
         stage = .draining
         path.advance()
       }
-    }
-  }
-
-  private func compare() {
-    guard path.allWatches.allSatisfy({ $0.search == nil }) else { return stage = .draining }
-    askAll([["INFO", "keyspace"]]) { [self] answers in
-      // Without the mirror's mark, there as here.
-      let there = answers.reduce(0) { $0 + InfoText($1.first ?? .null).keyCount } - 1
-      let (here, expiring) = context.withCore { core in
-        (0..<core.engine.databaseCount).reduce((-1, 0)) {
-          ($0.0 + core.engine.database($1).count, $0.1 + core.engine.database($1).expiryCount)
-        }
-      }
-      // Either side may have keys whose time is over.
-      guard abs(there - here) <= expiring else {
-        path.searchEverything()
-        return abandon("there are \(here) keys here and \(there) there")
-      }
-      takeFunctions()
     }
   }
 
@@ -223,6 +204,10 @@ final class ReturnAttempt: @unchecked Sendable {
     let pause = (context.now - (pausedAt ?? context.now)) / 1_000_000
     // The mirror continues from the checkpoint only if these servers keep what the clients have written.
     context.knownServers = KnownServers(runIDs: path.watches.compactMapValues(\.runID), unreplicated: Set(path.watches.keys))
+    context.knownServers.lackKeys = path.adoption.lossy != nil
+    if let server: ServerAddress = path.adoption.lossy {
+      context.log(.warning, "\(server) had lost keys, which were kept here. Some of them may have been removed by clients.")
+    }
     // These connections outlive the path.
     for server in context.primaries { unpause(context.pool.link(to: server), holdingMilliseconds: holdMilliseconds) }
     context.environment.log(.notice, "Clients are served here again. Writes to \(context.status.target) were paused for \(pause) ms.")

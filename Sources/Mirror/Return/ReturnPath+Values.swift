@@ -8,8 +8,12 @@ struct ReturnReading {
   var keysMax = 64
   /// Requests without an answer.
   var open = 0
+  /// The keys of the present round.
+  var keys: [MirrorKey] = []
   var bytes = 0
   var hasFailed = false
+  /// Some keys differ, or their slot is moving. That takes a moment to pass.
+  var differs: Bool = false
   var began: Int64 = 0
   /// The next round begins then, so that the target has time for its clients.
   var next: Int64 = 0
@@ -23,6 +27,16 @@ extension ReturnPath {
   private struct Destination: Equatable {
     let address: ServerAddress
     let isAsking: Bool
+  }
+
+  /// The positions of a key's replies.
+  private struct Question {
+    let key: MirrorKey
+    let isReported: Bool
+    var script: Int?
+    var expiry: Int?
+    var payload: Int?
+    var witness: Int?
   }
 
   private static let roundKeysMax = 1000
@@ -51,7 +65,9 @@ extension ReturnPath {
     guard count > 0 else { return }
     reading.open = groups.count
     reading.bytes = 0
+    reading.keys = groups.flatMap(\.keys)
     reading.hasFailed = false
+    reading.differs = false
     reading.began = now
     for (destination, keys) in groups { request(keys, from: destination) }
   }
@@ -64,26 +80,35 @@ extension ReturnPath {
   }
 
   private func request(_ keys: [MirrorKey], from destination: Destination) {
-    let isRedisCluster = context.isRedisCluster
-    let expiryCommand = Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8)
+    let watch: TargetWatch? = watches[destination.address]
     var commands = KeyCopier.Commands(isAsking: destination.isAsking)
-    var places: [(key: MirrorKey, expiry: Int, payload: Int)] = []
-    var selected = -1
-    for key in isRedisCluster ? keys : keys.sorted() {
-      if !isRedisCluster, key.database != selected {
-        selected = key.database
-        commands.add([Array("SELECT".utf8), Array("\(selected)".utf8)])
-      }
-      commands.add([expiryCommand, key.name])
-      let expiry = commands.count - 1
-      commands.add([Array("DUMP".utf8), key.name])
-      places.append((key, expiry, commands.count - 1))
+    var selected: Int = context.isRedisCluster ? 0 : -1
+    func add(_ words: [[UInt8]], in database: Int) -> Int {
+      if database != selected { commands.add([Array("SELECT".utf8), Array("\(database)".utf8)]) }
+      selected = database
+      commands.add(words)
+      return commands.count - 1
     }
-    let completion: @Sendable (Result<[RESPValue], ServerFailure>) -> Void = { [self, places] in
+    if audit != nil, !context.targetKeys.placements.isEmpty { commands.add(BucketScript.loading) }
+    let questions: [Question] = (context.isRedisCluster ? keys : keys.sorted()).map { key in
+      var question: Question = Question(key: key, isReported: watch?.reported.remove(key) != nil)
+      let role: TargetKeys.Role = context.targetKeys.role(of: key)
+      question.script = audit?.question(about: key, role).map { add($0.words(), in: 0) }
+      if case .index = role { return question }
+      question.expiry = add([Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8), key.name], in: key.database)
+      question.payload = add([Array("DUMP".utf8), key.name], in: key.database)
+      guard audit == nil, !question.isReported else { return question }
+      question.witness = add([Array("GET".utf8), Witness.key(of: context.isRedisCluster ? key.slot : 0).name], in: 0)
+      return question
+    }
+    let isAudited: Bool = audit != nil
+    let completion: @Sendable (Result<[RESPValue], ServerFailure>) -> Void = { [self] in
       guard !isOver else { return }
       switch $0 {
-      case .success(let replies):
-        for (key, expiry, payload) in places { take(key, expiry: replies[expiry], replies[payload], from: destination.address) }
+      case .success(let replies) where isAudited == (audit != nil): take(replies, to: questions, from: destination, watch)
+      case .success:
+        // The switch was made meanwhile, and these questions lack the witnesses.
+        for question in questions { repeatLater(question, watch) }
       case .failure(let failure):
         for key in keys {
           changed.insert(key)
@@ -94,7 +119,7 @@ extension ReturnPath {
       }
       endRequest()
     }
-    if let watch = watches[destination.address] {
+    if let watch {
       watch.send(commands.bytes, replies: commands.count, completion)
     } else {
       // A server that takes its first slots.
@@ -104,22 +129,48 @@ extension ReturnPath {
     }
   }
 
-  private func take(_ key: MirrorKey, expiry: RESPValue, _ payload: RESPValue, from server: ServerAddress) {
-    reading.asked[key] = nil
-    if let error = [expiry, payload].first(where: \.isError)?.text {
-      changed.insert(key)
-      return handle(error, of: key, from: server)
+  private func repeatLater(_ question: Question, _ watch: TargetWatch?) {
+    changed.insert(question.key)
+    if question.isReported { watch?.reported.insert(question.key) }
+  }
+
+  private func take(_ replies: [RESPValue], to questions: [Question], from server: Destination, _ watch: TargetWatch?) {
+    var values: [TargetValue] = []
+    for question in questions {
+      let key: MirrorKey = question.key
+      reading.asked[key] = nil
+      if let error = [question.expiry, question.payload, question.script].compactMap({ $0.map { replies[$0] } }).first(where: \.isError) {
+        repeatLater(question, watch)
+        handle(error.text ?? "", of: key, from: server.address)
+        continue
+      }
+      let value: TargetValue = value(of: question, in: replies, from: server, watch)
+      reading.bytes += value.payload?.count ?? 0
+      guard audit == nil else {
+        values.append(value)
+        continue
+      }
+      do {
+        for next in try adoption.take(value, from: server.address, isReported: question.isReported, context) { changed.insert(next) }
+      } catch {
+        repeatLater(question, watch)
+        fail("\(key) cannot be taken from \(server.address): \(error)")
+      }
     }
-    let now = context.wallMilliseconds
-    var time = max(0, min(expiry.integerValue ?? 0, 1 << 60))
-    if reading.usesRemainingTime, time > 0 { time += now }
-    reading.bytes += payload.bytes?.count ?? 0
-    do {
-      try context.withCore { try $0.restore(key.name, in: key.database, payload.bytes, expiry: time, now: now) }
-    } catch {
-      changed.insert(key)
-      fail("\(key) cannot be taken from \(server): \(error)")
-    }
+    if audit?.compare(values) == false { reading.differs = true }
+  }
+
+  private func value(of question: Question, in replies: [RESPValue], from server: Destination, _ watch: TargetWatch?) -> TargetValue {
+    var value: TargetValue = TargetValue(key: question.key, payload: question.payload.flatMap { replies[$0].bytes })
+    value.expiry = max(0, min(question.expiry.flatMap { replies[$0].integerValue } ?? 0, 1 << 60))
+    if reading.usesRemainingTime, value.expiry > 0 { value.expiry += context.wallMilliseconds }
+    value.answer = Array(question.script.flatMap { replies[$0].elements }?.dropFirst(3) ?? [])
+    guard let witness: RESPValue = question.witness.map({ replies[$0] }) else { return value }
+    // While the slot moves, its witness may be on the other server.
+    let isElsewhere: Bool = server.isAsking || witness.isError && Redirection(error: witness.text ?? "", from: server.address) != nil
+    let text: [UInt8]? = witness.isError ? nil : witness.bytes
+    value.wasRemoved = isElsewhere ? nil : Witness.confirmsRemovals(text, on: server.address, runID: watch?.runID)
+    return value
   }
 
   private func handle(_ error: String, of key: MirrorKey, from server: ServerAddress) {
@@ -129,6 +180,7 @@ extension ReturnPath {
       movedSlots.insert(slot)
       lookSoon()
     case .ask(_, let address)?: reading.asked[key] = address
+    case .later?: reading.differs = true
     case nil where error.hasPrefix("ERR unknown command") && !reading.usesRemainingTime: reading.usesRemainingTime = true
     default: fail("\(server): \(error)")
     }
@@ -142,10 +194,13 @@ extension ReturnPath {
   private func endRequest() {
     reading.open -= 1
     guard reading.open == 0 else { return }
+    reading.keys = []
     reading.keysMax = reading.bytes > Self.roundBytesMax ? max(1, reading.keysMax / 4) : min(Self.roundKeysMax, reading.keysMax * 2)
     let now = context.now
-    let isHurried = attempt != nil || changed.count > Self.roundKeysMax || watches.values.contains { $0.search != nil }
+    let isHurried = attempt != nil || audit != nil || changed.count > Self.roundKeysMax || watches.values.contains { $0.search != nil }
     reading.next = reading.hasFailed ? now + Self.retryNanoseconds : isHurried ? 0 : now + 4 * (now - reading.began)
+    if reading.differs, changed.count < Self.roundKeysMax { reading.next = max(reading.next, now + 2_000_000) }
     context.environment.soon { self.advance() }
+    if reading.differs { context.pool.network.schedule(inMilliseconds: 3) { self.advance() } }
   }
 }

@@ -8,7 +8,8 @@ internal import TernSharding
 /// one here, so a report may be late, repeated, or come from the former server of a slot. If a connection ends, reports are missing, and
 /// all keys of that server are read again.
 ///
-/// `ReturnPath+Values.swift` reads the values, and a `ReturnAttempt` takes the clients back.
+/// `ReturnPath+Values.swift` reads the values. Before the switch an `Audit` compares them, and afterwards an `Adoption` stores them. A
+/// `ReturnAttempt` takes the clients back.
 final class ReturnPath: @unchecked Sendable {
   /// Names are searched for while fewer keys than this wait.
   private static let waitingMax = 5000
@@ -22,11 +23,14 @@ final class ReturnPath: @unchecked Sendable {
   private(set) var databases: Set<Int> = [0]
   var reading = ReturnReading()
   var attempt: ReturnAttempt?
+  /// nil after the switch.
+  var audit: Audit?
+  var adoption: Adoption = Adoption()
   /// The slots as of the last look, and those that `MOVED` has named since.
   private var knownMap: SlotMap?
   var movedSlots: Set<Int> = []
   private var nextLook: Int64 = 0
-  private var searches = 0
+  private(set) var searches = 0
   private(set) var isOver = false
 
   init(_ context: MirrorContext) {
@@ -35,17 +39,17 @@ final class ReturnPath: @unchecked Sendable {
     databases.formUnion(context.withCore { core in (0..<core.engine.databaseCount).filter { core.engine.database($0).count > 0 } })
   }
 
-  /// Begins while both sides are equal and nothing is written.
-  ///
-  /// - Parameter completion: called when all servers report changes, or one does not
-  func open(_ completion: @escaping @Sendable () -> Void) {
-    let servers = context.primaries
-    let open = Countdown(servers.count, completion)
-    for server in servers { watch(server, searches: false) { open.step() } }
+  /// The switch is made: from now on the target's values are stored.
+  func endAudit() {
+    audit = nil
+    guard context.status.forbidden.contains("CLIENT TRACKING") else { return }
+    for watch in allWatches { watch.close() }
+    watches = [:]
   }
 
   func close() {
     isOver = true
+    audit = nil
     for watch in allWatches { watch.close() }
     watches = [:]
     attempt?.abandon("the mirror has ended")
@@ -58,9 +62,10 @@ final class ReturnPath: @unchecked Sendable {
     for watch in allWatches { watch.checkTime(now) }
     if now >= nextLook { look {} }
     advance()
-    guard !isOver else { return }
+    guard !isOver, audit == nil else { return }
     context.forgetOldProblem()
-    context.status.canReturn = isComplete
+    if let server: ServerAddress = adoption.lossy { context.note("\(server) came back without its keys; they stay here") }
+    context.status.canReturn = canReturn
     context.status.keysWaiting = changed.count
   }
 
@@ -71,14 +76,13 @@ final class ReturnPath: @unchecked Sendable {
     attempt?.advance()
   }
 
-  /// All writes to the target are here, but for the last moments.
+  /// All keys were read, but for those of the last moments.
   var isComplete: Bool {
-    guard let map = context.pool.map, !map.shards.isEmpty, context.returnObstacle == nil else { return false }
-    return changed.count < 1000
-      && map.shards.allSatisfy { shard in
-        watches[shard.primary].map { $0.isOn && $0.search == nil && !$0.hasLostData } ?? false
-      }
+    guard let map = context.pool.map, !map.shards.isEmpty, changed.count < Self.waitingMax / 2 else { return false }
+    return map.shards.allSatisfy { shard in watches[shard.primary].map { $0.isOn && $0.search == nil } ?? false }
   }
+
+  var canReturn: Bool { isComplete && context.returnObstacle == nil }
 
   // MARK: servers
 
@@ -102,6 +106,7 @@ final class ReturnPath: @unchecked Sendable {
       switch $0 {
       case .failure(let failure): context.note(failure.description)
       case .success(let map):
+        if audit == nil, context.reviewCollections() { searchEverything() }
         let primaries = map.shards.map(\.primary)
         for (address, watch) in watches.byAddress where !primaries.contains(address) {
           watches[address] = nil
@@ -109,13 +114,12 @@ final class ReturnPath: @unchecked Sendable {
         }
         let new = primaries.filter { watches[$0] == nil }
         rereadMovedSlots(map, searched: new)
-        for address in new { watch(address, searches: true) {} }
+        for address in new { watch(address) }
         // The one that had the mark may be gone.
-        if !new.isEmpty { markSwitched() }
+        if !new.isEmpty, audit == nil { markSwitched() }
         for watch in allWatches where watch.isOn {
           // Also shows that the connection works, over which nothing may have come for long.
-          watch.ask([["INFO", "keyspace"]]) { [self] in if !map.isRedisCluster { note(watch, $0) } }
-          if watch.hasLostData { context.note("\(watch.address) came back without its keys; they stay here") }
+          watch.ask([["INFO", "keyspace"]]) { [self] in if let reply = try? $0.get().first { note(watch, InfoText(reply)) } }
         }
       }
     }
@@ -129,18 +133,16 @@ final class ReturnPath: @unchecked Sendable {
     if let knownMap, knownMap != map {
       movedSlots.formUnion((0..<HashSlot.count).filter { knownMap.primary(of: $0) != map.primary(of: $0) })
     }
-    let slots: Set<Int> = movedSlots.filter { slot in
-      map.primary(of: slot).map(searched.contains) == false && knownMap?.primary(of: slot).flatMap { watches[$0] }?.hasLostData != true
-    }
+    let slots: Set<Int> = movedSlots.filter { map.primary(of: $0).map(searched.contains) == false }
     (knownMap, movedSlots) = (map, [])
     guard !slots.isEmpty else { return }
-    for key in localKeys(where: { name, _ in slots.contains(HashSlot.of(name)) }) { changed.insert(key) }
+    let hasBucket: Bool = (0..<Bucket.count).contains { slots.contains(HashSlot.of(Bucket.tag($0))) }
+    forEachLocation(ofRecords: hasBucket) { key in if slots.contains(key.slot) { changed.insert(key) } }
   }
 
   /// A report does not say which database has changed. One that is new is searched as a whole.
-  func note(_ watch: TargetWatch, _ reply: Result<[RESPValue], ServerFailure>) {
-    guard case .success(let replies) = reply else { return }
-    for database in InfoText(replies.first ?? .null).databases where databases.insert(database).inserted {
+  func note(_ watch: TargetWatch, _ facts: InfoText) {
+    for database in facts.databases where databases.insert(database).inserted {
       if watch.search == nil {
         begin(watch, [database])
       } else {
@@ -150,34 +152,47 @@ final class ReturnPath: @unchecked Sendable {
     }
   }
 
-  private func watch(_ address: ServerAddress, searches: Bool, _ completion: @escaping @Sendable () -> Void) {
+  private func watch(_ address: ServerAddress) {
     let watch = TargetWatch(address, context.pool.network) { [weak self] in
       self?.noteChange(of: $0, at: address)
     } ended: { [weak self] reason in
       guard let self, !isOver else { return }
       watches[address] = nil
       context.note(reason)
+      nextLook = min(nextLook, context.now + Self.lookNanoseconds / 10)
       if attempt?.isPaused == true { attempt?.abandon(reason) }
     }
     watches[address] = watch
-    watch.start { [weak self, weak watch] problem in
-      defer { completion() }
+    watch.start(tracks: audit == nil || !context.status.forbidden.contains("CLIENT TRACKING")) { [weak self, weak watch] outcome in
       guard let self, let watch, !isOver else { return }
-      if let problem {
+      switch outcome {
+      case .success(let facts):
+        databases.formUnion(facts.databases)
+        begin(watch, databases)
+        advance()
+      case .failure(let problem):
         context.note("\(address) does not report changes, so that clients cannot return: \(problem)")
         if watches[address] === watch { watches[address] = nil }
-        return watch.close()
+        watch.close()
       }
-      if searches { begin(watch, databases) }
     }
   }
 
   private func noteChange(of name: [UInt8]?, at address: ServerAddress) {
-    if let name {
-      guard name != Checkpoint.key else { return }
-      for database in databases.sorted() { changed.insert(MirrorKey(name, database: database)) }
-    } else if let watch = watches[address] {
-      begin(watch, databases, followsRemoval: true)
+    guard let name else { return watches[address].map { begin($0, databases, followsRemoval: true) } ?? () }
+    for key in databases.sorted().map({ MirrorKey(name, database: $0) }) where isRead(key, isFound: false) {
+      if let audit { audit.noteChange(of: key) } else { changed.insert(key) }
+      watches[address]?.reported.insert(key)
+    }
+  }
+
+  /// - Parameter isFound: by a search. Every record changes its index, so the audit only reads that once.
+  private func isRead(_ key: MirrorKey, isFound: Bool) -> Bool {
+    switch context.targetKeys.role(of: key) {
+    case .plain, .source, .record: true
+    case .claim, .note: audit != nil
+    case .index: audit != nil && isFound
+    case .ignored: false
     }
   }
 
@@ -202,9 +217,9 @@ final class ReturnPath: @unchecked Sendable {
       guard case .success(let replies) = $0, let parts = replies.last?.elements, parts.count == 2, let next = parts[0].text else {
         return context.note("\(watch.address) does not list its keys")
       }
-      for name in (parts[1].elements ?? []).compactMap(\.bytes) where name != Checkpoint.key {
-        watch.search?.seen.insert(name.withUnsafeBytes { TargetWatch.Search.hash($0, database) })
-        changed.insert(MirrorKey(name, database: database))
+      for key in (parts[1].elements ?? []).compactMap(\.bytes).map({ MirrorKey($0, database: database) }) where isRead(key, isFound: true) {
+        watch.search?.seen.insert(TargetWatch.Search.hash(key))
+        changed.insert(key)
       }
       watch.search?.cursor = next
       if next == "0" { watch.search?.databases.removeLast() }
@@ -212,26 +227,34 @@ final class ReturnPath: @unchecked Sendable {
     }
   }
 
-  private func localKeys(where isWanted: (_ name: UnsafeRawBufferPointer, _ database: Int) -> Bool) -> [MirrorKey] {
+  /// Visits the keys that the target should have for those of the node. For the audit, they include the claims.
+  ///
+  /// - Parameter ofRecords: false spares the decoding of records, whose keys are then wrong
+  private func forEachLocation(ofRecords: Bool = true, _ body: (MirrorKey) -> Void) {
     var walk: SnapshotWalk = SnapshotWalk(context.withCore { $0.engine.takeSnapshot() })
     defer { context.withCore { $0.engine.release(walk.snapshot) } }
-    var keys: [MirrorKey] = []
     while let (entry, database) = walk.next() {
-      guard isWanted(entry.keyBytes, database), !entry.keyBytes.elementsEqual(NodeCore.relocationKey) else { continue }
-      keys.append(MirrorKey(Array(entry.keyBytes), database: database))
+      let own: MirrorKey = MirrorKey(Array(entry.keyBytes), database: database)
+      guard own.name != NodeCore.relocationKey else { continue }
+      guard ofRecords, case .source(let placement) = context.targetKeys.role(of: own) else {
+        body(own)
+        continue
+      }
+      let record: PlacedRecord? = TargetKeys.record(in: entry, placement)
+      body(record.map { MirrorKey($0.storedKey) } ?? own)
+      if audit != nil { for claim in record?.claims ?? [] { body(MirrorKey(claim.key)) } }
     }
-    return keys
   }
 
   /// Keys that are only here may have been removed there.
   private func endSearch(_ watch: TargetWatch, _ search: TargetWatch.Search) {
     watch.search = nil
-    let missing: [MirrorKey] = localKeys { name, database in
-      search.searched.contains(database) && !search.seen.contains(TargetWatch.Search.hash(name, database))
-        && context.pool.map?.primary(of: HashSlot.of(name)) == watch.address
+    forEachLocation { key in
+      guard search.searched.contains(key.database), context.pool.map?.primary(of: key.slot) == watch.address,
+        !search.seen.contains(TargetWatch.Search.hash(key))
+      else { return }
+      changed.insert(key)
+      if search.followsRemoval { watch.reported.insert(key) }
     }
-    // A server that has lost its data in a restart must not take them from here, too.
-    watch.hasLostData = search.seen.isEmpty && !search.followsRemoval && !missing.isEmpty
-    if !watch.hasLostData { for key in missing { changed.insert(key) } }
   }
 }

@@ -24,8 +24,8 @@ final class TargetWatch: @unchecked Sendable {
       searched = Set(databases)
     }
 
-    static func hash(_ name: UnsafeRawBufferPointer, _ database: Int) -> UInt64 {
-      XXH3.hash(name) ^ UInt64(truncatingIfNeeded: database) &* 0x9E37_79B9_7F4A_7C15
+    static func hash(_ key: MirrorKey) -> UInt64 {
+      key.name.withUnsafeBytes { XXH3.hash($0) } ^ UInt64(truncatingIfNeeded: key.database) &* 0x9E37_79B9_7F4A_7C15
     }
   }
 
@@ -35,8 +35,10 @@ final class TargetWatch: @unchecked Sendable {
   /// It reports every change from now on.
   private(set) var isOn = false
   var search: Search?
-  /// It came back without any of its keys.
-  var hasLostData = false
+  /// The keys that it has reported, until they are read.
+  var reported: Set<MirrorKey> = []
+  /// How many keys it had evicted when it was last asked.
+  var evictionCount: Int64?
 
   /// - Parameters:
   ///   - changed: the name of a changed key; nil: everything was removed
@@ -55,16 +57,19 @@ final class TargetWatch: @unchecked Sendable {
     link.onEnd = ended
   }
 
-  /// - Parameter completion: nil, or why the server does not report changes
-  func start(_ completion: @escaping @Sendable (String?) -> Void) {
-    ask([["CLIENT", "TRACKING", "ON", "BCAST"], ["INFO", "server"]]) { [self] in
-      switch $0 {
-      case .success(let replies):
-        runID = InfoText(replies.last ?? .null)["run_id"]
-        isOn = true
-        completion(nil)
-      case .failure(let failure): completion(failure.description)
-      }
+  /// - Parameters:
+  ///   - tracks: false for an audit of a server that forbids it
+  ///   - completion: takes the server's INFO, or why it does not report changes
+  func start(tracks: Bool, _ completion: @escaping @Sendable (Result<InfoText, ServerFailure>) -> Void) {
+    ask((tracks ? [["CLIENT", "TRACKING", "ON", "BCAST"]] : []) + [["INFO"]]) { [self] outcome in
+      completion(
+        outcome.map { replies in
+          let facts: InfoText = InfoText(replies.last ?? .null)
+          runID = facts["run_id"]
+          evictionCount = facts.integer("evicted_keys")
+          isOn = true
+          return facts
+        })
     }
   }
 

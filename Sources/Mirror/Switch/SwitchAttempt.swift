@@ -7,11 +7,9 @@ package struct MirrorSwitch: Hashable, Sendable {
   /// How long writes were paused.
   package var pauseMilliseconds: Int64
   package var keys: Int
-  /// Keys whose values were compared, besides the numbers of all keys.
-  package var keysCompared: Int
 }
 
-/// The switch: writes pause, the rest is sent, both sides are compared, and clients are sent to the target.
+/// The switch: an `Audit` compares both sides, writes pause, the rest is sent and compared, and clients are sent to the target.
 final class SwitchAttempt: @unchecked Sendable {
   typealias Completion = (Result<(report: MirrorSwitch, path: ReturnPath), ServerFailure>) -> Void
 
@@ -22,7 +20,11 @@ final class SwitchAttempt: @unchecked Sendable {
     case approaching(Int64, since: Int64)
     /// Writes are paused, and the log ends here.
     case draining(Int64)
-    case comparing
+    /// Everything is there. Each server is asked once more, so that its reports of all changes have arrived.
+    case asking
+    /// The audit reads the last keys. If it has found more to do since the servers were asked, they are asked again.
+    case comparing(end: Int64, Audit.Work)
+    case marking
   }
 
   /// About this long is needed for what is left to read while writes are paused.
@@ -51,18 +53,19 @@ final class SwitchAttempt: @unchecked Sendable {
   }
 
   func advance() {
-    let (ledger, servers, now) = (forwarder.ledger, forwarder.servers, context.now)
-    guard let offset = forwarder.log?.offset else { return }
-    if now >= deadline {
-      return abandon("it took too long: \(ledger.openCount) commands are open, and \(ledger.refusedCount) keys are refused")
-    }
-    if let pausedAt, now - pausedAt > Self.pauseNanosecondsMax { return abandon("the target did not take the rest in 5 s") }
+    let (ledger, servers): (MirrorLedger, TargetServers) = (forwarder.ledger, forwarder.servers)
+    let now: Int64 = context.now
+    guard let offset = forwarder.log?.offset, completion != nil else { return }
+    if now >= deadline { return abandon("it took too long: \(progress)") }
+    if let pausedAt, now - pausedAt > Self.pauseNanosecondsMax { return abandon("the target did not take the rest in 5 s: \(progress)") }
     if let problem = servers.functionsProblem ?? (pausedAt == nil ? nil : servers.dataLoss) { return abandon(problem) }
+    if pausedAt != nil, forwarder.audit == nil { return abandon("all keys are copied again") }
     switch stage {
     case .approaching(let end, let since):
       guard offset >= end else { return }
       guard context.status.phase == .following, !forwarder.sweep.isPending, servers.areConnected, servers.dataLoss == nil,
-        ledger.refusedCount == 0, ledger.uncertainCount < Self.restKeysMax, now - since < Self.restNanoseconds
+        ledger.refusedCount == 0, ledger.uncertainCount < Self.restKeysMax, forwarder.continueAudit().path.isComplete,
+        now - since < Self.restNanoseconds
       else { return stage = .approaching(context.withCore { $0.engine.log.endOffset }, since: now) }
       pausedAt = now
       context.withCore { core in
@@ -74,45 +77,79 @@ final class SwitchAttempt: @unchecked Sendable {
     case .draining(let end):
       if offset >= end { servers.spreadFunctions() }
       guard offset >= end, ledger.openCount == 0 else { return servers.confirm(isUrgent: true) }
-      stage = .comparing
-      forwarder.checkpoint.ensureStored { [self] in if $0, completion != nil { compare() } else { abandon("the target cannot be marked") } }
-    case .refreshing, .comparing: break
+      guard let audit: Audit = forwarder.audit, audit.path.isComplete else { return }
+      stage = .asking
+      let work: Audit.Work = audit.work
+      audit.path.look { [self] in awaitReports(audit, end: end, after: work) }
+    case .comparing(let end, let work):
+      guard let audit: Audit = forwarder.audit, ledger.openCount == 0, audit.path.isComplete, audit.work == work else {
+        stage = .draining(end)
+        return forwarder.schedulePump()
+      }
+      guard audit.awaited.isEmpty else { return }
+      stage = .marking
+      mark(audit, after: work)
+    case .refreshing, .asking, .marking: break
     }
   }
 
-  private func compare() {
-    Comparison(forwarder) { [self] in
-      switch $0 {
-      case .success(let compared): if completion != nil { mark(compared) }
-      case .failure(let failure): abandon(failure.description)
-      }
-    }.start()
+  private var progress: String {
+    let ledger: MirrorLedger = forwarder.ledger
+    let waiting: String = "\(ledger.openCount) commands are open, and \(ledger.refusedCount) keys are refused"
+    guard let audit: Audit = forwarder.audit else { return waiting }
+    let repaired: String = audit.repaired.map { "; \($0) was the last that differed" } ?? ""
+    return "\(waiting); \(audit.comparedCount) keys were compared, and another switch within a minute continues from there\(repaired)"
   }
 
-  /// Both sides are equal, and nothing is written: from here on, the way back needs only the changes. The mark keeps other mirrors from
-  /// overwriting the clients' data, even that of a node which has lost its own.
-  private func mark(_ compared: Comparison.Outcome) {
+  private func awaitReports(_ audit: Audit, end: Int64, after work: Audit.Work) {
+    let path: ReturnPath = audit.path
+    let answers: Countdown = Countdown(path.watches.count) { [self] in
+      audit.awaited = path.changed.keys.union(path.reading.keys)
+      stage = .comparing(end: end, work)
+      advance()
+    }
+    for watch in path.allWatches {
+      watch.ask([["INFO"]]) { [self] outcome in
+        guard let facts: InfoText = (try? outcome.get().first).map(InfoText.init) else { return abandon("\(watch.address) did not answer") }
+        path.note(watch, facts)
+        // An index may be among them, whose changes the audit does not follow.
+        guard exchange(&watch.evictionCount, with: facts.integer("evicted_keys")) == watch.evictionCount else {
+          path.searchEverything()
+          return abandon("\(watch.address) evicts keys: give it more memory, or the policy noeviction")
+        }
+        answers.step()
+      }
+    }
+  }
+
+  /// Both sides are equal, and nothing is written. The mark keeps other mirrors from overwriting the clients' data, even that of a node
+  /// which has lost its own.
+  private func mark(_ audit: Audit, after work: Audit.Work) {
+    let path: ReturnPath = audit.path
     forwarder.checkpoint.stored = nil
     forwarder.checkpoint.write(context.withCore { $0.switchMark }) { [self] isStored in
-      guard isStored, completion != nil else { return abandon("the target cannot be marked") }
-      let path: ReturnPath = ReturnPath(context)
-      path.open { [self] in complete(compared, path) }
+      guard isStored else { return abandon("the target cannot be marked") }
+      // A server may have restarted since its keys were read.
+      guard forwarder.servers.areConnected, path.isComplete, audit.work == work, !path.isOver else {
+        return abandon("a connection to the target was lost")
+      }
+      if let problem = forwarder.servers.dataLoss { abandon(problem) } else { complete(path) }
     }
   }
 
-  private func complete(_ compared: Comparison.Outcome, _ path: ReturnPath) {
-    // A server may have restarted since its writes were settled.
-    if let problem = forwarder.servers.areConnected ? forwarder.servers.dataLoss : "a connection to the target was lost" {
-      abandon(problem)
+  private func complete(_ path: ReturnPath) {
+    guard let map = context.pool.map, let pausedAt, let completion = completion.take() else { return }
+    forwarder.releaseAudit()
+    let keys: Int = context.withCore { core in
+      defer { core.relocate(to: map.relocation, now: context.wallMilliseconds) }
+      return (0..<core.engine.databaseCount).reduce(0) { $0 + core.engine.database($1).count }
     }
-    guard let map = context.pool.map, let pausedAt, let completion = completion.take() else { return path.close() }
-    context.withCore { $0.relocate(to: map.relocation, now: context.wallMilliseconds) }
     let pause: Int64 = (context.now - pausedAt) / 1_000_000
     context.status.pauseMilliseconds = pause
-    context.status.canReturn = path.isComplete
+    context.status.canReturn = path.canReturn
     (context.status.phase, context.status.problem) = (.switched, nil)
     context.environment.log(.notice, "Clients are sent to \(context.status.target) now. Writes were paused for \(pause) ms.")
-    completion(.success((MirrorSwitch(pauseMilliseconds: pause, keys: compared.keys, keysCompared: compared.compared), path)))
+    completion(.success((MirrorSwitch(pauseMilliseconds: pause, keys: keys), path)))
   }
 
   func abandon(_ reason: String) {

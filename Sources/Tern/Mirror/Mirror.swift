@@ -58,9 +58,9 @@ extension Node {
     public struct Switch: Hashable, Sendable {
       /// How long writes were paused.
       public var pause: Duration
-      /// The number of keys, which is the same on both sides.
+      /// The number of this node's keys.
       public var keys: Int
-      /// How many of them had their values compared.
+      /// How many of them had their values compared: all.
       public var keysCompared: Int
     }
 
@@ -77,10 +77,12 @@ extension Node {
       }
     }
 
-    /// Sends all clients to the target: pauses writes, sends the rest, compares both sides, and from then on answers every command with
-    /// `MOVED`, and this process's own calls with ``TernError/Code/moved``. That survives restarts.
+    /// Sends all clients to the target: compares all keys, pauses writes, sends the rest, and from then on answers every command with
+    /// `MOVED`. That survives restarts. ``Node/leader``, collections and subscriptions follow; the node's own calls throw
+    /// ``TernError/Code/moved``.
     ///
-    /// - Parameter limit: for all of it. Writes are paused only for the last part.
+    /// - Parameter limit: for all of it. Writes are paused only for the last part. If it is too short for the comparison, another call within
+    ///   a minute continues that.
     /// - Throws: ``TernError/Code/refused``, with the reason: then writes continue here.
     @discardableResult
     public func switchOver(within limit: Duration = .seconds(30)) async throws -> Switch {
@@ -89,7 +91,7 @@ extension Node {
       }
       switch outcome {
       case .success(let report):
-        return Switch(pause: .milliseconds(report.pauseMilliseconds), keys: report.keys, keysCompared: report.keysCompared)
+        return Switch(pause: .milliseconds(report.pauseMilliseconds), keys: report.keys, keysCompared: report.keys)
       case .failure(let failure): throw TernError(.refused, failure.description)
       }
     }

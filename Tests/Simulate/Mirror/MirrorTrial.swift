@@ -1,15 +1,18 @@
 package import TernEngine
+import TernIndex
 import TernMirror
 package import TernNode
 package import TernSharding
 
 /// One seed of a mirror under faults: clients write, are sent to a `ModelCluster`, write there and return, twice.
 ///
-/// - After a switch, the target has the source's data. After a return, the source has the target's, and the target takes no more writes.
+/// - After a switch, the target has the source's data, and the index entries of its records.
+/// - After a return, the source has the target's data, and the target takes no more writes. The source has other keys only if a server has
+///   restarted or lost a witness, and it has every key that no client has removed.
 /// - Each succeeds within a minute after the last fault.
 ///
-/// The comparison of values before a switch would hide most errors of the protocol, so three seeds in four run without it. Only the others
-/// have the faults against which it is the only defence: evictions, which a failover can conceal, and restarts of the mirror.
+/// The audit before a switch repairs errors of the forwarding, and so hides them. One seed in four therefore compares both sides before
+/// its first switch, and has no evictions or restarts of the mirror, against which only the audit helps.
 package final class MirrorTrial: @unchecked Sendable {
   package struct Report: Equatable, Sendable {
     package var violation: String?
@@ -23,6 +26,8 @@ package final class MirrorTrial: @unchecked Sendable {
   private var limits: MirrorLimits = MirrorLimits()
   private var mirror: MirrorMachine?
   private var hasFaults: Bool = false
+  /// No client writes.
+  private var isResting: Bool = false
   private var violation: String?
   /// A switch or a return is under way.
   private var isAttempting: Bool = false
@@ -31,6 +36,12 @@ package final class MirrorTrial: @unchecked Sendable {
   private var moves: Int = 0
   /// Until then, clients that have missed the return still write to the target.
   private var holdEnd: Int64 = 0
+
+  /// The keys that no client of the target touches, as of the switch.
+  private var stillKeys: Set<String> = []
+  private var lacksWitness: Bool = false
+  /// Both sides are compared without an audit.
+  private let checksForwarding: Bool
 
   private var hasSwitched: Bool { moves % 2 == 1 }
 
@@ -41,11 +52,13 @@ package final class MirrorTrial: @unchecked Sendable {
     source = time.makeCore()
     let shards: Int = seed % 5 == 0 ? 1 : 3
     cluster = ModelCluster(time, shards: shards, hasReplicas: shards > 1 && !time.oneIn(5))
-    workload = MirrorWorkload(time: time, usesDatabases: shards == 1)
+    workload = MirrorWorkload(time: time, usesDatabases: shards == 1, usesRecords: seed % 3 != 0)
+    checksForwarding = seed % 4 == 1
+    if workload.usesRecords { for schema in ModelRecords.all { IndexSet.declare(schema, in: source.engine) } }
     limits.chunkBytes = time.pick(from: [50, 1000, limits.chunkBytes])
     limits.stepKeys = time.pick(from: [4, 16, limits.stepKeys])
     limits.openBytes = time.pick(from: [500, 5000, limits.openBytes])
-    if seed % 4 != 0 { limits.sampleKeys = 0 }
+    limits.witnessedSlots = Set(MirrorWorkload.tags.map { HashSlot.of(Array($0.utf8)) } + cluster.recordSlots).sorted()
     source.program.feeds.retainedBytes = time.pick(from: [2000, 1 << 20])
   }
 
@@ -59,17 +72,14 @@ package final class MirrorTrial: @unchecked Sendable {
     time.every(20...time.pick(from: [200, 800])) { [self] in if hasFaults { injectFault() } }
     time.every(50...600) { [self] in if !isAttempting, time.now >= nextAttempt { attempt() } }
     startMirror()
+    if checksForwarding { checkForwarding() }
     for move in 1...4 where violation == nil {
-      // The mirror cannot know of a crash in the last moment of a switch. Such a target is given up, like one that loses its data later.
-      if hasSwitched, cluster.shards.contains(where: \.isLosingData) { break }
       (hasFaults, nextAttempt) = (true, time.now + time.pick(200...2500))
       if time.run(for: nextAttempt - time.now + time.pick(0...2000), until: { moves == move }) { continue }
       time.note("no more faults")
       hasFaults = false
       for shard in cluster.shards { shard.replicaLag = 1 }
       if time.run(for: 60_000, until: { moves == move }) { continue }
-      // A shard that is found empty counts as having lost its data, even if its few keys were deleted or are on their way.
-      if source.mirror?.problem?.contains("came back without its keys") == true { break }
       fail("the \(hasSwitched ? "return" : "switch") never succeeds")
     }
     mirror.take()?.stop()
@@ -77,6 +87,17 @@ package final class MirrorTrial: @unchecked Sendable {
     time.note("traffic \(time.fingerprint)")
     time.end()
     return Report(violation: violation, transcript: time.transcript)
+  }
+
+  private func checkForwarding() {
+    (hasFaults, nextAttempt) = (true, .max)
+    time.run(for: time.pick(200...2500))
+    (hasFaults, isResting) = (false, true)
+    defer { isResting = false }
+    for shard in cluster.shards { shard.replicaLag = 1 }
+    // Long enough for the mirror to notice a crash.
+    time.run(for: 3000)
+    if time.run(for: 20_000, until: { source.mirrorStatus?.isInStep == true }) { compare(after: "rest") }
   }
 
   private func fail(_ text: String) {
@@ -87,9 +108,15 @@ package final class MirrorTrial: @unchecked Sendable {
   private func startMirror() { mirror = MirrorMachine(self, to: cluster.shards.map(\.address), limits: limits) }
 
   private func write() {
+    guard !isResting else { return }
     if !hasSwitched { source.call(workload.next(isAtSource: true), now: time.now) }
     guard hasSwitched || time.now < holdEnd else { return }
     let commands: [[[UInt8]]] = workload.next(isAtSource: false)
+    if let words: [[UInt8]] = commands.first, words.count > 1, ModelRecords.all.contains(where: { words[1].starts(with: $0.layout.prefix) })
+    {
+      guard hasSwitched else { return }
+      return cluster.writeRecord(words[1], words.dropFirst(2).first, milliseconds: words.dropFirst(4).first.flatMap { Decimal.parse($0) })
+    }
     guard let key = commands.joined().first(where: { $0.first == UInt8(ascii: "{") }) else { return }
     let shard: ModelShard = cluster.holder(of: key)
     guard cluster.redirection(of: commands, at: shard, isAsking: true) == nil else { return }
@@ -110,14 +137,16 @@ package final class MirrorTrial: @unchecked Sendable {
       time.after(time.pick(0...50)) { connection?.cut("the network is down") }
     case 5: shard.replicaLag = time.pick(from: [1, 30, 80, 500])
     case 6...8 where cluster.isRedisCluster:
-      cluster.reshard(HashSlot.of(Array(time.pick(from: MirrorWorkload.tags + ["__tern:mirror"]).utf8)))
+      let slots: [Int] = (MirrorWorkload.tags + ["__tern:mirror"]).map { HashSlot.of(Array($0.utf8)) }
+      cluster.reshard(time.pick(from: workload.usesRecords && time.oneIn(2) ? cluster.recordSlots : slots))
     case 9...10 where shard.core != nil:
-      // A target that loses its data after a switch is given up with RETURN FORCE.
-      let restarts: [ModelShard.Crash] = hasSwitched ? [.restart] : [.restart, .restartWithoutTail, .restartEmpty]
-      shard.crash(shard.replica != nil && !time.oneIn(3) ? .failover : time.pick(from: restarts))
+      shard.crash(shard.replica != nil && !time.oneIn(3) ? .failover : time.pick(from: [.restart, .restartWithoutTail, .restartEmpty]))
       holdEnd = 0
-    case 11 where limits.sampleKeys > 0 && !isAttempting: cluster.evict(from: shard)
-    case 12 where limits.sampleKeys > 0:
+    case 11 where nextAttempt != .max:
+      guard let key: [UInt8] = cluster.evict(from: shard) else { break }
+      stillKeys.remove("\(printable(key)) in 0")
+      if key.starts(with: "__tern:slot:".utf8) { lacksWitness = true }
+    case 12 where nextAttempt != .max:
       time.note("the mirror restarts")
       mirror?.stop()
       startMirror()
@@ -152,15 +181,36 @@ package final class MirrorTrial: @unchecked Sendable {
   private func compare(after move: String) {
     var (here, there): ([String: String], [String: String]) = ([:], [:])
     source.forEachValue(now: time.now) { here["\(printable($0)) in \($1)"] = $2 }
+    var hidden: Set<String> = []
+    let isReturn: Bool = move == "return"
+    if isReturn, let lost: String = stillKeys.sorted().first(where: { here[$0] == nil }) {
+      return fail("after the return, \(lost) is lost")
+    }
+    stillKeys = move == "switch" ? Set(here.keys.filter { $0.hasSuffix("still in 0") }) : []
     for shard in cluster.shards {
       // The mirror cannot know of a crash in the last moment.
       guard let core = shard.core else { return }
-      core.forEachValue(now: time.now) { if cluster.holder(of: $0) === shard { there["\(printable($0)) in \($1)"] = $2 } }
-      if core.functions != source.functions { fail("after the \(move), \(shard.address) has other functions") }
+      core.forEachValue(now: time.now) { key, database, value in
+        guard cluster.holder(of: key) === shard, let name: [UInt8] = cluster.nodeName(of: key) else { return }
+        // Only the audit finds a record in its former bucket if the reply that named the bucket was lost.
+        if move == "rest", name.starts(with: "owned:".utf8), here["\(printable(name)) in 0"] != value { return }
+        // A record hides something else that the source had under its name.
+        if isReturn, cluster.isRedisCluster, key.starts(with: "plain:".utf8) { return _ = hidden.insert("\(printable(key)) in 0") }
+        there["\(printable(name)) in \(database)"] = value
+      }
+      if core.functions != source.functions, !(isReturn && keepsKeys) { fail("after the \(move), \(shard.address) has other functions") }
     }
-    guard let key = Set(here.keys).union(there.keys).sorted().first(where: { here[$0] != there[$0] }) else { return }
+    if !isReturn, workload.usesRecords, let problem: String = cluster.problem(withRecordsOf: source) {
+      fail("after the \(move), \(problem)")
+    }
+    let keys: Set<String> = isReturn && keepsKeys ? Set(there.keys) : Set(here.keys).subtracting(hidden).union(there.keys)
+    if move == "switch" { for shard in cluster.shards { shard.forgetCrashes() } }
+    guard let key = keys.sorted().first(where: { here[$0] != there[$0] }) else { return }
     fail("after the \(move), \(key) is \(here[key] ?? "missing") in the source and \(there[key] ?? "missing") in the target")
   }
+
+  /// The source cannot tell all removed keys from lost ones.
+  private var keepsKeys: Bool { lacksWitness || cluster.shards.contains(where: \.hasRestarted) }
 }
 
 extension MirrorTrial: MirrorEnvironment, ServerNetwork {
@@ -170,7 +220,7 @@ extension MirrorTrial: MirrorEnvironment, ServerNetwork {
 
   /// Now and then, a client gets the lock first.
   package func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value {
-    if mirror != nil, source.engine.relocation == nil, !hasSwitched, time.oneIn(30) {
+    if mirror != nil, !isResting, source.engine.relocation == nil, !hasSwitched, time.oneIn(30) {
       source.call(workload.next(isAtSource: true), now: time.now)
       time.spend(time.pick(0...2))
     }

@@ -19,11 +19,17 @@ struct MirrorWorkload {
     "RENAME @s &s", "MSET @k# # &k# #", "DEL @l &z", "SUNIONSTORE @d @e &e", "LMOVE @l &l LEFT LEFT", "COPY @h &h REPLACE",
     "SORT @l STORE &m", "MULTI;INCR @n;INCR &n;EXEC",
   ]
+  private static let records: [String] = ["plain", "owned"].flatMap { name in
+    ["SET \(name):# {#,#}", "SET \(name):# {#,#}", "SET \(name):# {#,#} PX ~", "DEL \(name):#"]
+  }
+  /// Clients of the target leave `still` keys alone, and keep to the collections' rules.
+  private static let onlyAtSource: [String] = ["SET @still #", "SET plain:# #", "PEXPIRE owned:# ~", "RENAME owned:# owned:#"]
   private static let inOtherDatabases: [String] = ["SELECT 1;SET @k# #", "SELECT 1;DEL @k#", "SELECT 1;INCR @n", "MOVE @k# 1"]
 
   let time: Timeline
   /// The target is a single server.
   let usesDatabases: Bool
+  let usesRecords: Bool
 
   /// - Parameter isAtSource: any keys may be used together, and all of them may be removed
   func next(isAtSource: Bool) -> [[[UInt8]]] {
@@ -32,7 +38,9 @@ struct MirrorWorkload {
       return (time.oneIn(3) ? [words(time.pick(from: usesDatabases ? ["FLUSHALL", "FLUSHDB", "SWAPDB 0 1"] : ["FLUSHALL"]))] : [])
         + [words("FUNCTION LOAD REPLACE") + [Array(code.utf8)]]
     }
-    let choices: [String] = Self.inOneSlot + (isAtSource ? Self.acrossSlots : []) + (usesDatabases ? Self.inOtherDatabases : [])
+    let choices: [String] =
+      Self.inOneSlot + (isAtSource ? Self.acrossSlots + Self.onlyAtSource : []) + (usesDatabases ? Self.inOtherDatabases : [])
+      + (usesRecords ? Self.records : [])
     let tags: [String] = [time.pick(from: Self.tags), time.pick(from: Self.tags)]
     let text: String = time.pick(from: choices).map {
       switch $0 {

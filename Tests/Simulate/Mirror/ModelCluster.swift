@@ -86,10 +86,9 @@ final class ModelCluster {
 
   private func moveNextKey(_ slot: Int, _ index: Int) {
     let (from, to): (ModelShard, ModelShard) = (owner(of: slot), shards[index])
-    let checkpoint: [UInt8] = Array("__tern:mirror".utf8)
     // An empty script counts as a write, so it shows whether writes are paused.
     if [from, to].allSatisfy({ !$0.call([words("EVAL return 0")]).isEmpty }) {
-      guard let key = slot == HashSlot.of(checkpoint) && from.has(checkpoint) ? checkpoint : from.keys(in: slot).first else {
+      guard let key = from.keys(in: slot).first else {
         time.note("slot \(slot) has moved")
         return (owners[slot], migration) = (index, nil)
       }
@@ -102,10 +101,12 @@ final class ModelCluster {
     time.after(time.pick(1...40)) { [self] in moveNextKey(slot, index) }
   }
 
-  func evict(from shard: ModelShard) {
-    let keys: [[UInt8]] = shard.keys()
-    guard !keys.isEmpty, case let key = time.pick(from: keys), shard.call([words("DEL") + [key]]).first == .integer(1) else { return }
+  /// Returns the key.
+  func evict(from shard: ModelShard) -> [UInt8]? {
+    let keys: [[UInt8]] = shard.keys().filter { $0 != Array("__tern:mirror".utf8) }
+    guard !keys.isEmpty, case let key = time.pick(from: keys), shard.call([words("DEL") + [key]]).first == .integer(1) else { return nil }
     time.note("\(shard.address) evicts \(printable(key))")
     shard.core?.engine.evictedKeys += 1
+    return key
   }
 }

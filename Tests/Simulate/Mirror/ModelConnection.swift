@@ -60,11 +60,13 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
 
   func stall(milliseconds: Int64) {
     if time.oneIn(2) {
-      arrivals.request = max(arrivals.request, time.now + milliseconds)
+      delayRequests(milliseconds: milliseconds)
     } else {
       arrivals.reply = max(arrivals.reply, time.now + milliseconds)
     }
   }
+
+  func delayRequests(milliseconds: Int64) { arrivals.request = max(arrivals.request, time.now + milliseconds) }
 
   // MARK: the mirror's end
 

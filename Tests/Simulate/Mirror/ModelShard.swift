@@ -8,8 +8,10 @@ final class ModelShard {
   private(set) var address: ServerAddress
   /// Nil while the primary is down.
   private(set) var core: NodeCore?
-  /// The primary is down, and will restart without a part of its data.
-  private(set) var isLosingData: Bool = false
+  /// The addresses of its servers that have crashed.
+  private var crashed: Set<ServerAddress> = []
+  /// The primary is a server that has restarted since `forgetCrashes`, or it was in between.
+  private(set) var hasRestarted: Bool = false
   var replica: ServerAddress?
   var replicaLag: Int64 = 1
   var connections: [ModelConnection] = []
@@ -32,7 +34,8 @@ final class ModelShard {
     for (time, bytes) in log { _ = bytes.withUnsafeBytes { core.receive(loader, $0, now: time) } }
     core.closeSession(loader, now: time.now)
     feed = core.openFeed(from: nil, now: time.now)?.id ?? 0
-    (self.core, isLosingData) = (core, false)
+    self.core = core
+    if crashed.contains(address) { hasRestarted = true }
   }
 
   /// Collects the log, and sends replies and invalidations.
@@ -60,7 +63,9 @@ final class ModelShard {
 
   func keys(in slot: Int? = nil) -> [[UInt8]] {
     var keys: [[UInt8]] = []
-    core?.forEachValue(now: .min) { name, database, _ in if database == 0, slot == nil || HashSlot.of(name) == slot { keys.append(name) } }
+    core?.forEachValue(now: .min, isWhole: true) { name, database, _ in
+      if database == 0, slot == nil || HashSlot.of(name) == slot { keys.append(name) }
+    }
     return keys
   }
 
@@ -68,6 +73,8 @@ final class ModelShard {
   var replicaDelay: Int64? { replica == nil ? nil : confirmed == log.count ? 0 : max(0, (log.last?.time ?? 0) + replicaLag - time.now) }
 
   func replicateAll() { confirmed = log.count }
+
+  func forgetCrashes() { (crashed, hasRestarted) = ([], false) }
 
   enum Crash: CaseIterable { case failover, restart, restartWithoutTail, restartEmpty }
 
@@ -78,7 +85,7 @@ final class ModelShard {
     let lost: Int = kind == .restart ? 0 : kind == .restartEmpty ? log.count : log.count - safe
     time.note("\(address): \(kind), which loses \(lost) entries of the log")
     log.removeLast(lost)
-    isLosingData = lost > 0 && kind != .failover
+    crashed.insert(address)
     replicateAll()
     time.after(time.pick(50...600)) { [self] in
       if kind == .failover, let successor = replica.take() {
