@@ -14,6 +14,7 @@ struct TypedCommandSource {
   private var writing: [String] = []
   private var waiting: [String] = []
   private var leading: [String] = []
+  private var waitingAnywhere: [String] = []
 
   /// The source is that of another product than Tern. It has no overloads with the caller's place, and cannot link to Tern's documentation.
   private let isOutside: Bool
@@ -28,7 +29,8 @@ struct TypedCommandSource {
       (isOutside ? "\npublic import Tern\n" : "") + options.text,
       [
         (Self.readers, reading, "\n\n"), (Self.writers, writing, "\n\n"), ("Node", waiting, "\n\n"),
-        (isOutside ? "KeyspaceLeading" : "Leader", leading, "\n"), ("KeyspaceCommand", values, "\n"),
+        (isOutside ? "KeyspaceLeading" : "Leader", leading, "\n"), ("KeyspaceLeading", waitingAnywhere, "\n"),
+        ("KeyspaceCommand", values, "\n"),
       ])
   }
 
@@ -112,7 +114,7 @@ struct TypedCommandSource {
             "\(marks)public func \(function)(\(list)) async throws\(returned) "
               + "{ try await executeWaiting(\(name)\(encoding))\(result.conversion) }"
           ]))
-      leading.append(
+      waitingAnywhere.append(
         Self.indented([
           "/// \(spec.summary) `\(parts.joined(separator: " "))`; see <doc:Messages#Wait-for-elements>.",
           "\(marks)public func \(function)(\(list)) async throws\(returned) "

@@ -53,6 +53,8 @@ public struct ReadYourWritesMiddleware<Context: RequestContext>: RouterMiddlewar
       try await store.read(.after(token), within: Self.patience) { _ in }
     } catch let error as TernError where error.code == .stale {
       try await store.read(.leader) { _ in }
+    } catch let error as TernError where error.code == .moved {
+      // After a mirror's switch, every read asks the Redis Cluster.
     }
   }
 }

@@ -86,7 +86,7 @@ private struct NextAccount: Record {
     try await waitUntil("the record") { (try? replica.call("GET", "account:b").text) == #"{"email":"y","id":"b","visits":0}"# }
   }
 
-  @Test func `on a Redis Cluster, access by id works, and what needs an index says so`() async throws {
+  @Test func `on a Redis Cluster, reads that can wait work, and the others say so`() async throws {
     let cluster: RedisCluster = try RedisCluster(hasReplicas: false)
     let store: any KeyspaceLeading = try await RedisClusterKeyspace(cluster.addresses)
     let tickets: RecordCollection<Ticket> = store.collection(Ticket.self)
@@ -96,12 +96,11 @@ private struct NextAccount: Record {
     try await tickets.delete(3)
     #expect(try await tickets.get([1, 2, 3], .leader).map { $0?.owner } == ["ada", "bob", nil])
     #expect(await failure { _ = try tickets.get(1) }.hasSuffix("use get(id, .leader)"))
-    let accounts: RecordCollection<Account> = store.collection(Account.self)
+    #expect(try await tickets.where(\.owner == "bob").page(5, .local).map(\.id) == [2])
     for text in [
-      await failure { _ = try await tickets.where(\.owner == "bob").page(5, .leader) }, await failure { _ = try tickets.count() },
-      await failure { for try await _ in tickets.where(.all).observe() {} }, await failure { try await accounts.insert(Account(id: "a")) },
+      await failure { _ = try tickets.count() }, await failure { _ = try await store.transaction { try $0.all(Ticket.where(.all)) } },
     ] {
-      #expect(text.hasPrefix("noIndex") && text.hasSuffix("A Redis Cluster has none"))
+      #expect(text.hasPrefix("noIndex") && text.contains("queries need a ReadConsistency"))
     }
     withExtendedLifetime(cluster) {}
   }

@@ -15,10 +15,10 @@ import Testing
     #expect(place?.shard == 7 && place?.cursor == theirs)
   }
 
-  @Test func `a server's time is checked`() {
-    #expect(RedisClusterKeyspace.milliseconds([.integer(1_700_000_000), .integer(5_999)]) == 1_700_000_000_005)
-    #expect(RedisClusterKeyspace.milliseconds([.integer(.max), .integer(0)]) == nil)
-    #expect(RedisClusterKeyspace.milliseconds([.integer(1), .integer(-1)]) == nil)
-    #expect(RedisClusterKeyspace.milliseconds([]) == nil)
+  @Test func `a server's time is checked`() throws {
+    #expect(try BucketReply(.array([.bytes("done"), .integer(5002)])).time == 5002)
+    for time in [Reply.integer(.max), .integer(-1), .null] {
+      #expect(throws: TernError.self) { try BucketReply(.array([.bytes("done"), time])) }
+    }
   }
 }

@@ -29,7 +29,10 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   }
 
   private let collection: RecordCollection<Value>
-  private let host: any RecordHost
+  /// nil on a Redis Cluster.
+  private let host: (any RecordHost)?
+  /// While the records are on a Redis Cluster.
+  private var remote: ClusterObserver<Value>?
   private let search: RecordSearch<Value>
   private let limit: Int
   private let watch: RangeWatch = RangeWatch()
@@ -44,16 +47,44 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   private var pending: (rows: [Row], changed: Set<[UInt8]>?, position: HistoryPosition)?
 
   init(_ selection: RecordSelection<Value>, limit: Int) throws {
-    (collection, host, self.limit) = (selection.collection, try selection.collection.host, limit)
+    collection = selection.collection
+    host = try collection.hostIfAny
+    self.limit = limit
     search = try RecordSearch(selection.query, collection.schema)
     guard limit > 0 else {
       throw TernError(.invalidQuery, "a live query of '\(collection.schema.layout.name)' cannot have a limit of \(limit)")
     }
   }
 
-  deinit { if let watched { host.underLock { [watch] in watched.watches.remove(watch) } } }
+  deinit { if let watched { host?.underLock { [watch] in watched.watches.remove(watch) } } }
 
   func next() async throws -> LiveQuery<Value>.Update? {
+    while true {
+      do {
+        return try await collection.routed {
+          try await next(on: try collection.host)
+        } there: {
+          try await next(in: $0)
+        }
+      } catch let error as TernError where error.code == .unavailable || error.code == .loading || error.code == .notRunning {
+        // These errors come after the time limit, or from a node that has stopped.
+        guard try await host?.wait(for: nil, round: .max - 1) ?? true else { return nil }
+      }
+    }
+  }
+
+  private func next(in records: ClusterRecords) async throws -> Update? {
+    var observer: ClusterObserver<Value> =
+      remote.take().flatMap { $0.cluster === records.cluster ? $0 : nil } ?? ClusterObserver(search, limit: limit, records)
+    defer { remote = observer }
+    (pending, isOutdated) = (nil, true)
+    while true {
+      if let update: Update = try deliver(try await observer.next(), changed: nil) { return update }
+    }
+  }
+
+  private func next(on host: any RecordHost) async throws -> Update? {
+    remote = nil
     var round: Int = 0
     while true {
       try Task.checkCancellation()
@@ -123,7 +154,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
       return .changes(Dictionary(uniqueKeysWithValues: changed.map { ($0, $0.withUnsafeBytes(view.value)) }))
     }
     search.review(plan, limit: limit, in: view)
-    let attempt: RecordCollection<Value>.Attempt<[Row]> = try collection.attempt(rows, in: db, host)
+    let attempt: RecordCollection<Value>.Attempt<[Row]> = try collection.attempt(rows, in: db, try collection.host)
     if case .done(let rows) = attempt { watchPlan(through: rows) } else { watchPlan(through: nil) }
     return .whole(attempt)
   }
@@ -159,7 +190,11 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
 
   /// Makes the pending result the shown one. Returns nil if they are equal.
   private func deliver() throws -> Update? {
-    guard let (rows, changed, _) = pending.take() else { return nil }
+    try pending.take().flatMap { try deliver($0.rows, changed: $0.changed) }
+  }
+
+  /// - Parameter changed: the ids in which the rows may differ from the shown ones; nil for any
+  private func deliver(_ rows: [Row], changed: Set<[UInt8]>?) throws -> Update? {
     var left: [[UInt8]: Row] =
       changed.map { ids in Dictionary(uniqueKeysWithValues: ids.compactMap { shownByID[$0] }.map { ($0.id, $0) }) } ?? shownByID
     var (inserted, updated): ([Value], [Value]) = ([], [])

@@ -17,7 +17,7 @@ public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
   /// Names the record's key. It cannot change.
   var id: ID { get }
 
-  /// The indexes, made with ``index(_:)``, ``unique(_:)`` and `reference(_:to:onDelete:)`; at most 64. None by default.
+  /// The indexes, made with ``index(_:)``, ``unique(_:)``, ``partition(_:_:)`` and `reference(_:to:onDelete:)`; at most 64. None by default.
   static var indexes: [RecordIndex<Self>] { get }
 
   /// The keys begin with this name and a colon. By default it is the type's name in lower case, so set it before you rename the type. A
@@ -83,6 +83,8 @@ public protocol _CheckedRecordDeclarations: _RecordDeclarations where _Collectio
 public struct RecordIndex<Value>: Sendable {
   let fields: [RecordField<Value>]
   let isUnique: Bool
+  /// Its first field is the partition key.
+  var isPartition: Bool = false
   /// A `Reference`, if it is one.
   var reference: (any Sendable)?
 }

@@ -4,6 +4,8 @@ internal import TernIndex
 @_documentation(visibility: internal)
 public struct RecordAggregate<Value: Record, Result: Sendable>: Sendable {
   let search: RecordCollection<Value>.Search<Result>
+  /// The same on a Redis Cluster.
+  let gather: @Sendable (ClusterRecords) async throws -> Result
 }
 
 /// A key path, which is immutable.
@@ -24,18 +26,26 @@ extension RecordQuery {
   ) throws(TernError) -> RecordAggregate<Value, Result> {
     let search: RecordSearch<Value> = try search(by: field, .ascending, skipsNil: true)
     let field: Path<Value, Field> = Path(path: field)
-    return RecordAggregate { view, budget in
-      var sum: Field.Sum? = .zero
-      var count: Int = 0
-      let isComplete: Bool = try search.forEachValue(of: field.path, budget: &budget, in: view) { value in
-        sum = sum.flatMap(value.added)
-        count += 1
-      }
-      guard isComplete else { return nil }
+    @Sendable func result(_ sum: Field.Sum?, _ count: Int) throws(TernError) -> Result {
       guard let sum else {
         throw TernError(.notConvertible, "the sum of '\(RecordField(field.path).name)' in '\(search.schema.layout.name)' is out of range")
       }
       return finish(sum, count)
+    }
+    return RecordAggregate { view, budget in
+      var (sum, count): (Field.Sum?, Int) = (.zero, 0)
+      let isComplete: Bool = try search.forEachValue(of: field.path, budget: &budget, in: view) { value in
+        sum = sum.flatMap(value.added)
+        count += 1
+      }
+      return isComplete ? .some(try result(sum, count)) : .none
+    } gather: { records in
+      var (sum, count): (Field.Sum?, Int) = (.zero, 0)
+      try await ClusterSearch(search, records).forEach { record in
+        sum = sum.flatMap(record[keyPath: field.path].added)
+        count += 1
+      }
+      return try result(sum, count)
     }
   }
 
@@ -45,6 +55,10 @@ extension RecordQuery {
     return RecordAggregate { view, budget in
       var counts: [Field: Int] = [:]
       return try search.forEachValue(of: field.path, budget: &budget, in: view) { counts[$0, default: 0] += 1 } ? counts : nil
+    } gather: { records in
+      var counts: [Field: Int] = [:]
+      try await ClusterSearch(search, records).forEach { counts[$0[keyPath: field.path], default: 0] += 1 }
+      return counts
     }
   }
 
@@ -57,6 +71,8 @@ extension RecordQuery {
     return RecordAggregate { view, budget in
       guard let found: FoundRows = try search.find(1, after: nil, budget: &budget, in: view) else { return nil }
       return .some(try search.page(1, of: found).first?[keyPath: field.path])
+    } gather: { records in
+      try search.page(1, of: try await ClusterSearch(search, records).find(1, after: nil)).first?[keyPath: field.path]
     }
   }
 

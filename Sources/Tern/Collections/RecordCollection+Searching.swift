@@ -41,9 +41,17 @@ extension RecordCollection {
   }
 
   /// Searches this instance's data. If the indexes are nearly complete, this thread builds the rest.
-  func search<Result: Sendable>(_ search: Search<Result>) throws -> Result {
+  ///
+  /// - Parameter isDiagnostic: the program does not need it on a Redis Cluster
+  func search<Result: Sendable>(isDiagnostic: Bool = false, _ search: Search<Result>) throws -> Result {
     let host: any RecordHost = try host
-    return try helpingToBuild { try finish(try host.read { try attempt(search, in: $0, host) }, search) }
+    return try helpingToBuild {
+      let attempt: Attempt<Result> = try host.read { db in
+        db.exemptCall(of: schema, isSynchronous: !isDiagnostic)
+        return try self.attempt(search, in: db, host)
+      }
+      return try finish(attempt, search)
+    }
   }
 
   /// Repeats an attempt that takes a step of the build and returns nil. The caller's thread is not held for a large collection.
@@ -53,6 +61,17 @@ extension RecordCollection {
     }
     throw TernError(
       line: "\(NotLeading.indexing) the indexes of '\(schema.layout.name)' are being built; a query with a ReadConsistency waits for them")
+  }
+
+  /// The rows of a page, from a node or a Redis Cluster.
+  func find(_ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency) async throws
+    -> FoundRows
+  {
+    try await routed {
+      try await self.search(consistency) { try search.find(size, after: cursor, budget: &$1, in: $0) }
+    } there: {
+      try await ClusterSearch(search, $0).find(size, after: cursor)
+    }
   }
 
   func search<Result: Sendable>(_ consistency: ReadConsistency, _ search: Search<Result>) async throws -> Result {

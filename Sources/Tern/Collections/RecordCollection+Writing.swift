@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernIndex
+internal import TernSharding
 
 /// Writes, from any instance.
 extension RecordCollection {
@@ -20,20 +21,29 @@ extension RecordCollection {
     guard try await put(record, .new, lifetime) else { throw TernError.exists(try key(of: record.id)) }
   }
 
-  /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps.
+  /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. With a partition key, they count up within each
+  /// partition.
   ///
-  /// - Parameter make: gets the id. It is called again if that id turns out to be taken.
+  /// - Parameter make: gets the id. It is called again if that id turns out to be taken. With a partition key it is always called several
+  ///   times, within a transaction.
   /// - Throws: errors of `make`, and as ``insert(_:expiresIn:)``.
   @discardableResult
   public nonisolated(nonsending) func insert(
     expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
   ) async throws -> Value where Value.ID: FixedWidthInteger {
     _ = try hostIfAny
+    guard schema.clusterLayout.partitionField == nil else {
+      return try await transactionAnywhere { try $0.insert(Value.self, expiresIn: lifetime, make) }
+    }
     batches.begin()
     defer { batches.end() }
     var step: Int = 1
     while true {
-      let id: NewID = try await batches.takeID(from: schema.counterKey, step: step, on: leader)
+      let id: NewID = try await routed {
+        try await batches.takeID(from: schema.layout.counterKey, step: step, on: leader)
+      } there: {
+        try await NewID.take(from: schema.layout.counterKey, step: step, on: $0.cluster)
+      }
       let record: Value = try Self.made(by: make, id: id.number)
       if try await put(record, .new, lifetime, id) { return record }
       // Others have chosen ids themselves, perhaps millions.
@@ -66,12 +76,17 @@ extension RecordCollection {
   @discardableResult
   public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
     let key: Key = try schema.key(id)
-    guard schema.references.isEmpty else { return try await transaction { try $0.update(Value.self, id: id, change) } }
-    if let cluster: RedisClusterKeyspace = leader as? RedisClusterKeyspace {
-      return try await cluster.transact([key.name], until: TaskClock.system.after(cluster.limit)) {
-        try $0.update(Value.self, id: id, change)
-      }
+    guard schema.references.isEmpty else { return try await transactionAnywhere { try $0.update(Value.self, id: id, change) } }
+    return try await routed {
+      try await updateOnNode(id, at: key, change)
+    } there: {
+      try await ClusterTransaction.perform(on: $0.cluster) { try $0.update(Value.self, id: id, change) }
     }
+  }
+
+  private nonisolated(nonsending) func updateOnNode(_ id: Value.ID, at key: Key, _ change: (inout Value) throws -> Void) async throws
+    -> Value?
+  {
     let host: any RecordHost = try host
     let turn: Int = id.hashValue
     await turns.begin(turn)
@@ -129,8 +144,13 @@ extension RecordCollection {
   /// - Throws: ``TernError/Code/reference`` if another record refers to it, and forbids that; the errors of `Leader.run`.
   @discardableResult
   public func delete(_ id: Value.ID) async throws -> Bool {
-    guard !schema.isReferredTo else { return try await transaction { try $0.delete(Value.self, id: id) } }
-    return try await send(.command("DEL", try schema.key(id).name)).integer == 1
+    guard !schema.isReferredTo else { return try await transactionAnywhere { try $0.delete(Value.self, id: id) } }
+    let key: Key = try schema.key(id)
+    return try await routed {
+      try await send(.command("DEL", key.name)).integer == 1
+    } there: {
+      try await delete(key, from: $0)
+    }
   }
 
   /// Lets a record expire after `lifetime`, or never for nil. Returns whether that has changed it.
@@ -139,7 +159,11 @@ extension RecordCollection {
   @discardableResult
   public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
     let key: Bytes = try schema.key(id).name
-    return try await send(lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)).integer == 1
+    return try await routed {
+      try await send(lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)).integer == 1
+    } there: {
+      try await ClusterTransaction.perform(on: $0.cluster) { try $0.expire(Value.self, id: id, in: lifetime) }
+    }
   }
 
   /// Stores the records of older versions in the present form, and returns how many there were. Afterwards their migrations can be deleted,
@@ -154,7 +178,7 @@ extension RecordCollection {
     var count: Int = 0
     repeat {
       try Task.checkCancellation()
-      let found: FoundRows = try await search(.leader) { [cursor] in try everything.find(200, after: cursor, budget: &$1, in: $0) }
+      let found: FoundRows = try await find(everything, 200, after: cursor, .leader)
       let page: RecordPage<Value> = try everything.page(200, of: found)
       for (record, row) in zip(page, found.rows) {
         let stored: Bytes = Bytes(row.json)
@@ -175,16 +199,42 @@ extension RecordCollection {
     return try await leader.transaction(using: newID, body)
   }
 
+  private nonisolated(nonsending) func transactionAnywhere<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
+    try await routed {
+      try await transaction(body)
+    } there: {
+      try await ClusterTransaction.perform(on: $0.cluster, body)
+    }
+  }
+
+  static func check(_ lifetime: Duration?) throws(TernError) {
+    if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
+  }
+
   /// Returns false if the condition does not hold.
   private func put(_ record: Value, _ condition: PutRecord.Condition, _ lifetime: Duration?, _ newID: NewID? = nil) async throws -> Bool {
+    try await routed {
+      try await putOnNode(record, condition, lifetime, newID)
+    } there: {
+      try await put(record, isNew: condition == .new, lifetime, in: $0)
+    }
+  }
+
+  private func putOnNode(_ record: Value, _ condition: PutRecord.Condition, _ lifetime: Duration?, _ newID: NewID?) async throws -> Bool {
     let key: Key = try schema.key(record.id)
-    guard !schema.references.isEmpty else { return try await put(try schema.encode(record, at: key), at: key, condition, lifetime, newID) }
+    // A transaction compares the partition keys, and shows `slotCheck` an id with a hash tag.
+    let isPlain: Bool =
+      schema.references.isEmpty && (condition == .new || schema.clusterLayout.partitionField == nil)
+      && !(schema.layout.ids == .text && checksSlots && key.name.hashTag != nil)
+    if isPlain { return try await put(try schema.encode(record, at: key), at: key, condition, lifetime, newID) }
     return try await transaction(using: newID) { db in
       if condition == .new, db.exists(key.name) { return false }
       try db.upsert(record, expiresIn: lifetime)
       return true
     }
   }
+
+  private var checksSlots: Bool { ((leader as? Leader)?.node.closures.slotCheck ?? .warn) != .off }
 
   /// Runs a command on the leader, and returns when this instance shows its effect.
   private func send<Result>(_ command: KeyspaceCommand<Result>) async throws -> Result {
@@ -200,7 +250,7 @@ extension RecordCollection {
   ) async throws
     -> Bool
   {
-    if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
+    try Self.check(lifetime)
     let put: PutRecord = PutRecord(
       collection: schema.layout.name, key: key.name, value: json, condition: condition, old: old,
       milliseconds: lifetime?.wholeMilliseconds ?? 0,

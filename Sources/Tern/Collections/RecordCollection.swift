@@ -2,6 +2,7 @@ internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 internal import TernNode
+internal import TernSharding
 
 extension KeyspaceTransacting {
   /// The records of a type. This declares its indexes on this node, so call it on every instance, before the node starts or later, and keep
@@ -11,7 +12,7 @@ extension KeyspaceTransacting {
 
 extension KeyspaceLeading {
   /// The records of a type, with this leader's durability and time limit: see ``KeyspaceTransacting/collection(_:)``. On a
-  /// ``RedisClusterKeyspace``, records are written and read by id, and what needs an index throws ``TernError/Code/noIndex``.
+  /// ``RedisClusterKeyspace`` the records are spread over all shards, and reads need a ``ReadConsistency``: see <doc:Growing>.
   public func collection<Value: Record>(_ type: Value.Type) -> RecordCollection<Value> {
     RecordCollection(leader: self, host: (self as? any NodeLeading)?.recordHost)
   }
@@ -28,7 +29,17 @@ extension KeyspaceLeading {
 /// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a ``ReadConsistency`` are
 /// ``ReadConsistency/local``: they run on the caller's thread, and use no network.
 public struct RecordCollection<Value: Record>: Sendable {
+  enum Route {
+    /// A simulated one.
+    case node
+    /// The records may move to a mirror's target.
+    case leader(Leader)
+    case cluster(RedisClusterKeyspace)
+  }
+
   let schema: RecordSchema<Value> = .shared
+  let route: Route
+  /// It does not follow a switch, since records have other keys there.
   let leader: any KeyspaceLeading
   /// nil on a Redis Cluster.
   private let instance: (any RecordHost)?
@@ -39,7 +50,10 @@ public struct RecordCollection<Value: Record>: Sendable {
   let batches: InsertBatches = InsertBatches()
 
   package init(leader: any KeyspaceLeading, host: (any RecordHost)?) {
-    (self.leader, instance, database) = (leader, host, (leader as? any NodeLeading)?.database ?? 0)
+    route = (leader as? Leader).map(Route.leader) ?? (leader as? RedisClusterKeyspace).map(Route.cluster) ?? .node
+    self.leader = (leader as? Leader)?.staying ?? leader
+    instance = host
+    database = (leader as? any NodeLeading)?.database ?? 0
     let checksName: Bool = host?.mixesVersions == false
     host?.declare(ObjectIdentifier(Value.self), commands: [PutRecord.self]) { [schema, state] engine in
       do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return state.refuse(error) }
@@ -67,10 +81,16 @@ public struct RecordCollection<Value: Record>: Sendable {
     }
   }
 
-  /// The key of a record: `ticket:7`.
+  /// The key of a record: `ticket:7`. On a ``RedisClusterKeyspace`` a hash tag comes before it, unless the type has a partition key, whose
+  /// value decides about the tag.
   ///
   /// - Throws: ``TernError/Code/notEncodable`` if the id is too long.
-  public func key(of id: Value.ID) throws(TernError) -> Bytes { try schema.key(id).name }
+  public func key(of id: Value.ID) throws(TernError) -> Bytes {
+    let name: [UInt8] = try schema.key(id).name.array
+    guard case .cluster(let cluster) = route else { return Bytes(name) }
+    let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: cluster.isRedisCluster)
+    return Bytes(placement.isIndexed(name) && !placement.isPartitioned ? placement.tag(placement.home(of: name)) + name : name)
+  }
 
   // MARK: by id
 
@@ -95,33 +115,33 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: as for one id.
   public func get(_ ids: [Value.ID]) throws -> [Value?] {
     let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
-    return try decode(try localData.read { try $0.strings(keys, schema) }, keys)
+    let values: [Bytes?] = try localData.read { db in
+      db.exemptCall(of: schema, isSynchronous: true)
+      return try db.strings(keys, schema)
+    }
+    return try decode(values, keys)
   }
 
   /// The record, as fresh as asked for. A Redis Cluster is always asked.
   ///
   /// - Throws: as above; ``TernError/Code/stale``.
   public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
-    let key: RecordSchema<Value>.Key = try schema.key(id)
-    let value: Bytes? =
-      if let host: any RecordHost = try hostIfAny {
-        try await host.read(consistency) { [schema] in try $0.strings([key], schema)[0] }
-      } else {
-        try await stored(at: key)
-      }
-    return try value.map { try schema.decode($0.array, id: key.id) }
+    try await get([id], consistency).first ?? nil
   }
 
-  /// The records, as fresh as asked for. On a Redis Cluster they are read one after the other.
+  /// The records, as fresh as asked for. On a Redis Cluster each is read at its own moment.
   ///
   /// - Throws: as above.
   public func get(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
     let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
-    if let host: any RecordHost = try hostIfAny {
-      return try decode(try await host.read(consistency) { try $0.strings(keys, schema) }, keys)
+    let values: [Bytes?] = try await routed {
+      try await host.read(consistency) { [schema] db in
+        db.exemptCall(of: schema)
+        return try db.strings(keys, schema)
+      }
+    } there: {
+      try await get(keys, from: $0)
     }
-    var values: [Bytes?] = []
-    for key in keys { values.append(try await stored(at: key)) }
     return try decode(values, keys)
   }
 
@@ -195,7 +215,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: as ``RecordSelection/count()``.
   public func problems() throws -> [TernError] {
     let everything: RecordSearch<Value> = try RecordSearch(Value.where(.all), schema)
-    return try search { [schema] view, budget in
+    return try search(isDiagnostic: true) { [schema] view, budget in
       guard budget == .max else { return nil }
       var found: [TernError] = view.problems(limit: 1000).map { TernError($0.error?.code ?? .duplicate, $0.message) }
       for source in everything.plan(limit: .max, in: view).sources where !schema.references.isEmpty {
@@ -207,6 +227,15 @@ public struct RecordCollection<Value: Record>: Sendable {
       }
       return Array(found.prefix(1000))
     }
+  }
+}
+
+extension Reader {
+  /// For `slotCheck`: the closure is a part of a collection's call, which a Redis Cluster serves in another way, if it can wait for that.
+  borrowing func exemptCall<Value>(of schema: RecordSchema<Value>, isSynchronous: Bool = false) {
+    direct.watch?.isExempt = true
+    guard isSynchronous else { return }
+    direct.watch?.note(obstacle: "a read of '\(schema.layout.name)' without a ReadConsistency cannot wait for a Redis Cluster: pass .local")
   }
 }
 

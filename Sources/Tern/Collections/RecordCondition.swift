@@ -167,6 +167,18 @@ extension RecordCondition.Node {
     }
   }
 
+  /// The values that a field can have in records that meet the condition; nil if they are not a list.
+  func values(of wanted: RecordField<Value>) -> [[UInt8]]? {
+    switch self {
+    case .field(let field, let ranges): return field.path == wanted.path ? ranges.points : nil
+    case .all(let parts): return parts.compactMap { $0.values(of: wanted) }.min { $0.count < $1.count }
+    case .any(let parts):
+      let lists: [[[UInt8]]] = parts.compactMap { $0.values(of: wanted) }
+      return lists.count == parts.count ? Array(lists.joined()) : nil
+    case .test: return nil
+    }
+  }
+
   /// The fields without the values, which are users' data: `owner and (state or tags)`.
   var shape: String {
     switch self {

@@ -5,11 +5,16 @@ internal import TernIndex
 public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Sendable {
   /// It only holds key paths and queries.
   fileprivate let read: (Value, borrowing Reader) throws -> Related
+  fileprivate let fetch: (Value, RedisClusterKeyspace) async throws -> Related
 
   /// The record whose id is in a field: `.one(Project.self, by: \.project)`. It is nil if that record does not exist.
   public static func one<Target: Record>(_ type: Target.Type, by field: KeyPath<Value, Target.ID>) -> RecordRelation
   where Related == Target? {
-    RecordRelation { try $1.get(type, id: $0[keyPath: field]) }
+    RecordRelation {
+      try $1.get(type, id: $0[keyPath: field])
+    } fetch: {
+      try await $1.collection(type).get($0[keyPath: field], .leader)
+    }
   }
 
   /// The same for a field that may be nil.
@@ -18,6 +23,9 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
     RecordRelation { record, db in
       guard let id: Target.ID = record[keyPath: field] else { return nil }
       return try db.get(type, id: id)
+    } fetch: { record, cluster in
+      guard let id: Target.ID = record[keyPath: field] else { return nil }
+      return try await cluster.collection(type).get(id, .leader)
     }
   }
 
@@ -26,13 +34,21 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
   /// - Parameter limit: for each record; nil: all.
   public static func many<Target: Record>(limit: Int? = nil, _ query: @escaping @Sendable (Value) -> RecordQuery<Target>) -> RecordRelation
   where Related == [Target] {
-    RecordRelation { try $1.page(query($0), size: limit ?? .max).records }
+    RecordRelation {
+      try $1.page(query($0), size: limit ?? .max).records
+    } fetch: {
+      try await RecordSelection(collection: $1.collection(Target.self), query: query($0)).page(limit ?? .max, .leader).records
+    }
   }
 
   /// Two relations at once.
   public static func both<First, Second>(_ first: RecordRelation<Value, First>, _ second: RecordRelation<Value, Second>) -> RecordRelation
   where Related == (First, Second) {
-    RecordRelation { (try first.read($0, $1), try second.read($0, $1)) }
+    RecordRelation {
+      (try first.read($0, $1), try second.read($0, $1))
+    } fetch: {
+      (try await first.fetch($0, $1), try await second.fetch($0, $1))
+    }
   }
 }
 
@@ -60,26 +76,45 @@ extension RecordSelecting {
   ) throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
     let host: any RecordHost = try selection.collection.host
-    return try host.read { try selection.prepare(size, cursor, relation, in: $0, host) }()
+    return try host.read { db in
+      db.exemptCall(of: selection.collection.schema, isSynchronous: true)
+      return try selection.prepare(size, cursor, relation, in: db, host)
+    }()
   }
 
-  /// The same, as fresh as asked for. It waits for indexes that are being built.
+  /// The same, as fresh as asked for. It waits for indexes that are being built. On a Redis Cluster, the related records are read after
+  /// the page.
   public func page<Related>(
     _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
   ) async throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
-    let host: any RecordHost = try selection.collection.host
-    while true {
-      do {
-        return try await host.read(consistency) { try selection.prepare(size, cursor, relation, in: $0, host) }()
-      } catch let error as TernError where error.serverCode == NotLeading.indexing {
-        while try host.read({ $0.database.engine.derived.build(steps: 1) }) { _ = try await host.wait(for: nil, round: 0) }
-      }
+    return try await selection.collection.routed {
+      try await selection.pageOnNode(size, cursor, relation, consistency)
+    } there: { [relation] records in
+      let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
+      let page: RecordPage<Value> = try search.page(size, of: try await ClusterSearch(search, records).find(size, after: cursor))
+      return RelatedPage(page: page, related: try await page.records.concurrentMap { try await relation.fetch($0, records.cluster) })
     }
   }
 }
 
 extension RecordSelection {
+  fileprivate func pageOnNode<Related>(
+    _ size: Int, _ cursor: RecordCursor?, _ relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
+  ) async throws -> RelatedPage<Value, Related> {
+    let host: any RecordHost = try collection.host
+    while true {
+      do {
+        return try await host.read(consistency) { db in
+          db.exemptCall(of: collection.schema)
+          return try prepare(size, cursor, relation, in: db, host)
+        }()
+      } catch let error as TernError where error.serverCode == NotLeading.indexing {
+        while try host.read({ $0.database.engine.derived.build(steps: 1) }) { _ = try await host.wait(for: nil, round: 0) }
+      }
+    }
+  }
+
   /// Returns the work that is left for after the lock.
   fileprivate func prepare<Related>(
     _ size: Int, _ cursor: RecordCursor?, _ relation: RecordRelation<Value, Related>, in db: borrowing Reader, _ host: any RecordHost

@@ -1,14 +1,14 @@
 internal import Synchronization
 internal import TernEngine
 internal import TernIndex
+internal import TernSharding
 
 /// A `RecordSchema` without its type.
-protocol NamedSchema: DocumentSchema {
+protocol NamedSchema: PlacedSchema {
   /// `Chat.Message`; nil if the type has chosen its collection's name, and so may share it on purpose.
   var defaultNamedType: String? { get }
   /// The same on two instances if their indexes have the same entries, as far as declarations tell.
   var fingerprint: Int64 { get }
-  /// The newest that it reads.
 
   /// Its records that refer to one of any collection.
   func referrers(to target: RecordAddress, in db: borrowing Reader) throws -> [(record: RecordAddress, rule: RecordRemovalRule)]
@@ -18,6 +18,7 @@ protocol NamedSchema: DocumentSchema {
 final class RecordSchema<Value: Record>: NamedSchema {
   let defaultNamedType: String? = DefaultNameProbe.isDefault(for: Value.self) ? String(reflecting: Value.self) : nil
   let layout: DocumentLayout
+  let clusterLayout: ClusterLayout
   let fingerprint: Int64
   let version: Int = (Value.self as? any Versioned.Type)?.version ?? 1
   let fields: [RecordField<Value>]
@@ -57,6 +58,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
       }
       if !positions.isEmpty { indexes.append(DocumentLayout.Index(positions, isUnique: index.isUnique)) }
     }
+    let partitionKeys: [RecordField<Value>] = declared.filter(\.isPartition).compactMap(\.fields.first)
+    if let key: RecordField<Value> = partitionKeys.first, !fields.contains(where: { $0.path == key.path }) { fields.append(key) }
     self.fields = fields
     references = declared.compactMap { $0.reference as? Reference<Value> }
     layout = DocumentLayout(
@@ -65,15 +68,17 @@ final class RecordSchema<Value: Record>: NamedSchema {
     let types: [String] = fields.map { "\($0.name): \($0.typeDescription)" }
     let declaration: String = "\(name) \(Value.ID.self) \(version) \(types) \(indexes.map(\.fields))"
     fingerprint = declaration.withKeyspaceBytes { Int64(truncatingIfNeeded: XXH3.hash($0)) }
+    clusterLayout = ClusterLayout(
+      layout, types: fields.map(\.typeDescription), version: version,
+      partitionField: fields.firstIndex { $0.path == partitionKeys.first?.path })
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
-    let reason: String? =
-      name.isEmpty
-      ? "an empty collectionName" : declared.count > DocumentLayout.indexesMax ? "more than \(DocumentLayout.indexesMax) indexes" : nil
+    var reason: String?
+    if name.isEmpty { reason = "an empty collectionName" }
+    if declared.count > DocumentLayout.indexesMax { reason = "more than \(DocumentLayout.indexesMax) indexes" }
+    if Set(partitionKeys.map(\.path)).count > 1 { reason = "more than one partition key" }
+    if !partitionKeys.isEmpty, Bytes(name).hashTag != nil { reason = "both a partition key and a hash tag in its collectionName" }
     problem = (reason ?? search?.problem).map { TernError(.configuration, "\(Value.self) has \($0)") }
   }
-
-  /// The counter of generated ids. It has the hash tag of the collection's name, if that has one.
-  var counterKey: Bytes { Bytes("tern:ids:" + layout.name) }
 
   /// The position among the indexed fields, `SortField.id` or `SortField.unindexed`.
   func position(of field: RecordField<Value>) -> Int {
@@ -84,7 +89,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   // MARK: keys and values
 
   /// A record's place.
-  struct Key {
+  struct Key: Sendable {
     /// As in index entries.
     let id: [UInt8]
     let name: Bytes
@@ -133,8 +138,9 @@ final class RecordSchema<Value: Record>: NamedSchema {
   /// Decodes, changes and encodes a record.
   func update(_ old: Bytes, at key: Key, _ change: (inout Value) throws -> Void) throws -> (record: Value, json: Bytes) {
     var record: Value = try decode(old.array, id: key.id)
-    let id: Value.ID = record.id
+    let (id, partition): (Value.ID, [UInt8]?) = (record.id, partition(of: record))
     try change(&record)
+    guard self.partition(of: record) == partition else { throw TernError.partitionChanges(key.name) }
     guard record.id == id else { throw TernError(.notEncodable, "an update cannot change the id of '\(key.name)'") }
     return (record, try encode(record, at: key, replacing: old))
   }
@@ -212,7 +218,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   var noIndexes: TernError {
     TernError(
       line: "NOINDEX the indexes of '\(layout.name)' are not here: declare them with collection(\(Value.self).self) on every instance. "
-        + "A Redis Cluster has none")
+        + "On a Redis Cluster, queries need a ReadConsistency; references, searches and queries in closures do not work there")
   }
 }
 
@@ -221,6 +227,9 @@ extension DocumentError {
 }
 
 extension DocumentLayout {
+  /// The counter of generated ids. It has the hash tag of the collection's name, if that has one.
+  var counterKey: Bytes { Bytes("tern:ids:" + name) }
+
   var uniqueIndexNames: [String] { indexes.filter(\.isUnique).map(name) }
 }
 

@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernIndex
+internal import TernSharding
 
 /// Runs a query on the indexes of one moment.
 ///
@@ -61,14 +62,22 @@ struct RecordSearch<Value: Record>: Sendable {
   /// Throws if a result may be incomplete, or in another order than Swift's. It follows the search, which may reveal the latter.
   func checkResult(in view: IndexView, isOrdered: Bool = true) throws(TernError) {
     if !query.skipsUnreadable { try view.checkReadable() }
-    if isOrdered { try checkOrder() } else { try RawOrder.check(query.condition.compared) }
+    try checkOrder(isOrdered: isOrdered)
   }
 
-  func checkOrder() throws(TernError) { try RawOrder.check(query.condition.compared + query.order.map(\.field.path)) }
+  func checkOrder(isOrdered: Bool = true) throws(TernError) {
+    try RawOrder.check(isOrdered ? query.condition.compared + query.order.map(\.field.path) : query.condition.compared)
+  }
+
+  var skipsUnreadable: Bool { query.skipsUnreadable }
+
+  /// The encoded partition keys of all records that can match; nil if they can have any.
+  var partitions: [[UInt8]]? { schema.clusterLayout.partitionField.flatMap { condition.values(of: schema.fields[$0]) } }
 
   // MARK: plans
 
-  func plan(limit: Int, isOrdered: Bool = true, in view: IndexView) -> Plan {
+  /// - Parameter view: nil for a Redis Cluster
+  func plan(limit: Int, isOrdered: Bool = true, in view: IndexView?) -> Plan {
     Planner(schema.layout).plan(filters, order: isOrdered ? sortFields : [], limit: limit, in: view)
   }
 
@@ -184,8 +193,8 @@ struct RecordSearch<Value: Record>: Sendable {
     return [UInt8(hash >> 24), UInt8(truncatingIfNeeded: hash >> 8)]
   }
 
-  /// - Parameter size: `.max` for all records
-  func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError) -> FoundRows? {
+  /// How many rows a page needs, and the sort key that they follow.
+  func start(_ size: Int, after cursor: RecordCursor?) throws(TernError) -> (limit: Int, after: [UInt8]?) {
     guard size > 0 else { throw TernError(.invalidQuery, "a page of '\(schema.layout.name)' cannot have \(size) records") }
     guard cursor?.bytes.starts(with: signature) ?? true else {
       throw TernError(
@@ -193,10 +202,15 @@ struct RecordSearch<Value: Record>: Sendable {
         "the cursor belongs to another order than this query of '\(schema.layout.name)'. If instances declare different indexes, name an order"
       )
     }
-    let limit: Int = size == .max ? size : size + 1
+    return (size == .max ? size : size + 1, cursor.map { Array($0.bytes.dropFirst(2)) })
+  }
+
+  /// - Parameter size: `.max` for all records
+  func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError) -> FoundRows? {
+    let (limit, after): (Int, [UInt8]?) = try start(size, after: cursor)
     let plan: Plan = plan(limit: limit, in: view)
     review(plan, limit: limit, in: view)
-    let rows: [RecordRow]? = rows(plan, limit: limit, after: cursor.map { Array($0.bytes.dropFirst(2)) }, budget: &budget, in: view)
+    let rows: [RecordRow]? = rows(plan, limit: limit, after: after, budget: &budget, in: view)
     try checkResult(in: view)
     return rows.map { FoundRows(rows: $0, unreadableCount: view.unreadableCount) }
   }

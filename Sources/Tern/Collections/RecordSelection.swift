@@ -38,7 +38,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:)``; ``TernError/Code/stale``.
   public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try search.page(size, of: try await collection.search(consistency) { try search.find(size, after: cursor, budget: &$1, in: $0) })
+    return try search.page(size, of: try await collection.find(search, size, after: cursor, consistency))
   }
 
   /// All matching records of this instance's data.
@@ -74,23 +74,45 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:_:)``.
   public func count(_ consistency: ReadConsistency) async throws -> Int {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try await collection.search(consistency) { try search.count(budget: &$1, in: $0) }
+    return try await collection.routed {
+      try await collection.search(consistency) { try search.count(budget: &$1, in: $0) }
+    } there: {
+      try await ClusterSearch(search, $0).count()
+    }
   }
 
-  /// Removes the matching records in one transaction, and returns their number. It holds this node's lock while it reads them.
+  /// Removes the matching records in one transaction, and returns their number. It holds this node's lock while it reads them. On a
+  /// Redis Cluster, each record has its own transaction.
   ///
   /// - Throws: as ``page(_:after:)`` and ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``;
   ///   ``TernError/Code/reference``.
   @discardableResult
-  public nonisolated(nonsending) func delete() async throws -> Int { try await collection.transaction { try $0.delete(query) } }
+  public nonisolated(nonsending) func delete() async throws -> Int {
+    try await collection.routed {
+      try await collection.transaction { db in
+        db.reader.exemptCall(of: collection.schema)
+        return try db.delete(query)
+      }
+    } there: {
+      try await collection.change(query, in: $0) { id, db in try db.delete(Value.self, id: id) }
+    }
+  }
 
-  /// Changes the matching records in one transaction, and returns their number. It holds this node's lock meanwhile.
+  /// Changes the matching records in one transaction, and returns their number. It holds this node's lock meanwhile. On a Redis
+  /// Cluster, each record has its own transaction.
   ///
   /// - Parameter change: may be called several times for a record, so it must have no side effects.
   /// - Throws: as ``delete()`` and ``RecordCollection/update(_:_:)``.
   @discardableResult
   public nonisolated(nonsending) func update(_ change: (inout Value) throws -> Void) async throws -> Int {
-    try await collection.transaction { try $0.update(query, change) }
+    try await collection.routed {
+      try await collection.transaction { db in
+        db.reader.exemptCall(of: collection.schema)
+        return try db.update(query, change)
+      }
+    } there: {
+      try await collection.change(query, in: $0) { id, db in try db.update(Value.self, id: id, change) }
+    }
   }
 
   /// How the query would find its records now.
@@ -99,7 +121,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:)``.
   public func explain(limit: Int? = nil) throws -> RecordQueryPlan {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try collection.search { view, _ in search.explain(limit: limit ?? .max, in: view) }
+    return try collection.search(isDiagnostic: true) { view, _ in search.explain(limit: limit ?? .max, in: view) }
   }
 
   /// The result, and again whenever it has changed: see ``LiveQuery``.

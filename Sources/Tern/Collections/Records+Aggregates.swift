@@ -96,7 +96,12 @@ extension RecordSelecting {
     _ consistency: ReadConsistency, _ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>
   ) async throws -> Result {
     let selection: RecordSelection<Value> = self.where(.all)
-    return try await selection.collection.search(consistency, try make(selection.query).search)
+    let aggregate: RecordAggregate<Value, Result> = try make(selection.query)
+    return try await selection.collection.routed {
+      try await selection.collection.search(consistency, aggregate.search)
+    } there: {
+      try await aggregate.gather($0)
+    }
   }
 }
 

@@ -1,5 +1,6 @@
 internal import TernEngine
 internal import TernIndex
+internal import TernSharding
 
 /// Records within a closure or a snapshot. Queries need a collection that this node has declared (``KeyspaceTransacting/collection(_:)``),
 /// and throw ``TernError/Code/loading`` while its indexes are being built. In a closure they hold the lock for as long as they take.
@@ -9,7 +10,7 @@ extension Reader {
   /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/noSuchDatabase`` outside of database 0.
   public borrowing func get<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Value? {
     let schema: RecordSchema<Value> = try schema()
-    let key: RecordSchema<Value>.Key = try schema.key(id)
+    let key: RecordSchema<Value>.Key = try key(id, schema)
     return try strings([key], schema)[0].map { try schema.decode($0.array, id: key.id) }
   }
 
@@ -45,6 +46,13 @@ extension Reader {
     return .shared
   }
 
+  /// Also tells the watch that the key is that of a record.
+  borrowing func key<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws(TernError) -> RecordSchema<Value>.Key {
+    let key: RecordSchema<Value>.Key = try schema.key(id)
+    direct.watch?.note(record: key.name, schema) { try? get(key.name, as: Bytes.self) }
+    return key
+  }
+
   borrowing func strings<Value>(_ keys: [RecordSchema<Value>.Key], _ schema: RecordSchema<Value>) throws -> [Bytes?] {
     var values: [Bytes?] = []
     for key in keys {
@@ -57,6 +65,9 @@ extension Reader {
   /// Runs a search without a limit.
   borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView, inout Int) throws -> Result?) throws -> Result {
     var budget: Int = .max
+    if direct.watch?.isExempt == false {
+      direct.watch?.note(obstacle: "a Redis Cluster cannot run a query of '\(schema.layout.name)' in a closure or a command")
+    }
     return try Node.result(try search(try schema.indexes(in: self).complete(), &budget))
   }
 }
@@ -83,7 +94,7 @@ extension Writer {
   /// See ``RecordCollection/insert(_:expiresIn:)``. A type with a unique index needs its collection, as queries do.
   public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     let schema: RecordSchema<Value> = try reader.schema()
-    let key: RecordSchema<Value>.Key = try schema.key(record.id)
+    let key: RecordSchema<Value>.Key = try reader.key(record.id, schema)
     guard !exists(key.name) else { throw TernError.exists(key.name) }
     try upsert(record, expiresIn: lifetime)
   }
@@ -94,10 +105,15 @@ extension Writer {
     _ type: Value.Type, expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
   ) throws -> Value where Value.ID: FixedWidthInteger {
     let schema: RecordSchema<Value> = try reader.schema()
-    var (id, step): (Int, Int) = (try increment(schema.counterKey), 1)
-    while exists(try schema.key(Value.ID(clamping: id)).name) {
+    guard schema.clusterLayout.partitionField == nil else {
+      let record: Value = try newRecord(inPartitionOf: schema, make)
+      try upsert(record, expiresIn: lifetime)
+      return record
+    }
+    var (id, step): (Int, Int) = (try increment(schema.layout.counterKey), 1)
+    while exists(try reader.key(Value.ID(clamping: id), schema).name) {
       step = min(step * 2, 1 << 32)
-      id = try increment(schema.counterKey, by: step)
+      id = try increment(schema.layout.counterKey, by: step)
     }
     let record: Value = try RecordCollection<Value>.made(by: make, id: id)
     try upsert(record, expiresIn: lifetime)
@@ -107,16 +123,21 @@ extension Writer {
   /// See ``RecordCollection/upsert(_:expiresIn:)``.
   public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     let schema: RecordSchema<Value> = try reader.schema()
-    let key: RecordSchema<Value>.Key = try schema.key(record.id)
+    let key: RecordSchema<Value>.Key = try reader.key(record.id, schema)
     try checkReferences(of: record, old: nil, schema)
-    try set(key.name, try checked(try schema.encode(record, at: key), at: key, schema), expiresIn: lifetime)
+    if let partition: [UInt8] = schema.partition(of: record), let old: Value = try? get(Value.self, id: record.id) {
+      guard schema.partition(of: old) == partition else { throw TernError.partitionChanges(key.name) }
+    }
+    let json: Bytes = try checked(try schema.encode(record, at: key), at: key, schema)
+    reader.direct.watch?.note(record: key.name, schema) { json }
+    try set(key.name, json, expiresIn: lifetime)
   }
 
   /// See ``RecordCollection/update(_:_:)``. Here `change` runs once.
   @discardableResult
   public borrowing func update<Value: Record>(_ type: Value.Type, id: Value.ID, _ change: (inout Value) throws -> Void) throws -> Value? {
     let schema: RecordSchema<Value> = try reader.schema()
-    let key: RecordSchema<Value>.Key = try schema.key(id)
+    let key: RecordSchema<Value>.Key = try reader.key(id, schema)
     guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
     var before: Value?
     let (record, json): (Value, Bytes) = try schema.update(old, at: key) { record in
@@ -133,10 +154,9 @@ extension Writer {
   @discardableResult
   public borrowing func delete<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Bool {
     let schema: RecordSchema<Value> = try reader.schema()
-    let record: RecordAddress = try schema.address(id)
+    let record: RecordAddress = RecordAddress(collection: schema.layout.name, id: id, key: try reader.key(id, schema).name)
     guard schema.isReferredTo, exists(record.key) else { return delete(record.key) }
-    // Without indexes, as on a Redis Cluster, the referring records cannot be found.
-    _ = try schema.indexes(in: reader)
+    try requireIndexes(ofReferences: schema)
     try delete(withReferrers: [record])
     return true
   }
@@ -145,6 +165,7 @@ extension Writer {
   @discardableResult
   public borrowing func delete<Value>(_ query: RecordQuery<Value>) throws -> Int {
     let schema: RecordSchema<Value> = try reader.schema()
+    if schema.isReferredTo { try requireIndexes(ofReferences: schema) }
     let records: [RecordAddress] = try all(query).map { try schema.address($0.id) }
     try delete(withReferrers: records)
     return records.count
@@ -161,20 +182,26 @@ extension Writer {
   /// See ``RecordCollection/expire(_:in:)``.
   @discardableResult
   public borrowing func expire<Value: Record>(_ type: Value.Type, id: Value.ID, in lifetime: Duration?) throws -> Bool {
-    let key: Bytes = try (try reader.schema() as RecordSchema<Value>).key(id).name
+    let key: Bytes = try reader.key(id, try reader.schema() as RecordSchema<Value>).name
     guard let lifetime else { return persist(key) }
     return expire(key, in: lifetime)
   }
 
+  /// Without indexes, as on a Redis Cluster, the removal of a record would not find those that refer to it.
+  private borrowing func requireIndexes<Value>(ofReferences schema: RecordSchema<Value>) throws {
+    reader.direct.watch?.note(obstacle: "a Redis Cluster cannot check the references of '\(schema.layout.name)'")
+    _ = try schema.indexes(in: reader)
+  }
+
   private borrowing func checkReferences<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
     guard !schema.references.isEmpty else { return }
-    // Otherwise the removal of the other record would not find this one.
-    _ = try schema.indexes(in: reader)
+    try requireIndexes(ofReferences: schema)
     if let error: TernError = try schema.brokenReferences(of: record, old: old, exists: { exists($0) }).first { throw error }
   }
 
   private borrowing func checked<Value>(_ json: Bytes, at key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) throws -> Bytes {
-    guard !schema.uniqueIndexes.isEmpty else { return json }
+    // A Redis Cluster checks when it applies the closure.
+    guard !schema.uniqueIndexes.isEmpty, !runsOnCopies else { return json }
     do { try schema.indexes(in: reader).checkUnique(json, id: key.id) } catch let error as DocumentError {
       throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
     }

@@ -18,9 +18,21 @@ extension KeyspaceLeading {
     _ key: Key<Value>, _ change: (inout Value?) throws -> Void
   ) async throws -> Value? {
     // `IFEQ` is not known to Redis before 8.4.
-    if let cluster = self as? RedisClusterKeyspace {
-      return try await cluster.transact([key.name], until: TaskClock.system.after(cluster.limit)) { db in try db.update(key, change) }
+    nonisolated(nonsending) func update(on cluster: RedisClusterKeyspace) async throws -> Value? {
+      try await ClusterTransaction.perform(on: cluster) { db in try db.update(key, change) }
     }
+    if let cluster = self as? RedisClusterKeyspace { return try await update(on: cluster) }
+    guard let leader: Leader = self as? Leader else { return try await updateByComparing(key, change) }
+    return try await leader.following {
+      try await leader.staying.updateByComparing(key, change)
+    } there: {
+      try await update(on: $0)
+    }
+  }
+
+  private nonisolated(nonsending) func updateByComparing<Value: Codable>(
+    _ key: Key<Value>, _ change: (inout Value?) throws -> Void
+  ) async throws -> Value? {
     for _ in 0..<Self.updateAttempts {
       let old = try await run(.get(key))
       var value = try old.map { try coder.value(Value.self, in: $0, at: key.name) }

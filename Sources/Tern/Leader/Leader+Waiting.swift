@@ -15,6 +15,14 @@ extension Leader {
 
   /// Returns null after the command's timeout.
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
+    try await following {
+      try await staying.waitOnNode(request)
+    } there: {
+      try await $0.executeWaiting(request)
+    }
+  }
+
+  private func waitOnNode(_ request: KeyspaceRequest) async throws -> Reply {
     try Task.checkCancellation()
     var command: WaitingCommand = try WaitingCommand(request)
     try node.checkSlots([request])

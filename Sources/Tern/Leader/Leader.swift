@@ -17,6 +17,8 @@ internal import TernNode
 ///
 /// Swift closures cannot be sent: ``Node/write(database:fileID:line:_:)-q74t`` on a node that does not lead throws ``TernError/Code/readOnly``,
 /// with a message that names the leader. For changes that must happen together or not at all, use `node.transaction`.
+///
+/// After a mirror's switch, the calls on database 0 go to its target, as those of a ``RedisClusterKeyspace`` do: see <doc:Growing>.
 public struct Leader: Sendable {
   let node: Node
   /// The number of the database.
@@ -26,6 +28,8 @@ public struct Leader: Sendable {
   /// How durable a write must be before a call returns; nil: as the leader is configured (by a quorum in a cluster that has one, otherwise
   /// only applied).
   public let durability: Node.Durability?
+  /// After a mirror's switch, calls go to its target.
+  var followsSwitch: Bool = true
 
   /// Runs one command on the leader, on ``database``.
   ///
@@ -37,9 +41,12 @@ public struct Leader: Sendable {
   ///   ``TernError/isOutcomeUnknown`` set if the command writes.
   @discardableResult
   public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
-    if command.request.isSearch { return try command.result(of: try await search(command.request)) }
-    let outcome = try await perform(ForwardedBatch([command.request], node))
-    return try decoded(command, outcome.replies.first).get()
+    try await following {
+      if command.request.isSearch { return try command.result(of: try await search(command.request)) }
+      return try decoded(command, try await perform(ForwardedBatch([command.request], node)).replies.first).get()
+    } there: {
+      try await $0.run(command)
+    }
   }
 
   /// As ``run(_:)``, and also returns the position in the leader's log after the command. With ``ReadConsistency/after(_:)`` any node shows
@@ -65,9 +72,7 @@ public struct Leader: Sendable {
   ) async throws -> (repeat Result<each Value, TernError>) {
     var requests: [KeyspaceRequest] = []
     repeat requests.append((each commands).request)
-    var batch = ForwardedBatch(requests, node)
-    batch.isTransaction = true
-    var replies = try await perform(batch).replies.makeIterator()
+    var replies = try await replies(toTransaction: requests).makeIterator()
     func next<One>(_ command: KeyspaceCommand<One>) -> Result<One, TernError> {
       decoded(command, replies.next())
     }
@@ -77,10 +82,17 @@ public struct Leader: Sendable {
   /// The same, for any number of commands with one type of result.
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
-    var batch = ForwardedBatch(commands.map(\.request), node)
-    batch.isTransaction = true
-    let outcome = try await perform(batch)
-    return zip(commands, outcome.replies).map { decoded($0, $1) }
+    return zip(commands, try await replies(toTransaction: commands.map(\.request))).map { decoded($0, $1) }
+  }
+
+  private func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>] {
+    try await following {
+      var batch = ForwardedBatch(requests, node)
+      batch.isTransaction = true
+      return try await perform(batch).replies
+    } there: {
+      try await $0.replies(toTransaction: requests)
+    }
   }
 
   private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<Value, TernError> {

@@ -45,6 +45,8 @@ struct WaitingCommand {
     line = name == "XREAD" ? nil : [Bytes(name), group ?? "", minIdleTime ?? ""] + words[keyRange]
   }
 
+  var keys: ArraySlice<Bytes> { words[keyRange] }
+
   var request: KeyspaceRequest {
     var request: KeyspaceRequest = KeyspaceRequest(word: words.first ?? "").values(Array(words.dropFirst()))
     request.site = site
@@ -52,10 +54,10 @@ struct WaitingCommand {
   }
 
   /// Replaces XREAD's `$` by the id of the stream's last entry. Otherwise it would stand for a later entry in each attempt.
-  mutating func resolveIDs(on leader: Leader) async throws {
+  mutating func resolveIDs(on leader: some KeyspaceLeading) async throws {
     guard type == .stream, group == nil else { return }
     for index in keyRange where words[index + keyRange.count] == "$" {
-      words[index + keyRange.count] = try await leader.xrevrange(words[index], end: "+", start: "-", count: 1).first?.id ?? "0-0"
+      words[index + keyRange.count] = try await leader.run(.xrevrange(words[index], end: "+", start: "-", count: 1)).first?.id ?? "0-0"
     }
   }
 

@@ -20,10 +20,33 @@ extension KeyspaceTransacting {
   public func subscribe<Value: Decodable>(
     toAll channels: [MessageChannel<Value>], buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
-    try await subscription(to: MessageInbox(channels.map(\.name), isPattern: false, buffer))
+    try await leader().subscribe(toAll: channels, buffer: buffer)
   }
 
   /// As ``subscribe(to:buffer:)``, for all channels that match a glob, as in `PSUBSCRIBE`: `"orders:*"`, or a ``Namespace/pattern``.
+  public func subscribe<Value: Decodable>(
+    matching pattern: some KeyspaceBytes, as type: Value.Type, buffer: MessageBuffer = MessageBuffer()
+  ) async throws -> MessageSubscription<Value> {
+    try await leader().subscribe(matching: pattern, as: type, buffer: buffer)
+  }
+}
+
+extension KeyspaceLeading {
+  /// See ``KeyspaceTransacting/subscribe(to:buffer:)``. On a ``RedisClusterKeyspace``, a lost connection is reported as missed messages.
+  public func subscribe<Value: Decodable>(
+    to channel: MessageChannel<Value>, buffer: MessageBuffer = MessageBuffer()
+  ) async throws -> MessageSubscription<Value> {
+    try await subscribe(toAll: [channel], buffer: buffer)
+  }
+
+  /// See ``KeyspaceTransacting/subscribe(toAll:buffer:)``.
+  public func subscribe<Value: Decodable>(
+    toAll channels: [MessageChannel<Value>], buffer: MessageBuffer = MessageBuffer()
+  ) async throws -> MessageSubscription<Value> {
+    try await subscription(to: MessageInbox(channels.map(\.name), isPattern: false, buffer))
+  }
+
+  /// See ``KeyspaceTransacting/subscribe(matching:as:buffer:)``. On a Redis Cluster it does not get the channels of a ``Partition``.
   public func subscribe<Value: Decodable>(
     matching pattern: some KeyspaceBytes, as type: Value.Type, buffer: MessageBuffer = MessageBuffer()
   ) async throws -> MessageSubscription<Value> {
@@ -31,7 +54,7 @@ extension KeyspaceTransacting {
   }
 
   private func subscription<Value: Decodable>(to inbox: MessageInbox) async throws -> MessageSubscription<Value> {
-    guard let source: any MessageSource = leader() as? any MessageSource else {
+    guard let source: any MessageSource = self as? any MessageSource else {
       throw TernError(.refused, "\(Self.self) does not support subscriptions")
     }
     return MessageSubscription(try await source.subscriber(for: inbox))
@@ -62,6 +85,7 @@ extension Leader: MessageSource {
     let end: ContinuousClock.Instant = node.clock.after(limit)
     while node.clock.now < end, try !receivesMessages() { try await node.clock.sleep(for: .milliseconds(10)) }
     try Task.checkCancellation()
+    if node.host.withCore({ $0.engine.relocation != nil }) { try await node.successor.review(staying) }
     try node.enterCoreTyped(refuses: false) { core in core.program.subscriptions.add(inbox) }
     let waiter: Int? = node.waiters.addBlocked { core in
       // The main loop may not have passed on the last messages yet.
@@ -69,10 +93,14 @@ extension Leader: MessageSource {
       inbox.end(keepsReady: true)
     }
     guard let waiter else { throw Node.notRunning }
-    return Subscriber(inbox, coder: node.coder) { [host = node.host, waiters = node.waiters] in
+    let subscriber: Subscriber = Subscriber(inbox, coder: node.coder) {
+      [host = node.host, waiters = node.waiters, successor = node.successor] in
       waiters.remove(waiter)
+      successor.remove(inbox)
       host.soon { core in core.program.subscriptions.remove(inbox) }
     }
+    try await node.successor.add(inbox, of: self)
+    return subscriber
   }
 
   private func receivesMessages() throws(TernError) -> Bool {

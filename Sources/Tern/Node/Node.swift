@@ -36,6 +36,7 @@ public final class Node: Service, Sendable {
   /// Set in a cluster with a quorum.
   let unwaited: UnwaitedWrites?
   let waiters = Waiters()
+  let successor: Successor = Successor()
   let views = SnapshotViews()
   /// Converts values of the program's own types to bytes: ``Configuration/coder``.
   public let coder: any ValueCoder
@@ -82,6 +83,7 @@ public final class Node: Service, Sendable {
       core.program.feeds.retainedBytes = retained
       _ = try? core.engine.register(Commit.definition(for: commands))
     }
+    successor.attach(to: self)
   }
 
   deinit {

@@ -1,8 +1,27 @@
 internal import TernEngine
 internal import TernIndex
+internal import TernSharding
 
 /// Notes the keys that a closure reads or writes. It must outlive the closure.
 package final class KeyWatch {
+  enum Purpose {
+    /// For a transaction on a follower.
+    case footprint
+    case slotCheck
+    /// The closure runs on copies of a Redis Cluster's keys.
+    case copies
+  }
+
+  let purpose: Purpose
+  /// The keys that were used as records, unless the purpose is a footprint. A partitioned one has no bucket while it is absent.
+  private(set) var records: [Bytes: (schema: any PlacedSchema, bucket: Int?)] = [:]
+  /// Keys of which only these fields of a hash are copied. They are not read in any other way.
+  var fields: [Bytes: [Bytes]] = [:]
+  /// What a Redis Cluster cannot do, whatever the slots are.
+  private(set) var obstacle: String?
+  /// The closure belongs to a call of a collection, which takes another way on a Redis Cluster.
+  var isExempt: Bool = false
+  var isRedisCluster: Bool = true
   package private(set) var keys: [Bytes] = []
   private var known: Set<Bytes> = []
   /// Keys that it depends on without using them.
@@ -12,7 +31,29 @@ package final class KeyWatch {
   /// nil unless the ranges of its queries matter.
   var ranges: RangeReads?
 
-  package init() {}
+  package init() { purpose = .footprint }
+
+  init(_ purpose: Purpose) { self.purpose = purpose }
+
+  func note(obstacle: @autoclosure () -> String) { if purpose == .slotCheck, self.obstacle == nil { self.obstacle = obstacle() } }
+
+  /// - Parameter value: the record, which is only needed for its partition
+  func note(record key: Bytes, _ schema: any PlacedSchema, value: () -> Bytes?) {
+    guard purpose != .footprint else { return }
+    let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: true)
+    var bucket: Int? = placement.isPartitioned ? records[key]?.bucket : placement.home(of: key.array)
+    if placement.isPartitioned, purpose == .slotCheck, let value: Bytes = value() {
+      bucket = value.withKeyspaceBytes { placement.place(key.array, $0).bucket }
+    }
+    records[key] = (schema, bucket)
+    guard !placement.isIndexed(key.array), !schema.layout.indexes.isEmpty else { return }
+    note(obstacle: "the id in '\(key)' has a hash tag, so a Redis Cluster cannot index it: use a partition key instead")
+  }
+
+  /// Whether the key is that of a record in a bucket.
+  func isIndexed(_ key: Bytes) -> Bool {
+    records[key].map { RecordPlacement($0.schema, isRedisCluster: isRedisCluster).isIndexed(key.array) } ?? false
+  }
 
   func note(_ key: UnsafeRawBufferPointer) {
     let key = Bytes(Array(key))
@@ -27,9 +68,13 @@ package final class KeyWatch {
 
   /// Two keys that are in different slots of a Redis Cluster; nil if all are in one.
   package var conflict: (Bytes, Bytes)? {
-    guard let first = keys.first else { return nil }
+    let names: [Bytes] = keys.compactMap { key in
+      guard let (schema, bucket) = records[key], isIndexed(key) else { return key }
+      return bucket.map { Bytes(RecordPlacement(schema, isRedisCluster: true).tag($0) + key.array) }
+    }
+    guard let first = names.first else { return nil }
     let slot = HashSlot.of(first.array)
-    return keys.first { HashSlot.of($0.array) != slot }.map { (first, $0) }
+    return names.first { HashSlot.of($0.array) != slot }.map { (first, $0) }
   }
 }
 
@@ -47,5 +92,18 @@ extension KeyspaceRequest {
     }
     defer { engine.scripting.onCommand = nil }
     return try run(engine, database: database, mayWrite: mayWrite)
+  }
+}
+
+extension Writer {
+  /// Whether the closure runs on copies of a Redis Cluster's keys.
+  package var runsOnCopies: Bool { reader.direct.watch?.purpose == .copies }
+
+  /// Spares a Redis Cluster the copy of a large key. The closure may only read these fields of it, and otherwise only add to it.
+  package borrowing func useOnly(_ fields: [Bytes], of key: Bytes) {
+    guard let watch: KeyWatch = reader.direct.watch else { return }
+    let known: [Bytes] = watch.fields[key] ?? []
+    watch.fields[key] = known + fields.filter { !known.contains($0) }
+    key.withKeyspaceBytes { watch.note($0) }
   }
 }

@@ -11,9 +11,9 @@ extension RedisClusterKeyspace {
   private static let redirectionsMax = 4
 
   /// - Parameter end: by default ``limit`` from now.
-  func perform(_ batch: ForwardedBatch, until end: ContinuousClock.Instant? = nil) async throws -> [Result<Reply, TernError>] {
+  func perform(_ batch: ForwardedBatch, until end: Duration? = nil) async throws -> [Result<Reply, TernError>] {
     if let invalid = batch.invalid { throw invalid }
-    let end = end ?? TaskClock.system.after(limit)
+    let end = end ?? deadline()
     switch try route(batch.commands) {
     case .slot(let slot):
       let readsReplica = reads == .replicas && !batch.writes && !batch.isTransaction
@@ -38,14 +38,15 @@ extension RedisClusterKeyspace {
     }
   }
 
-  private func perform(
-    _ batch: ForwardedBatch, at home: ServerClient.Target, until end: ContinuousClock.Instant
+  func perform(
+    _ batch: ForwardedBatch, at home: ServerClient.Target, until end: Duration
   ) async throws -> [Result<Reply, TernError>] {
     var (batch, home) = (batch, home)
     var target = home
     var (redirections, attempts) = (0, 0)
     while true {
       try Task.checkCancellation()
+      try checkOpen()
       let sent = batch
       let (outcome, server) = await send(sent, to: target, until: end)
       (target, batch.isAsking) = (home, false)
@@ -85,7 +86,9 @@ extension RedisClusterKeyspace {
         reason = line
       case .failure(.lost(let why)):
         // The task may have been cancelled after the write was sent.
-        guard !batch.writes else { throw TernError(.outcomeUnknown, "UNCERTAIN \(why); the write may or may not have been applied") }
+        guard !batch.writes || batch.isRepeatable else {
+          throw TernError(.outcomeUnknown, "UNCERTAIN \(why); the write may or may not have been applied")
+        }
         reason = why
         if !Task.isCancelled { await refresh() }
       }
@@ -97,10 +100,10 @@ extension RedisClusterKeyspace {
       }
       let pause = Duration.milliseconds(Self.pauses[min(attempts, Self.pauses.count - 1)])
       attempts += 1
-      guard ContinuousClock.now + pause < end else {
+      guard uptime + pause < end else {
         throw TernError(.unavailable, "no server took it in time, and nothing was applied: \(reason)")
       }
-      try await Task.sleep(for: pause)
+      try await self.pause(for: pause)
     }
   }
 
@@ -117,7 +120,7 @@ extension RedisClusterKeyspace {
 
   /// - Returns: the outcome, and who has answered.
   private func send(
-    _ batch: ForwardedBatch, to target: ServerClient.Target, until end: ContinuousClock.Instant
+    _ batch: ForwardedBatch, to target: ServerClient.Target, until end: Duration
   ) async -> (Result<[RESPValue], LeaderLinkFailure>, ServerAddress?) {
     let (bytes, count) = batch.encoded(diskMilliseconds: 0)
     let server = Mutex<ServerAddress?>(nil)
@@ -125,7 +128,7 @@ extension RedisClusterKeyspace {
     let outcome = await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
         call.resume(continuation)
-        client.send(bytes, replies: count, to: target, withinMilliseconds: max(1, (end - .now).wholeMilliseconds)) { outcome, address in
+        client.send(bytes, replies: count, to: target, withinMilliseconds: max(1, (end - uptime).wholeMilliseconds)) { outcome, address in
           server.withLock { $0 = address }
           call.finish(outcome)
         }
@@ -138,9 +141,8 @@ extension RedisClusterKeyspace {
 
   // MARK: commands about all keys
 
-  private func performEverywhere(
-    _ command: KeyspaceRequest, _ summary: SlotRoute.Summary, until end: ContinuousClock.Instant
-  ) async throws -> Reply {
+  private func performEverywhere(_ command: KeyspaceRequest, _ summary: SlotRoute.Summary, until end: Duration) async throws -> Reply {
+    try checkOpen()
     guard case .success(let map) = await refresh() else { throw TernError(.unavailable, "no server answers, and nothing was applied") }
     if summary == .pages { return try await page(command, of: map.shards.count, until: end) }
     let batch = ForwardedBatch([command], table)
@@ -159,7 +161,7 @@ extension RedisClusterKeyspace {
     return summary.reply(replies)
   }
 
-  private func page(_ command: KeyspaceRequest, of count: Int, until end: ContinuousClock.Instant) async throws -> Reply {
+  private func page(_ command: KeyspaceRequest, of count: Int, until end: Duration) async throws -> Reply {
     let words = command.words
     guard words.count > 1, let (shard, cursor) = UInt64(String(decoding: words[1], as: UTF8.self)).flatMap(cursors.place) else {
       throw TernError(line: "ERR invalid cursor")

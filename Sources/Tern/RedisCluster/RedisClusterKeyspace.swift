@@ -1,7 +1,8 @@
+internal import Synchronization
 internal import TernDrivers
 internal import TernEngine
-internal import TernNode
-internal import TernSharding
+package import TernNode
+package import TernSharding
 internal import TernTLS
 
 /// The keyspace of a Valkey or Redis Cluster, or of a single server, with the commands of ``Node/leader``: code that is written for
@@ -41,6 +42,11 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   let runner: ClosureRunner
   let turns = SlotTurns()
   let cursors: RedisClusterCursors = RedisClusterCursors()
+  let guesses: Guesses = Guesses()
+  let collections: Mutex<[ObjectIdentifier: ClusterRecords.Facts]> = Mutex([:])
+  /// The servers' time minus `uptime`, in milliseconds; `.min` until one has told it.
+  let clockOffset: Atomic<Int64> = Atomic(.min)
+  private let state: Mutex<(generator: SplitMix64, isClosed: Bool)>
 
   /// Connects to a cluster, and finds out which server has which slots.
   ///
@@ -62,15 +68,10 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   }
 
   /// The same, for servers that have `modules`. The client has to know their commands, to find the keys among the arguments.
-  public init(
+  public convenience init(
     _ addresses: [String], user: String? = nil, password: String? = nil, tls: Node.Configuration.TLS? = nil, reads: Reads = .primary,
     limit: Duration = .seconds(15), coder: any ValueCoder = .json, modules: [NodeModule]
   ) async throws {
-    let modules: NodeModules = NodeModules(of: modules)
-    table = CommandTable(modules.nodeCommands)
-    self.coder = coder
-    self.limit = limit
-    self.reads = reads
     let seeds: [ServerAddress]
     do throws(Malformed) { seeds = try ServerAddress.list(addresses.joined(separator: " ")) } catch {
       throw TernError(.configuration, "RedisClusterKeyspace: \(error)")
@@ -79,9 +80,22 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     let identity = try tls.map { try ClientCertificates.identity($0) }
     let access = ServerAccess(
       name: "tern-client", user: user.map { Array($0.utf8) }, password: password.map { Array($0.utf8) }, identity: identity)
-    client = ServerClient(seeds, access)
+    try await self.init(ServerClient(seeds, access), modules: NodeModules(of: modules), reads: reads, limit: limit, coder: coder)
+  }
+
+  /// - Parameter seed: for pauses and tokens
+  package init(
+    _ client: ServerClient, modules: NodeModules, reads: Reads = .primary, limit: Duration, coder: any ValueCoder,
+    seed: UInt64 = .random(in: 0 ... .max)
+  ) async throws {
+    self.client = client
+    self.coder = coder
+    self.limit = limit
+    self.reads = reads
+    table = CommandTable(modules.nodeCommands)
     runner = ClosureRunner(coder: coder, modules: modules)
-    let end = TaskClock.system.after(limit)
+    state = Mutex((SplitMix64(seed: seed), false))
+    let end: Int64 = client.monotonicNanoseconds + limit.wholeNanoseconds
     while true {
       switch await Self.refresh(client) {
       case .success(let map):
@@ -89,11 +103,53 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
         return
       case .failure(let failure):
         if failure.isFinal { throw TernError(.refused, failure.description) }
-        guard ContinuousClock.now < end else { throw TernError(.unavailable, "no server answers: \(failure)") }
-        try await Task.sleep(for: .milliseconds(50))
+        guard client.monotonicNanoseconds < end else { throw TernError(.unavailable, "no server answers: \(failure)") }
+        try await Self.pause(for: .milliseconds(50), or: FirstOutcome(), client)
       }
     }
   }
+
+  /// After a mirror has taken the clients back. Calls that have not been sent throw ``TernError/Code/moved``.
+  func close() {
+    state.withLock { $0.isClosed = true }
+    client.close()
+  }
+
+  func checkOpen() throws(TernError) {
+    if state.withLock({ $0.isClosed }) { throw TernError(.moved, "the data have returned from the Redis Cluster, and nothing was applied") }
+  }
+
+  // MARK: time, which is the network's, so that a simulation can supply it
+
+  package var uptime: Duration { .nanoseconds(client.monotonicNanoseconds) }
+
+  /// - Parameter limit: by default ``limit``
+  func deadline(after limit: Duration? = nil) -> Duration { uptime + max(.zero, min(limit ?? self.limit, .longest)) }
+
+  func random() -> UInt64 { state.withLock { $0.generator.next() } }
+
+  /// Pauses for a random time, which grows with the number of conflicts.
+  func backOff(after conflicts: Int) async throws { try await pause(for: .milliseconds(random() % UInt64(min(conflicts, 25) + 1))) }
+
+  /// - Throws: `CancellationError`; as `checkOpen`
+  func pause(for duration: Duration, or signal: FirstOutcome<Void> = FirstOutcome()) async throws {
+    try await Self.pause(for: duration, or: signal, client)
+    try checkOpen()
+  }
+
+  private static func pause(for duration: Duration, or signal: FirstOutcome<Void>, _ client: ServerClient) async throws {
+    if duration > .zero {
+      client.schedule(inMilliseconds: (duration.wholeNanoseconds + 999_999) / 1_000_000) { signal.finish(()) }
+      await withTaskCancellationHandler {
+        await withCheckedContinuation { signal.resume($0) }
+      } onCancel: {
+        signal.finish(())
+      }
+    }
+    try Task.checkCancellation()
+  }
+
+  // MARK: commands
 
   @discardableResult
   func refresh() async -> Result<SlotMap, ServerFailure> { await Self.refresh(client) }
@@ -108,9 +164,22 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   ///   ``TernError/Code/outcomeUnknown``: it was sent, and may or may not have been applied. ``TernError/Code/severalSlots``: its keys are in
   ///   different slots, and nothing was sent.
   @discardableResult
-  public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
-    let replies = try await perform(ForwardedBatch([command.request], table))
+  public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value { try await run(command, within: limit) }
+
+  package func run<Value>(_ command: KeyspaceCommand<Value>, within limit: Duration) async throws -> Value {
+    let replies = try await perform(batch([command.request]), until: deadline(after: limit))
     return try decoded(command, replies.first).get()
+  }
+
+  /// - Parameter isRepeatable: a second run does no harm, so it is sent again after a lost reply
+  func reply(to request: KeyspaceRequest, isRepeatable: Bool = false, until end: Duration) async throws -> Reply {
+    var batch: ForwardedBatch = ForwardedBatch([request], table)
+    batch.isRepeatable = isRepeatable
+    return try Node.result(try await perform(batch, until: end).first).get()
+  }
+
+  private func batch(_ requests: [KeyspaceRequest]) -> ForwardedBatch {
+    ForwardedBatch(requests.map { $0.name == "PUBLISH" ? KeyspaceRequest(words: routing($0.words).map(Bytes.init)) : $0 }, table)
   }
 
   /// Not available: a cluster has no common log in which a command could have a position.
@@ -128,9 +197,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   ) async throws -> (repeat Result<each Value, TernError>) {
     var requests: [KeyspaceRequest] = []
     repeat requests.append((each commands).request)
-    var batch = ForwardedBatch(requests, table)
-    batch.isTransaction = true
-    var replies = try await perform(batch).makeIterator()
+    var replies = try await replies(toTransaction: requests).makeIterator()
     func next<One>(_ command: KeyspaceCommand<One>) -> Result<One, TernError> { decoded(command, replies.next()) }
     return (repeat next(each commands))
   }
@@ -138,9 +205,13 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   /// The same, for any number of commands with one type of result.
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
-    var batch = ForwardedBatch(commands.map(\.request), table)
+    return zip(commands, try await replies(toTransaction: commands.map(\.request))).map { decoded($0, $1) }
+  }
+
+  func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>] {
+    var batch: ForwardedBatch = batch(requests)
     batch.isTransaction = true
-    return zip(commands, try await perform(batch)).map { decoded($0, $1) }
+    return try await perform(batch)
   }
 
   private func decoded<Value>(_ command: KeyspaceCommand<Value>, _ reply: Result<Reply, TernError>?) -> Result<Value, TernError> {

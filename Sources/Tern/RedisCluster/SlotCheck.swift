@@ -1,7 +1,7 @@
 internal import TernDrivers
 package import TernEngine
 
-/// Whether the keys that are used together are in one slot, as a Valkey or Redis Cluster requires. See <doc:Growing>.
+/// Whether a program keeps to what a Valkey or Redis Cluster can do: above all, keys that are used together must be in one slot. See <doc:Growing>.
 public enum SlotCheck: String, Hashable, Sendable {
   /// Any keys can be used together.
   case off
@@ -25,9 +25,12 @@ extension SlotCheck {
   /// - Parameter site: where they are in the program
   package func run<Value>(at site: String, warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value) throws -> Value {
     guard self != .off else { return try body(nil) }
-    let watch = KeyWatch()
+    let watch = KeyWatch(.slotCheck)
     let value = try withExtendedLifetime(watch) { try body(watch) }
-    if let (first, second) = watch.conflict {
+    if let obstacle: String = watch.obstacle {
+      // A collection's own calls have no place in the program.
+      try tell(SlotViolation(message: watch.isExempt ? obstacle : "\(site): \(obstacle)", id: site + obstacle), warn)
+    } else if !watch.isExempt, let (first, second) = watch.conflict {
       try tell(SlotViolation(at: site, .severalSlots(first.array, second.array)), warn)
     }
     return value

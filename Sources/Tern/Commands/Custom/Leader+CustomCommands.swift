@@ -19,6 +19,14 @@ extension Leader {
   ///   nothing was changed then. ``TernError/Code/unknownCommand``: the command is not registered, here or on the leader.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
+    try await following {
+      try await runOnNode(command)
+    } there: {
+      try await $0.run(command, within: limit)
+    }
+  }
+
+  private func runOnNode<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
     let record = RecordReference(try node.commands.record(of: Command.self))
     let database = self.database
     return try await attempt { end in
@@ -46,8 +54,15 @@ extension Leader {
   public func run<Command: CustomCommand>(
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
   ) async throws -> Command.Output {
+    try await following {
+      try await runOnNode(command, try OnceRecord(id, lifetime: lifetime, words: try command.words()))
+    } there: {
+      try await $0.run(command, once: id, rememberedFor: lifetime)
+    }
+  }
+
+  private func runOnNode<Command: CustomCommand>(_ command: Command, _ once: OnceRecord) async throws -> Command.Output {
     let record = RecordReference(try node.commands.record(of: Command.self))
-    let once = try OnceRecord(id, lifetime: lifetime, words: try command.words())
     let database = self.database
     return try await attempt { end in
       try await here(isRepeatable: true, until: end) { [commands = node.commands] core in

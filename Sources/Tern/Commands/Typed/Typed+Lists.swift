@@ -258,34 +258,6 @@ extension Node {
 }
 
 extension Leader {
-  /// Moves an element between lists, and waits for one if there is none. `BLMOVE`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func blmove(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto, timeout: Double
-  ) async throws -> Bytes? {
-    try await executeWaiting(.init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout))
-      .asOptionalBytes()
-  }
-  /// Takes elements from the first list that has any, and waits if none has. `BLMPOP`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func blmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil
-  ) async throws -> Popped<[Bytes]>? {
-    try await executeWaiting(.init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
-      .asPoppedElements()
-  }
-  /// Takes the first element of the first list that has any, and waits if none has. `BLPOP`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
-    try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement()
-  }
-  /// Takes the last element of the first list that has any, and waits if none has. `BRPOP`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
-    try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement()
-  }
-  /// Moves the last element of a list to the head of another, and waits for one if there is none. `BRPOPLPUSH`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func brpoplpush(
-    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double
-  ) async throws -> Bytes? {
-    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout)).asOptionalBytes()
-  }
   /// Returns the element at an index. `LINDEX`.
   public func lindex(_ key: some KeyspaceBytes, index: Int) async throws -> Bytes? { try await run(.lindex(key, index: index)) }
   /// Puts an element before or after another. `LINSERT`.
@@ -347,6 +319,37 @@ extension Leader {
   /// Puts elements at the tail of a list, if it exists. `RPUSHX`.
   @discardableResult public func rpushx(_ key: some KeyspaceBytes, elements: [some KeyspaceBytes]) async throws -> Int {
     try await run(.rpushx(key, elements: elements))
+  }
+}
+
+extension KeyspaceLeading {
+  /// Moves an element between lists, and waits for one if there is none. `BLMOVE`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func blmove(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, wherefrom: BLMOVE.Wherefrom, whereto: BLMOVE.Whereto, timeout: Double
+  ) async throws -> Bytes? {
+    try await executeWaiting(.init("BLMOVE").value(source).value(destination).part(wherefrom).part(whereto).value(timeout))
+      .asOptionalBytes()
+  }
+  /// Takes elements from the first list that has any, and waits if none has. `BLMPOP`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func blmpop(
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BLMPOP.Where, count: Int? = nil
+  ) async throws -> Popped<[Bytes]>? {
+    try await executeWaiting(.init("BLMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
+      .asPoppedElements()
+  }
+  /// Takes the first element of the first list that has any, and waits if none has. `BLPOP`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func blpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
+    try await executeWaiting(.init("BLPOP").values(keys).value(timeout)).asPoppedElement()
+  }
+  /// Takes the last element of the first list that has any, and waits if none has. `BRPOP`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func brpop(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<Bytes>? {
+    try await executeWaiting(.init("BRPOP").values(keys).value(timeout)).asPoppedElement()
+  }
+  /// Moves the last element of a list to the head of another, and waits for one if there is none. `BRPOPLPUSH`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func brpoplpush(
+    source: some KeyspaceBytes, destination: some KeyspaceBytes, timeout: Double
+  ) async throws -> Bytes? {
+    try await executeWaiting(.init("BRPOPLPUSH").value(source).value(destination).value(timeout)).asOptionalBytes()
   }
 }
 

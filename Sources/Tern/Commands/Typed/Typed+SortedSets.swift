@@ -227,21 +227,6 @@ extension Node {
 }
 
 extension Leader {
-  /// Takes members from the first sorted set that has any, and waits if none has. `BZMPOP`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func bzmpop(
-    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil
-  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
-    try await executeWaiting(.init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
-      .asPoppedMembers()
-  }
-  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. `BZPOPMAX`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
-    KeyspaceContent.Scored
-  >? { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
-  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. `BZPOPMIN`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
-    KeyspaceContent.Scored
-  >? { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
   /// Adds members to a sorted set, or changes their scores. `ZADD`.
   @discardableResult public func zadd(
     _ key: some KeyspaceBytes, condition: ZADD.Condition? = nil, comparison: ZADD.Comparison? = nil, change: Bool = false,
@@ -303,6 +288,24 @@ extension Leader {
   public func zscore(_ key: some KeyspaceBytes, member: some KeyspaceBytes) async throws -> Double? {
     try await run(.zscore(key, member: member))
   }
+}
+
+extension KeyspaceLeading {
+  /// Takes members from the first sorted set that has any, and waits if none has. `BZMPOP`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func bzmpop(
+    timeout: Double, keys: [some KeyspaceBytes], `where`: BZMPOP.Where, count: Int? = nil
+  ) async throws -> Popped<[KeyspaceContent.Scored]>? {
+    try await executeWaiting(.init("BZMPOP").value(timeout).value(keys.count).values(keys).part(`where`).part(count, after: "COUNT"))
+      .asPoppedMembers()
+  }
+  /// Takes the member of the highest score from the first sorted set that has any, and waits if none has. `BZPOPMAX`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func bzpopmax(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
+    KeyspaceContent.Scored
+  >? { try await executeWaiting(.init("BZPOPMAX").values(keys).value(timeout)).asPoppedMember() }
+  /// Takes the member of the lowest score from the first sorted set that has any, and waits if none has. `BZPOPMIN`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload @discardableResult public func bzpopmin(keys: [some KeyspaceBytes], timeout: Double) async throws -> Popped<
+    KeyspaceContent.Scored
+  >? { try await executeWaiting(.init("BZPOPMIN").values(keys).value(timeout)).asPoppedMember() }
 }
 
 extension KeyspaceCommand {

@@ -340,6 +340,9 @@ extension Leader {
   ) async throws -> [StreamEntries] {
     try await run(.xreadgroup(groupBlock: groupBlock, count: count, minIdleTime: minIdleTime, noack: noack, streams: streams))
   }
+}
+
+extension KeyspaceLeading {
   /// Returns messages of streams to a group's consumer, and may wait for some. `XREADGROUP`; see <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload @discardableResult public func xreadgroup(
     groupBlock: XREADGROUP.GroupBlock, count: Int? = nil, milliseconds: Int, minIdleTime: Int? = nil, noack: Bool = false,

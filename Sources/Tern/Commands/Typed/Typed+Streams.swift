@@ -317,11 +317,6 @@ extension Leader {
   @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) async throws -> [StreamEntries] {
     try await run(.xread(count: count, streams: streams))
   }
-  /// Returns the entries behind given ids of streams, and may wait for some. `XREAD`; see <doc:Messages#Wait-for-elements>.
-  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws -> [StreamEntries] {
-    try await executeWaiting(.init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS"))
-      .asStreams()
-  }
   /// Returns the entries with ids in a range, backwards. `XREVRANGE`.
   public func xrevrange(_ key: some KeyspaceBytes, end: some KeyspaceBytes, start: some KeyspaceBytes, count: Int? = nil) async throws
     -> [KeyspaceContent.Entry]
@@ -333,6 +328,14 @@ extension Leader {
   /// Removes old entries of a stream. `XTRIM`.
   @discardableResult public func xtrim(_ key: some KeyspaceBytes, trim: XTRIM.Trim) async throws -> Int {
     try await run(.xtrim(key, trim: trim))
+  }
+}
+
+extension KeyspaceLeading {
+  /// Returns the entries behind given ids of streams, and may wait for some. `XREAD`; see <doc:Messages#Wait-for-elements>.
+  @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws -> [StreamEntries] {
+    try await executeWaiting(.init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS"))
+      .asStreams()
   }
 }
 

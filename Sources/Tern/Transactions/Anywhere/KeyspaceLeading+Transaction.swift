@@ -8,13 +8,20 @@ extension KeyspaceLeading {
   public nonisolated(nonsending) func transaction<Value>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
+    if let leader: Leader = self as? Leader {
+      return try await leader.following {
+        try await TransactionRun.perform(on: leader, at: CallSite(fileID, line), body)
+      } there: {
+        try await ClusterTransaction.perform(on: $0, within: leader.limit, body)
+      }
+    }
     if let host: any TransactionHost = self as? any TransactionHost {
       return try await TransactionRun.perform(on: host, at: CallSite(fileID, line), body)
     }
     guard let cluster: RedisClusterKeyspace = self as? RedisClusterKeyspace else {
       throw TernError(.refused, "\(Self.self) does not support transactions")
     }
-    return try await cluster.transact([], until: TaskClock.system.after(cluster.limit), body)
+    return try await ClusterTransaction.perform(on: cluster, body)
   }
 
   nonisolated(nonsending) func transaction<Value>(

@@ -62,7 +62,7 @@ extension Leader: TransactionHost {
   }
 
   package nonisolated(nonsending) func runAtOnce(_ command: KeyspaceCommand<Int>, within limit: Duration) async throws -> Int {
-    try await node.leader(database: database, within: limit, durability: .async).run(command)
+    try await node.leader(database: database, within: limit, durability: .async).staying.run(command)
   }
 
   package nonisolated(nonsending) func catchUp(with token: ConsistencyToken, within limit: Duration) async {

@@ -1,0 +1,84 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernSharding
+
+/// The records, keys, jobs and locks of one tenant, owner or item. They share a slot of a Redis Cluster, so one transaction can change them
+/// together there, too. See <doc:Growing>.
+///
+/// ```swift
+/// struct Order: Record {
+///   var id: Int, item: String
+///   static let indexes = [partition(\.item)]
+/// }
+/// let stock = Partition("pen")["stock"]
+/// ```
+public struct Partition: Hashable, Sendable {
+  package let bucket: Int
+  private let prefix: [UInt8]
+
+  /// The partition of the records that have this value in their partition key.
+  public init<Value: RecordID>(_ value: Value) {
+    var encoder: IndexEncoder = IndexEncoder()
+    value.encode(forIndex: &encoder)
+    bucket = Bucket.of(encoder.values.bytes)
+    var name: [UInt8] = []
+    encoder.values.bytes.withUnsafeBytes { Value.recordIDFormat.format.appendName(of: $0, to: &name) }
+    // The keys of different partitions must differ, whatever the names are.
+    let escaped: [UInt8] = name.flatMap { ":%".utf8.contains($0) ? Array("%\(Hex.text([$0]))".utf8) : [$0] }
+    prefix = Bucket.tag(bucket) + ":".utf8 + escaped + ":".utf8
+  }
+
+  /// A name in this partition, for a key, a lock, a channel, or the id of a command that runs once: `{~84}:pen:stock`.
+  public subscript(name: some KeyspaceBytes) -> Bytes { Bytes(prefix + Bytes(name).array) }
+}
+
+extension Record {
+  /// An index whose first field is the type's partition key: see ``Partition``. A type can only have one such field.
+  ///
+  /// A record's partition key cannot change. New ids count up within each partition, with gaps.
+  public static func partition<each Field: IndexField>(
+    _ key: KeyPath<Self, some RecordID>, _ fields: repeat KeyPath<Self, each Field>
+  ) -> RecordIndex<Self> {
+    RecordIndex(fields: [RecordField(key)] + index(repeat each fields).fields, isUnique: false, isPartition: true)
+  }
+}
+
+extension RecordSchema {
+  /// The encoded partition key; nil if the type has none.
+  func partition(of record: Value) -> [UInt8]? {
+    guard let field: Int = clusterLayout.partitionField else { return nil }
+    var encoder: IndexEncoder = IndexEncoder()
+    fields[field].encode(record, &encoder)
+    return encoder.values.bytes
+  }
+}
+
+extension Writer {
+  /// A new record of a type with a partition key. Each bucket has a counter, and only gives the ids whose home it is. So an insert on a
+  /// Redis Cluster needs no other slot, and nor does a read by id.
+  borrowing func newRecord<Value>(inPartitionOf schema: RecordSchema<Value>, _ make: (Value.ID) throws -> Value) throws -> Value
+  where Value.ID: FixedWidthInteger {
+    let bucket: Int = Bucket.of(schema.partition(of: try RecordCollection<Value>.made(by: make, id: 1)) ?? [])
+    let counter: Bytes = Bytes(Bucket.tag(bucket) + schema.layout.counterKey.array)
+    // The counter from before the partition key is in another slot, and no longer changes.
+    let shared: Int = try Reader(database.engine, 0, coder: coder).get(schema.layout.counterKey, as: Int.self) ?? 0
+    var last: Int = max(try get(counter, as: Int.self) ?? 0, shared)
+    var step: Int = 0
+    while let id: Int = Bucket.number(after: last, in: bucket) {
+      if !exists(try reader.key(Value.ID(clamping: id), schema).name) {
+        try set(counter, id)
+        return try RecordCollection<Value>.made(by: make, id: id)
+      }
+      // Others have chosen ids themselves, perhaps millions.
+      step = min(max(Bucket.count, step * 2), 1 << 32)
+      last = id + min(step - Bucket.count, .max - id)
+    }
+    throw TernError(.notAnInteger, "there are no more ids for '\(schema.layout.name)'")
+  }
+}
+
+extension TernError {
+  static func partitionChanges(_ key: Bytes) -> TernError {
+    TernError(.notEncodable, "the partition key of '\(key)' cannot change: delete the record, and insert it again")
+  }
+}

@@ -1,0 +1,157 @@
+internal import Synchronization
+internal import TernDrivers
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+internal import TernSharding
+
+/// The mirror's target as this instance's store, between a switch and the return.
+///
+/// Only the leader's `MOVED` opens it. This instance's own data may be from before a return, and writes to the target would be lost then.
+final class Successor: Sendable {
+  private struct State {
+    var cluster: RedisClusterKeyspace?
+    /// The node's subscriptions, each with the end of its subscription there.
+    var inboxes: [ObjectIdentifier: (inbox: MessageInbox, end: (@Sendable () -> Void)?)] = [:]
+    var isWatching: Bool = false
+  }
+
+  private let isOpen: Atomic<Bool> = Atomic(false)
+  private let state: Mutex<State> = Mutex(State())
+  /// One task at a time asks the leader.
+  private let turns: SlotTurns = SlotTurns()
+
+  var cluster: RedisClusterKeyspace? { isOpen.load(ordering: .acquiring) ? state.withLock { $0.cluster } : nil }
+
+  /// Subscriptions and live queries make no call that would fail, so they are told of a switch.
+  func attach(to node: Node) {
+    node.host.withCore { core in
+      core.program.onSwitch = { [weak node] engine in
+        for case let set as IndexSet in engine.derived.followers { set.watches.noteAll() }
+        Task { [weak node] in node.map { $0.successor.watch($0) } }
+      }
+    }
+  }
+
+  /// Asks the leader where the data are, and opens or closes the client.
+  ///
+  /// - Parameter leader: one that does not follow a switch
+  func review(_ leader: Leader, evenIfOpen: Bool = false) async throws {
+    await turns.begin(0)
+    defer { turns.end(0) }
+    guard evenIfOpen || cluster == nil else { return }
+    do {
+      try await leader.run(.exists(keys: [""]))
+      return close()
+    } catch let error as TernError where error.code == .moved {
+      guard cluster == nil else { return }
+      guard let server: ServerAddress = error.message.split(separator: " ").last.flatMap({ ServerAddress($0) }) else { throw error }
+      try await open(server, for: leader.node)
+    }
+  }
+
+  private func open(_ server: ServerAddress, for node: Node) async throws {
+    let cluster: RedisClusterKeyspace = try await RedisClusterKeyspace(
+      MirrorDriver.client(of: node.host, knowing: server), modules: node.host.withCore { $0.modules }, limit: node.leaderTimeout,
+      coder: node.coder)
+    let inboxes: [MessageInbox] = state.withLock { state in
+      state.cluster = cluster
+      return state.inboxes.values.map(\.inbox)
+    }
+    isOpen.store(true, ordering: .releasing)
+    watch(node)
+    for inbox in inboxes { try await feed(inbox, from: cluster, reportsGap: true) }
+  }
+
+  private func close() {
+    isOpen.store(false, ordering: .releasing)
+    let former: State = state.withLock { state in
+      defer {
+        state.cluster = nil
+        state.inboxes = state.inboxes.mapValues { ($0.inbox, nil) }
+      }
+      return state
+    }
+    guard let cluster: RedisClusterKeyspace = former.cluster else { return }
+    cluster.close()
+    for (inbox, _) in former.inboxes.values { inbox.interrupt() }
+  }
+
+  /// Runs as long as the client is open, or subscriptions wait for it.
+  private func watch(_ node: Node) {
+    guard state.withLock({ !exchange(&$0.isWatching, with: true) }) else { return }
+    Task { [weak node, clock = node.clock] in
+      while await look(at: node) { try? await clock.sleep(for: .milliseconds(20)) }
+    }
+  }
+
+  /// Returns whether to look again.
+  private func look(at node: Node?) async -> Bool {
+    guard let node, !node.ending.ended.isFinished else {
+      close()
+      return false
+    }
+    let hasSwitched: Bool = node.host.withCore { $0.engine.relocation != nil }
+    let (isNeeded, isOpen): (Bool, Bool) = state.withLock { state in
+      state.isWatching = state.cluster != nil || hasSwitched && !state.inboxes.isEmpty
+      return (state.isWatching, state.cluster != nil)
+    }
+    if isNeeded, hasSwitched != isOpen { try? await review(node.leader(within: .seconds(1)).staying, evenIfOpen: true) }
+    return isNeeded
+  }
+
+  // MARK: subscriptions
+
+  /// Returns when a subscription of the node also gets the target's messages, if the data are there.
+  func add(_ inbox: MessageInbox, of leader: Leader) async throws {
+    let open: RedisClusterKeyspace? = state.withLock { state in
+      state.inboxes[ObjectIdentifier(inbox)] = (inbox, nil)
+      return state.cluster
+    }
+    if let open { try await feed(inbox, from: open, reportsGap: false) }
+    if leader.node.host.withCore({ $0.engine.relocation != nil }) { watch(leader.node) }
+  }
+
+  func remove(_ inbox: MessageInbox) { state.withLock { $0.inboxes.removeValue(forKey: ObjectIdentifier(inbox)) }?.end?() }
+
+  private func feed(_ inbox: MessageInbox, from cluster: RedisClusterKeyspace, reportsGap: Bool) async throws {
+    let end: @Sendable () -> Void = try await cluster.feed(inbox, reportsGap: reportsGap)
+    let isWanted: Bool = state.withLock { state in
+      guard state.cluster === cluster, state.inboxes[ObjectIdentifier(inbox)] != nil else { return false }
+      state.inboxes[ObjectIdentifier(inbox)]?.end = end
+      return true
+    }
+    if !isWanted { end() }
+  }
+}
+
+extension Leader {
+  /// The same leader, whose calls throw ``TernError/Code/moved`` after a switch.
+  var staying: Leader {
+    var leader: Leader = self
+    leader.followsSwitch = false
+    return leader
+  }
+
+  /// Runs `here`, or `there` while a mirror's target has the data. Either throws ``TernError/Code/moved`` if it is the wrong one.
+  package nonisolated(nonsending) func following<Value>(
+    _ here: () async throws -> Value, there: (RedisClusterKeyspace) async throws -> Value
+  ) async throws -> Value {
+    guard followsSwitch, database == 0 else { return try await here() }
+    var end: ContinuousClock.Instant?
+    while true {
+      do {
+        guard let cluster: RedisClusterKeyspace = node.successor.cluster else { return try await here() }
+        return try await there(cluster)
+      } catch let error as TernError where error.code == .moved && !error.isOutcomeUnknown {
+        // This instance may not have heard of a return yet.
+        if let end {
+          guard node.clock.now < end else { throw error }
+          try await node.clock.sleep(for: .milliseconds(10))
+        }
+        end = end ?? node.clock.after(limit)
+        try await node.successor.review(staying)
+      }
+    }
+  }
+}

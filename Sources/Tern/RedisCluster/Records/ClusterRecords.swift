@@ -1,0 +1,188 @@
+internal import Synchronization
+internal import TernEngine
+internal import TernIndex
+internal import TernSharding
+
+/// One collection on a Redis Cluster, without its type. `RecordPlacement` describes the keys.
+struct ClusterRecords: Sendable {
+  /// What a client finds out once.
+  final class Facts: Sendable {
+    /// The counter that gave all ids before the type had a partition key.
+    fileprivate let lastSharedID: (key: [UInt8], number: Int)?
+    fileprivate let hasAllClaims: Atomic<Bool> = Atomic(false)
+    fileprivate let hasNotedUnindexed: Atomic<Bool> = Atomic(false)
+
+    fileprivate init(lastSharedID: (key: [UInt8], number: Int)?) { self.lastSharedID = lastSharedID }
+  }
+
+  struct Found: Sendable {
+    let bucket: Int
+    let value: [UInt8]
+    /// As PEXPIRETIME returns it.
+    let expiry: Int64
+  }
+
+  /// What a bucket has in the ranges of a plan.
+  struct Reading: Sendable {
+    let bucket: Int
+    /// For each source.
+    let results: [Reply]
+    /// When the next record expires, in milliseconds since 1970.
+    let nextExpiry: Int64?
+    let unreadableCount: Int
+    let firstUnreadable: PlacedRecord?
+  }
+
+  /// So many records that lack index entries come in one reply.
+  private static let repairCount: Int = 200
+
+  let cluster: RedisClusterKeyspace
+  let placement: RecordPlacement
+  fileprivate let facts: Facts
+
+  var lastSharedID: (key: [UInt8], number: Int)? { facts.lastSharedID }
+
+  // MARK: by id
+
+  /// One round trip for a record in its home, and two for others.
+  func find(_ key: [UInt8], until end: Duration) async throws -> Found? {
+    guard placement.isIndexed(key) else { return try await read(key, as: 0, until: end) }
+    let home: Int = placement.home(of: key)
+    guard placement.isPartitioned else { return try await read(placement.tag(home) + key, as: home, until: end) }
+    // As two requests, they also work while the slot moves.
+    async let claim: Reply = cluster.reply(to: KeyspaceRequest("GET").value(Bytes(placement.idClaim(key).key)), until: end)
+    if let found: Found = try await read(placement.tag(home) + key, as: home, until: end) {
+      _ = try? await claim
+      return found
+    }
+    guard let bucket: Int = try await claim.bytes.flatMap({ ClaimToken($0.array).bucket }) else { return nil }
+    return try await read(placement.tag(bucket) + key, as: bucket, until: end)
+  }
+
+  private func read(_ name: [UInt8], as bucket: Int, until end: Duration) async throws -> Found? {
+    var batch: ForwardedBatch = ForwardedBatch(
+      [KeyspaceRequest("GET").value(Bytes(name)), KeyspaceRequest("PEXPIRETIME").value(Bytes(name))], cluster.table)
+    batch.isTransaction = true
+    let replies: [Reply] = try await cluster.perform(batch, until: end).map { try $0.get() }
+    return replies.first?.bytes.map { Found(bucket: bucket, value: $0.array, expiry: Int64(replies.last?.integer ?? -1)) }
+  }
+
+  /// Writes or removes a record whose key is indexed. Returns whether it existed; nil if its id is taken in another bucket, or for `new`.
+  func write(_ write: RecordWrite) async throws -> Bool? {
+    guard case .applied(let existed) = try await RecordCommit.perform(SlotCommit(records: [write]), on: cluster, until: cluster.deadline())
+    else { return nil }
+    return existed.first ?? false
+  }
+
+  /// Precedes the write of a record that stays in the slot of its own hash tag.
+  func admitUnindexed(_ key: [UInt8]) async throws {
+    guard !placement.layout.hasUniqueIndex else { throw unindexed }
+    guard !facts.hasNotedUnindexed.load(ordering: .acquiring) else { return }
+    try await cluster.noteUnindexed(placement)
+    facts.hasNotedUnindexed.store(true, ordering: .releasing)
+  }
+
+  private var unindexed: TernError {
+    TernError(
+      line: "NOINDEX ids of '\(placement.layout.name)' have hash tags, so a Redis Cluster cannot index it: use a partition key instead")
+  }
+
+  private func checkIndexed() async throws {
+    guard placement.isSpread, !placement.isPartitioned, placement.layout.ids == .text else { return }
+    if try await cluster.exists(Bytes(placement.unindexedKey)) { throw unindexed }
+  }
+
+  // MARK: ranges
+
+  /// Asks the buckets at the same time. Each is seen at one moment, with all its records.
+  ///
+  /// - Parameter limit: for each source; nil for none
+  func read(_ sources: [Plan.Source], _ wanted: RecordPlacement.Wanted, limit: Int?, in buckets: [Int]) async throws -> [Reading] {
+    let ranges: [[UInt8]] = placement.ranges(sources, wanted, limit: limit)
+    async let isIndexed: Void = checkIndexed()
+    let readings: [Reading] = try await buckets.concurrentMap { try await read(ranges, in: $0) }
+    try await isIndexed
+    return readings
+  }
+
+  private func read(_ ranges: [[UInt8]], in bucket: Int) async throws -> Reading {
+    var end: Duration = cluster.deadline()
+    repeat {
+      let reply: BucketReply = try await cluster.runInBucket(placement.read(ranges, in: bucket), until: cluster.deadline())
+      guard reply.status != "done" else {
+        return Reading(
+          bucket: bucket, results: reply[0].elements ?? [], nextExpiry: reply[1].integer.flatMap { $0 > 0 ? Int64($0) : nil },
+          unreadableCount: reply[2].integer ?? 0, firstUnreadable: records(in: reply[3], of: bucket).first?.record)
+      }
+      let lacking: [RecordWrite] = records(in: reply[0], of: bucket)
+      if !lacking.isEmpty { try await index(lacking, in: bucket) }
+      // A build takes as long as it needs. Only a race with instances of another version ends at the time limit.
+      if reply.status == "busy" || lacking.count >= Self.repairCount / 2 { end = cluster.deadline() }
+    } while cluster.uptime < end
+    throw TernError(
+      line: "\(NotLeading.indexing) records of '\(placement.layout.name)' are written faster than this version can index them")
+  }
+
+  /// - Parameter reply: entries and values in turn
+  private func records(in reply: Reply, of bucket: Int) -> [RecordWrite] {
+    reply.pairs.map { entry, value in
+      let key: [UInt8] = placement.key(inEntry: entry)
+      return RecordWrite(
+        value?.withUnsafeBytes { placement.place(key, $0) } ?? PlacedRecord(key, in: bucket, placement), .index, value ?? [])
+    }
+  }
+
+  /// Adds this version's entries for records that another has written.
+  private func index(_ writes: [RecordWrite], in bucket: Int) async throws {
+    let inBucket: [RecordWrite] = try writes.map { write in
+      var record: PlacedRecord = write.record
+      guard record.error != nil || record.bucket == bucket else { throw placement.otherLayout("with another partition key") }
+      record.bucket = bucket
+      return RecordWrite(record, .index, write.value)
+    }
+    // Of two duplicates in one commit, each would revoke the other's claim.
+    for part in placement.hasClaimedIndex ? inBucket.map({ [$0] }) : [inBucket] {
+      _ = try await RecordCommit.perform(SlotCommit(records: part), on: cluster, until: cluster.deadline())
+    }
+  }
+
+  /// Returns when all records of the buckets have this version's entries.
+  func complete(_ buckets: [Int]) async throws { _ = try await read([], .count, limit: nil, in: buckets) }
+
+  /// The records that are older than a unique index get their claims before a new one may take a value.
+  func completeClaims() async throws {
+    guard !facts.hasAllClaims.load(ordering: .acquiring) else { return }
+    try await complete(Array(placement.buckets))
+    facts.hasAllClaims.store(true, ordering: .releasing)
+  }
+}
+
+extension Reply {
+  /// Index entries with the values of their records.
+  var pairs: [(entry: [UInt8], value: [UInt8]?)] {
+    let all: [Reply] = elements ?? []
+    return stride(from: 0, to: all.count - 1, by: 2).map { (all[$0].bytes?.array ?? [], all[$0 + 1].bytes?.array) }
+  }
+}
+
+extension RedisClusterKeyspace {
+  /// The first call for a collection checks its layout, and moves records that an earlier release has stored.
+  func records(_ schema: any PlacedSchema) async throws -> ClusterRecords {
+    let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: isRedisCluster)
+    let id: ObjectIdentifier = ObjectIdentifier(schema)
+    if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
+    await turns.begin(-1)
+    defer { turns.end(-1) }
+    if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
+    try await RecordMigration(cluster: self, placement: placement).run()
+    let counter: Bytes = placement.layout.counterKey
+    let last: Int? = schema.clusterLayout.partitionField == nil ? nil : try await get(counter, as: Int.self)
+    let facts: ClusterRecords.Facts = ClusterRecords.Facts(lastSharedID: last.map { (counter.array, $0) })
+    collections.withLock { $0[id] = facts }
+    return ClusterRecords(cluster: self, placement: placement, facts: facts)
+  }
+
+  func noteUnindexed(_ placement: RecordPlacement) async throws {
+    _ = try await reply(to: KeyspaceRequest("SET").value(Bytes(placement.unindexedKey)).value(1), isRepeatable: true, until: deadline())
+  }
+}

@@ -1,0 +1,190 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernSharding
+
+/// Applies a `SlotCommit` whose records may need claims in other slots.
+///
+/// A claim is taken before the record is written, and freed after the record has given up its value. A writer that dies in between leaves a
+/// claim without a record. The next writer of that value asks the bucket that the claim names: either a record holds it, or the bucket
+/// *revokes* the claim's token, so that its write is refused if it should still arrive. Only then is the claim replaced.
+struct RecordCommit {
+  enum Outcome {
+    /// For each record, whether it existed.
+    case applied(existed: [Bool])
+    /// What the places hold that the commit has seen, and the server's time.
+    case changed([SlotCommit.State], time: Int64)
+    /// A record with this key exists.
+    case taken([UInt8])
+  }
+
+  private typealias Claim = RecordPlacement.Claim
+
+  private struct IDIsTaken: Error { let key: [UInt8] }
+
+  /// A write that arrives later than this after its claims is refused.
+  private static let tokenMilliseconds: Int64 = 60_000
+
+  private let cluster: RedisClusterKeyspace
+  private let end: Duration
+  private var commit: SlotCommit
+  /// The claims that the records do not hold yet.
+  private var missing: Set<[UInt8]>
+
+  static func perform(_ commit: SlotCommit, on cluster: RedisClusterKeyspace, until end: Duration) async throws -> Outcome {
+    let new: [Claim] = commit.records.filter { $0.mode == .new || $0.mode == .index }.flatMap(\.record.claims)
+    var attempts: RecordCommit = RecordCommit(cluster: cluster, end: end, commit: commit, missing: Set(new.map(\.key)))
+    try attempts.checkAmongThemselves()
+    for number in 1... {
+      var outcome: Outcome?
+      do { outcome = try await attempts.attempt() } catch let error as TernError where error.isOutcomeUnknown {
+        throw error
+      } catch {
+        await attempts.giveBack()
+        guard let taken: IDIsTaken = error as? IDIsTaken else { throw error }
+        return .taken(taken.key)
+      }
+      if case .applied(let existed)? = outcome { return .applied(existed: existed) }
+      await attempts.giveBack()
+      if let outcome { return outcome }
+      guard cluster.uptime < end else { break }
+      if number > 1 { try await cluster.backOff(after: number) }
+    }
+    throw TernError(.conflict, "others have claimed the same unique values during each attempt, and nothing was applied")
+  }
+
+  /// The script only compares each record with those that it does not write.
+  private func checkAmongThemselves() throws(TernError) {
+    guard commit.records.count > 1 else { return }
+    var holders: [[UInt8]: [UInt8]] = [:]
+    for record in commit.records.filter({ $0.mode != .index }).map(\.record) {
+      for head in record.heads where head.first == UInt8(ascii: "u") {
+        guard let other = holders.updateValue(record.key, forKey: record.placement.layoutKey + head), other != record.key else { continue }
+        throw .duplicate(record.key, other, in: record.placement.uniqueIndexName(ofHead: head))
+      }
+      for claim in record.claims {
+        if let other: [UInt8] = holders.updateValue(record.key, forKey: claim.key) { throw Self.duplicate(claim, of: record, other) }
+      }
+    }
+  }
+
+  private static func duplicate(_ claim: Claim, of record: PlacedRecord, _ other: [UInt8]) -> TernError {
+    let layout: DocumentLayout = record.placement.layout
+    return .duplicate(record.key, other, in: claim.index.map { layout.name(of: layout.indexes[$0]) } ?? "id")
+  }
+
+  /// nil if another attempt is needed.
+  private mutating func attempt() async throws -> Outcome? {
+    for i in commit.records.indices { try await takeClaims(for: i) }
+    let writes: Bool = !commit.effects.isEmpty || commit.records.contains { $0.mode != .index }
+    let reply: BucketReply = try await cluster.runInBucket(commit.call, isRepeatable: !writes, until: end)
+    switch reply.status {
+    case "done": return .applied(existed: reply[0].elements?.map { $0.integer == 1 } ?? [])
+    case "changed":
+      let states: [Reply] = reply[0].elements ?? []
+      return .changed(
+        states.map { SlotCommit.State(bytes: $0[0].bytes?.array ?? [], expiry: Int64($0[1].integer ?? -2)) }, time: reply.time)
+    case "revoked": return nil
+    // For instance, the user lacks a permission.
+    case "failed": throw TernError(.outcomeUnknown, "UNCERTAIN a part of the effects was refused: \(reply[0].string ?? "")")
+    default: break
+    }
+    guard let number: Int = reply[0].integer, commit.records.indices.contains(number) else {
+      throw TernError(.other, "the server did not answer as expected").after(write: true)
+    }
+    try await removeObstacle(reply, of: commit.records[number].record)
+    return nil
+  }
+
+  private mutating func removeObstacle(_ reply: BucketReply, of record: PlacedRecord) async throws {
+    let placement: RecordPlacement = record.placement
+    let detail: [UInt8] = reply[1].bytes?.array ?? []
+    switch reply.status {
+    case "claims": missing.formUnion(reply[1].elements?.compactMap { $0.bytes?.array } ?? [])
+    case "incomplete": try await cluster.records(placement.schema).complete([record.bucket])
+    case "partition": throw TernError.partitionChanges(Bytes(record.key))
+    case "duplicate":
+      throw TernError.duplicate(record.key, placement.layout.prefix + (reply[2].bytes ?? ""), in: placement.uniqueIndexName(ofHead: detail))
+    case "rival":
+      let claim: Claim = placement.idClaim(record.key)
+      guard try await holder(of: claim, ClaimToken(detail), placement) == nil else { throw IDIsTaken(key: record.key) }
+      await cluster.release([(claim.key, ClaimToken(detail))])
+    default: throw IDIsTaken(key: record.key)
+    }
+  }
+
+  // MARK: claims
+
+  private enum Claiming: Sendable {
+    case taken
+    /// By the record with this key, in that bucket.
+    case held([UInt8], bucket: Int?)
+  }
+
+  private mutating func takeClaims(for number: Int) async throws {
+    let write: RecordWrite = commit.records[number]
+    let record: PlacedRecord = write.record
+    let wanted: [Claim] = record.claims.filter { missing.contains($0.key) && !write.given.contains($0) }
+    guard !wanted.isEmpty else { return }
+    if write.mode != .index, wanted.contains(where: { $0.index != nil }) {
+      try await cluster.records(record.placement.schema).completeClaims()
+    }
+    let deadline: Int64 = try await cluster.serverTime(until: end) + Self.tokenMilliseconds
+    let token: ClaimToken = ClaimToken(bucket: record.bucket, deadline: deadline, random: cluster.random())
+    commit.records[number].token = token
+    commit.records[number].taken = wanted
+    let results: [Claiming] = try await wanted.concurrentMap { [self] in try await take($0, with: token, for: record) }
+    for case (let claim, .held(let other, let bucket)) in zip(wanted, results) {
+      commit.records[number].taken.removeAll { $0 == claim }
+      if other == record.key, bucket == record.bucket { continue }
+      // Duplicates that are older than their index stay, as on a node.
+      if write.mode == .index {
+        commit.records[number].given.append(claim)
+        continue
+      }
+      if other == record.key { throw IDIsTaken(key: record.key) }
+      // As on a node, a taken id comes before a unique index.
+      if write.mode == .new, try await cluster.records(record.placement.schema).find(record.key, until: end) != nil {
+        throw IDIsTaken(key: record.key)
+      }
+      throw Self.duplicate(claim, of: record, other)
+    }
+  }
+
+  private func take(_ claim: Claim, with token: ClaimToken, for record: PlacedRecord) async throws -> Claiming {
+    let placement: RecordPlacement = record.placement
+    let home: Int = placement.home(of: record.key)
+    let rival: [UInt8] = claim.index == nil ? placement.tag(home) + record.key : []
+    var expected: ClaimToken?
+    repeat {
+      let reply: BucketReply = try await cluster.runInBucket(
+        RecordPlacement.replace(claim: claim.key, expected, by: token, rival: rival), until: end)
+      if reply.status == "taken" { return .held(record.key, bucket: home) }
+      expected = reply[0].bytes.flatMap { $0.isEmpty ? nil : ClaimToken($0.array) }
+      if reply.status == "done" || expected == token { return .taken }
+      if let expected, let other: [UInt8] = try await holder(of: claim, expected, placement) {
+        return .held(other, bucket: expected.bucket)
+      }
+    } while cluster.uptime < end
+    throw TernError(.conflict, "others have claimed the unique values of '\(printable(record.key))' during each attempt")
+  }
+
+  /// The key of the record that holds a claim. Without one, the token is revoked.
+  private func holder(of claim: Claim, _ token: ClaimToken, _ placement: RecordPlacement) async throws -> [UInt8]? {
+    guard let bucket: Int = token.bucket else { return nil }
+    let reply: BucketReply = try await cluster.runInBucket(placement.revoke(token, of: claim, in: bucket), until: end)
+    return reply.status == "held" ? placement.layout.prefix + (reply[0].bytes ?? "") : nil
+  }
+
+  /// After an attempt that was certainly not applied.
+  private mutating func giveBack() async {
+    await cluster.release(commit.records.flatMap { write in write.taken.map { ($0.key, write.token) } })
+    for i in commit.records.indices { commit.records[i].taken = [] }
+  }
+}
+
+extension TernError {
+  /// In the words of a node.
+  fileprivate static func duplicate(_ key: [UInt8], _ other: [UInt8], in index: String) -> TernError {
+    TernError(line: "DUPLICATE '\(printable(key))' has the same \(index) as '\(printable(other))', but the index is unique.")
+  }
+}

@@ -1,0 +1,119 @@
+internal import Synchronization
+internal import TernDrivers
+internal import TernEngine
+internal import TernNode
+internal import TernSharding
+
+/// Runs closures and commands of the program for a store that cannot run Swift: on copies of their keys, in this process.
+final class ClosureRunner: Sendable {
+  /// Keys without a copy count as absent. Records have the keys that they have on a node.
+  typealias Copies = [SlotCommit.Place: SlotCommit.State]
+
+  /// What one run has seen and done.
+  struct Run<Value> {
+    let result: Result<Value, any Error>
+    let watch: KeyWatch
+    /// Commands that give the same result anywhere, except for those about records.
+    var effects: [[[UInt8]]] = []
+    /// The keys that it has changed, with their new values if these are strings.
+    var changed: [[UInt8]: SlotCommit.State] = [:]
+  }
+
+  private struct Scratch: @unchecked Sendable {
+    let core: NodeCore
+    let feed: Int
+  }
+
+  private let coder: any ValueCoder
+  private let modules: NodeModules
+  /// Those that no call uses at the moment.
+  private let idle = Mutex<[Scratch]>([])
+  private static let idleMax = 8
+
+  init(coder: any ValueCoder, modules: NodeModules) { (self.coder, self.modules) = (coder, modules) }
+
+  /// - Parameter now: the store's time, in milliseconds since 1970.
+  func run<Value>(_ copies: Copies, now: Int64, isRedisCluster: Bool, _ body: (borrowing Writer) throws -> Value) throws -> Run<Value> {
+    let scratch = try idle.withLock { $0.popLast() } ?? make(now)
+    let core = scratch.core
+    for (place, state) in copies where !state.bytes.isEmpty {
+      do throws(CommandError) { try Self.load(state, at: place, into: core, now: now) } catch {
+        throw TernError(.other, "the value at '\(printable(place.key))' cannot be read: \(error.line)")
+      }
+    }
+    _ = core.readFeed(scratch.feed, limit: .max)
+    let watch = KeyWatch(.copies)
+    watch.isRedisCluster = isRedisCluster
+    let result = Result {
+      try core.transact(writes: true, isUndoable: true, now: now) { engine in try body(try Writer(engine, 0, coder: coder, watch: watch)) }
+    }
+    var run: Run<Value> = Run(result: result, watch: watch)
+    try Self.collectEffects(of: &run, in: scratch)
+    try core.transact(writes: true, isUndoable: false, now: now) { $0.database(0).removeAll() }
+    while core.engine.reclaim(steps: 10_000) {}
+    _ = core.readFeed(scratch.feed, limit: .max)
+    core.engine.log.trim(to: core.engine.log.endOffset)
+    idle.withLock { if $0.count < Self.idleMax { $0.append(scratch) } }
+    return run
+  }
+
+  private static func load(_ state: SlotCommit.State, at place: SlotCommit.Place, into core: NodeCore, now: Int64) throws(CommandError) {
+    guard let string: [UInt8] = state.string else {
+      return try core.restore(place.key, Array(state.bytes.dropFirst()), expiry: max(0, state.expiry), now: now)
+    }
+    let expiry: [[UInt8]] = state.expiry > 0 ? [Array("PXAT".utf8), Array(String(state.expiry).utf8)] : []
+    let words: [[UInt8]] =
+      place.field.map { [Array("HSET".utf8), place.key, $0, string] } ?? [Array("SET".utf8), place.key, string] + expiry
+    try core.execute(forMirror: words, now: now)
+  }
+
+  private static func collectEffects<Value>(of run: inout Run<Value>, in scratch: Scratch) throws {
+    guard case .bytes(let bytes, _, _) = scratch.core.readFeed(scratch.feed, limit: .max) else { return }
+    let database: TernEngine.Database = scratch.core.engine.database(0)
+    var reader = EffectReader(scratch.core.engine.table, from: 0, database: 0)
+    reader.includesMessages = true
+    reader.append(bytes)
+    var effects: [LoggedEffect] = []
+    while let effect = try reader.next() { effects.append(effect) }
+    for key in effects.flatMap(\.changed) where run.changed[key.name] == nil {
+      let entry: Entry? = key.name.withUnsafeBytes { database.peek(database.key($0)) }
+      let string: [UInt8]? = entry?.type == .string ? entry?.withStringBytes { Array("s".utf8) + $0 } : nil
+      run.changed[key.name] = SlotCommit.State(bytes: string ?? [], expiry: entry.map { $0.expiry ?? -1 } ?? -2)
+    }
+    let watch: KeyWatch = run.watch
+    effects.removeAll { effect in effect.changed.contains { watch.isIndexed(Bytes($0.name)) } }
+    if effects.contains(where: { $0.words.count > KeyCopier.partWordsMax }) {
+      // A script cannot pass so many words to one command, so it writes the whole values instead.
+      let whole: Set<MirrorKey> = Set(effects.flatMap(\.changed).filter { watch.fields[Bytes($0.name)] == nil })
+      effects.removeAll { $0.changed.contains(where: whole.contains) }
+      reader.append(try copies(of: whole, in: database))
+      while let effect = try reader.next() { effects.append(effect) }
+    }
+    run.effects = effects.map(\.words)
+  }
+
+  /// Encoded commands that give the keys their present values.
+  private static func copies(of keys: Set<MirrorKey>, in database: TernEngine.Database) throws(TernError) -> [UInt8] {
+    var copier: KeyCopier = KeyCopier()
+    var commands: KeyCopier.Commands = KeyCopier.Commands()
+    for key in keys {
+      guard let entry = key.name.withUnsafeBytes({ database.peek(database.key($0)) }) else {
+        commands.add([Array("DEL".utf8), key.name])
+        continue
+      }
+      do { try copier.copy(key.name, entry, into: &commands) } catch { throw TernError(.other, "\(key) cannot be written: \(error)") }
+    }
+    return commands.bytes
+  }
+
+  private func make(_ now: Int64) throws(TernError) -> Scratch {
+    var configuration = TernNode.Configuration()
+    configuration.databases = 1
+    configuration.savePoints = SavePoints([])
+    let core = NodeCore(
+      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), commands: modules.scratchCommands,
+      random: SystemRandomNumberGenerator(), now: now, monotonicNanoseconds: HostClock.system.monotonicReader)
+    guard let feed = core.openFeed(from: nil, now: now) else { throw TernError(.other, "there is no log") }
+    return Scratch(core: core, feed: feed.id)
+  }
+}
