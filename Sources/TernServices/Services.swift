@@ -38,7 +38,8 @@ public struct Services: Sendable {
 
   /// Services on a `RedisClusterKeyspace`, or on the node of a `node.leader`, so that a program can choose.
   ///
-  /// On a cluster, the data of each module are in one slot. Locks and queues whose names have a hash tag are in the tag's slot.
+  /// On a cluster, the data of each module are in one slot. Locks and queues whose names have a hash tag are in the tag's slot,
+  /// and the queue of a ``PartitionedJob`` is spread over all shards.
   ///
   /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
   public init(_ store: any KeyspaceLeading, logger: Logger? = nil) {
@@ -75,6 +76,15 @@ public struct Services: Sendable {
     return try await Self.leader(of: node, limit, durability).run(command)
   }
 
+  /// Runs `here`, which reads this instance's data, or `there` if the data are on a Redis Cluster.
+  nonisolated(nonsending) func routed<Value>(
+    _ here: () async throws -> Value, there: (RedisClusterKeyspace) async throws -> Value
+  ) async throws -> Value {
+    if let cluster { return try await there(cluster) }
+    guard let node: Node = node as? Node else { return try await here() }
+    return try await node.leader.following(here, there: there)
+  }
+
   private static func leader(
     of store: some KeyspaceTransacting, _ limit: Duration?, _ durability: Node.Durability?
   ) -> any KeyspaceLeading { store.leader(database: 0, within: limit, durability: durability) }
@@ -101,7 +111,9 @@ struct ModuleKeys: Sendable {
   func key(_ kind: String, _ name: Bytes) -> Bytes { key(prefix, kind, name) }
 
   /// As above, but if `name` has a hash tag, it decides about the key's slot: `tern:jobs:data:{shop}mails`.
-  func key(_ kind: String, inSlotOf name: Bytes) -> Bytes { key(name.hashTag == nil ? prefix : plainPrefix, kind, name) }
+  func key(_ kind: String, inSlotOf name: Bytes) -> Bytes { key(prefix(inSlotOf: name), kind, name) }
+
+  func prefix(inSlotOf name: Bytes) -> [UInt8] { name.hashTag == nil ? prefix : plainPrefix }
 
   private func key(_ prefix: [UInt8], _ kind: String, _ name: Bytes) -> Bytes {
     var bytes = prefix

@@ -61,11 +61,14 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
 
   /// The value as it is now, and the time.
   private func look(_ key: Bytes, _ tags: [String]) async throws -> (CacheEntry?, Int64) {
-    if let node = services.node {
-      return try node.read(database: 0, fileID: #fileID, line: #line) { db in (try db.cacheEntry(keys, key), db.unixMilliseconds) }
+    try await services.routed {
+      try services.node?.read(database: 0, fileID: #fileID, line: #line) { db in (try db.cacheEntry(keys, key), db.unixMilliseconds) } ?? (
+        nil, 0
+      )
+    } there: {
+      let state = try await $0.run(ReadCache(cache: name, key: key, tags: tags.map { ModuleKeys.inner(Bytes($0)) }))
+      return (state.entry, Int64(state.now))
     }
-    let state = try await services.run(ReadCache(cache: name, key: key, tags: tags.map { ModuleKeys.inner(Bytes($0)) }))
-    return (state.entry, Int64(state.now))
   }
 
   /// - Returns: `nil` if another task is computing it, unless this one `waits`.

@@ -21,6 +21,8 @@ package struct JobKeys: Sendable {
   let queue: Bytes
   package init(_ queue: Bytes) { self.queue = queue }
 
+  /// Each key is this, its kind, a colon and the queue's name.
+  var prefix: Bytes { Bytes(Self.keys.prefix(inSlotOf: queue)) }
   var number: Bytes { Self.keys.key("number", inSlotOf: queue) }
   var data: Bytes { Self.keys.key("data", inSlotOf: queue) }
   func waiting(_ priority: Int) -> Bytes { Self.keys.key("waiting:\(priority)", inSlotOf: queue) }

@@ -13,7 +13,7 @@ internal import Tern
 public struct JobQueue<Work: Job>: Sendable {
   let services: Services
   let figures: JobFigures
-  let name: Bytes
+  var name: Bytes
   let retries: JobRetries
   let limit: Int?
 
@@ -26,6 +26,10 @@ public struct JobQueue<Work: Job>: Sendable {
     services.queueNames.add(name)
   }
 
+  var isPartitioned: Bool { Work.self is any PartitionedJob.Type }
+  private var lanes: [Bytes] { isPartitioned ? Lanes.all(of: name) : [name] }
+  private func lane(of id: Int) -> Bytes { isPartitioned ? Lanes.name(holding: id, of: name) : name }
+
   /// Adds a job to the queue. To add it together with other writes, call `db.enqueue(…)` in a transaction. Its documentation also explains
   /// the parameters.
   ///
@@ -34,7 +38,8 @@ public struct JobQueue<Work: Job>: Sendable {
   @discardableResult
   public func enqueue(_ job: Work, delay: Duration = .zero, priority: Int = 0, unique: String? = nil) async throws -> Int {
     let command = AddJob(
-      queue: name, job: try services.coder.bytes(of: job), delay: delay > .zero ? Int(delay.wholeMilliseconds) : nil,
+      queue: try Lanes.name(for: job, in: name), job: try services.coder.bytes(of: job),
+      delay: delay > .zero ? Int(delay.wholeMilliseconds) : nil,
       priority: priority == 0 ? nil : priority, unique: unique.map { Bytes($0) })
     let id = try await services.run(command)
     figures.enqueued.add()
@@ -68,14 +73,21 @@ public struct JobQueue<Work: Job>: Sendable {
   }
 
   /// How many jobs there are. O(workers).
-  public func counts() async throws -> JobCounts { try await services.run(CountJobs(queue: name)) }
+  public func counts() async throws -> JobCounts {
+    try await lanes.concurrentMap { try await services.run(CountJobs(queue: $0)) }.reduce(into: JobCounts()) { sum, counts in
+      sum.waiting += counts.waiting
+      sum.delayed += counts.delayed
+      sum.running += counts.running
+      sum.dead += counts.dead
+    }
+  }
 
   /// The state of a job; `nil` if it is finished, was cancelled, or never existed.
-  public func state(of id: Int) async throws -> JobState? { try await services.run(FindJob(queue: name, id: id)) }
+  public func state(of id: Int) async throws -> JobState? { try await services.run(FindJob(queue: lane(of: id), id: id)) }
 
   /// Removes a job that is not running, including a dead letter. Returns false if it is running, or does not exist.
   @discardableResult
-  public func cancel(_ id: Int) async throws -> Bool { try await services.run(CancelJob(queue: name, id: id)) }
+  public func cancel(_ id: Int) async throws -> Bool { try await services.run(CancelJob(queue: lane(of: id), id: id)) }
 
   /// A job that was given up.
   public struct DeadLetter: Sendable {
@@ -93,7 +105,8 @@ public struct JobQueue<Work: Job>: Sendable {
 
   /// The oldest dead letters. They stay until they are revived or cancelled.
   public func deadLetters(limit: Int = 100) async throws -> [DeadLetter] {
-    try await services.run(ListDeadJobs(queue: name, count: limit)).map { entry in
+    let found: [[ListDeadJobs.Entry]] = try await lanes.concurrentMap { try await services.run(ListDeadJobs(queue: $0, count: limit)) }
+    return found.joined().sorted { $0.time < $1.time }.prefix(max(0, limit)).map { entry in
       DeadLetter(
         id: entry.id, job: try? services.coder.decode(Work.self, from: entry.job.array), attempts: entry.attempts,
         error: String(entry.error), time: Date(timeIntervalSince1970: Double(entry.time) / 1000))
@@ -102,7 +115,7 @@ public struct JobQueue<Work: Job>: Sendable {
 
   /// Returns a dead letter to the queue, with all its attempts. Returns false if the job is not a dead letter.
   @discardableResult
-  public func revive(_ id: Int) async throws -> Bool { try await services.run(ReviveJob(queue: name, id: id)) }
+  public func revive(_ id: Int) async throws -> Bool { try await services.run(ReviveJob(queue: lane(of: id), id: id)) }
 }
 
 extension Services {

@@ -10,15 +10,30 @@ internal import Tern
 
 /// Runs the jobs of one queue on this instance: ``JobQueue/worker(concurrency:lease:grace:_:)`` returns it.
 public struct JobWorker<Work: Job>: Service {
-  let queue: JobQueue<Work>
-  let settings: WorkerMachine.Settings
+  var queue: JobQueue<Work>
+  var settings: WorkerMachine.Settings
   let grace: Duration
   let handler: @Sendable (Work, JobContext) async throws -> Void
 
   /// Runs jobs until the service shuts down. Running jobs then have a grace period, after which they are cancelled and returned to the
   /// queue. If the task is cancelled, this happens at once.
   public func run() async throws {
-    let run = WorkerRun(self)
+    guard queue.isPartitioned else { return await run(nil, Bell()) }
+    guard settings.limit == nil else { throw Lanes.noLimit(Work.self) }
+    var survey: LaneSurvey<Work> = LaneSurvey(self)
+    await survey.run()
+  }
+
+  func inLane(_ name: Bytes) -> JobWorker {
+    var worker: JobWorker = self
+    worker.queue.name = name
+    worker.settings.queue = name
+    return worker
+  }
+
+  /// - Parameter place: nil for a queue that is not partitioned
+  func run(_ place: LanePlace?, _ bell: Bell) async {
+    let run = WorkerRun(self, place, bell)
     let (ended, end): (AsyncStream<Void>, AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
     // In tasks of their own, which can still return the jobs after this one is cancelled.
     let loop: Task<Void, Never> = Task {
@@ -83,12 +98,15 @@ private final class WorkerRun<Work: Job>: Sendable {
   }
   private let worker: JobWorker<Work>
   private let state: Mutex<State>
-  private let bell = Bell()
+  private let place: LanePlace?
+  private let bell: Bell
   private var services: Services { worker.queue.services }
   private var figures: JobFigures { worker.queue.figures }
   private var name: Bytes { worker.queue.name }
 
-  init(_ worker: JobWorker<Work>) {
+  init(_ worker: JobWorker<Work>, _ place: LanePlace?, _ bell: Bell) {
+    self.place = place
+    self.bell = bell
     self.worker = worker
     state = Mutex(State(machine: WorkerMachine(worker.settings, worker: Names.unique())))
   }
@@ -118,6 +136,7 @@ private final class WorkerRun<Work: Job>: Sendable {
 
   func loop() async {
     var pause: Duration = .milliseconds(1)
+    var busyAt: Duration = services.clock.uptime
     while true {
       let now = services.clock.uptime
       if Task.isCancelled || state.withLock({ $0.machine.isLost(at: now) }) { await giveUp() }
@@ -126,9 +145,10 @@ private final class WorkerRun<Work: Job>: Sendable {
         return state.machine.hasLeft
       }
       if isOver { return }
-      let mayHaveJobs = await mayHaveJobs()
+      let room: Int = if let place { turn(in: place, at: now, busyAt: &busyAt) } else { .max }
+      let mayHaveJobs: Bool = place == nil ? await mayHaveJobs() : room > 0
       let request = state.withLock { state in
-        state.machine.request(at: now, mayHaveJobs: mayHaveJobs).map { (request: $0, limit: state.machine.timeout(at: now)) }
+        state.machine.request(at: now, mayHaveJobs: mayHaveJobs, roomMax: room).map { (request: $0, limit: state.machine.timeout(at: now)) }
       }
       if let (request, limit) = request, await exchange(request, limit, now) {
         pause = .milliseconds(1)
@@ -136,16 +156,32 @@ private final class WorkerRun<Work: Job>: Sendable {
         await Task.yield()
       } else {
         await bell.wait(for: pause, on: services.clock)
-        // On a cluster, each look at the queue is a request.
-        pause = min(pause * 2, .milliseconds(services.cluster == nil ? 20 : 50))
+        // On a cluster, each look at the queue is a request. A lane is told of its jobs.
+        let longest: Duration = place == nil ? .milliseconds(services.cluster == nil ? 20 : 50) : worker.settings.lease / 10
+        pause = min(place == nil ? pause * 2 : .milliseconds(250), longest)
       }
     }
   }
 
+  /// How many jobs this run may take from its lane. It leaves one that has been empty for a second.
+  private func turn(in place: LanePlace, at now: Duration, busyAt: inout Duration) -> Int {
+    let (running, isEnding): (Int, Bool) = state.withLock { ($0.machine.running.count, $0.machine.isEnding) }
+    if isEnding { place.board.leaves(place.lane) }
+    let turn: (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) = place.board.turn(of: place.lane, running: running)
+    if !turn.abandoned.isEmpty { state.withLock { $0.machine.report(abandoned: turn.abandoned) } }
+    if running > 0 || turn.room > 0 || turn.isWaiting || !turn.abandoned.isEmpty { busyAt = now }
+    if !isEnding, now > busyAt + .seconds(1) { end(within: .seconds(1)) }
+    return turn.room
+  }
+
   /// - Returns: whether jobs were received or reported.
   private func exchange(_ request: SyncJobs, _ limit: Duration, _ now: Duration) async -> Bool {
+    var isFull: Bool = false
+    if let place { place.board.asks(in: place.lane) }
+    defer { if let place { place.board.answered(in: place.lane, running: state.withLock { $0.machine.running.count }, isFull: isFull) } }
     do {
       let answer = try await services.run(request, within: limit)
+      isFull = request.wanted > 0 && answer.jobs.count >= request.wanted
       let jobs = state.withLock { $0.machine.answered(answer, to: request, sentAt: now, at: services.clock.uptime) }
       guard let jobs else {
         await giveUp()
@@ -257,18 +293,12 @@ private final class WorkerRun<Work: Job>: Sendable {
   /// Reads this instance's own data, which may be slightly out of date.
   private func mayHaveJobs() async -> Bool {
     let keys = JobKeys(name)
-    if let cluster = services.cluster {
-      let now = Date().timeIntervalSince1970 * 1000
-      let found = try? await cluster.transaction(.exists(keys: [keys.priorities]), .zcount(keys.delayed, min: 0, max: now))
-      return found.map { ((try? $0.0.get()) ?? 0) + ((try? $0.1.get()) ?? 0) > 0 } ?? false
-    }
-    guard let node = services.node else { return false }
-    let found = try? node.read(database: 0, fileID: #fileID, line: #line) { db in
-      if db.exists(keys.priorities) { return true }
-      guard db.exists(keys.delayed), let next = try db.zrange(keys.delayed, start: 0, stop: 0, withscores: true).scored?.first else {
-        return false
-      }
-      return next.score <= Double(db.unixMilliseconds)
+    let found: Bool? = try? await services.routed {
+      try services.node?.read(database: 0, fileID: #fileID, line: #line) { try $0.hasDueJobs(keys) } ?? false
+    } there: { cluster in
+      // Two requests, since a transaction on both keys would be refused while their slot moves.
+      async let due: Int = cluster.run(.zcount(keys.delayed, min: 0, max: Date().timeIntervalSince1970 * 1000), within: .seconds(1))
+      return try await cluster.run(.exists(keys: [keys.priorities]), within: .seconds(1)) + due > 0
     }
     return found ?? false
   }

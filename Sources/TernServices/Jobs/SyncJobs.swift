@@ -215,12 +215,17 @@ package struct SyncJobs: CustomCommand {
   }
 }
 
-extension Writer {
+extension LeaseMark {
   /// A worker's last sign of life, which is stored as `beat lease`.
-  borrowing func workerMark(_ keys: JobKeys, _ worker: Bytes) throws -> LeaseMark? {
-    guard let text = try hget(keys.workers, field: worker, as: Bytes.self) else { return nil }
+  init(ofWorker text: Bytes) {
     let words = text.array.split(separator: UInt8(ascii: " ")).map { Bytes(Array($0)).as(Int.self) ?? 0 }
-    return LeaseMark(token: words.count > 1 ? words[1] : 0, beat: words.first ?? 0)
+    self.init(token: words.count > 1 ? words[1] : 0, beat: words.first ?? 0)
+  }
+}
+
+extension Writer {
+  borrowing func workerMark(_ keys: JobKeys, _ worker: Bytes) throws -> LeaseMark? {
+    try hget(keys.workers, field: worker, as: Bytes.self).map(LeaseMark.init(ofWorker:))
   }
 
   /// A worker's jobs in their order: number and attempt.

@@ -55,9 +55,9 @@ package struct WorkerMachine: Sendable {
 
   /// - Parameter mayHaveJobs: whether the queue may have jobs.
   /// - Returns: `nil` if no request is needed yet.
-  package mutating func request(at now: Duration, mayHaveJobs: Bool) -> SyncJobs? {
+  package mutating func request(at now: Duration, mayHaveJobs: Bool, roomMax: Int = .max) -> SyncJobs? {
     let isDue = looked.map { now >= $0 + settings.lease / 5 } ?? true
-    let room = isEnding ? 0 : max(0, settings.room - running.count)
+    let room = isEnding ? 0 : min(roomMax, max(0, settings.room - running.count))
     let leaves = isEnding && running.isEmpty
     if hasLeft || !isDue && results.isEmpty && !isAnswerLost && !leaves && !(mayHaveJobs && room > 0) { return nil }
     var request = SyncJobs(queue: settings.queue, worker: worker, lease: Int(settings.lease.wholeMilliseconds))
@@ -91,6 +91,12 @@ package struct WorkerMachine: Sendable {
     }
     for job in answer.jobs { running[job.id] = job.attempt }
     return answer.jobs
+  }
+
+  /// Has the next request, at once, take the jobs from workers that were found abandoned in another way.
+  mutating func report(abandoned others: [OtherWorker]) {
+    abandoned = others
+    looked = nil
   }
 
   /// - Parameter isOutcomeUnknown: whether the request may have had its effect.

@@ -20,7 +20,8 @@ extension Writer {
     _ job: Work, delay: Duration = .zero, priority: Int = 0, unique: String? = nil
   ) throws -> Int {
     try addJob(
-      JobKeys(Bytes(Work.queue)), try coder.bytes(of: job), delay: delay.wholeMilliseconds, priority: priority,
+      JobKeys(try Lanes.name(for: job, in: Bytes(Work.queue))), try coder.bytes(of: job), delay: delay.wholeMilliseconds,
+      priority: priority,
       unique: unique.map { Bytes($0) })
   }
 
@@ -31,6 +32,7 @@ extension Writer {
   public borrowing func complete(_ job: JobTicket) throws {
     let keys = JobKeys(job.queue)
     let running = keys.running(job.worker)
+    if runsOnCopies { for key in [running, keys.data, keys.notes, keys.progress, keys.errors] { useOnly([Bytes(job.id)], of: key) } }
     guard try hget(running, field: job.id, as: Int.self) == job.attempt else {
       throw TernError(.jobLost, "job \(job.id) of '\(job.queue)' is finished, or another worker has it by now", serverCode: "JOBLOST")
     }
@@ -39,8 +41,13 @@ extension Writer {
   }
 
   borrowing func addJob(_ keys: JobKeys, _ payload: Bytes, delay: Int64, priority: Int, unique: Bytes?) throws -> Int {
+    if runsOnCopies {
+      for key in [keys.data, keys.notes, keys.delayed, keys.waiting(priority), keys.priorities] { useOnly([], of: key) }
+      if let unique { useOnly([unique], of: keys.unique) }
+    }
     if let unique, let id = try hget(keys.unique, field: unique, as: Int.self) { return id }
-    let id = try increment(keys.number)
+    let numbering: (first: Int, step: Int) = keys.numbering
+    let id = numbering.first &+ (try increment(keys.number)) &* numbering.step
     try hset(keys.data, field: id, value: payload)
     if priority != 0 || unique != nil {
       var notes = JobNotes()
@@ -60,7 +67,7 @@ extension Writer {
   borrowing func lineUp(_ id: Int, _ priority: Int, isFirst: Bool = false, _ keys: JobKeys) throws {
     let list = keys.waiting(priority)
     let count = isFirst ? try lpush(list, elements: [id]) : try rpush(list, elements: [id])
-    if count == 1 { try zadd(keys.priorities, score: -Double(priority), member: priority) }
+    if count == 1 { try zadd(keys.priorities, score: 0 - Double(priority), member: priority) }
   }
 
   borrowing func notes(of id: Int, _ keys: JobKeys) throws -> JobNotes {
@@ -73,8 +80,9 @@ extension Writer {
     try hdel(keys.data, fields: ids)
     if exists(keys.notes) {
       for id in ids {
-        guard let unique = try notes(of: id, keys).unique, try hget(keys.unique, field: unique, as: Int.self) == id else { continue }
-        try hdel(keys.unique, fields: [unique])
+        guard let unique = try notes(of: id, keys).unique else { continue }
+        if runsOnCopies { useOnly([unique], of: keys.unique) }
+        if try hget(keys.unique, field: unique, as: Int.self) == id { try hdel(keys.unique, fields: [unique]) }
       }
       try hdel(keys.notes, fields: ids)
     }
@@ -89,5 +97,14 @@ extension Writer {
     try hset(keys.notes, field: id, value: notes.text)
     try hset(keys.errors, field: id, value: error)
     try zadd(keys.dead, score: Double(unixMilliseconds), member: id)
+  }
+}
+
+extension Reader {
+  /// Whether a worker would get a job.
+  borrowing func hasDueJobs(_ keys: JobKeys) throws -> Bool {
+    if exists(keys.priorities) { return true }
+    guard exists(keys.delayed), let next = try zrange(keys.delayed, start: 0, stop: 0, withscores: true).scored?.first else { return false }
+    return next.score <= Double(unixMilliseconds)
   }
 }

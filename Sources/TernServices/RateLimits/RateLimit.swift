@@ -74,26 +74,35 @@ package struct TakeRate: CustomCommand {
   }
 
   package func run(_ db: borrowing Writer) throws -> RateDecision {
-    let now = Int(db.unixMilliseconds)
-    let cost = max(0, cost)
+    let outcome: (decision: RateDecision, stored: (value: Bytes, milliseconds: Int)?) = decide(
+      try db.get(key, as: Bytes.self), at: Int(db.unixMilliseconds))
+    if let (value, milliseconds) = outcome.stored { try db.set(key, value, expiresIn: .milliseconds(milliseconds)) }
+    return outcome.decision
+  }
+
+  /// What the request takes from a bucket, in microseconds.
+  var price: Int {
+    Int(clamping: Int64((Double(rule.length * 1000) / Double(rule.limit) * Double(min(max(0, cost), rule.limit + 1))).rounded(.up)))
+  }
+
+  /// Also returns the key's new value and its lifetime, if it changes.
+  func decide(_ stored: Bytes?, at now: Int) -> (decision: RateDecision, stored: (value: Bytes, milliseconds: Int)?) {
     switch rule.kind {
     case .window:
-      var window = SlidingCounts(try db.get(key, as: String.self) ?? "", length: rule.length, at: now)
-      let decision = window.take(cost, of: rule.limit, at: now)
-      if decision.isAllowed, cost > 0 { try db.set(key, window.text, expiresIn: .milliseconds(window.lifetime)) }
-      return decision
+      var window = SlidingCounts(stored.map { String($0) } ?? "", length: rule.length, at: now)
+      let decision = window.take(max(0, cost), of: rule.limit, at: now)
+      return (decision, decision.isAllowed && cost > 0 ? (Bytes(window.text), window.lifetime) : nil)
     case .bucket:
       // The only state is the time when the bucket is full again, in microseconds (Turner's leaky bucket, GCRA).
-      let length = rule.length * 1000
-      let price = Int(clamping: Int64((Double(length) / Double(rule.limit) * Double(min(cost, rule.limit + 1))).rounded(.up)))
+      let (length, price): (Int, Int) = (rule.length * 1000, price)
       // Limited, as the bucket would stay empty for long if the clock was set back.
-      let missing = min(max(0, (try db.get(key, as: Int.self) ?? 0) - now * 1000), length)
+      let missing = min(max(now * 1000, stored?.as(Int.self) ?? 0) - now * 1000, length)
       let isAllowed = missing + price <= length
       let after = isAllowed ? missing + price : missing
-      if isAllowed, price > 0 { try db.set(key, now * 1000 + after, expiresIn: .milliseconds(after / 1000 + 1)) }
-      return RateDecision(
+      let decision = RateDecision(
         isAllowed: isAllowed, limit: rule.limit, remaining: Int(Double(length - after) / Double(length) * Double(rule.limit) + 1e-6),
         reset: (after + 999) / 1000, retry: isAllowed ? 0 : (missing + price - length + 999) / 1000)
+      return (decision, isAllowed && price > 0 ? (Bytes(now * 1000 + after), after / 1000 + 1) : nil)
     }
   }
 }

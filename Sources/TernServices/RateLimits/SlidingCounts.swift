@@ -1,13 +1,13 @@
 /// How much happened in each tenth of a window, the newest first: `SLICE COUNT COUNT …`. The oldest tenth, of which only a part is in the
 /// window, counts as a whole. So a window never has more than allowed, and takes little room however great the limit is.
 package struct SlidingCounts {
-  private static let parts = 10
+  static let parts = 10
   private let slice: Int
   private var newest: Int
   private var counts: [Int]
 
   package init(_ text: String, length: Int, at now: Int) {
-    slice = max(1, (length + Self.parts - 1) / Self.parts)
+    slice = Self.slice(of: length)
     let numbers = text.split(separator: " ").compactMap { Int($0) }
     let current = now / slice
     (newest, counts) = (current, [])
@@ -17,6 +17,8 @@ package struct SlidingCounts {
     newest = max(current, stored)
     counts = Array((Array(repeating: 0, count: min(newest - stored, Self.parts + 1)) + numbers.dropFirst()).prefix(Self.parts + 1))
   }
+
+  static func slice(of length: Int) -> Int { max(1, (length + parts - 1) / parts) }
 
   package var text: String { ([newest] + counts).map { "\($0)" }.joined(separator: " ") }
   /// In milliseconds.

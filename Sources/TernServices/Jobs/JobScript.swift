@@ -1,0 +1,307 @@
+package import Tern
+package import TernSharding
+
+/// The commands of jobs, for a Redis Cluster. They follow those in Swift step by step, and `ServiceScriptTests` compares both.
+private let script: ServerScript = ServerScript(ScriptWords.prelude + helpers + syncing + operations)
+
+private let helpers: String = """
+  local operation, prefix, queue = word(), word(), word()
+  local function key(kind) return prefix .. kind .. ':' .. queue end
+  local function running(worker)
+    return key('running:' .. string.gsub(worker, '[^!-$&-9;-~]', function(c) return string.format('%%%02X', string.byte(c)) end))
+  end
+  local data, priorities, delayed, workers, dead = key('data'), key('priorities'), key('delayed'), key('workers'), key('dead')
+  local noted, unique, errors = key('notes'), key('unique'), key('errors')
+
+  local function notesOf(id)
+    local attempts, priority, space, name = string.match(call('HGET', noted, id) or '', '^([^ ]*) ([^ ]*)( ?)(.*)$')
+    return {attempts = tonumber(attempts or '') or 0, priority = tonumber(priority or '') and priority or '0', unique = space == ' ' and name}
+  end
+  local function setNotes(id, notes)
+    call('HSET', noted, id, text(notes.attempts) .. ' ' .. notes.priority .. (notes.unique and ' ' .. notes.unique or ''))
+  end
+  local function lineUp(id, priority, command)
+    if call(command or 'RPUSH', key('waiting:' .. priority), id) == 1 then call('ZADD', priorities, text(0 - priority), priority) end
+  end
+  local function freeName(id, notes)
+    if notes.unique and call('HGET', unique, notes.unique) == id then call('HDEL', unique, notes.unique) end
+  end
+  local function forget(id)
+    freeName(id, notesOf(id))
+    for _, hash in ipairs({data, noted, key('progress'), errors}) do call('HDEL', hash, id) end
+  end
+  local function markFailed(id, notes, problem)
+    freeName(id, notes)
+    notes.unique = nil
+    setNotes(id, notes)
+    call('HSET', errors, id, problem)
+    call('ZADD', dead, text(now), id)
+  end
+  local function isRunning(id)
+    for _, worker in ipairs(call('HKEYS', workers)) do if call('HEXISTS', running(worker), id) == 1 then return true end end
+  end
+  local function countRunning()
+    local count = 0
+    for _, worker in ipairs(call('HKEYS', workers)) do count = count + call('HLEN', running(worker)) end
+    return count
+  end
+
+  """
+
+private let syncing: String = """
+  local function markOf(worker)
+    local beat, lease = string.match(call('HGET', workers, worker) or '', '^(%-?%d+) ?(%-?%d*)')
+    return tonumber(beat or ''), tonumber(lease or '') or 0
+  end
+  local function assigned(worker)
+    local ids = call('HKEYS', running(worker))
+    table.sort(ids, function(a, b) return tonumber(a) < tonumber(b) end)
+    return ids
+  end
+
+  local function postpone(id, notes, problem, waitMax)
+    local since = math.min(now, tonumber(string.match(call('HGET', errors, id) or '', '^unreadable since (%d+):') or '') or now)
+    if now - since >= waitMax then return markFailed(id, notes, 'no instance could read it for 24 hours: ' .. problem) end
+    call('HSET', errors, id, 'unreadable since ' .. text(since) .. ': ' .. problem)
+    call('ZADD', delayed, text(now + math.min(math.max(250, math.floor((now - since) / 4)), 60000)), id)
+  end
+
+  local function settle(worker, waitMax)
+    local id, attempt, ending, pause, hasProblem, problem = word(), word(), word(), number(), word() == '1', word()
+    if call('HGET', running(worker), id) ~= attempt then return end
+    call('HDEL', running(worker), id)
+    if ending == 'done' then return forget(id) end
+    local notes = notesOf(id)
+    if ending == 'returned' then return lineUp(id, notes.priority, 'LPUSH') end
+    if ending == 'unreadable' then return postpone(id, notes, problem, waitMax) end
+    notes.attempts = tonumber(attempt)
+    if ending == 'dead' then return markFailed(id, notes, problem) end
+    setNotes(id, notes)
+    if hasProblem then call('HSET', errors, id, problem) end
+    call('ZADD', delayed, text(now + pause), id)
+  end
+
+  local function takeAway(attempts, first, longest)
+    local other, beat, lease = word(), number(), number()
+    local lastBeat, lastLease = markOf(other)
+    if lastBeat ~= beat or lastLease ~= lease then return end
+    for _, id in ipairs(assigned(other)) do
+      local notes, attempt = notesOf(id), tonumber(call('HGET', running(other), id))
+      notes.attempts = attempt
+      if attempt >= attempts then
+        markFailed(id, notes, 'the process ended while the job was running, in attempt ' .. attempt)
+      else
+        setNotes(id, notes)
+        local share = (id % 1009 * 619 + attempt * 257) % 1009 / 1009
+        local pause = attempt == 1 and 0 or math.min(longest, first * 2 ^ math.min(attempt - 2, 60)) * (0.75 + share / 2)
+        call('ZADD', delayed, text(now + math.floor(pause)), id)
+      end
+    end
+    call('DEL', running(other))
+    call('HDEL', workers, other)
+  end
+
+  local function claim(worker, room, batchMax, jobs)
+    for _, id in ipairs(call('ZRANGEBYSCORE', delayed, 0, text(now), 'LIMIT', 0, batchMax)) do
+      lineUp(id, notesOf(id).priority)
+      call('ZREM', delayed, id)
+    end
+    local looks = 0
+    while room > 0 and looks < 2 * batchMax do
+      local priority = call('ZRANGE', priorities, 0, 0)[1]
+      if not priority then return end
+      local list = key('waiting:' .. priority)
+      local ids = call('LPOP', list, room) or {}
+      if call('EXISTS', list) == 0 then call('ZREM', priorities, priority) end
+      looks = looks + math.max(1, #ids)
+      for _, id in ipairs(ids) do
+        local payload = call('HGET', data, id)
+        if payload then
+          local attempt = notesOf(id).attempts + 1
+          call('HSET', running(worker), id, text(attempt))
+          jobs[#jobs + 1], room = {id, attempt, payload}, room - 1
+        end
+      end
+    end
+  end
+
+  local function sync()
+    local worker, lease, joins, leaves, asks = word(), word(), word() == '1', word() == '1', word() == '1'
+    local wanted, limit, batchMax, waitMax = number(), number(), number(), number()
+    local attempts, first, longest = number(), number(), number()
+    local beat, jobs, others = markOf(worker), {}, {}
+    if not beat and not joins then return {1} end
+    for _ = 1, number() do settle(worker, waitMax) end
+    for _ = 1, number() do takeAway(attempts, first, longest) end
+    if leaves then
+      call('HDEL', workers, worker)
+      return {0}
+    end
+    if word() == '1' then
+      local known = {}
+      while at < #ARGV do known[word()] = true end
+      for _, id in ipairs(assigned(worker)) do
+        local payload = not known[id] and call('HGET', data, id)
+        if payload then jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload} end
+      end
+    end
+    call('HSET', workers, worker, text((beat or now) + 1) .. ' ' .. lease)
+    if wanted > #jobs then
+      claim(worker, math.min(math.min(wanted, batchMax) - #jobs, limit and limit - countRunning() or batchMax), batchMax, jobs)
+    end
+    for _, name in ipairs(asks and call('HKEYS', workers) or {}) do
+      if name ~= worker then others[#others + 1] = {name, markOf(name)} end
+    end
+    return {0, jobs, others}
+  end
+
+  """
+
+private let operations: String = """
+  if operation == 'sync' then return sync() end
+  if operation == 'add' then
+    local payload, delay, priority, first, step, name = word(), number(), word(), number(), number(), word()
+    local id = name and call('HGET', unique, name)
+    if id then return id end
+    id = text(first + call('INCR', key('number')) * step)
+    call('HSET', data, id, payload)
+    if priority ~= '0' or name then setNotes(id, {attempts = 0, priority = priority, unique = name}) end
+    if name then call('HSET', unique, name, id) end
+    if delay > 0 then call('ZADD', delayed, text(now + delay), id) else lineUp(id, priority) end
+    return id
+  end
+  if operation == 'count' then
+    local waiting = 0
+    for _, priority in ipairs(call('ZRANGE', priorities, 0, -1)) do waiting = waiting + call('LLEN', key('waiting:' .. priority)) end
+    return {waiting, call('ZCARD', delayed), countRunning(), call('ZCARD', dead)}
+  end
+  if operation == 'dead' then
+    local count, letters = number(), {}
+    for _, id in ipairs(count > 0 and call('ZRANGE', dead, 0, count - 1) or {}) do
+      local payload = call('HGET', data, id)
+      if payload then
+        letters[#letters + 1] = {id, payload, notesOf(id).attempts, call('HGET', errors, id) or '', tonumber(call('ZSCORE', dead, id))}
+      end
+    end
+    return letters
+  end
+
+  local id = word()
+  if operation == 'report' then
+    if call('HGET', running(word()), id) ~= word() then return 0 end
+    call('HSET', key('progress'), id, word())
+    return 1
+  end
+  if operation == 'revive' then
+    if call('ZREM', dead, id) == 0 then return 0 end
+    local notes = notesOf(id)
+    notes.attempts = 0
+    setNotes(id, notes)
+    lineUp(id, notes.priority)
+    return 1
+  end
+  if call('HEXISTS', data, id) == 0 then return 0 end
+  if operation == 'cancel' then
+    if isRunning(id) then return 0 end
+    call('ZREM', delayed, id)
+    call('ZREM', dead, id)
+    forget(id)
+    return 1
+  end
+  if call('ZSCORE', dead, id) then return {'dead', call('HGET', errors, id)} end
+  if call('ZSCORE', delayed, id) then return {'delayed'} end
+  return isRunning(id) and {'running', call('HGET', key('progress'), id)} or {'waiting'}
+  """
+
+private func call(_ operation: String, _ queue: Bytes, _ words: ScriptWords = ScriptWords()) -> ServerScript.Call {
+  let keys: JobKeys = JobKeys(queue)
+  return ServerScript.Call(script, inSlotOf: keys.data.array, ScriptWords(operation, keys.prefix, queue).all + words.all)
+}
+
+extension AddJob: ScriptedCommand {
+  package var scriptCall: ServerScript.Call {
+    let numbering: (first: Int, step: Int) = JobKeys(queue).numbering
+    var words: ScriptWords = ScriptWords(job, delay ?? 0, priority ?? 0, numbering.first, numbering.step)
+    if let unique { words.add(unique) }
+    return call("add", queue, words)
+  }
+
+  package func output(of reply: Reply) -> Int { reply.integer ?? 0 }
+}
+
+extension SyncJobs: ScriptedCommand {
+  package var scriptCall: ServerScript.Call {
+    var words: ScriptWords = ScriptWords(worker, lease, joins ? 1 : 0, leaves ? 1 : 0, asksForWorkers ? 1 : 0)
+    words.add(wanted, limit.map { "\($0)" } ?? "", Self.batchMax, UnreadableJobs.waitMax)
+    words.add(retries.attempts, retries.first, retries.longest, results.count)
+    for result in results {
+      let ending: String = result.ending == .failed && result.isUnreadable == true ? "unreadable" : result.ending.rawValue
+      words.add(result.id, result.attempt, ending, result.pause, result.error == nil ? 0 : 1, result.error ?? "")
+    }
+    words.add(abandoned.count)
+    for other in abandoned { words.add(other.name, other.mark.beat, other.mark.token) }
+    words.add(known == nil ? 0 : 1)
+    for id in known ?? [] { words.add(id) }
+    return call("sync", queue, words)
+  }
+
+  package func output(of reply: Reply) -> Answer {
+    var answer: Answer = Answer(isForgotten: reply[0].integer == 1)
+    for job in reply[1].elements ?? [] {
+      answer.jobs.append(JobDelivery(id: job[0].integer ?? 0, attempt: job[1].integer ?? 1, payload: job[2].bytes ?? ""))
+    }
+    for other in reply[2].elements ?? [] {
+      answer.workers.append(
+        OtherWorker(name: other[0].bytes ?? "", mark: LeaseMark(token: other[2].integer ?? 0, beat: other[1].integer ?? 0)))
+    }
+    return answer
+  }
+}
+
+extension ReportJob: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("report", job.queue, ScriptWords(job.id, job.worker, job.attempt, progress)) }
+  package func output(of reply: Reply) -> Bool { reply.integer == 1 }
+}
+
+extension CountJobs: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("count", queue) }
+
+  package func output(of reply: Reply) -> JobCounts {
+    JobCounts(waiting: reply[0].integer ?? 0, delayed: reply[1].integer ?? 0, running: reply[2].integer ?? 0, dead: reply[3].integer ?? 0)
+  }
+}
+
+extension FindJob: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("find", queue, ScriptWords(id)) }
+
+  package func output(of reply: Reply) -> JobState? {
+    switch reply[0].string {
+    case "dead": .dead(error: reply[1].string ?? "")
+    case "delayed": .delayed
+    case "running": .running(progress: reply[1].string)
+    case "waiting": .waiting
+    default: nil
+    }
+  }
+}
+
+extension CancelJob: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("cancel", queue, ScriptWords(id)) }
+  package func output(of reply: Reply) -> Bool { reply.integer == 1 }
+}
+
+extension ReviveJob: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("revive", queue, ScriptWords(id)) }
+  package func output(of reply: Reply) -> Bool { reply.integer == 1 }
+}
+
+extension ListDeadJobs: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("dead", queue, ScriptWords(min(count, SyncJobs.batchMax))) }
+
+  package func output(of reply: Reply) -> [Entry] {
+    (reply.elements ?? []).map {
+      Entry(
+        id: $0[0].integer ?? 0, job: $0[1].bytes ?? "", attempts: $0[2].integer ?? 0, error: $0[3].bytes ?? "", time: $0[4].integer ?? 0)
+    }
+  }
+}
