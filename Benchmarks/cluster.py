@@ -8,23 +8,13 @@ PATH of --tern is tern-server, by default built here in release; that of --clien
 Without --client, only the copies are measured. Let nothing else run on the machine."""
 import argparse, os, statistics, subprocess, sys, time
 import servers
-from resp import fields
 
 TASKS = 50
 
 
-class Cluster:
-    """Three primaries without replicas, which are started in `group`."""
-
+class Cluster(servers.RedisCluster):
     def __init__(self, group):
-        self.members = [group.start(servers.need("redis-server"), ["--cluster-enabled", "yes"]) for _ in range(3)]
-        self.address = "127.0.0.1:%d" % self.members[0].port
-        for i, member in enumerate(self.members):
-            member.client("CLUSTER", "ADDSLOTSRANGE", i * 16384 // 3, (i + 1) * 16384 // 3 - 1)
-            if i:
-                self.members[0].client("CLUSTER", "MEET", "127.0.0.1", member.port)
-        formed = {"cluster_state": "ok", "cluster_known_nodes": "3"}
-        servers.wait_until(lambda: all(formed.items() <= fields(member.client("CLUSTER", "INFO")).items() for member in self.members))
+        super().__init__(group, 3)
 
     def empty(self):
         for member in self.members:

@@ -295,6 +295,38 @@ class Servers(list):
         self.stop()
 
 
+class RedisCluster:
+    """Primaries without replicas, which share the slots evenly. They are started in `group`."""
+
+    def __init__(self, group, count, program=None):
+        self.group, self.program, self.members = group, program or need("redis-server"), []
+        for number in range(count):
+            self.start().client("CLUSTER", "ADDSLOTSRANGE", number * 16384 // count, (number + 1) * 16384 // count - 1)
+        self.address = "127.0.0.1:%d" % self.members[0].port
+        self.await_agreement()
+
+    def start(self):
+        member = self.group.start(self.program, ["--cluster-enabled", "yes"])
+        member.client("CLUSTER", "SET-CONFIG-EPOCH", len(self.members) + 1)
+        if self.members:
+            self.members[0].client("CLUSTER", "MEET", "127.0.0.1", member.port)
+        self.members.append(member)
+        return member
+
+    def await_agreement(self):
+        formed = ["cluster_state:ok", "cluster_known_nodes:%d" % len(self.members)]
+        wait_until(lambda: all(line.encode() in member.client("CLUSTER", "INFO").split() for member in self.members for line in formed))
+
+    def grow(self):
+        """Adds a primary, and gives it its share of the slots as an operator does."""
+        member = self.start()
+        self.await_agreement()
+        command = ["redis-cli", "--cluster", "rebalance", self.address, "--cluster-use-empty-masters", "--cluster-pipeline", "100"]
+        # It refuses as long as the servers disagree about the slots.
+        wait_until(lambda: subprocess.run(command, stdout=subprocess.DEVNULL).returncode == 0, 120, 0.2, SystemExit("redis-cli cannot rebalance"))
+        return member
+
+
 def write_report(out, name, text, columns, rows):
     """Prints a table, and writes it and its figures (Markdown, CSV) into the folder `out` if there is one. Returns whether there is."""
     print(text)

@@ -6,6 +6,7 @@ Nothing may be lost, and nothing done twice.
     Tests/samples.py deploy PROGRAM [seconds]    the shop, with a rolling deploy of NextShop, which lies beside it, instead of faults
     Tests/samples.py trio PROGRAM [seconds]
     Tests/samples.py shop PROGRAM seconds HOST:PORT,…     the data are on this Redis Cluster; only instances are restarted
+    Tests/samples.py move PROGRAM [seconds]      the shop moves to three redis-servers, gets a fourth, and returns
 
 As root, each instance has a network of its own, and the partition is one. Otherwise the leader is suspended (SIGSTOP).
 """
@@ -14,7 +15,7 @@ import http.client, os, shutil, signal, socket, sys, tempfile, threading, time, 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "Faults"))
 from lab import Network, end_on_signals  # Also puts Benchmarks on the import path.
 from resp import ask
-from servers import kill, spawn, wait_until
+from servers import RedisCluster, Servers, kill, spawn, wait_until
 
 PASSWORD = "secret"
 
@@ -141,15 +142,6 @@ class RedisClusterInstances(Instances):
             error = SystemExit("%s does not serve; logs in %s" % (name, self.directory))
             wait_until(lambda: socket.create_connection(self.web[name], timeout=1), timeout, 0.02, error, OSError).close()
 
-    def ask(self, name, *words, timeout=5):
-        address = self.servers.split(",")[0]
-        while True:
-            host, port = address.rsplit(":", 1)
-            reply = ask((host, int(port)), *words, timeout=timeout)
-            if not str(reply).startswith("MOVED "):
-                return reply
-            address = str(reply).split()[2]
-
     def inject_faults(self, seconds):
         for name in self.names:
             time.sleep(seconds)
@@ -161,9 +153,50 @@ class RedisClusterInstances(Instances):
         time.sleep(seconds)
 
 
+class MovingInstances(Instances):
+    """Instances that move their data to a Redis Cluster and back while they run."""
+
+    def __init__(self, program, network):
+        # Above the ports of other tests.
+        super().__init__(program, network, base=30000 + os.getpid() % 2600)
+        self.servers = Servers()
+
+    def order(self, *words):
+        """Repeats a command of the mirror while that is not ready for it."""
+        replies = []
+        wait_until(lambda: replies.append(self.ask(self.leader_name, *words, timeout=60)) or replies[-1] == "OK", 90, 0.2)
+        if replies[-1] != "OK":
+            raise SystemExit("%s: %s; logs in %s" % (" ".join(words), replies[-1], self.directory))
+        pause = [line for line in self.ask(self.leader_name, "INFO", "replication").split() if "last_pause" in line]
+        print(" ".join(words), *pause, flush=True)
+
+    def inject_faults(self, seconds):
+        cluster = RedisCluster(self.servers, 3)
+        self.leader_name = self.leader()
+        time.sleep(seconds)
+        for name in self.names:
+            self.ask(name, "CONFIG", "SET", "mirror-to", cluster.address)
+        self.order("TERN", "MIRROR", "SWITCH")
+        time.sleep(seconds)
+        before = self.made()
+        fourth = cluster.grow()
+        time.sleep(seconds)
+        shares = [len(member.client("KEYS", "{~*}order:*")) for member in cluster.members]
+        print("orders by shard: %s" % shares, flush=True)
+        if 0 in shares or self.made() <= before or not fourth.client.info("commandstats").get("cmdstat_evalsha"):
+            raise SystemExit("the shop does not use all four shards; logs in %s" % self.directory)
+        self.order("TERN", "MIRROR", "RETURN", "HOLD", "5000")
+        time.sleep(seconds)
+
+    def stop(self, keep):
+        super().stop(keep)
+        self.servers.stop()
+
+
 def shop(instances, seconds):
-    stock = 1_000_000
+    stock, items = 1_000_000, ["pen"] + ["ink%d" % number for number in range(23)]
     orders, stop, lock = {}, threading.Event(), threading.Lock()
+    instances.made = lambda: len(orders)
 
     def request(name, method, path):
         connection = http.client.HTTPConnection(*instances.web[name], timeout=20)
@@ -193,9 +226,10 @@ def shop(instances, seconds):
         turn = number
         while not stop.is_set():
             key, turn = str(uuid.uuid4()), turn + 1
-            order = retry("POST", "/buy/pen?key=" + key, turn)
+            item = items[turn % len(items)]
+            order = retry("POST", "/buy/%s?key=%s" % (item, key), turn)
             with lock:
-                orders[key] = order
+                orders[key] = (order, item)
             time.sleep(0.01)
 
     def watch():
@@ -206,14 +240,17 @@ def shop(instances, seconds):
         response = connection.getresponse()
         while response.readline().strip() not in (b"[]", b""):
             pass
-        instances.ask(leader, "SET", "{shop}order:0", '{"id":0,"item":"ink","deliveries":0}')
+        instances.ask(leader, "SET", "order:0", '{"id":0,"item":"ink","deliveries":0}')
         line = response.readline().strip()
         # The stream must not keep its instance from stopping.
         status = instances.end(follower, signal.SIGTERM)
         return [] if (line, status) == (b"[0]", 0) else ["the live query said %s, and its instance ended with %d" % (line, status)]
 
-    if instances.ask(instances.leader(), "SET", "{shop}stock:pen", str(stock)) != "OK":
-        return ["the stock could not be set"]
+    instances.leader()
+    for item in items:
+        retry("POST", "/stock/%s?count=%d" % (item, stock))
+    # A request that was repeated may have added twice.
+    stocks = {item: int(retry("POST", "/stock/%s?count=0" % item)) for item in items}
     buyers = [threading.Thread(target=buy, args=(n,), daemon=True) for n in range(4)]
     for buyer in buyers:
         buyer.start()
@@ -222,27 +259,27 @@ def shop(instances, seconds):
     for buyer in buyers:
         buyer.join(130)
     problems = []
-    if len(set(orders.values())) != len(orders):
+    bought = dict(orders.values())
+    if len(bought) != len(orders):
         problems.append("two purchases have the same order")
-    undelivered = set(orders.values())
+    undelivered = set(bought)
     end = time.monotonic() + 90
     while undelivered and time.monotonic() < end:
-        undelivered = {order for order in undelivered if retry("GET", "/orders/" + order) != "pen, deliveries: 1"}
+        undelivered = {order for order in undelivered if retry("GET", "/orders/" + order) != bought[order] + ", deliveries: 1"}
     problems += ["order %s: %s" % (order, retry("GET", "/orders/" + order)) for order in sorted(undelivered)[:5]]
     leader = instances.leader()
-    made = int(instances.ask(leader, "GET", "tern:ids:{shop}order"))
-    left = int(instances.ask(leader, "GET", "{shop}stock:pen"))
-    if made != len(orders) or left != stock - made:
-        problems.append("%d purchases, %d orders, %d pens are gone" % (len(orders), made, stock - left))
+    for n, item in enumerate(items):
+        own = sorted((int(order) for order in bought if bought[order] == item), reverse=True)
+        gone = stocks[item] - int(retry("POST", "/stock/%s?count=0" % item))
+        if gone != len(own) or retry("GET", "/orders?item=" + item, n) != str(own[:20]):
+            problems.append("%d purchases of %s, %d are gone, and the latest are %s" % (len(own), item, gone, retry("GET", "/orders?item=" + item)))
     if not isinstance(instances, RedisClusterInstances):
-        latest = sorted(map(int, orders.values()), reverse=True)[:20]
-        problems += ["%s lists other orders" % name for n, name in enumerate(instances.names) if retry("GET", "/orders?item=pen", n - 1) != str(latest)]
         problems += watch()
     if isinstance(instances, DeployedInstances):
-        receipts = instances.ask(leader, "SMEMBERS", "{shop}receipts")
-        lost = [order for order in receipts if '"receipt":"R%s"' % order not in instances.ask(leader, "GET", "{shop}order:" + order)]
-        if lost or not 0 < len(receipts) < made:
-            problems.append("%d of %d orders had receipts, and %s have lost them" % (len(receipts), made, lost[:5]))
+        receipts = instances.ask(leader, "SMEMBERS", "receipts")
+        lost = [order for order in receipts if '"receipt":"R%s"' % order not in instances.ask(leader, "GET", "order:" + order)]
+        if lost or not 0 < len(receipts) < len(orders):
+            problems.append("%d of %d orders had receipts, and %s have lost them" % (len(receipts), len(orders), lost[:5]))
     print("%d purchases, each delivered once" % len(orders) if not problems else "%d purchases" % len(orders))
     return problems if orders else ["nothing was bought"]
 
@@ -271,13 +308,13 @@ def trio(instances, seconds):
 
 
 def main():
-    if len(sys.argv) < 3 or sys.argv[1] not in ("shop", "deploy", "trio"):
+    if len(sys.argv) < 3 or sys.argv[1] not in ("shop", "deploy", "move", "trio"):
         sys.exit(__doc__)
     end_on_signals()
     seconds = float(sys.argv[3]) if len(sys.argv) > 3 else 5
     servers = sys.argv[4] if len(sys.argv) > 4 else None
-    network = Network(["a", "b", "c"], namespaces=servers is None)
-    kind = DeployedInstances if sys.argv[1] == "deploy" else Instances
+    network = Network(["a", "b", "c"], namespaces=servers is None and sys.argv[1] != "move")
+    kind = {"deploy": DeployedInstances, "move": MovingInstances}.get(sys.argv[1], Instances)
     instances = RedisClusterInstances(sys.argv[2], network, servers) if servers else kind(sys.argv[2], network)
     problems = ["interrupted"]
     try:

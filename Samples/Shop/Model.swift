@@ -1,11 +1,10 @@
 import Tern
 import TernServices
 
-// All keys of this shop have one hash tag, so that a Redis Cluster can use them in one transaction. Another shop would have its own.
+// An item's stock, orders and deliveries are one partition. So one transaction can change them, also on a Redis Cluster.
 
 struct Order: Record {
-  static let collectionName = "{shop}order"
-  static let indexes = [index(\.item), index(\.deliveries)]
+  static let indexes = [partition(\.item), index(\.deliveries)]
   var id: Int, item: String, deliveries: Int
 }
 
@@ -13,15 +12,15 @@ struct Order: Record {
 struct Buy: CustomCommand {
   var item: String
   func run(_ db: borrowing Writer) throws -> Int? {
-    guard try db.get("{shop}stock:\(item)", as: Int.self) ?? 0 > 0 else { return nil }
-    try db.increment("{shop}stock:\(item)", by: -1)
+    guard try db.get(Partition(item)["stock"], as: Int.self) ?? 0 > 0 else { return nil }
+    try db.increment(Partition(item)["stock"], by: -1)
     let order = try db.insert(Order.self) { Order(id: $0, item: item, deliveries: 0) }
-    try db.enqueue(Delivery(order: order.id))
+    try db.enqueue(Delivery(item: item, order: order.id))
     return order.id
   }
 }
 
-struct Delivery: Job {
-  static let queue = "{shop}deliveries"
-  var order: Int
+struct Delivery: PartitionedJob {
+  var item: String, order: Int
+  var partition: Partition { Partition(item) }
 }

@@ -10,15 +10,16 @@ import TernServices
 //
 //   Shop                                                                    in this process
 //   TERN_CLUSTER_MEMBERS=10.0.0.1:7001,10.0.0.2:7001,10.0.0.3:7001 Shop     in three instances of the shop
-//   SHOP_SERVERS=10.0.0.1:6379,10.0.0.2:6379 Shop                           on a Valkey or Redis Cluster, without the two queries
+//   SHOP_SERVERS=10.0.0.1:6379,10.0.0.2:6379 Shop                           on a Valkey or Redis Cluster
 //
-// The data of an instance are in TERN_DIRECTORY; HTTP_PORT and TERN_PORT are its ports.
+// The data of an instance are in TERN_DIRECTORY; HTTP_PORT and TERN_PORT are its ports. Running instances follow their data to a Redis
+// Cluster, and back: see the page Growing of the manual.
 //
 //   POST /stock/pen?count=5    adds pens, and returns how many there are
 //   POST /buy/pen?key=1a2b     buys a pen, and returns the order's number; with a unique key, it is safe to repeat
 //   GET  /orders/7             `pen, deliveries: 1`
 //   GET  /orders?item=pen      the numbers of the latest 20 orders
-//   GET  /waiting              the oldest undelivered orders, and another line whenever they change
+//   GET  /waiting              the first 20 undelivered orders, and another line whenever they change
 //   GET  /health               `ok` when this instance can serve
 
 let (environment, logger) = (ProcessInfo.processInfo.environment, Logger(label: "shop"))
@@ -48,12 +49,14 @@ router.add(middleware: TernErrorMiddleware())
 router.add(middleware: RateLimitMiddleware(limiter) { request, _ in request.headers[.authorization] })
 router.post("stock/:item") { request, context in
   let count = try request.uri.queryParameters.require("count", as: Int.self)
-  return "\(try await store.increment("{shop}stock:\(context.parameters.require("item"))", by: count))\n"
+  return "\(try await store.increment(Partition(context.parameters.require("item"))["stock"], by: count))\n"
 }
 router.post("buy/:item") { request, context in
   let item = try context.parameters.require("item")
   let key = request.uri.queryParameters["key"].map(String.init) ?? UUID().uuidString
-  guard let order = try await store.run(Buy(item: item), once: "{shop}" + key) else { throw HTTPError(.conflict, message: "sold out") }
+  guard let order = try await store.run(Buy(item: item), once: Partition(item)[key]) else {
+    throw HTTPError(.conflict, message: "sold out")
+  }
   return "\(order)\n"
 }
 router.get("orders/:id") { _, context in
@@ -69,7 +72,7 @@ router.get("waiting") { _, _ in
   return Response(status: .ok, body: ResponseBody(asyncSequence: lines.cancelOnGracefulShutdown()))
 }
 router.get("health") { _, _ in
-  _ = try await store.exists("{shop}stock")
+  _ = try await store.exists("health")
   return "ok\n"
 }
 

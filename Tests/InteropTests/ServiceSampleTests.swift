@@ -16,6 +16,10 @@ import Testing
     try await run("Shop", ["0.5", cluster.addresses.joined(separator: ",")])
   }
 
+  @Test func `the shop moves to three shards under load, gets a fourth, and returns, and nothing is lost`() async throws {
+    try await run("Shop", ["1"], check: "move")
+  }
+
   @Test func `a second version of the shop is deployed under load, and nothing is lost`() async throws {
     try await run("Shop", ["0.7"], check: "deploy")
   }
