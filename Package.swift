@@ -219,7 +219,7 @@ let package = Package(
     tests("DifferentialTests", ["TernNode", "TernDocuments", "TernQueryEngine", "TestSupport"]),
     .target(
       name: "MirrorTrials", dependencies: ["TernIndex", "TernMirror", "TernSimulation"], path: "Tests/Simulate/Mirror",
-      swiftSettings: settings),
+      swiftSettings: hot),
     program("tern-simulate", "Tests/Simulate/Run", ["TernSimulation", "TernReplication", "SimulationTrials", "MirrorTrials"]),
     tests("SimulationTests", ["TernSimulation", "TernNode", "SimulationTrials"]),
     tests("MirrorTests", ["TernMirror", "MirrorTrials"]),

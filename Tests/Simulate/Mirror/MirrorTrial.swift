@@ -22,6 +22,8 @@ package final class MirrorTrial: @unchecked Sendable {
   private let time: Timeline
   private let source: NodeCore
   private let cluster: ModelCluster
+  /// Empty for a seed without collections.
+  private let recordSlots: [Int]
   private let workload: MirrorWorkload
   private var limits: MirrorLimits = MirrorLimits()
   private var mirror: MirrorMachine?
@@ -52,13 +54,14 @@ package final class MirrorTrial: @unchecked Sendable {
     source = time.makeCore()
     let shards: Int = seed % 5 == 0 ? 1 : 3
     cluster = ModelCluster(time, shards: shards, hasReplicas: shards > 1 && !time.oneIn(5))
-    workload = MirrorWorkload(time: time, usesDatabases: shards == 1, usesRecords: seed % 3 != 0)
+    recordSlots = seed % 3 != 0 ? cluster.recordSlots : []
+    workload = MirrorWorkload(time: time, usesDatabases: shards == 1, usesRecords: !recordSlots.isEmpty)
     checksForwarding = seed % 4 == 1
     if workload.usesRecords { for schema in ModelRecords.all { IndexSet.declare(schema, in: source.engine) } }
     limits.chunkBytes = time.pick(from: [50, 1000, limits.chunkBytes])
     limits.stepKeys = time.pick(from: [4, 16, limits.stepKeys])
     limits.openBytes = time.pick(from: [500, 5000, limits.openBytes])
-    limits.witnessedSlots = Set(MirrorWorkload.tags.map { HashSlot.of(Array($0.utf8)) } + cluster.recordSlots).sorted()
+    limits.witnessedSlots = Set(MirrorWorkload.tags.map { HashSlot.of(Array($0.utf8)) } + recordSlots).sorted()
     source.program.feeds.retainedBytes = time.pick(from: [2000, 1 << 20])
   }
 
@@ -138,7 +141,7 @@ package final class MirrorTrial: @unchecked Sendable {
     case 5: shard.replicaLag = time.pick(from: [1, 30, 80, 500])
     case 6...8 where cluster.isRedisCluster:
       let slots: [Int] = (MirrorWorkload.tags + ["__tern:mirror"]).map { HashSlot.of(Array($0.utf8)) }
-      cluster.reshard(time.pick(from: workload.usesRecords && time.oneIn(2) ? cluster.recordSlots : slots))
+      cluster.reshard(time.pick(from: workload.usesRecords && time.oneIn(2) ? recordSlots : slots))
     case 9...10 where shard.core != nil:
       shard.crash(shard.replica != nil && !time.oneIn(3) ? .failover : time.pick(from: [.restart, .restartWithoutTail, .restartEmpty]))
       holdEnd = 0

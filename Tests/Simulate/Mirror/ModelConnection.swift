@@ -23,9 +23,12 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     var isWaiting: Bool = false
   }
 
+  private static let clusterWord: [UInt8] = Array("CLUSTER".utf8)
+
   let address: ServerAddress
   private(set) var clientID: Int64?
   private(set) var isOver: Bool = false
+  private(set) var openBytes: Int = 0
   var onPush: (([RESPValue]) -> Void)?
   var onEnd: ((String) -> Void)?
   private let cluster: ModelCluster
@@ -36,7 +39,6 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
 
   private var time: Timeline { cluster.time }
   var session: Session? { server?.session }
-  var openBytes: Int { requests.reduce(0) { $0 + $1.byteCount } }
 
   init(_ cluster: ModelCluster, to address: ServerAddress) {
     self.cluster = cluster
@@ -76,6 +78,7 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
   ) {
     guard !isOver else { return completion(.failure(.notSent("the connection to \(address) is closed"))) }
     time.record(bytes)
+    openBytes += bytes.count
     requests.append(Request(replyCount: count, byteCount: bytes.count, deadline: time.now + limit, completion: completion))
     transmit(&arrivals.request) { [self] in
       server?.commands += RESPValue.all(in: bytes).map { $0.elements?.compactMap(\.bytes) ?? [] }
@@ -100,6 +103,7 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     isOver = true
     let open: [Request] = requests
     (requests, onPush) = ([], nil)
+    openBytes = 0
     for request in open { request.completion?(.failure(.lost(reason))) }
     onEnd.take()?(reason)
   }
@@ -114,6 +118,7 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
         requests[0].replies.append(value)
         guard requests[0].replies.count == requests[0].replyCount else { continue }
         let request: Request = requests.removeFirst()
+        openBytes -= request.byteCount
         request.completion?(.success(request.replies))
       }
     }
@@ -132,8 +137,9 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
 
   private func execute() {
     while let end = server, !end.isWaiting, let command = end.commands.first {
-      let name: String = command.prefix(2).map { printable($0) }.joined(separator: " ")
-      if name.hasPrefix("WAIT ") {
+      let name: String = command.prefix(command[0] == Self.clusterWord ? 2 : 1).map { String(decoding: $0, as: UTF8.self) }.joined(
+        separator: " ")
+      if name == "WAIT" {
         let delay: Int64 = end.shard.replicaDelay ?? .max
         if delay <= 100 { end.shard.replicateAll() }
         server?.commands.removeFirst()

@@ -62,10 +62,12 @@ final class ModelShard {
   }
 
   func keys(in slot: Int? = nil) -> [[UInt8]] {
+    guard let engine: Engine = core?.engine else { return [] }
+    let snapshot: Snapshot = engine.takeSnapshot()
+    defer { engine.release(snapshot) }
     var keys: [[UInt8]] = []
-    core?.forEachValue(now: .min, isWhole: true) { name, database, _ in
-      if database == 0, slot == nil || HashSlot.of(name) == slot { keys.append(name) }
-    }
+    var walk: TableWalk = TableWalk(snapshot.databases[0])
+    while let entry = walk.next() { if slot == nil || HashSlot.of(entry.keyBytes) == slot { keys.append(Array(entry.keyBytes)) } }
     return keys
   }
 

@@ -69,14 +69,14 @@ extension NodeCore {
     return session.takeReplies()
   }
 
-  /// Visits the keys that have not expired, with a description of their values. The mirror's own keys are left out, unless `isWhole`.
-  func forEachValue(now: Int64, isWhole: Bool = false, _ body: (_ name: [UInt8], _ database: Int, _ value: String) -> Void) {
+  /// Visits the keys that have not expired, with a description of their values. The mirror's own keys are left out.
+  func forEachValue(now: Int64, _ body: (_ name: [UInt8], _ database: Int, _ value: String) -> Void) {
     let snapshot: Snapshot = engine.takeSnapshot()
     defer { engine.release(snapshot) }
     for (database, tree) in snapshot.databases.enumerated() {
       var walk: TableWalk = TableWalk(tree)
       while let entry = walk.next() {
-        guard entry.expiry ?? .max > now, isWhole || !entry.keyBytes.starts(with: "__tern:".utf8) else { continue }
+        guard entry.expiry ?? .max > now, !entry.keyBytes.starts(with: "__tern:".utf8) else { continue }
         var parts: [String] = entry.type == .hash ? [] : ["\(entry.type) \(entry.valueDigest.prefix(6))"]
         if entry.type == .hash {
           entry.forEachField { if $2 ?? .max > now { parts.append("\(printable($0))=\(printable($1)) until \($2 ?? 0)") } }
