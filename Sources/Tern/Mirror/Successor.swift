@@ -138,20 +138,22 @@ extension Leader {
     _ here: () async throws -> Value, there: (RedisClusterKeyspace) async throws -> Value
   ) async throws -> Value {
     guard followsSwitch, database == 0 else { return try await here() }
-    var end: ContinuousClock.Instant?
+    var redirections: Int = 0
+    var last: ContinuousClock.Instant?
     while true {
       do {
         guard let cluster: RedisClusterKeyspace = node.successor.cluster else { return try await here() }
         return try await there(cluster)
       } catch let error as TernError where error.code == .moved && !error.isOutcomeUnknown {
-        // This instance may not have heard of a return yet.
-        if let end {
-          guard node.clock.now < end else { throw error }
-          try await node.clock.sleep(for: .milliseconds(10))
-        }
-        end = end ?? node.clock.after(limit)
+        // A live query may see a switch and, much later, the return. Many in a row mean that this instance has not heard of a return yet.
+        redirections = last.map { node.clock.now - $0 < .seconds(1) } == true ? redirections + 1 : 0
+        guard Self.redirectionPause * redirections <= limit else { throw error }
+        if redirections > 0 { try await node.clock.sleep(for: Self.redirectionPause) }
         try await node.successor.review(staying)
+        last = node.clock.now
       }
     }
   }
+
+  private static var redirectionPause: Duration { .milliseconds(10) }
 }

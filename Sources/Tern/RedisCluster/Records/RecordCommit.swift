@@ -31,7 +31,8 @@ struct RecordCommit {
   private var missing: Set<[UInt8]>
 
   static func perform(_ commit: SlotCommit, on cluster: RedisClusterKeyspace, until end: Duration) async throws -> Outcome {
-    let new: [Claim] = commit.records.filter { $0.mode == .new || $0.mode == .index }.flatMap(\.record.claims)
+    // A closure's records may come from wrong guesses, so the script checks those before any claim is taken.
+    let new: [Claim] = commit.records.filter { $0.mode == .new && commit.seen.isEmpty || $0.mode == .index }.flatMap(\.record.claims)
     var attempts: RecordCommit = RecordCommit(cluster: cluster, end: end, commit: commit, missing: Set(new.map(\.key)))
     try attempts.checkAmongThemselves()
     for number in 1... {
