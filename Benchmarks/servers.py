@@ -317,13 +317,19 @@ class RedisCluster:
         formed = ["cluster_state:ok", "cluster_known_nodes:%d" % len(self.members)]
         wait_until(lambda: all(line.encode() in member.client("CLUSTER", "INFO").split() for member in self.members for line in formed))
 
-    def grow(self):
-        """Adds a primary, and gives it its share of the slots as an operator does."""
+    def grow(self, keys):
+        """Adds a primary, and moves the slots of these keys there, as an operator's tools do."""
         member = self.start()
         self.await_agreement()
-        command = ["redis-cli", "--cluster", "rebalance", self.address, "--cluster-use-empty-masters", "--cluster-pipeline", "100"]
-        # It refuses as long as the servers disagree about the slots.
-        wait_until(lambda: subprocess.run(command, stdout=subprocess.DEVNULL).returncode == 0, 120, 0.2, SystemExit("redis-cli cannot rebalance"))
+        target = member.client("CLUSTER", "MYID")
+        for slot in {member.client("CLUSTER", "KEYSLOT", key) for key in keys}:
+            source = next(other for other in self.members if other.client("CLUSTER", "COUNTKEYSINSLOT", slot))
+            member.client("CLUSTER", "SETSLOT", slot, "IMPORTING", source.client("CLUSTER", "MYID"))
+            source.client("CLUSTER", "SETSLOT", slot, "MIGRATING", target)
+            while names := source.client("CLUSTER", "GETKEYSINSLOT", slot, 10):
+                source.client("MIGRATE", "127.0.0.1", member.port, "", 0, 5000, "KEYS", *names)
+            for other in [member, source] + self.members:
+                other.client("CLUSTER", "SETSLOT", slot, "NODE", target)
         return member
 
 

@@ -6,7 +6,7 @@ Nothing may be lost, and nothing done twice.
     Tests/samples.py deploy PROGRAM [seconds]    the shop, with a rolling deploy of NextShop, which lies beside it, instead of faults
     Tests/samples.py trio PROGRAM [seconds]
     Tests/samples.py shop PROGRAM seconds HOST:PORT,…     the data are on this Redis Cluster; only instances are restarted
-    Tests/samples.py move PROGRAM [seconds]      the shop moves to three redis-servers, gets a fourth, and returns
+    Tests/samples.py move PROGRAM [seconds]      the shop moves to three redis-servers, loses its leader, gets a fourth, and returns
 
 As root, each instance has a network of its own, and the partition is one. Otherwise the leader is suspended (SIGSTOP).
 """
@@ -14,8 +14,8 @@ import http.client, os, shutil, signal, socket, sys, tempfile, threading, time, 
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "Faults"))
 from lab import Network, end_on_signals  # Also puts Benchmarks on the import path.
-from resp import ask
-from servers import RedisCluster, Servers, kill, spawn, wait_until
+from resp import ask, fields
+from servers import RedisCluster, Servers, free_port, kill, spawn, wait_until
 
 PASSWORD = "secret"
 
@@ -157,29 +157,48 @@ class MovingInstances(Instances):
     """Instances that move their data to a Redis Cluster and back while they run."""
 
     def __init__(self, program, network):
-        # Above the ports of other tests.
-        super().__init__(program, network, base=30000 + os.getpid() % 2600)
+        # The sentinels' ports are 20 000 higher, and must stay below those that the system gives to connections.
+        offsets = [start + number for start in (0, 50, 20000) for number in range(3)]
+        super().__init__(program, network, base=free_port(range(10000, 12600), offsets))
         self.servers = Servers()
 
+    def settings(self, name):
+        settings = super().settings(name)
+        settings["TERN_CLUSTER_JOIN"] = settings.pop("TERN_CLUSTER_MEMBERS")
+        del settings["TERN_CLUSTER_DOWN_AFTER_MILLISECONDS"]
+        return settings
+
+    def mirror(self, name):
+        return fields(self.ask(name, "INFO", "replication"))
+
     def order(self, *words):
-        """Repeats a command of the mirror while that is not ready for it."""
+        """Repeats a command of the mirror until the leader is ready for it."""
         replies = []
-        wait_until(lambda: replies.append(self.ask(self.leader_name, *words, timeout=60)) or replies[-1] == "OK", 90, 0.2)
-        if replies[-1] != "OK":
-            raise SystemExit("%s: %s; logs in %s" % (" ".join(words), replies[-1], self.directory))
-        pause = [line for line in self.ask(self.leader_name, "INFO", "replication").split() if "last_pause" in line]
-        print(" ".join(words), *pause, flush=True)
+
+        def succeeds(name):
+            if self.mirror(name).get("role") == "master":
+                replies.append(self.ask(name, *words, timeout=60))
+            return replies[-1:] == ["OK"]
+
+        leader = wait_until(lambda: next(filter(succeeds, self.names), None), 90, 0.2, ignoring=OSError)
+        if not leader:
+            raise SystemExit("%s: %s; logs in %s" % (" ".join(words), replies[-1:], self.directory))
+        print("%s: writes paused for %s ms" % (" ".join(words), self.mirror(leader).get("tern_mirror_last_pause_milliseconds")), flush=True)
+        return leader
 
     def inject_faults(self, seconds):
         cluster = RedisCluster(self.servers, 3)
-        self.leader_name = self.leader()
         time.sleep(seconds)
         for name in self.names:
             self.ask(name, "CONFIG", "SET", "mirror-to", cluster.address)
-        self.order("TERN", "MIRROR", "SWITCH")
+        leader = self.order("TERN", "MIRROR", "SWITCH")
         time.sleep(seconds)
+        print("kill -9 of the leader, %s" % leader, flush=True)
+        self.end(leader, signal.SIGKILL)
+        wait_until(lambda: any(self.mirror(name).get("role") == "master" for name in self.names if name != leader), 60, ignoring=OSError)
+        self.start(leader)
         before = self.made()
-        fourth = cluster.grow()
+        fourth = cluster.grow([key for member in cluster.members for key in member.client("KEYS", "{~*}tern:ids:order")[:2]])
         time.sleep(seconds)
         shares = [len(member.client("KEYS", "{~*}order:*")) for member in cluster.members]
         print("orders by shard: %s" % shares, flush=True)
