@@ -24,6 +24,7 @@ fuzz          -           tests      3        500000  1       any
 lua           -           tests      3        34      2       any
 crash         -           tests      5        1       3       any
 restore       -           tests      4        1       1       any
+shards        -           tests      4        20      3       any
 cluster       -           tests      5        0       1       any
 libraries     -           tests      4        0       1       any
 deploy        -           tests      6        0       1       root
@@ -114,6 +115,7 @@ check_rounds() {
 }
 check_crash() { Tests/crash.sh 34 "$1"; }
 check_restore() { Tests/Faults/restore.py --tern "$server" --seed "$1"; }
+check_shards() { TERN_SEEDS=$1-$2 Tests/run.sh --filter ModelRecordTests; }
 check_cluster() { Tests/cluster.sh; }
 check_deploy() { need_packages python3-yaml iproute2 && Tests/Faults/deploy.py --tern "$server"; }
 check_soak() { TERN_SEED=$1 TERN_MINUTES=2 Tests/soak.sh; }

@@ -1,4 +1,5 @@
 import Tern
+import TernServices
 
 // The Swift code of the page Growing.md, and of the documentation comments about clusters. `DocumentationTests` compares them.
 
@@ -33,10 +34,26 @@ enum DocumentationSnippets {
     return visits
   }
 
-  static func take(_ store: any KeyspaceLeading) async throws -> Int? {
-    let script = "return tonumber(redis.call('GET', KEYS[1]) or 0) > 0 and redis.call('DECR', KEYS[1])"
-    let left = try await store.run(.eval(script, keys: ["{shop}stock:pen"], as: Int?.self))
-    return left
+  struct Order: Record {
+    var id: Int, item: String
+    static let indexes = [partition(\.item)]
+  }
+  struct Delivery: PartitionedJob {
+    var item: String, order: Int
+    var partition: Partition { Partition(item) }
+  }
+
+  static func buy(_ store: any KeyspaceLeading) async throws {
+    try await store.transaction { db in
+      try db.increment(Partition("pen")["stock"], by: -1)
+      let order = try db.insert(Order.self) { Order(id: $0, item: "pen") }
+      try db.enqueue(Delivery(item: "pen", order: order.id))
+    }
+  }
+
+  static func partition() -> Bytes {
+    let stock = Partition("pen")["stock"]
+    return stock
   }
 
   static func connect() async throws -> Int {

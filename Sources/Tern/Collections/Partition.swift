@@ -10,6 +10,9 @@ internal import TernSharding
 ///   var id: Int, item: String
 ///   static let indexes = [partition(\.item)]
 /// }
+/// ```
+///
+/// ```swift
 /// let stock = Partition("pen")["stock"]
 /// ```
 public struct Partition: Hashable, Sendable {
