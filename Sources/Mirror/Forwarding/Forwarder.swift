@@ -172,6 +172,8 @@ final class Forwarder: @unchecked Sendable {
   private func readLog() -> Bool {
     guard let feed = log?.feed, let offset = log?.offset else { return false }
     let hasRoom: Bool = servers.haveRoom
+    // Without room the log stays unread, and a wait for it would end at once.
+    isAtEnd = false
     var limit: Int = max(context.limits.chunkBytes, log?.reader.bufferedByteCount ?? 0)
     if let end = sender.copiesEnd {
       // Reads exactly to the position at which the copies were taken.
@@ -185,7 +187,6 @@ final class Forwarder: @unchecked Sendable {
       guard context.withCore({ $0.engine.log.endOffset - offset > $0.program.feeds.retainedBytes / 2 }) else { return false }
     }
     ledger.isLate = !hasRoom
-    isAtEnd = false
     switch context.withCore({ $0.readFeed(feed, limit: limit) }) {
     case .bytes(let bytes, _, let replid): take(bytes, replid: replid)
     case .nothing: isAtEnd = true
