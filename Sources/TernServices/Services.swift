@@ -78,7 +78,7 @@ public struct Services: Sendable {
 
   /// Runs `here`, which reads this instance's data, or `there` if the data are on a Redis Cluster.
   nonisolated(nonsending) func routed<Value>(
-    _ here: () async throws -> Value, there: (RedisClusterKeyspace) async throws -> Value
+    _ here: nonisolated(nonsending) () async throws -> Value, there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value
   ) async throws -> Value {
     if let cluster { return try await there(cluster) }
     guard let node: Node = node as? Node else { return try await here() }

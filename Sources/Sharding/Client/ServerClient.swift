@@ -20,7 +20,7 @@ package final class ServerClient: Sendable {
   private let subscriptions: ServerSubscriptions
   private let execute: Executor
   private let stop: @Sendable () -> Void
-  private let listenerCount: Atomic<Int> = Atomic(0)
+  private let counter: Atomic<Int> = Atomic(0)
 
   /// - Parameter stop: ends the network's thread. It is called there, after the client was released.
   package init(_ network: any ServerNetwork, _ seeds: [ServerAddress], execute: @escaping Executor, stop: @escaping @Sendable () -> Void) {
@@ -55,9 +55,17 @@ package final class ServerClient: Sendable {
   package func listen(
     to topics: [ServerSubscriptions.Topic], _ hear: @escaping @Sendable (Int, ServerSubscriptions.Event) -> Void
   ) -> @Sendable () -> Void {
-    let id: Int = listenerCount.wrappingAdd(1, ordering: .relaxed).newValue
+    let id: Int = nextNumber()
     execute { [subscriptions] in for (i, topic) in topics.enumerated() { subscriptions.add(topic, id: id) { hear(i, $0) } } }
     return { [self] in execute { [subscriptions] in for topic in topics { subscriptions.remove(topic, id: id) } } }
+  }
+
+  private func nextNumber() -> Int { counter.wrappingAdd(1, ordering: .relaxed).newValue }
+
+  /// Spreads requests over several servers.
+  private static func element<Element>(of all: [Element], _ turn: Int) -> Element? {
+    var generator: SplitMix64 = SplitMix64(seed: UInt64(truncatingIfNeeded: turn))
+    return all.randomElement(using: &generator)
   }
 
   /// Asks the servers for the owners of all slots.
@@ -80,18 +88,19 @@ package final class ServerClient: Sendable {
     _ bytes: [UInt8], replies count: Int, to target: Target, withinMilliseconds limit: Int64,
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>, ServerAddress?) -> Void
   ) {
+    let turn: Int = nextNumber()
     execute { [pool] in
       var (address, isReplica) = (nil as ServerAddress?, false)
       let shards = pool.map?.shards ?? []
       switch target {
       case .server(let server): address = server
       case .shard(let index): address = shards.indices.contains(index) ? shards[index].primary : nil
-      case .anyone: address = shards.randomElement()?.primary
+      case .anyone: address = Self.element(of: shards, turn)?.primary
       case .slot(let slot, let readsReplica):
         guard let shard = pool.map?.owner(of: slot).map({ shards[$0] }) else {
           return completion(.failure(.notSent("no server has the slot \(slot)")), nil)
         }
-        let replica = readsReplica ? shard.replicas.randomElement() : nil
+        let replica = readsReplica ? Self.element(of: shard.replicas, turn) : nil
         isReplica = replica != nil
         address = replica ?? shard.primary
       }

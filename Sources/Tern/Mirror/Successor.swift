@@ -46,11 +46,11 @@ final class Successor: Sendable {
     } catch let error as TernError where error.code == .moved {
       guard cluster == nil else { return }
       guard let server: ServerAddress = error.message.split(separator: " ").last.flatMap({ ServerAddress($0) }) else { throw error }
-      try await open(server, for: leader.node)
+      try await connect(to: server, for: leader.node)
     }
   }
 
-  private func open(_ server: ServerAddress, for node: Node) async throws {
+  private func connect(to server: ServerAddress, for node: Node) async throws {
     let cluster: RedisClusterKeyspace = try await RedisClusterKeyspace(
       MirrorDriver.client(of: node.host, knowing: server), modules: node.host.withCore { $0.modules }, limit: node.leaderTimeout,
       coder: node.coder)
@@ -135,7 +135,7 @@ extension Leader {
 
   /// Runs `here`, or `there` while a mirror's target has the data. Either throws ``TernError/Code/moved`` if it is the wrong one.
   package nonisolated(nonsending) func following<Value>(
-    _ here: () async throws -> Value, there: (RedisClusterKeyspace) async throws -> Value
+    _ here: nonisolated(nonsending) () async throws -> Value, there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value
   ) async throws -> Value {
     guard followsSwitch, database == 0 else { return try await here() }
     var redirections: Int = 0

@@ -54,10 +54,11 @@ extension Leader {
   public func run<Command: CustomCommand>(
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
   ) async throws -> Command.Output {
-    try await following {
-      try await runOnNode(command, try OnceRecord(id, lifetime: lifetime, words: try command.words()))
+    let once: OnceRecord = try OnceRecord(id, lifetime: lifetime, words: try command.words())
+    return try await following {
+      try await runOnNode(command, once)
     } there: {
-      try await $0.run(command, once: id, rememberedFor: lifetime)
+      try await $0.run(command, once: once.id, rememberedFor: lifetime)
     }
   }
 

@@ -6,7 +6,7 @@ internal import TernSharding
 extension RecordCollection {
   /// Runs `here` while the records are on a node, and otherwise `there`.
   nonisolated(nonsending) func routed<Result>(
-    here: () async throws -> Result, there: (ClusterRecords) async throws -> Result
+    here: nonisolated(nonsending) () async throws -> Result, there: nonisolated(nonsending) (ClusterRecords) async throws -> Result
   ) async throws -> Result {
     switch route {
     case .node: try await here()
