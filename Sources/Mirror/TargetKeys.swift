@@ -18,7 +18,7 @@ struct TargetKeys {
     case index(RecordPlacement, bucket: Int)
     /// A layout, the note of unindexed records, or a `Witness`.
     case note([UInt8])
-    /// The checkpoint, and clients' revoked tokens.
+    /// The mirror's other keys on either side, and clients' revoked tokens.
     case ignored
   }
 
@@ -52,11 +52,13 @@ struct TargetKeys {
     return text.isEmpty ? "" : String(text.withUnsafeBytes { XXH3.hash($0) }, radix: 16)
   }
 
-  /// - Parameter witness: the value for a slot
-  func role(of key: MirrorKey, witness: (Int) -> [UInt8] = { _ in [] }) -> Role {
+  func role(of key: MirrorKey) -> Role {
     guard key.database == 0 else { return .plain }
-    if key.name == Checkpoint.key || key.name == NodeCore.relocationKey { return .ignored }
-    if key.name.starts(with: Witness.prefix) { return .note(witness(key.slot)) }
+    if key.name.starts(with: "__tern:".utf8) {
+      if [Checkpoint.key, NodeCore.relocationKey, Witness.runsKey].contains(key.name) { return .ignored }
+      if key.name.starts(with: Witness.lostPrefix) { return .ignored }
+      if key.name.starts(with: Witness.prefix) { return .note([]) }
+    }
     guard !placements.isEmpty else { return .plain }
     let tagged: (bucket: Int, rest: ArraySlice<UInt8>)? = Bucket.split(key.name)
     for placement in placements {
@@ -173,7 +175,7 @@ extension TargetKeys.Wanted {
 extension MirrorContext {
   /// Calls `body` with what each key should hold at one moment, without the lock. Returns false, and does not, while indexes are being built.
   func withWanted(_ keys: [MirrorKey], _ body: (_ position: Int, TargetKeys.Role, Entry?, TargetKeys.Wanted?) -> Void) -> Bool {
-    let roles: [TargetKeys.Role] = keys.map(role)
+    let roles: [TargetKeys.Role] = keys.map(targetKeys.role)
     let found: (snapshot: Snapshot, entries: [Entry?])? = withCore { core in
       guard targetKeys.areIndexesBuilt(in: core) else { return nil }
       return (core.engine.takeSnapshot(), zip(keys, roles).map { targetKeys.entry(for: $0, $1, in: core) })
@@ -182,11 +184,5 @@ extension MirrorContext {
     defer { withCore { $0.engine.release(snapshot) } }
     for i in keys.indices { body(i, roles[i], entries[i], targetKeys.wanted(at: keys[i], roles[i], entries[i])) }
     return true
-  }
-
-  func role(of key: MirrorKey) -> TargetKeys.Role {
-    targetKeys.role(of: key) { slot in
-      pool.map?.primary(of: slot).map { Witness.text($0, runID: knownServers.runIDs[$0]) } ?? []
-    }
   }
 }

@@ -101,18 +101,20 @@ import Testing
 
   @Test(arguments: [ModelShard.Crash.restartEmpty, .restartWithoutTail])
   func `a server that restarts without its data removes no key here, also after a client has written there`(crash: ModelShard.Crash) {
+    scene.write("SET {3}old 40")
     #expect(scene.switchOver())
     shard.replicaLag = 10_000
     shard.call([words("SET {3}late 5")])
     scene.time.run(for: 500)
     shard.crash(crash)
     scene.time.run(for: 1000) { shard.core != nil }
-    shard.call([words("SET {3}new 6")])
+    shard.call([words("SET {3}new 6"), words("INCR {3}old")])
     scene.time.run(for: 2000)
     scene.restartMirror()
     scene.time.run(for: 500)
     #expect(scene.returnHere(holdingMilliseconds: 0))
     #expect(["{3}n", "{3}late", "{3}new"].map(scene.sourceValue) == ["1", "5", "6"])
+    #expect(["{3}old", "__tern:lost:{3}old"].map(scene.sourceValue) == (crash == .restartEmpty ? ["1", "40"] : ["41", nil]))
     shard.replicaLag = 1
     #expect(scene.settledValue == "1")
   }

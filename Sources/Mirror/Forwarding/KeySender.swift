@@ -61,9 +61,12 @@ final class KeySender {
 
   /// - Parameter entry: that of `TargetKeys.entry`
   private func send(_ key: MirrorKey, _ entry: Entry?, _ generation: Int, isOfSnapshot: Bool = false) {
-    let role: TargetKeys.Role = context.role(of: key)
+    let role: TargetKeys.Role = context.targetKeys.role(of: key)
     guard let wanted: TargetKeys.Wanted = context.targetKeys.wanted(at: key, role, entry) else { return ledger.settle(generation) }
     if case .source(let placement) = role {
+      if entry != nil, !placement.isIndexed(key.name), !placement.layout.indexes.isEmpty {
+        context.note("the id in \(key) has a hash tag, so queries of '\(placement.layout.name)' will fail there")
+      }
       for derived in TargetKeys.derived(from: key, entry, placement) { ledger.doubt(derived, generation) }
       if isOfSnapshot, !wanted.exists { return ledger.settle(generation) }
     }

@@ -11,14 +11,16 @@ struct TargetValue: Sendable {
   var expiry: Int64 = 0
   /// What the script of `Audit.question` has found.
   var answer: [RESPValue] = []
-  /// For a key that does not exist: whether it was removed, and not lost. nil if that cannot be told while its slot moves.
+  /// For a key that does not exist: whether it was removed, and not lost. nil if that cannot be told yet.
   var wasRemoved: Bool? = true
+  /// Its server has restarted without the slot, so clients have written without knowing the node's value.
+  var isSlotLost: Bool = false
 }
 
 /// Stores the target's values in the node, after a switch.
 ///
 /// The node may have the last copy of a key. So it only removes one if the connection that finds it absent has also reported a change of
-/// it, or if the slot's `Witness` confirms that.
+/// it, or if the `Witness` confirms that. After a slot was lost, it also keeps the first value that it replaces at each key.
 struct Adoption {
   /// A server that lacks keys which the node keeps.
   private(set) var lossy: ServerAddress?
@@ -38,6 +40,10 @@ struct Adoption {
     func locate() -> MirrorKey? { context.withCore { core in own.entry(in: core).map { context.targetKeys.location(of: own, $0) } } }
     let location: MirrorKey? = locate()
     func store() throws {
+      if value.isSlotLost, location != nil {
+        let copy: [[UInt8]] = [Array("COPY".utf8), own.name, Witness.lostPrefix + own.name, Array("DB".utf8), Array("0".utf8)]
+        _ = try context.withCore { try $0.execute(forMirror: copy, in: own.database, now: context.wallMilliseconds) }
+      }
       try context.withCore {
         try $0.restore(own.name, in: own.database, value.payload, expiry: value.expiry, now: context.wallMilliseconds)
       }
@@ -50,7 +56,7 @@ struct Adoption {
       return [location]
     }
     guard let location, value.key == location || value.key == own else { return [] }
-    guard let wasRemoved: Bool = value.wasRemoved else { throw Malformed("its slot is moving") }
+    guard let wasRemoved: Bool = value.wasRemoved else { throw Malformed("its slot is moving, or a server does not answer") }
     guard wasRemoved else {
       if context.withCore({ own.entry(in: $0)?.isExpired(at: context.wallMilliseconds) }) == false { lossy = server }
       return []

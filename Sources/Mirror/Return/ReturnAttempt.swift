@@ -200,13 +200,15 @@ final class ReturnAttempt: @unchecked Sendable {
 
   private func complete() {
     path.attempt = nil
+    Witness.forgetRuns(context)
     context.withCore { $0.relocate(to: nil, now: context.wallMilliseconds) }
     let pause = (context.now - (pausedAt ?? context.now)) / 1_000_000
     // The mirror continues from the checkpoint only if these servers keep what the clients have written.
     context.knownServers = KnownServers(runIDs: path.watches.compactMapValues(\.runID), unreplicated: Set(path.watches.keys))
     context.knownServers.lackKeys = path.adoption.lossy != nil
     if let server: ServerAddress = path.adoption.lossy {
-      context.log(.warning, "\(server) had lost keys, which were kept here. Some of them may have been removed by clients.")
+      context.log(
+        .warning, "\(server) lacked keys, which were kept here; clients may have removed some. Replaced values are at __tern:lost:KEY.")
     }
     // These connections outlive the path.
     for server in context.primaries { unpause(context.pool.link(to: server), holdingMilliseconds: holdMilliseconds) }

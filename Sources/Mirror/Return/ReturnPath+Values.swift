@@ -97,8 +97,8 @@ extension ReturnPath {
       if case .index = role { return question }
       question.expiry = add([Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8), key.name], in: key.database)
       question.payload = add([Array("DUMP".utf8), key.name], in: key.database)
-      guard audit == nil, !question.isReported else { return question }
-      question.witness = add([Array("GET".utf8), Witness.key(of: context.isRedisCluster ? key.slot : 0).name], in: 0)
+      guard audit == nil, !question.isReported || hasRestarts else { return question }
+      question.witness = add([Array("EXISTS".utf8), Witness.key(of: context.isRedisCluster ? key.slot : 0).name], in: 0)
       return question
     }
     let isAudited: Bool = audit != nil
@@ -144,7 +144,7 @@ extension ReturnPath {
         handle(error.text ?? "", of: key, from: server.address)
         continue
       }
-      let value: TargetValue = value(of: question, in: replies, from: server, watch)
+      let value: TargetValue = value(of: question, in: replies, from: server)
       reading.bytes += value.payload?.count ?? 0
       guard audit == nil else {
         values.append(value)
@@ -160,7 +160,7 @@ extension ReturnPath {
     if audit?.compare(values) == false { reading.differs = true }
   }
 
-  private func value(of question: Question, in replies: [RESPValue], from server: Destination, _ watch: TargetWatch?) -> TargetValue {
+  private func value(of question: Question, in replies: [RESPValue], from server: Destination) -> TargetValue {
     var value: TargetValue = TargetValue(key: question.key, payload: question.payload.flatMap { replies[$0].bytes })
     value.expiry = max(0, min(question.expiry.flatMap { replies[$0].integerValue } ?? 0, 1 << 60))
     if reading.usesRemainingTime, value.expiry > 0 { value.expiry += context.wallMilliseconds }
@@ -168,8 +168,11 @@ extension ReturnPath {
     guard let witness: RESPValue = question.witness.map({ replies[$0] }) else { return value }
     // While the slot moves, its witness may be on the other server.
     let isElsewhere: Bool = server.isAsking || witness.isError && Redirection(error: witness.text ?? "", from: server.address) != nil
-    let text: [UInt8]? = witness.isError ? nil : witness.bytes
-    value.wasRemoved = isElsewhere ? nil : Witness.confirmsRemovals(text, on: server.address, runID: watch?.runID)
+    value.isSlotLost = hasRestarts && !isElsewhere && witness.integerValue == 0
+    guard !question.isReported else { return value }
+    // A primary that does not answer may be restarting.
+    let isKnown: Bool = !isElsewhere && context.primaries.allSatisfy { watches[$0]?.isOn == true }
+    value.wasRemoved = hasRestarts ? false : isKnown ? witness.integerValue == 1 : nil
     return value
   }
 

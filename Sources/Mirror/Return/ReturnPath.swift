@@ -26,6 +26,8 @@ final class ReturnPath: @unchecked Sendable {
   /// nil after the switch.
   var audit: Audit?
   var adoption: Adoption = Adoption()
+  /// A primary has restarted since the switch.
+  private(set) var hasRestarts: Bool = false
   /// The slots as of the last look, and those that `MOVED` has named since.
   private var knownMap: SlotMap?
   var movedSlots: Set<Int> = []
@@ -42,6 +44,8 @@ final class ReturnPath: @unchecked Sendable {
   /// The switch is made: from now on the target's values are stored.
   func endAudit() {
     audit = nil
+    Witness.forgetRuns(context)
+    for watch in allWatches { hasRestarts = Witness.note(watch, context) }
     guard context.status.forbidden.contains("CLIENT TRACKING") else { return }
     for watch in allWatches { watch.close() }
     watches = [:]
@@ -167,6 +171,7 @@ final class ReturnPath: @unchecked Sendable {
       guard let self, let watch, !isOver else { return }
       switch outcome {
       case .success(let facts):
+        if let audit { audit.noteClock(facts) } else { hasRestarts = Witness.note(watch, context) }
         databases.formUnion(facts.databases)
         begin(watch, databases)
         advance()
@@ -235,7 +240,7 @@ final class ReturnPath: @unchecked Sendable {
     defer { context.withCore { $0.engine.release(walk.snapshot) } }
     while let (entry, database) = walk.next() {
       let own: MirrorKey = MirrorKey(Array(entry.keyBytes), database: database)
-      guard own.name != NodeCore.relocationKey else { continue }
+      guard isRead(own, isFound: false) else { continue }
       guard ofRecords, case .source(let placement) = context.targetKeys.role(of: own) else {
         body(own)
         continue

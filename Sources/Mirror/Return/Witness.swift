@@ -1,23 +1,40 @@
 internal import TernEngine
+internal import TernNode
 internal import TernSharding
 
-/// A key in each slot of the target, which is written before a switch and shows later that the slot has not lost its data.
+/// The evidence that a key which the target lacks was removed there, and not lost.
 ///
-/// The node may miss the report of a removal, and must then conclude it from the absence of a key. But a key is also absent after its
-/// server has restarted without some data. A witness moves with its slot, is replicated with it, and is lost with it. Its value names the
-/// server and its run, so that a restart from older files shows, too.
+/// The node may miss the report of a removal, and must then conclude it from the absence of the key. That needs two things:
+///
+/// - The slot still has its *witness*, a key that is written before the switch. It moves with the slot, is replicated with it, and is lost
+///   with it.
+/// - No primary has restarted since the switch. It may have lost only its latest writes, or a part of a slot that was moving.
 enum Witness {
   static let prefix: [UInt8] = Array("__tern:slot:".utf8)
+  /// A hash of the node, so that it survives restarts and failovers here: the run ID of each primary, and a mark after a restart.
+  static let runsKey: [UInt8] = Array("__tern:runs".utf8)
+  /// Begins the node's keys with values that were overwritten after their slot had lost its data.
+  static let lostPrefix: [UInt8] = Array("__tern:lost:".utf8)
+  private static let mark: [UInt8] = Array("restarted".utf8)
   private static let tags: [[UInt8]] = Bucket.firstTags(HashSlot.count) { $0 }
 
   /// A single server has one, for slot 0.
   static func key(of slot: Int) -> MirrorKey { MirrorKey(prefix + tags[slot]) }
 
-  static func text(_ server: ServerAddress, runID: String?) -> [UInt8] { Array("\(server) \(runID ?? "")".utf8) }
+  /// Records the run of a primary. Returns whether any has restarted since the switch.
+  static func note(_ watch: TargetWatch, _ context: MirrorContext) -> Bool {
+    context.withCore { core in
+      func run(_ command: String, _ words: [UInt8]...) -> [UInt8]? {
+        try? core.execute(forMirror: [Array(command.utf8), runsKey] + words, now: context.wallMilliseconds)
+      }
+      let (address, id): ([UInt8], [UInt8]) = (Array("\(watch.address)".utf8), Array((watch.runID ?? "").utf8))
+      _ = run("HSETNX", address, id)
+      if run("HGET", address)?.dropLast(2).suffix(id.count) != id[...] { _ = run("HSET", mark, address) }
+      return run("HEXISTS", mark) != Array(":0\r\n".utf8)
+    }
+  }
 
-  /// Whether the keys that a server lacks in the witness's slot were removed.
-  static func confirmsRemovals(_ value: [UInt8]?, on server: ServerAddress, runID: String?) -> Bool {
-    guard let value else { return false }
-    return !value.starts(with: text(server, runID: nil)) || value == text(server, runID: runID)
+  static func forgetRuns(_ context: MirrorContext) {
+    context.withCore { try? $0.restore(runsKey, nil, expiry: 0, now: context.wallMilliseconds) }
   }
 }

@@ -33,6 +33,8 @@ final class Audit: @unchecked Sendable {
   /// How far each index was searched for entries without a record.
   private var cursors: [MirrorKey: [UInt8]] = [:]
   private(set) var comparedCount: Int = 0
+  /// How far the target's clocks are ahead. A key that expires within this time may be gone there.
+  private var leadMilliseconds: Int64 = 0
   /// The last key that had to be copied again.
   private(set) var repaired: MirrorKey?
   private var repairCount: Int = 0
@@ -65,6 +67,12 @@ final class Audit: @unchecked Sendable {
   }
 
   var work: Work { Work(searches: path.searches, repairs: repairCount) }
+
+  /// Takes the time from a server's INFO. One that does not tell it may be ahead by the most that is tolerated.
+  func noteClock(_ facts: InfoText) {
+    let lead: Int64? = facts.integer("server_time_usec").map { $0 / 1000 - context.wallMilliseconds }
+    leadMilliseconds = min(max(leadMilliseconds, lead ?? .max), Self.skewMillisecondsMax)
+  }
 
   /// The node or the target has changed the key.
   func noteChange(of key: MirrorKey) {
@@ -150,7 +158,8 @@ final class Audit: @unchecked Sendable {
     guard let entry else { return value.payload == nil }
     let soon: Int64 = context.wallMilliseconds + Self.skewMillisecondsMax
     guard let payload: [UInt8] = value.payload else {
-      return entry.isExpired(at: soon) || entry.nextFieldExpiry != nil && Self.fields(of: entry, after: soon).isEmpty
+      let theirTime: Int64 = context.wallMilliseconds + leadMilliseconds
+      return entry.isExpired(at: theirTime) || entry.nextFieldExpiry != nil && Self.fields(of: entry, after: theirTime).isEmpty
     }
     guard abs(value.expiry - (entry.expiry ?? 0)) <= (path.reading.usesRemainingTime ? Self.skewMillisecondsMax : 0) else { return false }
     // Most values are there as they were sent, but for the version and the checksum.

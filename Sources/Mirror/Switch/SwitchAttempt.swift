@@ -139,11 +139,11 @@ final class SwitchAttempt: @unchecked Sendable {
 
   private func complete(_ path: ReturnPath) {
     guard let map = context.pool.map, let pausedAt, let completion = completion.take() else { return }
-    forwarder.releaseAudit()
     let keys: Int = context.withCore { core in
       defer { core.relocate(to: map.relocation, now: context.wallMilliseconds) }
       return (0..<core.engine.databaseCount).reduce(0) { $0 + core.engine.database($1).count }
     }
+    forwarder.releaseAudit()
     let pause: Int64 = (context.now - pausedAt) / 1_000_000
     context.status.pauseMilliseconds = pause
     context.status.canReturn = path.canReturn

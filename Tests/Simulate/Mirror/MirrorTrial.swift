@@ -42,6 +42,7 @@ package final class MirrorTrial: @unchecked Sendable {
   /// The keys that no client of the target touches, as of the switch.
   private var stillKeys: Set<String> = []
   private var lacksWitness: Bool = false
+  private var lastEviction: Int64 = 0
   /// Both sides are compared without an audit.
   private let checksForwarding: Bool
 
@@ -147,6 +148,7 @@ package final class MirrorTrial: @unchecked Sendable {
       holdEnd = 0
     case 11 where nextAttempt != .max:
       guard let key: [UInt8] = cluster.evict(from: shard) else { break }
+      lastEviction = time.now
       stillKeys.remove("\(printable(key)) in 0")
       if key.starts(with: "__tern:slot:".utf8) { lacksWitness = true }
     case 12 where nextAttempt != .max:
@@ -190,13 +192,15 @@ package final class MirrorTrial: @unchecked Sendable {
       return fail("after the return, \(lost) is lost")
     }
     stillKeys = move == "switch" ? Set(here.keys.filter { $0.hasSuffix("still in 0") }) : []
+    // An eviction after the servers' last answers is one after the switch.
+    if move == "switch", time.now - lastEviction <= source.mirror?.pauseMilliseconds ?? 0 { return stillKeys = [] }
     for shard in cluster.shards {
       // The mirror cannot know of a crash in the last moment.
       guard let core = shard.core else { return }
       core.forEachValue(now: time.now) { key, database, value in
         guard cluster.holder(of: key) === shard, let name: [UInt8] = cluster.nodeName(of: key) else { return }
         // Only the audit finds a record in its former bucket if the reply that named the bucket was lost.
-        if move == "rest", name.starts(with: "owned:".utf8), here["\(printable(name)) in 0"] != value { return }
+        if move == "rest", name.starts(with: "owned:".utf8), here["\(printable(name)) in \(database)"] != value { return }
         // A record hides something else that the source had under its name.
         if isReturn, cluster.isRedisCluster, key.starts(with: "plain:".utf8) { return _ = hidden.insert("\(printable(key)) in 0") }
         there["\(printable(name)) in \(database)"] = value

@@ -23,7 +23,8 @@ struct MirrorWorkload {
     ["SET \(name):# {#,#}", "SET \(name):# {#,#}", "SET \(name):# {#,#} PX ~", "DEL \(name):#"]
   }
   /// Clients of the target leave `still` keys alone, and keep to the collections' rules.
-  private static let onlyAtSource: [String] = ["SET @still #", "SET plain:# #", "PEXPIRE owned:# ~", "RENAME owned:# owned:#"]
+  private static let still: String = "SET @still #"
+  private static let recordsAtSource: [String] = ["SET plain:# #", "PEXPIRE owned:# ~", "RENAME owned:# owned:#"]
   private static let inOtherDatabases: [String] = ["SELECT 1;SET @k# #", "SELECT 1;DEL @k#", "SELECT 1;INCR @n", "MOVE @k# 1"]
 
   let time: Timeline
@@ -39,8 +40,8 @@ struct MirrorWorkload {
         + [words("FUNCTION LOAD REPLACE") + [Array(code.utf8)]]
     }
     let choices: [String] =
-      Self.inOneSlot + (isAtSource ? Self.acrossSlots + Self.onlyAtSource : []) + (usesDatabases ? Self.inOtherDatabases : [])
-      + (usesRecords ? Self.records : [])
+      Self.inOneSlot + (isAtSource ? Self.acrossSlots + [Self.still] : []) + (usesDatabases ? Self.inOtherDatabases : [])
+      + (usesRecords ? Self.records + (isAtSource ? Self.recordsAtSource : []) : [])
     let tags: [String] = [time.pick(from: Self.tags), time.pick(from: Self.tags)]
     let text: String = time.pick(from: choices).map {
       switch $0 {
