@@ -108,7 +108,12 @@ import Testing
       try db.increment("{u}notes")
     }
     #expect(try await notes.get("{u}a", .leader)?.text == "t" && cluster.ask("EXISTS", "note:{u}a").integerValue == 1)
-    #expect(await code { _ = try await notes.count(.leader) } == .noIndex)
+    try await notes.insert(Note(id: "{v}", text: "t"))
+    for id in ["{v}", "{u}a"] {
+      await #expect { try await notes.count(.leader) } throws: { "\($0)".hasPrefix("NOINDEX the id in 'note:\(id)'") }
+      try await notes.delete(id)
+    }
+    #expect(try await notes.count(.leader) == 300)
   }
 
   private struct Delivery: PartitionedJob {
@@ -218,9 +223,9 @@ import Testing
     try await items.delete(9)
     try await items.insert(Owned(id: 9, owner: "bob", rank: 0, mail: "m8"))
 
-    try await mirror.returnHere(holding: .zero)
-    #expect(await messages.next() == .missed(count: nil))
+    try await mirror.returnHere()
     try await items.update(new.id) { $0.rank = 2 }
+    #expect(await messages.next() == .missed(count: nil))
     #expect(try await updates.next()?.updated.map(\.rank) == [2])
     #expect(try items.count() == 199 && items.get(8) == nil && items.get(9)?.owner == "bob")
     #expect(try node.keys(pattern: "*tern:[ic][nl]*").isEmpty)

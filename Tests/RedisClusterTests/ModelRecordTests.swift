@@ -120,6 +120,22 @@ import Testing
     }
   }
 
+  @Test func `a transaction hands a unique value over, and a new id skips one that another partition has`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let store = try await world.connect().store
+      let items = store.collection(Owned.self)
+      let first = try await items.insert { Owned(id: $0, owner: "ada", rank: 0, mail: "m", code: 1) }
+      let next = try #require(Bucket.number(after: first.id, in: Partition("ada").bucket))
+      try await items.insert(Owned(id: next, owner: "bob", rank: 0))
+      let second = try await store.transaction { db in
+        try db.delete(Owned.self, id: first.id)
+        return try db.insert(Owned.self) { Owned(id: $0, owner: "ada", rank: 0, mail: "m", code: 1) }
+      }
+      #expect(try await items.all(.leader).map(\.id) == [next, second.id])
+      await #expect(throws: TernError.self) { try await items.insert(Owned(id: 1, owner: "eve", rank: 0, mail: "m")) }
+    }
+  }
+
   @Test func `the keys of buckets and partitions stay as they are stored`() {
     #expect(Set((0..<Bucket.count).map { HashSlot.of(Bucket.tag($0)) * Bucket.count / HashSlot.count }).count == Bucket.count)
     #expect((0..<Bucket.count).allSatisfy { Bucket.number(after: 1000, in: $0).map { Bucket.of(number: Int64($0)) } == $0 })

@@ -34,7 +34,7 @@ package enum BucketScript {
     end
     local time = call('TIME')
     local now = time[1] * 1000 + math.floor(time[2] / 1000)
-    local released = {}
+    local released, stillHeld = {}, {}
     local function reply(status, ...) return {status, now, released, ...} end
 
     local function members(index, prefix, limit)
@@ -79,7 +79,7 @@ package enum BucketScript {
       for _, head in ipairs(old) do
         if not kept[head] then
           removed[#removed + 1] = head .. tail
-          if sub(head, 1, 1) == 'c' then released[#released + 1] = sub(head, 2) end
+          if sub(head, 1, 1) == 'c' and not stillHeld[head] then released[#released + 1] = sub(head, 2) end
         end
       end
       if listing ~= new then removed[#removed + 1] = listing end
@@ -191,18 +191,16 @@ package enum BucketScript {
     end
 
     -- Completes the record's heads. Returns a reply if it cannot be written.
-    local function check(record, number, written)
+    local function check(record, number, written, claims)
       local index, mode, heads = record.index, record.mode, record.heads
-      local exists, isChecked = call('EXISTS', record.key) == 1, mode == 'new' or mode == 'put'
-      local old = exists and listed(index, record.id) or {}
+      local exists, old, isChecked = record.exists, record.old, mode == 'new' or mode == 'put'
       if mode == 'new' and exists then return reply('taken', number) end
       local rival = isChecked and not exists and record.rival ~= '' and call('GET', record.rival)
       if rival then return reply('rival', number, rival) end
       local held, missing = {}, {}
       for _, head in ipairs(old) do
-        local kind = sub(head, 1, 1)
-        held[kind == 'c' and sub(head, 2, -28) or head] = head
-        if isChecked and kind == 'p' and sub(heads[1], 1, 1) == 'p' and head ~= heads[1] then return reply('partition', number) end
+        held[head] = true
+        if isChecked and sub(head, 1, 1) == 'p' and sub(heads[1], 1, 1) == 'p' and head ~= heads[1] then return reply('partition', number) end
       end
       for _, head in ipairs(isChecked and heads or {}) do
         if sub(head, 1, 1) == 'u' and not held[head] then
@@ -215,31 +213,37 @@ package enum BucketScript {
         if now > tonumber(sub(record.token, 4, 16)) or call('EXISTS', index .. ':' .. record.token) == 1 then return reply('revoked') end
         heads[#heads + 1] = 'c' .. claim .. record.token
       end
-      for _, claim in ipairs(record.wanted) do if held[claim] then heads[#heads + 1] = held[claim] else missing[#missing + 1] = claim end end
+      for _, claim in ipairs(record.wanted) do
+        if claims[claim] then heads[#heads + 1] = claims[claim] else missing[#missing + 1] = claim end
+      end
       if #missing > 0 then return reply('claims', number, missing) end
       for _, claim in ipairs(record.given) do heads[#heads + 1] = 'c' .. claim .. sub(record.token, 1, 3) .. string.rep('0', 24) end
       if mode == 'index' then
         record.isOutdated = redis.sha1hex(call('MGET', record.key)[1] or '') ~= record.value
         if #heads > 0 then keepOtherVersion(record, old) end
       end
-      record.existed = exists
+      for _, head in ipairs(heads) do stillHeld[head] = true end
     end
 
     local function commit()
       local states = changes()
       if states then return reply('changed', states) end
-      local records, written, existed, done = {}, {}, {}, 0
+      local records, written, claims, existed, done = {}, {}, {}, {}, 0
       for i = 1, tonumber(word()) do
         local record = {}
         for _, part in ipairs({'index', 'prefix', 'version', 'id', 'name', 'mode', 'value', 'rival', 'token'}) do record[part] = word() end
         for _, part in ipairs({'options', 'heads', 'taken', 'wanted', 'given'}) do record[part] = words() end
         record.key = record.prefix .. record.name
+        record.exists = call('EXISTS', record.key) == 1
+        record.old = record.exists and listed(record.index, record.id) or {}
+        -- A claim may pass from one of these records to another.
+        for _, head in ipairs(record.old) do if sub(head, 1, 1) == 'c' then claims[sub(head, 2, -28)] = head end end
         records[i], written[record.key] = record, true
       end
       for i, record in ipairs(records) do
-        local refusal = check(record, i - 1, written)
+        local refusal = check(record, i - 1, written, claims)
         if refusal then return refusal end
-        existed[i] = record.existed and 1 or 0
+        existed[i] = record.exists and 1 or 0
       end
       local isDone, problem = pcall(function()
         while at < #ARGV do call(unpack(words())) done = done + 1 end

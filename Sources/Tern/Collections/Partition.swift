@@ -68,7 +68,10 @@ extension Writer {
     var last: Int = max(try get(counter, as: Int.self) ?? 0, shared)
     var step: Int = 0
     while let id: Int = Bucket.number(after: last, in: bucket) {
-      if !exists(try reader.key(Value.ID(clamping: id), schema).name) {
+      let isTaken: Bool =
+        try reader.direct.watch?.probing { exists(try reader.key(Value.ID(clamping: id), schema).name) }
+        ?? exists(try schema.key(Value.ID(clamping: id)).name)
+      if !isTaken {
         try set(counter, id)
         return try RecordCollection<Value>.made(by: make, id: id)
       }

@@ -17,11 +17,16 @@ final class Successor: Sendable {
   }
 
   private let isOpen: Atomic<Bool> = Atomic(false)
+  /// This instance's own data have shown the switch, so they will also show the return.
+  private let knowsSwitch: Atomic<Bool> = Atomic(false)
   private let state: Mutex<State> = Mutex(State())
   /// One task at a time asks the leader.
   private let turns: SlotTurns = SlotTurns()
 
   var cluster: RedisClusterKeyspace? { isOpen.load(ordering: .acquiring) ? state.withLock { $0.cluster } : nil }
+
+  /// A call that begins after the return must not be sent to the paused target, where its outcome would be unknown.
+  func hasReturned(to node: Node) -> Bool { knowsSwitch.load(ordering: .relaxed) && node.host.withCore { $0.engine.relocation == nil } }
 
   /// Subscriptions and live queries make no call that would fail, so they are told of a switch.
   func attach(to node: Node) {
@@ -35,11 +40,13 @@ final class Successor: Sendable {
 
   /// Asks the leader where the data are, and opens or closes the client.
   ///
-  /// - Parameter leader: one that does not follow a switch
-  func review(_ leader: Leader, evenIfOpen: Bool = false) async throws {
+  /// - Parameters:
+  ///   - leader: one that does not follow a switch
+  ///   - wasOpen: what the caller has seen. If that has changed, another task has just asked.
+  func review(_ leader: Leader, wasOpen: Bool = false) async throws {
     await turns.begin(0)
     defer { turns.end(0) }
-    guard evenIfOpen || cluster == nil else { return }
+    guard wasOpen == (cluster != nil) else { return }
     do {
       try await leader.run(.exists(keys: [""]))
       return close()
@@ -58,6 +65,7 @@ final class Successor: Sendable {
       state.cluster = cluster
       return state.inboxes.values.map(\.inbox)
     }
+    knowsSwitch.store(node.host.withCore { $0.engine.relocation != nil }, ordering: .relaxed)
     isOpen.store(true, ordering: .releasing)
     watch(node)
     for inbox in inboxes { try await feed(inbox, from: cluster, reportsGap: true) }
@@ -65,6 +73,7 @@ final class Successor: Sendable {
 
   private func close() {
     isOpen.store(false, ordering: .releasing)
+    knowsSwitch.store(false, ordering: .relaxed)
     let former: State = state.withLock { state in
       defer {
         state.cluster = nil
@@ -92,11 +101,12 @@ final class Successor: Sendable {
       return false
     }
     let hasSwitched: Bool = node.host.withCore { $0.engine.relocation != nil }
+    if hasSwitched, cluster != nil { knowsSwitch.store(true, ordering: .relaxed) }
     let (isNeeded, isOpen): (Bool, Bool) = state.withLock { state in
       state.isWatching = state.cluster != nil || hasSwitched && !state.inboxes.isEmpty
       return (state.isWatching, state.cluster != nil)
     }
-    if isNeeded, hasSwitched != isOpen { try? await review(node.leader(within: .seconds(1)).staying, evenIfOpen: true) }
+    if isNeeded, hasSwitched != isOpen { try? await review(node.leader(within: .seconds(1)).staying, wasOpen: isOpen) }
     return isNeeded
   }
 
@@ -143,6 +153,8 @@ extension Leader {
     while true {
       do {
         guard let cluster: RedisClusterKeyspace = node.successor.cluster else { return try await here() }
+        if node.successor.hasReturned(to: node) { try await node.successor.review(staying, wasOpen: true) }
+        try cluster.checkOpen()
         return try await there(cluster)
       } catch let error as TernError where error.code == .moved && !error.isOutcomeUnknown {
         // A live query may see a switch and, much later, the return. Many in a row mean that this instance has not heard of a return yet.

@@ -50,6 +50,14 @@ package final class KeyWatch {
     note(obstacle: "the id in '\(key)' has a hash tag, so a Redis Cluster cannot index it: use a partition key instead")
   }
 
+  /// Looks for a key. If it exists, the closure only skips it, and so does not need its slot.
+  func probing(_ exists: () throws -> Bool) rethrows -> Bool {
+    let count: Int = keys.count
+    guard try exists() else { return false }
+    while purpose != .footprint, keys.count > count { known.remove(keys.removeLast()) }
+    return true
+  }
+
   /// Whether the key is that of a record in a bucket.
   func isIndexed(_ key: Bytes) -> Bool {
     records[key].map { RecordPlacement($0.schema, isRedisCluster: isRedisCluster).isIndexed(key.array) } ?? false

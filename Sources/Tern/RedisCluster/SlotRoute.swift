@@ -94,9 +94,11 @@ extension KeyspaceRequest {
 
 extension TernError {
   static func severalSlots(_ first: [UInt8], _ second: [UInt8]) -> TernError {
-    TernError(
-      .severalSlots,
-      "the keys '\(printable(first))' and '\(printable(second))' are in different slots of a Redis Cluster: give them the same hash tag, as in '{tag}:name'"
-    )
+    let isAboutRecords: Bool = [first, second].contains { $0.starts(with: "{~".utf8) || $0.starts(with: "tern:ids:".utf8) }
+    let advice: String =
+      isAboutRecords
+      ? "put them into one Partition, and give their types a partition key" : "give them the same hash tag, as in '{tag}:name'"
+    return TernError(
+      .severalSlots, "the keys '\(printable(first))' and '\(printable(second))' are in different slots of a Redis Cluster: \(advice)")
   }
 }

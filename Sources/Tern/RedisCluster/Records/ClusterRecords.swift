@@ -10,7 +10,6 @@ struct ClusterRecords: Sendable {
     /// The counter that gave all ids before the type had a partition key.
     fileprivate let lastSharedID: (key: [UInt8], number: Int)?
     fileprivate let hasAllClaims: Atomic<Bool> = Atomic(false)
-    fileprivate let hasNotedUnindexed: Atomic<Bool> = Atomic(false)
 
     fileprivate init(lastSharedID: (key: [UInt8], number: Int)?) { self.lastSharedID = lastSharedID }
   }
@@ -74,24 +73,6 @@ struct ClusterRecords: Sendable {
     return existed.first ?? false
   }
 
-  /// Precedes the write of a record that stays in the slot of its own hash tag.
-  func admitUnindexed(_ key: [UInt8]) async throws {
-    guard !placement.layout.hasUniqueIndex else { throw unindexed }
-    guard !facts.hasNotedUnindexed.load(ordering: .acquiring) else { return }
-    try await cluster.noteUnindexed(placement)
-    facts.hasNotedUnindexed.store(true, ordering: .releasing)
-  }
-
-  private var unindexed: TernError {
-    TernError(
-      line: "NOINDEX ids of '\(placement.layout.name)' have hash tags, so a Redis Cluster cannot index it: use a partition key instead")
-  }
-
-  private func checkIndexed() async throws {
-    guard placement.isSpread, !placement.isPartitioned, placement.layout.ids == .text else { return }
-    if try await cluster.exists(Bytes(placement.unindexedKey)) { throw unindexed }
-  }
-
   // MARK: ranges
 
   /// Asks the buckets at the same time. Each is seen at one moment, with all its records.
@@ -99,7 +80,7 @@ struct ClusterRecords: Sendable {
   /// - Parameter limit: for each source; nil for none
   func read(_ sources: [Plan.Source], _ wanted: RecordPlacement.Wanted, limit: Int?, in buckets: [Int]) async throws -> [Reading] {
     let ranges: [[UInt8]] = placement.ranges(sources, wanted, limit: limit)
-    async let isIndexed: Void = checkIndexed()
+    async let isIndexed: Void = UnindexedRecords(cluster: cluster, placement: placement).checkNone()
     let readings: [Reading] = try await buckets.concurrentMap { try await read(ranges, in: $0) }
     try await isIndexed
     return readings
@@ -180,9 +161,5 @@ extension RedisClusterKeyspace {
     let facts: ClusterRecords.Facts = ClusterRecords.Facts(lastSharedID: last.map { (counter.array, $0) })
     collections.withLock { $0[id] = facts }
     return ClusterRecords(cluster: self, placement: placement, facts: facts)
-  }
-
-  func noteUnindexed(_ placement: RecordPlacement) async throws {
-    _ = try await reply(to: KeyspaceRequest("SET").value(Bytes(placement.unindexedKey)).value(1), isRepeatable: true, until: deadline())
   }
 }

@@ -39,25 +39,20 @@ struct RecordMigration {
 
   /// Returns the number of records that it has found.
   private func moveAll(as own: String) async throws -> Int {
-    let pattern: [UInt8] = placement.layout.prefix.flatMap { "*?[]\\".utf8.contains($0) ? [UInt8(ascii: "\\"), $0] : [$0] } + "*".utf8
-    var cursor: Bytes = "0"
     var count: Int = 0
-    repeat {
-      let page: Reply = try await ask(KeyspaceRequest("SCAN").value(cursor).word("MATCH").value(Bytes(pattern)).word("COUNT").value(2000))
+    try await cluster.forEachPage(of: placement) { names in
       guard try await ask(KeyspaceRequest("GETEX").value(key).word("PX").value(Self.leaseMilliseconds)).string == own else {
         throw TernError(line: "\(NotLeading.indexing) another process moves the records of '\(placement.layout.name)' into their buckets")
       }
-      let names: [[UInt8]] = page[1].elements?.compactMap { $0.bytes?.array }.filter { placement.id(of: $0) != nil } ?? []
       count += try await Array(Set(names)).concurrentMap { try await move($0) }.count { $0 }
-      cursor = page[0].bytes ?? "0"
-    } while cursor != "0"
+    }
     return count
   }
 
   /// Returns false if the key stays as it is.
   private func move(_ name: [UInt8]) async throws -> Bool {
     guard placement.isIndexed(name) else {
-      try await cluster.noteUnindexed(placement)
+      try await UnindexedRecords(cluster: cluster, placement: placement).note(name)
       return false
     }
     var batch: ForwardedBatch = ForwardedBatch(
@@ -87,6 +82,22 @@ struct RecordMigration {
     {
       throw TernError(.unavailable, "the records of '\(placement.layout.name)' could not be moved into their buckets: \(error)")
     }
+  }
+}
+
+extension RedisClusterKeyspace {
+  /// Searches all servers for records with the keys that they have on a node.
+  nonisolated(nonsending) func forEachPage(
+    of placement: RecordPlacement, _ body: nonisolated(nonsending) ([[UInt8]]) async throws -> Void
+  ) async throws {
+    let pattern: [UInt8] = placement.layout.prefix.flatMap { "*?[]\\".utf8.contains($0) ? [UInt8(ascii: "\\"), $0] : [$0] } + "*".utf8
+    var cursor: Bytes = "0"
+    repeat {
+      let request: KeyspaceRequest = KeyspaceRequest("SCAN").value(cursor).word("MATCH").value(Bytes(pattern)).word("COUNT").value(2000)
+      let page: Reply = try await reply(to: request, until: deadline())
+      try await body(page[1].elements?.compactMap { $0.bytes?.array }.filter { placement.id(of: $0) != nil } ?? [])
+      cursor = page[0].bytes ?? "0"
+    } while cursor != "0"
   }
 }
 

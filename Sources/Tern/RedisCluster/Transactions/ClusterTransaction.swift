@@ -162,10 +162,19 @@ struct ClusterTransaction {
 
   /// Returns whether the commit was applied.
   private nonisolated(nonsending) mutating func send(_ commit: SlotCommit, _ places: [Place], of watch: KeyWatch) async throws -> Bool {
-    for key in commit.keys.map(Bytes.init) { try await collection(of: key, in: watch)?.admitUnindexed(key.array) }
+    let unindexed: [(key: [UInt8], records: UnindexedRecords)] = commit.keys.compactMap { key in
+      collection(of: Bytes(key), in: watch).map { (key, UnindexedRecords(cluster: cluster, placement: $0.placement)) }
+    }
+    for (key, records) in unindexed {
+      let onlyRemoves: Bool = commit.effects.allSatisfy { $0.first == Array("DEL".utf8) || !$0.contains(key) }
+      if records.placement.layout.hasUniqueIndex, !onlyRemoves { throw records.error(key) }
+      try await records.note(key)
+    }
     let wasConfirmed: Bool = !confirmed.isEmpty && places.allSatisfy(confirmed.contains)
     switch try await RecordCommit.perform(commit, on: cluster, until: end) {
-    case .applied: return true
+    case .applied:
+      for (key, records) in unindexed { try? await records.note(key) }
+      return true
     case .taken(let key):
       // The id belongs to a record in another bucket.
       buckets[Bytes(key)] = nil
