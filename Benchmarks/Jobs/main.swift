@@ -7,6 +7,7 @@ import TernServices
 //
 //   tern-jobs [jobs] [waiting]      runs 100000 jobs by default, while `waiting` others stay in the queue (by default none)
 //   tern-jobs --cluster host:port [commands] [tasks]      measures the client of a cluster instead
+//   tern-jobs --records host:port                         serves Benchmarks/shards.py
 
 struct Work: Job {
   var number: Int
@@ -24,6 +25,11 @@ struct Rest: CustomCommand {
 
 if CommandLine.arguments.dropFirst().first == "--cluster" {
   try await ClusterClient.measure(Array(CommandLine.arguments.dropFirst(2)))
+  exit(0)
+}
+
+if CommandLine.arguments.dropFirst().first == "--records" {
+  try await ClusterRecords.serve(CommandLine.arguments.last ?? "")
   exit(0)
 }
 
