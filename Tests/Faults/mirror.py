@@ -142,7 +142,10 @@ class Trial:
         self.say("tern-server was killed, and has started again")
         self.wait("changes follow", lambda state: state["state"] == "following" and int(state["lag_bytes"]) < 1 << 16)
         time.sleep(2)
-        answer = connect(self.tern.port)("TERN", "MIRROR", "SWITCH")
+        for _ in range(120):  # each call continues the comparison
+            answer = connect(self.tern.port)("TERN", "MIRROR", "SWITCH", "TIMEOUT", 5000)
+            if "took too long" not in str(answer):
+                break
         if answer != "OK":
             sys.exit("the switch failed: %s" % answer)
         self.wait("clients are with the cluster", lambda state: "last_pause_milliseconds" in state)

@@ -97,7 +97,7 @@ extension ReturnPath {
       if case .index = role { return question }
       question.expiry = add([Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8), key.name], in: key.database)
       question.payload = add([Array("DUMP".utf8), key.name], in: key.database)
-      guard audit == nil, !question.isReported || hasRestarts else { return question }
+      guard audit == nil, !question.isReported || hasLostPrimary else { return question }
       question.witness = add([Array("EXISTS".utf8), Witness.key(of: context.isRedisCluster ? key.slot : 0).name], in: 0)
       return question
     }
@@ -168,11 +168,11 @@ extension ReturnPath {
     guard let witness: RESPValue = question.witness.map({ replies[$0] }) else { return value }
     // While the slot moves, its witness may be on the other server.
     let isElsewhere: Bool = server.isAsking || witness.isError && Redirection(error: witness.text ?? "", from: server.address) != nil
-    value.isSlotLost = hasRestarts && !isElsewhere && witness.integerValue == 0
+    value.isSlotLost = hasLostPrimary && !isElsewhere && witness.integerValue == 0
     guard !question.isReported else { return value }
     // A primary that does not answer may be restarting.
     let isKnown: Bool = !isElsewhere && context.primaries.allSatisfy { watches[$0]?.isOn == true }
-    value.wasRemoved = hasRestarts ? false : isKnown ? witness.integerValue == 1 : nil
+    value.wasRemoved = hasLostPrimary ? false : isKnown ? witness.integerValue == 1 : nil
     return value
   }
 

@@ -26,8 +26,8 @@ final class ReturnPath: @unchecked Sendable {
   /// nil after the switch.
   var audit: Audit?
   var adoption: Adoption = Adoption()
-  /// A primary has restarted since the switch.
-  private(set) var hasRestarts: Bool = false
+  /// A primary has restarted or was replaced since the switch.
+  private(set) var hasLostPrimary: Bool = false
   /// The slots as of the last look, and those that `MOVED` has named since.
   private var knownMap: SlotMap?
   var movedSlots: Set<Int> = []
@@ -45,7 +45,7 @@ final class ReturnPath: @unchecked Sendable {
   func endAudit() {
     audit = nil
     Witness.forgetRuns(context)
-    for watch in allWatches { hasRestarts = Witness.note(watch, context) }
+    for watch in allWatches { hasLostPrimary = Witness.note(watch, context) }
     guard context.status.forbidden.contains("CLIENT TRACKING") else { return }
     for watch in allWatches { watch.close() }
     watches = [:]
@@ -171,7 +171,7 @@ final class ReturnPath: @unchecked Sendable {
       guard let self, let watch, !isOver else { return }
       switch outcome {
       case .success(let facts):
-        if let audit { audit.noteClock(facts) } else { hasRestarts = Witness.note(watch, context) }
+        if let audit { audit.noteClock(facts) } else { hasLostPrimary = Witness.note(watch, context) }
         databases.formUnion(facts.databases)
         begin(watch, databases)
         advance()

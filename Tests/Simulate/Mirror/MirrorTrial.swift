@@ -8,11 +8,12 @@ package import TernSharding
 ///
 /// - After a switch, the target has the source's data, and the index entries of its records.
 /// - After a return, the source has the target's data, and the target takes no more writes. The source has other keys only if a server has
-///   restarted or lost a witness, and it has every key that no client has removed.
+///   crashed or lost a witness, and it has every key that no client has removed.
 /// - Each succeeds within a minute after the last fault.
 ///
 /// The audit before a switch repairs errors of the forwarding, and so hides them. One seed in four therefore compares both sides before
-/// its first switch, and has no evictions or restarts of the mirror, against which only the audit helps.
+/// its first switch. Until then it lacks the faults against which only the audit helps: evictions, restarts of the mirror, and a failover
+/// that hides a restart.
 package final class MirrorTrial: @unchecked Sendable {
   package struct Report: Equatable, Sendable {
     package var violation: String?
@@ -144,7 +145,8 @@ package final class MirrorTrial: @unchecked Sendable {
       let slots: [Int] = (MirrorWorkload.tags + ["__tern:mirror"]).map { HashSlot.of(Array($0.utf8)) }
       cluster.reshard(time.pick(from: workload.usesRecords && time.oneIn(2) ? recordSlots : slots))
     case 9...10 where shard.core != nil:
-      shard.crash(shard.replica != nil && !time.oneIn(3) ? .failover : time.pick(from: [.restart, .restartWithoutTail, .restartEmpty]))
+      let canFailOver: Bool = shard.replica != nil && !(nextAttempt == .max && shard.hasRestarted)
+      shard.crash(canFailOver && !time.oneIn(3) ? .failover : time.pick(from: [.restart, .restartWithoutTail, .restartEmpty]))
       holdEnd = 0
     case 11 where nextAttempt != .max:
       guard let key: [UInt8] = cluster.evict(from: shard) else { break }
@@ -217,7 +219,7 @@ package final class MirrorTrial: @unchecked Sendable {
   }
 
   /// The source cannot tell all removed keys from lost ones.
-  private var keepsKeys: Bool { lacksWitness || cluster.shards.contains(where: \.hasRestarted) }
+  private var keepsKeys: Bool { lacksWitness || cluster.shards.contains(where: \.hasCrashed) }
 }
 
 extension MirrorTrial: MirrorEnvironment, ServerNetwork {

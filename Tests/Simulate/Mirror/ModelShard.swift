@@ -10,8 +10,6 @@ final class ModelShard {
   private(set) var core: NodeCore?
   /// The addresses of its servers that have crashed.
   private var crashed: Set<ServerAddress> = []
-  /// The primary is a server that has restarted since `forgetCrashes`, or it was in between.
-  private(set) var hasRestarted: Bool = false
   var replica: ServerAddress?
   var replicaLag: Int64 = 1
   var connections: [ModelConnection] = []
@@ -35,7 +33,6 @@ final class ModelShard {
     core.closeSession(loader, now: time.now)
     feed = core.openFeed(from: nil, now: time.now)?.id ?? 0
     self.core = core
-    if crashed.contains(address) { hasRestarted = true }
   }
 
   /// Collects the log, and sends replies and invalidations.
@@ -76,7 +73,10 @@ final class ModelShard {
 
   func replicateAll() { confirmed = log.count }
 
-  func forgetCrashes() { (crashed, hasRestarted) = ([], false) }
+  var hasCrashed: Bool { !crashed.isEmpty }
+  var hasRestarted: Bool { crashed.contains(address) }
+
+  func forgetCrashes() { crashed = [] }
 
   enum Crash: CaseIterable { case failover, restart, restartWithoutTail, restartEmpty }
 
