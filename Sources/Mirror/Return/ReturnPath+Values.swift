@@ -8,8 +8,8 @@ struct ReturnReading {
   var keysMax = 64
   /// Requests without an answer.
   var open = 0
-  /// The keys of the present round.
-  var keys: [MirrorKey] = []
+  /// The keys of the requests without an answer.
+  var keys: Set<MirrorKey> = []
   var bytes = 0
   var hasFailed = false
   /// Some keys differ, or their slot is moving. That takes a moment to pass.
@@ -65,7 +65,7 @@ extension ReturnPath {
     guard count > 0 else { return }
     reading.open = groups.count
     reading.bytes = 0
-    reading.keys = groups.flatMap(\.keys)
+    reading.keys = Set(groups.flatMap(\.keys))
     reading.hasFailed = false
     reading.differs = false
     reading.began = now
@@ -104,6 +104,7 @@ extension ReturnPath {
     let isAudited: Bool = audit != nil
     let completion: @Sendable (Result<[RESPValue], ServerFailure>) -> Void = { [self] in
       guard !isOver else { return }
+      reading.keys.subtract(keys)
       switch $0 {
       case .success(let replies) where isAudited == (audit != nil): take(replies, to: questions, from: destination, watch)
       case .success:
@@ -197,7 +198,6 @@ extension ReturnPath {
   private func endRequest() {
     reading.open -= 1
     guard reading.open == 0 else { return }
-    reading.keys = []
     reading.keysMax = reading.bytes > Self.roundBytesMax ? max(1, reading.keysMax / 4) : min(Self.roundKeysMax, reading.keysMax * 2)
     let now = context.now
     let isHurried = attempt != nil || audit != nil || changed.count > Self.roundKeysMax || watches.values.contains { $0.search != nil }
