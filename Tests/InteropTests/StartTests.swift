@@ -101,7 +101,11 @@ import Testing
     let options = ["--port", "\(port)", "--bind", "127.0.0.1", "--dir", directory.path, "--io-threads", "2"]
     let child = try ChildProcess(
       executable: "/bin/sh", arguments: ["-c", "ulimit -n 80; exec \"$0\" \"$@\"", try ServerProgram.tern.path()] + options, log: log)
-    let connection = try await connectWhenUp(port) { if let status = child.exitStatus { throw TestFailure("\(status)") } }
+    let connection = try await connectWhenUp(port) {
+      if let status = child.exitStatus { throw TestFailure("\(status)") }
+    } isReady: {
+      try await $0.command("DBSIZE").integerValue == 0
+    }
     // They all wait in the backlog.
     kill(child.pid, SIGSTOP)
     let burst = try? (0..<120).map { _ in try TestClient(port: port) }
