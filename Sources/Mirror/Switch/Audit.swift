@@ -179,7 +179,7 @@ final class Audit: @unchecked Sendable {
     return fields
   }
 
-  /// nil if there is no value, or it cannot be read.
+  /// Returns nil for a missing or unreadable value.
   private func reading<Result>(_ value: TargetValue, _ body: (Entry) -> Result) -> Result? {
     let now: Int64 = context.wallMilliseconds
     guard value.payload != nil, (try? scratch.restore(value.key.name, value.payload, expiry: value.expiry, now: now)) != nil else {

@@ -149,7 +149,7 @@ package enum StreamCommands {
     "XREAD", arity: -4, flags: [.readonly, .blocking, .movableKeys],
     keys: [KeySpec([.readOnly, .access], begin: .keyword("STREAMS", startFrom: 1), find: .range(last: -1, step: 1, limit: 2))],
     categories: [.stream], group: .stream, since: "5.0.0",
-    summary: "Returns the entries behind given ids of streams, and may wait for some.", complexity: "O(N) in the entries returned",
+    summary: "Returns stream entries after the given ids, optionally waiting for them.", complexity: "O(N) in the entries returned",
     arguments: [
       CommandArgument("count", .integer, token: "COUNT", optional: true),
       CommandArgument("milliseconds", .integer, token: "BLOCK", optional: true),

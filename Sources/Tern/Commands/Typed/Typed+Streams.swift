@@ -208,7 +208,7 @@ extension KeyspaceReading where Self: ~Copyable {
     -> [KeyspaceContent.Entry]
   { try run(.xrange(key, start: start, end: end, count: count)) }
 
-  /// Returns the entries behind given ids of streams, and may wait for some.
+  /// Returns stream entries after the given ids, optionally waiting for them.
   ///
   /// `XREAD`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; see <doc:TypedCommands#Errors>.
@@ -276,7 +276,7 @@ extension KeyspaceWriting where Self: ~Copyable {
 }
 
 extension Node {
-  /// Returns the entries behind given ids of streams, and may wait for some.
+  /// Returns stream entries after the given ids, optionally waiting for them.
   ///
   /// `XREAD`, since Redis 5.0.0. Complexity: O(N) in the entries returned.
   /// - Throws: ``TernError/Code/wrongType`` if a key holds another kind of value; `CancellationError`; see <doc:TypedCommands#Errors>.
@@ -313,7 +313,7 @@ extension Leader {
   public func xrange(_ key: some KeyspaceBytes, start: some KeyspaceBytes, end: some KeyspaceBytes, count: Int? = nil) async throws
     -> [KeyspaceContent.Entry]
   { try await run(.xrange(key, start: start, end: end, count: count)) }
-  /// Returns the entries behind given ids of streams, and may wait for some. `XREAD`.
+  /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`.
   @_disfavoredOverload public func xread(count: Int? = nil, streams: XREAD.Streams) async throws -> [StreamEntries] {
     try await run(.xread(count: count, streams: streams))
   }
@@ -332,7 +332,7 @@ extension Leader {
 }
 
 extension KeyspaceLeading {
-  /// Returns the entries behind given ids of streams, and may wait for some. `XREAD`; see <doc:Messages#Wait-for-elements>.
+  /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`; see <doc:Messages#Wait-for-elements>.
   @_disfavoredOverload public func xread(count: Int? = nil, milliseconds: Int, streams: XREAD.Streams) async throws -> [StreamEntries] {
     try await executeWaiting(.init("XREAD").part(count, after: "COUNT").value(milliseconds, after: "BLOCK").part(streams, after: "STREAMS"))
       .asStreams()
@@ -374,7 +374,7 @@ extension KeyspaceCommand {
   ) -> Self where Value == [KeyspaceContent.Entry] {
     Self(.init("XRANGE").value(key).value(start).value(end).part(count, after: "COUNT")) { try $0.asStreamEntryArray() }
   }
-  /// Returns the entries behind given ids of streams, and may wait for some. `XREAD`.
+  /// Returns stream entries after the given ids, optionally waiting for them. `XREAD`.
   @_disfavoredOverload public static func xread(count: Int? = nil, streams: XREAD.Streams) -> Self where Value == [StreamEntries] {
     Self(.init("XREAD").part(count, after: "COUNT").part(streams, after: "STREAMS")) { try $0.asStreams() }
   }
