@@ -102,26 +102,26 @@ part() { # heading charts command…
 
 [ -n "$again" ] && [ -e "$out/report.md" ] || printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" \
   "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" >"$out/report.md"
-[ ! -x "$programs/tern-service" ] || part "A service" "" python3 Benchmarks/service.py --service "$programs/tern-service" --valkey "$first" "${service[@]}"
-part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
+[ ! -x "$programs/tern-service" ] || part "A service" "" python3 Benchmarks/Scripts/service.py --service "$programs/tern-service" --valkey "$first" "${service[@]}"
+part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Throughput with a client that costs little" compare-light.svg \
-  python3 Benchmarks/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"
-part "Large values" "" python3 Benchmarks/compare.py --a "$a" --b "$b" "${large[@]}"
-part "Several event loops" "" python3 Benchmarks/loops.py --a "$a" --b "$first" "${loops[@]}"
-part "Every command" "" python3 Benchmarks/commands.py --a "$a" --b "$first" --out "$out" "${commands[@]}"
-part "Memory" memory.svg python3 Benchmarks/memory.py --a "$a" --b "$b" --out "$out" "${memory[@]}"
-part "Memory of collections" "" python3 Benchmarks/sweep.py --a "$a" --b "$b" --out "$out" "${sweep[@]}"
-part "Saving and loading (redis stands for $(basename "$first"))" "" python3 Benchmarks/persistence.py --tern "$a" --redis "$first" "${persistence[@]}"
-part "Full sync (redis stands for $(basename "$first"))" "" python3 Benchmarks/replication.py --tern "$a" --redis "$first" "${replication[@]}"
-part "Durable writes" "" python3 Benchmarks/durable.py --a "$a" --b "$b" "${durable[@]}"
-part "Scripts" "" python3 Benchmarks/scripts.py --calls --a "$a" --b "$first" "${scripts[@]}"
+  python3 Benchmarks/Scripts/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"
+part "Large values" "" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" "${large[@]}"
+part "Several event loops" "" python3 Benchmarks/Scripts/loops.py --a "$a" --b "$first" "${loops[@]}"
+part "Every command" "" python3 Benchmarks/Scripts/commands.py --a "$a" --b "$first" --out "$out" "${commands[@]}"
+part "Memory" memory.svg python3 Benchmarks/Scripts/memory.py --a "$a" --b "$b" --out "$out" "${memory[@]}"
+part "Memory of collections" "" python3 Benchmarks/Scripts/sweep.py --a "$a" --b "$b" --out "$out" "${sweep[@]}"
+part "Saving and loading (redis stands for $(basename "$first"))" "" python3 Benchmarks/Scripts/persistence.py --tern "$a" --redis "$first" "${persistence[@]}"
+part "Full sync (redis stands for $(basename "$first"))" "" python3 Benchmarks/Scripts/replication.py --tern "$a" --redis "$first" "${replication[@]}"
+part "Durable writes" "" python3 Benchmarks/Scripts/durable.py --a "$a" --b "$b" "${durable[@]}"
+part "Scripts" "" python3 Benchmarks/Scripts/scripts.py --calls --a "$a" --b "$first" "${scripts[@]}"
 [ ! -x "$programs/tern-budget" ] || part "Threads" "" "$programs/tern-budget" --threads
-part "Failover" "" python3 Benchmarks/failover.py --tern "$a" --peers "$b" "${failover[@]}"
-part "What other clients wait" stress.svg python3 Benchmarks/stress.py --a "$a" --b "$b" --out "$out" "${stress[@]}"
+part "Failover" "" python3 Benchmarks/Scripts/failover.py --tern "$a" --peers "$b" "${failover[@]}"
+part "What other clients wait" stress.svg python3 Benchmarks/Scripts/stress.py --a "$a" --b "$b" --out "$out" "${stress[@]}"
 # This script adds its charts itself.
-part "Scale" "" python3 Benchmarks/scale.py --a "$a" --b "$first" --out "$out" "${scale[@]}"
+part "Scale" "" python3 Benchmarks/Scripts/scale.py --a "$a" --b "$first" --out "$out" "${scale[@]}"
 if [ "$documentation" = yes ]; then
-  python3 Benchmarks/summary.py "$out"
+  python3 Benchmarks/Scripts/summary.py "$out"
 fi
 note "the report is $out/report.md"
 exit "$status"

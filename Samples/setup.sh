@@ -185,7 +185,7 @@ show_progress() {
       "Building for"*) stage="2 of 7: the script interpreter" ;;
       *"] Compiling TernLua "*) stage="3 of 7: the engine, which takes half of the time" ;;
       *"] Compiling TernEngine "*) stage="4 of 7: file formats" ;;
-      *"] Compiling TernPersistence "*) stage="5 of 7: the node" ;;
+      *"] Compiling TernFormats "*) stage="5 of 7: the node" ;;
       *"] Compiling TernNode "*) stage="6 of 7: sockets and threads" ;;
       *"] Compiling TernDrivers "*) stage="7 of 7: the programs" ;;
       # A long stage is repeated, as a sign of life.

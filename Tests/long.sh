@@ -9,11 +9,11 @@
 #
 # A check that has failed runs with the same seeds until it passes. The checks are in long-checks.sh.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/Scripts/phases.sh"
 cd "$tern_root"
 
 now() { echo "$SECONDS"; }
-. Tests/long-checks.sh
+. Tests/Scripts/long-checks.sh
 
 record=Tests/LongChecks.md
 # The seconds that each check's slice takes on this machine.

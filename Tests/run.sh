@@ -5,7 +5,7 @@
 # TERN_TEST_TARGETS="A B" builds only those test targets and what they need.
 # The tests compare Tern with the installed redis-server. TERN_REDIS_SERVER=/absolute/path selects another Redis or Valkey; see Tests/README.md.
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/phases.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/Scripts/phases.sh"
 cd "$tern_root"
 
 # macOS begins with 256 open files.
@@ -46,7 +46,7 @@ fi
 no_warnings() {
   local warnings
   warnings=$(sed $'s/\x1b\\[[0-9;]*m//g' "$scratch/build" | grep -F "$(pwd -P)/" | grep -E '^/.*:[0-9]+:[0-9]+: warning: ' |
-    grep -v -e '/\.build/' -e '/Tests/APITests/.*deprecated' | sort -u || true)
+    grep -v -e '/\.build/' -e '/Tests/Compatibility/APITests/.*deprecated' | sort -u || true)
   [ -n "$warnings" ] || return 0
   sed 's/: warning: /: error: /' <<<"$warnings"
   # So that the next build reports them again.
@@ -90,12 +90,12 @@ beside "modules, part 1" tests --no-parallel --filter "^($first)\\."
 beside "modules, part 2" tests --no-parallel --filter "^($second)\\."
 phase "modules, part 3" tests --no-parallel --skip "^($first|$second|InteropTests)\\."
 phase "generated files" "$products/tern-generate" --check
-phase "documentation and public API" bash Tests/documentation.sh "$products"
+phase "documentation and public API" bash Tests/Scripts/documentation.sh "$products"
 join
 
 # Whole processes mostly wait, so several run at a time. Nothing compiles meanwhile.
-beside "container image and Debian package" bash Tests/install.sh "$products"
-beside "rolling restart of CounterService" env PROGRAM="$products/CounterService" bash Tests/counter-service.sh
+beside "container image and Debian package" bash Tests/Scripts/install.sh "$products"
+beside "rolling restart of CounterService" env PROGRAM="$products/CounterService" bash Tests/Scripts/counter-service.sh
 if is_at_least "$swift_version" 6.3; then
   phase "whole processes" tests --experimental-maximum-parallelization-width 7 --filter '^InteropTests\.'
 else

@@ -18,7 +18,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - name: The tag is the version of the source
-        run: grep -qF "\"$VERSION\"" Sources/Node/TernVersion.swift
+        run: grep -qF "\"$VERSION\"" Sources/Runtime/Node/TernVersion.swift
       - name: Build
         run: |
           docker build -t server -f "$DOCKERFILE" .

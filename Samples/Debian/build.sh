@@ -20,7 +20,7 @@ if [ -z "$program" ]; then
   program=$binaries/tern-server
 fi
 program=$(realpath "$program")
-version=$(sed -n 's/.*static let current = "\(.*\)"/\1/p' "$root/Sources/Node/TernVersion.swift")
+version=$(sed -n 's/.*static let current = "\(.*\)"/\1/p' "$root/Sources/Runtime/Node/TernVersion.swift")
 architecture=$(dpkg --print-architecture)
 
 work=$(mktemp -d)

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Assembles the root file system of a container image: programs, the libraries that they need, a shell, and what they expect in /etc.
-# The Dockerfile calls this in its build stage, and Tests/install.sh without a container engine.
+# The Dockerfile calls this in its build stage, and Tests/Scripts/install.sh without a container engine.
 #
 #   Samples/Docker/image-root.sh DIRECTORY PROGRAM…
 #

@@ -1,5 +1,5 @@
 internal import TernEngine
-internal import TernPersistence
+internal import TernFormats
 
 #if canImport(FoundationEssentials)
   public import FoundationEssentials

@@ -1,8 +1,8 @@
 import TernBackup
 import TernDrivers
 import TernEngine
+import TernFormats
 import TernNode
-import TernPersistence
 
 /// `--restore-list` and `--restore-check`. Neither changes the backup. Both return the exit status.
 enum BackupChecks {

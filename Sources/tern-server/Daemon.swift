@@ -1,6 +1,6 @@
 import TernDrivers
+import TernFormats
 import TernNode
-import TernPersistence
 
 /// `daemonize yes`: the program starts itself again in a new session without a terminal, and this process ends. A fork without exec would
 /// leave the child with locks that other threads held.

@@ -1,7 +1,7 @@
 import TernDrivers
 import TernEngine
+import TernFormats
 import TernNode
-import TernPersistence
 
 /// redis-check-rdb and redis-check-aof: check whether a file can be loaded. Both return the exit status.
 enum FileChecks {

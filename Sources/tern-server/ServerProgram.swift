@@ -1,8 +1,8 @@
 import TernDocuments
 import TernDrivers
 import TernEngine
+import TernFormats
 import TernNode
-import TernPersistence
 import TernQueryEngine
 
 /// `tern-server`: a replacement for redis-server and redis-sentinel, with their arguments, output and exit codes.

@@ -1,7 +1,7 @@
 import TernDrivers
 import TernEngine
+import TernFormats
 import TernNode
-import TernPersistence
 import TernSentinel
 import TernTLS
 import TernWeb

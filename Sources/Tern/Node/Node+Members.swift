@@ -1,7 +1,7 @@
 internal import TernDrivers
 internal import TernEngine
-internal import TernMembership
 internal import TernNode
+internal import TernQuorum
 
 extension Node {
   /// An instance of the cluster.

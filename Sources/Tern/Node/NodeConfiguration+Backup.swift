@@ -1,7 +1,7 @@
 internal import TernBackup
 internal import TernDrivers
 internal import TernEngine
-internal import TernPersistence
+internal import TernFormats
 
 #if canImport(FoundationEssentials)
   public import FoundationEssentials

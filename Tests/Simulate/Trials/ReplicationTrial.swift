@@ -3,7 +3,7 @@ import TernNode
 import TernReplication
 import TernSimulation
 
-/// One seed of replication under faults, without a quorum: `Tests/simulate-replication.sh` runs thousands, the tests a few.
+/// One seed of replication under faults, without a quorum: `Tests/Scripts/simulate-replication.sh` runs thousands, the tests a few.
 package enum ReplicationTrial {
   /// Tests only the machines of the primary and the replica: cuts, stalls, refusals, one-way silence, rewritten files, role changes. Nodes
   /// that share an id must always have the same bytes, all must converge, and every full sync must have its true reason. Returns a

@@ -1,0 +1,194 @@
+internal import TernEngine
+internal import TernFormats
+internal import TernIndex
+internal import TernNode
+internal import TernSharding
+
+/// Proves before a switch that the target has the node's data, so that the switch does not depend on how they got there.
+///
+/// It is the way back, opened early: a `ReturnPath` reads all keys of the target, and each one again when either side changes it. The
+/// audit compares these values instead of storing them, and has the ones that differ copied again. Writes go on meanwhile. When they are
+/// paused, only the latest changes are left.
+final class Audit: @unchecked Sendable {
+  /// Changes whenever keys are searched for or copied again.
+  struct Work: Equatable {
+    let searches: Int
+    let repairs: Int
+  }
+
+  /// A target whose clock is further ahead removes keys too early, so they count as missing.
+  private static let skewMillisecondsMax: Int64 = 1000
+
+  let path: ReturnPath
+  private let context: MirrorContext
+  private let ledger: MirrorLedger
+  private let onProgress: () -> Void
+  /// Reads the target's values.
+  private let scratch: NodeCore
+  private var writer: RDBWriter = RDBWriter(options: .init(checksum: false, compression: false))
+  /// Keys that have differed, and have not changed since. The first time, a write may just have been on its way.
+  private var suspects: Set<MirrorKey> = []
+  /// Records that were found outside of their home, by the hash of the node's key. Their removal here does not tell the bucket.
+  private var buckets: [UInt64: UInt8] = [:]
+  /// How far each index was searched for entries without a record.
+  private var cursors: [MirrorKey: [UInt8]] = [:]
+  private(set) var comparedCount: Int = 0
+  /// How far the target's clocks are ahead. A key that expires within this time may be gone there.
+  private var leadMilliseconds: Int64 = 0
+  /// The last key that had to be copied again.
+  private(set) var repaired: MirrorKey?
+  private var repairCount: Int = 0
+  /// The keys that a switch still waits for.
+  var awaited: Set<MirrorKey> = []
+  /// A switch that has run out of time can continue with this audit until then.
+  var keptUntil: Int64 = 0
+
+  /// - Parameter onProgress: called when there may be keys to copy, or none left to compare
+  init(_ context: MirrorContext, _ ledger: MirrorLedger, onProgress: @escaping () -> Void) {
+    self.onProgress = onProgress
+    self.context = context
+    self.ledger = ledger
+    var configuration: Configuration = Configuration()
+    configuration.savePoints = SavePoints([])
+    configuration.databases = 1
+    scratch = NodeCore(
+      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)),
+      commands: context.withCore { $0.modules }.scratchCommands, random: SplitMix64(seed: 0), now: context.wallMilliseconds,
+      monotonicNanoseconds: { 0 })
+    // A key whose time runs out meanwhile is compared, too.
+    scratch.engine.expiresKeys = false
+    path = ReturnPath(context)
+    path.audit = self
+    let slots: [Int] = context.isRedisCluster ? context.limits.witnessedSlots ?? Array(0..<HashSlot.count) : [0]
+    for key in slots.map(Witness.key) + context.targetKeys.placements.map({ MirrorKey($0.layoutKey) }) {
+      ledger.doubt(key)
+      path.changed.insert(key)
+    }
+  }
+
+  var work: Work { Work(searches: path.searches, repairs: repairCount) }
+
+  /// Takes the time from a server's INFO. One that does not tell it may be ahead by the most that is tolerated.
+  func noteClock(_ facts: InfoText) {
+    let lead: Int64? = facts.integer("server_time_usec").map { $0 / 1000 - context.wallMilliseconds }
+    leadMilliseconds = min(max(leadMilliseconds, lead ?? .max), Self.skewMillisecondsMax)
+  }
+
+  /// The node or the target has changed the key.
+  func noteChange(of key: MirrorKey) {
+    suspects.remove(key)
+    path.changed.insert(key)
+  }
+
+  /// A script whose reply `compare` needs beside the value. An index is only read by that.
+  func question(about key: MirrorKey, _ role: TargetKeys.Role) -> ServerScript.Call? {
+    switch role {
+    case .record(let record): record.placement.inspect(record)
+    case .index(let placement, let bucket): placement.orphans(in: bucket, after: cursors[key] ?? [])
+    default: nil
+    }
+  }
+
+  /// Returns whether all were equal. The others are read again.
+  func compare(_ values: [TargetValue]) -> Bool {
+    var areEqual: Bool = true
+    let isCompared: Bool = context.withWanted(values.map(\.key)) { i, role, entry, wanted in
+      let key: MirrorKey = values[i].key
+      if case .index(let placement, let bucket) = role { return takeOrphans(values[i], placement, bucket) }
+      if case .source(let placement) = role { expand(key, entry, placement) }
+      guard let wanted, !isEqual(values[i], wanted, role) else { return settle(key) }
+      areEqual = false
+      path.changed.insert(key)
+      guard !suspects.insert(key).inserted else { return }
+      suspects.remove(key)
+      repaired = key
+      repairCount += 1
+      ledger.doubt(key)
+    }
+    if !isCompared { for value in values { path.changed.insert(value.key) } }
+    onProgress()
+    return isCompared && areEqual
+  }
+
+  private func settle(_ key: MirrorKey) {
+    comparedCount += 1
+    suspects.remove(key)
+    if !path.changed.contains(key) { awaited.remove(key) }
+  }
+
+  /// Compares `others` as a part of `key`.
+  private func add(_ others: [MirrorKey], for key: MirrorKey) {
+    for other in others { noteChange(of: other) }
+    if awaited.contains(key) { awaited.formUnion(others) }
+  }
+
+  private func expand(_ key: MirrorKey, _ entry: Entry?, _ placement: RecordPlacement) {
+    add(TargetKeys.derived(from: key, entry, placement), for: key)
+    guard let bucket: UInt8 = buckets.removeValue(forKey: key.name.withUnsafeBytes { XXH3.hash($0) }) else { return }
+    add([MirrorKey(placement.tag(Int(bucket)) + key.name)], for: key)
+  }
+
+  private func takeOrphans(_ value: TargetValue, _ placement: RecordPlacement, _ bucket: Int) {
+    let names: [[UInt8]] = value.answer.first?.elements?.compactMap(\.bytes) ?? []
+    add(names.map { MirrorKey(placement.tag(bucket) + placement.layout.prefix + $0) }, for: value.key)
+    cursors[value.key] = value.answer.last?.bytes.flatMap { $0.isEmpty ? nil : $0 }
+    if cursors[value.key] == nil { settle(value.key) } else { path.changed.insert(value.key) }
+  }
+
+  private func isEqual(_ value: TargetValue, _ wanted: TargetKeys.Wanted, _ role: TargetKeys.Role) -> Bool {
+    switch wanted {
+    case .value(let entry): return isEqual(value, entry)
+    case .record(let record, let entry):
+      if entry != nil, record.bucket != record.placement.home(of: record.key) {
+        buckets[record.key.withUnsafeBytes { XXH3.hash($0) }] = UInt8(record.bucket)
+      }
+      // The entries of a record that has just expired there may stay.
+      let hasExpired: Bool = entry != nil && value.payload == nil
+      return isEqual(value, entry) && (hasExpired || record.matches(heads: value.answer.first?.elements?.compactMap(\.bytes) ?? []))
+    case .text(let text):
+      // A claim without a record does no harm, and a client's token is as good as the mirror's.
+      guard let text else { return true }
+      let theirs: [UInt8]? = reading(value) { $0.type == .string ? $0.withStringBytes { Array($0) } : [] }
+      guard case .claim = role else { return theirs == text }
+      return theirs.flatMap { ClaimToken($0).bucket } == ClaimToken(text).bucket
+    }
+  }
+
+  private func isEqual(_ value: TargetValue, _ entry: Entry?) -> Bool {
+    guard let entry else { return value.payload == nil }
+    let soon: Int64 = context.wallMilliseconds + Self.skewMillisecondsMax
+    guard let payload: [UInt8] = value.payload else {
+      let theirTime: Int64 = context.wallMilliseconds + leadMilliseconds
+      return entry.isExpired(at: theirTime) || entry.nextFieldExpiry != nil && Self.fields(of: entry, after: theirTime).isEmpty
+    }
+    guard abs(value.expiry - (entry.expiry ?? 0)) <= (path.reading.usesRemainingTime ? Self.skewMillisecondsMax : 0) else { return false }
+    // Most values are there as they were sent, but for the version and the checksum.
+    if ValuePayload.encode(entry, with: &writer).dropLast(10) == payload.dropLast(10) { return true }
+    return reading(value) { theirs in
+      guard entry.type == .hash, theirs.type == .hash else { return theirs.valueDigest == entry.valueDigest }
+      return Self.fields(of: theirs, after: soon) == Self.fields(of: entry, after: soon)
+    } ?? (entry.nextFieldExpiry != nil && Self.fields(of: entry, after: soon).isEmpty)
+  }
+
+  /// A hash of each field that lives longer than `time`. Either side removes the others when it finds them.
+  private static func fields(of entry: Entry, after time: Int64) -> Set<[UInt64]> {
+    var fields: Set<[UInt64]> = []
+    entry.forEachField { field, value, expiry in
+      if expiry ?? .max > time { fields.insert([XXH3.hash(field), XXH3.hash(value), UInt64(bitPattern: expiry ?? 0)]) }
+    }
+    return fields
+  }
+
+  /// Returns nil for a missing or unreadable value.
+  private func reading<Result>(_ value: TargetValue, _ body: (Entry) -> Result) -> Result? {
+    let now: Int64 = context.wallMilliseconds
+    guard value.payload != nil, (try? scratch.restore(value.key.name, value.payload, expiry: value.expiry, now: now)) != nil else {
+      return nil
+    }
+    defer {
+      try? scratch.restore(value.key.name, nil, expiry: 0, now: now)
+      while scratch.engine.reclaim(steps: 10_000) {}
+    }
+    return MirrorKey(value.key.name).entry(in: scratch).map(body)
+  }
+}

@@ -1,0 +1,123 @@
+import TernWire
+
+/// An instance's view of its leader's health.
+struct LeaderWatch: Sendable {
+  /// The latest leader, which may be this instance.
+  var leader: MemberName?
+  /// When the leader was last known to commit.
+  var contactAt: Int64 = 0
+  /// The same without its signs of life.
+  var committedAt: Int64 = 0
+  /// The leaders in a row, including the present one, that have not been seen to commit.
+  var unproven: Int = 0
+  var relinkedAt: Int64 = .min / 2
+  /// The leader has not answered for a while since the last contact, so a full sync from it may hang.
+  var wasUnreachable: Bool = false
+  /// A sentinel or an operator holds an election until then.
+  var quietUntil: Int64 = 0
+  /// The highest epoch that this coordinator has asked its node to promise.
+  var orderedEpoch: UInt64 = 0
+  /// It has voted or followed since its start.
+  var hasTakenPart: Bool = false
+  var hasHadLeader: Bool = false
+
+  /// - Parameter name: nil for this instance
+  mutating func begin(with name: MemberName?, now: Int64) {
+    leader = name
+    (contactAt, committedAt) = (now, now)
+    (relinkedAt, wasUnreachable) = (now, false)
+    unproven += 1
+  }
+}
+
+/// Failure detection by the quorum's own signals: a leader works while its commit offset advances, or while a quorum answers it.
+///
+/// A leader whose lock is held for long commits nothing, but says that it is busy. That counts for up to `busyMax`.
+extension Coordinator {
+  /// The leader that this instance could follow.
+  var leader: Peer? {
+    let leaders: [Peer] = present.filter { $0.status.state.role == .leader && $0.status.state.epoch >= state.promise }
+    return leaders.max { $0.status.state.epoch < $1.status.state.epoch }
+  }
+
+  /// Gives the author of a promise that this coordinator has not asked for time to finish.
+  mutating func notePromise(_ new: MemberState) {
+    if new.promise > max(state.promise, watch.orderedEpoch) { watch.quietUntil = now + timeout }
+  }
+
+  mutating func watchLeader() {
+    let leader: Peer? = leader
+    if state.role == .leader {
+      watch.contactAt = watch.leader != state.name || own.campaign != nil ? now : max(watch.contactAt, now - state.silence)
+      watch.leader = state.name
+      if state.isWorking { watch.unproven = 0 }
+    } else if local.hasHeardLeader {
+      (watch.contactAt, watch.committedAt) = (now, now)
+      (watch.wasUnreachable, watch.unproven) = (false, 0)
+    } else if leader == nil {
+      watch.wasUnreachable = true
+    } else if local.stream == .syncing, !watch.wasUnreachable {
+      watch.contactAt = now
+    } else if local.hasStreamMoved, let leader {
+      // The commits may be waiting for disks, which another leader would not speed up.
+      watch.contactAt = max(watch.contactAt, leader.repliedAt - leader.status.state.silence)
+    }
+    if let leader, leader.busyAt - watch.committedAt < settings.busyMax { watch.contactAt = max(watch.contactAt, leader.busyAt) }
+    if state.role == .follower, let leader, leader.status.state.epoch == state.epoch { watch.leader = leader.name }
+    if state.role != .leader, let leader { own.barred = leader.status.barred }
+    if state.isWorking { (watch.hasHadLeader, watch.quietUntil) = (true, 0) }
+    let isVacant: Bool = state.role != .leader && local.stream != .up && leader == nil && isLeaderGone
+    own.isOrphaned = now >= watch.quietUntil && (isVacant || isLeaderOverdue && !settings.plants.has(.keepsSilentLeader))
+  }
+
+  /// The time for a new link to a leader, up to the first commit: the handshakes of TCP, TLS and replication take a round trip for each
+  /// step. It doubles with each leader that has not got that far.
+  private var linkingTimeout: Int64 {
+    settings.plants.has(.ignoresDelays) ? timeout : (timeout + 8 * roundTrip) << min(max(watch.unproven - 1, 0), 4)
+  }
+
+  private var isLeaderOverdue: Bool {
+    now - watch.contactAt > (watch.unproven > 0 && (state.role == .leader || leader != nil) ? linkingTimeout : timeout)
+  }
+
+  /// The latest leader has ended or stood down. That is certain, and needs no timeout.
+  private var isLeaderGone: Bool {
+    guard let name = watch.leader else { return table.isSettled && table.links.allSatisfy { $0.trouble != .silent && $0.trouble != .busy } }
+    if status(of: name) != nil { return true }
+    return table.links.allSatisfy { $0.status?.state.name != name || $0.trouble == .gone }
+  }
+
+  /// Points the node to the newest leader, and replaces a link that has gone silent.
+  mutating func followLeader() -> Bool {
+    guard let leader, state.role != .leader || leader.status.state.epoch > state.epoch else { return relinkIfSilent() }
+    let epoch: UInt64 = leader.status.state.epoch
+    if state.promise == 0 {
+      // A voter without a promise may have forgotten one, and needs a new epoch. A newcomer has never promised anything.
+      guard !leader.status.state.voters.contains(state.name) else { return false }
+      order(.fence(epoch: epoch, released: nil), epoch)
+      return true
+    }
+    let follows: Bool = state.role == .follower && state.epoch == epoch || state.promise == epoch && local.following == leader.address
+    guard !follows else { return relinkIfSilent() }
+    guard state.stored >= state.promise else { return false }
+    watch.begin(with: leader.name, now: clock.now)
+    own.isOrphaned = false
+    order(.follow(epoch: epoch, leader.address), epoch)
+    return true
+  }
+
+  private mutating func relinkIfSilent() -> Bool {
+    guard local.following != nil, state.role != .leader, isLeaderOverdue else { return false }
+    // Once to show that the link is down, and again when the leader answers.
+    let hasReturned: Bool = leader != nil && watch.wasUnreachable
+    guard hasReturned || now - watch.relinkedAt > linkingTimeout && (leader != nil || local.stream == .up) else { return false }
+    (watch.relinkedAt, watch.wasUnreachable) = (now, false)
+    actions.append(.relink)
+    return true
+  }
+
+  mutating func order(_ action: CoordinatorAction, _ epoch: UInt64) {
+    (watch.orderedEpoch, watch.hasTakenPart) = (max(watch.orderedEpoch, epoch), true)
+    actions.append(action)
+  }
+}

@@ -1,0 +1,207 @@
+package import TernWire
+
+/// Keeps a connection to each known address, and exchanges statuses on it.
+extension Coordinator {
+  /// An address that nothing names any more is dropped after this time.
+  private static let memoryMilliseconds: Int64 = 10_000
+  /// Ends the status on a new connection to an address at which a member was. Whoever is there now may have nothing to do with it.
+  private static let returningWord: String = "returning=1"
+
+  // MARK: events
+
+  /// - Parameter problem: why the answer may be incomplete
+  package mutating func discovered(_ addresses: [ServerAddress], problem: String?) {
+    (table.discoveredAt, table.discoveryProblem) = (now, problem)
+    if problem == nil { table.answeredAt = now }
+    let kept: [ServerAddress] = problem == nil ? [] : table.discovered ?? []
+    table.discovered = Array(Set(addresses + kept).sorted { ($0.host, $0.port) < ($1.host, $1.port) }.prefix(PeerTable.linksMax))
+  }
+
+  package mutating func linkOpened(_ link: Int) {
+    guard let at = table.index(of: link) else { return }
+    table.links[at].connection?.isOpen = true
+    table.links[at].connection?.movedAt = clock.now
+    guard let login = settings.login else { return }
+    table.links[at].connection?.awaitsLogin = true
+    actions.append(.send(link: link, RESPCommand.encode([Array("AUTH".utf8)] + login)))
+  }
+
+  /// - Parameters:
+  ///   - isRefused: nothing listens at the address
+  ///   - rejection: why one side has not accepted the other's certificate
+  package mutating func linkEnded(_ link: Int, isRefused: Bool, rejection: String? = nil) {
+    guard let at = table.index(of: link) else { return }
+    if let rejection, discovers { return drop(at, .stranger(rejection), retryIn: 1000, closes: false) }
+    defer { table.links[at].isRefused = isRefused }
+    let failures: Int = table.links[at].failures + 1
+    // A process that is ending may still accept a connection.
+    let isGone: Bool = isRefused || failures > 2
+    drop(at, isGone ? .gone : table.links[at].trouble, retryIn: isGone ? min(timeout / 4, 250) : failures == 1 ? 0 : 10, closes: false)
+  }
+
+  package mutating func linkReceived(_ link: Int, _ bytes: UnsafeRawBufferPointer) {
+    guard let at = table.index(of: link) else { return }
+    table.links[at].connection?.parser.append(bytes)
+    do throws(RESPReplyParser.Malformed) {
+      while let reply = try table.links[at].connection?.parser.next() { take(reply, at) }
+    } catch {
+      drop(at, .stranger("it does not speak RESP"), retryIn: 1000)
+    }
+  }
+
+  /// Takes a sign of life of an instance whose lock is held for long. Returns whether that is a voter.
+  package mutating func noteBusy(run: String) -> Bool {
+    var isVoter: Bool = false
+    for at in table.links.indices where table.links[at].status?.run == run && table.links[at].trouble == nil {
+      var link: PeerLink = table.links[at]
+      let since: Int64 = link.busy?.lowerBound ?? now
+      guard now - since < settings.busyMax, !settings.plants.has(.deposesBusyLeader) else { continue }
+      link.busy = since...now
+      (link.repliedAt, link.askedAt) = (now, now)
+      link.connection?.movedAt = now
+      link.roundTrips.skip(until: now)
+      table.links[at] = link
+      isVoter = isVoter || state.voters.contains(link.status?.state.name ?? "")
+    }
+    return isVoter
+  }
+
+  /// Takes the status of an instance that has connected to this one. Returns an error if it is malformed or unwelcome.
+  ///
+  /// - Parameters:
+  ///   - host: where the connection comes from
+  ///   - ownHost: where it has arrived
+  package mutating func received(_ words: [String], from host: String, at ownHost: String) -> String? {
+    guard let status = PeerStatus(words: words) else { return "ERR this is not the status of a member" }
+    guard status.instance.group == settings.instance.group else { return nil }
+    let address: ServerAddress = ServerAddress(host: status.instance.host ?? host, port: status.instance.port)
+    if let refusal = refusal(of: status, from: address, isReturning: words.last == Self.returningWord) { return refusal }
+    if table.ownHost == nil || status.run != own.run && !ownHost.hasPrefix("127.") && ownHost != "::1" { table.ownHost = ownHost }
+    guard status.run != own.run else { return nil }
+    table.take(status)
+    let isKnown: Bool = table.links.contains { $0.status?.run == status.run && $0.trouble == nil }
+    guard !isKnown else { return nil }
+    table.name(address, now: now)
+    // It has just started, or the network has healed.
+    for at in table.links.indices where table.links[at].address == address && table.links[at].trouble?.isStranger != true {
+      table.links[at].retryAt = min(table.links[at].retryAt, now + 10)
+    }
+    return nil
+  }
+
+  /// The reply to `received`, after a `step`.
+  package mutating func reply() -> [String] {
+    own.sequence += 1
+    return own.words
+  }
+
+  private mutating func take(_ reply: RESPValue, _ at: Int) {
+    if reply.isError {
+      let text: String = printable((reply.text ?? "").utf8, count: 120)
+      let isBusy: Bool = ["LOADING", "BUSY", "ERR max number"].contains { text.hasPrefix($0) }
+      return drop(at, isBusy ? .busy : .stranger(text), retryIn: isBusy ? 50 : 1000)
+    }
+    if table.links[at].connection?.awaitsLogin == true {
+      table.links[at].connection?.awaitsLogin = false
+      return
+    }
+    guard let status = reply.elements.flatMap({ PeerStatus(words: $0.compactMap(\.text)) }) else {
+      return drop(at, .stranger("its reply is not a status"), retryIn: 1000)
+    }
+    var link: PeerLink = table.links[at]
+    if link.status?.run != status.run { link.status = status }
+    link.noteReply(now: now)
+    table.links[at] = link
+    table.take(status)
+  }
+
+  private mutating func drop(_ at: Int, _ trouble: PeerLink.Trouble?, retryIn pause: Int64, closes: Bool = true) {
+    if closes, let id = table.links[at].connection?.id { actions.append(.close(link: id)) }
+    if case .stranger(let reason)? = trouble, trouble != table.links[at].trouble {
+      log(.notice, "\(table.links[at].address) takes no part in the members' own elections: \(reason)")
+    }
+    table.links[at].failures += 1
+    table.links[at].isRefused = false
+    (table.links[at].connection, table.links[at].trouble, table.links[at].retryAt) = (nil, trouble, now + pause)
+  }
+
+  // MARK: steps
+
+  /// Collects the addresses, connects to them, and determines who is present.
+  mutating func findPeers() {
+    if !discovers { table.discovered = [] }
+    if discovers, let latest = table.discoveredAt, now - latest >= (state.isWorking ? 3000 : 300) {
+      table.discoveredAt = nil
+      actions.append(.discover)
+    }
+    // In a fixed list, the names are addresses.
+    let listed: [MemberName] = discovers ? [] : (state.report.membership.version > .configured ? [] : settings.listed) + state.voters
+    var named: [ServerAddress] = (table.discovered ?? []) + listed.filter { $0 != state.name }.compactMap { ServerAddress($0) }
+    let reached: [String] = present.map(\.status.run) + [own.run]
+    for peer in present { named += peer.status.sightings.filter { !reached.contains($0.run) }.map(\.address) }
+    for address in named { table.name(address, now: now) }
+    for at in table.links.indices.reversed() { maintain(at) }
+    sortPeers()
+    let voters: [PeerLink] = table.links.filter { isAlive($0) && state.voters.contains($0.status?.state.name ?? "") }
+    table.roundTrip = settings.plants.has(.ignoresDelays) ? 0 : voters.map(\.roundTrips.milliseconds).max() ?? 0
+  }
+
+  /// The links to the addresses that discovery or the fixed list names.
+  var namedLinks: [PeerLink] { discovers ? table.links.filter { table.discovered?.contains($0.address) == true } : table.links }
+
+  private mutating func maintain(_ at: Int) {
+    table.links[at].roundTrips.note(askedAt: table.links[at].askedAt, now: clock.now)
+    let link: PeerLink = table.links[at]
+    // The address of a voter is kept, since discovery may have failed together with it.
+    let isVoter: Bool =
+      link.status.map { status in state.voters.contains(status.state.name) && !present.contains { $0.name == status.state.name } } ?? false
+    let isUseful: Bool = isVoter || present.contains { $0.address == link.address }
+    if !isUseful, now - link.namedAt > Self.memoryMilliseconds {
+      if let id = link.connection?.id { actions.append(.close(link: id)) }
+      table.links.remove(at: at)
+    } else if let connection = link.connection {
+      // TCP doubles its pauses, so a new connection notices a healed network much sooner.
+      // A link that opens and then stays silent again may be slower than the timeout.
+      let limit: Int64 = connection.isOpen ? max(timeout, 500) * (link.trouble == .silent ? 3 : 1) : max(timeout * 3 / 4, 1100)
+      if !connection.isOpen || !connection.unanswered.isEmpty, now - connection.movedAt > limit { drop(at, .silent, retryIn: 0) }
+    } else if now >= link.retryAt {
+      table.links[at].connection = PeerLink.Connection(id: table.nextID, movedAt: now)
+      actions.append(.open(link: table.nextID, link.address))
+      table.nextID += 1
+    }
+  }
+
+  /// Sends the status where it is due, and tells the sentinel of changes.
+  mutating func publish() {
+    own.sightings = present.map { Sighting(name: $0.name, run: $0.status.run, address: $0.address) }
+    let news: PeerStatus = own.news
+    let isNews: Bool = news != published.status
+    published.status = news
+    var (words, request): ([String], [UInt8]) = ([], [])
+    for at in table.links.indices {
+      if isNews { table.links[at].isOwedNews = true }
+      guard let connection = table.links[at].connection, connection.isOpen, connection.unanswered.count < 16,
+        table.links[at].isOwedNews || connection.unanswered.isEmpty && now - connection.sentAt >= period(of: table.links[at])
+      else { continue }
+      if request.isEmpty {
+        words = ["REPLCONF", "TERN-PEER"] + reply()
+        request = RESPCommand.encode(words: words)
+      }
+      if connection.unanswered.isEmpty { table.links[at].connection?.movedAt = clock.now }
+      table.links[at].connection?.unanswered.append(clock.now)
+      table.links[at].connection?.sentAt = clock.now
+      table.links[at].isOwedNews = false
+      let isReturning: Bool = !connection.hasReplied && table.links[at].status?.state.isBlank == false
+      actions.append(.send(link: connection.id, isReturning ? RESPCommand.encode(words: words + [Self.returningWord]) : request))
+    }
+    let view: GroupView = groupView
+    if view != published.view { actions.append(.announce(view)) }
+    published.view = view
+  }
+
+  /// Stand-bys have little to tell each other.
+  private func period(of link: PeerLink) -> Int64 {
+    let isIdle: Bool = link.status.map { $0.run == own.run || $0.state.isLearner && state.isLearner } ?? false
+    return isIdle ? timeout / 2 : min(timeout / 5, 250)
+  }
+}

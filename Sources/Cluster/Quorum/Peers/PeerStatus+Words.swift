@@ -1,0 +1,118 @@
+import TernWire
+
+/// The form of a status on the wire.
+extension PeerStatus {
+  static let wordsMax: Int = 32 + PeerTable.linksMax
+
+  var words: [String] {
+    let flags: [(String, Bool)] = [
+      ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
+      ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
+      ("refusing", state.refusesWrites), ("volatile", !instance.keepsData),
+    ]
+    var words: [String] = [
+      "run=\(run)", "sequence=\(sequence)", "uptime=\(uptime)", "group=\(instance.group)", "port=\(instance.port)",
+      "sentinel=\(instance.sentinelPort)", "zone=\(instance.zone)", "size=\(instance.size)", "priority=\(instance.priority)",
+      "name=\(state.name)", "role=\(state.role.rawValue)", "epoch=\(state.epoch)", "promise=\(state.promise)", "stored=\(state.stored)",
+      "report=\(state.report.text)", "flags=" + flags.filter(\.1).map(\.0).joined(separator: ","), "view=\(view)",
+      "silence=\(state.silence)",
+    ]
+    if let host = instance.host { words.append("host=\(host)") }
+    if let defect = state.defect { words.append("defect=\(defect)") }
+    if let campaign { words += ["campaign=\(campaign.epoch)", "founders=" + campaign.founders.joined(separator: ",")] }
+    if let winner = campaign?.winner { words.append("winner=\(winner)") }
+    if let vote { words += ["vote=\(vote.epoch)", "candidate=\(vote.candidate)"] }
+    if let answer = vote?.answer { words.append("answer=\(answer.text)") }
+    if !barred.isEmpty { words.append("barred=" + barred.joined(separator: ",")) }
+    return words + sightings.map { "sees=\($0.name) \($0.run) \($0.address)" }
+  }
+
+  /// nil if a part is missing or out of range.
+  init?(words: [String]) {
+    guard words.count <= Self.wordsMax else { return nil }
+    var fields: [Substring: Substring] = [:]
+    var sightings: [Sighting] = []
+    for word in words {
+      guard let equals = word.utf8.firstIndex(of: UInt8(ascii: "=")) else { return nil }
+      let (key, value): (Substring, Substring) = (Substring(word.utf8[..<equals]), Substring(word.utf8[equals...].dropFirst()))
+      fields[key] = value
+      guard key == "sees" else { continue }
+      let parts: [String] = value.parts(" ")
+      guard parts.count == 3, Self.isName(parts[0]), let address = ServerAddress(parts[2]) else { return nil }
+      sightings.append(Sighting(name: parts[0], run: parts[1], address: address))
+    }
+    func text(_ key: Substring) -> String? { fields[key].map { String($0) } }
+    func number(_ key: Substring) -> UInt64? { fields[key].flatMap { UInt64(bounded: $0) } }
+    func integer(_ key: Substring, _ range: ClosedRange<Int>) -> Int? {
+      fields[key].flatMap { Int($0) }.flatMap { range.contains($0) ? $0 : nil }
+    }
+    guard let run = text("run"), Self.isName(run), let name = text("name"), Self.isName(name), let sequence = number("sequence"),
+      let uptime = number("uptime"), let group = text("group"), let port = integer("port", 1...65_535),
+      let sentinelPort = integer("sentinel", 0...65_535), let size = integer("size", 0...MemberNames.countMax),
+      let priority = integer("priority", 0...Int.max), let role = text("role").flatMap({ MemberState.Role(rawValue: $0) }),
+      let epoch = number("epoch"), let promise = number("promise"), let stored = number("stored"), let view = number("view"),
+      let report = fields["report"].flatMap({ FenceAnswer(text: $0) }), text("host").map(Self.isName) ?? true
+    else { return nil }
+    self.init(run: run, instance: Instance(port: port), state: MemberState(name: name, report: report))
+    (self.sequence, self.uptime, self.view, self.sightings) = (sequence, Int64(uptime), view, sightings)
+    (instance.group, instance.host, instance.zone) = (group, text("host"), printable((text("zone") ?? "").utf8))
+    (instance.sentinelPort, instance.size, instance.priority) = (sentinelPort, size, priority)
+    (state.role, state.epoch, state.promise, state.stored) = (role, epoch, promise, stored)
+    state.silence = Int64(number("silence") ?? 0)
+    let flags: [String] = fields["flags"]?.parts(",") ?? []
+    (state.isLearner, state.isWorking, state.isImpaired) = (
+      flags.contains("learner"), flags.contains("working"), flags.contains("impaired")
+    )
+    (state.isLeaving, state.isStopping, isOrphaned) = (flags.contains("leaving"), flags.contains("stopping"), flags.contains("orphaned"))
+    state.defect = text("defect").map { printable($0.utf8, count: 200) }
+    (state.refusesWrites, instance.keepsData) = (flags.contains("refusing"), !flags.contains("volatile"))
+    barred = Array((fields["barred"]?.parts(",") ?? []).prefix(PeerTable.linksMax))
+    if let epoch = number("campaign") {
+      let founders: [MemberName] = MemberNames.list(text("founders") ?? "")
+      guard Set(founders).count == founders.count else { return nil }
+      campaign = Campaign(epoch: epoch, isPreparing: flags.contains("preparing"), founders: founders, winner: text("winner"))
+    }
+    if let epoch = number("vote"), let candidate = text("candidate") {
+      vote = Vote(epoch: epoch, candidate: candidate, answer: fields["answer"].flatMap { FenceAnswer(text: $0) })
+    }
+  }
+
+  private static func isName(_ text: String) -> Bool { !text.isEmpty && MemberNames.isPlain(text) }
+}
+
+extension FenceAnswer {
+  /// Unlike `reply`, this can express a node that knows no members.
+  fileprivate var text: String {
+    "\(position.historyEpoch) \(position.offset) \(isTrusted ? 1 : 0) \(boots) \(keys) \(lastLed ?? 0) \(owed?.historyEpoch ?? 0) "
+      + "\(owed?.offset ?? 0) \(cluster ?? "-") \(membership.version) \(membership.copies) \(membership.names.joined(separator: ","))"
+  }
+
+  fileprivate init?(text: Substring) {
+    let parts: [String] = text.parts(" ")
+    let numbers: [UInt64] = parts.prefix(8).compactMap { UInt64(bounded: $0[...]) }
+    guard parts.count >= 11, numbers.count == 8, MemberNames.isPlain(parts[8]), let version = QuorumMembership.Version(parts[9]),
+      let copies = Int(parts[10]),
+      let membership = parts.count > 11
+        ? QuorumMembership(version: version, copies: copies, list: parts[11]) : QuorumMembership(names: [], copies: 0)
+    else { return nil }
+    self.init(
+      position: QuorumPosition(historyEpoch: numbers[0], offset: Int64(numbers[1])), isTrusted: numbers[2] == 1, boots: numbers[3],
+      membership: membership, keys: Int64(numbers[4]), lastLed: numbers[5] == 0 ? nil : numbers[5])
+    if numbers[6] > 0 { owed = QuorumPosition(historyEpoch: numbers[6], offset: Int64(numbers[7])) }
+    cluster = parts[8] == "-" ? nil : parts[8]
+  }
+}
+
+extension UInt64 {
+  /// Small enough to be raised, and to be stored as a signed number.
+  fileprivate init?(bounded text: Substring) {
+    guard let value = UInt64(text), value < 1 << 62 else { return nil }
+    self = value
+  }
+}
+
+extension Substring {
+  fileprivate func parts(_ separator: Unicode.Scalar) -> [String] {
+    utf8.split(separator: UInt8(ascii: separator)).map { String(Substring($0)) }
+  }
+}

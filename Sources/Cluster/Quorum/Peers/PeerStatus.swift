@@ -1,0 +1,115 @@
+import TernWire
+
+/// The settings of an instance that the others need.
+package struct Instance: Hashable, Sendable {
+  /// `tern-cluster`
+  package var group: String = ""
+  /// nil: the address that its connections come from.
+  package var host: String?
+  package var port: Int
+  /// 0 without a sentinel.
+  package var sentinelPort: Int = 0
+  package var zone: String = ""
+  /// `tern-size`; 0 with a fixed list.
+  package var size: Int = 0
+  /// `replica-priority`
+  package var priority: Int = 100
+  /// Without persistence, the cluster does not wait for instances that are gone.
+  package var keepsData: Bool = true
+
+  package init(port: Int) { self.port = port }
+}
+
+/// A node's part in the quorum.
+package struct MemberState: Hashable, Sendable {
+  package enum Role: String, Sendable { case idle, follower, leader, mixed }
+
+  package var name: MemberName
+  package var role: Role = .idle
+  /// The epoch that it leads or follows.
+  package var epoch: UInt64 = 0
+  package var promise: UInt64 = 0
+  /// The highest epoch on its disk.
+  package var stored: UInt64 = 0
+  /// Its present answer to a fence.
+  package var report: FenceAnswer
+  package var isLearner: Bool = false
+  /// A leader that its quorum answers, or a follower with a working link.
+  package var isWorking: Bool = false
+  /// Leader: for how many milliseconds it has not heard from a quorum, without the time in which it or a voter was busy.
+  package var silence: Int64 = 0
+  /// Its disk fails.
+  package var isImpaired: Bool = false
+  /// Why it could not vote or take writes, as a predicate such as "is out of memory".
+  package var defect: String?
+  /// Because of that it refuses writes now.
+  package var refusesWrites: Bool = false
+  /// It was asked to stop, and waits to be relieved.
+  package var isLeaving: Bool = false
+  /// It no longer votes.
+  package var isStopping: Bool = false
+
+  package init(name: MemberName, report: FenceAnswer) {
+    self.name = name
+    self.report = report
+  }
+
+  var voters: [MemberName] { report.membership.names }
+  /// It has never had the data of a leader.
+  var isBlank: Bool { report.position.historyEpoch == 0 }
+}
+
+/// A candidate's call for votes.
+struct Campaign: Hashable, Sendable {
+  var epoch: UInt64
+  /// The candidate still leads. Voters only store the epoch.
+  var isPreparing: Bool = false
+  /// The members of a new cluster; empty in other elections.
+  var founders: [MemberName] = []
+  /// The run that has won.
+  var winner: String?
+}
+
+/// A member's answer to the fence of an epoch. It counts for one candidate only.
+struct Vote: Hashable, Sendable {
+  var epoch: UInt64
+  /// The candidate's run.
+  var candidate: String
+  /// nil until the promise is on disk, and the granted lease is over.
+  var answer: FenceAnswer?
+}
+
+/// An instance that answers another one.
+struct Sighting: Hashable, Sendable {
+  var name: MemberName
+  var run: String
+  var address: ServerAddress
+}
+
+/// The only message between coordinators: `REPLCONF TERN-PEER key=value …`, answered with an array of the same form. Unknown keys are
+/// skipped.
+struct PeerStatus: Hashable, Sendable {
+  var run: String
+  /// Orders the statuses of one run.
+  var sequence: UInt64 = 0
+  var uptime: Int64 = 0
+  var instance: Instance
+  var state: MemberState
+  /// It has no working leader, and would welcome an election.
+  var isOrphaned: Bool = false
+  /// A digest of the instances with which it would found a cluster, or continue one without persistence; 0 if it would not.
+  var view: UInt64 = 0
+  var campaign: Campaign?
+  var vote: Vote?
+  /// Runs that an operator has removed. They do not become voters again by themselves.
+  var barred: [String] = []
+  var sightings: [Sighting] = []
+
+  /// Without the parts that change all the time. Other changes are sent at once.
+  var news: PeerStatus {
+    var news: PeerStatus = self
+    (news.sequence, news.uptime, news.state.report.keys, news.state.silence) = (0, 0, 0, 0)
+    if !isOrphaned { news.state.report.position.offset = 0 }
+    return news
+  }
+}

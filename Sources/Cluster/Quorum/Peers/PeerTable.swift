@@ -1,0 +1,124 @@
+import TernWire
+
+/// An instance that answers.
+struct Peer: Sendable {
+  var address: ServerAddress
+  var status: PeerStatus
+  var repliedAt: Int64
+  /// Its status is at least this new.
+  var askedAt: Int64
+  /// When it has last said that it is busy.
+  var busyAt: Int64
+
+  var name: MemberName { status.state.name }
+}
+
+/// An address where an instance may be, and the connection to it.
+struct PeerLink: Sendable {
+  enum Trouble: Hashable, Sendable {
+    /// Nothing listens there, or it closes each connection.
+    case gone
+    case silent
+    /// It loads its data, or runs a long script.
+    case busy
+    /// It has answered with this error.
+    case stranger(String)
+
+    var isStranger: Bool { if case .stranger = self { true } else { false } }
+  }
+
+  struct Connection: Sendable {
+    let id: Int
+    var isOpen: Bool = false
+    var awaitsLogin: Bool = false
+    var hasReplied: Bool = false
+    /// When each unanswered status was sent.
+    var unanswered: [Int64] = []
+    /// When it was begun, or has last answered, or was asked with nothing unanswered.
+    var movedAt: Int64
+    var sentAt: Int64 = .min / 2
+    var parser: RESPReplyParser = RESPReplyParser(limits: PeerLink.limits)
+  }
+
+  let address: ServerAddress
+  /// When discovery, a list or another instance has last named the address.
+  var namedAt: Int64
+  var connection: Connection?
+  var retryAt: Int64 = .min
+  /// Connections in a row that ended without an answer.
+  var failures: Int = 0
+  var trouble: Trouble?
+  /// The latest connection was refused, so its process has ended. Other failures may be those of the network.
+  var isRefused: Bool = false
+  var status: PeerStatus?
+  var repliedAt: Int64 = .min / 2
+  /// When the status that it has last answered was sent.
+  var askedAt: Int64 = .min / 2
+  /// Its first and its latest sign of life since that answer.
+  var busy: ClosedRange<Int64>?
+  var roundTrips: RoundTrips = RoundTrips()
+  /// The status has changed since it was last sent.
+  var isOwedNews: Bool = false
+
+  /// The address as an entry of `tern-members`.
+  var memberName: MemberName { address.bracketed }
+
+  mutating func noteReply(now: Int64) {
+    repliedAt = now
+    (failures, trouble) = (0, nil)
+    (isRefused, busy) = (false, nil)
+    connection?.movedAt = now
+    connection?.hasReplied = true
+    if let sentAt = connection?.unanswered.first {
+      askedAt = max(askedAt, sentAt)
+      connection?.unanswered.removeFirst()
+    }
+  }
+
+  private static var limits: RESPReplyParser.Limits {
+    var limits: RESPReplyParser.Limits = RESPReplyParser.Limits()
+    (limits.bulkBytesMax, limits.elementsMax, limits.depthMax) = (16 << 10, PeerStatus.wordsMax, 1)
+    return limits
+  }
+}
+
+/// The addresses that an instance knows.
+struct PeerTable: Sendable {
+  static let linksMax: Int = 128
+
+  var links: [PeerLink] = []
+  var nextID: Int = 1
+  /// The latest answer of discovery; nil before the first.
+  var discovered: [ServerAddress]?
+  var discoveryProblem: String?
+  /// When it has last answered without a problem.
+  var answeredAt: Int64 = .min / 2
+  /// nil while a lookup is under way.
+  var discoveredAt: Int64? = .min / 2
+  /// The address at which others have reached this instance.
+  var ownHost: String?
+  /// Instances of other clusters, for messages.
+  var foreigners: [String] = []
+  /// The round trip to the farthest voter that answers, in milliseconds.
+  var roundTrip: Int64 = 0
+
+  /// Discovery has answered, and each address has been tried.
+  var isSettled: Bool { discovered != nil && links.allSatisfy { $0.status != nil || $0.trouble != nil } }
+
+  /// A connection was just lost. The next attempts tell whether its process has ended.
+  func isRetrying(now: Int64) -> Bool { links.contains { $0.connection == nil && $0.retryAt <= now + 20 } }
+
+  mutating func name(_ address: ServerAddress, now: Int64) {
+    if let at = links.firstIndex(where: { $0.address == address }) { return links[at].namedAt = now }
+    if links.count < Self.linksMax { links.append(PeerLink(address: address, namedAt: now)) }
+  }
+
+  /// Updates each link that leads to the status's run.
+  mutating func take(_ status: PeerStatus) {
+    for at in links.indices where links[at].status.map({ $0.run == status.run && $0.sequence < status.sequence }) == true {
+      links[at].status = status
+    }
+  }
+
+  func index(of link: Int) -> Int? { links.firstIndex { $0.connection?.id == link } }
+}

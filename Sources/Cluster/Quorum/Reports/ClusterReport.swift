@@ -1,0 +1,90 @@
+package import TernWire
+
+/// A cluster as one of its instances sees it, for people.
+package struct ClusterReport: Hashable, Sendable {
+  package struct Member: Hashable, Sendable {
+    package enum Role: String, Sendable { case leader, voter, standby = "stand-by", learner }
+
+    package var name: MemberName
+    package var address: ServerAddress?
+    package var zone: String
+    package var role: Role
+    /// It answers, and leads or follows.
+    package var isUp: Bool
+    /// Why the cluster cannot count on it, as a predicate such as "is stopping".
+    var problem: String?
+
+    var votes: Bool { role == .leader || role == .voter }
+    var title: String { address.map { "\($0)" == name ? name : "\(name) (\($0))" } ?? name }
+  }
+
+  enum Verdict: Hashable, Sendable {
+    /// It takes writes, and would without any `tolerance` of its voters.
+    case up(tolerance: Int)
+    /// Its leader refuses writes.
+    case down(String)
+    case leaderless(String)
+    /// This instance reaches no leader, but others may.
+    case unknown(String)
+  }
+
+  package var members: [Member] = []
+  /// `tern-size`; 0 with a fixed list.
+  var size: Int = 0
+  var verdict: Verdict = .up(tolerance: 0)
+  /// Discovery also leads to instances that are not part of the cluster.
+  var hasRivals: Bool = false
+  /// Other findings.
+  var notes: [String] = []
+
+  /// How many more voters may fail before writes stop; nil if they have, or if this instance cannot know.
+  package var tolerance: Int? { if case .up(let tolerance) = verdict { tolerance } else { nil } }
+  /// The other instances may be working without this one.
+  package var isUnknown: Bool { if case .unknown = verdict { true } else { false } }
+
+  /// The verdict, and then one line for each finding. The first word is SAFE, AT RISK, DOWN or UNKNOWN.
+  package var diagnosis: [String] {
+    let voters: [Member] = members.filter(\.votes)
+    let standbys: Int = members.count { $0.role == .standby }
+    var lines: [String] = []
+    switch verdict {
+    case .unknown(let reason):
+      lines = [
+        "UNKNOWN: this instance cannot tell whether the cluster takes writes: \(reason).",
+        "The others may be working without it. Ask another instance, and check the network and the passwords.",
+      ]
+    case .down(let reason): lines = ["DOWN: the cluster takes no writes: \(reason)."]
+    case .leaderless(let reason):
+      lines = ["DOWN: the cluster takes no writes: \(reason)."]
+      if !voters.isEmpty {
+        lines.append("Start the missing instances with their directories. If most are lost for good, see TERN RECOVER.")
+      }
+    case .up(let tolerance):
+      let margin: String =
+        tolerance == 0 ? "the next failure of a voter can stop them" : "it can lose \(tolerance) of \(voters.count) voters now"
+      let finding: String = hasRivals ? "there are instances under its name that are not part of it" : margin
+      lines = ["\(tolerance == 0 ? "AT RISK" : "SAFE"): the cluster takes writes, and \(finding)."]
+      for voter in voters where !voter.isUp && voter.problem == nil {
+        let remedy: String =
+          size == 0 ? "Start it again." : standbys > 0 ? "A stand-by will replace it." : "Start it or a new instance, or lower tern-size."
+        lines.append("\(voter.title) does not follow. \(remedy)")
+      }
+      if voters.count < size {
+        lines.append("There are \(voters.count) of \(size) voters. Start more instances.")
+      } else if voters.count < 3 {
+        lines.append(
+          "Three voters are needed to survive a failure. " + (size > 0 ? "Set tern-size 3, and start more instances." : "Add members."))
+      }
+      lines += zoneAdvice(voters)
+    }
+    lines += members.compactMap { member in member.problem.map { "\(member.title) \($0)." } }
+    return lines + notes
+      + members.map { "\($0.role.rawValue) \($0.title)" + ($0.zone.isEmpty ? "" : " in \($0.zone)") + ($0.isUp ? "" : ", not working") }
+  }
+
+  private func zoneAdvice(_ voters: [Member]) -> [String] {
+    let zones: Set<String> = Set(voters.map(\.zone)).subtracting([""])
+    return zones.sorted().filter { zone in voters.count > 1 && voters.count { $0.zone != zone } <= voters.count / 2 }
+      .map { "A failure of the zone \($0) would stop writes. Run instances in three zones." }
+  }
+}

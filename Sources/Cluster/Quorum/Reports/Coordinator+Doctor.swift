@@ -1,0 +1,98 @@
+import TernWire
+
+/// The doctor's verdict. The simulator holds it to this: if it says that the cluster can lose N voters, writes go on without any N; if it
+/// says that the cluster is down, no instance takes writes.
+extension Coordinator {
+  package var report: ClusterReport {
+    var report: ClusterReport = ClusterReport(size: discovers ? size : 0)
+    let (voters, leading): ([MemberName], PeerStatus?) = (newestMembership.names, leading)
+    var sound: [PeerStatus] = []
+    for name in everyone {
+      let other: PeerStatus? = status(of: name)
+      let isUp: Bool = other.map { $0.state.isWorking && !$0.isOrphaned && $0.state.epoch == leading?.state.epoch } ?? false
+      let role: ClusterReport.Member.Role =
+        name == leading?.state.name ? .leader : voters.contains(name) ? .voter : isUp ? .standby : .learner
+      let place: (address: ServerAddress, status: PeerStatus?)? = place(of: name)
+      var member: ClusterReport.Member = .init(
+        name: name, address: place?.address, zone: place?.status?.instance.zone ?? "", role: role, isUp: isUp)
+      member.problem = other.map(problem) ?? (isSighted(name) ? "cannot be reached from this instance. Check the network" : nil)
+      report.members.append(member)
+      if let other, isUp, member.votes, member.problem == nil { sound.append(other) }
+    }
+    let (connected, cuts): (Int, [String]) = largestGroup(among: sound)
+    let rivals: [String] = rivals
+    if let leading, leading.state.isWorking {
+      let tolerance: Int = rivals.isEmpty ? max(0, connected - max(voters.count / 2 + 1, settings.copiesMin)) : 0
+      report.verdict =
+        leading.state.refusesWrites ? .down("the leader \(leading.state.defect ?? "refuses them")") : .up(tolerance: tolerance)
+    } else {
+      report.verdict = isCertainlyLeaderless ? .leaderless(wait ?? "no leader has a majority") : .unknown(wait ?? "it reaches no leader")
+    }
+    (report.hasRivals, report.notes) = (!rivals.isEmpty, cuts + rivals + notes)
+    return report
+  }
+
+  /// Why the cluster cannot count on an instance that answers.
+  private func problem(of other: PeerStatus) -> String? {
+    let state: MemberState = other.state
+    if !settings.plants.has(.countsDefectiveVoters), let defect = state.defect ?? (state.isImpaired ? "has a disk that fails" : nil) {
+      return defect
+    }
+    if state.isLeaving { return "is stopping" }
+    guard state.isWorking, !state.isLearner, !state.report.isTrusted else { return nil }
+    return "is catching up. Do not stop another voter before it has"
+  }
+
+  private func isSighted(_ name: MemberName) -> Bool { present.contains { $0.status.sightings.contains { $0.name == name } } }
+
+  /// The size of a group whose members all reach each other, and the links that are missing. It may underestimate the largest group.
+  private func largestGroup(among voters: [PeerStatus]) -> (count: Int, cuts: [String]) {
+    func reaches(_ a: PeerStatus, _ b: PeerStatus) -> Bool {
+      a.run == b.run || a.run == own.run || a.sightings.contains { $0.run == b.run }
+    }
+    let cuts: [String] = voters.flatMap { a in
+      voters.filter { !reaches(a, $0) }.map { "\(a.state.name) cannot reach \($0.state.name). Check the network and the passwords." }
+    }
+    var group: [PeerStatus] = voters
+    while true {
+      let missing: [Int] = group.map { a in group.count { !reaches(a, $0) || !reaches($0, a) } }
+      guard let worst = missing.indices.max(by: { missing[$0] < missing[$1] }), missing[worst] > 0 else { break }
+      group.remove(at: worst)
+    }
+    return (group.count, Array(cuts.prefix(8)))
+  }
+
+  /// Instances under this cluster's name that are not part of it. Clients that use the name may get other data there.
+  var rivals: [String] {
+    namedLinks.compactMap { link in
+      if case .stranger(let reason)? = link.trouble {
+        return "\(link.address) refuses this instance, and may be in another cluster: \(reason)"
+      }
+      guard isAlive(link), let status = link.status, status.instance.group == settings.instance.group else { return nil }
+      return difference(from: status).map { "\(link.address) \($0). Check tern-join." }
+    }
+  }
+
+  /// Most voters say so, or all other instances have ended. From a cut-off instance, a working cluster looks like one that is down.
+  private var isCertainlyLeaderless: Bool {
+    guard !statuses.contains(where: { $0.state.role == .follower && $0.state.isWorking && !$0.isOrphaned && leading == nil }) else {
+      return false
+    }
+    let voters: [MemberName] = newestMembership.names
+    if voters.count(where: { status(of: $0) != nil }) * 2 > voters.count { return true }
+    let relevant: [PeerLink] = namedLinks + table.links.filter { voters.contains($0.status?.state.name ?? "") }
+    let seesOnlyItself: Bool = !voters.isEmpty && relevant.allSatisfy { $0.status?.run == own.run }
+    return table.isSettled && table.discoveryProblem == nil && !seesOnlyItself && relevant.allSatisfy { isAlive($0) || $0.isRefused }
+  }
+
+  private var notes: [String] {
+    var notes: [String] = []
+    if !membersElect { notes.append("The sentinels hold the elections: a member is of an earlier release, or was redirected by hand.") }
+    if Set(statuses.map(\.instance.size)).count > 1 { notes.append("The instances differ in tern-size. The largest counts.") }
+    if !settings.instance.keepsData { notes.append("This instance has no persistence. A restart of most voters loses data.") }
+    if settings.copiesMin > newestMembership.names.count / 2 + 1 { notes.append("min-replicas-to-write needs more than a majority.") }
+    if let problem = table.discoveryProblem { notes.append("Discovery fails: \(problem).") }
+    let otherGroups: [PeerLink] = namedLinks.filter { isAlive($0) && $0.status?.instance.group != settings.instance.group }
+    return notes + otherGroups.compactMap { link in link.status.flatMap(difference).map { "\(link.address) \($0). Check tern-join." } }
+  }
+}

@@ -1,0 +1,79 @@
+import TernWire
+
+/// How closely a follower keeps up with its leader.
+struct CatchUp: Sendable {
+  /// The end of the leader's log at some time, until the own log has reached it.
+  var target: (offset: Int64, at: Int64)?
+  /// The own log has everything that the leader had then.
+  var levelAt: Int64 = .min / 2
+  /// The strict probe has passed. A later failure of another voter must not make all instances look unhealthy.
+  var hasSettled: Bool = false
+}
+
+/// The answers to probes.
+///
+/// An instance that waits for others cannot tell whether they have yet to be started, or run where it cannot find them. An ordered start
+/// needs it to be ready then, and a deploy that replaces machines needs the opposite. So there are two probes.
+extension Coordinator {
+  private static let lagBytesMax: Int64 = 16 << 20
+
+  mutating func reviewCatchUp() {
+    if let leader, state.role == .follower, state.isWorking, state.report.position.historyEpoch == leader.status.state.epoch {
+      for _ in 0..<2 {
+        let target: (offset: Int64, at: Int64) = catchUp.target ?? (leader.status.state.report.position.offset, leader.askedAt)
+        catchUp.target = target
+        if state.report.position.offset >= target.offset { (catchUp.levelAt, catchUp.target) = (target.at, nil) }
+      }
+    } else {
+      (catchUp.levelAt, catchUp.target) = (.min / 2, nil)
+    }
+    if !catchUp.hasSettled { catchUp.hasSettled = unfitness == nil && unsettledness == nil }
+  }
+
+  /// Why a deploy should not go on to the next instance; nil if it may.
+  ///
+  /// - Parameters:
+  ///   - isStrict: the deploy will discard the data of that instance
+  ///   - time: as for `step`
+  package func unreadiness(isStrict: Bool, at time: Int64) -> String? {
+    if state.isLeaving { return "this instance is stopping" }
+    if state.role == .follower, clock.gap(until: time) > gapMax { return "this instance has been paused" }
+    let mayWait: Bool = !isStrict || settings.plants.has(.isReadyWhileWaiting)
+    if let unfitness { return mayWait && awaitsStarts ? nil : unfitness }
+    return isStrict && !catchUp.hasSettled ? unsettledness : nil
+  }
+
+  /// Why this instance is not a working part of a cluster.
+  private var unfitness: String? {
+    guard let leading, leading.state.isWorking || leading.run != own.run && state.isWorking else { return wait ?? "there is no leader yet" }
+    // If all have the same defect, they can still serve reads.
+    if state.isImpaired, present.contains(where: { !$0.status.state.isImpaired }) { return "the disk of this instance fails" }
+    guard leading.run != own.run else { return nil }
+    let isLevel: Bool =
+      catchUp.levelAt >= max(clock.resumedAt, now - max(timeout, 1000))
+      && leading.state.report.position.offset - state.report.position.offset <= Self.lagBytesMax
+    return isLevel && (state.report.isTrusted || state.isLearner) ? nil : "this instance has not caught up with the leader"
+  }
+
+  /// Why the cluster could not spare a voter, or could not give its seat to this instance.
+  private var unsettledness: String? {
+    for name in newestMembership.names where name != state.name {
+      guard let voter = status(of: name), voter.state.isWorking, voter.state.report.isTrusted, !voter.state.isLeaving else {
+        return "the voter \(name) is not working, and has not been replaced yet"
+      }
+      guard voter.sightings.contains(where: { $0.run == own.run }) else { return "the voter \(name) does not reach this instance" }
+    }
+    return nil
+  }
+
+  /// There is no leader because instances are missing, and nothing suggests that they are running.
+  private var awaitsStarts: Bool {
+    guard wait != nil, leader == nil, table.discoveryProblem == nil, !isBlank || founding.existing == nil, rivals.isEmpty else {
+      return false
+    }
+    let absent: [PeerLink] = namedLinks.filter { !isAlive($0) }
+    // A voter that this instance has lost must have left discovery, as a deleted pod does.
+    guard absent.allSatisfy({ !watch.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) }) else { return false }
+    return !absent.isEmpty || statuses.count < size || newestMembership.names.contains { status(of: $0) == nil }
+  }
+}

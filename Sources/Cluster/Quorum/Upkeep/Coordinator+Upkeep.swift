@@ -1,0 +1,156 @@
+import TernWire
+
+/// A leader's record of the others. It starts over with each leadership.
+struct Upkeep: Sendable {
+  /// Whether each instance follows closely, and since when.
+  var closeness: [MemberName: (isClose: Bool, since: Int64)] = [:]
+  /// Since when a member cannot follow before there is a new epoch.
+  var stuckSince: Int64?
+  var impairedSince: Int64?
+  /// The next change must not be ordered before.
+  var restsUntil: Int64 = 0
+  /// A client waits for the present campaign.
+  var isHandoverRequested: Bool = false
+}
+
+/// The duties of a leader: it keeps the voters complete, lets members in that need a new epoch, and hands over when it must.
+extension Coordinator {
+  /// How long a stand-by must have followed before it gets a seat, so that one that flaps gets none.
+  private static let steadyMilliseconds: Int64 = 1000
+  private static let graceMilliseconds: Int64 = 300
+
+  mutating func lead() {
+    noteCloseness()
+    guard now >= upkeep.restsUntil, now - candidacy.endedAt >= Int64(min(candidacy.failures, 10)) * 200 else { return }
+    if includeStuck() { return }
+    upkeep.impairedSince = state.isImpaired ? upkeep.impairedSince ?? now : nil
+    let isImpaired: Bool = upkeep.impairedSince.map { now - $0 >= Self.graceMilliseconds } ?? false
+    if state.isLeaving || isImpaired || own.barred.contains(own.run), let successor = successors.first {
+      log(.notice, "Handing over to \(successor): " + (isImpaired ? "this member's disk fails" : "this member is leaving"))
+      return beginCampaign(favourite: successor)
+    }
+    guard local.mayChangeMembers else { return }
+    // Instances with discovery have no list of their own.
+    if state.report.membership.version.number == 0, statuses.contains(where: { $0.instance.size > 0 }) { return change(.recordMembers) }
+    if let barred = state.voters.first(where: { $0 != state.name && isBarred($0) }) { return change(.change(.remove(barred))) }
+    // A new voter looks unsound until it has learned of its seat and stored that, and would be the one to go.
+    let isSettled: Bool = !state.voters.contains { name in
+      guard upkeep.closeness[name]?.isClose == true, let other = status(of: name)?.state else { return false }
+      return other.isLearner || !other.report.isTrusted && state.voters.count > size
+    }
+    guard discovers, isSettled, let next = plan.next else { return }
+    guard next == .remove(state.name) else { return change(.change(next)) }
+    if let successor = successors.first { beginCampaign(favourite: successor) }
+  }
+
+  private mutating func change(_ action: CoordinatorAction) {
+    upkeep.restsUntil = now + 20
+    actions.append(action)
+  }
+
+  private mutating func noteCloseness() {
+    let names: Set<MemberName> = Set(state.voters + present.map(\.name))
+    upkeep.closeness = upkeep.closeness.filter { names.contains($0.key) }
+    for name in names {
+      let isClose: Bool = name == state.name || local.close.contains(name) && status(of: name).map { !$0.state.isImpaired } == true
+      if upkeep.closeness[name]?.isClose != isClose { upkeep.closeness[name] = (isClose, now) }
+    }
+    own.barred = own.barred.filter { run in run == own.run || table.links.contains { $0.status?.run == run } }
+  }
+
+  /// A member cannot follow if it has promised more than this epoch, or if it is a voter that has lost its promise.
+  private mutating func includeStuck() -> Bool {
+    let stuck: Peer? = present.first { peer in
+      let other: MemberState = peer.status.state
+      return other.role == .idle && !other.isStopping
+        && (other.promise > state.epoch || other.promise == 0 && state.voters.contains(peer.name))
+    }
+    upkeep.stuckSince = stuck == nil || statuses.contains { $0.campaign != nil } ? nil : upkeep.stuckSince ?? now
+    guard let stuck, let since = upkeep.stuckSince, now - since >= max(Self.graceMilliseconds, timeout / 2) || !state.isWorking,
+      objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil
+    else { return false }
+    log(.notice, "A new epoch is needed: \(stuck.name) has promised epoch \(stuck.status.state.promise)")
+    beginCampaign(favourite: state.name)
+    return true
+  }
+
+  /// The largest size that any instance asks for. So a deploy grows the cluster with its first instance, and shrinks it with its last.
+  var size: Int { statuses.filter { !$0.state.isLeaving }.map(\.instance.size).max() ?? settings.instance.size }
+
+  private var plan: SeatPlan {
+    let voters: [SeatPlan.Seat] = state.voters.map { name in
+      let (isClose, since): (Bool, Int64) = upkeep.closeness[name] ?? (false, now)
+      let other: MemberState? = status(of: name)?.state
+      let isOverdue: Bool = !isClose && now - since >= settings.replaceAfter && !settings.plants.has(.keepsAbsentVoters)
+      return SeatPlan.Seat(
+        name: name, zone: place(of: name)?.status?.instance.zone ?? "", isSound: isClose && other?.report.isTrusted == true,
+        isUnwanted: isOverdue || other?.isLeaving == true, isLeader: name == state.name)
+    }
+    let isUrgent: Bool = state.voters.contains { status(of: $0)?.state.isLeaving == true }
+    let standbys: [SeatPlan.Seat] = spares.compactMap { peer in
+      guard let (isClose, since) = upkeep.closeness[peer.name], isClose, isUrgent || now - since >= Self.steadyMilliseconds else {
+        return nil
+      }
+      return SeatPlan.Seat(name: peer.name, zone: peer.status.instance.zone)
+    }
+    return SeatPlan(voters: voters, standbys: standbys, size: size)
+  }
+
+  /// The instances that may get a seat.
+  private var spares: [Peer] {
+    present.filter { !state.voters.contains($0.name) && $0.status.instance.size > 0 && isFit($0.status) }.sorted { $0.name < $1.name }
+  }
+
+  private func isFit(_ status: PeerStatus) -> Bool {
+    !status.state.isLeaving && !status.state.isImpaired && !own.barred.contains(status.run)
+  }
+  private func isBarred(_ name: MemberName) -> Bool { status(of: name).map { own.barred.contains($0.run) } ?? false }
+
+  /// The voters that could take over now, the best first.
+  private var successors: [MemberName] {
+    guard objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else { return [] }
+    let fit: [PeerStatus] = state.voters.filter { $0 != state.name && local.close.contains($0) }.compactMap { status(of: $0) }
+      .filter { isFit($0) && $0.state.report.isTrusted }
+    func rank(_ status: PeerStatus) -> (UInt, MemberName) { (UInt(status.instance.priority) &- 1, status.state.name) }
+    return fit.sorted { rank($0) < rank($1) }.map(\.state.name)
+  }
+
+  // MARK: requests
+
+  /// Begins a planned change of the leader, which ends with `.handedOver`. Returns the reason if it cannot begin.
+  package mutating func handOver(to name: MemberName?) -> String? {
+    guard membersElect else { return "the sentinels hold the elections of this cluster: use SENTINEL FAILOVER" }
+    guard own.campaign == nil, state.isWorking else { return "an election is under way" }
+    guard let successor = successors.first(where: { $0 == name ?? $0 }) else {
+      return name.map { "\($0) is not a voter that is up to date" } ?? "no other voter is up to date"
+    }
+    upkeep.isHandoverRequested = true
+    beginCampaign(favourite: successor)
+    return nil
+  }
+
+  /// An operator has removed or added the instance. The former lasts until it restarts.
+  package mutating func setBarred(_ name: MemberName, _ isBarred: Bool) {
+    guard let run = status(of: name)?.run else { return }
+    own.barred = own.barred.filter { $0 != run } + (isBarred ? [run] : [])
+  }
+
+  /// This instance leads, and another voter answers that may be able to take over soon.
+  package var expectsSuccessor: Bool {
+    state.role == .leader && state.voters.contains { $0 != state.name && status(of: $0).map(isFit) == true }
+  }
+
+  /// Whether an instance that was asked to stop should wait until others have taken its leadership or its seat.
+  package var awaitsRelief: Bool {
+    guard membersElect else { return false }
+    if own.campaign != nil || state.role == .leader && !successors.isEmpty { return true }
+    guard discovers, state.voters.contains(state.name) else { return false }
+    // Between two leaders, as when the leader was asked to stop at the same time, the next one will move the seat.
+    guard leader != nil || objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else {
+      return false
+    }
+    let count: Int = state.voters.count
+    let others: Int = state.voters.count { $0 != state.name && status(of: $0).map(isFit) == true }
+    return !spares.isEmpty || others > 0 && (count > size || count > 2 && count.isMultiple(of: 2))
+  }
+}

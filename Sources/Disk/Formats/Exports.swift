@@ -1,0 +1,2 @@
+// The interface of persistence uses these types throughout.
+@_exported public import TernFiles

@@ -1,2 +1,0 @@
-// The interface of persistence uses these types throughout.
-@_exported public import TernStorage

@@ -1,0 +1,82 @@
+package import TernBackup
+internal import TernEngine
+internal import TernFormats
+internal import TernNode
+internal import TernQuorum
+
+/// Finds the store that a directive names. Returns nil for a folder.
+package typealias StoreFinder = @Sendable (_ place: String) -> (any ObjectStore)?
+
+/// Starts the backup, and prepares a restore.
+extension NodeHost {
+  /// Relative paths start where the process was started.
+  private func store(at place: String, for directive: String) throws(StartError) -> any ObjectStore {
+    do throws(BackupError) {
+      if let store = companions.findStore(place) { return store }
+      return try FolderStore(fileSystem, typed: place, relativeTo: options.environment.currentDirectory)
+    } catch {
+      throw StartError("\(directive): \(error)")
+    }
+  }
+
+  func backupStore(_ configuration: Configuration) throws(StartError) -> (any ObjectStore)? {
+    configuration.backup.directory.isEmpty ? nil : try store(at: configuration.backup.directory, for: "tern-backup-dir")
+  }
+
+  func startBackup(to store: any ObjectStore, _ claims: BackupClaims, _ configuration: Configuration) throws(StartError) {
+    // Its threads may outlive the node's end if the store hangs, so they keep the host.
+    let started: Backup = Backup(access, store)
+    let file: BackupClaimsFile = BackupClaimsFile(fileSystem, configuration)
+    guard !companions.adopt(started) || started.start(claims, file, index: persistence?.logIndex) else {
+      throw StartError("Fatal: cannot create the thread of the backup")
+    }
+  }
+
+  func restoration(_ configuration: Configuration) throws(StartError) -> Restoration? {
+    let settings: BackupSettings = configuration.backup
+    guard !settings.restore.isEmpty else {
+      guard settings.restoreTo.isEmpty, settings.restoreTimeline.isEmpty else {
+        throw StartError("--restore-to and --restore-timeline need --restore")
+      }
+      return nil
+    }
+    return Restoration(place: settings.restore, store: try store(at: settings.restore, for: "tern-restore")) { [self] in
+      livingMember(configuration)
+    }
+  }
+
+  /// A member that does not answer may have data, too. They are not lost: restored data belong to no epoch, and lose every election to others.
+  private func livingMember(_ configuration: Configuration) -> String? {
+    let others: [(host: String, port: Int)] = otherMembers(configuration)
+    let answers: Mailbox<(member: String, info: String)> = Mailbox()
+    for (host, port) in others {
+      mainLoop.execute { [self] in
+        PeerQuestion.ask(
+          [["INFO", "replication"]], logins: configuration.memberLogin.map { [$0] } ?? [], host: host, port: port,
+          source: configuration.bindSourceAddress, identity: security.linkIdentity, withinMilliseconds: 2000, on: mainLoop
+        ) { answers.post(("\(host):\(port)", $0?.first?.text ?? "")) }
+      }
+    }
+    let field: String = configuration.ternDurability == .quorum ? "tern_history_epoch:" : "master_repl_offset:"
+    var missing: Int = others.count
+    while missing > 0 {
+      let arrived: [(member: String, info: String)] = answers.wait(milliseconds: 3000)
+      missing = arrived.isEmpty ? 0 : missing - arrived.count
+      for (member, info) in arrived {
+        let lines: [Substring] = info.split(whereSeparator: \.isNewline)
+        if lines.contains(where: { $0.hasPrefix(field) && Int64($0.dropFirst(field.count)) ?? 0 > 0 }) { return member }
+      }
+    }
+    return nil
+  }
+
+  /// With discovery, this node is among them. It has no data yet.
+  private func otherMembers(_ configuration: Configuration) -> [(host: String, port: Int)] {
+    let listed: [(host: String, port: Int)] = configuration.ternMembers.names.filter { $0 != configuration.ownMember }
+      .compactMap { MemberNames.endpoint($0) }
+    guard configuration.discovers else { return listed }
+    let found: Mailbox<[ServerAddress]> = Mailbox()
+    mainLoop.execute { [self] in effects.peers.findInstances(self) { addresses, _ in found.post(addresses) } }
+    return listed + found.wait(milliseconds: 10_000).joined().prefix(64).map { ($0.host, $0.port) }
+  }
+}

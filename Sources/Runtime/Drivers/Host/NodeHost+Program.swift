@@ -1,0 +1,194 @@
+internal import Synchronization
+package import TernEngine
+internal import TernFormats
+package import TernNode
+
+/// Calls of the embedding program, on its own threads.
+///
+/// `enterCore` and `exitCore` are two calls instead of one with a closure, as a closure would cross modules unspecialised: that costs more
+/// than the rest of a GET.
+extension NodeHost {
+  /// Whether the thread is within a call of the node, so that it would wait for itself if it took the lock. Only a thread itself may ask.
+  @inline(__always)
+  package func isInUse(by thread: UInt) -> Bool { holder.load(ordering: .relaxed) == thread || lock.sharedReads.includes(thread) }
+
+  /// Takes the lock. The caller must not block, and must call `exitCore` on the same thread.
+  package func enterCore() -> NodeCore {
+    lock.lockForProgram()
+    return core
+  }
+
+  package func exitCore() { leave() }
+
+  /// How many milliseconds a writing call waits while a disk or a replica is too far behind. Clients wait until it has caught up, but
+  /// threads of the program must not be held that long.
+  package static let lagPauses: [UInt32] = [1, 2, 4, 8, 16, 32]
+
+  /// Like `enterCore`, for work that writes.
+  package func enterCoreToWrite() -> NodeCore {
+    lock.lockForProgram()
+    if core.engine.mayDelayWriters { waitForLag() }
+    return core
+  }
+
+  /// Like `enterCore` or `enterCoreToWrite`, for a closure of the program. The caller uses `core` meanwhile.
+  package func enterClosure(writes: Bool, thread: UInt) {
+    lock.lockForProgram()
+    if writes, engine._withUnsafeGuaranteedRef({ $0.mayDelayWriters }) { waitForLag() }
+    holder.store(thread, ordering: .relaxed)
+  }
+
+  /// Called under the lock, which it releases meanwhile.
+  @inline(never)
+  private func waitForLag() {
+    for pause in Self.lagPauses where core.delaysWriters(awaitingQuorum: false) {
+      leave()
+      HostThread.sleep(microseconds: pause * 1000)
+      lock.lock()
+    }
+  }
+
+  /// Takes the lock for one operation on database 0 that changes everything or nothing. The caller must not block, and must call
+  /// `endOperation` on the same thread. Returns nil if the operation cannot run; `beginRefusableOperation` finds out why.
+  ///
+  /// Every `get` and `set` calls these two, so they do only what most calls need.
+  ///
+  /// - Parameter isTimed: whether the operation sets or returns an expiry
+  package func beginOperation(writes: Bool, isTimed: Bool) -> Database? {
+    let thread = HostThread.current
+    guard !isInUse(by: thread), isServing.load(ordering: .relaxed) else { return nil }
+    lock.lockForProgram(reopens: true)
+    return beginLocked(writes: writes, isTimed: isTimed, thread: thread)
+  }
+
+  /// Releases the lock if it returns nil.
+  @inline(__always)
+  private func beginLocked(writes: Bool, isTimed: Bool, thread: UInt) -> Database? {
+    let begun = engine._withUnsafeGuaranteedRef {
+      $0.beginHostOperation(writes: writes, isTimed: isTimed) { clock.coarseWallMilliseconds() }
+    }
+    guard let database = begun else {
+      lock.unlock()
+      return nil
+    }
+    // The caller's own conversions may run under the lock, and must not take it again.
+    holder.store(thread, ordering: .relaxed)
+    return database
+  }
+
+  /// Returns a wait for the disk if the operation has written something and `appendfsync` is `always`.
+  package func endOperation() -> DiskWait? {
+    holder.store(0, ordering: .relaxed)
+    // Earlier effects are already being carried out.
+    if engine._withUnsafeGuaranteedRef({ $0.isHostOperationOver }) {
+      if lock.sharedReads.isPaused { openToReaders() }
+      lock.unlock()
+      return nil
+    }
+    return endConsequentialOperation()
+  }
+
+  /// Like `endOperation`, for one that has not written. Now and then it opens the keyspace to readers without the lock.
+  package func endRead() {
+    guard lock.sharedReads.noteLockedRead(), engine._withUnsafeGuaranteedRef({ $0.isHostOperationOver }) else {
+      _ = endOperation()
+      return
+    }
+    holder.store(0, ordering: .relaxed)
+    openToReaders()
+    lock.unlock()
+  }
+
+  @inline(never)
+  private func openToReaders() { lock.sharedReads.open(engine._withUnsafeGuaranteedRef { $0.sharedKeyspace }) }
+
+  package enum Read {
+    case shared(SharedRead)
+    /// As from `beginOperation`; call `endRead` afterwards.
+    case locked(Database)
+  }
+
+  /// Begins to read one key of database 0, without the lock if that is possible now. Returns nil if the read needs `beginOperation`.
+  ///
+  /// - Parameter type: see `SharedKeyspace.find`
+  package func beginRead(_ key: UnsafeRawBufferPointer, _ type: ValueType?) -> Read? {
+    guard isServing.load(ordering: .relaxed) else { return nil }
+    let thread: UInt = HostThread.current
+    if !lock.sharedReads.isOpen, !lock.sharedReads.isPaused || !lock.sharedReads.awaitReopening() {
+      guard !isInUse(by: thread) else { return nil }
+      if lock.lockUnlessShared() { return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked) }
+    }
+    return lock.sharedReads.begin(key, type, thread: thread) { clock.coarseWallMilliseconds() }.map(Read.shared)
+  }
+
+  @inline(never)
+  private func endConsequentialOperation() -> DiskWait? {
+    core.endHostOperation()
+    let wait = core.syncsAlways ? DiskWait(core, core.now) : nil
+    if lock.sharedReads.isPaused { openToReaders() }
+    leave()
+    logAdvanced()
+    return wait
+  }
+
+  /// Like `beginOperation`, for callers outside a closure of the node.
+  package func beginRefusableOperation(writes: Bool) throws(CommandError) -> Database {
+    let core = writes ? enterCoreToWrite() : enterCore()
+    if let refusal = core.hostRefusal(writes: writes, now: clock.coarseWallMilliseconds()) {
+      leave()
+      throw refusal
+    }
+    holder.store(HostThread.current, ordering: .relaxed)
+    return core.engine.database(0)
+  }
+
+  /// Whether a command changes data or is replicated. Reads only immutable data, so it needs no lock.
+  package func writes(_ arguments: UnsafeBufferPointer<ArgumentView>) -> Bool {
+    guard let record = try? core.engine.hostCommand(arguments) else { return false }
+    return record.pointee.flags.isHostWrite
+  }
+
+  /// Returns whether a command of the embedding program writes, and whether it may wait. Like `writes`, it needs no lock.
+  ///
+  /// - Throws: an error if the command or its arguments are invalid
+  package func traits(_ arguments: UnsafeBufferPointer<ArgumentView>) throws(CommandError) -> (writes: Bool, waits: Bool) {
+    let flags = try core.engine.hostCommand(arguments).pointee.flags
+    return (flags.isHostWrite, flags.contains(.blocking))
+  }
+
+  /// The immutable part: names and specs.
+  package var commandTable: CommandTable { core.engine.table }
+
+  /// Runs `body` under the lock later, so that the caller may hold the lock.
+  package func soon(_ body: @escaping @Sendable (NodeCore) -> Void) {
+    guard !companions.hasStopped else { return }
+    mainLoop.execute { self.withCore(body) }
+  }
+
+  /// Reads the log from `offset` on from the append-only file, on a background thread. Returns no bytes if the file is briefly behind the
+  /// log, and nil if it does not reach back that far or the host has ended.
+  ///
+  /// - Throws: errors of the file system
+  package func readLogFile(from offset: Int64, limit: Int) async throws -> [UInt8]? {
+    let index = persistence?.logIndex
+    return try await withCheckedThrowingContinuation { continuation in
+      effects.threads.submit { isActive in
+        guard isActive else { return continuation.resume(returning: nil) }
+        continuation.resume(with: Result { try index?.read(from: offset, limit: limit) })
+      }
+    }
+  }
+
+  /// Runs a blocking operation on its own thread, and does not wait for it.
+  package func elsewhere(_ body: @escaping @Sendable () -> Void) {
+    // A system without another thread may have one soon. The host's own threads would wait for themselves.
+    if !BackgroundThread.run(body) { mainLoop.schedule(inMilliseconds: 100) { self.elsewhere(body) } }
+  }
+
+  /// Releases a snapshot later, on the main loop, so that the caller may hold the lock.
+  package func releaseSoon(_ snapshot: Snapshot) {
+    // After the host has stopped there are no more writes, and the snapshot's memory is freed with the heap.
+    guard !companions.hasStopped else { return }
+    mainLoop.execute { self.withCore { $0.engine.release(snapshot) } }
+  }
+}

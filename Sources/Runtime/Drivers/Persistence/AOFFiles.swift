@@ -1,0 +1,138 @@
+internal import TernEngine
+internal import TernFormats
+internal import TernNode
+
+/// The open files of the append-only log and their health, which appending, syncing and rewriting share. Like those parts, it is guarded by
+/// the `turnLock` of `AOFWriter`.
+final class AOFFiles {
+  /// The configuration at the last check.
+  struct Settings {
+    var fsync = AppendFsync.everysec
+    var timestamps = false
+    var spareDiskOnRewrite = false
+    var usesPreamble = true
+    var keepsHistory = false
+    /// A member's acknowledgements may wait for each write.
+    var reportsWrites: Bool = false
+  }
+
+  /// A failure of the disk, and the next attempt.
+  struct Recovery {
+    /// Why writes are refused.
+    var failure: String?
+    var lastErrorLoggedAt: Int64 = .min / 2
+    /// When to try the same bytes again.
+    var retryAt: Int64?
+    /// When to start new files.
+    var restartAt: Int64?
+    var restartFailures = 0
+  }
+
+  let core: CoreAccess
+  let written: WrittenOffset
+  /// The positions of the log's bytes in the files.
+  let index: AOFLogIndex
+  let eagerness = AOFWriter.Eagerness()
+  private(set) var settings = Settings()
+  /// nil while the append-only file is off.
+  var store: AOFStore? {
+    didSet {
+      if store?.index == nil, store != nil { store?.index = index }
+      written.set(store?.writtenOffset ?? .max)
+    }
+  }
+  /// The replication id of the log when it was last copied; recorded in the increment.
+  var logID = ""
+  /// The amount of superseded increments to keep for replicas.
+  private(set) var retention: (bytesMax: Int64, cursor: Int64?) = (0, nil)
+  /// Whole transactions that were taken from the log, but are not in the file yet.
+  var pending: [UInt8] = []
+  /// The file has data that no fsync has covered.
+  var isUnsynced = false
+  /// The node does not know the present size of the files yet.
+  var isUnreported = false
+  var recovery = Recovery()
+
+  init(_ core: CoreAccess, _ written: WrittenOffset, _ index: AOFLogIndex) {
+    self.core = core
+    self.written = written
+    self.index = index
+  }
+
+  func printNotices() {
+    for notice in store?.takeNotices() ?? [] { core.log(notice.level == .notice ? .notice : .warning, notice.text) }
+  }
+
+  func readSettings(_ node: NodeCore) {
+    settings.fsync = node.configuration.appendfsync
+    eagerness.follow(settings.fsync)
+    settings.reportsWrites = node.quorum != nil && settings.fsync != .always
+    settings.timestamps = node.configuration.aofTimestampEnabled
+    settings.spareDiskOnRewrite = node.configuration.noAppendfsyncOnRewrite && (node.aof.isRewriting || node.persistence.isSaving)
+    settings.usesPreamble = node.configuration.aofUseRdbPreamble
+    settings.keepsHistory = node.configuration.aofDisableAutoGc
+  }
+
+  func noteIndex(_ bounds: (start: Int64, listedStart: Int64, end: Int64)?, _ node: NodeCore) {
+    logID = node.logID
+    retention = node.noteDiskLog(bounds)
+  }
+
+  /// Reports the files' progress to the node.
+  func report() {
+    guard let store else { return }
+    isUnreported = false
+    let failure = recovery.failure
+    let bounds = index.bounds
+    core {
+      noteIndex(bounds, $0)
+      $0.aofMoved(
+        syncedOffset: store.syncedOffset, currentBytes: store.currentByteCount, baseBytes: store.rewriteBaseByteCount,
+        writeFailure: failure, now: core.now())
+    }
+  }
+
+  /// The disk accepts writes again.
+  func solvedIfHealthy() {
+    guard recovery.failure != nil, store?.health == .healthy, store?.isAppending == true else { return }
+    recovery.failure = nil
+    recovery.retryAt = nil
+    report()
+  }
+
+  /// Schedules new files: at once the first time, then at growing intervals.
+  func restartLater() {
+    guard recovery.restartAt == nil else { return }
+    let delay: Int64 = recovery.restartFailures == 0 ? 0 : min(60_000, 1000 << Int64(min(recovery.restartFailures - 1, 6)))
+    recovery.restartFailures += 1
+    recovery.restartAt = core.steady() + delay
+  }
+
+  /// An append or an fsync failed.
+  func failed(_ error: AOFError) {
+    let now = core.steady()
+    // As in Redis, since a full disk would also fill the log.
+    if recovery.failure == nil || now - recovery.lastErrorLoggedAt >= 30_000 {
+      recovery.lastErrorLoggedAt = now
+      core.log(.warning, error.message)
+    }
+    recovery.failure = error.reason
+    printNotices()
+    report()
+    let waitsTooLong = core.get(false) { $0.isAOFTooFarBehind }
+    switch store?.health {
+    case .writeFailed where store?.isAppending == true && !waitsTooLong: recovery.retryAt = now + 1000
+    default:
+      // After a failed fsync, another one could succeed although the data are lost. Only new files help.
+      core { $0.aofBroke(error.message) }
+      pending = []
+      isUnsynced = false
+      restartLater()
+    }
+  }
+}
+
+extension AOFError {
+  /// The system's error message, which MISCONF quotes.
+  fileprivate var reason: String { if case .fileSystem(let error) = code { error.reason } else { message } }
+}

@@ -1,0 +1,247 @@
+internal import TernEngine
+package import TernQuorum
+package import TernReplication
+
+/// `tern-durability quorum`: passes events to the `QuorumMachine` and carries out its actions. Times are `steadyTime`.
+extension NodeCore {
+  // MARK: start
+
+  /// From the very beginning, this node serves nothing until it is elected or follows a leader.
+  func beginQuorum() {
+    guard let quorum else { return }
+    quorum.relay = Relay(self)
+    enter(.idle)
+  }
+
+  /// Call this when the data are loaded. `stored` comes from `QuorumState.decode`, or is nil without a file: the node has no past.
+  ///
+  /// - Parameter name: the member's id from that file, with discovery
+  package func startQuorum(_ stored: QuorumPromise?, as name: MemberName? = nil, now: Int64) {
+    setTime(now)
+    guard let quorum, quorum.machine == nil else { return }
+    engine.effects.commit()
+    let stored: QuorumPromise? = quorum.reconcile(
+      stored, as: name, formerMembers: configuration.discovers ? configuration.ternMembers.names : [])
+    if let text = quorum.loaded.replid, let id = ReplicationID(Array(text.utf8)), history.replid != id, quorum.loaded.isPositionKnown {
+      history = ReplicationHistory(replid: id)
+    }
+    startLogging()
+    if !downstream.backlogIsActive { downstream.activateBacklog(now: steadyTime) }
+    quorum.start(stored, replid: history.replid)
+    if let warning = configuration.leaseWarning { log(.warning, warning) }
+    beginCoordination()
+    stepQuorum { $0.started(now: steadyTime) }
+    #if TERN_PLANTED_BUGS
+      if quorum.plants.has(.resumesLeadership), let epoch = quorum.plantedEpoch { stepQuorum { $0.resumeLeadership(epoch) } }
+    #endif
+    updateGates()
+    updateHolding()
+    afterEvent()
+  }
+
+  /// The outcome of `storeQuorumState`.
+  package func quorumStateStored(failure: String?, now: Int64) {
+    setTime(now)
+    guard let quorum, let stored = quorum.requests.persisting.take() else { return }
+    coordination?.nextStep = .min
+    if let failure {
+      quorum.refusals.latest = "the promise cannot be stored: \(failure)"
+      stepQuorum { $0.persistFailed(failure) }
+    } else {
+      quorum.isReady = true
+      stepQuorum { $0.persisted(stored, now: steadyTime) }
+    }
+    afterEvent()
+  }
+
+  /// The outcome of `storeBootRecord(boots: nil)`.
+  package func bootRecordRemoved(succeeded: Bool, now: Int64) {
+    setTime(now)
+    stepQuorum { $0.bootRecordRemoved(succeeded: succeeded) }
+    acknowledgeFile()
+    afterEvent()
+  }
+
+  /// The append-only file has the log up to `offset`, though perhaps not on disk.
+  package func aofWritten(upTo offset: Int64, now: Int64) {
+    setTime(now)
+    aof.written(upTo: offset)
+    noteWritten()
+    if quorum?.machine?.awaitsFile == true, !configuration.acknowledgesDisk { acknowledgeFile() }
+    afterEvent()
+  }
+
+  private func noteWritten() {
+    let end: Int64? = aof.isCurrent && quorum?.following.awaitsDisk == false ? aof.writtenOffset : nil
+    stepQuorum { $0.logWritten(to: end) }
+  }
+
+  /// The process is about to exit, and the files are synced. Returns the state that makes the next start trusted; nil if it cannot be.
+  package func quorumEnd(now: Int64) -> [UInt8]? {
+    setTime(now)
+    guard let quorum else { return nil }
+    noteSynced()
+    guard let promise = quorum.machine?.endingCleanly(history) else { return nil }
+    return QuorumState.encode(promise, member: quorum.configuration.own)
+  }
+
+  /// After this call the log no longer grows.
+  package func resignFromQuorum() {
+    if leads { holdNewOutput() }
+    stepQuorum { $0.resign("the node is ending") }
+    coordination?.hasResigned = true
+    coordination?.handedOver?("UNCERTAIN the node is ending; the handover may or may not succeed")
+    coordination?.handedOver = nil
+    // Data that a new primary sends now would not be in the last save.
+    if case .follower = role { becomeIdle() }
+    afterEvent()
+  }
+
+  // MARK: performing actions
+
+  /// Passes an event to the machine and carries out its actions.
+  func stepQuorum(_ ask: (inout QuorumMachine) -> [QuorumAction]) {
+    guard let quorum, var machine = quorum.machine else { return }
+    // Taken out during the call, so that the machine is not copied.
+    quorum.machine = nil
+    let actions = machine.step(ask)
+    quorum.machine = machine
+    for action in actions { perform(action) }
+    quorum.refreshLease()
+  }
+
+  private func perform(_ action: QuorumAction) {
+    guard let quorum else { return }
+    if quorum.plants.has(.keepsHeldReplies) {
+      switch action {
+      case .standDown, .failHeld: release(upTo: .max)
+      default: break
+      }
+    }
+    switch action {
+    case .log(let level, let text): log(level, text)
+    case .persist(let promise):
+      quorum.requests.persisting = promise
+      effects.append(.storeQuorumState(QuorumState.encode(promise, member: quorum.configuration.own)))
+    case .storeBootRecord(let boots): effects.append(.storeBootRecord(boots: boots))
+    case .standDown(let reason):
+      log(.warning, "This member neither leads nor follows now: \(reason)")
+      quorum.noteUnacknowledged(holding.unansweredCount, atEnd: reason)
+      holding.failAll("UNCERTAIN this node is no longer the leader (\(reason)); the write may or may not survive")
+      becomeIdle()
+    case .failHeld(let line): holding.failAll(line)
+    case .lead(let epoch): lead(epoch)
+    case .follow(let host, let port):
+      if isMixed { becomeIdle() }
+      replicate(host, port, isElected: true, requestedBy: nil, now: now)
+      nameSuccessor(.init(host: host, port: port))
+    case .release(let offset):
+      quorum.ancestry.committed = max(quorum.ancestry.committed, offset)
+      release(upTo: offset)
+    case .appendPing: if coordination?.isDraining != true { appendBeat() }
+    case .answer(let request, let partial):
+      let answer: FenceAnswer = quorum.completed(partial)
+      switch quorum.requests.close(request) {
+      case .coordinator(let epoch): tellCoordinator(epoch, answer)
+      case .recovery(let completion): leadAlone(answer, completion)
+      case .session(let id): quorum.answer(session: id) { $0.value(answer.reply) }
+      case .handshake, nil: break
+      }
+    case .accept(let request):
+      let asker: QuorumRequests.Asker? = quorum.requests.close(request)
+      if case .session(let id) = asker { quorum.answer(session: id) { $0.ok() } }
+      guard case .handshake(let link) = asker else { return }
+      if isMixed || quorum.historyEpoch == 0 { upstream.forgetResumePoint() }
+      leaveMixedCompany()
+      quorum.refusals.clear()
+      quorum.following.lastAcknowledgement = (-1, .min)
+      perform(upstream.admitted(link: link, now: steadyTime))
+      updateGates()
+    case .refuse(let request, let text):
+      quorum.refusals.latest = text
+      switch quorum.requests.close(request) {
+      case .handshake(let link): perform(upstream.turnedAway(link: link, reason: text, now: steadyTime))
+      case .recovery(let completion): completion(text)
+      case let asker:
+        log(.notice, "Refused: \(text)")
+        if case .coordinator(let epoch) = asker { tellCoordinator(epoch, nil) }
+        if case .session(let id) = asker { quorum.answer(session: id) { $0.error(text) } }
+      }
+    }
+  }
+
+  private func tellCoordinator(_ epoch: UInt64, _ answer: FenceAnswer?) {
+    coordination?.coordinator.fenceEnded(epoch: epoch, answer)
+    coordination?.nextStep = .min
+  }
+
+  // MARK: the log
+
+  /// A PUBLISH, so that a real Redis counts the same bytes.
+  func appendMessage(_ text: String, on channel: String) {
+    engine.log.append(RESPCommand.encode("PUBLISH", channel, text))
+    logGrew()
+  }
+
+  func appendMarker(_ epoch: UInt64) { if let quorum { appendMessage(quorum.marker(epoch, history.replid), on: QuorumNode.epochChannel) } }
+
+  func quorumLogGrew() {
+    quorum?.markers.noteLogEnd(engine.log.endOffset)
+    stepQuorum { $0.logAdvanced(to: engine.log.endOffset, now: steadyTime) }
+  }
+
+  /// A message with the leader's commit offset. Its acknowledgement proves that a member still follows.
+  func appendBeat() {
+    guard let quorum, leads else { return }
+    engine.effects.commit()
+    afterCommands()
+    quorum.appendBeat()
+    logGrew()
+  }
+
+  /// A read was executed without a lease and waits for a later entry to be committed. One beat per millisecond is enough for all reads.
+  func askForBarrier(_ clock: Int64) {
+    guard let quorum else { return }
+    guard clock > quorum.leadership.barrierAt else { return quorum.leadership.needsBarrier = true }
+    quorum.leadership.barrierAt = clock
+    appendBeat()
+  }
+
+  /// A full sync has replaced the data.
+  func quorumDataReplaced(_ historyEpoch: UInt64, _ membership: QuorumMembership?) {
+    guard let quorum else { return }
+    quorum.following.awaitsDisk = true
+    quorum.following.knownCommit = -1
+    relay?.dataReplaced(hasFollowed: quorum.historyEpoch > 0 && !isMixed)
+    quorum.markers = EpochMarkers()
+    let epoch = isMixed ? 0 : historyEpoch
+    stepQuorum {
+      $0.dataReplaced(.init(historyEpoch: epoch, offset: engine.log.endOffset), membership: membership)
+      return []
+    }
+  }
+
+  /// Reports the synced offset of the append-only file, if it has the current data.
+  func noteSynced() {
+    noteWritten()
+    guard let quorum, configuration.appendonly, aof.isOn, aof.files != .outdated, !quorum.following.awaitsDisk else { return }
+    stepQuorum { $0.logSynced(to: aof.syncedOffset) }
+  }
+
+  /// Without an append-only file, a restart loads this RDB file.
+  func quorumSaved(_ job: RDBJob) {
+    guard !configuration.appendonly, job.replicationID == "\(history.replid)" else { return }
+    stepQuorum { $0.logSynced(to: job.snapshot.logOffset) }
+  }
+
+  // MARK: time
+
+  func advanceQuorum() {
+    guard let quorum, quorum.machine != nil else { return }
+    let clock = steadyTime
+    quorum.busyTime.tick(now: clock)
+    stepQuorum { $0.tick(now: clock) }
+    if quorum.leadership.needsBarrier { askForBarrier(clock) }
+    quorum.noteUnacknowledged(holding.expire(since: clock - quorum.timeout(at: clock), plants: quorum.plants))
+  }
+}

@@ -1,0 +1,26 @@
+package import TernFormats
+package import TernSettings
+
+/// Where a node's files are.
+extension Configuration {
+  package var dataDirectory: String { dir.path.isEmpty ? "." : dir.path }
+  package var rdbPath: String { FilePaths.join(dataDirectory, dbfilename) }
+  package var quorumStatePath: String { FilePaths.join(dataDirectory, QuorumState.fileName) }
+
+  /// - Parameter tag: part of the names of temporary files
+  package func logFiles(tag: String) -> AOFStore.Configuration {
+    var files: AOFStore.Configuration = .init(
+      directory: dataDirectory, directoryName: appenddirname, fileName: appendfilename, temporaryTag: tag, keepsHistory: aofDisableAutoGc)
+    files.hasChecksums = ternAofChecksums
+    files.sealsOutside = hasFellowMembers
+    files.fillsAhead = hasFellowMembers && appendfsync == .always
+    return files
+  }
+
+  package func aside(_ fileSystem: any FileSystem) -> AsideFolder { AsideFolder(fileSystem, in: dataDirectory, bytesMax: ternAsideSize) }
+
+  /// For a node that refuses damaged files.
+  package var restoreAdvice: String {
+    "move the data files away and start with '--restore \(backup.directory.isEmpty ? "FOLDER' from a backup or a copy" : "\(backup.directory)'")"
+  }
+}

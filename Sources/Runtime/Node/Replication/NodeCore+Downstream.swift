@@ -1,0 +1,275 @@
+internal import TernBackup
+package import TernEngine
+internal import TernFormats
+internal import TernReplication
+
+/// The links to this node's replicas.
+extension NodeCore {
+  /// Carries out the machine's actions.
+  func perform(_ actions: [DownstreamAction]) {
+    for action in actions { perform(action) }
+  }
+
+  private func perform(_ action: DownstreamAction) {
+    switch action {
+    case .log(let level, let text): log(level, text)
+    case .send(let id, let bytes): replicas.send(bytes, to: id)
+    case .close(let id): replicas.close(id)
+    // The machine has already given the log a new name.
+    case .startLogging: startLogging(isNamed: true)
+    case .releaseBacklog:
+      stopLoggingIfUnused()
+      trimLog()
+    case .takeSnapshot(let group, let framing, let filter): takeSnapshot(for: group, framing, filter)
+    case .transfer(let id, let group, let preamble, let trailer):
+      guard let session = replicas[id], let job = persistence.snapshots.use(group) else { return }
+      effects.append(.transfer(.init(session: session, group: group, job: job, preamble: preamble, trailer: trailer)))
+    case .releaseSnapshot(let group): release(persistence.snapshots.end(group))
+    case .logAvailable(let id): if let session = replicas[id] { effects.append(.pump(session)) }
+    case .append(let bytes):
+      // The last snapshot must be the end of the log. Otherwise replicas and the backup are ahead of it at the next start.
+      guard !shutdown.isLastSave else { return }
+      engine.effects.commit()
+      let start = engine.log.endOffset
+      engine.log.append(bytes)
+      holding.ownTail = (holding.ownTail.upperBound == start ? holding.ownTail.lowerBound : start)..<engine.log.endOffset
+      logGrew()
+    case .promote(let id):
+      becomePrimary(requestedBy: replicas[id].map { $0.address } ?? "failover")
+    }
+  }
+
+  /// Starts the log. Earlier writes have no offset, so the log gets a new name. Otherwise replicas might ask for bytes that it never had.
+  /// `isNamed` means that the name already belongs to this position.
+  package func startLogging(isNamed: Bool = false) {
+    signHistory()
+    guard !engine.log.isActive else { return }
+    if !isNamed, !isReplica, persistence.loaded.resumePoint == nil, quorum == nil { renewHistory() }
+    engine.log.isActive = true
+    engine.effects.forgetDatabase()
+  }
+
+  /// Stops the log if nothing needs it.
+  func stopLoggingIfUnused() {
+    if aof.phase == .off, !downstream.backlogIsActive, quorum == nil, !program.needsLog, !backup.isOn { engine.log.isActive = false }
+  }
+
+  func renewHistory() { history.renew(newReplicationID()) }
+
+  func newReplicationID() -> ReplicationID {
+    var random = SplitMix64(seed: engine.random.next())
+    return .random(using: &random)
+  }
+
+  private func takeSnapshot(for group: Int, _ framing: SnapshotFraming, _ filter: SnapshotFilter) {
+    engine.effects.commit()
+    afterCommands()
+    // The data are older than the log, which is still empty. A replica at offset 0 would look like an empty one if this node lost its data
+    // later (`emptyStartRefusal`), and so would an offset that is a multiple of a keepalive's length.
+    if engine.log.endOffset == 0, !isReplica, !holdsNothing {
+      engine.log.append(RESPCommand.encode("PING", "data"))
+      logGrew()
+    }
+    var job = makeJob(isAOFBase: false, excludesData: filter.excludesData)
+    job.isCompressed = filter.isCompressed
+    job.fieldExpiries = .init(filter.fieldExpiries)
+    persistence.snapshots.open(group, job)
+    perform(
+      downstream.snapshotTaken(
+        group: group, offset: job.snapshot.logOffset, holdsFieldExpiries: job.snapshot.holdsFieldExpiries, history: history, now: steadyTime
+      ))
+    if framing == .length, persistence.snapshots.use(group) != nil { effects.append(.measure(group: group, job)) }
+  }
+
+  /// Takes a snapshot for a job. The next effect in the log selects its database, since replicas and loaders do not know the present one.
+  /// `isForked`: Redis would fork for it, so INFO counts it.
+  func makeJob(isAOFBase: Bool, excludesData: Bool = false, isForked: Bool = true) -> RDBJob {
+    let streamDatabase = engine.effects.selectedDatabase
+    if !isReplica { engine.effects.forgetDatabase() }
+    let isUnderOffset = engine.log.isActive || isReplica || quorum != nil
+    return RDBJob(
+      id: persistence.snapshots.next(isForked: isForked), snapshot: engine.takeSnapshot(),
+      replicationID: isUnderOffset ? "\(history.replid)" : nil,
+      streamDatabase: isReplica ? stream.databaseIndex : max(0, streamDatabase), usedMemoryBytes: Int64(engine.usedBytes),
+      isAOFBase: isAOFBase, checksum: configuration.rdbchecksum, compression: configuration.rdbcompression.compressesStrings,
+      excludesData: excludesData,
+      functions: functions, modules: modules.all, access: KeyAccessForm(configuration), historyEpoch: quorum?.historyEpoch ?? 0,
+      membership: quorum?.membershipText, ancestry: quorum?.ancestry.text)
+  }
+
+  private func release(_ snapshot: Snapshot?) { if let snapshot { engine.release(snapshot) } }
+
+  /// Whether a replica still needs the snapshot of this group.
+  package func isSnapshotWanted(group: Int) -> Bool { persistence.snapshots.isWanted(group) }
+
+  /// Replicas only send acknowledgements. Any other command is a mistake, or the client is not a replica.
+  func replicaSent(_ session: Session, _ command: String, _ error: CommandError?) {
+    perform(downstream.replyGenerated(Int(session.id), command: command, now: steadyTime))
+    guard let error else { return }
+    let reason = LoggedCommand.logText(error.line)
+    log(
+      .warning,
+      "== CRITICAL == This master is sending an error to its replica: '\(reason)' after processing the command '\(command)'")
+  }
+
+  // MARK: reports from the driver
+
+  package func snapshotSized(group: Int, bytes: Int64?, reason: String = "", now: Int64) {
+    setTime(now)
+    release(persistence.snapshots.endUse(group))
+    if let bytes {
+      perform(downstream.snapshotSized(group: group, bytes: bytes, now: steadyTime))
+    } else {
+      perform(downstream.snapshotFailed(group: group, reason: reason, now: steadyTime))
+    }
+    afterEvent()
+  }
+
+  /// The shared RDB of the group is completely encoded. Some replicas may still be receiving it.
+  package func snapshotDrained(group: Int) { perform(downstream.snapshotDrained(group: group)) }
+
+  package func transferMoved(_ session: Session, now: Int64) {
+    setTime(now)
+    downstream.transferMoved(Int(session.id), now: steadyTime)
+  }
+
+  /// The RDB was sent completely, or (`failure`) the transfer failed, which closes the connection.
+  ///
+  /// - Parameter encoder: as it was after the last piece
+  package func transferCompleted(
+    _ session: Session, group: Int, failure: String? = nil, encoder: RDBEncoder? = nil, now: Int64
+  ) {
+    setTime(now)
+    if let omittedFieldExpiries = encoder?.omittedFieldExpiries, omittedFieldExpiries > 0, failure == nil {
+      log(
+        .warning,
+        "\(omittedFieldExpiries) hashes have expiring fields, which the replica \(session.address) is too old to support: it received them without expiry times. Each field is deleted there when it expires here, but would remain after a promotion of that replica."
+      )
+    }
+    release(persistence.snapshots.endUse(group))
+    if let failure {
+      log(.warning, "Diskless rdb transfer to \(session.address) failed: \(failure)")
+      if replicas.remove(session) {
+        replicas.disconnect(session)
+        perform(downstream.disconnected(Int(session.id), now: steadyTime))
+      }
+    } else {
+      perform(downstream.transferCompleted(Int(session.id), now: steadyTime))
+    }
+    modulePeers.noteTransfer(to: session, encoder, isComplete: failure == nil, self)
+    afterEvent()
+  }
+
+  /// Returns at most `limit` bytes of the log for a replica, and the offset after them; nil if there are none.
+  package func takeStream(for session: Session, limit: Int) -> (bytes: [UInt8], upTo: Int64)? {
+    guard let range = downstream.takeRange(for: Int(session.id), bytesMax: limit) else { return nil }
+    guard let bytes = engine.log.bytes(from: range.lowerBound, limit: Int(range.upperBound - range.lowerBound)) else {
+      // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a stream with a gap.
+      log(.warning, "Replica \(session.address): the log no longer has offset \(range.lowerBound); the connection is closed")
+      replicas.disconnect(session)
+      return nil
+    }
+    return (bytes, range.upperBound)
+  }
+
+  /// The next part of a replica's stream.
+  package enum StreamPart {
+    /// The log's bytes up to that offset.
+    case bytes([UInt8], upTo: Int64, isCompressed: Bool)
+    /// The bytes are no longer in memory. Read them from the append-only file, outside the lock, and call `tookFromDisk`.
+    case disk(from: Int64)
+  }
+
+  /// Like `takeStream`, for drivers that can read the append-only file.
+  package func nextStream(for session: Session, limit: Int) -> StreamPart? {
+    let id = Int(session.id)
+    guard let position = inPlace(&downstream, { $0.nextPosition(for: id) }) else { return nil }
+    if position < engine.log.startOffset, let onDisk = downstream.onDisk, onDisk.start <= position { return .disk(from: position) }
+    let isCompressed = inPlace(&downstream) { $0.isCompressed(id) }
+    return takeStream(for: session, limit: limit).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: isCompressed) }
+  }
+
+  /// Reports that bytes of the log were read for this replica. Returns nil if they must not be sent, and otherwise whether the link is
+  /// compressed.
+  package func tookFromDisk(_ session: Session, _ range: Range<Int64>) -> Bool? {
+    guard downstream.tookFromDisk(Int(session.id), range) else { return nil }
+    return downstream.isCompressed(Int(session.id))
+  }
+
+  /// The append-only file does not contain the expected bytes. The replica reconnects, and the node decides again how to serve it.
+  package func diskReadFailed(_ session: Session, from position: Int64, _ reason: String, now: Int64) {
+    setTime(now)
+    log(
+      .warning,
+      "Replica \(session.address): offset \(position) cannot be read from the append only file (\(reason)); the connection is closed")
+    replicas.disconnect(session)
+    afterEvent()
+  }
+
+  package func streamCompressed(_ session: Session, raw: Int, wire: Int, bypassed: Int) {
+    downstream.compressed(Int(session.id), raw: raw, wire: wire, bypassed: bypassed)
+  }
+
+  /// The present name of the log in the append-only file (`AOFLogScan.line`).
+  package var logID: String { quorum.map { "\(history.replid):\($0.historyEpoch(at: aof.cursor))" } ?? "\(history.replid)" }
+
+  /// Takes the part of the log that the append-only files contain. Returns how much of them to keep: the bytes for future replicas, and the
+  /// offset of the slowest present one.
+  package func noteDiskLog(_ bounds: (start: Int64, listedStart: Int64, end: Int64)?) -> (bytesMax: Int64, cursor: Int64?) {
+    let size = Int64(clamping: configuration.ternReplDiskBacklogSize)
+    let isUsable = aof.isFollowing && size > 0
+    downstream.onDisk = isUsable ? bounds.map { DiskLog(start: $0.start, listedStart: $0.listedStart, end: $0.end) } : nil
+    return (size, downstream.lowestCursor)
+  }
+
+  package func streamSent(_ session: Session, upTo offset: Int64, now: Int64) {
+    downstream.sent(Int(session.id), upTo: offset)
+    if replicas.backpressure.since != nil {
+      setTime(now)
+      checkBackpressure()
+    }
+  }
+
+  /// Called when the log grows or a replica has read.
+  @inline(__always)
+  func checkBackpressure() {
+    guard replicas.backpressure.limit > 0 || replicas.backpressure.since != nil else { return }
+    replicas.backpressure.review(lag: replicas.backpressure.limit > 0 && !isReplica ? downstream.onlineLagBytesMax : 0, now: now)
+  }
+
+  var logBounds: LogBounds? {
+    guard engine.log.isActive else { return nil }
+    var bounds = LogBounds(start: engine.log.startOffset, end: engine.log.endOffset)
+    // The files are usable only if they reach the part of the log that is in memory.
+    if let onDisk = downstream.onDisk, onDisk.end >= bounds.start { bounds.diskStart = onDisk.start }
+    return bounds
+  }
+
+  /// Frees the part of the log that no cursor needs.
+  package func trimLog() {
+    var keep = downstream.retainFrom
+    if aof.isFollowing { keep = min(keep, aof.cursor) }
+    if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
+    if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset)) }
+    engine.log.trim(to: keep)
+  }
+
+  // MARK: WAIT
+
+  func copies(upTo offset: Int64, onDisk: Bool) -> Copies {
+    let count: Int = inPlace(&downstream) { onDisk ? $0.replicasSynced(offset) : $0.replicasAcknowledged(offset) }
+    return Copies(isOnDisk: onDisk ? offset <= aof.durableOffset ?? .min : nil, replicas: count)
+  }
+
+  func checkWaits() { waits.check(now: now, hasFile: configuration.appendonly, copies: copies) }
+}
+
+extension RDBWriter.FieldExpiries {
+  init(_ form: FieldExpiryForm) {
+    switch form {
+    case .omitted: self = .omitted
+    case .redis: self = .redis
+    case .valkey: self = .valkey
+    }
+  }
+}

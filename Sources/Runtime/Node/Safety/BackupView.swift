@@ -1,0 +1,80 @@
+package import TernBackup
+internal import TernEngine
+internal import TernFormats
+internal import TernQuorum
+internal import TernReplication
+
+/// A node's role, history and settings, in the terms of its backup. Use it under the node's lock.
+package struct BackupView {
+  private let node: NodeCore
+
+  package init(_ node: NodeCore) { self.node = node }
+
+  /// nil unless this node should write the backup.
+  package func turn(now: Int64) -> BackupTurn? {
+    guard !node.isReplica, node.loading == nil, node.clusterWait == nil || node.leads, !node.engine.gates.contains(.emptyStart) else {
+      return nil
+    }
+    node.setTime(now)
+    node.startLogging()
+    node.afterCommands()
+    if !node.backup.hasMarks { node.markForBackup() }
+    let origin: BackupOrigin = BackupOrigin(replid: "\(node.history.replid)", cluster: node.leads ? node.clusterID ?? "-" : "-")
+    var turn: BackupTurn = BackupTurn(number: node.backup.turn, origin: origin, logEnd: node.engine.log.endOffset, now: now, rules: rules)
+    turn.formerReplid = node.history.secondReplidOffset < 0 ? "" : "\(node.history.replid2)"
+    turn.fullSyncs = node.downstream.fullSyncs
+    guard node.leads else { return turn }
+    guard let machine = node.quorum?.machine, let committed = machine.committed else { return nil }
+    turn.epoch = Int64(clamping: node.leadingEpoch ?? 0)
+    turn.committed = committed
+    turn.hasLease = machine.holdsLease(now: node.steadyTime)
+    return turn
+  }
+
+  private var rules: BackupRules {
+    var rules: BackupRules = BackupRules()
+    rules.keepMilliseconds = 1000 * Int64(node.configuration.backup.keepSeconds)
+    rules.bytesMax = node.configuration.backup.bytesMax
+    rules.verifyMilliseconds = 1000 * Int64(node.configuration.backup.verifySeconds)
+    rules.replaces = node.configuration.backup.replaces
+    return rules
+  }
+
+  /// How this node's data relate to a backup that ends with `tip`.
+  package func relation(to tip: BackupObject, _ origin: BackupOrigin) -> BackupRelation {
+    let isKept: Bool = tip.end >= node.logBounds?.reach ?? .max
+    let isCurrent: Bool = origin.replid == "\(node.history.replid)"
+    if node.leads, let lineage = node.quorum?.ancestry.lineage, lineage.cluster == origin.cluster {
+      let position: QuorumPosition = QuorumPosition(historyEpoch: UInt64(tip.run.epoch), offset: tip.end)
+      guard position.historyEpoch < node.leadingEpoch ?? 0 || isCurrent, tip.end <= node.engine.log.endOffset, !lineage.lacks(position)
+      else {
+        return .behind
+      }
+      return isKept && lineage.continues(position) ? .continues : .ahead
+    }
+    guard isCurrent || origin.replid == "\(node.history.replid2)" else { return .unrelated }
+    guard tip.end <= (isCurrent ? node.engine.log.endOffset : node.history.secondReplidOffset - 1) else { return .behind }
+    return isKept ? .continues : .ahead
+  }
+
+  /// Fields of INFO, with the prefix `tern_backup_`.
+  var fields: [(String, String)] {
+    guard node.backup.isOn else { return [] }
+    guard !node.isReplica else { return [("status", "ok"), ("writing", "0")] }
+    let status: BackupStatus = node.backup.status
+    var fields: [(String, String)] = [("status", status.word), ("writing", status.isWriting ? "1" : "0")]
+    if let error = status.error { fields.append(("error", oneLine(error))) }
+    fields += [("lag_seconds", "\(node.backup.lag(now: node.now) / 1000)"), ("bytes", "\(status.byteCount)")]
+    if let verifiedAt = status.verifiedAt { fields.append(("verified_age_seconds", "\(max(0, node.now - verifiedAt) / 1000)")) }
+    return fields
+  }
+
+  /// A stamp in the stream, or in a file.
+  func noteStamp(_ message: UnsafeRawBufferPointer) {
+    guard let space = message.firstIndex(of: 32),
+      let start = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[..<space])),
+      let time = Decimal.parse(UnsafeRawBufferPointer(rebasing: message[(space + 1)...])), start >= 0, (0..<1 << 48).contains(time)
+    else { return }
+    node.backup.noteStamp(start: start, time: time)
+  }
+}

@@ -1,0 +1,61 @@
+package import TernBackup
+internal import TernEngine
+internal import TernFormats
+import TernQuorum
+internal import TernReplication
+
+/// Connects the backup to the log and the quorum.
+extension NodeCore {
+  static let timeChannel: String = "__tern:time"
+
+  // MARK: times
+
+  func markForBackup() {
+    let time: Int64 = backup.clock?() ?? now
+    if let warning = backup.mark(engine.log.endOffset, now: time, isReplica: isReplica, hasQuorum: quorum != nil) { log(.warning, warning) }
+  }
+
+  /// The leader of a quorum logs the time after the first writes of each millisecond, with the offset at which they began. So its successor
+  /// knows when they happened, even if it has received them late, or has loaded them from its files.
+  func stampLog() {
+    guard dataEnd > backup.stamp.offset else { return }
+    if engine.log.endOffset != downstream.logEnd { markForBackup() }
+    let time: Int64 = backup.lastTime ?? now
+    if time != backup.stamp.time { appendMessage("\(backup.stamp.offset) \(time)", on: Self.timeChannel) }
+    backup.stamp = LogMark(offset: engine.log.endOffset, time: time)
+  }
+
+  // MARK: writing
+
+  package func startBackup(clock: @escaping @Sendable () -> Int64) {
+    setTime(clock())
+    backup.clock = clock
+    backup.isOn = true
+    // A replica's log begins with its link.
+    if !isReplica { startLogging() }
+    markForBackup()
+  }
+
+  package func beginBackupSnapshot(now: Int64) -> RDBJob {
+    setTime(max(now, self.now))
+    engine.effects.commit()
+    afterCommands()
+    markForBackup()
+    return makeJob(isAOFBase: false, isForked: false)
+  }
+
+  // MARK: restoring
+
+  /// Where the data of the files ended; nil if they do not say.
+  package var loadedPosition: BackupClaims.Position? { persistence.loaded.position }
+
+  /// Restored data belong to no history and to no cluster.
+  package func forgetRestoredOrigin() {
+    quorum?.loaded = QuorumNode.Loaded()
+    quorum?.ancestry = Ancestry()
+    backup.forgetMarks()
+    if persistence.loaded.position.take() != nil { renewHistory() }
+    // So that the first files say which part of the backup they have.
+    if quorum == nil, !configuration.backup.directory.isEmpty { startLogging() }
+  }
+}

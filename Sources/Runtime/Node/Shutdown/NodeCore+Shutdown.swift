@@ -1,0 +1,159 @@
+package import TernEngine
+internal import TernQuorum
+internal import TernReplication
+
+extension NodeCore {
+  /// SHUTDOWN or a signal. Waits for replicas, saves if requested or if there are save points, then stops.
+  ///
+  /// - Parameter insists: a second signal, which ends the process even if a save is under way
+  package func beginShutdown(save: Bool?, now skipsWait: Bool, force: Bool, insists: Bool = false, session: Session?, at time: Int64) {
+    setTime(time)
+    if session == nil {
+      if !process.isDedicated { shutdown.isAwaitedByHost = true }
+      if shutdown.phase != .none { return repeatShutdown(save: save, now: skipsWait, force: force, insists: insists) }
+      if !skipsWait, beginResignation(save: save, force: force) { return }
+    }
+    proceedToShutdown(save: save, now: skipsWait, force: force || shutdown.isForced, session: session)
+  }
+
+  /// Scripts may send SIGTERM every second until the process ends. This must not interrupt a save.
+  private func repeatShutdown(save: Bool?, now skipsWait: Bool, force: Bool, insists: Bool) {
+    if insists {
+      log(.warning, "You insist... exiting now.")
+      return effects.append(.shutdown(status: 1))
+    }
+    // This caller wants the node to stay down, and may not be able to ask again.
+    shutdown.restartDelay = nil
+    if force { shutdown.isForced = true }
+    guard skipsWait else { return }
+    switch shutdown.phase {
+    case .resigning where failover == nil: proceedToShutdown(save: save, now: true, force: shutdown.isForced, session: nil)
+    case .waitingForReplicas:
+      shutdown.phase = .waitingForSave
+      advanceShutdown()
+    default: break
+    }
+  }
+
+  private func proceedToShutdown(save: Bool?, now skipsWait: Bool, force: Bool, session: Session?) {
+    if let session {
+      session.gates.insert(.blocked)
+      session.blocked = .host("shutdown")
+      shutdown.sessions.append(session)
+    }
+    guard !shutdown.isUnderWay else { return }
+    log(.notice, "User requested shutdown...")
+    // While data are being loaded, a save would replace the file with a part of them.
+    shutdown.saves = loading == nil && (save ?? !configuration.savePoints.points.isEmpty)
+    shutdown.isForced = force
+    let waits = !skipsWait && !isReplica && configuration.shutdownTimeout > 0
+    shutdown.phase = waits ? .waitingForReplicas(until: now + Int64(configuration.shutdownTimeout) * 1000) : .waitingForSave
+    // From here on, no write is acknowledged that the final save would miss.
+    engine.startPause(.shutdown, until: .max, allCommands: false)
+    if waits, laggingReplicas > 0 {
+      perform(downstream.requestAcknowledgements())
+      log(.notice, "Waiting for replicas before shutting down.")
+    }
+    advanceShutdown()
+  }
+
+  private var laggingReplicas: Int {
+    downstream.replicas.count { $0.isOnline && $0.acknowledged < engine.log.endOffset }
+  }
+
+  func advanceShutdown() {
+    switch shutdown.phase {
+    case .none, .saving, .over: return
+    case .resigning(let until, let latest) where membersElect:
+      guard coordination?.coordinator.awaitsRelief != true || now >= latest else { return }
+      guard coordination?.coordinator.expectsSuccessor != true || now >= until else { return }
+      log(.notice, leads ? "No other member has taken over." : "This member's role is handed over.")
+      coordination?.nextStep = .min
+      return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
+    case .resigning(let until, _):
+      guard failover == nil else { return }
+      // Repeated, as a sentinel may just have subscribed.
+      guard isReplica || now >= until else { return _ = askForSuccessor() }
+      log(.notice, isReplica ? "The primary's role is handed over." : "No sentinel has found a successor.")
+      return proceedToShutdown(save: shutdown.saves, now: false, force: shutdown.isForced, session: nil)
+    case .waitingForReplicas(let until):
+      guard laggingReplicas == 0 || now >= until else { return }
+      for line in Shutdown.report(downstream.replicas, logEnd: engine.log.endOffset, now: steadyTime) { effects.append(line) }
+      shutdown.phase = .waitingForSave
+    case .waitingForSave: break
+    }
+    // The log must not grow after the last save or sync.
+    resignFromQuorum()
+    guard shutdown.saves == true else { return endShutdown() }
+    guard !persistence.isSaving else { return }
+    shutdown.phase = .saving
+    log(.notice, "Saving the final RDB snapshot before exiting.")
+    startSave()
+  }
+
+  func shutdownSaved(succeeded: Bool) {
+    guard shutdown.isUnderWay else { return }
+    if succeeded || shutdown.isForced { return endShutdown() }
+    log(.warning, "Error trying to save the DB, can't exit.")
+    giveUpShutdown()
+  }
+
+  private func endShutdown() {
+    shutdown.phase = .over
+    effects.append(shutdown.restartDelay.map { .restart(milliseconds: $0, isClean: true) } ?? .shutdown(status: 0))
+  }
+
+  /// SHUTDOWN ABORT. Returns false if there is no shutdown that a client may abort.
+  package func abortShutdown() -> Bool {
+    // Otherwise the embedding program would wait for ever.
+    guard shutdown.phase != .none, !shutdown.isAwaitedByHost else { return false }
+    log(.notice, "Shutdown manually aborted.")
+    giveUpShutdown()
+    return true
+  }
+
+  private func giveUpShutdown() {
+    let sessions = shutdown.sessions
+    shutdown = Shutdown()
+    coordination?.hasResigned = false
+    engine.endPause(.shutdown)
+    for session in sessions {
+      engine.unblock(session) { $0.error("ERR Errors trying to SHUTDOWN. Check logs.") }
+    }
+  }
+
+  // MARK: resignation
+
+  /// Before a primary shuts down, it asks for a successor. Otherwise the others would first have to detect that it is gone. Where the
+  /// members elect, a voter also waits until a stand-by has its seat.
+  ///
+  /// Returns false if there are no sentinels to ask, or no replicas that could take over.
+  private func beginResignation(save: Bool?, force: Bool) -> Bool {
+    guard failover == nil, loading == nil, configuration.shutdownTimeout > 0 else { return false }
+    if membersElect {
+      guard let coordinator = coordination?.coordinator, coordinator.awaitsRelief || coordinator.expectsSuccessor else { return false }
+      log(.notice, "Handing over to other members before shutting down.")
+      coordination?.nextStep = .min
+    } else {
+      guard !isReplica, downstream.replicas.contains(where: \.isOnline), askForSuccessor() > 0 else { return false }
+      log(.notice, "Asking the sentinels for a successor before shutting down.")
+    }
+    shutdown.resign(saves: save, isForced: force, latest: now + Int64(configuration.shutdownTimeout) * 1000, now: now)
+    return true
+  }
+
+  /// Publishes `tern-handover,<run id>` to the subscribed sentinels; each one subscribes to every node. The message is not replicated.
+  /// Returns the number of sentinels.
+  private func askForSuccessor() -> Int { notifySentinels("tern-handover,\(process.identity.runID)") }
+
+  /// This node was the primary, and now follows its successor. Sentinels tell clients the new address at once. Otherwise clients would wait
+  /// until the sentinels have saved and exchanged their agreement.
+  func nameSuccessor(_ successor: ServerAddress) {
+    _ = notifySentinels("tern-successor,\(process.identity.runID),\(successor.host),\(successor.port)")
+  }
+
+  private func notifySentinels(_ text: String) -> Int {
+    let message = Array(text.utf8)
+    return message.withUnsafeBytes { message in Array("__sentinel__:hello".utf8).withUnsafeBytes { engine.publish(message, to: $0) } }
+  }
+}

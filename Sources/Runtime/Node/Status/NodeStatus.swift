@@ -1,0 +1,179 @@
+package import TernEngine
+import TernQuorum
+internal import TernReplication
+
+/// Describes a node to people and probes. It only reads.
+package struct NodeStatus {
+  let node: NodeCore
+
+  /// The fields of TERN STATUS, and of INFO (with the prefix `tern_`). Empty unless `tern-durability` is `quorum`.
+  var quorumFields: [(String, String)] {
+    guard let quorum = node.quorum else { return [] }
+    let machine = quorum.machine
+    let state =
+      switch machine?.role {
+      case _ where node.isMixed: "async"
+      case .leading?: "leader"
+      case .following?: "follower"
+      case .idle?, nil: "idle"
+      }
+    let membership = machine?.membership ?? QuorumMembership(quorum.configuration)
+    var fields: [(String, String)] = [
+      ("durability", "quorum"), ("state", state), ("epoch", "\(machine?.epoch ?? 0)"), ("promise", "\(machine?.promise.epoch ?? 0)"),
+      ("history_epoch", "\(quorum.historyEpoch)"), ("member", quorum.configuration.own),
+      ("members", membership.names.joined(separator: ",")), ("members_version", "\(membership.version)"),
+      ("copies", "\(membership.copies)"),
+      ("learner", machine?.promise.isLearner == true ? "1" : "0"),
+      ("trusted", machine?.isTrusted == true ? "1" : "0"), ("boots", "\(machine?.promise.boots ?? 0)"),
+    ]
+    if node.leads {
+      let lease = quorum.leadership.leaseEnd == .max ? Int64(quorum.configuration.leaseMilliseconds) : quorum.leadership.leaseEnd
+      let left = quorum.leadership.leaseEnd == .max || quorum.leadership.leaseEnd == .min ? max(0, lease) : max(0, lease - node.steadyTime)
+      fields.append(("commit_offset", "\(machine?.committed ?? -1)"))
+      fields.append(("lease_ms", "\(left)"))
+      if let learners = machine?.learners, !learners.isEmpty { fields.append(("learners", learners.joined(separator: ","))) }
+    }
+    fields.append(("elections", node.membersElect ? "members" : "sentinels"))
+    if let counts = node.relay?.follower.counts {
+      fields += [("follower_reads", "\(counts.reads)"), ("forwarded_commands", "\(counts.forwards)")]
+    }
+    fields.append(("held_replies", "\(node.holding.queue.count)"))
+    fields.append(("unacknowledged_replies", "\(quorum.refusals.unacknowledgedReplies)"))
+    if let refusal = quorum.refusals.text { fields.append(("refusal", oneLine(refusal))) }
+    if let cluster = quorum.ancestry.lineage?.cluster { fields.append(("cluster_id", cluster)) }
+    if let owed = machine?.promise.owed { fields.append(("owed", "epoch=\(owed.historyEpoch),offset=\(owed.offset)")) }
+    if let alarm = quorum.alarm { fields.append(("alarm", alarm)) }
+    if let mixedCompany = node.mixedCompany { fields.append(("mixed_company", oneLine(mixedCompany))) }
+    return fields
+  }
+
+  var replicationInfo: ReplicationInfo {
+    var info = ReplicationInfo(history: node.history, log: node.logBounds, now: node.steadyTime)
+    // 0 excludes the replica from promotion.
+    info.hasDiverged = node.syncs.divergence != nil
+    info.replicaPriority = node.hasMadeRoom || info.hasDiverged ? 0 : node.configuration.replicaPriority
+    info.isReadOnly = node.configuration.replicaReadOnly
+    info.isAnnounced = node.configuration.replicaAnnounced
+    info.failoverState = node.failover?.name ?? "no-failover"
+    info.isIdle = node.isIdle
+    info.goneReplicas = node.downstream.replicas.map(\.id).filter { node.engine.sessions[Int64($0)]?.gates.contains(.hungUp) == true }
+    return info
+  }
+
+  /// For TERN DOCTOR.
+  package var diagnosis: [String] {
+    let alarms: [String] = [node.quorum?.alarm, node.mixedCompany].compactMap { $0.map { "This member: \($0)." } }
+    if let report = node.clusterReport { return report.diagnosis + alarms }
+    guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else { return ["DOWN: this node is loading its data."] }
+    guard let machine = node.quorum?.machine, !node.isMixed else {
+      let advice: String = "For automatic failover without loss, run three instances with tern-join."
+      return ["AT RISK: this node has no quorum, so a failover can lose acknowledged writes.", advice] + alarms
+    }
+    guard node.leads else {
+      return [
+        "UNKNOWN: sentinels hold the elections here, and only the leader knows the members' state.", node.engine.settings.notLeaderText,
+      ]
+        + alarms
+    }
+    let close: Set<MemberName> = machine.followers(now: node.steadyTime).close
+    let missing: [MemberName] = machine.membership.names.filter { $0 != node.quorum?.configuration.own && !close.contains($0) }
+    let margin: Int = machine.membership.names.count - missing.count - machine.membership.copies
+    let verdict: String =
+      margin < 0
+      ? "DOWN: too few members follow."
+      : margin == 0
+        ? "AT RISK: the cluster takes writes, and can lose 0 more."
+        : "UNKNOWN: the cluster takes writes, and can lose \(margin) more followers. Only the sentinels know whether they can replace the leader."
+    return [verdict] + missing.map { "\($0) does not follow. Start it again." } + [
+      "Sentinels hold the elections. Check them with SENTINEL CKQUORUM."
+    ]
+  }
+
+  /// Why this node should get no clients, and a deploy should wait for it; nil if it is ready.
+  ///
+  /// - Parameter isStrict: for a deploy that discards the data of the instance that it stops next
+  package func unreadiness(isStrict: Bool) -> String? {
+    if node.loading != nil || node.quorum?.isReady == false { return "this node is loading its data" }
+    if node.shutdown.phase != .none { return "this node is stopping" }
+    if let coordinator = node.coordination?.coordinator, coordinator.membersElect {
+      if let reason = coordinator.unreadiness(isStrict: isStrict, at: node.steadyTime) { return reason }
+    } else if node.engine.gates.contains(.emptyStart) {
+      return node.engine.settings.emptyStartText
+    } else if !isServing {
+      return node.clusterWait ?? "this node is not connected to its primary"
+    }
+    if node.configuration.appendonly, node.quorum?.following.awaitsDisk == true { return "this node is writing its data to its files" }
+    guard node.housekeeping.hasBuiltIndexes else { return "this node is building its indexes" }
+    return isServing && !node.engine.derived.needsBuilding ? node.engine.derived.unreadiness() : nil
+  }
+
+  /// It is empty because it has not received its cluster's data yet.
+  package var awaitsFirstSync: Bool { node.isReplica && !node.upstream.isConnected && !node.hasData }
+
+  package var unreadiness: String? { unreadiness(isStrict: false) }
+
+  /// It has loaded its data, and leads or follows.
+  var isServing: Bool { node.loading == nil && (!node.isReplica || node.upstream.isConnected) }
+
+  /// Describes what a recovery on this member would keep, and what it may lose.
+  package func recoveryReport() throws(CommandError) -> [String] {
+    guard let quorum = node.quorum, let machine = quorum.machine else { throw QuorumCommands.asynchronous }
+    guard quorum.isReady, !node.shutdown.isUnderWay else { throw CommandError("LOADING this member is starting or stopping") }
+    guard machine.isMember || node.configuration.discovers else { throw CommandError("ERR this node is not a member") }
+    guard !machine.holdsLease(now: node.steadyTime), !node.upstream.isConnected else {
+      throw CommandError("ERR this member leads a quorum or follows a leader, so there is nothing to recover from here")
+    }
+    let others: String = machine.membership.names.filter { $0 != quorum.configuration.own }.joined(separator: " ")
+    var lines: [String] = [
+      "This member has \(quorum.keyCount) keys, up to offset \(machine.logEnd) of epoch \(machine.historyEpoch).",
+      "Writes that only the other members have (\(others)) will be lost, even if they were acknowledged.",
+    ]
+    if let owed = machine.promise.owed {
+      lines.append(
+        "This member is empty or has lost data itself: it may have had up to offset \(owed.offset) of epoch \(owed.historyEpoch).")
+    } else if !machine.isTrusted {
+      lines.append("This member may have lost its last writes in a crash.")
+    }
+    if node.clusterReport?.isUnknown == true {
+      lines.append("This member may merely be cut off. If the others still run, a recovery makes two clusters.")
+    }
+    return lines + [
+      "If several members are left, use the one with the highest epoch and then the highest offset, and stop the others.",
+      "TERN RECOVER FORCE makes this member the leader and the only member.",
+    ]
+  }
+
+  /// A line for the log at the start, if other machines can reach the server but it has no password or no encryption.
+  package var openPortWarning: String? {
+    let ports = node.process.ports
+    guard node.engine.settings.serverMode != "sentinel", node.configuration.bind.reachesBeyondLoopback, ports.main != 0 else { return nil }
+    let remedy = "See 'Users and open ports' in the documentation."
+    let needsCertificate = ports.plain == 0 && node.configuration.tls.authClients == .yes
+    if !node.engine.access.requiresLogin, !needsCertificate {
+      if node.configuration.protectedMode {
+        return
+          "Clients on other machines are refused, because there is no password (protected mode). To allow them, set 'requirepass' or define users. "
+          + remedy
+      }
+      return "Port \(ports.main) is open to other machines without a password: anyone there can read and change the data. "
+        + "Set 'requirepass' or users, or bind to 127.0.0.1. \(remedy)"
+    }
+    guard ports.plain != 0 else { return nil }
+    return "Port \(ports.plain) is open to other machines without TLS: passwords and data can be read on the way. Set 'tls-port' and "
+      + "'port 0'. \(remedy)"
+  }
+}
+
+func oneLine(_ text: String) -> String {
+  text.utf8.allSatisfy { (0x20..<0x7f).contains($0) } ? text : String(text.map { $0.isNewline ? " " : $0 })
+}
+
+extension BindAddresses {
+  /// Whether other machines can connect to one of the addresses.
+  var reachesBeyondLoopback: Bool {
+    addresses.contains { word in
+      // '-' marks an address that may be missing.
+      !Loopback.contains(word.hasPrefix("-") ? word.dropFirst() : word[...])
+    }
+  }
+}

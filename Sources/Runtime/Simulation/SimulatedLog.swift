@@ -1,0 +1,292 @@
+internal import TernEngine
+internal import TernFormats
+internal import TernNode
+
+/// The append-only file of a simulated node: the real `AOFStore`, used in steps as in Sources/Runtime/Drivers. It handles disk errors in the same
+/// way: failed writes are repeated after a second, and files in doubt are replaced by new ones from the data in memory.
+///
+/// Times are the node's wall clock's milliseconds.
+final class SimulatedLog {
+  private static let retryMilliseconds: Int64 = 1_000
+
+  private let files: any FileSystem
+  private var store: AOFStore
+  private let version: String
+  private var announced = ("", "")
+  /// The log's name at the place from which on `pending` was taken.
+  private var logID = ""
+  /// Taken from the log, and not in the file yet.
+  private var pending: [UInt8] = []
+  /// The file has to begin by selecting this database, which was the log's current one.
+  private var owedSelect: [UInt8]?
+  private(set) var rewrite: (job: RDBJob, base: AOFRewrite)?
+  /// Bytes are in the file that no sync covers.
+  private(set) var isUnsynced = false
+  /// Why writes are refused.
+  private(set) var failure: String?
+  private var hasFailed = false
+  private var retryAt: Int64?
+  private var restartAt: Int64?
+  private var restartFailures = 0
+
+  /// Loads the files into `core`, and begins to append.
+  init(_ disk: SimulatedDisk, _ opened: AOFStore, into core: NodeCore, now: Int64) throws {
+    files = disk.files
+    core.startLogging()
+    version = core.process.identity.compatibleVersion
+    store = opened
+    if store.isEmpty {
+      try createFirst(core, now)
+    } else {
+      try replay(core, now)
+      store.historyEpoch = AOFLogScan.epoch(in: core.logID)
+      try store.startAppending(logOffset: core.engine.log.endOffset)
+    }
+    _ = store.takeNotices()
+    logID = core.logID
+    try announce()
+    core.aofStarted(currentBytes: store.currentByteCount, baseBytes: store.rewriteBaseByteCount, now: now)
+  }
+
+  private func createFirst(_ core: NodeCore, _ now: Int64) throws {
+    let base = try store.beginRewrite(format: .rdb, snapshotOffset: core.engine.log.endOffset, onServerStart: true)
+    let job = core.makeFirstBase(now: now)
+    defer { core.engine.release(job.snapshot) }
+    try write(job, to: base)
+    try store.finishRewrite(base)
+  }
+
+  private func write(_ job: RDBJob, to base: AOFRewrite) throws {
+    var encoder = RDBEncoder(job, version: version)
+    var bytes: [UInt8] = []
+    while !encoder.isFinished { encoder.next(atLeast: 1 << 16) { bytes.append(contentsOf: $0) } }
+    try base.write(bytes)
+    try base.seal()
+  }
+
+  private func replay(_ core: NodeCore, _ now: Int64) throws {
+    let plan = try store.loadPlan()
+    core.beginLoading(totalBytes: Int64(plan.byteCount), now: now)
+    var replay = AOFReplay(files, plan, chunkByteCount: 16 << 10)
+    var scan = AOFLogScan()
+    let session = core.openLoader()
+    var keys = core.engine.stageKeyspace()
+    var database = 0
+    func execute(_ arguments: [[UInt8]]) throws {
+      guard let reason = core.load(arguments, session) else { return }
+      let position = replay.position
+      throw AOFError(.malformed, file: position.file, offset: position.offset, reason)
+    }
+    while let event = try replay.next() {
+      let end = if case .endOfFile = event { replay.endOfFile } else { replay.position.offset }
+      scan.note(event, position: end, lineBytes: replay.annotationByteCount)
+      if case .rdb(let event) = event { try keys.simulateDefinitions(event) }
+      switch event {
+      case .file: session.databaseIndex = 0
+      case .rdb(.selectDB(let index)): database = index
+      case .rdb(.key(let key)): if case .corrupt(let reason) = keys.insert(key, into: database) { throw CommandError(reason) }
+      case .rdb(.aux(let name, let value)): core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
+      case .rdb(.end):
+        core.engine.install(keys)
+        keys = core.engine.stageKeyspace()
+      case .command(let arguments): try execute(arguments)
+      case .transaction(let commands): for arguments in commands { try execute(arguments) }
+      case .rdb, .keys, .fileRead, .timestamp, .annotation, .endOfFile: break
+      }
+    }
+    core.engine.discard(keys)
+    let index = session.databaseIndex
+    core.closeLoader(session)
+    if let id = scan.replicationID {
+      core.adoptLoggedHistory(epoch: scan.historyEpoch, id: id, offset: scan.offset, streamDatabase: index)
+    }
+    core.finishLoading(now: now)
+  }
+
+  // MARK: appending
+
+  /// Whether the file can take new log bytes.
+  func isFollowing(_ now: Int64) -> Bool { store.isAppending && restartAt == nil && (retryAt ?? now) <= now }
+  /// Whether there are bytes to append or sync, apart from new ones in the node's log.
+  var hasWork: Bool { isUnsynced || !pending.isEmpty }
+  /// Whether it is time to start new files.
+  func isRestartDue(_ now: Int64) -> Bool { (restartAt ?? .max) <= now }
+
+  /// Whether an operation has failed since the last call; the node was informed and has effects.
+  func takeFailure() -> Bool {
+    defer { hasFailed = false }
+    return hasFailed
+  }
+
+  /// Appends the log bytes that are not in the file yet.
+  func follow(_ core: NodeCore, now: Int64) {
+    guard isFollowing(now) else { return }
+    retryAt = nil
+    if pending.isEmpty {
+      logID = core.logID
+      _ = core.takeAOFBytes(into: &pending, limit: .max)
+    }
+    guard !pending.isEmpty, append(core, now), core.quorum != nil else { return }
+    core.aofWritten(upTo: store.writtenOffset, now: now)
+  }
+
+  private func append(_ core: NodeCore, _ now: Int64) -> Bool {
+    do throws(AOFError) {
+      try announce()
+      try store.append(pending)
+    } catch {
+      failed(error, core, now)
+      return false
+    }
+    pending = []
+    isUnsynced = true
+    noteSolved(core, now)
+    return true
+  }
+
+  /// Records which part of which log follows.
+  private func announce() throws(AOFError) {
+    if let select = owedSelect {
+      try store.appendUncounted(select)
+      owedSelect = nil
+    }
+    guard let file = store.currentFileName, announced != (logID, file) else { return }
+    try store.appendUncounted(AOFLogScan.line(logID, store.writtenOffset))
+    announced = (logID, file)
+    store.historyEpoch = AOFLogScan.epoch(in: logID)
+  }
+
+  func sync(_ core: NodeCore, now: Int64) {
+    guard store.isAppending, restartAt == nil else { return }
+    do throws(AOFError) {
+      try store.sync()
+    } catch {
+      return failed(error, core, now)
+    }
+    isUnsynced = false
+    report(core, now)
+  }
+
+  private func report(_ core: NodeCore, _ now: Int64) {
+    _ = store.takeNotices()
+    core.aofMoved(
+      syncedOffset: store.syncedOffset, currentBytes: store.currentByteCount, baseBytes: store.rewriteBaseByteCount,
+      writeFailure: failure, now: now)
+  }
+
+  /// An append or a sync failed.
+  private func failed(_ error: AOFError, _ core: NodeCore, _ now: Int64) {
+    hasFailed = true
+    failure = error.message
+    report(core, now)
+    if case .writeFailed = store.health, store.isAppending {
+      retryAt = now + Self.retryMilliseconds
+      return
+    }
+    core.aofBroke(error.message)
+    pending = []
+    isUnsynced = false
+    restartLater(now)
+  }
+
+  /// The disk takes writes again.
+  private func noteSolved(_ core: NodeCore, _ now: Int64) {
+    guard failure != nil, store.health == .healthy, store.isAppending else { return }
+    failure = nil
+    retryAt = nil
+    hasFailed = true
+    report(core, now)
+  }
+
+  // MARK: rewriting
+
+  /// Starts new files from the data in memory, because the data was replaced or the files are in doubt. The old ones stay valid until the
+  /// new ones are complete.
+  func beginAnew(_ core: NodeCore, now: Int64) {
+    retryAt = nil
+    cancelRewrite("it was restarted", core, now)
+    // The call above may have scheduled the restart that happens now.
+    restartAt = nil
+    if store.isAppending { try? store.close() }
+    announced = ("", "")
+    owedSelect = nil
+    pending = []
+    isUnsynced = false
+    beginRewrite(core, now, mayGoOn: false)
+  }
+
+  /// BGREWRITEAOF or an automatic rewrite.
+  func beginRewriting(_ core: NodeCore, now: Int64) {
+    guard rewrite == nil, restartAt == nil else { return }
+    follow(core, now: now)
+    guard restartAt == nil else { return }
+    beginRewrite(core, now, mayGoOn: true)
+  }
+
+  private func beginRewrite(_ core: NodeCore, _ now: Int64, mayGoOn: Bool) {
+    let (job, isFresh) = core.beginAOFRewrite(rest: &pending, now: now)
+    logID = core.logID
+    do throws(AOFError) {
+      if isFresh, mayGoOn { throw AOFError(.misuse, file: "", "the data was replaced") }
+      if !isFresh, !pending.isEmpty, !append(core, now) {
+        throw AOFError(.failedBefore, file: store.currentFileName ?? "", failure ?? "cannot write the log")
+      }
+      let base = try store.beginRewrite(format: .rdb, snapshotOffset: job.snapshot.logOffset)
+      rewrite = (job, base)
+      isUnsynced = false
+      owedSelect = job.streamDatabase == 0 ? nil : RESPCommand.encode("SELECT", String(job.streamDatabase))
+      try announce()
+    } catch {
+      if rewrite != nil { cancelRewrite(error.message, core, now) } else { rewriteOver(job, error.message, core, now) }
+    }
+  }
+
+  /// The base is written, and takes its place.
+  func finishRewriting(_ base: AOFRewrite, _ core: NodeCore, now: Int64) {
+    guard let rewrite, rewrite.base === base else { return }
+    do {
+      try write(rewrite.job, to: base)
+      try store.finishRewrite(base)
+    } catch {
+      return cancelRewrite("\(error)", core, now)
+    }
+    self.rewrite = nil
+    restartFailures = 0
+    rewriteOver(rewrite.job, nil, core, now)
+    noteSolved(core, now)
+  }
+
+  private func cancelRewrite(_ reason: String, _ core: NodeCore, _ now: Int64) {
+    guard let rewrite else { return }
+    self.rewrite = nil
+    store.abortRewrite()
+    rewriteOver(rewrite.job, reason, core, now)
+  }
+
+  private func rewriteOver(_ job: RDBJob, _ failure: String?, _ core: NodeCore, _ now: Int64) {
+    var canGoOn = store.isAppending
+    if case .failed = store.health { canGoOn = false }
+    core.aofRewriteFinished(job, failure: failure, syncedOffset: store.syncedOffset, canGoOn: canGoOn, now: now)
+    report(core, now)
+    guard failure != nil else { return }
+    hasFailed = true
+    if !canGoOn { restartLater(now) }
+  }
+
+  /// At once the first time, then at growing intervals.
+  private func restartLater(_ now: Int64) {
+    guard restartAt == nil else { return }
+    restartAt = now + (restartFailures == 0 ? 0 : min(60_000, 1_000 << Int64(min(restartFailures - 1, 6))))
+    restartFailures += 1
+  }
+
+  /// The node ends: everything that was logged is written and synced, if the disk takes it.
+  func close(_ core: NodeCore, now: Int64) {
+    if restartAt != nil { beginAnew(core, now: now) }
+    if let rewrite { finishRewriting(rewrite.base, core, now: now) }
+    retryAt = nil
+    follow(core, now: now)
+    sync(core, now: now)
+    if store.isAppending, restartAt == nil { try? store.close() }
+  }
+}

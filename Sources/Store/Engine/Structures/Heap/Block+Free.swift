@@ -1,0 +1,42 @@
+internal import CTern
+
+/// Free blocks. AddressSanitizer knows only malloc, so with `TERN_POISON_HEAP` the heap tells it which bytes are not in use. In any other
+/// build these calls are empty. Tests/Scripts/sanitizers.sh sets the option.
+///
+/// The sanitizer tracks groups of 8 bytes, and blocks are aligned to 4. So it may miss an access to the first or last 4 bytes of a free block.
+/// It also misses one that comes after the block was allocated again.
+extension Block {
+  /// The link of a block on a free list.
+  @inline(__always)
+  var nextFree: Block? {
+    get {
+      #if TERN_POISON_HEAP
+        tern_link_load(self)
+      #else
+        loadUnaligned(as: Block?.self)
+      #endif
+    }
+    nonmutating set {
+      #if TERN_POISON_HEAP
+        tern_link_store(self, newValue)
+      #else
+        storeBytes(of: newValue, as: Block?.self)
+      #endif
+    }
+  }
+
+  /// From now on, any access to these bytes is reported, except through `nextFree`.
+  @inline(__always)
+  func poison(_ size: Int) {
+    #if TERN_POISON_HEAP
+      tern_poison(self, size)
+    #endif
+  }
+
+  @inline(__always)
+  func unpoison(_ size: Int) {
+    #if TERN_POISON_HEAP
+      tern_unpoison(self, size)
+    #endif
+  }
+}

@@ -1,0 +1,52 @@
+import Foundation
+
+// Writes the files that follow from the command table and the directive table.
+//
+//   tern-generate            writes those that are out of date
+//   tern-generate --check    only compares, and fails if one is
+
+let isCheck: Bool = CommandLine.arguments.dropFirst() == ["--check"]
+guard isCheck || CommandLine.arguments.count == 1 else {
+  print("usage: tern-generate [--check]")
+  exit(2)
+}
+
+let module: String = URL(filePath: #filePath).appending(path: "../../../Tern").standardized.path + "/"
+let typed: String = "Commands/Typed/"
+
+/// Empty if the file is missing.
+func contents(_ path: String) -> String { (try? String(contentsOfFile: module + path, encoding: .utf8)) ?? "" }
+
+/// The list of commands is the last section of a hand-written page.
+let commandPage: String = "Tern.docc/MovingFromRedis.md"
+let files: [(path: String, text: String)] =
+  TypedCommandWriter.files.map { (typed + $0.name, $0.text) } + ModuleCommands.files + [
+    (commandPage, contents(commandPage).components(separatedBy: "\n" + CommandDocument.heading)[0] + "\n" + CommandDocument.text),
+    ("Tern.docc/Directives.md", DirectiveDocument.text),
+  ]
+
+var problems: [String] =
+  TypedCommandWriter.problems(article: contents("Tern.docc/TypedCommands.md")) + CommandDocument.problems + DirectiveDocument.problems
+for name in try FileManager.default.contentsOfDirectory(atPath: module + typed) where !files.contains(where: { $0.path == typed + name }) {
+  problems.append("\(typed + name) is not generated; remove it")
+}
+
+for (path, text) in files {
+  let isSwift: Bool = path.hasSuffix(".swift")
+  // The formatter only changes white space.
+  let versions: [[UInt8]] = [contents(path), text].map { $0.utf8.filter { !isSwift || $0 > 0x20 } }
+  guard versions[0] != versions[1] else { continue }
+  guard !isCheck else {
+    problems.append("\(path) is out of date; run `swift run tern-generate`")
+    continue
+  }
+  try text.write(toFile: module + path, atomically: true, encoding: .utf8)
+  print("wrote \(path)")
+  guard isSwift else { continue }
+  let formatter: Process = try Process.run(URL(filePath: "/usr/bin/env"), arguments: ["swift", "format", "-i", module + path])
+  formatter.waitUntilExit()
+  if formatter.terminationStatus != 0 { problems.append("\(path) could not be formatted") }
+}
+
+for problem in problems { print("error: \(problem)") }
+exit(problems.isEmpty ? 0 : 1)

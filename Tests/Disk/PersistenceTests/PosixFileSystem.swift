@@ -1,0 +1,1 @@
+../../../Sources/Runtime/Drivers/Files/PosixFileSystem.swift

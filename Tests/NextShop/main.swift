@@ -1,1 +1,0 @@
-../../Samples/Shop/main.swift

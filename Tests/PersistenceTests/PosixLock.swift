@@ -1,1 +1,0 @@
-../../Sources/Drivers/Files/PosixLock.swift

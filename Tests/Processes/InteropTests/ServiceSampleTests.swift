@@ -1,0 +1,40 @@
+import Foundation
+import SampleSupport
+import TestSupport
+import Testing
+
+/// Runs three instances of each sample that uses TernServices through faults (Tests/Processes/samples.py).
+@Suite(.serialized, .timeLimit(.minutes(10))) struct ServiceSampleTests {
+  /// One instance is killed, all are restarted, and one is cut off.
+  @Test(arguments: ["Shop", "Trio"])
+  func `nothing is lost, and nothing done twice`(sample: String) async throws {
+    try await run(sample, ["3"])
+  }
+
+  @Test func `the shop works on a Redis Cluster as well`() async throws {
+    let cluster = try RedisCluster(hasReplicas: false)
+    try await run("Shop", ["0.5", cluster.addresses.joined(separator: ",")])
+  }
+
+  @Test func `the shop moves to three shards under load, gets a fourth, and returns, and nothing is lost`() async throws {
+    try await run("Shop", ["1"], check: "move")
+  }
+
+  @Test func `a second version of the shop is deployed under load, and nothing is lost`() async throws {
+    try await run("Shop", ["0.7"], check: "deploy")
+  }
+
+  private func run(_ sample: String, _ arguments: [String], check: String? = nil) async throws {
+    let program = try #require(ChildProcess.sibling(sample), "\(sample) was not built")
+    let python = try #require(ChildProcess.locate("python3"), "python3 is missing")
+    let script = Repository.root.appending(path: "Tests/Processes/samples.py")
+    let directory = try TemporaryDirectory()
+    let log = directory.file("output")
+    let child = try ChildProcess(
+      executable: python, arguments: ["-u", script.path, check ?? sample.lowercased(), program] + arguments, log: log)
+    let status = await child.waitForExit(within: .seconds(400))
+    if status == nil { await child.terminate(grace: .seconds(10)) }
+    let output = (try? String(contentsOfFile: log, encoding: .utf8)) ?? ""
+    #expect(status == .exited(0), "\(output)")
+  }
+}

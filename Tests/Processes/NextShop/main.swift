@@ -1,0 +1,1 @@
+../../../Samples/Shop/main.swift

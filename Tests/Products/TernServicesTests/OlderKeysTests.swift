@@ -1,0 +1,65 @@
+import Foundation
+import Tern
+import TernServices
+import TestSupport
+import Testing
+import VirtualClock
+
+/// The services continue with the keys that earlier versions left: Tests/Compatibility/DataFiles/services.swift wrote them.
+@Suite struct OlderKeysTests {
+  private struct Mail: Job {
+    var to: String
+  }
+
+  private static let versions: [String] = ["0161af38", "2de9dd34"]
+
+  private let clock: VirtualClock = VirtualClock()
+  /// Keeps the files until the test has ended.
+  private let folder: Shared<TemporaryDirectory?> = Shared(nil)
+
+  /// A node with that version's keys, at the time when they were written.
+  private func start(_ version: String) throws -> (node: Node, services: Services) {
+    let folder: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/services")
+    self.folder.change { $0 = folder }
+    let node: Node = try clock.startNode(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
+    let services: Services = Services(node)
+    let writtenAt: Int = try #require(try node.get("written-at", as: Int.self))
+    let now: Int64 = try node.read { $0.unixMilliseconds }
+    clock.moveWallClock(by: .seconds(writtenAt) - .milliseconds(now))
+    return (node, services)
+  }
+
+  @Test(arguments: versions) func `waiting, running, delayed and dead jobs are all there`(version: String) async throws {
+    let (node, services) = try start(version)
+    defer { node.stop() }
+    let mails: JobQueue<Mail> = services.jobs(Mail.self)
+    #expect(try await mails.counts() == JobCounts(waiting: 2, delayed: 1, running: 1, dead: 1))
+    #expect(try await mails.deadLetters().map { $0.job?.to } == ["dead"])
+    try await mails.enqueue(Mail(to: "twice"), unique: "only")
+    let done: Shared<[String]> = Shared([])
+    let worker: JobWorker<Mail> = mails.worker(concurrency: 1) { mail, _ in done.change { $0.append(mail.to) } }
+    let task: Task<Void, any Error> = Task { try await worker.run() }
+    defer { task.cancel() }
+    try await clock.wait(for: "the jobs") { try await mails.counts() == JobCounts(dead: 1) }
+    #expect(done.value == ["urgent", "waiting", "running", "delayed"])
+  }
+
+  @Test(arguments: versions) func `a lock is respected for its lease, and the next token is greater`(version: String) async throws {
+    let (node, services) = try start(version)
+    defer { node.stop() }
+    #expect(await code { try await services.withLock("report", waiting: .seconds(15)) { _ in } } == .locked)
+    let old: Int = try #require(try node.get("token", as: Int.self))
+    #expect(try await services.withLock("report") { $0.token } > old)
+  }
+
+  @Test(arguments: versions) func `a session goes on, and a cached value lasts until its tag is invalidated`(version: String) async throws {
+    let (node, services) = try start(version)
+    defer { node.stop() }
+    let id: String = try #require(try node.get("session", as: String.self))
+    #expect(try await services.sessions("web", of: String.self).use(id) == "ada")
+    let prices: Cache<Int> = services.cache("prices", of: Int.self, lifetime: .seconds(60))
+    #expect(try await prices.value(for: "pen", tags: ["shop"]) { 8 } == 7)
+    try await prices.invalidate(tag: "shop")
+    #expect(try await prices.value(for: "pen", tags: ["shop"]) { 8 } == 8)
+  }
+}

@@ -1,0 +1,24 @@
+import ServiceTrials
+import TestSupport
+import Testing
+
+/// Each module's guarantee, on clusters with random faults. `Tests/Scripts/services.sh` runs many more seeds.
+@Suite struct TrialTests {
+  private static let seeds: [UInt64] = testSeeds(1...3)
+
+  @Test(arguments: ServiceTrial.allCases)
+  func `a module keeps its promise, whatever happens`(trial: ServiceTrial) {
+    for seed in Self.seeds {
+      let violations = trial.run(seed)
+      #expect(violations.isEmpty, "seed \(seed): \(violations.joined(separator: "\n"))")
+    }
+  }
+
+  @Test(arguments: ServiceTrial.allCases)
+  func `a trial finds the mistakes that are planted for it`(trial: ServiceTrial) throws {
+    var seeds: Set<UInt64> = []
+    for plant in trial.plants { seeds.insert(try #require(trial.find(plant, within: 12), "\(plant)").seed) }
+    // Without the mistakes, the same seeds find nothing.
+    for seed in seeds { #expect(trial.run(seed).isEmpty, "seed \(seed)") }
+  }
+}

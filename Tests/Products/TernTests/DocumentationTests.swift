@@ -1,0 +1,129 @@
+import Foundation
+import Tern
+import TestSupport
+import Testing
+
+@Suite struct DocumentationTests {
+  /// The text without the markers of documentation comments.
+  private func lines(_ text: String) -> [String] {
+    text.split(separator: "\n").map { line in
+      let line = line.trimmingCharacters(in: .whitespaces)
+      return line.hasPrefix("///") ? line.dropFirst(3).trimmingCharacters(in: .whitespaces) : line
+    }.filter { !$0.isEmpty }
+  }
+
+  private static func files(_ folder: String, _ ending: String) -> [URL] {
+    Repository.files(in: folder, ending: ending).map { Repository.root.appending(path: $0) }
+  }
+
+  /// The Swift of a page, or of a source file's documentation comments.
+  private func blocks(_ text: String) -> [[String]] {
+    text.components(separatedBy: "```swift\n").dropFirst().compactMap { $0.components(separatedBy: "```").first }.map(lines)
+  }
+
+  /// The pages of other products. Their tests contain the lines, but not always one after the other, and their types are private.
+  private static let otherPages = ["Services.md", "Console.md"]
+
+  private func servicesLines() throws -> Set<String> {
+    let files =
+      Self.files("Tests/Products/TernServicesTests", "Snippets.swift") + Self.files("Tests/Products/TernHummingbirdTests", ".swift")
+      + Self.files("Tests/Products/TernConsoleTests", "Snippets.swift")
+    let all = try files.flatMap { try lines(String(contentsOf: $0, encoding: .utf8)) }
+    return Set(all.map { $0.hasPrefix("private ") ? String($0.dropFirst(8)) : $0 })
+  }
+
+  @Test func `the Swift of every article and documentation comment is compiled as it stands there`() throws {
+    let sources = Self.files("Tests", "DocumentationSnippets.swift") + Self.files("Tests/Products/TernTests/Recipes", ".swift")
+    let compiled = try sources.map { try lines(String(contentsOf: $0, encoding: .utf8)) }
+    let services = try servicesLines()
+    var count = 0
+    let code: [URL] = ["Tern", "TernTesting", "TernJSON", "TernSearch"].flatMap { Self.files("Sources/\($0)", ".swift") }
+    for file in Self.files("Sources/Tern", ".md") + code {
+      for wanted in blocks(try String(contentsOf: file, encoding: .utf8)) {
+        count += 1
+        let isThere =
+          compiled.contains { lines in lines.indices.contains { lines[$0...].starts(with: wanted) } }
+          || Self.otherPages.contains(file.lastPathComponent) && wanted.allSatisfy(services.contains)
+        #expect(isThere, "\(file.lastPathComponent), not in the tests:\n\(wanted.joined(separator: "\n"))")
+      }
+    }
+    #expect(count > 20)
+  }
+
+  @Test func `every article is listed on the first page, and there is nothing else there`() throws {
+    let folder = Repository.root.appending(path: "Sources/Tern/Tern.docc")
+    let page = try String(contentsOf: folder.appending(path: "Tern.md"), encoding: .utf8)
+    let articles = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".md") && $0 != "Tern.md" }
+    for article in articles { #expect(page.contains("<doc:\(article.dropLast(3))>"), "\(article)") }
+    // A link to an article that is not there.
+    for article in articles + ["Tern.md"] {
+      let text = try String(contentsOf: folder.appending(path: article), encoding: .utf8)
+      for link in text.components(separatedBy: "<doc:").dropFirst() {
+        let name = link.prefix { $0 != ">" && $0 != "#" }
+        #expect(articles.contains("\(name).md"), "\(article) names \(name)")
+      }
+    }
+  }
+
+  @Test func `the environment's names are those of the article`() throws {
+    let page = try Repository.text("Sources/Tern/Tern.docc/Operating.md")
+    let code = try Repository.text("Sources/Tern/Node/NodeConfiguration+Sources.swift")
+    for part in code.components(separatedBy: "source.").dropFirst()
+    where part.hasPrefix("text([") || part.hasPrefix("number([") || part.hasPrefix("list([") {
+      let names = part.prefix { $0 != ")" }.split(separator: "\"").enumerated().filter { $0.offset % 2 == 1 }.map { String($0.element) }
+      #expect(page.contains("| `\(names.joined(separator: "."))` |"), "\(names)")
+    }
+  }
+
+  @Test func `the snippets work as the articles describe`() async throws {
+    let node = try Node()
+    try node.start()
+    defer { node.stop() }
+    try DocumentationSnippets.values(node)
+    try DocumentationSnippets.keys(node)
+    try node.delete("user:7")
+    #expect(try DocumentationSnippets.commands(node) == ["bob", "ada"])
+    #expect(throws: NotEnough.self) { try DocumentationSnippets.transfer(node, 5) }
+    try node.set("balance:ada", 5)
+    try DocumentationSnippets.transfer(node, 5)
+    #expect(try node.get("balance:bob") == 5)
+    try node.set("stock:7", 2)
+    #expect(try await DocumentationSnippets.order(node, Shop()) == 9.5)
+    #expect(try DocumentationSnippets.walk(node) == 2)
+    #expect(try await DocumentationSnippets.lead(node) == 2)
+    #expect(try await DocumentationSnippets.third(node) == 1)
+    await #expect(throws: TernError.self) { try await DocumentationSnippets.declare(node) }
+    try node.set("balance:ada", 10)
+    try node.set("balance:bob", "not a number")
+    await #expect(throws: TernError.self) { try await DocumentationSnippets.declare(node) }
+    #expect(try node.get("balance:ada") == 10)
+    try node.set("balance:bob", 5)
+    try await DocumentationSnippets.declare(node)
+    #expect(try node.get("balance:bob") == 10)
+    #expect(try await DocumentationSnippets.freshness(node).dropLast() == [3, 3, 3])
+    #expect(try DocumentationSnippets.configure().port == 6380)
+    #expect(try await DocumentationSnippets.pair() == "Ada")
+    try node.set("stock:8", 1)
+    #expect(try await DocumentationSnippets.reserve(node, 8, 2) { $1 == 1 ? 3.5 : 0 } == 3.5)
+    #expect(try await DocumentationSnippets.count(node) == 4)
+    node.register(Take.self)
+    try node.set("lock:report", 7)
+    #expect(try await CustomCommandSnippets.release(node))
+    try node.set("stock:pen", 5)
+    #expect(try await CustomCommandSnippets.take(node) == 4)
+    try await CustomCommandSnippets.catching(node)
+    let session: Key<Session> = "session:1"
+    try node.set(session, Session(user: "ada"))
+    try await CustomCommandSnippets.update(node, session)
+    #expect(try node.get(session)?.hits == 1)
+    let positions = Collected()
+    let following = Task { [positions] in
+      try await DocumentationSnippets.follow(node, load: { _ in positions.add("loaded") }, apply: { _ in }, save: { positions.add($0) })
+    }
+    while positions.all.isEmpty { await Task.yield() }
+    try node.set("user:8", "Bob")
+    while positions.all.count < 2 { await Task.yield() }
+    following.cancel()
+    _ = await following.result
+  }
+}

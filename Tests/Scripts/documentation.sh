@@ -1,0 +1,43 @@
+#!/usr/bin/env bash
+# Has DocC check the documentation of the targets that .spi.yml publishes: every link must lead to a public symbol or to an article.
+#
+# Also compares their public API with the record: see public-names.py.
+#
+#   Tests/Scripts/documentation.sh [PRODUCTS [--record]]     PRODUCTS: the folder of a build, .build/release by default
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. Samples/setup.sh
+need_swift
+products=$(cd "${1:-.build/release}" && pwd -P)
+tools=$(dirname "$(if is_macos; then xcrun --find docc; else readlink -f "$(command -v swift)"; fi)")
+[ -x "$tools/docc" ] || fail "error: documentation: the toolchain in $tools has no docc"
+
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+# Where the build found the modules of C targets; those of macros and plugins are others.
+clang=()
+while IFS= read -r map; do
+  clang+=(-Xcc "-fmodule-map-file=$map" -Xcc "-I$(dirname "$map")")
+done < <(grep -ho '"-fmodule-map-file=[^"]*"' "$products/../../$(basename "$products").yaml" 2>/dev/null |
+  sed 's/^"-fmodule-map-file=//; s/"$//' | sort -u | grep -v -e '-tool\.build' -e '\.build/include')
+status=0
+for module in $(sed -n 's/.*documentation_targets: *\[\(.*\)\].*/\1/p' .spi.yml | tr -d ','); do
+  mkdir "$work/$module"
+  "$tools/swift-symbolgraph-extract" -module-name "$module" -I "$products/Modules" -target "$(basename "$(dirname "$products")")" \
+    -minimum-access-level public -output-dir "$work/$module" -module-cache-path "$products/ModuleCache" "${clang[@]}"
+  python3 Tests/Compatibility/public-names.py "$module" "$work/$module" "${@:2}" || status=1
+  catalog=()
+  [ ! -d "Sources/$module/$module.docc" ] || catalog=("Sources/$module/$module.docc")
+  "$tools/docc" convert ${catalog[@]+"${catalog[@]}"} --additional-symbol-graph-dir "$work/$module" --output-path "$work/$module.doccarchive" \
+    --fallback-display-name "$module" --fallback-bundle-identifier "$module" >"$work/report" 2>&1 || { cat "$work/report"; exit 1; }
+  # Left out: parameters without a description, names of overloaded methods that could mean any of them, and additions to types of another module,
+  # which have no page here. The place is on the next line.
+  problems=$(grep -A 1 '^warning: ' "$work/report" | grep -v '^--' | paste -d ' ' - - |
+    grep -v -e 'missing documentation' -e 'is ambiguous' -e 'is inherited by' -e 'has no page' | sed 's/^warning/error/' || true)
+  if [ -n "$problems" ]; then
+    printf '%s\n' "$problems"
+    status=1
+  fi
+done
+[ "$status" = 0 ] || fail "error: the documentation has broken links, or the public API has changed"
+note "the documentation's links are whole"

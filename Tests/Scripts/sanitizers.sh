@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# Runs tests under AddressSanitizer and then under ThreadSanitizer: those of the script interpreter and the engine's side of it, event loops,
+# compaction, readers on several threads, the data structures, JSON, indexes, search and vectors.
+#
+#   Tests/Scripts/sanitizers.sh [address | thread] [--build]        --build: no tests
+#
+# Each has its own build, which takes several minutes. Under AddressSanitizer, Tern's own heap poisons what it frees, and the hot modules
+# are optimized: see Package.swift.
+#
+# ThreadSanitizer does not see that Swift's `Mutex` orders the threads that had to wait for it. It reports races between two closures of
+# `withLock`, so its run fails, and only its other reports count.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+. Samples/setup.sh
+need_swift
+need_build_packages
+need_packages redis-server lua5.1
+
+sanitizers='' builds_only=''
+for argument in "$@"; do
+  case $argument in
+    address | thread) sanitizers="$sanitizers $argument" ;;
+    --build) builds_only=1 ;;
+    *) fail "usage: Tests/Scripts/sanitizers.sh [address | thread] [--build]" ;;
+  esac
+done
+
+whole="LuaTests StructuresTests DocumentTests CollectionTests QueryLanguageTests SearchTests VectorTests TernSearchTests"
+export TERN_TEST_TARGETS="$whole EngineTests DriversTests"
+# Swift's own metadata is never freed, which the leak checker would report.
+export ASAN_OPTIONS="detect_leaks=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}"
+log=$(mktemp)
+trap 'rm -f "$log"' EXIT
+status=0
+for sanitizer in ${sanitizers:-address thread}; do
+  if [ "$sanitizer" = address ]; then export TERN_POISON_HEAP=1; else unset TERN_POISON_HEAP; fi
+  flags=(--sanitize "$sanitizer" --scratch-path ".build/sanitize-$sanitizer" -j 2 -Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2)
+  note "building for the $sanitizer sanitizer"
+  swift build --product ternPackageTests "${flags[@]}"
+  [ -z "$builds_only" ] || continue
+  note "testing"
+  swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" \
+    --filter "^(${whole// /|})\\." --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead|Compaction)[A-Za-z]*Tests' \
+    --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads)Tests' 2>&1 | tee "$log" || status=$?
+  # Without the option these tests are not compiled, and all others would pass as well.
+  if [ "$sanitizer" = address ] && ! grep -q 'Suite HeapPoisonTests passed' "$log"; then
+    echo "error: HeapPoisonTests has not shown that a use after free is reported"
+    status=1
+  fi
+done
+exit "$status"
