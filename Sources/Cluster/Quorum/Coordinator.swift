@@ -49,7 +49,9 @@ package struct Coordinator: Sendable {
     clock.advance(to: time, gapMax: gapMax)
     notePromise(local.state)
     self.local = local
-    (own.state, own.instance, own.uptime) = (local.state, settings.instance, now)
+    own.state = local.state
+    own.instance = settings.instance
+    own.uptime = now
     findPeers()
     watchLeader()
     reviewFounding()

@@ -28,7 +28,9 @@ package struct Lineage: Hashable, Sendable {
     guard (3...Self.startsMax + 2).contains(words.count), words[0].utf8.count == 16, words[0].allSatisfy(\.isHexDigit),
       let since = UInt64(words[1])
     else { return nil }
-    (cluster, self.since, starts) = (words[0], since, [])
+    cluster = words[0]
+    self.since = since
+    starts = []
     for word in words.dropFirst(2) {
       let parts: [Substring] = word.split(separator: "@")
       guard parts.count == 2, let epoch = UInt64(parts[0]), let offset = Int64(parts[1]) else { return nil }

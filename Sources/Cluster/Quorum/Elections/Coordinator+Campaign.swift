@@ -16,6 +16,25 @@ struct Candidacy: Sendable {
   /// It wins among equals.
   var favourite: MemberName?
   var isDraining: Bool = false
+
+  mutating func begin(epoch: UInt64, favourite: MemberName?, at now: Int64) {
+    latestEpoch = epoch
+    self.favourite = favourite
+    phaseSince = now
+    dueSince = nil
+    sufficientSince = nil
+  }
+
+  mutating func beginDraining(at now: Int64) {
+    isDraining = true
+    phaseSince = now
+  }
+
+  mutating func end(hasFailed: Bool, at now: Int64) {
+    isDraining = false
+    failures = hasFailed ? failures + 1 : 0
+    endedAt = now
+  }
 }
 
 /// The candidate's side of an election.
@@ -86,8 +105,7 @@ extension Coordinator {
     let epoch: UInt64 = nextEpoch
     invariant(epoch > max(state.promise, candidacy.latestEpoch), "each campaign has a new epoch")
     own.campaign = Campaign(epoch: epoch, isPreparing: state.role == .leader && state.isWorking, founders: founders)
-    (candidacy.latestEpoch, candidacy.favourite, candidacy.phaseSince) = (epoch, favourite, now)
-    (candidacy.dueSince, candidacy.sufficientSince) = (nil, nil)
+    candidacy.begin(epoch: epoch, favourite: favourite, at: now)
     log(.notice, "Asking for votes in epoch \(epoch)")
   }
 
@@ -126,7 +144,7 @@ extension Coordinator {
     guard candidacy.isDraining else {
       let voters: [MemberState] = state.voters.compactMap { status(of: $0)?.state }
       guard age > 2000 || voters.allSatisfy({ $0.stored >= campaign.epoch || $0.isImpaired || $0.isStopping }) else { return false }
-      (candidacy.isDraining, candidacy.phaseSince) = (true, now)
+      candidacy.beginDraining(at: now)
       actions.append(.drain(true))
       return true
     }
@@ -204,7 +222,8 @@ extension Coordinator {
     if let failure { log(.notice, "The election of epoch \(campaign.epoch) has ended: \(failure)") }
     if candidacy.isDraining { actions.append(.drain(false)) }
     if upkeep.isHandoverRequested { actions.append(.handedOver(failure: failure)) }
-    (own.campaign, candidacy.isDraining, upkeep.isHandoverRequested) = (nil, false, false)
-    (candidacy.failures, candidacy.endedAt) = (failure == nil ? 0 : candidacy.failures + 1, now)
+    own.campaign = nil
+    upkeep.isHandoverRequested = false
+    candidacy.end(hasFailed: failure != nil, at: now)
   }
 }

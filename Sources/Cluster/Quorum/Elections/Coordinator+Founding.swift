@@ -9,6 +9,11 @@ struct Founding: Sendable {
   /// The digest of the present instances, and since when it has been the same.
   var digest: UInt64 = 0
   var since: Int64 = 0
+
+  mutating func noteInstances(_ digest: UInt64, at now: Int64) {
+    if digest != self.digest { since = now }
+    self.digest = digest
+  }
 }
 
 /// Founds exactly one cluster (rule 13).
@@ -57,7 +62,7 @@ extension Coordinator {
       let runs: String = statuses.map(\.run).sorted().joined(separator: ",")
       digest = runs.utf8.reduce(0xcbf2_9ce4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 } >> 3 | 1
     }
-    if digest != founding.digest { (founding.digest, founding.since) = (digest, now) }
+    founding.noteInstances(digest, at: now)
     own.view = now - founding.since >= Self.settlingMilliseconds ? digest : 0
   }
 

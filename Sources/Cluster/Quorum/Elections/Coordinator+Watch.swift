@@ -24,9 +24,33 @@ struct LeaderWatch: Sendable {
   /// - Parameter name: nil for this instance
   mutating func begin(with name: MemberName?, now: Int64) {
     leader = name
-    (contactAt, committedAt) = (now, now)
-    (relinkedAt, wasUnreachable) = (now, false)
+    contactAt = now
+    committedAt = now
     unproven += 1
+    noteRelink(at: now)
+  }
+
+  mutating func noteCommit(at now: Int64) {
+    contactAt = now
+    committedAt = now
+    wasUnreachable = false
+    unproven = 0
+  }
+
+  mutating func noteRelink(at now: Int64) {
+    relinkedAt = now
+    wasUnreachable = false
+  }
+
+  /// Any election that somebody else has held is over.
+  mutating func noteWorkingLeader() {
+    hasHadLeader = true
+    quietUntil = 0
+  }
+
+  mutating func noteOrder(for epoch: UInt64) {
+    orderedEpoch = max(orderedEpoch, epoch)
+    hasTakenPart = true
   }
 }
 
@@ -52,8 +76,7 @@ extension Coordinator {
       watch.leader = state.name
       if state.isWorking { watch.unproven = 0 }
     } else if local.hasHeardLeader {
-      (watch.contactAt, watch.committedAt) = (now, now)
-      (watch.wasUnreachable, watch.unproven) = (false, 0)
+      watch.noteCommit(at: now)
     } else if leader == nil {
       watch.wasUnreachable = true
     } else if local.stream == .syncing, !watch.wasUnreachable {
@@ -65,7 +88,7 @@ extension Coordinator {
     if let leader, leader.busyAt - watch.committedAt < settings.busyMax { watch.contactAt = max(watch.contactAt, leader.busyAt) }
     if state.role == .follower, let leader, leader.status.state.epoch == state.epoch { watch.leader = leader.name }
     if state.role != .leader, let leader { own.barred = leader.status.barred }
-    if state.isWorking { (watch.hasHadLeader, watch.quietUntil) = (true, 0) }
+    if state.isWorking { watch.noteWorkingLeader() }
     let isVacant: Bool = state.role != .leader && local.stream != .up && leader == nil && isLeaderGone
     own.isOrphaned = now >= watch.quietUntil && (isVacant || isLeaderOverdue && !settings.plants.has(.keepsSilentLeader))
   }
@@ -111,13 +134,13 @@ extension Coordinator {
     // Once to show that the link is down, and again when the leader answers.
     let hasReturned: Bool = leader != nil && watch.wasUnreachable
     guard hasReturned || now - watch.relinkedAt > linkingTimeout && (leader != nil || local.stream == .up) else { return false }
-    (watch.relinkedAt, watch.wasUnreachable) = (now, false)
+    watch.noteRelink(at: now)
     actions.append(.relink)
     return true
   }
 
   mutating func order(_ action: CoordinatorAction, _ epoch: UInt64) {
-    (watch.orderedEpoch, watch.hasTakenPart) = (max(watch.orderedEpoch, epoch), true)
+    watch.noteOrder(for: epoch)
     actions.append(action)
   }
 }

@@ -30,7 +30,12 @@ package enum Election<ID: Hashable & Sendable> {
     var answer: FenceAnswer? { if case .answered(let answer)? = reply { answer } else { nil } }
 
     package init(id: ID, name: String, priority: Int, runID: String?, isPrimary: Bool, reply: Reply?) {
-      (self.id, self.name, self.priority, self.runID, self.isPrimary, self.reply) = (id, name, priority, runID, isPrimary, reply)
+      self.id = id
+      self.name = name
+      self.priority = priority
+      self.runID = runID
+      self.isPrimary = isPrimary
+      self.reply = reply
     }
   }
 
@@ -120,7 +125,8 @@ package enum Election<ID: Hashable & Sendable> {
     guard let own = clusters.first(where: { cluster in clusters.count { $0 == cluster } > members / 2 }) else { return candidates }
     return candidates.map { candidate in
       guard var answer = candidate.answer, answer.cluster ?? own != own else { return candidate }
-      (answer.position, answer.isTrusted) = (QuorumPosition(historyEpoch: 0, offset: 0), false)
+      answer.position = QuorumPosition(historyEpoch: 0, offset: 0)
+      answer.isTrusted = false
       var empty: Candidate = candidate
       empty.reply = .answered(answer)
       return empty

@@ -6,7 +6,8 @@ extension Coordinator {
   func isAlive(_ link: PeerLink) -> Bool { link.trouble == nil && now - link.repliedAt <= max(timeout, 500) }
 
   mutating func sortPeers() {
-    (present, table.foreigners) = ([], [])
+    present = []
+    table.foreigners = []
     if discovers, state.isBlank { noteNamed() }
     for link in table.links where isAlive(link) {
       guard let status = link.status, status.run != own.run else { continue }

@@ -11,10 +11,7 @@ extension Coordinator {
 
   /// - Parameter problem: why the answer may be incomplete
   package mutating func discovered(_ addresses: [ServerAddress], problem: String?) {
-    (table.discoveredAt, table.discoveryProblem) = (now, problem)
-    if problem == nil { table.answeredAt = now }
-    let kept: [ServerAddress] = problem == nil ? [] : table.discovered ?? []
-    table.discovered = Array(Set(addresses + kept).sorted { ($0.host, $0.port) < ($1.host, $1.port) }.prefix(PeerTable.linksMax))
+    table.noteDiscovery(addresses, problem: problem, now: now)
   }
 
   package mutating func linkOpened(_ link: Int) {
@@ -56,10 +53,7 @@ extension Coordinator {
       var link: PeerLink = table.links[at]
       let since: Int64 = link.busy?.lowerBound ?? now
       guard now - since < settings.busyMax, !settings.plants.has(.deposesBusyLeader) else { continue }
-      link.busy = since...now
-      (link.repliedAt, link.askedAt) = (now, now)
-      link.connection?.movedAt = now
-      link.roundTrips.skip(until: now)
+      link.noteBusy(since: since, now: now)
       table.links[at] = link
       isVoter = isVoter || state.voters.contains(link.status?.state.name ?? "")
     }
@@ -120,9 +114,7 @@ extension Coordinator {
     if case .stranger(let reason)? = trouble, trouble != table.links[at].trouble {
       log(.notice, "\(table.links[at].address) takes no part in the members' own elections: \(reason)")
     }
-    table.links[at].failures += 1
-    table.links[at].isRefused = false
-    (table.links[at].connection, table.links[at].trouble, table.links[at].retryAt) = (nil, trouble, now + pause)
+    table.links[at].dropConnection(trouble, retryAt: now + pause)
   }
 
   // MARK: steps

@@ -54,18 +54,31 @@ extension PeerStatus {
       let report = fields["report"].flatMap({ FenceAnswer(text: $0) }), text("host").map(Self.isName) ?? true
     else { return nil }
     self.init(run: run, instance: Instance(port: port), state: MemberState(name: name, report: report))
-    (self.sequence, self.uptime, self.view, self.sightings) = (sequence, Int64(uptime), view, sightings)
-    (instance.group, instance.host, instance.zone) = (group, text("host"), printable((text("zone") ?? "").utf8))
-    (instance.sentinelPort, instance.size, instance.priority) = (sentinelPort, size, priority)
-    (state.role, state.epoch, state.promise, state.stored) = (role, epoch, promise, stored)
+    self.sequence = sequence
+    self.uptime = Int64(uptime)
+    self.view = view
+    self.sightings = sightings
+    instance.group = group
+    instance.host = text("host")
+    instance.zone = printable((text("zone") ?? "").utf8)
+    instance.sentinelPort = sentinelPort
+    instance.size = size
+    instance.priority = priority
+    state.role = role
+    state.epoch = epoch
+    state.promise = promise
+    state.stored = stored
     state.silence = Int64(number("silence") ?? 0)
     let flags: [String] = fields["flags"]?.parts(",") ?? []
-    (state.isLearner, state.isWorking, state.isImpaired) = (
-      flags.contains("learner"), flags.contains("working"), flags.contains("impaired")
-    )
-    (state.isLeaving, state.isStopping, isOrphaned) = (flags.contains("leaving"), flags.contains("stopping"), flags.contains("orphaned"))
+    state.isLearner = flags.contains("learner")
+    state.isWorking = flags.contains("working")
+    state.isImpaired = flags.contains("impaired")
+    state.isLeaving = flags.contains("leaving")
+    state.isStopping = flags.contains("stopping")
+    isOrphaned = flags.contains("orphaned")
     state.defect = text("defect").map { printable($0.utf8, count: 200) }
-    (state.refusesWrites, instance.keepsData) = (flags.contains("refusing"), !flags.contains("volatile"))
+    state.refusesWrites = flags.contains("refusing")
+    instance.keepsData = !flags.contains("volatile")
     barred = Array((fields["barred"]?.parts(",") ?? []).prefix(PeerTable.linksMax))
     if let epoch = number("campaign") {
       let founders: [MemberName] = MemberNames.list(text("founders") ?? "")

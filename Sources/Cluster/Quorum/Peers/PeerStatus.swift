@@ -108,7 +108,10 @@ struct PeerStatus: Hashable, Sendable {
   /// Without the parts that change all the time. Other changes are sent at once.
   var news: PeerStatus {
     var news: PeerStatus = self
-    (news.sequence, news.uptime, news.state.report.keys, news.state.silence) = (0, 0, 0, 0)
+    news.sequence = 0
+    news.uptime = 0
+    news.state.report.keys = 0
+    news.state.silence = 0
     if !isOrphaned { news.state.report.position.offset = 0 }
     return news
   }

@@ -65,8 +65,10 @@ struct PeerLink: Sendable {
 
   mutating func noteReply(now: Int64) {
     repliedAt = now
-    (failures, trouble) = (0, nil)
-    (isRefused, busy) = (false, nil)
+    failures = 0
+    trouble = nil
+    isRefused = false
+    busy = nil
     connection?.movedAt = now
     connection?.hasReplied = true
     if let sentAt = connection?.unanswered.first {
@@ -75,9 +77,28 @@ struct PeerLink: Sendable {
     }
   }
 
+  /// A sign of life stands in for the answers that the instance cannot give meanwhile.
+  mutating func noteBusy(since: Int64, now: Int64) {
+    busy = since...now
+    repliedAt = now
+    askedAt = now
+    connection?.movedAt = now
+    roundTrips.skip(until: now)
+  }
+
+  mutating func dropConnection(_ trouble: Trouble?, retryAt: Int64) {
+    connection = nil
+    failures += 1
+    isRefused = false
+    self.trouble = trouble
+    self.retryAt = retryAt
+  }
+
   private static var limits: RESPReplyParser.Limits {
     var limits: RESPReplyParser.Limits = RESPReplyParser.Limits()
-    (limits.bulkBytesMax, limits.elementsMax, limits.depthMax) = (16 << 10, PeerStatus.wordsMax, 1)
+    limits.bulkBytesMax = 16 << 10
+    limits.elementsMax = PeerStatus.wordsMax
+    limits.depthMax = 1
     return limits
   }
 }
@@ -111,6 +132,15 @@ struct PeerTable: Sendable {
   mutating func name(_ address: ServerAddress, now: Int64) {
     if let at = links.firstIndex(where: { $0.address == address }) { return links[at].namedAt = now }
     if links.count < Self.linksMax { links.append(PeerLink(address: address, namedAt: now)) }
+  }
+
+  /// After a problem the answer may be incomplete, so the earlier addresses are kept.
+  mutating func noteDiscovery(_ addresses: [ServerAddress], problem: String?, now: Int64) {
+    discoveredAt = now
+    discoveryProblem = problem
+    if problem == nil { answeredAt = now }
+    let kept: [ServerAddress] = problem == nil ? [] : discovered ?? []
+    discovered = Array(Set(addresses + kept).sorted { ($0.host, $0.port) < ($1.host, $1.port) }.prefix(Self.linksMax))
   }
 
   /// Updates each link that leads to the status's run.

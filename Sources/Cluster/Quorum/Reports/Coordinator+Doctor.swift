@@ -28,7 +28,8 @@ extension Coordinator {
     } else {
       report.verdict = isCertainlyLeaderless ? .leaderless(wait ?? "no leader has a majority") : .unknown(wait ?? "it reaches no leader")
     }
-    (report.hasRivals, report.notes) = (!rivals.isEmpty, cuts + rivals + notes)
+    report.hasRivals = !rivals.isEmpty
+    report.notes = cuts + rivals + notes
     return report
   }
 

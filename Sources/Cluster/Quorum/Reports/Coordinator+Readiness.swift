@@ -8,6 +8,20 @@ struct CatchUp: Sendable {
   var levelAt: Int64 = .min / 2
   /// The strict probe has passed. A later failure of another voter must not make all instances look unhealthy.
   var hasSettled: Bool = false
+
+  /// Moves on to `latest` once the own log, which ends at `offset`, has reached the present target.
+  mutating func advance(to offset: Int64, latest: (offset: Int64, at: Int64)) {
+    for next in [target ?? latest, latest] {
+      guard offset >= next.offset else { return target = next }
+      levelAt = next.at
+    }
+    target = nil
+  }
+
+  mutating func loseLeader() {
+    levelAt = .min / 2
+    target = nil
+  }
 }
 
 /// The answers to probes.
@@ -19,13 +33,9 @@ extension Coordinator {
 
   mutating func reviewCatchUp() {
     if let leader, state.role == .follower, state.isWorking, state.report.position.historyEpoch == leader.status.state.epoch {
-      for _ in 0..<2 {
-        let target: (offset: Int64, at: Int64) = catchUp.target ?? (leader.status.state.report.position.offset, leader.askedAt)
-        catchUp.target = target
-        if state.report.position.offset >= target.offset { (catchUp.levelAt, catchUp.target) = (target.at, nil) }
-      }
+      catchUp.advance(to: state.report.position.offset, latest: (leader.status.state.report.position.offset, leader.askedAt))
     } else {
-      (catchUp.levelAt, catchUp.target) = (.min / 2, nil)
+      catchUp.loseLeader()
     }
     if !catchUp.hasSettled { catchUp.hasSettled = unfitness == nil && unsettledness == nil }
   }

@@ -12,7 +12,8 @@ extension Coordinator {
 
   var groupView: GroupView {
     var view: GroupView = GroupView()
-    (view.membersElect, view.own) = (membersElect, ownAddress)
+    view.membersElect = membersElect
+    view.own = ownAddress
     if let leading { (view.leader, view.epoch) = (place(of: leading.state.name)?.address, leading.state.epoch) }
     for name in everyone where name != state.name {
       guard let (address, status) = place(of: name) else { continue }

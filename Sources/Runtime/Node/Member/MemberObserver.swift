@@ -51,19 +51,23 @@ struct MemberObserver {
     guard let quorum = node.quorum, let machine = quorum.machine else { return nil }
     let clock: Int64 = node.steadyTime
     var state: MemberState = MemberState(name: quorum.configuration.own, report: quorum.completed(machine.report))
-    (state.epoch, state.promise) = (machine.epoch, machine.promise.epoch)
-    (state.stored, state.isLearner) = (machine.storedEpoch, machine.promise.isLearner)
+    state.epoch = machine.epoch
+    state.promise = machine.promise.epoch
+    state.stored = machine.storedEpoch
+    state.isLearner = machine.promise.isLearner
     switch machine.role {
     // REPLICAOF may have named a server without epochs.
     case _ where node.isMixed, .idle where node.role == .follower(isElected: false): state.role = .mixed
     case .idle: break
     case .following: (state.role, state.isWorking) = (.follower, node.upstream.isConnected)
     case .leading:
-      (state.role, state.silence) = (.leader, quorum.busyTime.shorten(machine.silence(now: clock), now: clock))
+      state.role = .leader
+      state.silence = quorum.busyTime.shorten(machine.silence(now: clock), now: clock)
       state.isWorking = machine.committed != nil && state.silence <= max(quorum.configuration.leaseMilliseconds, 500)
     }
     state.isImpaired = node.engine.gates.contains(.diskError)
-    (state.defect, state.refusesWrites) = (defect?.text, defect?.refusesWrites ?? false)
+    state.defect = defect?.text
+    state.refusesWrites = defect?.refusesWrites ?? false
     state.isLeaving = node.shutdown.phase != .none
     state.isStopping = node.shutdown.isUnderWay || node.coordination?.hasResigned == true
     var local: LocalState = LocalState(state)
@@ -71,7 +75,8 @@ struct MemberObserver {
     local.stream = node.upstream.isConnected ? .up : node.upstream.awaitsData ? .syncing : .down
     noteStream(of: node, in: &local, commit: quorum.following.knownCommit)
     (local.close, local.level) = machine.followers(now: clock)
-    (local.isDrained, local.mayChangeMembers) = (machine.committed == node.engine.log.endOffset, machine.mayChangeMembers)
+    local.isDrained = machine.committed == node.engine.log.endOffset
+    local.mayChangeMembers = machine.mayChangeMembers
     return local
   }
 

@@ -71,7 +71,8 @@ extension QuorumNode {
     let lineage: Lineage? =
       epoch == 0 || isAlone
       ? nil : Lineage(continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
-    (ancestry.lineage, ancestry.alarm) = (lineage, nil)
+    ancestry.lineage = lineage
+    ancestry.alarm = nil
     return "\(epoch) \(replid)" + (lineage.map { " " + $0.text } ?? "")
   }
 

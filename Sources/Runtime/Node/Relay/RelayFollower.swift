@@ -467,7 +467,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if deferral.kind == .transaction { engine.abandonTransaction(session) }
     // CLIENT CACHING was meant for this command.
     if session.gates.contains(.tracking) { session.tracking?.isCachingGiven = false }
-    (deferral.run, deferral.isMuted, deferral.since) = ([], false, nil)
+    deferral.run = []
+    deferral.isMuted = false
+    deferral.since = nil
     replay(session, with: [])
   }
 }

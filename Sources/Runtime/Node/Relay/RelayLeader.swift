@@ -62,7 +62,8 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       clientLimit.noteMember(session)
       if carrier.isLegacy { engine.sessions.introduce(session, as: Origin(name: [], number: 0)) }
       // The replies of its clients are held before they get here.
-      (session.isAsynchronous, session.name) = (true, Array("tern-relay".utf8))
+      session.isAsynchronous = true
+      session.name = Array("tern-relay".utf8)
       call.reply.simple(Relay.greeting)
       requests.append((carrier, request))
     default:
@@ -207,7 +208,8 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     invariant(proxy.rest.isEmpty && session.blocked == nil, "a follower sends a client's commands before the earlier ones are answered")
     let user: [UInt8]? = session.gates.contains(.program) ? carrier.session.user?.name : run.user
     engine.routing.impersonate(user, foreign: carrier.users.isEmpty ? nil : carrier.users[run.client], in: session)
-    (session.databaseIndex, session.isAsynchronous) = (run.database, run.flags.contains(Relay.Flag.isAsynchronous))
+    session.databaseIndex = run.database
+    session.isAsynchronous = run.flags.contains(Relay.Flag.isAsynchronous)
     session.reply.isRESP3 = run.flags.first == UInt8(ascii: "3")
     if run.flags.contains(Relay.Flag.isNoTouch) { session.gates.insert(.noTouch) } else { session.gates.remove(.noTouch) }
     if run.flags.contains(Relay.Flag.isNoLoop) != (session.signature != nil) {
