@@ -5,14 +5,25 @@ import TernQuorum
 /// The connections of a node's coordinator and relay, and its discovery.
 extension SimulatedNode {
   /// Their tokens are far from those of the links to primaries.
-  private static let peerTokens: Int = 1 << 40
+  private static let coordinatorTokens: Int = 1 << 40
+  private static let relayTokens: Int = 1 << 41
 
-  static func peerLink(of token: Int) -> Int? { token > peerTokens / 2 ? token - peerTokens : nil }
+  static func peerLink(of token: Int) -> PeerLinkID? {
+    if token >= relayTokens { return .relay(token - relayTokens) }
+    return token >= coordinatorTokens ? .coordinator(token - coordinatorTokens) : nil
+  }
+
+  private static func token(of link: PeerLinkID) -> Int {
+    switch link {
+    case .coordinator(let id): coordinatorTokens + id
+    case .relay(let id): relayTokens + id
+    }
+  }
 
   func carryOut(_ effect: PeerEffect) {
     switch effect {
     case .open(let link, let address):
-      peerLinks[link] = world.connect(from: host, token: Self.peerTokens + link, to: address.host, port: address.port)
+      peerLinks[link] = world.connect(from: host, token: Self.token(of: link), to: address.host, port: address.port)
     case .send(let link, let bytes): if let connection = peerLinks[link] { world.send(bytes, on: connection, fromClient: true) }
     case .close(let link): if let connection = peerLinks.removeValue(forKey: link) { world.close(connection, byClient: true) }
     case .announce(let view): peers = view.nodes
@@ -22,7 +33,7 @@ extension SimulatedNode {
     }
   }
 
-  func peerConnected(_ link: Int, failure: String?) {
+  func peerConnected(_ link: PeerLinkID, failure: String?) {
     guard let failure else { return core?.peerOpened(link: link, now: now) ?? () }
     peerLinks[link] = nil
     core?.peerEnded(link: link, isRefused: failure == World.refusal, now: now)

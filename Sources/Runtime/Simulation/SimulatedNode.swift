@@ -31,7 +31,7 @@ package final class SimulatedNode: SimulatedProcess {
   var watched = QuorumWatch()
   private var sessions: [Int: ServedConnection] = [:]
   private var links: [Int: Int] = [:]
-  var peerLinks: [Int: Int] = [:]
+  var peerLinks: [PeerLinkID: Int] = [:]
   private var pausedLinks: Set<Int> = []
   private var pausedBytes: [Int: [[UInt8]]] = [:]
   /// When the timer for blocked clients' deadlines goes off, which no tick of 100 ms is near enough to.

@@ -13,7 +13,7 @@ package final class PeerLinks: @unchecked Sendable {
   /// The latest news for the sentinel, which starts later than the node.
   private(set) var view: GroupView?
   /// nil while it connects.
-  private var sockets: [Int: LinkSocket?] = [:]
+  private var sockets: [PeerLinkID: LinkSocket?] = [:]
   private var isClosed: Bool = false
   private var busyWatch: BusyWatch?
 
@@ -51,7 +51,7 @@ package final class PeerLinks: @unchecked Sendable {
     sockets = [:]
   }
 
-  private func connect(_ link: Int, to address: ServerAddress, _ host: NodeHost) {
+  private func connect(_ link: PeerLinkID, to address: ServerAddress, _ host: NodeHost) {
     sockets[link] = .some(nil)
     let source: String? = host.lock.withLock { host.core.configuration.bindSourceAddress }
     Connector.connect(
@@ -75,7 +75,7 @@ package final class PeerLinks: @unchecked Sendable {
     }
   }
 
-  private func ended(_ link: Int, _ error: SystemError?, _ host: NodeHost) {
+  private func ended(_ link: PeerLinkID, _ error: SystemError?, _ host: NodeHost) {
     sockets[link] = nil
     let now: Int64 = host.clock.wallMilliseconds()
     let rejection: String? = error.map(\.description).flatMap { $0.contains("certificate") || $0.contains("unknown ca") ? $0 : nil }

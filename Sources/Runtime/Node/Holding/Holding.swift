@@ -291,8 +291,8 @@ final class Holding: NodePart {
 
   /// Call this when `releasedOffset` has changed. `dataEnd` is nil unless this node leads.
   func noteCommittedCounts(dataEnd: Int64?) {
-    guard let dataEnd else { return (shownCounts, nextCounts) = (nil, nil) }
-    guard dataEnd > releasedOffset else { return (shownCounts, nextCounts) = (engine.keyCounts, nil) }
+    guard let dataEnd else { return show(nil) }
+    guard dataEnd > releasedOffset else { return show(engine.keyCounts) }
     // A new leader has acknowledged nothing yet, and begins with the data that it was elected for.
     if shownCounts == nil { shownCounts = engine.keyCounts }
     if let next = nextCounts {
@@ -300,5 +300,10 @@ final class Holding: NodePart {
       shownCounts = next.counts
     }
     nextCounts = (dataEnd, engine.keyCounts)
+  }
+
+  private func show(_ counts: [KeyCounts]?) {
+    shownCounts = counts
+    nextCounts = nil
   }
 }

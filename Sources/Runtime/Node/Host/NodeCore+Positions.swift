@@ -104,6 +104,6 @@ extension NodeCore {
     if stamps { program.subscriptions.stamp(dataEnd) }
     let committed: Int64? = leads ? quorum?.machine?.committed ?? -1 : offersQuorum ? relay?.follower.committed : nil
     program.subscriptions.release(upTo: committed ?? holding.releasedOffset)
-    relay?.follower.awaitedOffset = offersQuorum && !leads ? program.subscriptions.awaitedOffset : -1
+    relay?.follower.awaitedOffset = offersQuorum && !leads ? program.subscriptions.awaitedOffset : nil
   }
 }

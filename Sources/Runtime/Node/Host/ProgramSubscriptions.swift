@@ -14,8 +14,8 @@ package final class ProgramSubscriptions: NodePart {
   private var hasUnstamped: Bool = false
   /// Whether any entry is not committed.
   @exclusivity(unchecked) private(set) var isWaiting: Bool = false
-  /// The offset of the newest entry that is not committed; -1 without one.
-  private(set) var awaitedOffset: Int64 = -1
+  /// The offset of the newest entry that is not committed.
+  private(set) var awaitedOffset: Int64?
   /// The offset that `release` has last applied to all waiting inboxes.
   private var released: Int64?
 
@@ -45,20 +45,28 @@ package final class ProgramSubscriptions: NodePart {
   func stamp(_ offset: Int64) {
     guard hasUnstamped else { return }
     for inbox in waiting.values { inbox.stamp(offset) }
-    (hasUnstamped, awaitedOffset, released) = (false, offset, nil)
+    hasUnstamped = false
+    awaitedOffset = offset
+    released = nil
   }
 
   func release(upTo committed: Int64) {
     guard committed != released else { return }
     released = committed
     waiting = waiting.filter { $0.value.release(upTo: committed) }
-    if waiting.isEmpty { (isWaiting, awaitedOffset) = (false, -1) }
+    if waiting.isEmpty { endWaiting() }
+  }
+
+  private func endWaiting() {
+    waiting = [:]
+    isWaiting = false
+    awaitedOffset = nil
   }
 
   /// The log was replaced.
   func interrupt() {
     for listener in listeners.values { listener.inbox.interrupt() }
-    (waiting, isWaiting, awaitedOffset) = ([:], false, -1)
+    endWaiting()
   }
 
   /// The primary has changed without a quorum, so its last messages may not have arrived.

@@ -1,12 +1,18 @@
 package import TernEngine
 package import TernQuorum
 
-/// An order about connections to other instances. Coordinators number their links from 1 up, and relays from -1 down.
+/// A connection to another instance. The coordinator and the relay each number their own from 1.
+package enum PeerLinkID: Hashable {
+  case coordinator(Int)
+  case relay(Int)
+}
+
+/// An order about connections to other instances.
 package enum PeerEffect {
   /// Connect, then call `peerOpened` or `peerEnded`.
-  case open(link: Int, ServerAddress)
-  case send(link: Int, [UInt8])
-  case close(link: Int)
+  case open(link: PeerLinkID, ServerAddress)
+  case send(link: PeerLinkID, [UInt8])
+  case close(link: PeerLinkID)
   /// Look up `tern-join`, then call `discovered`.
   case discover
   /// For the sentinel in this process.

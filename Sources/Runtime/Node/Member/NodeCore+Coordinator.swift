@@ -19,21 +19,25 @@ extension NodeCore {
 
   // MARK: events
 
-  package func peerOpened(link: Int, now: Int64) {
-    peerEvent(now) { if link < 0 { relay?.follower.linkOpened(link) } else { coordination?.coordinator.linkOpened(link) } }
+  package func peerOpened(link: PeerLinkID, now: Int64) {
+    switch link {
+    case .coordinator(let id): peerEvent(now) { coordination?.coordinator.linkOpened(id) }
+    case .relay(let id): peerEvent(now) { relay?.follower.linkOpened(id) }
+    }
   }
 
-  package func peerReceived(link: Int, _ bytes: UnsafeRawBufferPointer, now: Int64) {
-    peerEvent(now, steps: link > 0) {
-      if link < 0 { relay?.follower.linkReceived(link, bytes) } else { coordination?.coordinator.linkReceived(link, bytes) }
+  package func peerReceived(link: PeerLinkID, _ bytes: UnsafeRawBufferPointer, now: Int64) {
+    switch link {
+    case .coordinator(let id): peerEvent(now) { coordination?.coordinator.linkReceived(id, bytes) }
+    case .relay(let id): peerEvent(now, steps: false) { relay?.follower.linkReceived(id, bytes) }
     }
   }
 
   /// See `Coordinator.linkEnded`.
-  package func peerEnded(link: Int, isRefused: Bool, rejection: String? = nil, now: Int64) {
-    peerEvent(now) {
-      guard link > 0 else { return relay?.follower.linkEnded(link) ?? () }
-      coordination?.coordinator.linkEnded(link, isRefused: isRefused, rejection: rejection)
+  package func peerEnded(link: PeerLinkID, isRefused: Bool, rejection: String? = nil, now: Int64) {
+    switch link {
+    case .coordinator(let id): peerEvent(now) { coordination?.coordinator.linkEnded(id, isRefused: isRefused, rejection: rejection) }
+    case .relay(let id): peerEvent(now) { relay?.follower.linkEnded(id) }
     }
   }
 
@@ -84,9 +88,9 @@ extension NodeCore {
     switch action {
     case .log(let level, let text): log(level, text)
     case .discover: effects.append(.peer(.discover))
-    case .open(let link, let address): effects.append(.peer(.open(link: link, address)))
-    case .send(let link, let bytes): effects.append(.peer(.send(link: link, bytes)))
-    case .close(let link): effects.append(.peer(.close(link: link)))
+    case .open(let link, let address): effects.append(.peer(.open(link: .coordinator(link), address)))
+    case .send(let link, let bytes): effects.append(.peer(.send(link: .coordinator(link), bytes)))
+    case .close(let link): effects.append(.peer(.close(link: .coordinator(link))))
     case .announce(let view): effects.append(.peer(.announce(view)))
     case .roster(let members): quorum.machine?.adopt(roster: members)
     case .prepare(let epoch): stepQuorum { $0.prepare(epoch, request: 0) }

@@ -34,7 +34,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   var forwardsWrites: Bool = false
   /// The present one comes last, if there is one. The others only wait for their last replies.
   private(set) var links: [RelayLink] = []
-  private var nextLink: Int = -1
+  private var nextLink: Int = 1
   /// The earliest times for the next link, with and without clients that wait for it.
   private var opensAt: (urgent: Int64, idle: Int64) = (.min, .min)
   /// The links of two streams: the one whose leader does not relay, because it is of an earlier release or refuses this member, and the one
@@ -47,7 +47,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   /// The present leader has committed all data up to here.
   private var confirmed: Int64 = -1
   /// Messages for the embedding program wait until the log is committed up to here.
-  var awaitedOffset: Int64 = -1
+  var awaitedOffset: Int64?
   private(set) var counts: (reads: Int, forwards: Int) = (0, 0)
 
   init(_ member: Member, _ holding: Holding) {
@@ -60,7 +60,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
   /// The log is known to be committed up to here.
   var committed: Int64 { max(confirmed, member.quorum?.following.knownCommit ?? -1) }
-  private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset >= 0 && awaitedOffset > committed }
+  private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed }
   private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
     !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit || member.isConnectedToPrimary
@@ -253,8 +253,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       steadyTime >= (waiting.isEmpty && !awaitsCommit ? opensAt.idle : opensAt.urgent)
     else { return }
     links.append(RelayLink(id: nextLink, stream: member.streamLink))
-    effects.append(.peer(.open(link: nextLink, ServerAddress(host: leader.host, port: leader.port))))
-    nextLink -= 1
+    effects.append(.peer(.open(link: .relay(nextLink), ServerAddress(host: leader.host, port: leader.port))))
+    nextLink += 1
     subscribers.begin()
   }
 
@@ -302,7 +302,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   private func close(_ link: RelayLink) {
-    effects.append(.peer(.close(link: link.id)))
+    effects.append(.peer(.close(link: .relay(link.id))))
     linkEnded(link.id)
   }
 
@@ -314,7 +314,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if let link = current, link.phase == .ready { askPosition(link) }
     // A retired link still reports clients that have gone.
     for link in links where !link.output.isEmpty {
-      effects.append(.peer(.send(link: link.id, link.output)))
+      effects.append(.peer(.send(link: .relay(link.id), link.output)))
       link.output = []
     }
   }
@@ -325,8 +325,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     guard let link = current, link.id == id else { return }
     let login: [UInt8] = memberLogin.map { RESPCommand.encode([Array("AUTH".utf8)] + $0) } ?? []
     link.phase = .greeting(login.isEmpty ? 2 : 3)
-    let origin: [UInt8] = RESPCommand.encode("REPLCONF", "TERN-FROM", member.runID, String(-id))
-    effects.append(.peer(.send(link: id, login + origin + RESPCommand.encode("REPLCONF", "TERN-RELAY"))))
+    let origin: [UInt8] = RESPCommand.encode("REPLCONF", "TERN-FROM", member.runID, String(id))
+    effects.append(.peer(.send(link: .relay(id), login + origin + RESPCommand.encode("REPLCONF", "TERN-RELAY"))))
   }
 
   func linkEnded(_ id: Int) {
