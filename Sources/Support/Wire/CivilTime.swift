@@ -30,6 +30,13 @@ package struct CivilTime: Hashable, Sendable {
     self.millisecondOfDay = millisecondOfDay
   }
 
+  /// The days from 1970 to a date. A day beyond the end of its month continues in the following ones.
+  package static func days(year: Int64, month: Int64, day: Int64) -> Int64 {
+    let (era, yearOfEra) = floorDivide(month > 2 ? year : year - 1, 400)
+    let dayOfYear: Int64 = (153 * ((month + 9) % 12) + 2) / 5 + day - 1
+    return era * 146_097 + 365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
+  }
+
   /// The format of log lines: `22 Nov 2026 18:49:29.123`.
   package var logText: String {
     "\(Self.padded(day, 2)) \(monthName) \(Self.padded(year, 4)) \(clock).\(Self.padded(millisecondOfDay % 1000, 3))"

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// Dates as ISO 8601 in UTC, such as `2025-03-01T12:00:00.250Z`. Times are seconds since 2001, as in `Date`.
 ///
 /// Foundation's parser takes at most nine digits of a fraction. They represent every `Date` exactly, except within 97 days of the start of
@@ -9,6 +11,7 @@ enum JSONDate {
   private static var range: ClosedRange<Double> { -211_845_067_200...15_927_175_497_600 }
   /// Julian day numbers.
   private static var referenceDay: Int { 2_451_911 }
+  private static var firstDayOf1970: Int { 2_440_588 }
   private static var firstGregorianDay: Int { 2_299_161 }
 
   /// - Parameter time: not NaN.
@@ -90,24 +93,24 @@ enum JSONDate {
 
   private static func time(_ seconds: Int, nanoseconds: Int) -> Double { Double(seconds) + Double(nanoseconds) / 1e9 }
 
-  // Both conversions count years from March of 4801 BC, so that the leap day is the last of its year and no quotient is negative.
+  // In the Julian calendar, years count from March of 4801 BC, so that the leap day is the last of its year and no quotient is negative.
 
   private static func dayNumber(_ year: Int, _ month: Int, _ day: Int) -> Int {
+    let gregorian: Int = Int(CivilTime.days(year: Int64(year), month: Int64(month), day: Int64(day))) + firstDayOf1970
+    if gregorian >= firstGregorianDay { return gregorian }
     let years: Int = year + (month > 2 ? 4800 : 4799)
-    let days: Int = day + (153 * ((month + 9) % 12) + 2) / 5 + 365 * years + years / 4
-    let gregorian: Int = days - years / 100 + years / 400 - 32045
-    return gregorian >= firstGregorianDay ? gregorian : days - 32083
+    return day + (153 * ((month + 9) % 12) + 2) / 5 + 365 * years + years / 4 - 32083
   }
 
   private static func date(ofDay number: Int) -> (year: Int, month: Int, day: Int) {
-    var (centuries, days): (Int, Int) = (0, number + 32082)
     if number >= firstGregorianDay {
-      centuries = (4 * (number + 32044) + 3) / 146_097
-      days = number + 32044 - 146_097 * centuries / 4
+      let date: CivilTime = CivilTime(days: Int64(number - firstDayOf1970))
+      return (Int(date.year), Int(date.month), Int(date.day))
     }
+    let days: Int = number + 32082
     let years: Int = (4 * days + 3) / 1461
     let dayOfYear: Int = days - 1461 * years / 4
     let months: Int = (5 * dayOfYear + 2) / 153
-    return (100 * centuries + years - 4800 + months / 10, (months + 2) % 12 + 1, dayOfYear - (153 * months + 2) / 5 + 1)
+    return (years - 4800 + months / 10, (months + 2) % 12 + 1, dayOfYear - (153 * months + 2) / 5 + 1)
   }
 }

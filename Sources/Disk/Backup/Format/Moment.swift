@@ -105,13 +105,11 @@ package enum Moment {
       return sign * (hours * 60 + minutes) * 60_000
     }
 
-    /// Searches near an estimate, so that there is only one calendar.
+    /// Nil if there is no such date.
     private static func midnight(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64? {
-      let estimate: Int64 = (year - 1970) * 146_097 / 400 + (month - 1) * 61 / 2 + day
-      return (estimate - 8...estimate + 8).map { $0 * 86_400_000 }.first {
-        let time: CivilTime = CivilTime(milliseconds: $0)
-        return (time.year, time.month, time.day) == (year, month, day)
-      }
+      let days: Int64 = CivilTime.days(year: year, month: month, day: day)
+      let date: CivilTime = CivilTime(days: days)
+      return date.month == month && date.day == day ? days * 86_400_000 : nil
     }
   }
 }

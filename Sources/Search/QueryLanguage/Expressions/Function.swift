@@ -58,9 +58,9 @@ enum Function: String {
     case .parsetime:
       let (time, format): ([UInt8], [UInt8]) = (try text(arguments, 0), try text(arguments, 1))
       try state.spend(time.count + 32 * format.count)
-      return CivilTime(parsing: time, format: format).map { .number(Double($0.timestamp)) } ?? .null
+      return TimeFields(parsing: time, format: format).map { .number(Double($0.timestamp)) } ?? .null
     default:
-      guard let time: CivilTime = first.asNumber.flatMap({ CivilTime(timestamp: $0) }) else { return .null }
+      guard let time: TimeFields = first.asNumber.flatMap({ TimeFields(timestamp: $0) }) else { return .null }
       guard self == .timefmt else { return .number(Double(part(of: time))) }
       let format: [UInt8] = arguments.count > 1 ? try text(arguments, 1) : Array("%FT%TZ".utf8)
       try state.spend(128 * format.count)
@@ -80,7 +80,7 @@ enum Function: String {
     }
   }
 
-  private func part(of time: CivilTime) -> Int {
+  private func part(of time: TimeFields) -> Int {
     switch self {
     case .minute: time.timestamp - time.second
     case .hour: time.timestamp - time.second - 60 * time.minute

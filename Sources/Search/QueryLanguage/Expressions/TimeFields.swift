@@ -1,5 +1,7 @@
-/// A time in UTC, in the Gregorian calendar, with the formats of strftime in the "C" locale. The C library would use the process's locale.
-struct CivilTime {
+internal import TernEngine
+
+/// A time in UTC, with the formats of strftime in the "C" locale. The C library would use the process's locale.
+struct TimeFields {
   private(set) var year: Int = 1970
   /// From 1.
   private(set) var month: Int = 1, day: Int = 1
@@ -12,20 +14,18 @@ struct CivilTime {
   /// Nil before the year 1 and after 9999.
   init?(timestamp: Double) {
     guard timestamp >= -62_135_596_800, timestamp < 253_402_300_800 else { return nil }
-    let seconds: Int = Int(timestamp.rounded(.down))
-    year = max(1, 1968 + seconds / 31_556_952)
-    while Self.days(year + 1, 1) * 86400 <= seconds { year += 1 }
-    while month < 12, Self.days(year, month + 1) * 86400 <= seconds { month += 1 }
-    let rest: Int = seconds - Self.days(year, month) * 86400
-    (day, hour, minute, second) = (rest / 86400 + 1, rest / 3600 % 24, rest / 60 % 60, rest % 60)
+    let time: CivilTime = CivilTime(milliseconds: Int64(timestamp.rounded(.down)) * 1000)
+    let seconds: Int = Int(time.millisecondOfDay / 1000)
+    year = Int(time.year)
+    month = Int(time.month)
+    day = Int(time.day)
+    hour = seconds / 3600
+    minute = seconds / 60 % 60
+    second = seconds % 60
   }
 
-  /// From 1970 to the first of the month. Years are counted from March, so that the leap day is the last.
-  private static func days(_ year: Int, _ month: Int) -> Int {
-    let years: Int = month > 2 ? year : year - 1
-    let leapDays: Int = years / 4 - years / 100 + years / 400
-    return 365 * years + leapDays + (153 * ((month + 9) % 12) + 2) / 5 - 719_468
-  }
+  /// From 1970 to the first of the month.
+  private static func days(_ year: Int, _ month: Int) -> Int { Int(CivilTime.days(year: Int64(year), month: Int64(month), day: 1)) }
 
   var days: Int { Self.days(year, month) + day - 1 }
   var timestamp: Int { ((days * 24 + hour) * 60 + minute) * 60 + second }
@@ -106,7 +106,7 @@ struct CivilTime {
   }
 
   /// In ISO 8601, a week belongs to the year of its Thursday.
-  private var thursday: CivilTime { CivilTime(timestamp: Double((days + 3 - (weekday + 6) % 7) * 86400)) ?? self }
+  private var thursday: TimeFields { TimeFields(timestamp: Double((days + 3 - (weekday + 6) % 7) * 86400)) ?? self }
 
   @inline(never)
   private static func digits(_ number: Int, _ width: Int = 2, padding: UInt8 = 48) -> [UInt8] {
@@ -152,7 +152,7 @@ struct CivilTime {
       case "I": hour = number(1...12) % 12
       case "M": minute = number(0...59)
       case "S": second = number(0...61)
-      case "s": self = CivilTime(timestamp: Double(number(0...253_402_300_799, 12))) ?? self
+      case "s": self = TimeFields(timestamp: Double(number(0...253_402_300_799, 12))) ?? self
       case "B", "b": month = name(Self.months) + 1
       case "A", "a": _ = name(Self.weekdays)
       case "p": hour = hour % 12 + 12 * name(Self.names("AM PM"))
