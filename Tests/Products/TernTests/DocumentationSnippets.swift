@@ -230,10 +230,13 @@ enum DocumentationSnippets {
     return [sum, seen, newest, recent]
   }
 
-  static func turn(_ node: Node, work: () async throws -> Void) async throws {
-    for await role in node.roles where role == .primary {
-      do { try await work() } catch let error as TernError where error.code == .readOnly {}
+  static func turn(_ node: Node, work: @escaping @Sendable () async throws -> Void) async {
+    var task: Task<Void, any Error>?
+    for await role in node.roles {
+      task?.cancel()
+      if role == .primary { task = Task { try await work() } }
     }
+    task?.cancel()
   }
 
   static func configure() throws -> Node.Configuration {
