@@ -27,6 +27,9 @@ internal import TernSimulation
 /// ```
 ///
 /// Several tasks may use it; their calls run one after the other. A seed replays a run only if the calls come in the same order.
+///
+/// The cluster's subscriptions listen on the leader, and report `.missed` whenever the leader changes. Waiting for a message lets no
+/// virtual time pass. Waiting for an update of a live query does, for 15 seconds at most.
 public final class SimulatedCluster: @unchecked Sendable {
   /// Guards everything else. Recursive, as a test may crash a process inside a closure.
   let turn = NSRecursiveLock()

@@ -15,6 +15,8 @@
 ///
 /// Older data are migrated whenever they are read, and stored in the new form by their next write. Reading or updating data of a newer
 /// version throws ``TernError/Code/newerVersion``. A type without this protocol has version 1. See <doc:Evolving>.
+///
+/// The version is stored in the value: `{"names":["Ada"],"tern:version":2}`. Older code can still replace it with `upsert` or `set`.
 public protocol Versioned: Codable {
   /// The type of the version before. If it is `Versioned` too, migrations run one after the other. Otherwise it reads only `version - 1`.
   associatedtype Previous: Decodable

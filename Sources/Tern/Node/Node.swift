@@ -23,6 +23,9 @@ internal import TernTLS
 /// All methods may be called from any thread. ``read(database:fileID:line:_:)`` and ``write(database:fileID:line:_:)-q74t`` run on the caller's
 /// thread under the node's lock, which connections need too: keep closures short. Calling a method of the same node inside a closure throws
 /// ``TernError/Code/reentrant``. Calling another node works, but two threads that nest two nodes in opposite orders deadlock.
+///
+/// The node's own `get`, `withBytes`, `exists`, `hget`, `zscore` and `contains` run in parallel, as long as writes and requests of clients
+/// are rare and the eviction policy is not LFU. Writes run one at a time, so more threads do not make them faster.
 public final class Node: Service, Sendable {
   private enum Phase { case idle, running, stopped }
 

@@ -1,4 +1,6 @@
 /// Converts values of the program's own types to bytes and back. Each node has one (``Node/Configuration/coder``); the default is JSON.
+///
+/// A coder of your own does not keep unknown fields. It supports ``Default`` and ``Versioned`` only if it calls ``JSONValueCoder``.
 public protocol ValueCoder: Sendable {
   /// Called before the node's lock is taken.
   func encode(_ value: some Encodable) throws -> [UInt8]
@@ -8,6 +10,12 @@ public protocol ValueCoder: Sendable {
 
 /// JSON. Keys and sets are sorted, so that equal values are equal bytes. Dates are ISO 8601 in UTC, with a fraction of a second if they have
 /// one. Types can change: see <doc:Evolving>.
+///
+/// A `Date` reads back equal, except that those within 97 days of 1 January 2001 are rounded to nanoseconds. Values nest at most 512 levels
+/// deep.
+///
+/// An update keeps the stored fields that its type does not know. In an array, they stay with the element that is unchanged, or else has
+/// the same `id`. A changed element without an `id` keeps them only if the array keeps its length and the element its position.
 public struct JSONValueCoder: ValueCoder {
   /// Creates the coder. It has no settings.
   public init() {}

@@ -46,6 +46,8 @@ extension SearchableRecord {
   }
 
   /// The language of the texts, if it is not English. Without its library, the collection's searches throw `configuration`.
+  ///
+  /// Stems are taken without the accents, so a few forms are missed. The stop words stay English.
   public static func language(_ language: SearchLanguage) -> SearchField<Self> {
     SearchField(path: \Self.self, content: .language(language))
   }

@@ -54,7 +54,8 @@ public struct JobQueue<Work: Job>: Sendable {
   /// ```
   ///
   /// If `handler` throws, the job is tried again according to ``Job/retries``; after a ``PermanentFailure`` it is not. A job that this
-  /// instance cannot decode waits for one that can, without using an attempt, and becomes a dead letter after 24 hours.
+  /// instance cannot decode waits for one that can, without using an attempt, and becomes a dead letter after 24 hours. It is offered again
+  /// after a quarter of the time that it has waited so far, between 250 ms and a minute. The worker logs the reason once a minute.
   ///
   /// - Parameters:
   ///   - concurrency: how many jobs run at once on this instance.

@@ -24,6 +24,9 @@ internal import TernEngine
 ///
 /// If ``run(_:)`` throws, its changes are undone. Redis clients call it by its ``name``, with the properties as arguments in their order:
 /// `SHOP.RELEASE report 7`. See <doc:CustomCommands>.
+///
+/// A structure in an argument or a result can have defaults and a version, but loses the fields that the leader does not know. A `Date`
+/// that travels between instances may change by 0.2 µs. A command that takes longer than ``Node/Configuration/longestClosure`` is logged.
 public protocol CustomCommand<Output>: Codable, Sendable, _CheckedCommandDeclarations {
   /// The result. Clients get a `Bool` as 1 or 0, numbers, texts and ``Bytes`` as they are, nil as null, an array as an array,
   /// and a structure as JSON.

@@ -9,13 +9,15 @@ extension KeyspaceTransacting {
   /// ```
   ///
   /// It returns when the changes are durable, and this instance shows them. They are applied once, also if the leader fails meanwhile.
+  /// For this, each process keeps a key `__tern:commit:…` for each of its concurrent transactions, until ten minutes after its last use.
+  /// Cancelling the task does not interrupt `body`.
   ///
   /// - Parameters:
   ///   - limit: how long all attempts may take; nil: ``Node/Configuration/leaderTimeout``.
   ///   - durability: nil: as the leader is configured.
   ///   - body: runs under this node's lock, and again after a conflict. Keep it short, and change nothing except through `db`.
   /// - Throws: errors of `body`, as they are; ``TernError/Code/conflict`` or ``TernError/Code/unavailable`` if the time is over;
-  ///   ``TernError/Code/unknownCommand`` if the leader is not an instance with this release of Tern; `CancellationError`. Nothing was
+  ///   ``TernError/Code/unknownCommand`` if the leader is not an instance of the program; `CancellationError`. Nothing was
   ///   applied in these cases. ``TernError/Code/outcomeUnknown``: a reply was lost, and no leader could be asked before the time was over
   ///   or the task was cancelled.
   @discardableResult
