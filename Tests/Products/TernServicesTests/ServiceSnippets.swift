@@ -48,7 +48,6 @@ private struct User: Codable {
 private func makeReport() async throws -> String { "all is well" }
 private func fetchPrice(_ item: String) async throws -> Price { Price(cents: 7) }
 private func sendReport(for slot: Date) async throws {}
-private func sendNewsletter() async throws {}
 private func removeOldFiles() async throws {}
 private func send(_ mail: Mail) async throws {}
 private func store(_ price: Price) async throws {}
@@ -133,10 +132,7 @@ private func refusal(_ headers: [(name: String, value: String)]) {}
       let sweep = services.recurring("sweep", .every(.seconds(900)), missed: .skip(after: .seconds(60))) { _, _ in
         try await removeOldFiles()
       }
-      let digest = try services.recurring("digest", .cron("0 8 * * mon"), retries: .atMostOnce) { _, _ in
-        try await sendNewsletter()
-      }
-      _ = (daily, sweep, digest)
+      _ = (daily, sweep)
     }
     leading()
     try await working()

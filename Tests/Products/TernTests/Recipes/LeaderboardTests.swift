@@ -2,8 +2,6 @@ import Tern
 import TernTesting
 import Testing
 
-// The structure is also in the documentation of the services, line by line.
-
 /// The best players of a game.
 struct Leaderboard<Store: KeyspaceTransacting>: Sendable {
   let store: Store

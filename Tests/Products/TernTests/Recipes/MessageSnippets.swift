@@ -1,6 +1,6 @@
 import Tern
 
-/// The Swift code of Messages.md, and of the change feed's decoding.
+/// The Swift code of Messages.md.
 enum MessageSnippets {
   struct Order: Codable, Sendable { var id: Int }
 
@@ -22,13 +22,6 @@ enum MessageSnippets {
     for await case .message(let text, let channel) in rooms { print(channel, text) }
   }
 
-  static func transaction(_ node: Node, _ orders: MessageChannel<Order>) async throws {
-    try await node.write(durability: .configured) { db in
-      try db.increment("orders:open")
-      try db.publish(Order(id: 8), to: orders)
-    }
-  }
-
   static func mails(_ node: Node, send: (Bytes) async throws -> Void) async throws {
     while let mail = try await node.leader.blpop(keys: ["mails"], timeout: 0) {
       try await send(mail.value)
@@ -41,12 +34,6 @@ enum MessageSnippets {
     for entry in streams.flatMap(\.entries) {
       try await bill(entry)
       try await node.leader.xack("events", group: "billing", ids: [entry.id])
-    }
-  }
-
-  static func changes(_ node: Node) async throws {
-    for try await change in try node.changes(matching: "session:*", values: true) {
-      print(try change.oldValue(as: Session.self) as Any, try change.newValue(as: Session.self) as Any)
     }
   }
 
