@@ -8,11 +8,10 @@ enum CommandDocument {
   /// Why a command is not supported, by its name or its container's.
   static let reasons: [String: String] = [
     "module|load": noModules, "module|loadex": noModules, "module|unload": noModules, "cluster": noSlots, "asking": noSlots,
-    "readonly": noSlots, "readwrite": noSlots,
     "restore-asking": noSlots,
   ]
-  private static let noModules: String = "modules are machine code for Redis's own interface"
-  private static let noSlots = "there are no slots; Tern answers like a Redis that is not part of a Redis Cluster"
+  private static let noModules: String = "Tern cannot load Redis's binary modules"
+  private static let noSlots = "Tern is not a Redis Cluster"
 
   private static let groups: [(group: String, title: String)] = [
     ("generic", "Keys"), ("string", "Strings"), ("bitmap", "Bitmaps"), ("list", "Lists"), ("hash", "Hashes"), ("set", "Sets"),
@@ -20,7 +19,7 @@ enum CommandDocument {
     ("bf", "Bloom filters, as in Redis 8"), ("ReJSON", "JSON, as in Redis 8"), ("search", "Search, as in Redis 8"),
     ("pubsub", "Pub/sub"),
     ("transactions", "Transactions"), ("scripting", "Scripts and functions"), ("connection", "Connections"), ("server", "Server"),
-    ("cluster", "Redis Cluster"),
+    ("cluster", "Reads on a replica, only after `CLIENT CAPA redirect`"),
   ]
 
   private struct Row {

@@ -11,8 +11,8 @@ enum DirectiveDocument {
   static var text: String {
     let rows: [String] = Inputs.directives.sorted { $0.name < $1.name }.compactMap { directive in
       guard let (meaning, page) = meanings[directive.name] else { return nil }
-      let isChangeable: Bool = !directive.traits.contains(.immutable)
-      return "| `\(directive.name)` | \(defaultText(directive)) | \(isChangeable ? "yes" : "no") | \(meaning) | <doc:\(page)> |\n"
+      let restartMark: String = directive.traits.contains(.immutable) ? "†" : ""
+      return "| [`\(directive.name)`][\(page)]\(restartMark) | \(defaultText(directive)) | \(meaning) |\n"
     }
     return """
       # Directives
@@ -21,15 +21,13 @@ enum DirectiveDocument {
 
       ## Overview
 
-      Write a directive as a line of redis.conf, or pass it to `tern-server` as an argument, such as `--tern-size 5`. A Swift
-      program puts such lines into the `text` of its configuration. `CONFIG GET` shows the present value. Where the table says
-      yes, `CONFIG SET` changes it on a running node; the others need a restart. For Redis's own directives, see
-      <doc:MovingFromRedis>.
+      Write a directive as a line of redis.conf, as an argument such as `--tern-size 5`, or in ``Node/Configuration/text``. Those
+      marked † need a restart; `CONFIG SET` changes the others. Each name links to the page on its subject.
 
-      `swift run tern-generate` writes this page from the declarations in the source.
+      `swift run tern-generate` writes this page.
 
-      | directive | default | `CONFIG SET` | meaning | more |
-      |---|---|---|---|---|
+      | directive | default | meaning |
+      |---|---|---|
 
       """ + rows.joined()
   }
@@ -43,31 +41,31 @@ enum DirectiveDocument {
   /// With the article that explains each.
   private static let meanings: [String: (meaning: String, page: String)] = [
     "mirror-auth": ("Password for the mirror's target", "Growing"),
-    "mirror-to": ("`host:port` of the server, or of servers of the Redis Cluster, that the data are copied to", "Growing"),
+    "mirror-to": ("`host:port` of the servers that receive the mirrored data", "Growing"),
     "mirror-user": ("User for the mirror's target", "Growing"),
     "repl-compression": ("`lz4` compresses full syncs and the stream, as in Valkey", "Replication"),
-    "save-rate-limit": ("Bytes of a snapshot that are written or sent per second; 0: no limit", "Persistence"),
-    "tern-aof-checksums": ("Writes checksums into the append-only file, and a seal beside it", "Persistence"),
+    "save-rate-limit": ("Snapshot bytes written or sent per second; 0: no limit", "Persistence"),
+    "tern-aof-checksums": ("Protects the append-only file with checksums and a seal", "Persistence"),
     "tern-aside-size": ("Bytes of damaged or replaced files kept in `tern-aside`", "Persistence"),
     "tern-backup-dir": ("Folder or rclone remote of the continuous backup", "Backups"),
-    "tern-backup-keep": ("Seconds, or a time like `7d`, for which every moment can be restored; 0: no limit", "Backups"),
-    "tern-backup-replaces": ("The timeline that this node's data may replace as the latest state", "Backups"),
-    "tern-backup-size": ("Bytes beyond which the oldest moments are removed; 0: no limit", "Backups"),
+    "tern-backup-keep": ("History to keep, in seconds or like `7d`; 0: no limit", "Backups"),
+    "tern-backup-replaces": ("The timeline that this node may supersede", "Backups"),
+    "tern-backup-size": ("Bytes beyond which the oldest history is removed; 0: no limit", "Backups"),
     "tern-backup-verify-interval": ("Seconds between verifications of the backup; 0: only after each snapshot", "Backups"),
     "tern-check-interval": ("Seconds between checks of files and members; 0: never", "Persistence"),
     "tern-check-rate": ("Bytes that a check reads per second; 0: no limit", "Persistence"),
     "tern-cluster": ("The cluster's name; with it, each member runs a sentinel", "Clusters"),
     "tern-console": ("Port, or address and port, of the web console", "Console"),
     "tern-console-writes": ("Lets viewers of the console change data and settings", "Console"),
-    "tern-copies": ("Members that must have a write; 0: more than half", "Durability"),
+    "tern-copies": ("Members that must have a write; 0: more than half", "Upgrading"),
     "tern-durability": ("Whether replies wait for a quorum; `tern-join` implies `quorum`", "Durability"),
     "tern-election-timeout": ("Milliseconds until a silent leader is replaced; 0: 1400", "Clusters"),
-    "tern-elections": ("Whether the members or the sentinels elect the leader", "Replication"),
+    "tern-elections": ("Whether the members or the sentinels elect the leader", "Upgrading"),
     "tern-forward": ("Followers pass their clients' writes on to the leader", "AnyNode"),
     "tern-join": ("Names or addresses by which the instances find each other", "Clusters"),
     "tern-lease": ("Milliseconds that followers wait for a silent leader before voting", "Durability"),
-    "tern-member": ("The `host:port` at which the other members reach this one", "Clusters"),
-    "tern-members": ("A fixed list of all members, instead of `tern-join`", "Clusters"),
+    "tern-member": ("The `host:port` at which the other members reach this one", "Deploying"),
+    "tern-members": ("A fixed list of all members, instead of `tern-join`", "Upgrading"),
     "tern-quorum-timeout": ("Milliseconds that a client waits for a quorum or a leader", "Durability"),
     "tern-repl-backpressure": ("Bytes a replica may lag before writers wait; 0: they never wait", "Replication"),
     "tern-repl-backpressure-timeout": ("Milliseconds that a writer waits for a slow replica at most", "Replication"),
@@ -75,18 +73,18 @@ enum DirectiveDocument {
     "tern-repl-full-syncs-max": ("Full syncs at a time; other replicas wait", "Replication"),
     "tern-replace-after": ("Milliseconds until a stand-by replaces an absent voter", "Clusters"),
     "tern-restore": ("Backup, RDB file or directory from which an empty node starts", "Backups"),
-    "tern-restore-read-only": ("Whether the node only shows what it has restored, without files or a backup", "Backups"),
+    "tern-restore-read-only": ("Serves the restored data read-only, and writes no files", "Backups"),
     "tern-restore-timeline": ("The timeline to restore, if the backup has several", "Backups"),
-    "tern-restore-to": ("The moment to restore, instead of the latest", "Backups"),
+    "tern-restore-to": ("The time to restore, instead of the latest", "Backups"),
     "tern-safe-start": ("Keeps a primary that restarts empty from emptying its replicas", "Replication"),
     "tern-script-memory-limit": ("Bytes for all scripts and their values", "Scripts"),
     "tern-script-time-limit": ("Milliseconds until a script is stopped and undone; 0: no limit, or 10 s in a cluster", "Scripts"),
     "tern-script-undo-on-error": ("Undoes the writes of every script that fails", "Scripts"),
-    "tern-sentinel-down-after": ("Milliseconds of silence until a node counts as down", "Replication"),
-    "tern-sentinel-failover-timeout": ("Milliseconds that the steps of a sentinel's failover may take", "Replication"),
-    "tern-sentinel-port": ("Port of the member's sentinel; 0: the node's port plus 20000", "Replication"),
-    "tern-sentinel-quorum": ("Sentinels that must find the primary down; 0: more than half", "Replication"),
-    "tern-sentinel-state": ("Where a sentinel stores its votes and what it has learned", "Replication"),
+    "tern-sentinel-down-after": ("Milliseconds of silence until a node counts as down", "Upgrading"),
+    "tern-sentinel-failover-timeout": ("Milliseconds that the steps of a sentinel's failover may take", "Upgrading"),
+    "tern-sentinel-port": ("Port of the member's sentinel; 0: the node's port plus 20000", "Clusters"),
+    "tern-sentinel-quorum": ("Sentinels that must find the primary down; 0: more than half", "Upgrading"),
+    "tern-sentinel-state": ("Where a sentinel stores its state", "Replication"),
     "tern-size": ("The number of voters with `tern-join`; must be odd", "Clusters"),
     "tern-tls-check-names": ("Which servers' certificates must match their host name or address", "Access"),
     "tern-tls-system-ca": ("Also trusts the system's authorities for servers' certificates", "Access"),
