@@ -29,7 +29,8 @@ public struct MessageBuffer: Hashable, Sendable {
 /// The messages of channels, in the order in which the leader has committed them. See <doc:Messages>.
 ///
 /// The sequence never throws. It ends when its task is cancelled, after ``cancel()``, and after the last committed message when the node
-/// stops. Releasing it unsubscribes, too. If several tasks iterate over one subscription, each element goes to one of them.
+/// stops. Releasing it unsubscribes, too; until then it keeps its node alive. If several tasks iterate over one subscription, each element
+/// goes to one of them.
 public struct MessageSubscription<Value: Decodable>: AsyncSequence, Sendable {
   /// Messages, and notices of those that cannot be delivered.
   public typealias Element = MessageEvent<Value>

@@ -13,6 +13,8 @@ final class Successor: Sendable {
     var cluster: RedisClusterKeyspace?
     /// The node's subscriptions, each with the end of its subscription there.
     var inboxes: [ObjectIdentifier: (inbox: MessageInbox, end: (@Sendable () -> Void)?)] = [:]
+    /// Set while there are subscriptions. A weak reference would make every retain of the node take the runtime's slow path.
+    var node: Node?
     var isWatching: Bool = false
   }
 
@@ -31,11 +33,15 @@ final class Successor: Sendable {
   /// Subscriptions and live queries make no call that would fail, so they are told of a switch.
   func attach(to node: Node) {
     node.host.withCore { core in
-      core.program.onSwitch = { [weak node] engine in
+      core.program.onSwitch = { [self] engine in
         for case let set as IndexSet in engine.derived.followers { set.watches.noteAll() }
-        Task { [weak node] in node.map { $0.successor.watch($0) } }
+        Task { self.watchForSubscriptions() }
       }
     }
+  }
+
+  private func watchForSubscriptions() {
+    if let node: Node = state.withLock({ $0.node }) { watch(node) }
   }
 
   /// Asks the leader where the data are, and opens or closes the client.
@@ -116,13 +122,22 @@ final class Successor: Sendable {
   func add(_ inbox: MessageInbox, of leader: Leader) async throws {
     let open: RedisClusterKeyspace? = state.withLock { state in
       state.inboxes[ObjectIdentifier(inbox)] = (inbox, nil)
+      state.node = leader.node
       return state.cluster
     }
     if let open { try await feed(inbox, from: open, reportsGap: false) }
     if leader.node.host.withCore({ $0.engine.relocation != nil }) { watch(leader.node) }
   }
 
-  func remove(_ inbox: MessageInbox) { state.withLock { $0.inboxes.removeValue(forKey: ObjectIdentifier(inbox)) }?.end?() }
+  func remove(_ inbox: MessageInbox) {
+    // The node may end with this reference, which must not happen under the lock.
+    var released: Node?
+    let end: (@Sendable () -> Void)? = state.withLock { state in
+      defer { if state.inboxes.isEmpty { swap(&released, &state.node) } }
+      return state.inboxes.removeValue(forKey: ObjectIdentifier(inbox))?.end
+    }
+    end?()
+  }
 
   private func feed(_ inbox: MessageInbox, from cluster: RedisClusterKeyspace, reportsGap: Bool) async throws {
     let end: @Sendable () -> Void = try await cluster.feed(inbox, reportsGap: reportsGap)
