@@ -303,12 +303,9 @@ import Testing
     #expect(machine.replicasAcknowledged(150) == 2)
     #expect(machine.replicasAcknowledged(151) == 1)
     #expect(machine.replicasAcknowledged(201) == 0)
-    #expect(machine.offsetAcknowledged(byAtLeast: 2) == 150)
-    #expect(machine.offsetAcknowledged(byAtLeast: 0) == 200)
-    #expect(machine.offsetAcknowledged(byAtLeast: 4) == nil)
     // An old acknowledgement that arrives late takes nothing back.
     _ = machine.replconf(1, words("ack", "120"), now: 10)
-    #expect(machine.offsetAcknowledged(byAtLeast: 2) == 150)
+    #expect(machine.replicasAcknowledged(150) == 2)
     // Synced offsets are counted separately; a replica without a file never counts.
     #expect(machine.replicasSynced(180) == 1)
     #expect(machine.replicasSynced(181) == 0)

@@ -200,7 +200,7 @@ import Testing
       core.engine.log.reset(to: 1_000_000)
       core.engine.effects.forgetDatabase()
       core.downstream.logReset(to: 1_000_000)
-      core.aof.awaitsRestart = true
+      core.aof.outdate()
       core.effects.append(.startAOF)
     }
     for i in 0..<100 { _ = try client.call("SET", "later:\(i)", "1") }

@@ -84,7 +84,9 @@ import Testing
     }
     #expect(node.hasLogged("The append only file cannot be continued: Error writing to the AOF file: No space left on device"))
     fault.clear()
-    try node.wait("the new files") { node.get { $0.aof.isOn && !$0.aof.awaitsRestart && !$0.aof.isRewriting && $0.aof.lastWriteSucceeded } }
+    try node.wait("the new files") {
+      node.get { $0.aof.isOn && $0.aof.files != .outdated && !$0.aof.isRewriting && $0.aof.lastWriteSucceeded }
+    }
     stream.send("SET", "last", "1")
     let expected = node.contents
     node.stop()

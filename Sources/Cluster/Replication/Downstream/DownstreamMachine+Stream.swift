@@ -118,13 +118,6 @@ extension DownstreamMachine {
     replicas.count { $0.isOnline && $0.synced >= offset }
   }
 
-  /// The highest position that at least `count` replicas have applied; nil when there are fewer replicas.
-  package func offsetAcknowledged(byAtLeast count: Int) -> Int64? {
-    guard count > 0 else { return logEnd }
-    let offsets = replicas.filter(\.isOnline).map(\.acknowledged).sorted(by: >)
-    return offsets.count >= count ? offsets[count - 1] : nil
-  }
-
   /// WAIT needs more acknowledgements and requests them through the log, so that the request arrives after the writes in question.
   package func requestAcknowledgements() -> [DownstreamAction] {
     guard source == .none, !replicas.isEmpty else { return [] }

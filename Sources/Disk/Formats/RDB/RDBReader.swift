@@ -69,7 +69,6 @@ package struct RDBReader: Sendable {
 
   package var isEnded: Bool { if case .ended = state { true } else { false } }
   package var bufferedByteCount: Int { buffer.count - start }
-  package var bufferedBytes: ArraySlice<UInt8> { buffer[start...] }
 
   package mutating func append(_ bytes: UnsafeRawBufferPointer) {
     compact()

@@ -50,10 +50,6 @@ package struct AOFState {
   var isCurrent: Bool { isOn && files == .current && writeFailure == nil }
   /// New log entries are appended.
   var isFollowing: Bool { phase != .off && files != .outdated }
-  package var awaitsRestart: Bool {
-    get { files == .outdated }
-    set { files = newValue ? .outdated : .current }
-  }
   package var lastWriteSucceeded: Bool { writeFailure == nil }
   /// The files on disk contain the log up to here; nil without files.
   var durableOffset: Int64? { isOn ? syncedOffset : nil }

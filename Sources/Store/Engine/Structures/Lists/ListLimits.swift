@@ -1,7 +1,6 @@
 /// An end of a list.
 package enum ListEnd: Sendable {
   case left, right
-  package var opposite: ListEnd { self == .left ? .right : .left }
 }
 
 /// How large a chunk of a list may become, by `list-max-listpack-size`.
