@@ -32,6 +32,7 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
   var onPush: (([RESPValue]) -> Void)?
   var onEnd: ((String) -> Void)?
   private let cluster: ModelCluster
+  private let isToReplica: Bool
   private var requests: [Request] = []
   private var server: ServerEnd?
   /// When the last bytes arrive in each direction. Later ones cannot overtake them.
@@ -43,6 +44,8 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
   init(_ cluster: ModelCluster, to address: ServerAddress) {
     self.cluster = cluster
     self.address = address
+    isToReplica = cluster.isRedisCluster && cluster.shards.contains { $0.replica == address }
+    guard !isToReplica else { return }
     guard let shard = cluster.shards.first(where: { $0.address == address }), let core = shard.core else {
       time.after(time.pick(1...3)) { [self] in close("\(address) cannot be reached") }
       return
@@ -81,9 +84,17 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     openBytes += bytes.count
     requests.append(Request(replyCount: count, byteCount: bytes.count, deadline: time.now + limit, completion: completion))
     transmit(&arrivals.request) { [self] in
-      server?.commands += RESPValue.all(in: bytes).map { $0.elements?.compactMap(\.bytes) ?? [] }
+      let commands: [[[UInt8]]] = RESPValue.all(in: bytes).map { $0.elements?.compactMap(\.bytes) ?? [] }
+      guard !isToReplica else { return answerAsReplica(commands) }
+      server?.commands += commands
       execute()
     }
+  }
+
+  /// A replica names the primaries, which is all that a client needs of it. Any other command ends the connection.
+  private func answerAsReplica(_ commands: [[[UInt8]]]) {
+    guard commands.allSatisfy({ $0 == [Self.clusterWord, Array("SLOTS".utf8)] }) else { return cut("\(address) is a replica") }
+    reply(commands.map { _ in cluster.slots })
   }
 
   func checkTime(_ now: Int64) {
