@@ -27,7 +27,9 @@ import Testing
       #expect(SystemRules.branches(in: SourceText(path: path, text: try Repository.text(path))) == [], "\(path)")
     }
     for header in ["CTern.h", "CTernSystem.h"] {
-      let includes = try Repository.text("Sources/Support/CTern/include/" + header).split(separator: "\n").filter { $0.hasPrefix("#include") }
+      let includes = try Repository.text("Sources/Support/CTern/include/" + header).split(separator: "\n").filter {
+        $0.hasPrefix("#include")
+      }
       #expect(includes == ["#include <stdbool.h>", "#include <stddef.h>", "#include <stdint.h>"])
     }
   }
@@ -217,14 +219,16 @@ import Testing
   }
 
   @Test func `a type is measured with its extensions, and its ceiling must follow it down`() {
-    func sources(_ files: Int, lines: Int) -> [SourceText] {
-      let body: String = String(repeating: "  // line\n", count: lines)
+    func sources(_ files: Int, members: Int) -> [SourceText] {
+      let member = "  var a = 1\n  /// A method.\n  func b() {\n    let c = 1\n  }\n  var d: Int { 1 }\n"
+      let body = String(repeating: member, count: members / 2)
       return (0..<files).map { SourceText(path: "Sources/A/\($0).swift", text: "extension A: B {\n\(body)}\nfunc f() {\n\(body)}\n") }
     }
-    #expect(TypeExtent.violations(sources(25, lines: 58), ceilings: [:]).isEmpty)
-    #expect(TypeExtent.violations(sources(26, lines: 1), ceilings: [:]).count == 1)
-    for (ceiling, count) in [(1600, 1), (1650, 0), (1800, 1)] {
-      #expect(TypeExtent.violations(sources(4, lines: 400), ceilings: ["A": ceiling]).count == count)
+    #expect(TypeExtent.violations(sources(25, members: 4), ceilings: [:]).isEmpty)
+    #expect(TypeExtent.violations(sources(22, members: 6), ceilings: [:]).count == 1)
+    #expect(TypeExtent.violations(sources(26, members: 2), ceilings: [:]).count == 1)
+    for (ceiling, count) in [(199, 1), (205, 0), (211, 1)] {
+      #expect(TypeExtent.violations(sources(4, members: 50), ceilings: ["A": ceiling]).count == count)
     }
   }
 

@@ -23,10 +23,12 @@ enum SizeRules {
     "Sources/Store/Engine/Structures/Heap/Heap.swift State": "the allocator's free lists and counters, next to each other in memory",
     "Sources/Store/Lua/Interpreter.swift LuaInterpreter": "the registers and memory of the machine; its loop keeps them in one place",
     "Sources/Store/Lua/Memory/Objects.swift Prototype": "the parts of a compiled function",
-    "Sources/Runtime/Node/NodeCore.swift NodeCore": "the parts of a node; each is a value with its own rules, and events concern several of them",
+    "Sources/Runtime/Node/NodeCore.swift NodeCore":
+      "the parts of a node; each is a value with its own rules, and events concern several of them",
     "Sources/Runtime/Node/NodeEffect.swift RDBJob": "one for each fact in the header of an RDB file",
     "Sources/Cluster/Replication/Downstream/DownstreamConfiguration.swift DownstreamConfiguration": "one for each directive about replicas",
-    "Sources/Cluster/Replication/Downstream/DownstreamMachine.swift DownstreamMachine": "the replicas, their snapshots, and the counters of INFO",
+    "Sources/Cluster/Replication/Downstream/DownstreamMachine.swift DownstreamMachine":
+      "the replicas, their snapshots, and the counters of INFO",
     "Sources/Cluster/Replication/Downstream/DownstreamMachine.swift Replica": "the handshake's settings and the positions of one replica",
     "Sources/Runtime/Simulation/FaultModel.swift FaultModel": "one for each setting of a fault",
     "Sources/TernTesting/SimulatedFaults.swift Faults": "one for each setting of a fault",
@@ -62,14 +64,11 @@ enum SizeRules {
     var complete: [TypeSize] = []
     var depth = 0
     for line in source.lines {
-      let words = line.code.split(whereSeparator: \.isWhitespace)
-      let declaration = words.drop { isModifier($0) }
+      let declaration = line.code.split(whereSeparator: \.isWhitespace).drop { isModifier($0) }
       if let kind = declaration.first, ["struct", "class", "actor"].contains(kind), declaration.count > 1, line.code.contains("{") {
         let name = declaration[declaration.startIndex + 1].prefix { $0.isLetter || $0.isNumber || $0 == "_" }
         open.append((TypeSize(name: String(name), line: line.number), depth))
-      } else if let last = open.last, depth == last.depth + 1, let kind = declaration.first, kind == "var" || kind == "let",
-        !words.contains("static"), !hasAccessors(line.code)
-      {
+      } else if let last = open.last, depth == last.depth + 1, declaresStoredProperty(line.code) {
         open[open.count - 1].type.properties += 1
       }
       for character in line.code {
@@ -82,6 +81,11 @@ enum SizeRules {
       }
     }
     return complete
+  }
+
+  static func declaresStoredProperty(_ code: String) -> Bool {
+    let words = code.split(whereSeparator: \.isWhitespace)
+    return ["var", "let"].contains(words.first { !isModifier($0) }) && !words.contains("static") && !hasAccessors(code)
   }
 
   private static func isModifier(_ word: Substring) -> Bool {

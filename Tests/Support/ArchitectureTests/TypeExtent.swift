@@ -1,18 +1,19 @@
 /// The size of a type together with its extensions. Short files alone do not keep a type from doing everything.
+///
+/// It counts methods and stored properties, so that neither comments nor one statement for each line make a type look larger.
 struct TypeExtent {
-  static let linesMax: Int = 1500
+  static let membersMax: Int = 130
   static let filesMax: Int = 25
 
-  /// Types with more lines, and how many each may have. A number may only fall, and no entry is added: `violations` reports one that has
-  /// more than a hundred lines to spare.
+  /// Types with more members, and how many each may have. A number may only fall, and no entry is added: `violations` reports one that has
+  /// more than ten to spare.
   static let ceilings: [String: Int] = [
-    "LuaInterpreter": 3300, "NodeCore": 3550, "Database": 3400, "Engine": 2700, "MonitoredGroup": 2300, "Node": 2100,
-    "StreamCommands": 1700,
+    "NodeCore": 331, "LuaInterpreter": 305, "Database": 214, "Engine": 214, "MonitoredGroup": 192, "Configuration": 175,
   ]
 
   private static let keywords: Set<Substring> = ["struct", "class", "enum", "actor", "extension"]
 
-  var lines: Int = 0
+  var members: Int = 0
   var files: Set<String> = []
 
   /// The top-level types by name. Those of `Lua` get a prefix, as it has a `Node`, too. Generated files do not count.
@@ -27,7 +28,7 @@ struct TypeExtent {
           name = source.folder == "Lua" && !own.hasPrefix("Lua") ? "Lua." + own : own
         }
         guard let open: String = name else { continue }
-        extents[open, default: TypeExtent()].lines += 1
+        extents[open, default: TypeExtent()].members += declaresMember(line.code) ? 1 : 0
         extents[open]?.files.insert(source.path)
         if words.last == "}" || words.last == "{}" { name = nil }
       }
@@ -35,18 +36,27 @@ struct TypeExtent {
     return extents
   }
 
+  /// The members of a top-level type are indented once.
+  private static func declaresMember(_ code: String) -> Bool {
+    guard code.prefix(3).count(where: \.isWhitespace) == 2, code.hasPrefix("  ") else { return false }
+    let words: [Substring] = code.split(separator: " ")
+    return words.contains("func") || SizeRules.declaresStoredProperty(code)
+  }
+
   static func violations(_ sources: [SourceText], ceilings: [String: Int] = ceilings) -> [String] {
     let extents: [String: TypeExtent] = measure(sources)
     var found: [String] = []
     for (name, extent) in extents {
       if extent.files.count > filesMax { found.append("\(name) is in \(extent.files.count) files: give a part of it to a type of its own") }
-      if extent.lines > ceilings[name] ?? linesMax {
-        found.append("\(name) has \(extent.lines) lines: give a part of it to a type of its own")
+      if extent.members > ceilings[name] ?? membersMax {
+        found.append("\(name) has \(extent.members) methods and stored properties: give a part of it to a type of its own")
       }
     }
     for (name, ceiling) in ceilings {
-      let lines: Int = extents[name]?.lines ?? 0
-      if lines <= linesMax || lines < ceiling - 100 { found.append("\(name) has only \(lines) lines: lower or remove its ceiling") }
+      let members: Int = extents[name]?.members ?? 0
+      if members <= membersMax || members < ceiling - 10 {
+        found.append("\(name) has only \(members) members: lower or remove its ceiling")
+      }
     }
     return found.sorted()
   }
