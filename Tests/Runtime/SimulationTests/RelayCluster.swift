@@ -35,5 +35,8 @@ struct RelayCluster {
   func handOver(to node: SimulatedNode) { #expect(connect(to: leader)("TERN HANDOVER \(node.address):6379") == "OK") }
 
   /// The follower's present connection for its clients.
-  func relayConnection() throws -> Int { try #require(follower.peerLinks.filter { $0.key < 0 }.min { $0.key < $1.key }?.value) }
+  func relayConnection() throws -> Int {
+    let connections = follower.peerLinks.compactMap { link, connection in if case .relay = link { connection } else { nil } }
+    return try #require(connections.max())
+  }
 }
