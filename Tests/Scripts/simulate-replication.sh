@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
-# Tests replication without a quorum in virtual time: first only the machines of a primary and a replica (cuts, stalls, refusals, rewritten
-# files, role changes), then whole nodes with clients and sentinels (crashes, partitions, failovers). Nodes with the same id and offset must
-# have the same data, all must converge, and every full sync must have its true reason.
+# Tests replication without a quorum in virtual time: first chains of replicas (cuts, stalls, rewritten files, role changes), then nodes with
+# clients and sentinels (crashes, partitions, failovers). Nodes with the same id and offset must have the same data, and all must converge.
 #
 #   Tests/Scripts/simulate-replication.sh [seeds] [first seed] [processes]
 #

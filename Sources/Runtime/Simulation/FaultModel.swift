@@ -7,6 +7,10 @@ package struct FaultModel: Sendable {
   package var latency: ClosedRange<Int64> = 0...3
   /// The share of messages that arrive in two pieces.
   package var fragmentShare: Double = 0
+  /// The share of messages within which their connection is reset, at any byte.
+  package var cutShare: Double = 0
+  /// How many pieces of the log may be on their way to a replica. With a limit, a slow replica lags at its primary.
+  package var sendWindow: Int = .max
   /// Mean time between crashes of any process; 0: none. A crashed node loses its memory and keeps its files.
   package var crashPeriod: Int64 = 0
   package var restartDelay: ClosedRange<Int64> = 500...8_000

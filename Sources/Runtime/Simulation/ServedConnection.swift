@@ -11,6 +11,8 @@ final class ServedConnection {
   var fences: [UInt64] = []
   /// Set until the node resumes the session.
   var isBlocked: Bool = false
+  /// A replica that gets more of the log at the next tick.
+  var isWindowFull: Bool = false
   /// As of the end of the last turn. The driver does not see later changes either.
   private var neededBytes: Int = 0
 

@@ -1,6 +1,7 @@
 internal import TernEngine
 internal import TernFormats
 internal import TernNode
+internal import TernReplication
 
 /// The append-only file of a simulated node: the real `AOFStore`, used in steps as in Sources/Runtime/Drivers. It handles disk errors in the same
 /// way: failed writes are repeated after a second, and files in doubt are replaced by new ones from the data in memory.
@@ -28,6 +29,8 @@ final class SimulatedLog {
   private var retryAt: Int64?
   private var restartAt: Int64?
   private var restartFailures = 0
+  /// nil until `noteBacklog` is called.
+  private(set) var backlog: DiskBacklog?
 
   /// Loads the files into `core`, and begins to append.
   init(_ disk: SimulatedDisk, _ opened: AOFStore, into core: NodeCore, now: Int64) throws {
@@ -138,10 +141,20 @@ final class SimulatedLog {
       failed(error, core, now)
       return false
     }
+    backlog?.bytes += pending
     pending = []
     isUnsynced = true
     noteSolved(core, now)
     return true
+  }
+
+  /// Tells the node which part of the log the files have.
+  func noteBacklog(_ core: NodeCore) {
+    guard store.isAppending else { return }
+    var backlog: DiskBacklog = self.backlog.take() ?? DiskBacklog(start: store.writtenOffset)
+    backlog.dropUnlisted(before: core.downstream.lowestCursor)
+    _ = core.noteDiskLog((backlog.start, backlog.listedStart, backlog.end))
+    self.backlog = backlog
   }
 
   /// Records which part of which log follows.
@@ -210,6 +223,7 @@ final class SimulatedLog {
     if store.isAppending { try? store.close() }
     announced = ("", "")
     owedSelect = nil
+    backlog = nil
     pending = []
     isUnsynced = false
     beginRewrite(core, now, mayGoOn: false)
@@ -252,6 +266,7 @@ final class SimulatedLog {
     }
     self.rewrite = nil
     restartFailures = 0
+    backlog?.listedStart = rewrite.job.snapshot.logOffset
     rewriteOver(rewrite.job, nil, core, now)
     noteSolved(core, now)
   }

@@ -18,7 +18,7 @@ package final class SimulatedNode: SimulatedProcess {
   var configuration: Configuration
   var disk = SimulatedDisk()
   /// nil unless `appendonly yes`.
-  private var log: SimulatedLog?
+  private(set) var log: SimulatedLog?
   private var isLogBusy = false
   private var lastLogSync: Int64 = 0
   /// Until when the disk is slow.
@@ -27,9 +27,11 @@ package final class SimulatedNode: SimulatedProcess {
   private var ledBeforeCrash: UInt64?
   /// Rules that this node breaks.
   package var plants: QuorumPlants = []
+  /// Sees each effect first, and returns whether it has carried it out.
+  var intercept: ((NodeEffect) -> Bool)?
   /// Which committed data of this run of the node were checked.
   var watched = QuorumWatch()
-  private var sessions: [Int: ServedConnection] = [:]
+  private(set) var sessions: [Int: ServedConnection] = [:]
   private var links: [Int: Int] = [:]
   var peerLinks: [PeerLinkID: Int] = [:]
   private var pausedLinks: Set<Int> = []
@@ -228,6 +230,7 @@ package final class SimulatedNode: SimulatedProcess {
   func timer(_ token: Int) {
     if token == 0 {
       core?.tick(now: now)
+      for id in sessions.keys.sorted() { if let entry = sessions[id], entry.isWindowFull { pump(entry.session) } }
       world.startTimer(host, token: 0, after: 100)
     } else if token == deadlineToken {
       deadlineTimer = nil
@@ -297,7 +300,7 @@ package final class SimulatedNode: SimulatedProcess {
 
   // MARK: performing the core's effects
 
-  private func flush(_ session: Session) {
+  func flush(_ session: Session) {
     guard let core, let entry = sessions[Int(session.id)] else { return }
     let bytes = core.takeOutput(of: session)
     if !bytes.isEmpty { world.send(bytes, on: entry.connection, fromClient: false) }
@@ -323,6 +326,7 @@ package final class SimulatedNode: SimulatedProcess {
         drain(core)
       }
       if log.isFollowing(now), core.hasAOFBytes || log.hasWork { followLog() }
+      if world.servesReplicasFromDisk { log.noteBacklog(core) }
       // A disk that fails is news for clients.
       if log.takeFailure() { drain(core) }
       guard self.core === core else { return }
@@ -350,7 +354,7 @@ package final class SimulatedNode: SimulatedProcess {
         sessions[Int(session.id)]?.isBlocked = false
         execute(Int(session.id))
       }
-      for effect in effects { carryOut(effect, core) }
+      for effect in effects where intercept?(effect) != true { carryOut(effect, core) }
     }
   }
 
@@ -404,13 +408,7 @@ package final class SimulatedNode: SimulatedProcess {
         while core.hasUnappliedInput { core.continueInput(now: now) }
       }
     case .peer(let effect): carryOut(effect)
-    case .pump(let session):
-      guard let entry = sessions[Int(session.id)] else { return }
-      flush(session)
-      while let (bytes, offset) = core.takeStream(for: session, limit: 16 << 10) {
-        world.send(bytes, on: entry.connection, fromClient: false)
-        core.streamSent(session, upTo: offset, now: now)
-      }
+    case .pump(let session): pump(session)
     case .transfer(let transfer): later { $0.perform(transfer) }
     case .measure(let group, let job):
       later { node in
@@ -470,18 +468,5 @@ package final class SimulatedNode: SimulatedProcess {
 
   private func storeInOrder(_ body: @escaping (SimulatedNode) -> Void) {
     storesUntil = later(extra: max(world.now, storesUntil) - world.now, body)
-  }
-
-  private func perform(_ transfer: NodeEffect.Transfer) {
-    guard let core else { return }
-    guard let entry = sessions[Int(transfer.session.id)] else {
-      return core.transferCompleted(transfer.session, group: transfer.group, failure: "connection lost", now: now)
-    }
-    flush(transfer.session)
-    let bytes = transfer.preamble + Self.encode(transfer.job).bytes + transfer.trailer
-    for start in stride(from: 0, to: bytes.count, by: 1000) {
-      world.send(Array(bytes[start..<min(start + 1000, bytes.count)]), on: entry.connection, fromClient: false)
-    }
-    core.transferCompleted(transfer.session, group: transfer.group, now: now)
   }
 }

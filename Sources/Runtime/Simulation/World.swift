@@ -53,6 +53,8 @@ package final class World {
   package var onChange: (() -> Void)?
   /// The hosts that `tern-join` leads a node to; nil if the lookup fails.
   package var discovery: (SimulatedNode) -> [Int]? = { $0.world.nodes.filter(\.isUp).map(\.host) }
+  /// Nodes with `appendonly yes` read the log from their files when it has left their memory.
+  package var servesReplicasFromDisk: Bool = false
   /// With 0 no text is produced; the same seed can produce it later.
   package var transcriptLinesMax = 20_000
   package private(set) var eventCount = 0
@@ -229,6 +231,11 @@ package final class World {
   }
 
   func send(_ bytes: [UInt8], on id: Int, fromClient: Bool) {
+    if connections[id]?.isAccepted == true, draws(faults.cutShare) {
+      enqueue(.bytes(Array(bytes.prefix(Int.random(in: 1...max(1, bytes.count), using: &random)))), on: id, toServer: fromClient)
+      count(.reset)
+      return reset(id)
+    }
     // The checks of fences, and the repetition of orders, need the whole messages of sentinels.
     guard bytes.count > 1, draws(faults.fragmentShare), let client = connections[id]?.client, !(processes[client] is SimulatedSentinel)
     else { return enqueue(.bytes(bytes), on: id, toServer: fromClient) }

@@ -15,7 +15,6 @@ struct RealRedisTests {
     var rdb: [UInt8] = []
     var stream: [UInt8] = []
     var pending: [UInt8] = []
-    var scanner = ReplicationStreamScanner()
     var lines: [String] = []
 
     init(port: Int, _ configuration: UpstreamConfiguration) {
@@ -73,20 +72,20 @@ struct RealRedisTests {
         case .continued(let id): _ = history.adoptContinue(id, at: machine.appliedOffset ?? 0)
         case .stream(let range): execute(Array(bytes[range]))
         case .streamBytes(let early): execute(early)
-        case .discardPartialCommand:
-          pending = []
-          scanner = ReplicationStreamScanner()
+        case .discardPartialCommand: pending = []
         }
       }
     }
 
     private func execute(_ bytes: [UInt8]) {
-      guard let border = try? bytes.withUnsafeBytes({ try scanner.scan($0) }) else {
-        pending += bytes
-        return
-      }
-      let commands = pending + bytes[..<border]
-      pending = Array(bytes[border...])
+      pending += bytes
+      var parser = RESPReplyParser()
+      parser.append(pending)
+      var border = 0
+      while (try? parser.next()) != nil { border = pending.count - parser.bufferedByteCount }
+      guard border > 0 else { return }
+      let commands = pending[..<border]
+      pending.removeFirst(border)
       stream += commands
       let position = (machine.appliedOffset ?? 0) + Int64(commands.count)
       perform(machine.applied(to: position, link: machine.link, now: milliseconds()), [])

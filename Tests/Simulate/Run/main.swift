@@ -161,7 +161,7 @@ if isReplication || isMirror {
     let problem: String? =
       isMirror
       ? MirrorTrial.run(seed: seed).violation.map { "seed \(seed): \($0)" }
-      : ReplicationTrial.machines(seed) ?? ReplicationTrial.nodes(seed)
+      : ReplicationTrial.chains(seed) ?? ReplicationTrial.nodes(seed)
     if let problem {
       print(problem)
       broken += 1

@@ -5,32 +5,40 @@ import TernSimulation
 
 /// One seed of replication under faults, without a quorum: `Tests/Scripts/simulate-replication.sh` runs thousands, the tests a few.
 package enum ReplicationTrial {
-  /// Tests only the machines of the primary and the replica: cuts, stalls, refusals, one-way silence, rewritten files, role changes. Nodes
-  /// that share an id must always have the same bytes, all must converge, and every full sync must have its true reason. Returns a
-  /// violation.
-  package static func machines(_ seed: UInt64) -> String? {
-    let world = VirtualNodes(
-      seed: seed, count: 3 + Int(seed % 3), backlogBytes: [500, 3000, 20_000][Int(seed % 3)], disklessSync: !seed.isMultiple(of: 4))
-    for node in world.nodes.indices { world.nodes[node].downstream.configuration.concurrentFullSyncsMax = 1 + Int(seed % 3) }
-    world.follow(leader: 0)
-    world.faults = .init(
-      cutsPerMille: 10, refusalsPerMille: 150, failoversPerMille: seed.isMultiple(of: 2) ? 3 : 0,
-      readBytesMax: [7, 300, 1500][Int(seed / 3 % 3)],
-      hasDisk: seed % 5 != 0, rewritesPerMille: 4, stallsPerMille: 20)
-    for step in 0..<1500 {
-      world.step(writes: true)
-      if step.isMultiple(of: 50), let problem = world.disagreement { return "machines, seed \(seed), step \(step): \(problem)" }
-      for (number, node) in world.nodes.enumerated() {
-        let running = node.downstream.replicas.count { $0.group != nil }
-        if running > node.downstream.configuration.concurrentFullSyncsMax {
-          return "machines, seed \(seed), step \(step): \(running) full syncs at once on node \(number)"
-        }
+  /// Tests chains of replicas: connections that are cut at any byte, stalls, partitions, rewritten files and changes of roles. Nodes at the
+  /// same offset of the same history must have the same data, and in the end all must. Returns a violation.
+  package static func chains(_ seed: UInt64) -> String? {
+    let fullSyncsMax: Int = 1 + Int(seed % 3)
+    let chain = ReplicaChain(seed: seed, nodes: 3 + Int(seed / 3 % 3)) {
+      $0.replDisklessSync = !seed.isMultiple(of: 4)
+      $0.appendonly = !seed.isMultiple(of: 5)
+      $0.ternReplFullSyncsMax = fullSyncsMax
+    }
+    let world: World = chain.world
+    func report(_ problem: String) -> String {
+      "chains, seed \(seed): \(problem)\n" + world.transcript.suffix(60).joined(separator: "\n")
+    }
+    world.faults.cutShare = 0.005
+    world.faults.fragmentShare = 0.5
+    world.faults.sendWindow = 8
+    world.faults.sleepPeriod = 3_000
+    world.faults.partitionPeriod = 8_000
+    world.faults.healDelay = 500...4_000
+    chain.rearrange()
+    world.sufferFaults(among: world.hosts, for: 20_000)
+    for step in 1...200 {
+      chain.write(for: 100)
+      if step.isMultiple(of: 45), let primary = chain.primary, !world.isAsleep(primary.host) { primary.take(["BGREWRITEAOF"]) }
+      if step.isMultiple(of: 70), seed.isMultiple(of: 2) { chain.rearrange() }
+      if let problem = disagreement(world) { return report(problem) }
+      for node in world.nodes where node.core?.downstream.replicas.count(where: { $0.group != nil }) ?? 0 > fullSyncsMax {
+        return report("\(node.name) runs more than \(fullSyncsMax) full syncs at once")
       }
     }
-    return (world.settle() ?? world.disagreement).map { "machines, seed \(seed): \($0)" }
+    return chain.settle().map(report)
   }
 
-  /// Tests whole nodes with clients and sentinels: crashes, partitions and failovers. Nodes at the same offset of the same history must
+  /// Tests nodes with clients and sentinels: crashes, partitions and failovers. Nodes at the same offset of the same history must
   /// have the same data, and in the end all must. Returns a violation with the end of the transcript.
   package static func nodes(_ seed: UInt64) -> String? {
     var faults = FaultModel()
@@ -55,7 +63,7 @@ package enum ReplicationTrial {
     return disagreement(world).map(report)
   }
 
-  private static func disagreement(_ world: World) -> String? {
+  static func disagreement(_ world: World) -> String? {
     let nodes = world.nodes.filter(\.isUp)
     for (i, one) in nodes.enumerated() {
       for other in nodes[(i + 1)...] {

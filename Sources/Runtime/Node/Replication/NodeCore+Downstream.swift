@@ -222,6 +222,9 @@ extension NodeCore {
     return (size, downstream.lowestCursor)
   }
 
+  /// For the simulator, whose replicas never lag by megabytes: the memory keeps only the backlog.
+  package func serveLaggingReplicasFromDisk() { downstream.configuration.memoryLagBytesMax = 0 }
+
   package func streamSent(_ session: Session, upTo offset: Int64, now: Int64) {
     downstream.sent(Int(session.id), upTo: offset)
     if replicas.backpressure.since != nil {
