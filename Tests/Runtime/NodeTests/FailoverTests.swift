@@ -6,9 +6,11 @@ import Testing
 
 /// FAILOVER of one node; the test plays its replica and the future primary.
 struct FailoverTests {
+  final class Clock: @unchecked Sendable { var milliseconds: Int64 = 1_000_000 }
+
   final class Host {
     let core: NodeCore
-    let clock = QuorumCluster.Clock()
+    let clock = Clock()
     var now: Int64 { 1_700_000_000_000 + clock.milliseconds }
 
     init(_ change: (inout Configuration) -> Void = { _ in }) {

@@ -35,7 +35,7 @@ import Testing
     cluster.isolated = [2]
     #expect(cluster.command(0, "SET", "late", "1") == "+OK\r\n")
     cluster.pass(300)
-    if isForeign { try cluster.restart(2) }
+    if isForeign { cluster.restart(2) }
     cluster.isolated = []
     cluster[0].sleeps = true
     force(cluster, 2, epoch: 2)
@@ -77,7 +77,7 @@ import Testing
     // As if a bit had flipped in memory: the log knows nothing of it.
     let core: NodeCore = cluster[odd].core
     #expect(core.load(["SET", "balance", "900"].map { Array($0.utf8) }, core.openLoader()) == nil)
-    #expect(check(0).contains("n\(odd):\(7000 + odd) differed from the majority"))
+    #expect(check(0).contains("\(QuorumCluster.name(odd)) differed from the majority"))
     #expect(core.quorum?.machine?.isTrusted == false && core.isReplica)
     let leader: Int = try #require(cluster.elect(2))
     cluster.pass(2000)
@@ -89,15 +89,17 @@ import Testing
     let cluster: QuorumCluster = try cluster()
     #expect(cluster.command(0, "TERN", "RECOVER", "FORCE").contains("nothing to recover"))
     #expect(cluster.command(1, "TERN", "RECOVER").contains("nothing to recover"))
-    for lost in [0, 2] { try cluster.restart(lost) }
+    for lost in [0, 2] { cluster.restart(lost) }
     cluster.isolated = [0, 2]
-    #expect(cluster.command(1, "TERN", "RECOVER").contains("Writes that only the other members have (n0:7000 n2:7002) will be lost"))
+    #expect(
+      cluster.command(1, "TERN", "RECOVER").contains("Writes that only the other members have (10.0.0.1:6379 10.0.0.3:6379) will be lost"))
     #expect(cluster.command(1, "SET", "later", "1").hasPrefix("-READONLY"))
     let session: Session = cluster.connect(1)
     _ = cluster.ask(1, session, "TERN", "RECOVER", "FORCE")
     cluster.pass(1500)
     #expect(cluster.output(1, session) == "+OK\r\n")
-    #expect(cluster.command(1, "INCR", "balance") == ":101\r\n" && cluster.command(1, "TERN", "MEMBERS") == "*1\r\n$7\r\nn1:7001\r\n")
+    #expect(
+      cluster.command(1, "INCR", "balance") == ":101\r\n" && cluster.command(1, "TERN", "MEMBERS") == "*1\r\n$13\r\n10.0.0.2:6379\r\n")
   }
 
   @Test func `the state file has version 3 only while the member owes data`() throws {

@@ -4,6 +4,7 @@ import TernReplication
 import Testing
 
 @testable import TernNode
+@testable import TernSimulation
 
 /// Rules 1, 2, 7 and 10: when replies, reads and messages are delivered.
 @Suite struct QuorumCommitTests {
@@ -77,10 +78,8 @@ import Testing
     let client = cluster.connect(0)
     #expect(cluster.ask(0, client, "SET", "a", "1") == "")
     // The followers get the first write while the second is executed.
-    for member in cluster.pipes { member.toLeader = [] }
-    cluster.members.forEach { $0.sleeps = $0.index == 0 }
+    cluster.world.cut(from: [1, 2], to: [0])
     cluster.settle()
-    cluster.members.forEach { $0.sleeps = false }
     cluster.isolated = [1, 2]
     #expect(cluster.ask(0, client, "INCR", "n") == "")
     cluster.isolated = []
@@ -253,9 +252,7 @@ import Testing
   @Test func `a leader that slept answers no read before a quorum has confirmed it`() throws {
     let cluster = try Self.led()
     cluster.pass(500)
-    cluster[0].sleeps = true
-    cluster.clock.milliseconds += 2000
-    cluster[0].sleeps = false
+    cluster.suspend(for: 2000)
     let reader = cluster.connect(0)
     #expect(cluster.ask(0, reader, "GET", "a") == "")
     cluster.settle()
@@ -270,13 +267,13 @@ import Testing
     #expect(cluster.ask(0, writer, "SET", "a", "old") == "")
     cluster.settle()
     let written = cluster[0].core.engine.log.endOffset
-    cluster.clock.milliseconds += 2000
+    cluster.suspend(for: 2000)
     #expect(cluster.ask(0, reader, "GET", "a") == "")
     var outcome: WriteOutcome?
     cluster[0].core.awaitDurability { outcome = $0 }
-    for pipe in cluster.pipes where pipe.leader == 0 {
+    for replica in cluster[0].node.sessions.values {
       RESPCommand.encode("REPLCONF", "ACK", "\(written)").withUnsafeBytes {
-        _ = cluster[0].core.receive(pipe.session, $0, now: cluster.wall)
+        _ = cluster[0].core.receive(replica.session, $0, now: cluster.wall)
       }
     }
     #expect(cluster.output(0, writer) == "+OK\r\n")

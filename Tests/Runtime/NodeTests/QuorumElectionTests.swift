@@ -4,6 +4,7 @@ import TernReplication
 import Testing
 
 @testable import TernNode
+@testable import TernSimulation
 
 /// Rules 3 to 6, 8 and 11: fences, promotions, followers, restarts.
 @Suite struct QuorumElectionTests {
@@ -15,7 +16,7 @@ import Testing
     #expect(cluster.command(0, "GET", "a").hasPrefix("-NOLEADER "))
     #expect(cluster.command(0, "SET", "a", "1").hasPrefix("-READONLY "))
     #expect(cluster.command(0, "ROLE").contains("slave"))
-    #expect(cluster.pipes.isEmpty)
+    #expect(cluster.world.connections.isEmpty)
   }
 
   @Test func `the first answers are those of nodes without a past`() throws {
@@ -29,7 +30,7 @@ import Testing
     #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "7").contains("has restarted since"))
     #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "1") == "+OK\r\n")
     #expect(cluster.command(0, "TERN", "PROMOTE", "1", "0", "0", "1") == "+OK\r\n")
-    #expect(cluster.command(0, "TERN", "FOLLOW", "1", "n1", "7001") == "-ERR follow 1: this member leads that epoch\r\n")
+    #expect(cluster.command(0, "TERN", "FOLLOW", "1", "10.0.0.2", "6379") == "-ERR follow 1: this member leads that epoch\r\n")
     #expect(cluster.command(1, "TERN", "FOLLOW", "1", "n0", "0") == "-ERR Invalid master port\r\n")
   }
 
@@ -41,11 +42,13 @@ import Testing
     cluster.settle()
     #expect(cluster.output(0, session) == "")
     cluster[0].holdsState = false
-    for bytes in cluster[0].heldStates { cluster.store(cluster[0], bytes) }
+    for bytes in cluster[0].heldStates {
+      cluster[0].core.quorumStateStored(failure: cluster[0].node.disk.store(promise: bytes), now: cluster.wall)
+    }
     cluster.settle()
     #expect(cluster.output(0, session).hasPrefix("*13\r\n"))
-    #expect(try QuorumState.decode(try #require(cluster[0].state), member: "n0:7000").epoch == 3)
-    cluster[0].failsState = true
+    #expect(cluster[0].node.storedPromise?.epoch == 3)
+    cluster.world.faults.diskFailureShare = 1
     #expect(cluster.command(0, "TERN", "FENCE", "4") == "-ERR the promise cannot be stored: No space left on device\r\n")
     #expect(cluster.command(0, "TERN", "STATUS").contains("No space left on device"))
   }
@@ -54,18 +57,15 @@ import Testing
     let cluster = try QuorumCommitTests.led()
     let core = cluster[2].core
     #expect(core.upstream.isConnected)
-    cluster.wallShift = 7_200_000
+    for host in 0..<3 { cluster.world.moveWallClock(of: host, by: 7_200_000) }
     cluster.pass(1_500)
     #expect(!cluster.members.contains { $0.log.contains { $0.contains("master lost") || $0.contains("timedout") } })
     cluster.isolated = [2]
-    let pipe = try #require(cluster.pipes.first { $0.follower == 2 })
-    cluster.pipes.removeAll { $0 === pipe }
-    core.primaryDisconnected(link: pipe.link, reason: nil, now: cluster.wall)
-    cluster[pipe.leader].core.closeSession(pipe.session, now: cluster.wall)
+    core.primaryDisconnected(link: core.upstream.link, reason: nil, now: cluster.wall)
     cluster.pass(300)
     #expect(!core.upstream.isConnected)
     cluster.isolated = []
-    cluster.wallShift = -3_600_000
+    for host in 0..<3 { cluster.world.moveWallClock(of: host, by: -10_800_000) }
     cluster.pass(2_500)
     #expect(core.upstream.isConnected)
   }
@@ -189,9 +189,9 @@ import Testing
     let cluster = try QuorumCommitTests.led()
     _ = cluster.command(1, "TERN", "FENCE", "5")
     cluster.pass(700)
-    #expect(cluster.command(1, "TERN", "FOLLOW", "4", "n0", "7000").hasPrefix("-STALEEPOCH follow 4"))
+    #expect(cluster.command(1, "TERN", "FOLLOW", "4", "10.0.0.1", "6379").hasPrefix("-STALEEPOCH follow 4"))
     #expect(cluster[0].role != .idle)
-    #expect(cluster.command(1, "TERN", "FOLLOW", "5", "n0", "7000") == "+OK\r\n")
+    #expect(cluster.command(1, "TERN", "FOLLOW", "5", "10.0.0.1", "6379") == "+OK\r\n")
     cluster.pass(300)
     #expect(cluster[0].role == .idle)
     #expect(cluster[0].log.contains { $0.contains("has promised epoch 5") })
@@ -219,7 +219,7 @@ import Testing
   @Test func `a restarted leader never continues to lead, and one that lost data is not trusted until it has caught up`() throws {
     let cluster = try QuorumCommitTests.led()
     _ = cluster.command(0, "SET", "a", "1")
-    try cluster.restart(0)
+    cluster.restart(0)
     #expect(cluster[0].role == .idle)
     #expect(cluster.command(0, "INFO", "replication").contains("tern_trusted:0\r\ntern_boots:2\r\n"))
     // Two that are trusted suffice, and the empty one cannot win.
@@ -234,8 +234,8 @@ import Testing
     let cluster = try QuorumCommitTests.led()
     _ = cluster.command(0, "SET", "a", "1")
     cluster.settle()
-    try cluster.restart(0)
-    try cluster.restart(1)
+    cluster.restart(0)
+    cluster.restart(1)
     #expect(cluster.elect(2, among: [0, 2]) == nil)
     #expect(cluster.elect(3) == 2)
     #expect(cluster.command(2, "GET", "a") == "$1\r\n1\r\n")
@@ -293,10 +293,10 @@ import Testing
     let position = cluster[ending].position
     cluster.pass(2000)
     #expect(cluster[ending].position == position)
-    #expect(!cluster.pipes.contains { $0.follower == ending })
-    #expect(cluster.command(ending, "TERN", "FOLLOW", "2", "n\(leader)", "\(7000 + leader)") == "-ERR this member is shutting down\r\n")
+    #expect(!cluster[ending].core.upstream.isConnected)
+    #expect(cluster.command(ending, "TERN", "FOLLOW", "2", World.address(leader), "6379") == "-ERR this member is shutting down\r\n")
     #expect(cluster.command(ending, "TERN", "FENCE", "3") == "-ERR this member is shutting down\r\n")
-    #expect(cluster.pipes.contains { $0.follower == third })
+    #expect(cluster[third].core.upstream.isConnected)
     // If the save fails, the shutdown is cancelled, and the member can become a follower again.
     cluster[ending].core.shutdownSaved(succeeded: false)
     cluster.follow(ending, 2, leader)
@@ -307,7 +307,7 @@ import Testing
   @Test func `a lease that was granted before a restart still binds`() throws {
     let cluster = try QuorumCommitTests.led()
     cluster.pass(400)
-    try cluster.restart(1)
+    cluster.restart(1)
     let session = cluster.connect(1)
     #expect(cluster.ask(1, session, "TERN", "FENCE", "2") == "")
     cluster.pass(300)
@@ -342,8 +342,8 @@ import Testing
     #expect(transaction(["SLAVEOF", "NO", "ONE"]) == "*1\r\n+OK\r\n")
     let info = cluster.command(1, "INFO", "replication")
     #expect(info.contains("role:master") && info.contains("tern_state:async") && info.contains("tern_mixed_company:REPLICAOF NO ONE"))
-    #expect(transaction(["REPLICAOF", "n2", "7002"]) == "*1\r\n+OK\r\n")
-    #expect(cluster.command(1, "INFO", "replication").contains("role:slave\r\nmaster_host:n2\r\nmaster_port:7002"))
+    #expect(transaction(["REPLICAOF", "10.0.0.3", "6379"]) == "*1\r\n+OK\r\n")
+    #expect(cluster.command(1, "INFO", "replication").contains("role:slave\r\nmaster_host:10.0.0.3\r\nmaster_port:6379"))
   }
 
   @Test func `a primary that knows no epochs is followed only at an operator's word`() throws {
@@ -352,7 +352,7 @@ import Testing
     let request = Array("-ERR Unrecognized REPLCONF option: tern-member\r\n".utf8)
     // As if a real Redis listened at the leader's address now.
     cluster.isolated = [0]
-    for pipe in cluster.pipes where pipe.follower == 1 { core.primaryDisconnected(link: pipe.link, reason: nil, now: cluster.wall) }
+    core.primaryDisconnected(link: core.upstream.link, reason: nil, now: cluster.wall)
     let link = core.upstream.link
     core.primaryConnected(link: link, now: cluster.wall)
     Array("+PONG\r\n".utf8).withUnsafeBytes { core.primaryReceived(link: link, $0, now: cluster.wall) }

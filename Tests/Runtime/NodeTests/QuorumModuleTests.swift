@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 
 @testable import TernNode
+@testable import TernSimulation
 
 /// Optional modules in a quorum.
 struct QuorumModuleTests {
@@ -11,17 +12,15 @@ struct QuorumModuleTests {
   @Test func `a module is not used while a voter lacks it, and a voter without it stays outside`() throws {
     let cluster: QuorumCluster = try QuorumCluster { Self.modules($0 < 2) }
     try #require(cluster.elect(1) == 0)
-    #expect(cluster.command(0, "TALLY.DEFINE", "a").hasPrefix("-ERR the member at 127.0.0.1:7002 does not have the module 'tally'"))
-    cluster.isolated = [2]
-    try cluster.restart(2)
+    #expect(cluster.command(0, "TALLY.DEFINE", "a").hasPrefix("-ERR the member at 10.0.0.3:6379 does not have the module 'tally'"))
+    cluster.restart(2)
     #expect(cluster.command(0, "TALLY.DEFINE", "a") == "+OK\r\n")
-    cluster.isolated = []
     cluster.follow(2, 1, 0)
     cluster.pass(2000)
-    #expect(cluster[0].log.count { $0.contains("127.0.0.1:7002 is refused: it does not have the module 'tally'") } == 1)
+    #expect(cluster[0].log.count { $0.contains("10.0.0.3:6379 is refused: it does not have the module 'tally'") } == 1)
     #expect(cluster[2].log.contains { $0.contains("the module 'tally'") } && !cluster[2].core.isConnectedToPrimary)
-    cluster.modules = { _ in Self.modules(true) }
-    try cluster.restart(2)
+    cluster.world.modules = { _ in Self.modules(true) }
+    cluster.restart(2)
     cluster.follow(2, 1, 0)
     cluster.pass(2000)
     #expect(cluster[2].core.engine.definitionCount == 1 && !cluster[2].core.holdsNothing)

@@ -18,14 +18,14 @@ import Testing
 
   @Test func `a follower keeps following when REPLICAOF's server is replaced by one without epochs`() throws {
     let cluster = try QuorumCommitTests.led()
-    #expect(cluster.command(1, "REPLICAOF", "n0", "7000") == "+OK Already connected to specified master\r\n")
+    #expect(cluster.command(1, "REPLICAOF", "10.0.0.1", "6379") == "+OK Already connected to specified master\r\n")
     #expect(cluster[1].role == .following(epoch: 1))
     cluster.isolated = [0]
     let core = cluster[1].core
-    for pipe in cluster.pipes where pipe.follower == 1 { core.primaryDisconnected(link: pipe.link, reason: nil, now: cluster.wall) }
+    core.primaryDisconnected(link: core.upstream.link, reason: nil, now: cluster.wall)
     Self.answerAsRedis(cluster, 1)
     #expect(core.mixedCompany?.contains("does not support epochs") == true)
-    #expect(core.isReplica && core.upstream.isReplica(of: "n0", 7000))
+    #expect(core.isReplica && core.upstream.isReplica(of: "10.0.0.1", 6379))
     // A write that is accepted here would be in no log.
     #expect(cluster.command(1, "SET", "a", "1").hasPrefix("-READONLY"))
   }

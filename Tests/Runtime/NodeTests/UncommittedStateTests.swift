@@ -62,7 +62,7 @@ import Testing
       let session: Session = cluster.connect(0)
       #expect(cluster.ask(0, session, "AUTH", user, password) == "+OK\r\n")
       defer { cluster.settle() }
-      return cluster.ask(0, session, "REPLCONF", "tern-member", "n1:7001", "promise", "99")
+      return cluster.ask(0, session, "REPLCONF", "tern-member", "10.0.0.2:6379", "promise", "99")
     }
     #expect(claim("backup", "b").hasPrefix("-NOPERM"))
     #expect(cluster.command(0, "SET", "a", "1") == "+OK\r\n")
