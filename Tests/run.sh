@@ -96,6 +96,7 @@ join
 # Whole processes mostly wait, so several run at a time. Nothing compiles meanwhile.
 beside "container image and Debian package" bash Tests/Scripts/install.sh "$products"
 beside "rolling restart of CounterService" env PROGRAM="$products/CounterService" bash Tests/Scripts/counter-service.sh
+beside "failover of Tickets" env PROGRAM="$products/Tickets" bash Samples/run-tickets.sh
 if is_at_least "$swift_version" 6.3; then
   phase "whole processes" tests --experimental-maximum-parallelization-width 7 --filter '^InteropTests\.'
 else
