@@ -1,6 +1,6 @@
 import Foundation
 
-// Writes the files that follow from the command table and the directive table.
+// Writes the files that follow from the command table and the directive table, and the links of the manual's pages.
 //
 //   tern-generate            writes those that are out of date
 //   tern-generate --check    only compares, and fails if one is
@@ -17,13 +17,23 @@ let typed: String = "Commands/Typed/"
 /// Empty if the file is missing.
 func contents(_ path: String) -> String { (try? String(contentsOfFile: module + path, encoding: .utf8)) ?? "" }
 
-/// The list of commands is the last section of a hand-written page.
-let commandPage: String = "Tern.docc/MovingFromRedis.md"
+let pages: [String] = try FileManager.default.contentsOfDirectory(atPath: module + "Tern.docc").filter { $0.hasSuffix(".md") }
+  .map { String($0.dropLast(3)) }.sorted()
+
+func article(_ name: String) -> (path: String, text: String) {
+  let path: String = "Tern.docc/\(name).md"
+  let text: String =
+    switch name {
+    case "Directives": DirectiveDocument.text
+    // The list of commands is the last section of a hand-written page.
+    case "MovingFromRedis": contents(path).components(separatedBy: "\n" + CommandDocument.heading)[0] + "\n" + CommandDocument.text
+    default: contents(path)
+    }
+  return (path, LinkDefinitions.update(text, pages: pages))
+}
+
 let files: [(path: String, text: String)] =
-  TypedCommandWriter.files.map { (typed + $0.name, $0.text) } + ModuleCommands.files + [
-    (commandPage, contents(commandPage).components(separatedBy: "\n" + CommandDocument.heading)[0] + "\n" + CommandDocument.text),
-    ("Tern.docc/Directives.md", DirectiveDocument.text),
-  ]
+  TypedCommandWriter.files.map { (typed + $0.name, $0.text) } + ModuleCommands.files + pages.map(article)
 
 var problems: [String] =
   TypedCommandWriter.problems(article: contents("Tern.docc/TypedCommands.md")) + CommandDocument.problems + DirectiveDocument.problems

@@ -38,7 +38,8 @@ import Testing
     let services = try servicesLines()
     var count = 0
     let code: [URL] = ["Tern", "TernTesting", "TernJSON", "TernSearch"].flatMap { Self.files("Sources/\($0)", ".swift") }
-    for file in Self.files("Sources/Tern", ".md") + code {
+    // TutorialTests compare the tutorial with its sample.
+    for file in Self.files("Sources/Tern", ".md") + code where file.lastPathComponent != "Tutorial.md" {
       for wanted in blocks(try String(contentsOf: file, encoding: .utf8)) {
         count += 1
         let isThere =
@@ -55,14 +56,26 @@ import Testing
     let page = try String(contentsOf: folder.appending(path: "Tern.md"), encoding: .utf8)
     let articles = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".md") && $0 != "Tern.md" }
     for article in articles { #expect(page.contains("<doc:\(article.dropLast(3))>"), "\(article)") }
-    // A link to an article that is not there.
-    for article in articles + ["Tern.md"] {
-      let text = try String(contentsOf: folder.appending(path: article), encoding: .utf8)
-      for link in text.components(separatedBy: "<doc:").dropFirst() {
-        let name = link.prefix { $0 != ">" && $0 != "#" }
-        #expect(articles.contains("\(name).md"), "\(article) names \(name)")
+  }
+
+  /// DocC checks the other definition of each link.
+  @Test func `the links of the articles work on a git host`() throws {
+    var count = 0
+    for path in Repository.files(in: "Sources/Tern/Tern.docc", ending: ".md") where !path.hasSuffix("/Tern.md") {
+      let text = try Repository.text(path)
+      #expect(!text.contains("<doc:"), "\(path)")
+      let prose = text.replacing(#/(?s)```.*?```/#, with: "").replacing(#/`[^`]*`/#, with: "code")
+      for use in prose.matches(of: #/\[([A-Z][A-Za-z]+(?:#[^\]]*)?)\](?![\[(:])/#) {
+        #expect(text.contains("\n[\(use.1)]: "), "\(path): \(use.0)")
+      }
+      for link in text.matches(of: #/\n\[[^\]]*\]: (\w+\.md)(?:#(\S+))?/#) {
+        count += 1
+        let headings = try Repository.text("Sources/Tern/Tern.docc/" + link.1).split(separator: "\n").filter { $0.hasPrefix("#") }
+        let anchors = headings.map { $0.lowercased().replacing(#/^#+ |[^a-z0-9 -]/#, with: "").replacing(" ", with: "-") }
+        #expect(link.2.map { anchors.contains(String($0)) } ?? true, "\(path): \(link.0)")
       }
     }
+    #expect(count > 50)
   }
 
   @Test func `the environment's names are those of the article`() throws {
