@@ -79,7 +79,7 @@ import Testing
     #expect(text.contains("Apache License") && text.contains("Version 2.0"))
   }
 
-  @Test(arguments: ["Samples/run-cluster.sh", "Tests/run.sh"])
+  @Test(arguments: ["Samples/run-tickets.sh", "Samples/run-cluster.sh", "Tests/run.sh"])
   func `a command of the README exists and can be executed`(command: String) throws {
     #expect(try Repository.text("README.md").contains("\n\(command)"))
     #expect(FileManager.default.isExecutableFile(atPath: Repository.root.appendingPathComponent(command).path))
