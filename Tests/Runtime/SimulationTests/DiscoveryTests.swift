@@ -17,6 +17,11 @@ import Testing
     #expect(report.acknowledgedWrites > 50)
   }
 
+  @Test func `a seed replays exactly when a stopped leader continues with many quiet clients`() {
+    let transcripts: [[String]] = (0..<2).map { _ in MembershipTrial(seed: 4).run(keepsTranscript: true).transcript }
+    #expect(transcripts[0] == transcripts[1] && transcripts[0].count > 50)
+  }
+
   @Test func `a service goes from 1 to 3 to 5 to 3 instances and to new machines, and never pauses for 2 seconds`() throws {
     let world: World = .discovering(1) { ($0.size, $0.machines) = (1, 8) }
     try world.settle(voters: 1)

@@ -49,11 +49,14 @@ final class ClientMemory {
   func countAll(inParts: Bool, now: Int64) {
     let limit: Int = inParts && sessions.count > Self.partMax ? Self.partMax : .max
     if limit == .max || walk.sessions.isEmpty { walk = (Array(sessions.values), ClientSums()) }
+    var shrunk: [Session] = []
     for session in walk.sessions.suffix(limit) where sessions[session.id] != nil {
       walk.sums.add(session)
       count(session)
-      if now - session.lastInteraction >= Self.quietMilliseconds { shrinkBuffers(of: session) }
+      if now - session.lastInteraction >= Self.quietMilliseconds, shrinkBuffers(of: session) { shrunk.append(session) }
     }
+    // The driver must replace its buffers as well. It sends replies in this order, so the order of a dictionary must not decide it.
+    for session in shrunk.sorted(by: { $0.id < $1.id }) { sessions.touch(session) }
     walk.sessions.removeLast(min(limit, walk.sessions.count))
     if walk.sessions.isEmpty { sums = walk.sums }
   }
@@ -64,16 +67,15 @@ final class ClientMemory {
     return sums
   }
 
-  /// Called once after each period of activity. Frees the reply buffers of a quiet session.
-  private func shrinkBuffers(of session: Session) {
+  /// Frees the reply buffer of a quiet session, once after each period of activity. Returns whether it has.
+  private func shrinkBuffers(of session: Session) -> Bool {
     guard let account = accounts[session.id], account.shrunkAfter != session.lastInteraction, session.reply.count == 0 else {
-      return
+      return false
     }
     accounts[session.id]?.shrunkAfter = session.lastInteraction
     if session.reply.capacity > Session.quietReplyBytesMax { replyBuffers.shrinks += 1 }
     session.reply.removeAll(keeping: Session.quietReplyBytesMax)
-    // The driver must replace its buffer as well.
-    sessions.touch(session)
+    return true
   }
 
   /// Updates the session's share of the account, and returns it.
