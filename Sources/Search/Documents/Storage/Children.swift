@@ -26,7 +26,11 @@ struct Children {
 
   init(_ large: LargeValue, from first: Int = 0) {
     cursor = Bytes(large.block.assumingMemoryBound(to: UInt8.self))
-    (end, self.large, isObject, position, name) = (cursor, large, large.isObject, first - 1, JSONView(cursor, 0))
+    end = cursor
+    self.large = large
+    isObject = large.isObject
+    position = first - 1
+    name = JSONView(cursor, 0)
   }
 
   mutating func next() -> JSONView? {

@@ -55,7 +55,11 @@ struct Pipeline {
       inputs.append(input)
     }
     stages.append(GroupStage(run, keys: keySlots, inputs))
-    (properties, positions, valueCount, loadAllPosition, isGrouped) = ([], [:], 0, nil, true)
+    properties = []
+    positions = [:]
+    valueCount = 0
+    loadAllPosition = nil
+    isGrouped = true
     for name in keys + reducers.map(\.name) {
       guard positions[name] == nil else { throw CommandError("Property `\(excerpt(name))` specified more than once") }
       defineValue(name)

@@ -78,7 +78,11 @@ extension Engine {
 
   /// CONFIG RESETSTAT for the statistics of the engine.
   package func resetStatistics() {
-    (hot.pointee.hits, hot.pointee.misses, hot.pointee.expired, hot.pointee.commands, hot.pointee.programCalls) = (0, 0, 0, 0, 0)
+    hot.pointee.hits = 0
+    hot.pointee.misses = 0
+    hot.pointee.expired = 0
+    hot.pointee.commands = 0
+    hot.pointee.programCalls = 0
     statistics = EngineStatistics()
     reclaimer.resetStatistics()
     clientMemory.replyBuffers = (0, 0)

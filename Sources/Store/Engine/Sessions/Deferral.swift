@@ -69,7 +69,12 @@ package final class Deferral {
   package func take() -> [UInt8] {
     var bytes: [UInt8] = isMuted ? RESPCommand.encode("CLIENT", "REPLY", "SKIP") + run : run
     if bytes.isEmpty { swap(&bytes, &later) } else { bytes += later }
-    (kind, run, later, count, isMuted, isOpen) = (.rest, [], [], 0, false, false)
+    kind = .rest
+    run = []
+    later = []
+    count = 0
+    isMuted = false
+    isOpen = false
     return bytes
   }
 }

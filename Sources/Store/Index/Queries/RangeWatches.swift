@@ -37,7 +37,11 @@ package final class RangeWatches {
     @exclusivity(unchecked) var right: Node?
 
     init(_ source: Plan.Source, serial: UInt64, _ watch: RangeWatch) {
-      (tree, range, self.serial, self.watch, upperMax) = (source.tree, source.range, serial, .passUnretained(watch), source.range.upper)
+      tree = source.tree
+      range = source.range
+      self.serial = serial
+      self.watch = .passUnretained(watch)
+      upperMax = source.range.upper
     }
 
     /// A hash of the serial number.
