@@ -39,11 +39,12 @@ extension QuorumNode {
     self.machine = machine
     let doubt: String = stored == nil ? "this node is new" : "this node has not caught up yet, or may have lost acknowledged writes"
     let trust: String = machine.isTrusted ? "trusted" : "not trusted: \(doubt)"
+    let members: QuorumMembership = machine.membership
+    let group: String = members.names.isEmpty ? "" : " of \(members.names.count) (a write needs \(members.copies) of them)"
     log(
       .notice,
-      "Member \(configuration.own) of \(machine.membership.names.count) (a write is acknowledged when \(machine.membership.copies) hold it) "
-        + "has promised epoch \(machine.promise.epoch); its data are of epoch \(machine.historyEpoch), offset \(machine.logEnd), \(trust). "
-        + "It waits to be fenced into a new epoch.")
+      "Member \(configuration.own)\(group) has promised epoch \(machine.promise.epoch); its data are of epoch \(machine.historyEpoch), "
+        + "offset \(machine.logEnd), \(trust). It waits for an election.")
   }
 
   /// An auxiliary field of an RDB file that is being loaded.
