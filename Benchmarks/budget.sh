@@ -12,6 +12,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
+answer_help "${1:-}" "$tern_root/Benchmarks/budget.sh"
 
 tolerance=3
 file=Benchmarks/budget.txt

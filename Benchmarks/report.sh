@@ -18,6 +18,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
+answer_help "${1:-}" "$tern_root/Benchmarks/report.sh"
 
 quick=no short=no full=no documentation=no out=benchmark-report a="" b="" again=""
 while [ $# -gt 0 ]; do

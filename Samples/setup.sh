@@ -16,6 +16,13 @@ fail() {
   exit 1
 }
 
+# answer_help ARGUMENT SCRIPT: if the argument asks for help, prints the comment at the head of the script, and exits.
+answer_help() {
+  case ${1:-} in -h | --help) ;; *) return 0 ;; esac
+  sed -n '2,/^set /s/^# \{0,1\}//p' "$2"
+  exit 0
+}
+
 is_macos() { [ "$(uname -s)" = Darwin ]; }
 
 # is_at_least VERSION MINIMUM

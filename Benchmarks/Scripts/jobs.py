@@ -48,7 +48,7 @@ def tern(program, count):
 
 
 def main():
-    if len(sys.argv) < 2:
+    if len(sys.argv) < 2 or sys.argv[1] in ("-h", "--help"):
         sys.exit(__doc__)
     rounds = int(sys.argv[2]) if len(sys.argv) > 2 else 5
     count = int(sys.argv[3]) if len(sys.argv) > 3 else 20_000

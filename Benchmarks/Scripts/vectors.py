@@ -27,7 +27,7 @@ try:
     import hnswlib
     import numpy
 except ImportError as error:
-    sys.exit("%s is missing: pip install numpy faiss-cpu hnswlib" % error.name)
+    sys.exit("%s\n%s is missing." % (__doc__, error.name))
 
 K, SUBSPACE, CLUSTERS, NOISE = 10, 32, 100, 0.02
 FLAT_QUERIES, HNSW_QUERIES = 40, 1000

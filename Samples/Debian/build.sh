@@ -10,6 +10,7 @@ set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../.." && pwd)
 . "$root/Samples/setup.sh"
+answer_help "${1:-}" "$tern_root/Samples/Debian/build.sh"
 output=$(cd "${1:-.}" && pwd)
 program=${2:-}
 need_packages binutils dpkg-dev redis-tools
