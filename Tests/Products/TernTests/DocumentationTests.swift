@@ -55,13 +55,13 @@ import Testing
     let folder = Repository.root.appending(path: "Sources/Tern/Tern.docc")
     let page = try String(contentsOf: folder.appending(path: "Tern.md"), encoding: .utf8)
     let articles = try FileManager.default.contentsOfDirectory(atPath: folder.path).filter { $0.hasSuffix(".md") && $0 != "Tern.md" }
-    for article in articles { #expect(page.contains("<doc:\(article.dropLast(3))>"), "\(article)") }
+    for article in articles { #expect(page.contains("- [\(article.dropLast(3))]\n"), "\(article)") }
   }
 
   /// DocC checks the other definition of each link.
   @Test func `the links of the articles work on a git host`() throws {
     var count = 0
-    for path in Repository.files(in: "Sources/Tern/Tern.docc", ending: ".md") where !path.hasSuffix("/Tern.md") {
+    for path in Repository.files(in: "Sources/Tern/Tern.docc", ending: ".md") {
       let text = try Repository.text(path)
       #expect(!text.contains("<doc:"), "\(path)")
       let prose = text.replacing(#/(?s)```.*?```/#, with: "").replacing(#/`[^`]*`/#, with: "code")
