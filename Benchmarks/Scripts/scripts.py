@@ -3,8 +3,8 @@
 
   Benchmarks/Scripts/scripts.py [--a SERVER] [--b SERVER] [--rounds 5] [--programs | --calls] [--only NAME...]
 
-Programs (Scripts/programs) only compute. Each is run by EVALSHA on both servers and by lua5.1, in turns; what counts is the processor time that
-the run took: the server's, or lua5.1's own by os.clock. Calls (Scripts/calls) are short scripts as applications send them, over 50 connections
+Programs (Lua/programs) only compute. Each is run by EVALSHA on both servers and by lua5.1, in turns; what counts is the processor time that
+the run took: the server's, or lua5.1's own by os.clock. Calls (Lua/calls) are short scripts as applications send them, over 50 connections
 with 16 requests under way on each: requests a second, and the server's processor time for one request. Figures are the medians of the rounds;
 ratios are taken within a round, with the least and the greatest.
 """

@@ -1,6 +1,6 @@
 import TernEngine
 
-/// EVALSHA through the engine, a thousand in one pipeline, without the network. The first two are as in Scripts/calls.
+/// EVALSHA through the engine, a thousand in one pipeline, without the network. The first two are as in Lua/calls.
 enum ScriptBenchmarks {
   static let all = [
     MicroBenchmark("script: get") {
