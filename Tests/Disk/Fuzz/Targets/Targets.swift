@@ -227,11 +227,12 @@ package final class FuzzTargets {
     if valid > bytes.count { return "\(valid) of \(bytes.count) bytes are said to be good" }
     let disk = MemoryFileSystem()
     guard (try? FuzzTargets.write(bytes, to: "/a.aof", disk)) != nil else { return "the disk in memory failed" }
+    var report: [String] = []
     func check(_ repair: AOFCheck.Repair) -> Bool {
-      AOFCheck(disk, repair: repair, now: 0, confirm: { _ in true }) { _ in }.check("/a.aof")
+      AOFCheck(disk, repair: repair, modules: plain.table.modules, now: 0, confirm: { _ in true }) { report.append($0) }.check("/a.aof")
     }
     let isGood = check(.none)
-    if isGood != (end == .complete) { return "the check says \(isGood), the parser \(end.map { "\($0)" } ?? "malformed")" }
+    if isGood != (end == .complete) { return "the check says \(isGood), the parser \(end.map { "\($0)" } ?? "malformed"): \(report)" }
     if end == .complete { accepted += 1 }
     guard !isGood, check(.fix) else { return nil }
     guard let repaired = try? disk.contents(of: "/a.aof", byteCountMax: 1 << 24) else { return "a repaired file is gone" }
