@@ -47,7 +47,9 @@ struct RandomProgramTests {
     }
     machine.lua.stepsLeft = .max
     machine.lua.collectsEvery = 0
-    #expect(machine.run("print('still here')") == "still here\n")
+    // It uses no global, since a changed program may have replaced any of them.
+    let program = "local t = {} for i = 1, 100 do t[i] = i end return t[100].x"
+    #expect(machine.run(program) == "stdin:1: attempt to index field '?' (a number value)")
   }
 
   private static func changed(_ sources: [[UInt8]], _ random: inout RandomPrograms) -> [UInt8] {
