@@ -157,7 +157,10 @@ struct ClusterSearch<Value: Record>: Sendable {
   ) async throws {
     var rest: ArraySlice<Int> = buckets[...]
     if buckets.count > Self.concurrentBucketsMax {
-      let counted: [ClusterRecords.Reading] = try await read(sources, .count, limit: nil, in: buckets)
+      // The bounds of a descending source are sent in reverse, and nothing would be counted between them.
+      var ascending: [Plan.Source] = sources
+      for i in ascending.indices { ascending[i].isDescending = false }
+      let counted: [ClusterRecords.Reading] = try await read(ascending, .count, limit: nil, in: buckets)
       let counts: [Int] = counted.map { $0.results.reduce(0) { $0 &+ ($1.integer ?? 0) } }
       for (reading, count) in zip(counted, counts) where count == 0 { try body(reading.withoutResults) }
       rest = zip(counted, counts).filter { $1 > 0 }.map(\.0.bucket)[...]
