@@ -23,7 +23,8 @@ let external: [String: (package: String, trait: String?)] = [
   "Logging": ("swift-log", nil), "ServiceLifecycle": ("swift-service-lifecycle", nil), "UnixSignals": ("swift-service-lifecycle", nil),
   "Metrics": ("swift-metrics", "Metrics"), "MetricsTestKit": ("swift-metrics", "Metrics"),
   "Tracing": ("swift-distributed-tracing", "Tracing"), "InMemoryTracing": ("swift-distributed-tracing", "Tracing"),
-  "Configuration": ("swift-configuration", "Configuration"),
+  "Instrumentation": ("swift-distributed-tracing", "Tracing"), "Configuration": ("swift-configuration", "Configuration"),
+  "HTTPTypes": ("swift-http-types", nil),
 ]
 func uses(_ names: String) -> [Target.Dependency] {
   names.split(separator: " ").map(String.init).map { name in
@@ -43,22 +44,31 @@ func library(_ name: String, _ path: String, _ names: String, _ settings: [Swift
 func program(_ name: String, _ path: String, _ names: String, _ settings: [SwiftSetting] = cold) -> Target {
   .executableTarget(name: name, dependencies: uses(names), path: path, swiftSettings: settings)
 }
-func tests(_ path: String, _ names: String, _ settings: [SwiftSetting] = plain, exclude: [String] = []) -> Target {
-  .testTarget(name: folder(path), dependencies: uses(names), path: "Tests/" + path, exclude: exclude, swiftSettings: settings)
+func tests(_ path: String, _ names: String, _ settings: [SwiftSetting] = plain, exclude: [String] = [], packageAccess: Bool = true)
+  -> Target
+{
+  .testTarget(
+    name: folder(path), dependencies: uses(names), path: "Tests/" + path, exclude: exclude, packageAccess: packageAccess,
+    swiftSettings: settings)
 }
 
-let server: Target = program("tern-server", "Sources/tern-server", "TernDrivers TernTLS TernWeb TernDocuments TernQueryEngine")
+let server: Target = program(
+  "tern-server", "Sources/tern-server",
+  "TernDrivers TernTLS TernWeb TernDocuments TernQueryEngine TernBackup TernEngine TernFormats TernNode TernSentinel")
 // It runs where Swift is not installed. --static-swift-stdlib would compile all modules again, with options that tests cannot use.
 server.linkerSettings = [.unsafeFlags(["-static-stdlib"], .when(platforms: [.linux], configuration: .release))]
 
 let sources: [Target] = [
-  module("Tern", "TernDrivers TernIndex TernTLS Logging Metrics Tracing Configuration ServiceLifecycle", hot + plants),
+  module(
+    "Tern",
+    "TernDrivers TernIndex TernTLS TernBackup TernEngine TernFormats TernMirror TernNode TernQuorum TernSharding TernWire "
+      + "Logging Metrics Tracing Configuration ServiceLifecycle", hot + plants),
   module("TernServices", "Tern TernSharding TernWire Logging Metrics ServiceLifecycle", hot),
-  module("TernHummingbird", "Tern TernServices Hummingbird Logging", plain),
-  module("TernConsole", "TernServices TernWeb TernDrivers TernNode Hummingbird ServiceLifecycle", plain),
+  module("TernHummingbird", "Tern TernServices Hummingbird Logging HTTPTypes", plain),
+  module("TernConsole", "TernServices TernWeb TernDrivers TernNode Tern TernEngine Hummingbird ServiceLifecycle HTTPTypes NIOCore", plain),
   module("TernJSON", "Tern TernDocuments", hot),
   module("TernSearch", "Tern TernEngine TernIndex TernVectors TernQueryLanguage TernQueryEngine", hot),
-  module("TernTesting", "Tern TernNode TernSimulation", cold),
+  module("TernTesting", "Tern TernNode TernSimulation TernEngine", cold),
   server,
 
   module("Store/Engine", "CTern TernWire TernLua", hot),
@@ -84,12 +94,18 @@ let sources: [Target] = [
   module("Cluster/Mirror", "TernEngine TernIndex TernFormats TernNode TernSharding", hot),
 
   module("Runtime/Settings", "TernWire TernQuorum TernReplication", cold),
-  module("Runtime/Node", "TernEngine TernDataTypes TernServerCommands TernSettings TernFormats TernReplication TernBackup", hot + plants),
+  module(
+    "Runtime/Node", "TernEngine TernDataTypes TernServerCommands TernSettings TernFormats TernReplication TernBackup TernQuorum",
+    hot + plants),
   module("Runtime/Simulation", "TernEngine TernFormats TernQuorum TernReplication TernNode TernSentinel", hot),
-  module("Runtime/Drivers", "TernNode TernQuorum TernSentinel TernSharding TernMirror TernSystem CTern", hot),
-  module("Runtime/TLS", "TernDrivers CTernOpenSSL", hot, exclude: ["Loader"]),
+  module(
+    "Runtime/Drivers",
+    "TernNode TernQuorum TernSentinel TernSharding TernMirror TernSystem CTern TernBackup TernEngine TernFormats TernReplication", hot),
+  module("Runtime/TLS", "TernDrivers CTernOpenSSL TernEngine TernFormats TernNode", hot, exclude: ["Loader"]),
   // Without Hummingbird, which would add two minutes of processor time to the build of tern-server.
-  module("Runtime/Web", "TernDrivers CTernPage NIOCore NIOPosix NIOHTTP1", cold, exclude: ["Page"]),
+  module(
+    "Runtime/Web", "TernDrivers CTernPage TernEngine TernFormats TernNode TernQuorum TernSentinel NIOCore NIOPosix NIOHTTP1", cold,
+    exclude: ["Page"]),
   .target(name: "CTernOpenSSL", path: "Sources/Runtime/TLS/Loader"),
   .target(name: "CTernPage", path: "Sources/Runtime/Web/Page", exclude: ["assets"]),
 
@@ -100,18 +116,17 @@ let sources: [Target] = [
   program("tern-generate", "Sources/Support/Generator", "TernEngine TernNode TernDocuments TernQueryEngine"),
 ]
 
-let service: String = "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"
 let samplesAndBenchmarks: [Target] = [
   library("SampleSupport", "Samples/Support", "CTern TernSystem TernDrivers TernWire", cold),
   program("ThreeNodeCluster", "Samples/ThreeNodeCluster", "SampleSupport TernWire ArgumentParser UnixSignals"),
   program("Counter", "Samples/Counter", "SampleSupport TernWire ArgumentParser UnixSignals"),
   program("Embedding", "Samples/Embedding", "Tern Logging ServiceLifecycle UnixSignals"),
   program("Tickets", "Samples/Tickets", "Tern Logging ServiceLifecycle UnixSignals"),
-  program("Shop", "Samples/Shop", service, plain),
+  program("Shop", "Samples/Shop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle", plain),
   program("Trio", "Samples/Trio", "Tern TernServices Logging ServiceLifecycle UnixSignals"),
-  program("CounterService", "Samples/CounterService/Sources/CounterService", "Tern Hummingbird", [.swiftLanguageMode(.v6)]),
+  program("CounterService", "Samples/CounterService/Sources/CounterService", "Tern Hummingbird Logging", [.swiftLanguageMode(.v6)]),
   // These need `package` access. The rest of Benchmarks is a package of its own.
-  library("TernMicro", "Benchmarks/Programs/Operations", "TernEngine TernFormats", hot),
+  library("TernMicro", "Benchmarks/Programs/Operations", "TernEngine TernFormats TernDataTypes", hot),
   program("tern-budget", "Benchmarks/Programs/Budget", "TernMicro Tern", hot),
   program("tern-jobs", "Benchmarks/Programs/Jobs", "Tern TernServices", plain),
   program("tern-writer", "Benchmarks/Programs/Writer", "Tern", hot),
@@ -119,55 +134,63 @@ let samplesAndBenchmarks: [Target] = [
 ]
 
 let testTargets: [Target] = [
-  tests("Products/TernTests", "TernTesting VirtualClock Metrics MetricsTestKit Tracing InMemoryTracing Configuration"),
-  tests("Products/CollectionTests", "TernTesting VirtualClock Logging"),
-  tests("Products/TernServicesTests", "ServiceTrials VirtualClock Logging ServiceLifecycle"),
-  tests("Products/TernHummingbirdTests", "TernHummingbird TernTesting RouterClient"),
-  tests("Products/TernConsoleTests", "TernConsole RouterClient NIOCore NIOPosix Logging ServiceLifecycle"),
-  tests("Products/TernSearchTests", "TernJSON TernSearch TernTesting TestSupport"),
-  tests("Products/TernTestingTests", "TernTesting TernQueryEngine TestSupport"),
+  tests(
+    "Products/TernTests",
+    "TernTesting Tern TernDataTypes TernDrivers TernEngine TernNode "
+      + "VirtualClock Metrics MetricsTestKit Tracing InMemoryTracing Configuration Instrumentation Logging ServiceLifecycle TestSupport"),
+  tests("Products/CollectionTests", "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernWire VirtualClock Logging TestSupport"),
+  tests("Products/TernServicesTests", "Tern TernServices TernTesting ServiceTrials VirtualClock Logging ServiceLifecycle TestSupport"),
+  tests("Products/TernHummingbirdTests", "TernHummingbird TernTesting Tern TernServices RouterClient HTTPTypes Hummingbird"),
+  tests(
+    "Products/TernConsoleTests",
+    "TernConsole Tern TernDrivers TernEngine TernNode TernServices TernWeb "
+      + "RouterClient NIOCore NIOPosix Logging ServiceLifecycle HTTPTypes Hummingbird"),
+  tests("Products/TernSearchTests", "TernJSON TernSearch TernTesting Tern TestSupport"),
+  tests(
+    "Products/TernTestingTests", "TernTesting TernQueryEngine Tern TernDocuments TernNode TernQuorum TernSimulation TernWire TestSupport"),
   tests("Store/RESPTests", "TernEngine"),
   tests("Store/StructuresTests", "TernEngine", plain + poison),
-  tests("Store/EngineTests", "TernDataTypes TernServerCommands TestSupport"),
+  tests("Store/EngineTests", "TernDataTypes TernServerCommands TernEngine TernWire TestSupport"),
   tests("Store/LuaTests", "TernLua", exclude: ["Programs"]),
-  tests("Store/DifferentialTests", "TernNode TernQueryEngine TestSupport"),
-  tests("Search/DocumentTests", "TernDocuments TestSupport"),
-  tests("Search/VectorTests", "TernVectors TestSupport"),
-  tests("Search/QueryLanguageTests", "TernQueryLanguage TestSupport"),
-  tests("Search/SearchTests", "TernServerCommands TernQueryEngine TestSupport"),
-  tests("Disk/PersistenceTests", "TernSystem FuzzTargets TestSupport"),
-  tests("Disk/BackupTests", "BackupTrials"),
-  tests("Cluster/QuorumTests", "TernQuorum"),
-  tests("Cluster/ReplicationTests", "TernReplication TestSupport", plain + plants),
-  tests("Cluster/SentinelTests", "TernSentinel"),
-  tests("Cluster/MirrorTests", "MirrorTrials"),
-  tests("Cluster/RedisClusterTests", "TernServices TernTesting TestSupport MirrorTrials"),
-  tests("Runtime/NodeTests", "TernSimulation TestSupport"),
-  tests("Runtime/SimulationTests", "SimulationTrials TestSupport"),
-  tests("Runtime/DriversTests", "TernDrivers TestSupport NIOConcurrencyHelpers"),
-  tests("Runtime/TLSTests", "TernTLS TestSupport"),
-  tests("Processes/InteropTests", "TernServices SampleSupport TestSupport NIOCore NIOPosix"),
+  tests("Store/DifferentialTests", "TernNode TernQueryEngine TernDocuments TernEngine TestSupport"),
+  tests("Search/DocumentTests", "TernDocuments TernEngine TestSupport"),
+  tests("Search/VectorTests", "TernVectors CTernVectors TernEngine TernIndex TestSupport"),
+  tests("Search/QueryLanguageTests", "TernQueryLanguage TernEngine TernWire TestSupport"),
+  tests("Search/SearchTests", "TernServerCommands TernQueryEngine TernDocuments TernEngine TernQueryLanguage TernWire TestSupport"),
+  tests("Disk/PersistenceTests", "TernSystem TernDataTypes TernEngine TernFiles TernFormats FuzzTargets TestSupport"),
+  tests("Disk/BackupTests", "TernBackup TernWire BackupTrials"),
+  tests("Cluster/QuorumTests", "TernQuorum TernWire"),
+  tests("Cluster/ReplicationTests", "TernReplication TernEngine TernQuorum TestSupport", plain + plants),
+  tests("Cluster/SentinelTests", "TernSentinel TernQuorum TernWire"),
+  tests("Cluster/MirrorTests", "TernEngine TernMirror TernNode TernSharding MirrorTrials"),
+  tests("Cluster/RedisClusterTests", "TernServices TernTesting Tern TernEngine TernNode TernSharding TestSupport MirrorTrials"),
+  tests("Runtime/NodeTests", "TernSimulation TernEngine TernFormats TernNode TernQuorum TernReplication TestSupport"),
+  tests(
+    "Runtime/SimulationTests", "TernEngine TernFormats TernNode TernQuorum TernReplication TernSimulation SimulationTrials TestSupport"),
+  tests(
+    "Runtime/DriversTests",
+    "TernDrivers TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSentinel TestSupport NIOConcurrencyHelpers"),
+  tests("Runtime/TLSTests", "TernTLS TernDrivers TernEngine TernNode TestSupport"),
+  tests("Processes/InteropTests", "TernServices Tern TernEngine TernWire SampleSupport TestSupport NIOCore NIOPosix"),
   tests("Support/ArchitectureTests", "TestSupport"),
   // Compiled as somebody else's program: it sees only what is public.
-  .testTarget(
-    name: "APITests", dependencies: uses("Tern TernJSON TernSearch TernTesting"), path: "Tests/Compatibility/APITests",
-    packageAccess: false, swiftSettings: plain),
+  tests("Compatibility/APITests", "Tern TernJSON TernSearch TernTesting", packageAccess: false),
 
   library("TestSupport", "Tests/Support/TestSupport", "TernEngine"),
-  library("VirtualClock", "Tests/Support/VirtualClock", "Tern TestSupport"),
+  library("VirtualClock", "Tests/Support/VirtualClock", "Tern TernDrivers TestSupport"),
   // Instead of HummingbirdTesting, which would add an HTTP client and BoringSSL to the build.
-  library("RouterClient", "Tests/Support/RouterClient", "Hummingbird NIOEmbedded"),
-  library("FuzzTargets", "Tests/Disk/Fuzz/Targets", "TernFormats TernDocuments TernQueryLanguage"),
-  library("SimulationTrials", "Tests/Simulate/Trials", "TernSimulation"),
-  library("MirrorTrials", "Tests/Simulate/Mirror", "TernMirror TernSimulation", hot),
-  library("BackupTrials", "Tests/Simulate/Backup", "TernBackup"),
-  library("ServiceTrials", "Tests/Simulate/Services", "TernServices TernTesting"),
+  library("RouterClient", "Tests/Support/RouterClient", "Hummingbird NIOEmbedded HTTPTypes Logging NIOCore"),
+  library("FuzzTargets", "Tests/Disk/Fuzz/Targets", "TernFormats TernDocuments TernQueryLanguage TernDataTypes TernEngine"),
+  library("SimulationTrials", "Tests/Simulate/Trials", "TernSimulation TernEngine TernNode TernQuorum TernReplication"),
+  library("MirrorTrials", "Tests/Simulate/Mirror", "TernMirror TernSimulation TernEngine TernIndex TernNode TernSharding", hot),
+  library("BackupTrials", "Tests/Simulate/Backup", "TernBackup TernWire"),
+  library("ServiceTrials", "Tests/Simulate/Services", "TernServices TernTesting Tern TernEngine"),
   program("tern-fuzz", "Tests/Disk/Fuzz/Run", "FuzzTargets", plain),
-  program("tern-simulate", "Tests/Simulate/Run", "SimulationTrials MirrorTrials"),
-  program("tern-backup-trials", "Tests/Simulate/BackupRun", "BackupTrials"),
+  program("tern-simulate", "Tests/Simulate/Run", "TernQuorum TernSimulation SimulationTrials MirrorTrials"),
+  program("tern-backup-trials", "Tests/Simulate/BackupRun", "TernBackup BackupTrials"),
   program("tern-service-trials", "Tests/Simulate/ServiceRun", "ServiceTrials"),
   program("tern-member", "Tests/Processes/Member", "Tern Logging ServiceLifecycle UnixSignals"),
-  program("NextShop", "Tests/Processes/NextShop", service, plain),
+  program("NextShop", "Tests/Processes/NextShop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle", plain),
 ]
 
 let libraries: [String] = ["Tern", "TernTesting", "TernServices", "TernHummingbird", "TernConsole", "TernJSON", "TernSearch"]
@@ -189,6 +212,7 @@ let package = Package(
     // Takes long to build, so the library needs it only for the console and Hummingbird.
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
     .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.0"),
+    .package(url: "https://github.com/apple/swift-http-types", from: "1.0.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.6.0"),
     .package(url: "https://github.com/apple/swift-metrics", from: "2.5.0"),
     .package(url: "https://github.com/apple/swift-distributed-tracing", from: "1.2.0"),

@@ -139,3 +139,31 @@ enum HouseRules {
     return found
   }
 }
+
+/// A target declares each module that it imports. SwiftPM also finds the others, but does not rebuild the target when they change.
+enum DependencyRules {
+  struct Target: Equatable {
+    var folder: String
+    var dependencies: Set<String>
+  }
+
+  static let toolchain = SystemRules.libraries.union([
+    "Dispatch", "Foundation", "FoundationEssentials", "FoundationNetworking", "Observation", "Synchronization", "Testing",
+  ])
+  /// Modules whose target has another name.
+  static let owners = ["CTernSystem": "CTern"]
+
+  /// The Swift targets of Package.swift, which declares each by one of four functions.
+  static func targets(inManifest text: String) -> [Target] {
+    text.replacing(/"\s+\+ "/, with: "").matches(of: /(?:(module|tests)\(|(?:library|program)\(\s*"[^"]*",)\s*"([^"]*)",\s*"([^"]*)"/).map {
+      let root = ["module": "Sources/", "tests": "Tests/"][$0.1 ?? ""] ?? ""
+      return Target(folder: root + $0.2 + "/", dependencies: Set($0.3.split(separator: " ").map(String.init)))
+    }
+  }
+
+  static func violations(in source: SourceText, of target: Target) -> [Violation] {
+    source.imports.filter { !toolchain.contains($1) && !target.dependencies.contains(owners[$1] ?? $1) }.map {
+      Violation(path: source.path, line: $0, reason: "Package.swift does not declare \($1) for this target")
+    }
+  }
+}
