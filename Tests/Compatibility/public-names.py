@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Checks that programs which use the public API of commits b95f921, 0161af38 and 2de9dd34 still compile.
+"""Checks that programs which use the public API of commits b95f921, 0161af38, 2de9dd34 and 929bcfcd still compile.
 
     Tests/Compatibility/public-names.py MODULE FOLDER             FOLDER: the module's symbol graphs
     Tests/Compatibility/public-names.py MODULE FOLDER --record    adds the module's present API to the record
@@ -10,6 +10,7 @@ have none, and APITests calls their old forms. These are errors:
 - a name or a conformance is missing
 - a declaration has changed, other than by more parameters with default values
 - a recorded enum has a new case, or a recorded protocol a new requirement without a default
+- a public name, overload or conformance is not in the record
 
 Names that the documentation hides are not checked.
 """
@@ -20,6 +21,7 @@ import re
 import sys
 
 RECORD = pathlib.Path(__file__).parent / "PublicNames.txt"
+RECORDING = "Tests/Scripts/documentation.sh .build/release --record"
 # The old name is a deprecated alias, so its members are found under the new one.
 RENAMED = {"ClusterKeyspace": "RedisClusterKeyspace"}
 # Attributes, and the names that parameters have inside a function, do not concern callers.
@@ -108,6 +110,8 @@ def main(module, folder, *options):
     recorded = [(path, text) for path, text in recorded if not (path in RENAMED and text.startswith("typealias "))]
     recorded = aliases + [tuple(re.sub(r"\w+", lambda word: RENAMED.get(word[0], word[0]), part) for part in pair) for pair in recorded]
     found = list(problems(recorded, present, closed)) if recorded else ["* has no record"]
+    unlisted = sorted(f"{path} ({text})" for path, text in own if f"{module}.{path}\t{text}" not in lines)
+    found += [f"{name} is public, but not recorded. Make it internal, or run: {RECORDING}" for name in unlisted]
     for problem in found:
         print(f"error: {module}.{problem}")
     return 1 if found else 0
