@@ -86,6 +86,38 @@ import Testing
     #expect(tornCount > 10)
   }
 
+  /// The blocks end around the end of a line, of a sector and of the filler, which is at 1280.
+  @Test(arguments: [400, 511, 512, 513, 766, 767, 768, 769, 1278, 1279, 1280, 1300])
+  func `a write may stop after any byte`(end: Int) throws {
+    func write(_ bytes: Int) throws -> (log: Log, before: [UInt8], start: Int) {
+      var log = try Log(MemoryFileSystem())
+      try log.append(bytes: 200)
+      try log.store.sync()
+      let (before, start) = (try log.disk.bytes(log.path), log.store.tail?.byteCount ?? 0)
+      try log.append(bytes: bytes)
+      return (log, before, start)
+    }
+    let size = try #require(try (end - 400..<end).first { try write($0).log.store.tail?.byteCount == end })
+    let start = try write(size).start
+    for stop in Array(start..<start + 50) + Array(end - 30...end + 3) {
+      let (log, before, _) = try write(size)
+      let whole = try log.disk.bytes(log.path)
+      let left = Array(whole.prefix(stop) + before.dropFirst(stop))
+      try log.disk.write(left, to: log.path)
+      #expect(try before.count == 1280 && Log(log.disk).count == (left.starts(with: whole.prefix(end)) ? 2 : 1), "after \(stop) bytes")
+    }
+  }
+
+  @Test func `a synced block that ends like a short write is a loss`() throws {
+    var log = try Log(MemoryFileSystem())
+    for _ in 0..<2 { try log.append(bytes: 10) }
+    try log.store.sync()
+    var bytes = try log.disk.bytes(log.path)
+    bytes[try #require(log.store.tail).byteCount - 1] = UInt8(ascii: "#")
+    try log.disk.write(bytes, to: log.path)
+    #expect(try LogAudit(log.disk, Self.configuration()).damage?.kind == .shortened)
+  }
+
   @Test func `a flipped bit before the filler is damage, even without the seal`() throws {
     let disk = MemoryFileSystem()
     var log = try Log(disk)

@@ -35,6 +35,11 @@ import Testing
     #expect(faults.count >= 10, "\(faults)")
   }
 
+  @Test(arguments: [337_622_806, 337_622_610] as [UInt64]) func `a member stays trusted after a short write`(seed: UInt64) {
+    let report = Trial(seed: seed).run()
+    #expect(report.violations.isEmpty, describe(report))
+  }
+
   @Test func `a seed replays exactly`() {
     let first = Trial(seed: 5).run(keepsTranscript: true)
     #expect(first.transcript == Trial(seed: 5).run(keepsTranscript: true).transcript)

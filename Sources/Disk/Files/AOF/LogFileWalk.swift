@@ -89,10 +89,24 @@ package struct LogFileWalk {
       }
       at += sector.count
     }
-    guard let firstFiller else { return false }
+    if firstFiller == nil, try !isShortWrite(block) { return false }
     end = .torn(at: block.lowerBound, isCounted: lastOther != nil)
-    hasGap = lastOther ?? 0 > firstFiller
+    hasGap = lastOther ?? 0 > firstFiller ?? .max
     byteCount = block.lowerBound
+    return true
+  }
+
+  /// Whether a write has stopped before the end of the block, and left the filler from there to the end of the file.
+  private mutating func isShortWrite(_ block: Range<Int>) throws(FileSystemError) -> Bool {
+    guard block.upperBound < byteCount || LogFiller.canEnd(at: byteCount) else { return false }
+    guard block.upperBound <= byteCount else {
+      // The previous block may have left only the filler's last line end. Any other block is torn because the file ends within it.
+      let rest: ArraySlice<UInt8> = try bytes(at: block.lowerBound, count: 3)
+      return rest.count <= 2 && rest.last == 10
+    }
+    for at in stride(from: LogFiller.lastDistinctOffset(ofBlockEndingAt: block.upperBound), to: byteCount, by: LogFiller.sectorBytes) {
+      guard LogFiller.continues(with: try bytes(at: at, count: LogFiller.sectorBytes), at: at) else { return false }
+    }
     return true
   }
 

@@ -5,8 +5,10 @@
 /// sectors   │ block  block  ######\r\n │ ########\r\n ########\r\n │ ########\r\n
 /// ```
 ///
-/// A disk writes each sector whole or not at all. So a block that fails its checksum is *torn*, not damaged, if one of its sectors still has
-/// filler. Filler ends in the middle of a sector, where nothing of a torn block can follow it: anything there was appended by another server.
+/// A block that fails its checksum is *torn*, not damaged, in two cases. After a power failure, one of its sectors still has filler, since a
+/// disk writes each sector whole or not at all. After a write that stopped early, its last byte and the rest of the file are still filler.
+///
+/// Filler ends in the middle of a sector, where nothing of a torn block can follow it: anything there was appended by another server.
 /// Only a file that consists of blocks gets filler.
 enum LogFiller {
   static let sectorBytes: Int = 512
@@ -37,6 +39,17 @@ enum LogFiller {
       bytes[end - 1 - range.lowerBound] = 10
     }
     return bytes
+  }
+
+  /// The offset of a block's last byte that can be told from filler. Both end their lines with CR LF.
+  static func lastDistinctOffset(ofBlockEndingAt end: Int) -> Int { end % lineBytes == 0 ? end - 3 : end - 1 }
+
+  /// Whether a file with filler can have this size.
+  static func canEnd(at offset: Int) -> Bool { offset % sectorBytes == lineBytes }
+
+  /// Whether the bytes at `offset` are part of filler that began earlier.
+  static func continues(with bytes: ArraySlice<UInt8>, at offset: Int) -> Bool {
+    bytes.elementsEqual(Self.bytes(0..<bytes.count + 2 * lineBytes).dropFirst(offset % lineBytes).prefix(bytes.count))
   }
 
   enum Sector {
