@@ -62,6 +62,14 @@ package struct BackupTimeline: Sendable {
   /// The objects that may be cut uploads without anything after them saying so.
   var ends: [BackupObject] { snapshots + [tip, spans.max { $0.end < $1.end }?.object].compactMap(\.self) }
 
+  /// False if the writer stopped before its log had reached its newest snapshot. All later writes would depend on that snapshot alone,
+  /// which may never have been verified.
+  var canBeContinued: Bool {
+    guard let newest: BackupObject = snapshots.last else { return false }
+    guard tip == newest, let previous: BackupObject = snapshots.dropLast().last else { return true }
+    return chain(from: previous.start).last?.end ?? previous.start >= newest.start
+  }
+
   /// From the first snapshot to the writer's last sign of life.
   package var times: ClosedRange<Int64>? {
     guard let first = snapshots.first?.firstTime else { return nil }

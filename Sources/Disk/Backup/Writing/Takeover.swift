@@ -84,7 +84,7 @@ final class Takeover {
     if isFellow, !isOwn, relation != .continues, quiet < Self.handover { return .wait }
     let hasPlausibleTime: Bool = (-BackupCatalog.clockTolerance...Self.pauseMax).contains(turn.now - tip.lastTime)
     let continues: Bool =
-      relation == .continues && !newest.snapshots.isEmpty && hasPlausibleTime && node.journal(\.needsTimeline) == false
+      relation == .continues && newest.canBeContinued && hasPlausibleTime && node.journal(\.needsTimeline) == false
     // A new leader learns what is committed a little later.
     guard !continues || tip.end <= turn.committed else { return .wait }
     return .begin(try begin(tip.run.source, catalog, turn, after: tip, isFellow: isFellow, isCertain: isOwn, continues: continues, place))
