@@ -142,7 +142,7 @@ extension ReturnPath {
       reading.asked[key] = nil
       if let error = [question.expiry, question.payload, question.script].compactMap({ $0.map { replies[$0] } }).first(where: \.isError) {
         repeatLater(question, watch)
-        handle(error.text ?? "", of: key, from: server.address)
+        handle(error.text ?? "", of: key, from: server.address, watch)
         continue
       }
       let value: TargetValue = value(of: question, in: replies, from: server)
@@ -177,13 +177,18 @@ extension ReturnPath {
     return value
   }
 
-  private func handle(_ error: String, of key: MirrorKey, from server: ServerAddress) {
+  /// A redirection cancels the server's report of the key, which MIGRATE may have caused. Otherwise the report would pass for a deletion
+  /// when the slot comes back without the key.
+  private func handle(_ error: String, of key: MirrorKey, from server: ServerAddress, _ watch: TargetWatch?) {
     switch Redirection(error: error, from: server) {
     case .moved(let slot, let address)?:
+      watch?.reported.remove(key)
       context.pool.note(slot, movedTo: address)
       movedSlots.insert(slot)
       lookSoon()
-    case .ask(_, let address)?: reading.asked[key] = address
+    case .ask(_, let address)?:
+      watch?.reported.remove(key)
+      reading.asked[key] = address
     case .later?: reading.differs = true
     case nil where error.hasPrefix("ERR unknown command") && !reading.usesRemainingTime: reading.usesRemainingTime = true
     default: fail("\(server): \(error)")
