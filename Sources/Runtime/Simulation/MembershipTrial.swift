@@ -51,8 +51,7 @@ package struct MembershipTrial: Sendable {
     var report: Trial.Report = Trial.Report(seed: seed)
     (report.setup.members, report.setup.storage) = (setup.size, setup.syncsAlways ? .always : .everysec)
     func fail(_ kind: Trial.Kind, _ text: String) { report.violations.append(Trial.Violation(kind: kind, text: text)) }
-    begin(world)
-    if !world.run(for: 20_000, until: { $0.workingLeader != nil }) { fail(.convergence, "no cluster has formed: \(Self.waits(world))") }
+    if !begin(world) { fail(.convergence, "no cluster has formed: \(Self.waits(world))") }
     world.startWorkload(clients: 4, workload)
     let application: UntidyClient? = untidiness.isEmpty ? nil : UntidyClient(world, untidiness)
     SocketFaults.inject(untidiness, into: world, for: duration)
@@ -74,7 +73,9 @@ package struct MembershipTrial: Sendable {
 
   /// Discovery names all instances, but each answer may lack some or fail. Two groups that know nothing of each other cannot be told from
   /// two clusters, so an answer always has more than half of them, and all while the network is cut.
-  private func begin(_ world: World) {
+  ///
+  /// - Returns: whether a cluster has formed
+  private func begin(_ world: World) -> Bool {
     let count: Int = Int.random(in: setup.size...setup.machines, using: &world.random)
     let hosts: [Int] = Array(world.nodes.map(\.host).shuffled(using: &world.random).prefix(count))
     if startsPartitioned { world.partition(Array(hosts[..<(count / 2)]), from: Array(hosts[(count / 2)...])) }
@@ -86,9 +87,13 @@ package struct MembershipTrial: Sendable {
     for host in hosts { world.after(Int64.random(in: 0...1500, using: &world.random)) { $0.restart(host) } }
     world.run(for: 5000)
     world.heal()
-    // From here on, an answer has the instances that are up, and some that are gone.
+    world.discovery = { [unowned world] _ in world.draws(0.1) ? nil : hosts }
+    guard world.run(for: 20_000, until: { $0.workingLeader != nil }) else { return false }
+    // From here on, an answer has the instances that are up, and some that are gone. Before the founding, new dead addresses in each answer
+    // would rightly prevent it (rule 13).
     world.discovery = { [unowned world] _ in world.draws(0.1) ? nil : world.nodes.filter { $0.isUp || world.draws(0.2) }.map(\.host) }
     world.run(for: 1000)
+    return true
   }
 
   private func disturb(_ world: World, _ size: inout Int) {
