@@ -179,6 +179,27 @@ struct FailoverTests {
     #expect(!world.cores[0].groups[0].replicas.contains { $0.address.host == "10.0.1.0" })
   }
 
+  @Test func `a member's sentinel forgets an instance that it hears of again after it has left`() {
+    var world = settled()
+    var view = GroupView()
+    (view.membersElect, view.own) = (true, ServerAddress(host: "10.0.1.0", port: 6379))
+    for others in [[1, 2], [1]] {
+      view.nodes = others.map { ServerAddress(host: "10.0.1.\($0)", port: 6379) }
+      view.sentinels = others.map { ServerAddress(host: "10.0.0.\($0)", port: 26379) }
+      world.cores[0].adopt(view, ofMaster: "mymaster", now: world.now)
+      world.perform(0)
+    }
+    func known() -> [String] { (world.cores[0].groups[0].replicas + world.cores[0].groups[0].sentinels).map(\.address.host) }
+    world.run(milliseconds: 15_000)
+    #expect(known().count == 4)
+    for number in 1...2 {
+      world.kill("10.0.1.\(number)")
+      world.stopSentinel(number)
+    }
+    world.run(milliseconds: 60_000)
+    #expect(known() == ["10.0.1.1", "10.0.0.1"])
+  }
+
   @Test func `a master is reported up only if it was reported down`() {
     var world = settled()
     #expect(world.ask(0, "SENTINEL", "FAILOVER", "mymaster") == SentinelCore.ok)

@@ -132,6 +132,7 @@ package struct SentinelCore: Sendable {
     touchGroups()
     for g in groups.indices where groups[g].nextRun <= context.now {
       groups[g].run(&context)
+      context.settings.departures.removeDown(from: &groups[g], &context)
       // Groups share connections to other sentinels.
       touchGroups()
     }

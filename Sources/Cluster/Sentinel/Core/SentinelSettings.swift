@@ -12,6 +12,7 @@ struct SentinelSettings: Sendable {
   let ownNode: SentinelAddress?
   /// That node's last report.
   var ownGroup: GroupView = GroupView()
+  var departures: Departures = Departures()
   var announceIP: String?
   /// 0: `port`.
   var announcePort: Int

@@ -8,6 +8,7 @@ extension SentinelCore {
     begin(now)
     let old: GroupView = context.settings.ownGroup
     context.settings.ownGroup = view
+    context.settings.departures.note(view, after: old)
     if let own = view.own { context.settings.announceIP = own.host }
     groups[g].adopt(view, after: old, &context)
     finish()
