@@ -1,4 +1,5 @@
 public import CTernSystem
+internal import Synchronization
 
 /// The calling thread.
 @usableFromInline
@@ -7,7 +8,19 @@ package enum HostThread {
   @inlinable @inline(__always)
   package static var current: UInt { tern_thread_self() }
 
-  package static func sleep(microseconds: some BinaryInteger) { tern_sleep(Int64(clamping: microseconds)) }
+  /// A longer sleep is a watchdog's period, not a pause in some work.
+  private static let pauseMicrosecondsMax: Int = 100_000
+  private static let pauses: Atomic<Int> = Atomic(0)
+
+  /// Whether any thread of the process is pausing its work in `sleep`. Virtual time waits for it.
+  package static var isAnyPausing: Bool { pauses.load(ordering: .relaxed) > 0 }
+
+  package static func sleep(microseconds: some BinaryInteger) {
+    let count: Int = microseconds <= pauseMicrosecondsMax ? 1 : 0
+    pauses.add(count, ordering: .relaxed)
+    tern_sleep(Int64(clamping: microseconds))
+    pauses.subtract(count, ordering: .relaxed)
+  }
 
   /// Its short waits end on time from now on, not some 50 µs later.
   package static func sharpenTimers() { tern_sharpen_timers() }

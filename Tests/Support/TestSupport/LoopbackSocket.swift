@@ -2,7 +2,7 @@ import Foundation
 
 /// A socket on the loopback interface, or a Unix socket.
 package final class LoopbackSocket {
-  let descriptor: Int32
+  package let descriptor: Int32
 
   private init(descriptor: Int32) { self.descriptor = descriptor }
 

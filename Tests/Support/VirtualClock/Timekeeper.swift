@@ -37,12 +37,15 @@ final class Timekeeper: Sendable {
   }
 
   #if os(Linux)
-    /// Whether all other threads sleep. One that waits for a processor or the disk does not. The kernel marks a thread as runnable in the
-    /// call that wakes it, so work that passes from thread to thread, even through a loopback socket, leaves no gap.
+    private static let traffic: Mutex<Traffic> = Mutex(Traffic())
+
+    /// Whether all other threads sleep, and only virtual time can wake them. A thread that waits for a processor or the disk does not
+    /// sleep. The kernel marks a thread as runnable in the call that wakes it, so work that passes from thread to thread leaves no gap.
     private static func isProcessIdle() -> Bool {
       let switches: Int = contextSwitches()
+      guard awakeThreads() == 1, !HostThread.isAnyPausing, !traffic.withLock({ $0.isUnderWay() }) else { return false }
       // A thread may wake one that was already seen and then go to sleep itself. That counts as a switch.
-      return awakeThreads() == 1 && awakeThreads() == 1 && contextSwitches() == switches
+      return awakeThreads() == 1 && contextSwitches() == switches
     }
 
     private static func contextSwitches() -> Int {

@@ -3,8 +3,8 @@ internal import TernDrivers
 
 /// Virtual time for real nodes, with their threads, sockets and files.
 ///
-/// Time stands still while any thread of the process has work, and jumps to the next timer when none has. A slow or busy machine therefore
-/// never makes a lease or a timeout run out, and a test waits minutes in seconds.
+/// Time stands still while any thread of the process has work or a packet is under way, and then jumps to the next timer. A slow or busy
+/// machine therefore never makes a lease or a timeout run out, and a test waits minutes in seconds.
 ///
 /// Use `sleep` and `wait` instead of `Task.sleep`, and do not wait for other processes: both look like idleness. A loop that never sleeps
 /// stops the time.
