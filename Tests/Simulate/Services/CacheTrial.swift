@@ -46,8 +46,8 @@ package struct CacheTrial {
         }
       } else if trial.dice.chance(15) {
         source += 1
-        if trial.attempt({ db in try InvalidateTag(cache: "c", tag: "t", lifetime: 20_000).run(db) }).value != nil { valid = source }
-      } else if let answer = trial.attempt({ db in try ReadCache(cache: "c", key: "k", tags: ["t"]).run(db) }).value {
+        if trial.send(InvalidateTag(cache: "c", tag: "t", lifetime: 20_000), from: i).value != nil { valid = source }
+      } else if let answer = trial.send(ReadCache(cache: "c", key: "k", tags: ["t"]), from: i).value {
         if let value = answer.entry?.value.as(Int.self) {
           seen += 1
           trial.expect(value >= valid, "the cache has \(value), which was invalidated for \(valid)")

@@ -26,9 +26,10 @@ package struct ClientTrial {
     let key = Bytes("session")
     var used: Duration?
     while trial.goesOn() {
+      let i = trial.dice.below(3)
       let sent = trial.cluster.elapsed
       let command = TakeRate(limiter: "api", client: "ada", rule: rule)
-      let decision = trial.attempt { db in try command.run(db) }.value
+      let decision = trial.send(command, from: i).value
       if decision?.isAllowed == true {
         let answered = trial.cluster.elapsed
         allowed.append((sent, answered))
@@ -47,7 +48,7 @@ package struct ClientTrial {
             trial.expect(found != nil || answered >= began + lifetime, "a session ended \(answered - began) after its last use")
             used = found == nil ? nil : sent
           }
-        } else if trial.attempt({ db in try WriteSession(key: key, value: "ada", lifetime: 8000, isNew: true).run(db) }).value != nil {
+        } else if trial.send(WriteSession(key: key, value: "ada", lifetime: 8000, isNew: true), from: i).value != nil {
           used = sent
         }
       }

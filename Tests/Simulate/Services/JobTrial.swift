@@ -115,7 +115,7 @@ package struct JobTrial {
     for (id, task) in instances[i].tasks.sorted(by: { $0.key < $1.key }) where now >= task.end { end(i, id, task.ticket, task.order) }
     let sent = instances[i].clock.time(trial.cluster)
     guard !instances[i].machine.isLost(at: sent), let request = instances[i].machine.request(at: sent, mayHaveJobs: true) else { return }
-    var (answer, isUnknown) = trial.attempt { db in try request.run(db) }
+    var (answer, isUnknown) = trial.send(request, from: i)
     // The connection to the leader broke before the answer arrived.
     if trial.dice.chance(10) { (answer, isUnknown) = (nil, true) }
     let answered = instances[i].clock.time(trial.cluster)

@@ -93,9 +93,9 @@ package struct LockTrial {
     case 0:
       // Another instance may get the lock before this call returns.
       instances[i].fence = nil
-      _ = trial.attempt { db in try FreeLock(lock: "lock", owner: instances[i].owner).run(db) }
+      _ = trial.send(FreeLock(lock: "lock", owner: instances[i].owner), from: i)
     case 1...5:
-      let isKept = trial.attempt { db in try KeepLock(lock: "lock", owner: instances[i].owner).run(db) }.value
+      let isKept = trial.send(KeepLock(lock: "lock", owner: instances[i].owner), from: i).value
       if isKept == true { instances[i].confirmed = sent }
       if isKept == false, plant != .writesWithoutFence { instances[i].fence = nil }
     default:
@@ -123,7 +123,7 @@ package struct LockTrial {
     let sent = instances[i].clock.time(trial.cluster)
     let command = TakeLock(
       lock: "lock", owner: instances[i].owner, lease: Int(Self.lease / .milliseconds(1)), abandoned: instances[i].abandoned)
-    guard let state = trial.attempt({ db in try command.run(db) }).value else { return }
+    guard let state = trial.send(command, from: i).value else { return }
     let now = instances[i].clock.time(trial.cluster)
     if state.isYours {
       // Some answers arrive after the lease, when another instance may have the lock.

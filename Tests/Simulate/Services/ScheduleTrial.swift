@@ -24,7 +24,7 @@ package struct ScheduleTrial {
       if trial.cluster.elapsed >= times[i] {
         let request = clocks[i].request
         let sent = trial.cluster.elapsed
-        let answer = trial.attempt { db in try Self.perform(request, plant, db) }.value
+        let answer = (plant == nil ? trial.send(request, from: i) : trial.attempt { db in try Self.perform(request, plant, db) }).value
         if plant == .enqueuesApart, answer?.last == request.next {
           for slot in request.slots { _ = trial.attempt { db in try Self.enqueue(slot, db) } }
         }

@@ -1,5 +1,6 @@
 import Tern
 import TernEngine
+import TernServices
 import TernTesting
 
 /// Random numbers of a seed.
@@ -11,7 +12,7 @@ package struct Dice {
   package mutating func chance(_ percent: Int) -> Bool { below(100) < percent }
 }
 
-/// A cluster with random faults, on which a test plays the instances of a program. Their own clocks run up to 4 % fast or slow.
+/// Three instances with random faults, whose program a test plays. Their own clocks run up to 4 % fast or slow.
 struct Trial {
   let cluster: SimulatedCluster
   var dice: Dice
@@ -27,7 +28,9 @@ struct Trial {
     _ seed: UInt64, for length: Duration = .seconds(20), recovery: Duration = .seconds(10), _ faults: SimulatedCluster.Faults = .mixed
   ) throws {
     self.recovery = recovery
-    cluster = SimulatedCluster(seed: seed, clients: 0, durability: .quorum, storage: .always)
+    cluster = SimulatedCluster(seed: seed, instances: 3)
+    // Registers the commands.
+    _ = Services(cluster)
     dice = Dice(seed)
     guard cluster.run(for: .seconds(30), untilSettled: true) else { throw TernError(.other, "the cluster did not start") }
     cluster.commandLimit = .seconds(2)
@@ -67,11 +70,19 @@ struct Trial {
     if !isRight, violations.count < 5 { violations.append("\(cluster.elapsed): \(text())") }
   }
 
-  /// Returns the value of a write. If it failed, returns nil, and whether it may have been applied.
+  /// Sends a command from an instance to its leader, as the services do. See `outcome`.
+  func send<Command: CustomCommand>(_ command: Command, from instance: Int) -> (value: Command.Output?, isUnknown: Bool) {
+    outcome { try cluster.instances[instance].leader().run(command) }
+  }
+
+  /// Runs a closure on the leader. See `outcome`.
   func attempt<Value: Sendable>(_ body: (borrowing Writer) throws -> Value) -> (value: Value?, isUnknown: Bool) {
-    do { return (try cluster.write(durability: .configured, body), false) } catch {
-      return (nil, (error as? TernError)?.isOutcomeUnknown ?? false)
-    }
+    outcome { try cluster.write(durability: .configured, body) }
+  }
+
+  /// Returns the value of a write. If it failed, returns nil, and whether it may have been applied.
+  private func outcome<Value>(of write: () throws -> Value) -> (value: Value?, isUnknown: Bool) {
+    do { return (try write(), false) } catch { return (nil, (error as? TernError)?.isOutcomeUnknown ?? false) }
   }
 }
 
