@@ -39,8 +39,9 @@ public struct Leader: Sendable {
   ///   leader does not have this database, and nothing was applied. ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   ///   `CancellationError`: nothing was applied. A reply that cannot be converted to `Value` is an error too, with
   ///   ``TernError/isOutcomeUnknown`` set if the command writes.
-  @discardableResult
+  @discardableResult @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
+    // The attributes keep each typed method from getting its own copy, which would add a sixth to this module's code.
     try await following {
       if command.request.isSearch { return try command.result(of: try await search(command.request)) }
       return try decoded(command, try await perform(ForwardedBatch([command.request], node)).replies.first).get()
