@@ -1,20 +1,20 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// Sources/README.md explains the modules, and which of them are optimized.
+// Sources/README.md explains the modules, and the builds.
 let features: [String] = ["ExistentialAny", "MemberImportVisibility", "InternalImportsByDefault"]
 let plain: [SwiftSetting] = [.swiftLanguageMode(.v6)] + features.map { .enableUpcomingFeature($0) }
 func when(_ variable: String, _ settings: SwiftSetting...) -> [SwiftSetting] { Context.environment[variable] == nil ? [] : settings }
 /// For AddressSanitizer, which sees a load from a raw pointer only in optimized code.
 let poison: [SwiftSetting] = when("TERN_POISON_HEAP", .define("TERN_POISON_HEAP"), .unsafeFlags(["-Xfrontend", "-O"]))
-/// The bugs that the simulator must find. No other build contains them.
-let plants: [SwiftSetting] = when("TERN_PLANTED_BUGS", .define("TERN_PLANTED_BUGS"))
-/// The scripts pass -Onone for all packages. SwiftPM puts that after a target's own options, so these go to the frontend.
-let hot: [SwiftSetting] =
-  plain + poison + when("TERN_OPTIMIZE_HOT_ONLY", .unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"]))
-let alwaysHot: [SwiftSetting] = hot + (plants.isEmpty ? [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug))] : [])
-/// The linker keeps the first copy of a shared helper, so the names of cold modules must sort after TernFormats.
-let cold: [SwiftSetting] = plain + [.unsafeFlags(["-Onone", "-assert-config", "Release"], .when(configuration: .release))]
+/// Invariants, and the bugs that tests must find, which only `package` code can turn on. A plain release build has neither.
+let plants: [SwiftSetting] = [
+  .define("TERN_PLANTED_BUGS", Context.environment["TERN_TEST_BUILD"] == nil ? .when(configuration: .debug) : nil)
+]
+/// The test build (Tests/Scripts/build.sh) optimizes only these modules. Its -Onone follows a target's options, so these go to the frontend.
+let hot: [SwiftSetting] = plain + poison + when("TERN_TEST_BUILD", .unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"]))
+/// Without this, a debug build needs four times as long to index its records at the start.
+let alwaysHot: [SwiftSetting] = hot + [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug))]
 
 /// The products of other packages, and the trait that each needs.
 let external: [String: (package: String, trait: String?)] = [
@@ -34,14 +34,14 @@ func uses(_ names: String) -> [Target.Dependency] {
 }
 func folder(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 /// `Store/Engine` is the module TernEngine.
-func module(_ path: String, _ names: String, _ settings: [SwiftSetting], exclude: [String] = []) -> Target {
+func module(_ path: String, _ names: String, _ settings: [SwiftSetting] = plain, exclude: [String] = []) -> Target {
   let name: String = path.contains("/") ? "Tern" + folder(path) : path
   return .target(name: name, dependencies: uses(names), path: "Sources/" + path, exclude: exclude, swiftSettings: settings)
 }
 func library(_ name: String, _ path: String, _ names: String, _ settings: [SwiftSetting] = plain) -> Target {
   .target(name: name, dependencies: uses(names), path: path, swiftSettings: settings)
 }
-func program(_ name: String, _ path: String, _ names: String, _ settings: [SwiftSetting] = cold) -> Target {
+func program(_ name: String, _ path: String, _ names: String, _ settings: [SwiftSetting] = plain) -> Target {
   .executableTarget(name: name, dependencies: uses(names), path: path, swiftSettings: settings)
 }
 func tests(_ path: String, _ names: String, _ settings: [SwiftSetting] = plain, exclude: [String] = [], packageAccess: Bool = true)
@@ -64,17 +64,17 @@ let sources: [Target] = [
     "TernDrivers TernIndex TernTLS TernBackup TernEngine TernFormats TernMirror TernNode TernQuorum TernSharding TernWire "
       + "Logging Metrics Tracing Configuration ServiceLifecycle", hot + plants),
   module("TernServices", "Tern TernSharding TernWire Logging Metrics ServiceLifecycle", hot),
-  module("TernHummingbird", "Tern TernServices Hummingbird Logging HTTPTypes", plain),
-  module("TernConsole", "TernServices TernWeb TernDrivers TernNode Tern TernEngine Hummingbird ServiceLifecycle HTTPTypes NIOCore", plain),
+  module("TernHummingbird", "Tern TernServices Hummingbird Logging HTTPTypes"),
+  module("TernConsole", "TernServices TernWeb TernDrivers TernNode Tern TernEngine Hummingbird ServiceLifecycle HTTPTypes NIOCore"),
   module("TernJSON", "Tern TernDocuments", hot),
   module("TernSearch", "Tern TernEngine TernIndex TernVectors TernQueryLanguage TernQueryEngine", hot),
-  module("TernTesting", "Tern TernNode TernSimulation TernEngine", cold),
+  module("TernTesting", "Tern TernNode TernSimulation TernEngine"),
   server,
 
   module("Store/Engine", "CTern TernWire TernLua", hot),
   module("Store/Lua", "CTern", hot),
   module("Store/DataTypes", "CTern TernEngine", hot),
-  module("Store/ServerCommands", "TernEngine", cold),
+  module("Store/ServerCommands", "TernEngine"),
   module("Store/Index", "CTern TernEngine", alwaysHot),
 
   module("Search/Documents", "CTern TernEngine", hot),
@@ -89,11 +89,11 @@ let sources: [Target] = [
 
   module("Cluster/Quorum", "TernWire", hot + plants),
   module("Cluster/Replication", "TernWire TernQuorum", hot + plants),
-  module("Cluster/Sentinel", "TernWire TernQuorum", cold + plants),
+  module("Cluster/Sentinel", "TernWire TernQuorum", plain + plants),
   module("Cluster/Sharding", "TernEngine TernIndex TernFormats", hot),
   module("Cluster/Mirror", "TernEngine TernIndex TernFormats TernNode TernSharding", hot),
 
-  module("Runtime/Settings", "TernWire TernQuorum TernReplication", cold),
+  module("Runtime/Settings", "TernWire TernQuorum TernReplication"),
   module(
     "Runtime/Node", "TernEngine TernDataTypes TernServerCommands TernSettings TernFormats TernReplication TernBackup TernQuorum",
     hot + plants),
@@ -104,7 +104,7 @@ let sources: [Target] = [
   module("Runtime/TLS", "TernDrivers CTernOpenSSL TernEngine TernFormats TernNode", hot, exclude: ["Loader"]),
   // Without Hummingbird, which would add two minutes of processor time to the build of tern-server.
   module(
-    "Runtime/Web", "TernDrivers CTernPage TernEngine TernFormats TernNode TernQuorum TernSentinel NIOCore NIOPosix NIOHTTP1", cold,
+    "Runtime/Web", "TernDrivers CTernPage TernEngine TernFormats TernNode TernQuorum TernSentinel NIOCore NIOPosix NIOHTTP1",
     exclude: ["Page"]),
   .target(name: "CTernOpenSSL", path: "Sources/Runtime/TLS/Loader"),
   .target(name: "CTernPage", path: "Sources/Runtime/Web/Page", exclude: ["assets"]),
@@ -117,18 +117,18 @@ let sources: [Target] = [
 ]
 
 let samplesAndBenchmarks: [Target] = [
-  library("SampleSupport", "Samples/Support", "CTern TernSystem TernDrivers TernWire", cold),
+  library("SampleSupport", "Samples/Support", "CTern TernSystem TernDrivers TernWire"),
   program("ThreeNodeCluster", "Samples/ThreeNodeCluster", "SampleSupport TernWire ArgumentParser UnixSignals"),
   program("Counter", "Samples/Counter", "SampleSupport TernWire ArgumentParser UnixSignals"),
   program("Embedding", "Samples/Embedding", "Tern Logging ServiceLifecycle UnixSignals"),
   program("Tickets", "Samples/Tickets", "Tern Logging ServiceLifecycle UnixSignals"),
-  program("Shop", "Samples/Shop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle", plain),
+  program("Shop", "Samples/Shop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"),
   program("Trio", "Samples/Trio", "Tern TernServices Logging ServiceLifecycle UnixSignals"),
   program("CounterService", "Samples/CounterService/Sources/CounterService", "Tern Hummingbird Logging", [.swiftLanguageMode(.v6)]),
   // These need `package` access. The rest of Benchmarks is a package of its own.
   library("TernMicro", "Benchmarks/Programs/Operations", "TernEngine TernFormats TernDataTypes", hot),
   program("tern-budget", "Benchmarks/Programs/Budget", "TernMicro Tern", hot),
-  program("tern-jobs", "Benchmarks/Programs/Jobs", "Tern TernServices", plain),
+  program("tern-jobs", "Benchmarks/Programs/Jobs", "Tern TernServices"),
   program("tern-writer", "Benchmarks/Programs/Writer", "Tern", hot),
   program("tern-service", "Benchmarks/Programs/Service", "Tern TernDrivers TernWire", hot),
 ]
@@ -151,7 +151,7 @@ let testTargets: [Target] = [
   tests("Store/RESPTests", "TernEngine"),
   tests("Store/StructuresTests", "TernEngine", plain + poison),
   tests("Store/EngineTests", "TernDataTypes TernServerCommands TernEngine TernWire TestSupport"),
-  tests("Store/LuaTests", "TernLua", exclude: ["Programs"]),
+  tests("Store/LuaTests", "TernLua TestSupport", exclude: ["Programs"]),
   tests("Store/DifferentialTests", "TernNode TernQueryEngine TernDocuments TernEngine TestSupport"),
   tests("Search/DocumentTests", "TernDocuments TernEngine TestSupport"),
   tests("Search/VectorTests", "TernVectors CTernVectors TernEngine TernIndex TestSupport"),
@@ -169,14 +169,16 @@ let testTargets: [Target] = [
     "Runtime/SimulationTests", "TernEngine TernFormats TernNode TernQuorum TernReplication TernSimulation SimulationTrials TestSupport"),
   tests(
     "Runtime/DriversTests",
-    "TernDrivers TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSentinel TestSupport NIOConcurrencyHelpers"),
+    "TernDrivers TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSentinel "
+      + "CRaces TestSupport NIOConcurrencyHelpers"),
   tests("Runtime/TLSTests", "TernTLS TernDrivers TernEngine TernNode TestSupport"),
   tests("Processes/InteropTests", "TernServices Tern TernEngine TernWire SampleSupport TestSupport NIOCore NIOPosix"),
   tests("Support/ArchitectureTests", "TestSupport"),
   // Compiled as somebody else's program: it sees only what is public.
-  tests("Compatibility/APITests", "Tern TernJSON TernSearch TernTesting", packageAccess: false),
+  tests("Compatibility/APITests", "Tern TernJSON TernSearch TernServices TernTesting", packageAccess: false),
 
-  library("TestSupport", "Tests/Support/TestSupport", "TernEngine"),
+  library("TestSupport", "Tests/Support/TestSupport", "TernEngine CRaces"),
+  .target(name: "CRaces", path: "Tests/Support/CRaces"),
   library("VirtualClock", "Tests/Support/VirtualClock", "Tern TernDrivers TestSupport"),
   // Instead of HummingbirdTesting, which would add an HTTP client and BoringSSL to the build.
   library("RouterClient", "Tests/Support/RouterClient", "Hummingbird NIOEmbedded HTTPTypes Logging NIOCore"),
@@ -185,12 +187,12 @@ let testTargets: [Target] = [
   library("MirrorTrials", "Tests/Simulate/Mirror", "TernMirror TernSimulation TernEngine TernIndex TernNode TernSharding", hot),
   library("BackupTrials", "Tests/Simulate/Backup", "TernBackup TernWire"),
   library("ServiceTrials", "Tests/Simulate/Services", "TernServices TernTesting Tern TernEngine"),
-  program("tern-fuzz", "Tests/Disk/Fuzz/Run", "FuzzTargets", plain),
+  program("tern-fuzz", "Tests/Disk/Fuzz/Run", "FuzzTargets"),
   program("tern-simulate", "Tests/Simulate/Run", "TernQuorum TernSimulation SimulationTrials MirrorTrials"),
   program("tern-backup-trials", "Tests/Simulate/BackupRun", "TernBackup BackupTrials"),
   program("tern-service-trials", "Tests/Simulate/ServiceRun", "ServiceTrials"),
   program("tern-member", "Tests/Processes/Member", "Tern Logging ServiceLifecycle UnixSignals"),
-  program("NextShop", "Tests/Processes/NextShop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle", plain),
+  program("NextShop", "Tests/Processes/NextShop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"),
 ]
 
 let libraries: [String] = ["Tern", "TernTesting", "TernServices", "TernHummingbird", "TernConsole", "TernJSON", "TernSearch"]

@@ -38,7 +38,7 @@ command -v valgrind >/dev/null 2>&1 || fail "valgrind is missing: instructions c
 
 if [ -z "$program" ]; then
   need_build_packages
-  build_programs tern-budget
+  build_programs release tern-budget
   program=$binaries/tern-budget
 fi
 

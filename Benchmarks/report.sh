@@ -38,7 +38,7 @@ need_packages redis-server redis-tools python3
 if [ -z "$a" ]; then
   need_swift
   need_build_packages
-  build_programs tern-server tern-writer tern-service tern-budget
+  build_programs release tern-server tern-writer tern-service tern-budget
   a=$binaries/tern-server
 fi
 # conda_package NAME SPECIFICATION: each has its own folder, so that their dependencies cannot conflict.

@@ -11,7 +11,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 # --help must not install packages and build first.
 for argument in "$@"; do
   case $argument in -h | --help)
-    for program in "$root"/.build/release/ThreeNodeCluster "$root"/.build/debug/ThreeNodeCluster; do
+    for program in "$root"/.build/{plain/debug,debug,release}/ThreeNodeCluster; do
       if [ -x "$program" ]; then exec "$program" --help; fi
     done
     sed -n '2,/^set /s/^# \{0,1\}//p' "${BASH_SOURCE[0]}"
@@ -25,6 +25,6 @@ done
 need_swift
 need_build_packages
 
-build_programs tern-server Counter ThreeNodeCluster
+build_programs debug tern-server Counter ThreeNodeCluster
 # With exec, Ctrl-C and SIGTERM reach the program itself. A relative --directory refers to the caller's directory.
 exec "$binaries/ThreeNodeCluster" "$@"

@@ -17,7 +17,7 @@ program=${PROGRAM:-}
 if [ -z "$program" ]; then
   need_swift
   need_build_packages
-  build_programs Tickets
+  build_programs debug Tickets
   program=$binaries/Tickets
 fi
 

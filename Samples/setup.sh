@@ -1,4 +1,4 @@
-# Sourced by the scripts that build Tern: installs missing packages on Debian, Ubuntu and macOS, and has the options of the build.
+# Sourced by the scripts that build Tern: installs missing packages on Debian, Ubuntu and macOS, and builds programs.
 # They must work with the bash 3.2 and the BSD tools of macOS.
 
 swift_minimum=6.2
@@ -137,67 +137,36 @@ ROOT
 # Every build needs liblz4, pkg-config to find it, and git to fetch the dependencies.
 need_build_packages() { need_packages liblz4-dev pkg-config git ca-certificates; }
 
-# swift_build ARGUMENT…: `swift build` with the options of all our scripts, so that the server, the samples, the tests and the benchmarks share
-# one build, and the tests run the server that users get. Other options would compile everything again.
+# build_programs CONFIGURATION PROGRAM…: a plain `debug` or `release` build of these and nothing else. Sets `binaries` to their folder. Shows
+# the progress, and the compiler's output only if the build fails.
 #
-# Package.swift names the modules that are optimized despite -Onone. Tests need -enable-testing. Without a seed for hashing, SwiftPM passes the
-# traits in another order each time.
-# SwiftPM plans the build again whenever the environment changes, so the scripts' own variables are left out.
-swift_build() {
-  local linker=()
-  [ "$(uname -s)" != Linux ] || linker=(-Xswiftc "-ld-path=$tern_root/Samples/link.sh")
-  env -u TERN_BEGAN -u TERN_PHASES TERN_OPTIMIZE_HOT_ONLY=1 SWIFT_DETERMINISTIC_HASHING=1 \
-    swift build --package-path "$tern_root" -c release --enable-all-traits \
-    -debug-info-format none -Xswiftc -Onone -Xswiftc -assert-config -Xswiftc Release -Xswiftc -enable-testing \
-    -Xswiftc -no-emit-module-separately-wmo ${linker[@]+"${linker[@]}"} "$@"
-}
-
-# swift_build_checked ARGUMENT…: no optimization, with the standard library's checks of unsafe buffers, and with the bugs that some tests plant.
-swift_build_checked() {
-  TERN_PLANTED_BUGS=1 SWIFT_DETERMINISTIC_HASHING=1 \
-    swift build --package-path "$tern_root" --scratch-path "$tern_root/.build/checked" --enable-all-traits "$@"
-}
-
-# build_programs PROGRAM…: builds these and nothing else, and sets `binaries` to their folder. Shows the progress, and the compiler's output
-# only if the build fails.
+# It has a folder of its own, since SwiftPM removes the packages that a build does not need.
 build_programs() {
-  local log status=0
-  note "building $*"
+  local log status=0 configuration=$1
+  shift
+  note "building $* ($configuration)"
   log=$(mktemp)
-  TERN_TARGETS="$*" swift_build 2>&1 | tee "$log" | show_progress || status=$?
+  env -u TERN_BEGAN -u TERN_PHASES TERN_TARGETS="$*" swift build --package-path "$tern_root" --scratch-path "$tern_root/.build/plain" \
+    -c "$configuration" -debug-info-format none --disable-index-store 2>&1 | tee "$log" | show_progress || status=$?
   [ "$status" = 0 ] || cat "$log" >&2
   rm -f "$log"
   [ "$status" = 0 ] || fail "The build failed."
-  binaries=$tern_root/.build/release
+  binaries=$tern_root/.build/plain/$configuration
 }
 
-# build_simulator PROGRAM: for many seeds. Even the sentinel is optimized, and the bugs that it must find are compiled in, so it has its own
-# build folder. Prints the program's path.
-build_simulator() {
-  TERN_PLANTED_BUGS=1 swift build --package-path "$tern_root" --scratch-path "$tern_root/.build/simulator" -c release -Xswiftc -O \
-    --product "$1" >&2 && echo "$tern_root/.build/simulator/release/$1"
-}
-
-# Reads SwiftPM's output, whose own count of steps says little: most are over when the longest begins. The stages here are the chain of
-# modules that wait for each other. SwiftPM names a module when it has finished.
+# Reads SwiftPM's output, and prints the module that it has named last, every 20 seconds. Its own count of steps grows during the build.
 show_progress() {
-  local line status began printed=$SECONDS stage="1 of 7: fetching packages"
-  printf '%s  %s\n' "$(elapsed)" "$stage"
+  local line status began printed=$SECONDS stage="fetching packages"
   while :; do
     status=0 began=$SECONDS line=
     IFS= read -r -t 10 line || status=$?
     # bash 3.2 reports a timeout as the end of the input, so the time must tell them apart.
     [ "$status" = 0 ] || [ $((SECONDS - began)) -ge 9 ] || return 0
     case $line in
-      "Building for"*) stage="2 of 7: the script interpreter" ;;
-      *"] Compiling TernLua "*) stage="3 of 7: the engine, which takes half of the time" ;;
-      *"] Compiling TernEngine "*) stage="4 of 7: file formats" ;;
-      *"] Compiling TernFormats "*) stage="5 of 7: the node" ;;
-      *"] Compiling TernNode "*) stage="6 of 7: sockets and threads" ;;
-      *"] Compiling TernDrivers "*) stage="7 of 7: the programs" ;;
-      # A long stage is repeated, as a sign of life.
-      *) [ $((SECONDS - printed)) -ge 30 ] || continue ;;
+      "Building for"*) stage=compiling ;;
+      *"] Compiling "*) line=${line#*] Compiling } && stage="compiling; the latest module was ${line%% *}" ;;
     esac
+    [ $((SECONDS - printed)) -ge 20 ] || continue
     printed=$SECONDS
     printf '%s  %s\n' "$(elapsed)" "$stage"
   done

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# The checks that take too long for every change. They run in slices of a few minutes with fresh seeds, and LongChecks.md has the last result
-# of each. A scheduled workflow runs them, and so should you before a release.
+# The checks that take too long for every commit, in two tiers. They run in slices with fresh seeds, and LongChecks.md has the last result of each.
 #
-#   Tests/long.sh [NAME…]                all slices of these checks, or of all: several hours
+#   Tests/long.sh short                  for every issue: at most 15 minutes, on the build of .ci/run
+#   Tests/long.sh release                before a release: platforms, sanitizers, planted bugs and soaks, for many hours
+#   Tests/long.sh [NAME…]                these checks, or both tiers
 #   Tests/long.sh --minutes N [NAME…]    those that passed longest ago, for at most N minutes
 #   Tests/long.sh --seed N …             each check begins with this seed
-#   Tests/long.sh --list                 the names
+#   Tests/long.sh --list                 the names, with their tiers
 #
 # A check that has failed runs with the same seeds until it passes. The checks are in long-checks.sh.
 set -euo pipefail
@@ -153,7 +154,7 @@ slice() {
   fi
 
   began=$(now)
-  step "$name, seeds: $seeds" "check_$name" "$first" "$last"
+  TERN_SKIP_BUILD=$([ "$build" != tests ] || echo 1) step "$name, seeds: $seeds" "check_$name" "$first" "$last"
   mkdir -p "$durations"
   case $outcome in
     passed) echo $(($(now) - began)) >"$durations/$name" ;;
@@ -202,14 +203,14 @@ selected='' deadline='' seed='' built='' broken='' finished='' job='' is_cut='' 
 while [ $# -gt 0 ]; do
   case $1 in
     --list)
-      printf '%s\n' $names
+      awk 'NF { printf "%-14s %s\n", $1, $2 }' <<<"$checks"
       exit 0 ;;
     --minutes | --seed)
       case ${2:-} in '' | *[!0-9]* | 0*) fail "$1 needs a positive whole number." ;; esac
       if [ "$1" = --seed ]; then seed=$2; else deadline=$(($2 * 60 - 3 * grace_seconds)); fi
       shift ;;
     *)
-      found=$(awk -v name="$1" 'NF && name != "-" && ($1 == name || $2 == name) { print $1 }' <<<"$checks")
+      found=$(awk -v name="$1" 'NF && ($1 == name || $2 == name) { print $1 }' <<<"$checks")
       [ -n "$found" ] || fail "There is no check '$1'. These exist: $names"
       for name in $found; do has "$selected" "$name" || selected="$selected $name"; done ;;
   esac

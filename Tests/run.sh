@@ -2,7 +2,7 @@
 # Installs missing packages, builds everything once, and runs all tests, the sample service, the container image and the Debian package.
 # With arguments, runs only the tests that they select: they go to the test runner (--filter NAME, …). Tests/long.sh has the long checks.
 #
-# TERN_TEST_TARGETS="A B" builds only those test targets and what they need.
+# TERN_TEST_TARGETS="A B" builds only those test targets and what they need. TERN_TEST_DEBUG=1 selects the plain debug build.
 # The tests compare Tern with the installed redis-server. TERN_REDIS_SERVER=/absolute/path selects another Redis or Valkey; see Tests/README.md.
 set -euo pipefail
 . "$(dirname "${BASH_SOURCE[0]}")/Scripts/phases.sh"
@@ -36,10 +36,10 @@ if [ -n "${TERN_TEST_TARGETS:-}" ]; then
   goal=(--product ternPackageTests)
 fi
 products=$tern_root/.build/release
-build() { swift_build "${goal[@]}" 2>&1 | tee "$scratch/build"; }
+build() { test_build "${goal[@]}" 2>&1 | tee "$scratch/build"; }
 if [ -n "${TERN_TEST_DEBUG:-}" ]; then
-  products=$tern_root/.build/checked/debug
-  build() { swift_build_checked "${goal[@]}" 2>&1 | tee "$scratch/build"; }
+  products=$tern_root/.build/debug
+  build() { swift build "${goal[@]}" 2>&1 | tee "$scratch/build"; }
 fi
 
 # Warnings are errors here, and not in the manifest, where a newer compiler's would stop every user. APITests uses deprecated names on purpose.
@@ -57,6 +57,9 @@ no_warnings() {
 phase "building" build
 [ "$status" = 0 ] || exit "$status"
 no_warnings || status=1
+
+# A test that lacks a program fails, where `swift test` would skip it.
+export TERN_REQUIRE_PROGRAMS=1
 
 skipped=()
 if [ -n "${TERN_REDIS_SERVER:-}" ]; then

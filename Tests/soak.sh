@@ -8,12 +8,12 @@
 # --locks also measures the nodes' locks, which slows Tern down. Needs root for the network namespaces.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
-. Samples/setup.sh
+. Tests/Scripts/build.sh
 need_packages redis-server redis-sentinel iproute2 gcc
 need_python_client .build/python
 case " $* " in
   *" --tern "*) ;;
-  *) need_swift && need_build_packages && build_programs tern-server ;;
+  *) test_program tern-server >/dev/null ;;
 esac
 modes=quorum,sentinels,async,redis minutes=10
 if [ -n "${TERN_MINUTES:-}" ]; then

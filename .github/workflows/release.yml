@@ -28,7 +28,7 @@ jobs:
         run: |
           docker build -t build --target build -f "$DOCKERFILE" .
           docker run --rm --privileged -v "$PWD:/checkout:ro" build bash -euc '
-            cp .build/release/tern-server /tmp/released
+            cp .build/plain/release/tern-server /tmp/released
             cp -rn /checkout/. .
             TERN_SERVER=/tmp/released Tests/run.sh'
       - name: Try the image and the package

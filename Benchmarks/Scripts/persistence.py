@@ -149,7 +149,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--keys", type=int, default=5_000_000)
     parser.add_argument("--rounds", type=int, default=3)
-    parser.add_argument("--tern", default=".build/release/tern-server")
+    parser.add_argument("--tern", default=".build/plain/release/tern-server")
     parser.add_argument("--redis", default=shutil.which("redis-server") or "redis-server")
     parser.add_argument("--dir", default=None, help="where the files go; a temporary folder by default")
     parser.add_argument("--options", default="", help="for both servers")

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Replication, in pairs with redis-server: the same jobs, one after the other, alternating, on the same machine.
 
-  Benchmarks/Scripts/replication.py --tern .build/release/tern-server [--size 1gb] [--rounds 3] [--only fullsync,stream,lz4]
+  Benchmarks/Scripts/replication.py --tern .build/plain/release/tern-server [--size 1gb] [--rounds 3] [--only fullsync,stream,lz4]
 
 Jobs
   fullsync  time of a full sync of SIZE bytes of data to one and to three replicas, from REPLICAOF to the link that is up everywhere, and the
@@ -208,7 +208,7 @@ def stream(program, requests, value_bytes, kind="text", options=()):
 
 def main():
   parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-  parser.add_argument("--tern", default=".build/release/tern-server")
+  parser.add_argument("--tern", default=".build/plain/release/tern-server")
   parser.add_argument("--redis", default=shutil.which("redis-server") or "redis-server")
   parser.add_argument("--size", type=number, default=number("1gb"), help="data of a full sync")
   parser.add_argument("--value", type=number, default=500, help="bytes of a value")

@@ -20,7 +20,8 @@ import time
 from resp import Client, ReplyError, encode
 
 ROOT = os.path.abspath(os.path.join(os.path.dirname(__file__), "../.."))
-RELEASE_SERVER = os.path.join(ROOT, ".build/release/tern-server")
+RELEASE_SERVER = os.path.join(ROOT, ".build/plain/release/tern-server")
+TEST_SERVER = os.path.join(ROOT, ".build/release/tern-server")
 PORTS = range(21000, 22000)
 # A server's TLS port and its Redis Cluster bus port are this far above its own.
 TLS_OFFSET, BUS_OFFSET = 1000, 10000

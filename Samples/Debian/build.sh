@@ -17,7 +17,7 @@ need_packages binutils dpkg-dev redis-tools
 if [ -z "$program" ]; then
   need_swift
   need_build_packages
-  build_programs tern-server
+  build_programs release tern-server
   program=$binaries/tern-server
 fi
 program=$(realpath "$program")

@@ -3,7 +3,8 @@
 # The notices come from the sources that the build fetched.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-nio=$root/.build/checkouts/swift-nio
+nio=$root/.build/plain/checkouts/swift-nio
+[ -d "$nio" ] || nio=$root/.build/checkouts/swift-nio
 if [ ! -d "$nio" ]; then swift package --package-path "$root" resolve >&2; fi
 
 cat <<'TEXT'

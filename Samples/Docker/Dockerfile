@@ -11,17 +11,17 @@ RUN apt-get update \
   && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY . .
-RUN bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs tern-server'
-RUN Samples/Docker/image-root.sh /image .build/release/tern-server
+RUN bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs release tern-server'
+RUN Samples/Docker/image-root.sh /image .build/plain/release/tern-server
 
 # The client that counts: --target counter
 FROM build AS build-counter
-RUN bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs tern-server Counter'
-RUN Samples/Docker/image-root.sh /counter .build/release/Counter
+RUN bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs release tern-server Counter'
+RUN Samples/Docker/image-root.sh /counter .build/plain/release/Counter
 
 # The Debian package: --target package --output .
 FROM build AS build-package
-RUN mkdir /package && Samples/Debian/build.sh /package .build/release/tern-server
+RUN mkdir /package && Samples/Debian/build.sh /package .build/plain/release/tern-server
 
 FROM scratch AS package
 COPY --from=build-package /package /

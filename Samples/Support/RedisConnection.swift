@@ -90,7 +90,7 @@ package final class RedisConnection: Sendable {
     if Task.isCancelled { throw RedisClientError(.cancelled, "cancelled before a command was sent to \(endpoint.bracketed)") }
     // Unlike a continuation, a stream ends when the task is cancelled. The replies still come, and are dropped.
     let (outcomes, outcome) = AsyncStream<Result<[RESPValue], RedisClientError>>.makeStream()
-    // Not `joined()`, which copies byte by byte in this unoptimized module.
+    // Not `joined()`, which copies byte by byte in an unoptimized build.
     let bytes: [UInt8] = requests.reduce(into: []) { $0 += $1 }
     connection.send(bytes, replies: requests.count, withinMilliseconds: Int64(limit / .milliseconds(1))) {
       result, isLate in

@@ -9,11 +9,6 @@ case $keys in '' | *[!0-9]* | 0)
   echo "usage: Tests/Scripts/cluster.sh [keys]" >&2
   exit 2 ;;
 esac
-. "$root/Samples/setup.sh"
-if [ -z "${TERN_SERVER:-}" ]; then
-  need_swift
-  need_build_packages
-  build_programs tern-server
-  TERN_SERVER=$binaries/tern-server
-fi
+. "$root/Tests/Scripts/build.sh"
+TERN_SERVER=${TERN_SERVER:-$(test_program tern-server)}
 exec python3 "$root/Tests/Processes/Faults/mirror.py" "$TERN_SERVER" --keys "$keys"

@@ -15,7 +15,7 @@ command -v curl >/dev/null 2>&1 || fail "error: CounterService: curl is missing;
 
 program=${PROGRAM:-}
 if [ -z "$program" ]; then
-  build_programs CounterService
+  build_programs debug CounterService
   program=$binaries/CounterService
 fi
 

@@ -4,6 +4,6 @@
 #   Tests/Scripts/fuzz.sh [INPUTS [SEED [RDB FILE …]]]
 set -eu
 cd "$(dirname "$0")/../.."
-. Samples/setup.sh
-build_programs tern-fuzz
-"$binaries/tern-fuzz" "${1:-100000}" "${2:-1}" "${@:3}"
+. Tests/Scripts/build.sh
+fuzz=$(test_program tern-fuzz)
+"$fuzz" "${1:-100000}" "${2:-1}" "${@:3}"

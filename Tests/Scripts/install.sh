@@ -20,7 +20,7 @@ if [ -z "${TERN_CONTAINED:-}" ]; then
   if [ -z "$binaries" ]; then
     need_swift
     need_build_packages
-    build_programs tern-server Counter
+    build_programs release tern-server Counter
   fi
   contained "$binaries"
 fi

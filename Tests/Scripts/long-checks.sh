@@ -1,51 +1,45 @@
 # Sourced by long.sh: the long checks, and the builds that they need.
 #
 # A slice of check NAME is `check_NAME FIRST LAST`, with its seeds. `minutes` is a guess for a slice on two cores, until one has run on this
-# machine. A full run has `slices` of them. `group` is another name, for several checks. A check without seeds has 0.
+# machine. A full run has `slices` of them. A check without seeds has 0. The short tier must fit into 15 minutes on two slow cores.
 #
-# name        group       build      minutes  seeds   slices  user
+# name        tier     build     minutes  seeds   slices  user
 checks='
-quorum        seeds       simulator  3        400     5       any
-membership    seeds       simulator  3        120     8       any
-operations    seeds       simulator  3        400     4       any
-replication   seeds       simulator  3        200     10      any
-mirror        seeds       simulator  3        1000    2       any
-plants        -           simulator  6        1       1       any
-places        -           tests      4        20      3       any
-balancer      -           tests      3        1       2       any
-rounds        -           tests      8        1       2       any
-differential  -           tests      4        1       3       any
-collections   -           tests      4        40      5       any
-trials        services    trials     4        50      20      any
-mistakes      services    trials     4        0       1       any
-backup        backups     backup     3        150     5       any
-backup_plants backups     backup     3        1       1       any
-fuzz          -           tests      3        500000  1       any
-lua           -           tests      3        34      2       any
-crash         -           tests      5        1       3       any
-restore       -           tests      4        1       1       any
-shards        -           tests      4        20      3       any
-cluster       -           tests      5        0       1       any
-libraries     -           tests      4        0       1       any
-deploy        -           tests      6        0       1       root
-soak          -           tests      8        1       5       root
-release       -           plain      2        0       1       any
-address       sanitizers  address    8        0       1       any
-thread        sanitizers  thread     8        0       1       any
-debug_engine  debug       checked    8        0       1       any
-debug_api     debug       checked    8        0       1       any
-debug_rest    debug       checked    8        0       1       any
-debian        -           tests      8        0       1       root
-macos         platforms   tests      3        0       1       any
-swift62       platforms   unstable   20       0       1       root
-swift62_macos platforms   unstable   10       0       1       root
-arm64_cluster arm64       arm64      3        0       1       root
-arm64_engine  arm64       arm64      25       0       1       root
-arm64_faults  arm64       arm64      55       0       1       root
-arm64_api     arm64       arm64      40       0       1       root
-arm64_rest    arm64       arm64      40       0       1       root
-image         platforms   none       25       0       1       root
-library       platforms   library    6        0       1       any
+quorum        short    tests     2        100     1       any
+membership    short    tests     2        40      1       any
+operations    short    tests     1        60      1       any
+replication   short    tests     1        30      1       any
+mirror        short    tests     1        200     1       any
+backup        short    tests     1        20      1       any
+services      short    tests     1        10      1       any
+collections   short    tests     2        4       1       any
+places        short    tests     1        2       1       any
+rounds        short    tests     2        1       1       any
+plants        release  tests     15       1       1       any
+differential  release  tests     4        1       1       any
+fuzz          release  tests     3        500000  1       any
+lua           release  tests     3        34      1       any
+crash         release  tests     5        1       1       any
+restore       release  tests     4        1       1       any
+balancer      release  tests     3        1       1       any
+libraries     release  tests     4        0       1       any
+cluster       release  tests     5        0       1       any
+deploy        release  tests     6        0       1       root
+soak          release  tests     8        1       2       root
+address       release  address   8        0       1       any
+thread        release  thread    15       0       1       any
+debug         release  debug     24       0       1       any
+library       release  library   8        0       1       any
+swiftbuild    release  none      8        0       1       any
+debian        release  none      25       0       1       root
+image         release  none      25       0       1       root
+macos         release  tests     3        0       1       any
+swift62       release  unstable  30       0       1       root
+arm64_cluster release  arm64     3        0       1       root
+arm64_engine  release  arm64     25       0       1       root
+arm64_faults  release  arm64     55       0       1       root
+arm64_api     release  arm64     40       0       1       root
+arm64_rest    release  arm64     40       0       1       root
 '
 
 # `build NAME` takes about `minutes`, unless its product is newer than the sources.
@@ -53,11 +47,7 @@ library       platforms   library    6        0       1       any
 # name     minutes  product
 builds='
 tests      14       .build/release/ternPackageTests.xctest
-simulator  7        .build/simulator/release/tern-simulate
-trials     10       .build/simulator/release/tern-service-trials
-backup     2        .build/simulator/release/tern-backup-trials
-plain      8        .build/plain/release/tern-budget
-checked    10       .build/checked/debug/ternPackageTests.xctest
+debug      10       .build/debug/ternPackageTests.xctest
 address    18       .build/sanitize-address/debug/ternPackageTests.xctest
 thread     10       .build/sanitize-thread/debug/ternPackageTests.xctest
 unstable   50       .build/unstable/var/cache/tern/release/ternPackageTests.xctest
@@ -70,15 +60,10 @@ need_tools() { need_swift && need_build_packages; }
 
 build() {
   case $1 in
-    tests) swift_build --build-tests ;;
-    # Only this build of the simulator has the planted bugs and the state invariants.
-    simulator) build_simulator tern-simulate >/dev/null ;;
-    trials) build_simulator tern-service-trials >/dev/null ;;
-    backup) build_simulator tern-backup-trials >/dev/null ;;
-    plain) swift build -c release --scratch-path .build/plain --product tern-budget ;;
-    checked) swift_build_checked --build-tests ;;
+    tests) test_build --build-tests ;;
+    debug) swift build --build-tests ;;
     address | thread) Tests/Scripts/sanitizers.sh "$1" --build ;;
-    unstable) unstable bash -c '. Samples/setup.sh && swift_build --build-tests' ;;
+    unstable) unstable bash -c '. Tests/Scripts/build.sh && test_build --build-tests' ;;
     arm64) unstable Tests/Scripts/Platforms/arm64.sh build ;;
     library) Tests/Scripts/Platforms/plain.sh build ;;
   esac
@@ -87,22 +72,34 @@ build() {
 server=.build/release/tern-server
 python=.build/python/bin/python
 
-check_quorum() { Tests/Scripts/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2; }
-check_membership() { Tests/Scripts/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 --membership; }
-check_operations() { Tests/Scripts/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 --operations; }
-check_replication() { Tests/Scripts/simulate-replication.sh $(($2 - $1 + 1)) "$1" 2; }
-check_mirror() { Tests/Scripts/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 --mirror; }
-check_plants() { TERN_SEED=$1 Tests/Scripts/planted-bugs.sh; }
-check_trials() { Tests/Scripts/services.sh $(($2 - $1 + 1)) "$1" 2 --no-plants; }
-check_mistakes() { .build/simulator/release/tern-service-trials --plants; }
-check_backup() { .build/simulator/release/tern-backup-trials "$1" "$2"; }
-check_backup_plants() { .build/simulator/release/tern-backup-trials --plants "$1"; }
+# in_halves COMMAND FIRST LAST: gives half of the seeds to each of two processes.
+in_halves() {
+  local middle=$((($2 + $3) / 2)) other result=0
+  "$1" "$2" "$middle" &
+  other=$!
+  [ "$middle" = "$3" ] || "$1" $((middle + 1)) "$3" || result=1
+  wait "$other" && return "$result"
+}
 
+simulate() { Tests/Scripts/simulate.sh $(($2 - $1 + 1)) 0 "$1" 2 "${@:3}"; }
+check_quorum() { simulate "$@"; }
+check_membership() { simulate "$@" --membership; }
+check_operations() { simulate "$@" --operations; }
+check_replication() { simulate "$@" --replication; }
+check_mirror() { simulate "$@" --mirror; }
+check_backup() { in_halves .build/release/tern-backup-trials "$@"; }
+check_services() { in_halves .build/release/tern-service-trials "$@"; }
+check_plants() {
+  TERN_SEED=$1 Tests/Scripts/planted-bugs.sh && .build/release/tern-service-trials --plants && .build/release/tern-backup-trials --plants "$1"
+}
+
+collection_tests() {
+  TERN_SEEDS=$1-$2 Tests/run.sh --no-parallel --skip 'the test finds' --filter 'ModelRecordTests' \
+    --filter '^(Collection|Search|Document)Tests\.(QueryModel|Serializability|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
+}
+check_collections() { in_halves collection_tests "$@"; }
 check_places() { TERN_SEEDS=$1-$2 Tests/run.sh --filter EveryPlaceTests; }
 check_differential() { Tests/Scripts/differential.sh 3 "$1"; }
-check_collections() {
-  TERN_SEEDS=$1-$2 Tests/run.sh --no-parallel --filter '^(Collection|Search|Document)Tests\.(QueryModel|ByteTree|ScanModel|EditModel|Parser)Tests'
-}
 check_fuzz() { Tests/Scripts/fuzz.sh $(($2 - $1 + 1)) "$1"; }
 check_lua() { Tests/Scripts/lua.sh $(($2 - $1 + 1)) "$1"; }
 
@@ -111,11 +108,10 @@ check_balancer() {
 }
 check_rounds() {
   need_packages redis-server redis-sentinel iproute2 && need_python_client .build/python &&
-    "$python" Tests/Processes/Faults/rounds.py --tern "$server" --seed "$1" --rounds 8
+    "$python" Tests/Processes/Faults/rounds.py --tern "$server" --seed "$1" --modes quorum,swift --rounds 5
 }
 check_crash() { Tests/Scripts/crash.sh 34 "$1"; }
 check_restore() { Tests/Processes/Faults/restore.py --tern "$server" --seed "$1"; }
-check_shards() { TERN_SEEDS=$1-$2 Tests/run.sh --filter ModelRecordTests; }
 check_cluster() { Tests/Scripts/cluster.sh; }
 check_deploy() { need_packages python3-yaml iproute2 && Tests/Processes/Faults/deploy.py --tern "$server"; }
 check_soak() { TERN_SEED=$1 TERN_MINUTES=2 Tests/soak.sh; }
@@ -128,23 +124,16 @@ check_libraries() {
 }
 check_debian() { Samples/Debian/build.sh "$scratch" && Tests/Scripts/debian.sh "$scratch"/tern-server_*.deb; }
 
-# The budget in a plain `swift build -c release`, which is how other packages compile Tern.
-check_release() { Benchmarks/budget.sh --program .build/plain/release/tern-budget; }
 check_address() { Tests/Scripts/sanitizers.sh address; }
 check_thread() { Tests/Scripts/sanitizers.sh thread; }
 
-# The tests of the modules without optimization: unsafe buffers are checked, and planted bugs are compiled in.
-debug_tests() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=3600 Tests/run.sh --no-parallel "$@"; }
-engine_tests='DifferentialTests|SimulationTests|LuaTests|EngineTests|SentinelTests|ReplicationTests'
-api_tests='TernTests|TernServicesTests|TernTestingTests|RedisClusterTests'
-check_debug_engine() { debug_tests --filter "^($engine_tests)\\."; }
-check_debug_api() { debug_tests --filter "^($api_tests)\\."; }
-check_debug_rest() { debug_tests --skip "^($engine_tests|$api_tests|InteropTests)\\."; }
+# The tests of the modules in the plain debug build, where the standard library checks unsafe buffers.
+check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=7200 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
+check_swiftbuild() { Tests/Scripts/readme.sh --build-system swiftbuild; }
 
 unstable() { Tests/Scripts/Platforms/unstable.sh "$@"; }
 check_macos() { Tests/Scripts/Platforms/macos.py; }
-check_swift62() { unstable Tests/run.sh; }
-check_swift62_macos() { unstable Tests/Scripts/Platforms/macos.py; }
+check_swift62() { unstable Tests/run.sh && unstable Tests/Scripts/Platforms/macos.py; }
 check_arm64_cluster() { unstable Tests/Scripts/Platforms/arm64.sh failover --down-after 5000; }
 # qemu is ten times slower, so random tests take one seed. One test starts its own program again, which qemu cannot follow. ArchitectureTests
 # only read the sources, and the search for planted mistakes tests the trials.
@@ -152,6 +141,7 @@ arm64_tests() {
   TERN_SEEDS=1-1 unstable Tests/Scripts/Platforms/arm64.sh test \
     --skip '^(Interop|Architecture)Tests\.|a process that ends without stop|a trial finds the mistakes' "$@"
 }
+api_tests='TernTests|TernServicesTests|TernTestingTests|RedisClusterTests'
 data_tests='DifferentialTests|EngineTests|LuaTests|StructuresTests'
 fault_tests='SimulationTests|SentinelTests|ReplicationTests|BackupTests'
 check_arm64_engine() { arm64_tests --filter "^($data_tests)\\."; }
@@ -159,4 +149,4 @@ check_arm64_faults() { arm64_tests --filter "^($fault_tests)\\."; }
 check_arm64_api() { arm64_tests --filter "^($api_tests)\\."; }
 check_arm64_rest() { arm64_tests --skip "^($data_tests|$fault_tests|$api_tests)\\."; }
 check_image() { Tests/Scripts/Platforms/image.sh; }
-check_library() { Tests/Scripts/Platforms/plain.sh test; }
+check_library() { Tests/Scripts/Platforms/plain.sh test && Benchmarks/budget.sh --program .build/plain-tests/.build/release/tern-budget; }

@@ -17,7 +17,7 @@ copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
 mkdir -p "$copy"/{Tests/Scripts,Samples,Sources}
 cp Tests/long.sh "$copy/Tests"
-cp Tests/Scripts/phases.sh "$copy/Tests/Scripts"
+cp Tests/Scripts/{phases,build}.sh "$copy/Tests/Scripts"
 cp Samples/setup.sh "$copy/Samples"
 sed '/^|---/q' Tests/LongChecks.md >"$copy/empty"
 cd "$copy"

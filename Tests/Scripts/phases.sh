@@ -1,5 +1,5 @@
 # Sourced by Tests/run.sh, Tests/long.sh and .ci/run: runs checks as named phases, and prints how long each took.
-. "$(dirname "${BASH_SOURCE[0]}")/../../Samples/setup.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/build.sh"
 
 status=0
 background=()

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Creates the package of the README's section "In your own process", runs its program twice, and compares the output with the README.
 # It depends on Tern as users do, by a git URL and a version: that of a repository with the files of this checkout.
+#
+#   Tests/Scripts/readme.sh [OPTION…]       options go to `swift build`, such as --build-system swiftbuild
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/Samples/setup.sh"
@@ -55,7 +57,7 @@ release() {
   git -C "$origin" tag "$version"
 }
 # The tag is another commit each time.
-options=(--scratch-path "$root/.build/readme" --disable-dependency-cache --resolver-fingerprint-checking warn)
+options=(--scratch-path "$root/.build/readme" --disable-dependency-cache --resolver-fingerprint-checking warn "$@")
 
 pid=
 end() { [ -z "$pid" ] || kill -KILL "$pid" 2>/dev/null || true; }
@@ -111,6 +113,6 @@ need_packages redis-tools
 folder=$root/.build/readme-release
 write "$folder"
 release "$folder"
-note "the README's program: building (debug)"
+note "the README's program: building"
 swift build --package-path "$folder" "${options[@]}"
-run "$folder" "$root/.build/readme/debug/Example"
+run "$folder" "$(swift build --package-path "$folder" "${options[@]}" --show-bin-path)/Example"

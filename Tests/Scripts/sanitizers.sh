@@ -7,8 +7,7 @@
 # Each has its own build, which takes several minutes. Under AddressSanitizer, Tern's own heap poisons what it frees, and the hot modules
 # are optimized: see Package.swift.
 #
-# ThreadSanitizer does not see that Swift's `Mutex` orders the threads that had to wait for it. It reports races between two closures of
-# `withLock`, so its run fails, and only its other reports count.
+# Each sanitizer must also report a planted fault. Tests/Support/CRaces teaches ThreadSanitizer about Swift's `Mutex`.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . Samples/setup.sh
@@ -41,10 +40,11 @@ for sanitizer in ${sanitizers:-address thread}; do
   note "testing"
   swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" \
     --filter "^(${whole// /|})\\." --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead|Compaction)[A-Za-z]*Tests' \
-    --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads)Tests' 2>&1 | tee "$log" || status=$?
-  # Without the option these tests are not compiled, and all others would pass as well.
-  if [ "$sanitizer" = address ] && ! grep -q 'Suite HeapPoisonTests passed' "$log"; then
-    echo "error: HeapPoisonTests has not shown that a use after free is reported"
+    --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads|PlantedRace)Tests' 2>&1 | tee "$log" || status=$?
+  # Without the sanitizer's options this suite does not run, and all others would pass as well.
+  proof=$([ "$sanitizer" = address ] && echo HeapPoisonTests || echo PlantedRaceTests)
+  if ! grep -q "Suite $proof passed" "$log"; then
+    echo "error: $proof has not shown that the sanitizer reports a planted fault"
     status=1
   fi
 done

@@ -1,7 +1,6 @@
-# Sourced by simulate.sh, simulate-replication.sh and planted-bugs.sh: sets `simulate` to the program, which is built with its planted bugs.
-# TERN_SIMULATE names an existing build.
-. Samples/setup.sh
-simulate=${TERN_SIMULATE:-$(build_simulator tern-simulate)}
+# Sourced by simulate.sh and planted-bugs.sh: sets `simulate` to the program of the test build. TERN_SIMULATE names another.
+. Tests/Scripts/build.sh
+simulate=${TERN_SIMULATE:-$(test_program tern-simulate)}
 
 # in_processes COUNT SEEDS FIRST ARGUMENT…: divides the seeds among so many processes.
 in_processes() {

@@ -9,7 +9,7 @@ still there after the partition has healed?
 The seed chooses the replica. Needs redis-py, and root for network namespaces. Exits with 1 if a mode with a quorum loses anything."""
 import argparse, os, random, shutil, statistics, sys, threading, time
 import lab  # Also puts Benchmarks on the import path.
-from servers import RELEASE_SERVER
+from servers import TEST_SERVER
 
 MODES = ("quorum", "sentinels", "async", "redis")
 HOSTS = ["h1", "h2", "h3", "h4", "h5"]
@@ -95,7 +95,7 @@ def experiment(mode: str, options: argparse.Namespace, network: lab.Network, rng
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
+    parser.add_argument("--tern", type=os.path.abspath, default=TEST_SERVER)
     parser.add_argument("--modes", default="quorum,async,redis")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--rounds", type=int, default=3)

@@ -43,7 +43,7 @@ from typing import Any, Optional
 import lab  # Also puts Benchmarks on the import path.
 import locks
 from mixed import MixedLoad
-from servers import RELEASE_SERVER, ROOT
+from servers import TEST_SERVER, ROOT
 
 FAULTS = ["kill", "sleep", "cut", "peers", "deaf", "mute", "minority", "all"]
 MORE_FAULTS = ["planned", "mixed", "wipe"]
@@ -585,7 +585,7 @@ class Mode:
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--tern", type=os.path.abspath, default=RELEASE_SERVER)
+    parser.add_argument("--tern", type=os.path.abspath, default=TEST_SERVER)
     parser.add_argument("--member", default=os.path.join(ROOT, ".build/release/tern-member"), help="for the mode swift")
     parser.add_argument("--modes", default="quorum,swift,sentinels,async,redis")
     parser.add_argument("--rounds", type=int, default=50)

@@ -2,7 +2,7 @@ import ServiceTrials
 import TestSupport
 import Testing
 
-/// Each module's guarantee, on clusters with random faults. `Tests/Scripts/services.sh` runs many more seeds.
+/// Each module's guarantee, on clusters with random faults. `Tests/long.sh services` runs more seeds.
 @Suite struct TrialTests {
   private static let seeds: [UInt64] = testSeeds(1...3)
 

@@ -5,7 +5,7 @@ import Testing
 
 @testable import TernSimulation
 
-/// A few seeds. `Tests/Scripts/simulate-replication.sh` runs thousands.
+/// A few seeds. `tern-simulate --replication` runs thousands.
 @Suite struct ReplicaChainTests {
   @Test(arguments: 0..<12 as Range<UInt64>)
   func `cuts, stalls, partitions, rewrites and role changes end in equal data`(_ seed: UInt64) {

@@ -6,7 +6,7 @@
 #   Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/arm64.sh test ARGUMENT…    the arguments go to the test runner
 #   Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/arm64.sh failover          the README's cluster, whose master is killed
 set -euo pipefail
-. "$(dirname "${BASH_SOURCE[0]}")/../../../Samples/setup.sh"
+. "$(dirname "${BASH_SOURCE[0]}")/../build.sh"
 cd "$tern_root"
 work=$tern_root/.build/arm64
 system=$work/system
@@ -58,7 +58,7 @@ case ${1:-} in
     unpack
     export PKG_CONFIG_PATH=$system/usr/lib/aarch64-linux-gnu/pkgconfig
     # Unlike the compilers of swift.org, Debian's verifies its own intermediate code, which takes long.
-    TERN_LINKER=/usr/libexec/swift/bin/ld.lld swift_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \
+    TERN_LINKER=/usr/libexec/swift/bin/ld.lld test_build --scratch-path "$work/build" --triple aarch64-unknown-linux-gnu --sdk "$system" \
       -Xswiftc -sdk -Xswiftc "$system" -Xswiftc -resource-dir -Xswiftc "$resources" -Xswiftc -Xfrontend -Xswiftc -sil-verify-none --build-tests
     wrap ;;
   test) PATH=$work/bin:$PATH "$work/bin/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Type-checks every product, trait and sample for arm64 macOS 15, on Linux, after `swift_build` (Samples/setup.sh).
+"""Type-checks every product, trait and sample for arm64 macOS 15, on Linux, after the test build (Tests/Scripts/build.sh).
 
     Tests/Scripts/Platforms/macos.py [MODULE…]
 

@@ -16,7 +16,9 @@ case ${1:-} in
     mkdir -p "$copy"
     grep -rl '@testable import' Tests/Products Tests/Compatibility/APITests | sed 's|^|/|' |
       rsync -a --delete --exclude '.build*' --exclude .git --exclude Package.resolved --exclude-from - ./ "$copy"
-    TERN_TEST_TARGETS="${targets[*]}" swift build --package-path "$copy" -c release --product ternPackageTests ;;
+    for product in ternPackageTests tern-budget; do
+      TERN_TEST_TARGETS="${targets[*]}" swift build --package-path "$copy" -c release --product "$product"
+    done ;;
   test) "$copy/.build/release/ternPackageTests.xctest" --testing-library swift-testing --no-parallel "${@:2}" ;;
   *) fail "Say build or test." ;;
 esac

@@ -32,7 +32,7 @@ if arguments.first == "--plants", BackupPlants.areCompiledIn, let first = UInt64
   }
   print("\(last - first + 1) seeds, \(restores) restores, \(failures) failed")
 } else {
-  print("usage: tern-backup-trials FIRST LAST | --plants [FIRST], the latter in a build with TERN_PLANTED_BUGS=1")
+  print("usage: tern-backup-trials FIRST LAST | --plants [FIRST], the latter in a debug build or the test build")
   failures = 1
 }
 if failures > 0 { exit(1) }

@@ -94,7 +94,7 @@ while let word = arguments.popFirst() {
   case "--plant":
     guard plantNames.contains(value) else { usage() }
     guard QuorumPlants.areCompiledIn else {
-      print("this build has no planted bugs: set TERN_PLANTED_BUGS=1 for 'swift build'")
+      print("a plain release build has no planted bugs: use a debug build, or that of Tests/run.sh")
       exit(2)
     }
     plant = Plant.allCases.first { $0.name == value }

@@ -1,7 +1,7 @@
 import Foundation
 import ServiceTrials
 
-// Runs the modules of TernServices on simulated clusters with random faults; see Tests/Scripts/services.sh.
+// Runs the modules of TernServices on simulated clusters with random faults; see Tests/Simulation.md.
 //
 //   tern-service-trials FIRST LAST [TRIAL]      the seeds; all trials unless one is named
 //   tern-service-trials --plants                finds the planted mistakes

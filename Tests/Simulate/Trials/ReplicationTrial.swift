@@ -3,7 +3,7 @@ import TernNode
 import TernReplication
 import TernSimulation
 
-/// One seed of replication under faults, without a quorum: `Tests/Scripts/simulate-replication.sh` runs thousands, the tests a few.
+/// One seed of replication under faults, without a quorum: `tern-simulate --replication` runs thousands, the tests a few.
 package enum ReplicationTrial {
   /// Tests chains of replicas: connections that are cut at any byte, stalls, partitions, rewritten files and changes of roles. Nodes at the
   /// same offset of the same history must have the same data, and in the end all must. Returns a violation.
