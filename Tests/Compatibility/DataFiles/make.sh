@@ -1,11 +1,11 @@
 #!/usr/bin/env bash
 # Writes the files of small servers into a folder, from where OlderFilesTests start servers again.
 #
-#   Tests/Compatibility/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS]]
+#   Tests/Compatibility/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS [ORDERS]]]
 #
 # Each folder was written by the programs of its commit. SERVICES is services.swift, built there as the main file of Samples/Trio. Without it,
 # only the files that b95f921 had are written. RECORDS is records.swift, built as the main file of Samples/Embedding. Without it, only the
-# files that 0161af38 had are written.
+# files that 0161af38 had are written. ORDERS is orders.swift, built like SERVICES, for the files that 929bcfcd has added.
 #
 #   git worktree add ../old 2de9dd34
 #   cp Tests/Compatibility/DataFiles/services.swift ../old/Samples/Trio/main.swift && cp Tests/Compatibility/DataFiles/records.swift ../old/Samples/Embedding/main.swift
@@ -14,6 +14,7 @@
 set -euo pipefail
 services=${3:+$(realpath "$3")}
 records=${4:+$(realpath "$4")}
+orders=${5:+$(realpath "$5")}
 server=$(realpath "$1")
 mkdir -p "$2"
 folder=$(cd "$2" && pwd)
@@ -211,6 +212,21 @@ if [ -n "$records" ]; then
   rm -rf "$folder/records"
   mkdir "$folder/records"
   (cd "$folder/records" && "$records")
+fi
+
+if [ -n "$orders" ]; then
+  # Three members with filler, boot records and receipts.
+  rm -rf "$folder"/crashed-?
+  (cd "$folder" && "$orders")
+
+  # One shard has all slots, so that one file has all keys.
+  server=redis-server start redis-cluster $'save ""\ncluster-enabled yes\ncluster-announce-ip 127.0.0.1'
+  must cluster addslotsrange 0 16383
+  until ask cluster info | grep -q cluster_state:ok; do sleep 0.1; done
+  "$orders" "127.0.0.1:$port"
+  must shutdown save
+  wait "${pids[-1]}" || true
+  rm nodes.conf server.conf
 fi
 cd "$folder"
 # With its origin, a member would notice that the tests have copied its directory. They start it as an upgrade in place does.

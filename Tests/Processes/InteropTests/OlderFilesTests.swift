@@ -6,9 +6,11 @@ import Testing
 
 /// Servers start from the files that earlier versions wrote: Tests/Compatibility/DataFiles/make.sh wrote them.
 @Suite struct OlderFilesTests {
-  private static let versions: [String] = ["b95f921", "0161af38", "2de9dd34"]
+  private static let versions: [String] = ["b95f921", "0161af38", "2de9dd34", "929bcfcd"]
   /// Those with users, mirrors and names.
   private static let laterVersions: [String] = Array(versions.dropFirst())
+  /// Those with checksums, modules, backups and discovery.
+  private static let recentVersions: [String] = Array(versions.dropFirst(2))
 
   private func start(_ directory: TemporaryDirectory) async throws -> ServerProcess {
     try await ServerProcess.start(.tern, configuration: ["dir \(directory.path)"], in: directory)
@@ -102,8 +104,9 @@ import Testing
     #expect(try await server.connect().send("GET", "mirrored").text?.hasPrefix("MOVED") == true)
   }
 
-  @Test func `the checksums of a log reveal a changed byte`() async throws {
-    let directory = try TemporaryDirectory(dataFiles: "2de9dd34/aof")
+  @Test(arguments: recentVersions)
+  func `the checksums of a log reveal a changed byte`(version: String) async throws {
+    let directory = try TemporaryDirectory(dataFiles: "\(version)/aof")
     let name = "appendonlydir/appendonly.aof.2.incr.aof"
     let log = String(decoding: try directory.read(name), as: UTF8.self)
     try #require(log.contains("after"))
@@ -130,15 +133,16 @@ import Testing
     }
   }
 
-  @Test func `documents, Bloom filters and search indexes are read whole`() async throws {
-    let directory = try TemporaryDirectory(dataFiles: "2de9dd34/modules")
+  @Test(arguments: recentVersions)
+  func `documents, Bloom filters and search indexes are read whole`(version: String) async throws {
+    let directory = try TemporaryDirectory(dataFiles: "\(version)/modules")
     let server = try await start(directory)
     try await expectModules(server)
     #expect(try await server.ask("DEBUG", "DIGEST").text == digest(directory))
   }
 
-  @Test(arguments: [false, true]) func `a backup is restored`(toMoment: Bool) async throws {
-    let backup = try TemporaryDirectory(dataFiles: "2de9dd34/backup")
+  @Test(arguments: recentVersions, [false, true]) func `a backup is restored`(version: String, toMoment: Bool) async throws {
+    let backup = try TemporaryDirectory(dataFiles: "\(version)/backup")
     let moment = try line("moment", in: backup)
     let server = try await ServerProcess.start(
       .tern, configuration: ["tern-restore \(backup.file("place"))"] + (toMoment ? ["tern-restore-to \(moment)"] : []))
@@ -147,8 +151,9 @@ import Testing
     #expect(try await server.ask("DEBUG", "DIGEST").text == line(toMoment ? "digest-at-moment" : "digest", in: backup))
   }
 
-  @Test func `a backup is continued by a node that was restored from it, and keeps its moments`() async throws {
-    let backup = try TemporaryDirectory(dataFiles: "2de9dd34/backup")
+  @Test(arguments: recentVersions)
+  func `a backup is continued by a node that was restored from it, and keeps its moments`(version: String) async throws {
+    let backup = try TemporaryDirectory(dataFiles: "\(version)/backup")
     let restore = "tern-restore \(backup.file("place"))"
     let writer = try await ServerProcess.start(.tern, configuration: [restore, "tern-backup-dir \(backup.file("place"))"])
     _ = try await writer.ask("SET", "later", "1")
@@ -160,8 +165,9 @@ import Testing
     #expect(try await earlier.ask("DEBUG", "DIGEST").text == line("digest-at-moment", in: backup))
   }
 
-  @Test func `discovered members find each other at new addresses, and keep their ids and data`() async throws {
-    let directories = try (0..<3).map { try TemporaryDirectory(dataFiles: "2de9dd34/discovered-\($0)") }
+  @Test(arguments: recentVersions)
+  func `discovered members find each other at new addresses, and keep their ids and data`(version: String) async throws {
+    let directories = try (0..<3).map { try TemporaryDirectory(dataFiles: "\(version)/discovered-\($0)") }
     let ids = try directories.map { try line("tern-quorum.state", in: $0, after: "member ") }
     let ports = try FreePorts.find(3)
     var members: [ServerProcess] = []
@@ -186,8 +192,9 @@ import Testing
     try await ServerProcess.kill(members)
   }
 
-  @Test func `a member that has lost its log remembers how far it reached`() async throws {
-    let directory = try TemporaryDirectory(dataFiles: "2de9dd34/owing")
+  @Test(arguments: recentVersions)
+  func `a member that has lost its log remembers how far it reached`(version: String) async throws {
+    let directory = try TemporaryDirectory(dataFiles: "\(version)/owing")
     let owed = try line("tern-quorum.state", in: directory, after: "owed ").split(separator: " ")[1]
     let ports = try FreePorts.find(3)
     let member = try await startMember(directory, on: ports[0], joining: ports)

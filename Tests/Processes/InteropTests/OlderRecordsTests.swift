@@ -3,7 +3,7 @@ import Tern
 import TestSupport
 import Testing
 
-/// Collections continue with the records that commit 2de9dd34 left: Tests/Compatibility/DataFiles/records.swift wrote them.
+/// Collections continue with the records that earlier versions left: Tests/Compatibility/DataFiles/records.swift wrote them.
 @Suite struct OlderRecordsTests {
   private struct Ticket: Record {
     enum State: String, Codable, Indexable { case open, closed }
@@ -25,8 +25,9 @@ import Testing
     init(migrating old: CustomerV1) { (id, names) = (old.id, [old.name]) }
   }
 
-  @Test func `records are found by their indexes, a cursor goes on, and no id is used twice`() async throws {
-    let folder = try TemporaryDirectory(dataFiles: "2de9dd34/records")
+  @Test(arguments: ["2de9dd34", "929bcfcd"])
+  func `records are found by their indexes, a cursor goes on, and no id is used twice`(version: String) async throws {
+    let folder = try TemporaryDirectory(dataFiles: "\(version)/records")
     let node = try Node(configuration: .init(directory: folder.path, persistence: .appendOnly(.everySecond)))
     let (tickets, customers) = (node.collection(Ticket.self), node.collection(Customer.self))
     try node.start()

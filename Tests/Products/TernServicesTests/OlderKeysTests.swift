@@ -11,7 +11,7 @@ import VirtualClock
     var to: String
   }
 
-  private static let versions: [String] = ["0161af38", "2de9dd34"]
+  private static let versions: [String] = ["0161af38", "2de9dd34", "929bcfcd"]
 
   private let clock: VirtualClock = VirtualClock()
   /// Keeps the files until the test has ended.

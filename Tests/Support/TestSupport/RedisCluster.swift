@@ -107,8 +107,9 @@ package final class RedisCluster {
   }
 
   /// The primary that has the key's slot.
-  package func server(of key: String) throws -> RedisServer? {
-    let slot = HashSlot.of(Array(key.utf8))
+  package func server(of key: String) throws -> RedisServer? { try server(ofSlot: HashSlot.of(Array(key.utf8))) }
+
+  package func server(ofSlot slot: Int) throws -> RedisServer? {
     let ranges = try (primaries.last ?? all[0]).call("CLUSTER", "SLOTS").elements ?? []
     for range in ranges {
       guard let parts = range.elements, let first = parts[0].integerValue, let last = parts[1].integerValue,

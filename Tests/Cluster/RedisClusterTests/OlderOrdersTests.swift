@@ -1,0 +1,89 @@
+import Foundation
+import Synchronization
+import Tern
+import TernEngine
+import TernServices
+import TestSupport
+import Testing
+
+/// A program continues with the records and jobs that commit 929bcfcd left: Tests/Compatibility/DataFiles/orders.swift wrote them.
+@Suite(.timeLimit(.minutes(5))) struct OlderOrdersTests {
+  private struct Customer: Record {
+    var id: Int, email: String, city: String
+    static let indexes = [unique(\.email), index(\.city)]
+  }
+
+  private struct Order: Record {
+    var id: Int, item: String, amount: Int
+    static let indexes = [partition(\.item, \.amount)]
+  }
+
+  private struct Delivery: PartitionedJob {
+    var item: String, order: Int
+    var partition: Partition { Partition(item) }
+  }
+
+  private struct Mail: Job { var to: String }
+
+  private func continueWork(on store: any KeyspaceLeading) async throws {
+    let (customers, orders, services) = (store.collection(Customer.self), store.collection(Order.self), Services(store))
+    #expect(try await customers.where(\.city == "Oslo").all(.leader).map(\.email).sorted() == ["ada@example.com", "eve@example.com"])
+    let error = await #expect(throws: TernError.self) { try await customers.insert(Customer(id: 0, email: "bob@example.com", city: "")) }
+    #expect(error?.code == .duplicate)
+    // The fourth was deleted.
+    #expect(try await customers.insert { Customer(id: $0, email: "joe@example.com", city: "Rome") }.id > 4)
+
+    let cursor = try #require(try await store.get("cursor", as: String.self).flatMap(RecordCursor.init))
+    let pens = try await orders.where(\.item == "pen").order(by: \.amount).page(9, after: cursor, .leader)
+    #expect(pens.map(\.amount) == [2, 4])
+    for pen in pens { #expect(try await orders.get(pen.id, .leader)?.amount == pen.amount) }
+    let sold = try await store.transaction { db in
+      try db.enqueue(Delivery(item: "pen", order: try db.insert(Order.self) { Order(id: $0, item: "pen", amount: 1) }.id))
+      return try db.increment(Partition("pen")["sold"])
+    }
+    #expect(sold == 7)
+
+    try await services.jobs(Mail.self).enqueue(Mail(to: "twice"), unique: "welcome")
+    #expect(try await services.jobs(Mail.self).counts() == JobCounts(waiting: 1))
+    let delivered = Mutex<Set<Int>>([])
+    let worker = services.jobs(Delivery.self).worker { delivery, _ in _ = delivered.withLock { $0.insert(delivery.order) } }
+    let task = Task { try await worker.run() }
+    defer { task.cancel() }
+    try await waitUntil("all deliveries") { delivered.withLock(\.count) == 6 }
+    let ids = try await orders.all(.leader).map(\.id)
+    #expect(delivered.withLock { $0 } == Set(ids))
+  }
+
+  @Test func `records, their indexes and jobs go on in a Redis Cluster`() async throws {
+    let cluster = try RedisCluster(hasReplicas: false)
+    let saved = try RedisServer(in: TemporaryDirectory(dataFiles: "929bcfcd/redis-cluster"))
+    for key in try #require(try saved.call("KEYS", "*").elements).compactMap(\.bytes) {
+      let value = try #require(try saved.call(bytes: [Array("DUMP".utf8), key]).bytes)
+      let shard = try #require(try cluster.server(ofSlot: HashSlot.of(key)))
+      try #require(try shard.call(bytes: [Array("RESTORE".utf8), key, Array("0".utf8), value]).text == "OK")
+    }
+    try await continueWork(on: RedisClusterKeyspace(cluster.addresses))
+    withExtendedLifetime(cluster) {}
+  }
+
+  @Test func `three instances go on from logs with filler and receipts`() async throws {
+    let folders = try (0..<3).map { try TemporaryDirectory(dataFiles: "929bcfcd/crashed-\($0)") }
+    let ports = try FreePorts.find(6)
+    var nodes: [Node] = []
+    defer { withExtendedLifetime(folders) { for node in nodes { node.stop() } } }
+    for (number, folder) in folders.enumerated() {
+      let name = try #require(try folder.names("appendonlydir").last { $0.hasSuffix(".incr.aof") })
+      let log = try folder.read("appendonlydir/" + name)
+      #expect(log.suffix(4) == Array("##\r\n".utf8) && log.contains(Array("__tern:commit:".utf8)))
+      var cluster = Node.Configuration.Cluster.discovering(by: .names(ports.prefix(3).map { "127.0.0.1:\($0)" }))
+      cluster.sentinelPort = ports[3 + number]
+      let node = try Node(
+        configuration: .init(port: ports[number], directory: folder.path, persistence: .appendOnly(.always), cluster: cluster))
+      _ = (node.collection(Customer.self), node.collection(Order.self), Services(node))
+      try node.start()
+      nodes.append(node)
+    }
+    try await waitUntil("three voters") { try nodes.allSatisfy { try $0.health.tolerance == 1 } }
+    try await continueWork(on: #require(try nodes.first { try $0.topology.role != .primary }).leader)
+  }
+}
