@@ -93,7 +93,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   @Test func `SIGINT ends the sample and its six processes`() async throws {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
-    let run = try Run(["--server", "redis-server"], in: directory, port: port)
+    let run = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port)
     try await run.wrote("the cluster is complete", within: .seconds(120))
     run.child.signal(SIGINT)
     #expect(try await run.exit(within: .seconds(60)) == .exited(0), "\(run.log)")
@@ -105,7 +105,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
   @Test func `kill -9 of the sample leaves no process either`() async throws {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
-    let run = try Run(["--server", "redis-server"], in: directory, port: port)
+    let run = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port)
     _ = try await waitUntil("six listeners", within: .seconds(30)) { () -> Attempt<Bool> in
       for port in port..<port + 6 {
         // By connecting: a trial to listen there could take the port from the server that is about to.
@@ -124,7 +124,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
     let directory = try TemporaryDirectory()
     let port = try FreePorts.consecutive(6)
     let squatter = try await ServerProcess.start(.redis, port: port + 1)
-    let taken = try Run(["--server", "redis-server"], in: directory, port: port)
+    let taken = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port)
     #expect(try await taken.exit(within: .seconds(30)) == .exited(1))
     #expect(taken.log.contains("port \(port + 1) (redis-1): another program is using it"), "\(taken.log)")
     #expect(taken.log.contains("--base-port"))
@@ -136,7 +136,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
 
     try FileManager.default.createDirectory(atPath: directory.file("cluster"), withIntermediateDirectories: true)
     try "port 1\n".write(toFile: directory.file("cluster/redis-0.conf"), atomically: true, encoding: .utf8)
-    let moved = try Run(["--server", "redis-server"], in: directory, port: port, log: "log3")
+    let moved = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port, log: "log3")
     #expect(try await moved.exit(within: .seconds(30)) == .exited(1))
     #expect(moved.log.contains("redis-0.conf' is for port 1, not \(port)"), "\(moved.log)")
   }
@@ -146,7 +146,7 @@ struct ClusterPairing: Sendable, CustomTestStringConvertible {
     let port = try FreePorts.consecutive(6)
     try FileManager.default.createDirectory(atPath: directory.file("cluster"), withIntermediateDirectories: true)
     try "port \(port + 2)\nno-such-directive 1\n".write(toFile: directory.file("cluster/redis-2.conf"), atomically: true, encoding: .utf8)
-    let run = try Run(["--server", "redis-server"], in: directory, port: port)
+    let run = try Run(["--server", ServerProgram.redis.path()], in: directory, port: port)
     #expect(try await run.exit(within: .seconds(60)) == .exited(1))
     #expect(run.log.contains("redis-2 (pid ") && run.log.contains("with exit status 1"), "\(run.log)")
     #expect(run.log.contains("no-such-directive"), "\(run.log)")

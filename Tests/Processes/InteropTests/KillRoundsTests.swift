@@ -10,7 +10,7 @@ import Testing
   @Test(arguments: ServerProgram.allCases) func `acknowledged writes survive repeated kill -9 under load`(program: ServerProgram)
     async throws
   {
-    let python = try #require(ChildProcess.locate("python3"), "python3 is not installed; Tests/run.sh does that")
+    let python = try Programs.require("python3")
     let directory = try TemporaryDirectory()
     let log = directory.file("output")
     let child = try ChildProcess(executable: python, arguments: ["-u", Self.script, try program.path(), "3", "11"], log: log)

@@ -29,6 +29,7 @@ import Testing
   }
 
   @Test func `a leader, a follower and all members in turn answer as one server does`() async throws {
+    try Programs.require(Self.python)
     let directory = try TemporaryDirectory()
     let log = directory.file("output")
     let script = Repository.path("Tests/Processes/Clients/places.py")
@@ -47,7 +48,7 @@ import Testing
   private func run(
     _ name: String, _ arguments: [String], on program: ServerProgram, _ certificates: TestCertificates? = nil
   ) async throws -> String {
-    try #require(FileManager.default.isExecutableFile(atPath: Self.python), "the Python clients are not installed; Tests/run.sh does that")
+    try Programs.require(Self.python)
     let plainPort = try FreePorts.consecutive(2)
     let port = certificates == nil ? plainPort : plainPort + 1
     var configuration = ["save \"\""]

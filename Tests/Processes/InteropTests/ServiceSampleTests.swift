@@ -17,6 +17,7 @@ import Testing
   }
 
   @Test func `the shop moves to three shards under load, gets a fourth, and returns, and nothing is lost`() async throws {
+    for program in ["redis-server", "redis-cli"] { try Programs.require(program) }
     try await run("Shop", ["1"], check: "move")
   }
 
@@ -26,7 +27,7 @@ import Testing
 
   private func run(_ sample: String, _ arguments: [String], check: String? = nil) async throws {
     let program = try #require(ChildProcess.sibling(sample), "\(sample) was not built")
-    let python = try #require(ChildProcess.locate("python3"), "python3 is missing")
+    let python = try Programs.require("python3")
     let script = Repository.root.appending(path: "Tests/Processes/samples.py")
     let directory = try TemporaryDirectory()
     let log = directory.file("output")

@@ -37,7 +37,7 @@ struct Note: SearchableRecord {
     #expect(try ids(notes.search("天空", completesLastWord: true)) == [2])
   }
 
-  @Test(.enabled(if: Stemmers.areInstalled)) func `a type, or each record, can have another language`() throws {
+  @Test(Stemmers.needed) func `a type, or each record, can have another language`() throws {
     struct Artikel: SearchableRecord {
       var id: Int, body: String
       static let searchFields = [language(.german), text(\.body)]

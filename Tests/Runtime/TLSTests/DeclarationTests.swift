@@ -31,7 +31,9 @@ import Testing
     process.currentDirectoryURL = URL(filePath: folder.path)
     try process.run()
     process.waitUntilExit()
-    return String(decoding: try folder.read("errors"), as: UTF8.self)
+    let errors: String = String(decoding: try folder.read("errors"), as: UTF8.self)
+    if errors.contains("'openssl/err.h' file not found") { try Programs.endTest(lacking: "libssl-dev") }
+    return errors
   }
 
   @Test func `all declarations agree with the headers`() throws {

@@ -6,7 +6,7 @@ struct LanguageTests {
   let node = SearchEngine()
 
   @Test(
-    .enabled(if: Stemmers.areInstalled),
+    Stemmers.needed,
     arguments: [
       ("german", "alte Fahrräder für Kinder", "Kind fahrrad"), ("french", "des journaux", "journal"), ("spanish", "canciones", "canción"),
       ("russian", "Книгами", "книга"), ("turkish", "İzmir kitapları", "izmir kitap"), ("turkish", "Irmak Kızları", "ırmak KIZ"),
@@ -19,11 +19,11 @@ struct LanguageTests {
     #expect(node.info("num_terms") == "0")
   }
 
-  @Test(.enabled(if: Stemmers.areInstalled)) func `the library has every language`() {
+  @Test(Stemmers.needed) func `the library has every language`() {
     #expect(Language.all.compactMap(\.problem) == [])
   }
 
-  @Test(.enabled(if: Stemmers.areInstalled)) func `each document can name its language`() {
+  @Test(Stemmers.needed) func `each document can name its language`() {
     node.ask("FT.CREATE i LANGUAGE_FIELD lang SCHEMA t TEXT")
     node.ask("HSET de lang German t Kinder")
     node.ask("HSET en lang klingon t 'kinder kinds'")
@@ -70,7 +70,7 @@ struct LanguageTests {
     #expect(node.ask("FT.SEARCH i 京 HIGHLIGHT") == "[1, a, [t, 北<b>京</b>在南方，南<b>京</b>在北方]]")
   }
 
-  @Test(.enabled(if: Stemmers.areInstalled)) func `the language of a JSON document is named by a path`() {
+  @Test(Stemmers.needed) func `the language of a JSON document is named by a path`() {
     #expect(node.ask("FT.CREATE i ON JSON LANGUAGE_FIELD lang SCHEMA $.t AS t TEXT").contains("is a path such as"))
     node.ask("FT.CREATE i ON JSON LANGUAGE_FIELD $.lang SCHEMA $.t AS t TEXT")
     node.ask(#"JSON.SET a $ '{"lang":"german","t":"Kinder"}'"#)

@@ -20,7 +20,7 @@ struct CorpusTests {
   @Test(arguments: programs) func `a program prints what lua5.1 prints`(name: String) throws {
     let program = try Array(CorpusTests.prelude.utf8) + Array(Data(contentsOf: CorpusTests.folder.appendingPathComponent(name)))
     let expected = try ReferenceLua.run(program).split(separator: "\n", omittingEmptySubsequences: false)
-    #expect(expected.count > 3, "lua5.1 has to be installed")
+    #expect(expected.count > 3)
     var machine = try Machine()
     let actual = machine.run(program).split(separator: "\n", omittingEmptySubsequences: false)
     for (line, (expected, actual)) in zip(expected, actual).enumerated() where expected != actual {

@@ -1,5 +1,6 @@
 import Foundation
 import TernLua
+import TestSupport
 
 /// An interpreter for tests that keeps the output of `print`.
 struct Machine: ~Copyable {
@@ -52,8 +53,8 @@ enum ReferenceLua {
   /// The output of lua5.1 for a program.
   static func run(_ program: [UInt8]) throws -> String {
     let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    process.arguments = ["lua5.1", "-"]
+    process.executableURL = URL(fileURLWithPath: try Programs.require("lua5.1"))
+    process.arguments = ["-"]
     // A file, as a pipe that it stops reading would end this process.
     let path = NSTemporaryDirectory() + "/tern-lua-\(UUID().uuidString)"
     try Data(program).write(to: URL(fileURLWithPath: path))

@@ -2,8 +2,6 @@ package import Foundation
 
 /// The programs of Redis or Valkey that the tests compare Tern with. They come from `PATH`, or from an environment variable:
 /// `TERN_REDIS_SERVER=/opt/redis-8/bin/redis-server Tests/run.sh --filter DifferentialTests`.
-///
-/// A program that is missing fails the tests that need it: they are the proof of compatibility, and must not be skipped in silence.
 package enum RedisProgram: String, CaseIterable, Sendable {
   case server = "redis-server"
   /// Started with `--sentinel`, so that any server binary can serve as one. It is the server's unless a variable names another.
@@ -18,23 +16,24 @@ package enum RedisProgram: String, CaseIterable, Sendable {
   /// `TERN_REDIS_SERVER`, `TERN_REDIS_SENTINEL`, `TERN_REDIS_CLI`, `TERN_REDIS_CHECK_AOF`.
   package var variable: String { "TERN_" + rawValue.uppercased().replacingOccurrences(of: "-", with: "_") }
 
-  package func path(in environment: [String: String] = ProcessInfo.processInfo.environment) throws(Missing) -> String {
+  /// Ends the current test if the program is not installed.
+  package func path(in environment: [String: String] = ProcessInfo.processInfo.environment) throws -> String {
+    guard let path = try find(in: environment) else { try Programs.endTest(lacking: rawValue) }
+    return path
+  }
+
+  func find(in environment: [String: String] = ProcessInfo.processInfo.environment) throws(Missing) -> String? {
     if let chosen = environment[variable], !chosen.isEmpty {
       guard chosen.hasPrefix("/"), FileManager.default.isExecutableFile(atPath: chosen) else {
         throw Missing(description: "\(variable) is \(chosen), which is not the absolute path of a program")
       }
       return chosen
     }
-    if self == .sentinel { return try RedisProgram.server.path(in: environment) }
-    for folder in (environment["PATH"] ?? "/usr/local/bin:/usr/bin:/bin").split(separator: ":") {
-      let candidate = "\(folder)/\(rawValue)"
-      if FileManager.default.isExecutableFile(atPath: candidate) { return candidate }
-    }
-    throw Missing(description: "\(rawValue) is not installed (Tests/run.sh does that), and \(variable) does not name one")
+    return self == .sentinel ? try RedisProgram.server.find(in: environment) : Programs.find(rawValue)
   }
 
   /// A process that is ready to run, without input and output unless the caller sets them.
-  package func process(_ arguments: [String]) throws(Missing) -> Process {
+  package func process(_ arguments: [String]) throws -> Process {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: try path())
     process.arguments = arguments

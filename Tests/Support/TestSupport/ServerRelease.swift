@@ -33,7 +33,7 @@ package struct ServerRelease: Sendable, CustomStringConvertible {
 
   /// The release of `RedisProgram.server`; nil if that is missing, which its tests report.
   package static let current: ServerRelease? = {
-    guard let process = try? RedisProgram.server.process(["--version"]) else { return nil }
+    guard (try? RedisProgram.server.find()) != nil, let process = try? RedisProgram.server.process(["--version"]) else { return nil }
     let output = Pipe()
     process.standardOutput = output
     guard (try? process.run()) != nil else { return nil }

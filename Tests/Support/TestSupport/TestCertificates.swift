@@ -54,8 +54,8 @@ package final class TestCertificates: Sendable {
   @discardableResult
   package func run(_ arguments: [String], input: String = "") throws -> String {
     let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    process.arguments = ["openssl"] + arguments
+    process.executableURL = URL(fileURLWithPath: try Programs.require("openssl"))
+    process.arguments = arguments
     process.currentDirectoryURL = URL(fileURLWithPath: folder)
     let (output, inputPipe) = (Pipe(), Pipe())
     process.standardInput = inputPipe
