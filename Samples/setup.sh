@@ -142,12 +142,15 @@ need_build_packages() { need_packages liblz4-dev pkg-config git ca-certificates;
 #
 # It has a folder of its own, since SwiftPM removes the packages that a build does not need.
 build_programs() {
-  local log status=0 configuration=$1
+  local log status=0 configuration=$1 options=(-debug-info-format none --disable-index-store)
   shift
+  # Compiling each module as a whole takes 0.6 of the processor time. A release build does so anyway.
+  [ "$configuration" != debug ] ||
+    options+=(-Xswiftc -whole-module-optimization -Xswiftc -no-emit-module-separately-wmo -Xswiftc -num-threads -Xswiftc 2)
   note "building $* ($configuration)"
   log=$(mktemp)
   env -u TERN_BEGAN -u TERN_PHASES TERN_TARGETS="$*" swift build --package-path "$tern_root" --scratch-path "$tern_root/.build/plain" \
-    -c "$configuration" -debug-info-format none --disable-index-store 2>&1 | tee "$log" | show_progress || status=$?
+    -c "$configuration" "${options[@]}" 2>&1 | tee "$log" | show_progress || status=$?
   [ "$status" = 0 ] || cat "$log" >&2
   rm -f "$log"
   [ "$status" = 0 ] || fail "The build failed."
