@@ -138,7 +138,9 @@ let testTargets: [Target] = [
     "Products/TernTests",
     "TernTesting Tern TernDataTypes TernDrivers TernEngine TernNode "
       + "VirtualClock Metrics MetricsTestKit Tracing InMemoryTracing Configuration Instrumentation Logging ServiceLifecycle TestSupport"),
-  tests("Products/CollectionTests", "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernWire VirtualClock Logging TestSupport"),
+  tests(
+    "Products/CollectionTests",
+    "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernQuorum TernWire VirtualClock Logging TestSupport"),
   tests("Products/TernServicesTests", "Tern TernServices TernTesting ServiceTrials VirtualClock Logging ServiceLifecycle TestSupport"),
   tests("Products/TernHummingbirdTests", "TernHummingbird TernTesting Tern TernServices RouterClient HTTPTypes Hummingbird"),
   tests(
@@ -186,7 +188,7 @@ let testTargets: [Target] = [
   library("SimulationTrials", "Tests/Simulate/Trials", "TernSimulation TernEngine TernNode TernQuorum TernReplication"),
   library("MirrorTrials", "Tests/Simulate/Mirror", "TernMirror TernSimulation TernEngine TernIndex TernNode TernSharding", hot),
   library("BackupTrials", "Tests/Simulate/Backup", "TernBackup TernWire"),
-  library("ServiceTrials", "Tests/Simulate/Services", "TernServices TernTesting Tern TernEngine"),
+  library("ServiceTrials", "Tests/Simulate/Services", "TernServices TernTesting Tern TernEngine TernQuorum"),
   program("tern-fuzz", "Tests/Disk/Fuzz/Run", "FuzzTargets"),
   program("tern-simulate", "Tests/Simulate/Run", "TernQuorum TernSimulation SimulationTrials MirrorTrials"),
   program("tern-backup-trials", "Tests/Simulate/BackupRun", "TernBackup BackupTrials"),

@@ -4,13 +4,13 @@
     if !holds() { Invariants.listener.get()?.note(what) }
   }
 #else
-  /// Only builds with `TERN_PLANTED_BUGS` evaluate the condition.
+  /// A plain release build does not evaluate the condition.
   @inlinable @inline(__always) package func invariant(_ holds: @autoclosure () -> Bool, _ what: StaticString) {}
 #endif
 
 /// Reports violated invariants to the simulator.
 package enum Invariants {
-  /// Only the thread that calls `watch` uses it.
+  /// Unless its closure is `Sendable`, only the thread that calls `watch` uses it.
   fileprivate struct Listener: @unchecked Sendable {
     let note: (StaticString) -> Void
   }
@@ -21,5 +21,10 @@ package enum Invariants {
   /// Runs `body`, and calls `note` for each invariant that it violates.
   package static func watch<Result>(_ note: @escaping (StaticString) -> Void, during body: () -> Result) -> Result {
     listener.withValue(Listener(note: note), operation: body)
+  }
+
+  /// The same for asynchronous code, and the tasks that it starts.
+  package static func watchTasks(_ note: @escaping @Sendable (StaticString) -> Void, during body: () async throws -> Void) async throws {
+    try await listener.withValue(Listener(note: note), operation: body)
   }
 }

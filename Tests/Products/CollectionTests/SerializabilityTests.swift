@@ -93,7 +93,7 @@ private struct Missing: Error {}
   }
 }
 
-@Suite(.timeLimit(.minutes(10))) @MainActor struct SerializabilityTests {
+@Suite(CheckingInvariants(), .timeLimit(.minutes(10))) @MainActor struct SerializabilityTests {
   @Test(arguments: testSeeds(1...2)) func `transactions on all instances are serializable, and apply once`(seed: UInt64) async throws {
     let hotel = Hotel(seed: seed)
     try await hotel.run(steps: 30)

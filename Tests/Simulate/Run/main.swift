@@ -161,7 +161,7 @@ if isReplication || isMirror {
     let problem: String? =
       isMirror
       ? MirrorTrial.run(seed: seed).violation.map { "seed \(seed): \($0)" }
-      : ReplicationTrial.chains(seed) ?? ReplicationTrial.nodes(seed)
+      : ReplicationTrial.run(seed)
     if let problem {
       print(problem)
       broken += 1

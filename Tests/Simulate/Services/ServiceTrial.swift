@@ -1,3 +1,5 @@
+import TernQuorum
+
 /// A module of TernServices with its guarantee, on a cluster with random faults.
 package enum ServiceTrial: String, CaseIterable, Sendable {
   case locks
@@ -19,6 +21,12 @@ package enum ServiceTrial: String, CaseIterable, Sendable {
 
   /// - Returns: the violations.
   package func run(_ seed: UInt64, plant: String? = nil) -> [String] {
+    var broken: Set<String> = []
+    let violations = Invariants.watch({ broken.insert("\"\($0)\" does not hold") }, during: { play(seed, plant) })
+    return broken.sorted() + violations
+  }
+
+  private func play(_ seed: UInt64, _ plant: String?) -> [String] {
     do {
       switch self {
       case .locks: return try LockTrial.run(seed, plant.flatMap { .init(rawValue: $0) })

@@ -1,10 +1,18 @@
 import TernEngine
 import TernNode
+import TernQuorum
 import TernReplication
 import TernSimulation
 
 /// One seed of replication under faults, without a quorum: `tern-simulate --replication` runs thousands, the tests a few.
 package enum ReplicationTrial {
+  /// Both trials, with the machines' invariants. Returns a violation.
+  package static func run(_ seed: UInt64) -> String? {
+    var broken: StaticString?
+    let violation = Invariants.watch({ broken = broken ?? $0 }, during: { chains(seed) ?? nodes(seed) })
+    return broken.map { "seed \(seed): \"\($0)\" does not hold" } ?? violation
+  }
+
   /// Tests chains of replicas: connections that are cut at any byte, stalls, partitions, rewritten files and changes of roles. Nodes at the
   /// same offset of the same history must have the same data, and in the end all must. Returns a violation.
   package static func chains(_ seed: UInt64) -> String? {
