@@ -38,9 +38,14 @@ for sanitizer in ${sanitizers:-address thread}; do
   swift build --product ternPackageTests "${flags[@]}"
   [ -z "$builds_only" ] || continue
   note "testing"
-  # The random tests have one thread, so more seeds show ThreadSanitizer nothing new. Nor does a search for planted bugs.
-  [ "$sanitizer" = address ] || export TERN_SEEDS=${TERN_SEEDS:-1-1}
-  swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" --skip 'the test finds' \
+  skipped='the test finds'
+  if [ "$sanitizer" = thread ]; then
+    # These slow suites and further seeds run on one thread, and cannot race. QueryLanguageTests also needs a stack of 512 KB, of which
+    # the sanitizer leaves too little.
+    skipped+='|^LuaTests\.(Limit|Corpus|RandomProgram)|^EngineTests\.(Script|Compaction)|^QueryLanguageTests\.'
+    export TERN_SEEDS=${TERN_SEEDS:-1-1}
+  fi
+  swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" --skip "$skipped" \
     --filter "^(${whole// /|})\\." --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead|Compaction)[A-Za-z]*Tests' \
     --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads|PlantedRace)Tests' 2>&1 | tee "$log" || status=$?
   # Without the sanitizer's options this suite does not run, and all others would pass as well.
