@@ -58,7 +58,8 @@ package struct WorkerMachine: Sendable {
   package mutating func request(at now: Duration, mayHaveJobs: Bool, roomMax: Int = .max) -> SyncJobs? {
     let isDue = looked.map { now >= $0 + settings.lease / 5 } ?? true
     let room = isEnding ? 0 : min(roomMax, max(0, settings.room - running.count))
-    let leaves = isEnding && running.isEmpty
+    // A lost answer may have had jobs. Nobody would take them over from a worker that has left.
+    let leaves = isEnding && running.isEmpty && !isAnswerLost
     if hasLeft || !isDue && results.isEmpty && !isAnswerLost && !leaves && !(mayHaveJobs && room > 0) { return nil }
     var request = SyncJobs(queue: settings.queue, worker: worker, lease: Int(settings.lease.wholeMilliseconds))
     request.joins = !hasJoined

@@ -185,6 +185,25 @@ private struct Refusal: Error {}
     #expect(attempt.value == 1)
   }
 
+  @Test func `a worker does not leave with a job whose delivery was lost`() throws {
+    let node = try clock.startNode()
+    defer { node.stop() }
+    let id = try node.write { db in try AddJob(queue: "q", job: "a").run(db) }
+    var machine = WorkerMachine(.init(queue: "q"), worker: "ada")
+    func exchange(isLost: Bool = false) throws -> [Int]? {
+      guard let request = machine.request(at: .zero, mayHaveJobs: true) else { return nil }
+      let answer = try node.write { db in try request.run(db) }
+      if isLost { machine.failed(isOutcomeUnknown: true) }
+      return (isLost ? answer.jobs : machine.answered(answer, to: request, sentAt: .zero, at: .zero))?.map(\.id)
+    }
+    #expect(try exchange(isLost: true) == [id])
+    machine.isEnding = true
+    #expect(try exchange() == [id] && !machine.hasLeft)
+    machine.ended(JobResult(id: id, attempt: 1, ending: .returned), as: "ada")
+    #expect(try exchange() == [] && machine.hasLeft)
+    #expect(try node.write { db in try CountJobs(queue: "q").run(db) }.waiting == 1)
+  }
+
   @Test func `a worker that was given up and joins again does not look silent`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
