@@ -15,7 +15,7 @@ cd "$tern_root"
 
 now() { echo "$SECONDS"; }
 . Tests/Scripts/long-checks.sh
-answer_help "${1:-}" "$tern_root/Tests/long.sh"
+for argument in "$@"; do answer_help "$argument" "$tern_root/Tests/long.sh"; done
 
 record=Tests/LongChecks.md
 # The seconds that each check's slice takes on this machine.

@@ -91,6 +91,7 @@ import Testing
   }
 
   @Test func `a server that cannot start is reported with its log`() async throws {
+    _ = try ServerProgram.redis.path()
     let failure = await #expect(throws: TestFailure.self) {
       _ = try await ServerProcess.start(.redis, configuration: ["no-such-directive 1"])
     }

@@ -47,7 +47,7 @@ import Testing
     #expect(first.transcript.count > 50)
   }
 
-  /// The bugs that nearly every seed finds. `Tests/Scripts/planted-bugs.sh` looks for all of them in a release build.
+  /// The bugs that nearly every seed finds. `Tests/Scripts/planted-bugs.sh` looks for all of them.
   @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: Plant.allCases.filter { $0.seedsToFind == 2 })
   func `a planted bug is found`(_ plant: Plant) throws {
     let seed = try #require(

@@ -21,6 +21,7 @@ import Testing
 
   /// Returns the compiler's errors.
   private func compare(_ declarations: String) throws -> String {
+    try Programs.require("clang")
     let folder: TemporaryDirectory = try TemporaryDirectory()
     try folder.write(Array(declarations.utf8), to: "declarations.h")
     try folder.write(Array(Self.comparison.utf8), to: "compare.c")

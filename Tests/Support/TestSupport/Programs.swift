@@ -3,7 +3,7 @@ import Testing
 
 /// Other programs that tests need. `swift test` skips a test whose program is missing. Under `Tests/run.sh`, which installs them, it fails.
 package enum Programs {
-  package static var areRequired: Bool { ProcessInfo.processInfo.environment["TERN_REQUIRE_PROGRAMS"] != nil }
+  package static var areRequired: Bool { ProcessInfo.processInfo.environment["TERN_REQUIRE_PROGRAMS"] == "1" }
 
   /// - Parameter name: a name in `PATH`, or an absolute path
   package static func find(_ name: String) -> String? {
@@ -22,7 +22,11 @@ package enum Programs {
     let reason = "\(name) is not installed; Tests/run.sh installs it"
     // Swift 6.2 cannot skip a test that has begun.
     #if compiler(>=6.3)
-      if !areRequired { try Test.cancel("\(reason)") }
+      if !areRequired {
+        // The runner says nothing about a cancelled case of a test with arguments.
+        if let test = Test.current, test.isParameterized { print("Skipped a case of \(test.name): \(reason)") }
+        try Test.cancel("\(reason)")
+      }
     #endif
     throw TestFailure(reason)
   }
