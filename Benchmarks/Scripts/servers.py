@@ -31,9 +31,9 @@ TICK = os.sysconf("SC_CLK_TCK")
 
 def release_server():
     """tern-server, built here in release."""
-    build = ["swift", "build", "--package-path", ROOT, "-c", "release"]
-    subprocess.run(build + ["--product", "tern-server", "-j", "2"], check=True, stdout=sys.stderr)
-    return subprocess.run(build + ["--show-bin-path"], check=True, capture_output=True, text=True).stdout.strip() + "/tern-server"
+    script = "set -eo pipefail; . Samples/setup.sh; build_programs release tern-server"
+    subprocess.run(["bash", "-c", script], cwd=ROOT, check=True, stdout=sys.stderr)
+    return RELEASE_SERVER
 
 
 def need(program):
