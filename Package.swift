@@ -130,7 +130,7 @@ let samplesAndBenchmarks: [Target] = [
   program("tern-budget", "Benchmarks/Programs/Budget", "TernMicro Tern", hot),
   program("tern-jobs", "Benchmarks/Programs/Jobs", "Tern TernServices"),
   program("tern-writer", "Benchmarks/Programs/Writer", "Tern", hot),
-  program("tern-service", "Benchmarks/Programs/Service", "Tern TernDrivers TernWire", hot),
+  program("tern-service", "Benchmarks/Programs/Service", "Tern TernServices TernDrivers TernWire", hot),
 ]
 
 let testTargets: [Target] = [

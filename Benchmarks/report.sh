@@ -66,14 +66,14 @@ if [ "$short" = yes ]; then
   compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
   light=(--tests "set get lpush hset zadd" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
   large+=(--seconds 0.3) failover+=(--rounds 3) commands=(--rounds 3) durable+=(--seconds 1.5)
-  service=(--seconds 2) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
+  service=(--seconds 2 --rounds 3 --rows A B E T) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
   memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 1) replication+=(--size 256mb --rounds 1)
   stress+=(--keys 300000 --elements 300000 --expiring 100000 --idle 1)
   scale=(--only connections sizes keys replicas locks --minutes 1 --rounds 1 --seconds 0.2)
 fi
 if [ "$quick" = yes ]; then
   compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick --rounds 1) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
-  service=(--rounds 1 --seconds 0.5) sweep=(--counts 1 --sizes 65)
+  service=(--rounds 1 --seconds 0.5 --rows A B E T) sweep=(--counts 1 --sizes 65)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
   large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1) durable+=(--rounds 1 --seconds 1.5) scripts=(--rounds 1)
 fi

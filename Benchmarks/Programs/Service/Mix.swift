@@ -1,6 +1,6 @@
 import Foundation
 
-/// Operations in the proportions of YCSB's workloads (Cooper et al., 2010).
+/// What the tasks do. A, B and E have the proportions of YCSB's workloads (Cooper et al., 2010).
 enum Mix: String {
   /// Half gets, half updates.
   case a = "A"
@@ -8,16 +8,30 @@ enum Mix: String {
   case b = "B"
   /// Pages of 1 to 20 records, and 5 % inserts.
   case e = "E"
+  /// Transfers between wallets that are chosen uniformly.
+  case t = "T"
+  case insert
+  /// Updates of records that are chosen uniformly.
+  case update
 
-  struct Missing: Error {}
+  struct Timings {
+    /// Includes the operations before and after the period.
+    var operationCount: Int = 0
+    var all: [Duration] = []
+    var hottestUpdates: [Duration] = []
+  }
 
   static let recordCount: Int = 100_000
-  static func owner(of id: Int) -> String { "user-\(id % (recordCount / 100))" }
+  static let ownerCount: Int = recordCount / 100
+  static func owner(of id: Int) -> String { "user-\(id % ownerCount)" }
 
-  /// Zipf's distribution with the exponent 0.99, by the inverse of its integral. A multiplier scatters the ranks over the ids.
+  /// A multiplier scatters the ranks over the ids.
+  private static func id(ofRank rank: Int) -> Int { 1 + rank * 7919 % recordCount }
+
+  /// Zipf's distribution with the exponent 0.99, by the inverse of its integral.
   private static func id(using random: inout some RandomNumberGenerator) -> Int {
     let (low, high): (Double, Double) = (pow(0.5, 0.01), pow(Double(recordCount) + 0.5, 0.01))
-    return 1 + Int(pow(Double.random(in: low..<high, using: &random), 100) + 0.5) * 7919 % recordCount
+    return id(ofRank: Int(pow(Double.random(in: low..<high, using: &random), 100) + 0.5))
   }
 
   /// The standard generator makes a system call for each number.
@@ -31,24 +45,32 @@ enum Mix: String {
   }
 
   /// The time of each operation that ends in the period.
-  func run(on store: any TicketStore, during period: Range<ContinuousClock.Instant>) async throws -> [Duration] {
+  func run(on store: CheckedStore, during period: Range<ContinuousClock.Instant>) async throws -> Timings {
     var random: Generator = Generator()
-    var times: [Duration] = []
+    var timings: Timings = Timings()
     var sent: ContinuousClock.Instant = .now
     while sent < period.upperBound {
-      let id: Int = Self.id(using: &random)
+      let id: Int = self == .update || self == .insert ? .random(in: 1...Self.recordCount, using: &random) : Self.id(using: &random)
+      var isHottestUpdate: Bool = false
       switch (self, Int.random(in: 0..<100, using: &random)) {
-      case (.a, ..<50), (.b, ..<5): try await store.edit(id)
-      case (.a, _), (.b, _): guard try await store.get(id)?.id == id else { throw Missing() }
-      case (.e, ..<5): try await store.insert(for: Self.owner(of: id))
-      case (.e, _):
-        let size: Int = .random(in: 1...20, using: &random)
-        guard try await store.page(of: Self.owner(of: id), size: size).count == size else { throw Missing() }
+      case (.a, ..<50), (.b, ..<5), (.update, _):
+        try await store.edit(id)
+        isHottestUpdate = id == Self.id(ofRank: 1)
+      case (.a, _), (.b, _): try await store.get(id)
+      case (.e, ..<5), (.insert, _): try await store.insert(forOwnerOf: id)
+      case (.e, _): try await store.page(forOwnerOf: id, size: .random(in: 1...20, using: &random))
+      case (.t, let share):
+        let payer: Int = .random(in: 1...Wallet.count, using: &random)
+        let payee: Int = 1 + (payer + .random(in: 0..<Wallet.count - 1, using: &random)) % Wallet.count
+        try await store.transfer(1 + share, from: payer, to: payee)
       }
       let done: ContinuousClock.Instant = .now
-      if period.contains(done) { times.append(done - sent) }
+      timings.operationCount += 1
+      if period.contains(done) { timings.all.append(done - sent) }
+      // An update that starves until the load ends must count, too.
+      if isHottestUpdate, done >= period.lowerBound { timings.hottestUpdates.append(done - sent) }
       sent = done
     }
-    return times
+    return timings
   }
 }

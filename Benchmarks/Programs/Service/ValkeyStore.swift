@@ -4,9 +4,27 @@ import TernWire
 
 /// The same on a Valkey primary, with a sorted set for each owner, and as few round trips as that allows.
 struct ValkeyStore: TicketStore {
-  struct Failure: Error {
-    let reason: String
-  }
+  /// Changing the number in the text avoids decoding and encoding the whole record.
+  private static let library: String = """
+    #!lua name=service
+    local function add(key, pattern, amount)
+      local text = redis.call('GET', key)
+      local first, old, rest = string.match(text, pattern)
+      local new = old + amount
+      redis.call('SET', key, string.sub(text, 1, first - 1) .. new .. string.sub(text, rest))
+      return new
+    end
+    redis.register_function('edit', function(keys) return add(keys[1], '"edits":()(%d+)()', 1) end)
+    redis.register_function('transfer', function(keys, args)
+      add(keys[1], '"balance":()(%-?%d+)()', -args[1])
+      add(keys[2], '"balance":()(%-?%d+)()', args[1])
+      local row = redis.call('INCR', 'rows')
+      redis.call('HSET', 'ledger', row, string.format('{"amount":%s,"id":%d,"payee":%s,"payer":%s}', args[1], row, args[3], args[2]))
+      local job = redis.call('INCR', 'jobs')
+      redis.call('HSET', 'jobs:data', job, '{"row":' .. row .. '}')
+      return redis.call('RPUSH', 'jobs:waiting', job)
+    end)
+    """
 
   /// All tasks of the instance pipeline their reads on it.
   let reads: ServerConnection
@@ -29,12 +47,13 @@ struct ValkeyStore: TicketStore {
     return try (values.elements ?? []).compactMap(\.bytes).map { try coder.decode(Ticket.self, from: $0) }
   }
 
-  func insert(for owner: String) async throws {
+  func insert(for owner: String) async throws -> Int {
     let id: Int64? = try await send([RESPCommand.encode("INCR", "tickets")], on: reads)[0].integerValue
     try await insert([Ticket(id: Int(id ?? 0), owner: owner)], waits: true)
+    return Int(id ?? 0)
   }
 
-  func insert(_ tickets: [Ticket], waits: Bool) async throws {
+  private func insert(_ tickets: [Ticket], waits: Bool) async throws {
     var commands: [[UInt8]] = [RESPCommand.encode("MULTI")]
     for ticket in tickets {
       commands.append(RESPCommand.encode([Array("SET".utf8), Array("ticket:\(ticket.id)".utf8), try coder.encode(ticket)]))
@@ -43,16 +62,44 @@ struct ValkeyStore: TicketStore {
     _ = try await send(commands + [RESPCommand.encode("EXEC")] + (waits ? [Self.wait] : []), on: writes)
   }
 
-  func edit(_ id: Int) async throws {
-    while let old: [UInt8] = try await stored(id) {
-      var ticket: Ticket = try coder.decode(Ticket.self, from: old)
-      ticket.edits += 1
-      let words: [[UInt8]] = [Array("SET".utf8), Array("ticket:\(id)".utf8), try coder.encode(ticket), Array("IFEQ".utf8), old]
-      // An attempt that has failed need not wait for the disks.
-      guard try await send([RESPCommand.encode(words)], on: writes)[0] != .null else { continue }
-      _ = try await send([Self.wait], on: writes)
-      return
-    }
+  func edit(_ id: Int) async throws -> Int? {
+    try await send([RESPCommand.encode("FCALL", "edit", "1", "ticket:\(id)"), Self.wait], on: writes)[0].integerValue.map { Int($0) }
+  }
+
+  func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws {
+    let call: [UInt8] = RESPCommand.encode(
+      "FCALL", "transfer", "2", "wallet:\(payer)", "wallet:\(payee)", "\(amount)", "\(payer)", "\(payee)")
+    _ = try await send([call, Self.wait], on: writes)
+  }
+
+  func loadScripts() async throws { _ = try await send([RESPCommand.encode("FUNCTION", "LOAD", "REPLACE", Self.library)], on: writes) }
+
+  func load(_ new: [Ticket]) async throws {
+    _ = try await send([RESPCommand.encode("INCRBY", "tickets", "\(new.count)")], on: writes)
+    // Without other writes, each WAITAOF would take a second.
+    try await insert(new, waits: false)
+  }
+
+  func load(_ new: [Wallet]) async throws {
+    let pairs: [[UInt8]] = try new.flatMap { [Array("wallet:\($0.id)".utf8), try coder.encode($0)] }
+    _ = try await send([RESPCommand.encode([Array("MSET".utf8)] + pairs)], on: writes)
+  }
+
+  func inventory() async throws -> Inventory {
+    try await Inventory(
+      edits: records(Ticket.self, prefix: "ticket", count: Mix.recordCount).map { $0?.edits },
+      balances: records(Wallet.self, prefix: "wallet", count: Wallet.count).map { $0?.balance },
+      ticketCount: sum(of: (0..<Mix.ownerCount).map { RESPCommand.encode("ZCARD", "owner:\(Mix.owner(of: $0))") }),
+      rowCount: sum(of: [RESPCommand.encode("HLEN", "ledger")]), jobCount: sum(of: [RESPCommand.encode("LLEN", "jobs:waiting")]))
+  }
+
+  private func records<Value: Record>(_ type: Value.Type, prefix: String, count: Int) async throws -> [Value?] {
+    let replies: [RESPValue] = try await send((1...count).map { RESPCommand.encode("GET", "\(prefix):\($0)") }, on: reads)
+    return try replies.map { reply in try reply.bytes.map { try coder.decode(type, from: $0) } }
+  }
+
+  private func sum(of commands: [[UInt8]]) async throws -> Int {
+    Int(try await send(commands, on: reads).compactMap(\.integerValue).reduce(0, +))
   }
 
   private func stored(_ id: Int) async throws -> [UInt8]? {
@@ -60,7 +107,7 @@ struct ValkeyStore: TicketStore {
   }
 
   /// Returns a reply for each command.
-  func send(_ commands: [[UInt8]], on connection: ServerConnection) async throws -> [RESPValue] {
+  private func send(_ commands: [[UInt8]], on connection: ServerConnection) async throws -> [RESPValue] {
     let replies: [RESPValue] = try await withCheckedThrowingContinuation { continuation in
       connection.send(Array(commands.joined()), replies: commands.count, withinMilliseconds: 30_000) { result, _ in
         continuation.resume(with: result.mapError { Failure(reason: "\($0)") })
