@@ -21,6 +21,7 @@ fuzz          release  tests     3        500000  1       any
 lua           release  tests     3        34      1       any
 crash         release  tests     5        1       1       any
 restore       release  tests     4        1       1       any
+versions      release  tests     12       1       1       any
 balancer      release  tests     3        1       1       any
 libraries     release  tests     4        0       1       any
 cluster       release  tests     5        0       1       any
@@ -112,6 +113,17 @@ check_rounds() {
 }
 check_crash() { Tests/Scripts/crash.sh 34 "$1"; }
 check_restore() { Tests/Processes/Faults/restore.py --tern "$server" --seed "$1"; }
+# The older release is built once, by its own scripts. TERN_OLDER_TICKETS names an existing build instead.
+check_versions() {
+  local release=929bcfcd
+  local folder=.build/older/$release
+  local older=${TERN_OLDER_TICKETS:-$folder/.build/release/Tickets}
+  if [ -z "${TERN_OLDER_TICKETS:-}" ] && [ ! -x "$older" ]; then
+    mkdir -p "$folder" && git archive "$release" | tar -x -C "$folder" &&
+      (cd "$folder" && bash -c 'set -eo pipefail; . Samples/setup.sh; build_programs Tickets') || return
+  fi
+  Tests/Processes/Faults/versions.py --old "$older" --new .build/release/Tickets --seed "$1"
+}
 check_cluster() { Tests/Scripts/cluster.sh; }
 check_deploy() { need_packages python3-yaml iproute2 && Tests/Processes/Faults/deploy.py --tern "$server"; }
 check_soak() { TERN_SEED=$1 TERN_MINUTES=2 Tests/soak.sh; }
