@@ -52,6 +52,7 @@ protocol TicketStore: Sendable {
   func edit(_ id: Int) async throws -> Int?
   /// Atomically changes both wallets, inserts a ledger row with a new id, and enqueues a job.
   func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws
+  func loadScripts() async throws
   /// Stores tickets with the next ids.
   func load(_ new: [Ticket]) async throws
   func load(_ new: [Wallet]) async throws
@@ -93,6 +94,8 @@ final class EmbeddedStore: TicketStore {
       try db.enqueue(PaymentNotice(row: row.id))
     }
   }
+
+  func loadScripts() {}
 
   func load(_ new: [Ticket]) async throws {
     let ids: [Int] = try await node.transaction { db in

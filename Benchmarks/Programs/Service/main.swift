@@ -41,46 +41,53 @@ func measure(_ mix: Mix, on stores: [CheckedStore], seconds: Double) async throw
 }
 
 func load(_ store: any TicketStore) async throws {
+  try await store.loadScripts()
   for first in stride(from: 1, through: Mix.recordCount, by: 500) {
     try await store.load((first..<first + 500).map { Ticket(id: $0, owner: Mix.owner(of: $0)) })
   }
   for first in stride(from: 1, through: Wallet.count, by: 500) { try await store.load((first..<first + 500).map { Wallet(id: $0) }) }
 }
 
-/// Answers the orders on standard input.
-func serve(store: (_ isLinearizable: Bool) -> any TicketStore) async throws {
+func answer(_ order: [Substring], tally: Tally, store: (_ isLinearizable: Bool) -> any TicketStore) async throws -> Answer {
+  let isLinearizable: Bool = order.last != "0"
+  func checked() -> CheckedStore { CheckedStore(store: store(isLinearizable), tally: tally, isLinearizable: isLinearizable) }
+  switch order {
+  case ["load"]: try await load(store(true))
+  case ["audit"]: try await checked().audit()
+  default:
+    guard order.count == 4, let mix: Mix = Mix(rawValue: String(order[0])), let tasks: UInt = UInt(order[1]),
+      let seconds: Double = Double(order[2]), seconds > 0
+    else { throw Failure(reason: "the order is not valid") }
+    return try await measure(mix, on: (0..<tasks).map { _ in checked() }, seconds: seconds)
+  }
+  return Answer()
+}
+
+/// Answers the orders on standard input. Send an order only after the previous answer.
+///
+/// It is synchronous, so that an idle instance blocks no thread of the pool. Besides, valgrind crashes in an asynchronous main.
+func serve(store: @escaping @Sendable (_ isLinearizable: Bool) -> any TicketStore) throws {
   guard let path: String = readLine() else { return }
   let tally: Tally = try Tally(path: path)
   while let order: [Substring] = readLine()?.split(separator: " ") {
-    let isLinearizable: Bool = order.last != "0"
-    func checked() -> CheckedStore { CheckedStore(store: store(isLinearizable), tally: tally, isLinearizable: isLinearizable) }
-    var answer: Answer = Answer()
-    do {
-      if order == ["load"] {
-        try await load(store(true))
-      } else if order == ["audit"] {
-        try await checked().audit()
-      } else if order.count == 4, let mix: Mix = Mix(rawValue: String(order[0])), let tasks: UInt = UInt(order[1]),
-        let seconds: Double = Double(order[2]), seconds > 0
-      {
-        answer = try await measure(mix, on: (0..<tasks).map { _ in checked() }, seconds: seconds)
-      } else {
-        answer.error = "the order is not valid"
+    Task {
+      let reply: Answer
+      do {
+        reply = try await answer(order, tally: tally, store: store)
+      } catch {
+        reply = Answer(error: (error as? Failure)?.reason ?? "\(error)")
       }
-    } catch {
-      answer.error = (error as? Failure)?.reason ?? "\(error)"
+      FileHandle.standardOutput.write(try JSONEncoder().encode(reply) + Data("\n".utf8))
     }
-    FileHandle.standardOutput.write(try JSONEncoder().encode(answer) + Data("\n".utf8))
   }
 }
 
-func serveOnValkey(port: Int) async throws {
+func serveOnValkey(port: Int) throws {
   let shared: ServerConnection = ValkeyStore.connection(to: port)
-  try await ValkeyStore(reads: shared, writes: shared).loadScripts()
-  try await serve { _ in ValkeyStore(reads: shared, writes: ValkeyStore.connection(to: port)) }
+  try serve { _ in ValkeyStore(reads: shared, writes: ValkeyStore.connection(to: port)) }
 }
 
-func serveEmbedded(file: String?) async throws {
+func serveEmbedded(file: String?) throws {
   var configuration: Node.Configuration = Node.Configuration()
   configuration.file = file
   let node: Node = try Node(configuration: configuration)
@@ -89,12 +96,12 @@ func serveEmbedded(file: String?) async throws {
   let local: EmbeddedStore = EmbeddedStore(node: node, services: services, isLinearizable: false)
   try node.start()
   defer { node.stop() }
-  try await serve { $0 ? linearizable : local }
+  try serve { $0 ? linearizable : local }
 }
 
 let arguments: [String] = Array(CommandLine.arguments.dropFirst())
 if arguments.first == "--valkey", let port: Int = arguments.last.flatMap({ Int($0) }) {
-  try await serveOnValkey(port: port)
+  try serveOnValkey(port: port)
 } else {
-  try await serveEmbedded(file: arguments.first)
+  try serveEmbedded(file: arguments.first)
 }
