@@ -140,7 +140,8 @@ let testTargets: [Target] = [
       + "VirtualClock Metrics MetricsTestKit Tracing InMemoryTracing Configuration Instrumentation Logging ServiceLifecycle TestSupport"),
   tests(
     "Products/CollectionTests",
-    "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernQuorum TernWire VirtualClock Logging TestSupport"),
+    "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernQuorum TernWire VirtualClock Logging TestSupport TernServices TernSimulation"
+  ),
   tests("Products/TernServicesTests", "Tern TernServices TernTesting ServiceTrials VirtualClock Logging ServiceLifecycle TestSupport"),
   tests("Products/TernHummingbirdTests", "TernHummingbird TernTesting Tern TernServices RouterClient HTTPTypes Hummingbird"),
   tests(

@@ -85,6 +85,12 @@ public struct Services: Sendable {
     return try await node.leader.following(here, there: there)
   }
 
+  /// Reads this instance's data; nil if it has none. The task is suspended while the node is busy.
+  nonisolated(nonsending) func readLocally<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value? {
+    guard let real: Node = node as? Node else { return try node?.read(database: 0, fileID: #fileID, line: #line, body) }
+    return try await real.whenUnlocked { try real.read(body) }
+  }
+
   private static func leader(
     of store: some KeyspaceTransacting, _ limit: Duration?, _ durability: Node.Durability?
   ) -> any KeyspaceLeading { store.leader(database: 0, within: limit, durability: durability) }

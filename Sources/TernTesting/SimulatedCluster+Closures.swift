@@ -181,7 +181,7 @@ extension SimulatedCluster {
   }
 
   /// The leader that a node knows, if it can reach it.
-  private func leadingNode(knownTo name: String) throws(TernError) -> SimulatedNode? {
+  func leadingNode(knownTo name: String) throws(TernError) -> SimulatedNode? {
     let node: SimulatedNode = try running(name)
     guard case .at(let address, _)? = node.core?.leaderPlace else { return node.core?.leaderPlace == .here ? node : nil }
     return world.nodes.first { $0.address == address && $0.core?.leaderPlace == .here && world.canReach(node.host, $0.host) }
@@ -234,11 +234,11 @@ extension SimulatedCluster {
     }
   }
 
-  /// As above, for an instance, which sends its calls to the leader that it knows.
+  /// As above, for an instance, which sends its reads to the leader that it knows.
   ///
   /// - Parameter relayed: one attempt, if the call goes through the instance's relay
-  func perform<Value>(
-    from sender: SimulatedInstance, writes: Bool, _ leader: SimulatedLeader, _ body: (NodeCore) throws -> Value,
+  func read<Value>(
+    from sender: SimulatedInstance, _ leader: SimulatedLeader, _ body: (NodeCore) throws -> Value,
     after: (NodeCore, Value) -> Value, relayed: (_ end: Int64) throws -> LeaderAttempt<Value>
   ) throws -> Value {
     turn.lock()
@@ -250,7 +250,7 @@ extension SimulatedCluster {
       if try sender.isRelayed {
         outcome = try relayed(end)
       } else if let node: SimulatedNode = try leadingNode(knownTo: sender.name) {
-        switch try attempt(on: node, writes: writes, leader.wait, until: end, body, after: after) {
+        switch try attempt(on: node, writes: false, leader.wait, until: end, body, after: after) {
         case .done(let value): outcome = .done(value)
         case .refused(let line): outcome = .again(line)
         case .notHere: break
@@ -278,7 +278,9 @@ extension SimulatedCluster {
       }
       let waitsForDisk = wait.disk && writes
       if waitsForDisk, let refusal = core.diskRefusal { throw TernError(.refused, refusal.line) }
-      if let refusal = core.beginTransaction(writes: writes, isUndoable: true, awaitsQuorum: wait.quorum(core), now: now) {
+      if let refusal = core.beginTransaction(
+        writes: writes, isUndoable: true, awaitsQuorum: wait.quorum(core), needsMemory: false, now: now)
+      {
         if NotLeading.isSaid(by: refusal.line) { return .refused(refusal.line) }
         throw TernError(line: refusal.line)
       }
@@ -328,9 +330,13 @@ extension SimulatedCluster {
     isInClosure = true
     defer { isInClosure = false }
     let value: Value
-    do { value = try body(core) } catch {
+    do {
+      let growth: GrowthGuard? = GrowthGuard(core.engine)
+      value = try body(core)
+      if !core.engine.keepsHostChanges { try growth?.check() }
+    } catch {
       core.rollBackTransaction()
-      throw error
+      throw (error as? CommandError).map { TernError(line: $0.line) } ?? error
     }
     do { try core.commitTransaction() } catch { throw TernError(line: error.line) }
     return value

@@ -36,8 +36,8 @@ extension SimulatedCluster {
     return isUp
   }
 
-  /// Crashes the leader after the next write, which becomes as durable as requested but is not acknowledged: the call throws
-  /// `outcomeUnknown`. Code that simply tries again writes twice.
+  /// Crashes the leader after the next write, which becomes as durable as requested but is not acknowledged. Transactions,
+  /// collections and `leader()` get the result from the next leader. Other calls, and those of the crashed instance, throw `outcomeUnknown`.
   public func crashBeforeNextAcknowledgement() { turn.withLock { crashesNext = true } }
 
   func crashUnacknowledged(_ node: SimulatedNode) {

@@ -88,7 +88,7 @@ extension SimulatedLeader {
   /// - Throws: as ``run(_:)``; an error of the command is a `TernError` with its text.
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command) throws -> Command.Output {
-    try perform(command, once: nil, within: limit)
+    try perform(command, once: nil)
   }
 
   /// Runs a command of the program at most once. See `Leader.run(_:once:rememberedFor:)`.
@@ -98,32 +98,23 @@ extension SimulatedLeader {
   public func run<Command: CustomCommand>(
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
   ) throws -> Command.Output {
-    let once = try OnceRecord(id, lifetime: lifetime, words: try command.words())
-    let end = cluster.virtualMilliseconds + (limit ?? cluster.commandLimit).wholeMilliseconds
-    while true {
-      let left = Duration.milliseconds(max(0, end - cluster.virtualMilliseconds))
-      do {
-        return try perform(command, once: once, within: left)
-      } catch let error as TernError where (error.isOutcomeUnknown || error.mayPass) && cluster.virtualMilliseconds < end {
-        // The call may have run: the next leader knows.
-        cluster.advance(by: .milliseconds(20))
-      }
-    }
+    try perform(command, once: try OnceRecord(id, lifetime: lifetime, words: try command.words()))
   }
 
-  private func perform<Command: CustomCommand>(_ command: Command, once: OnceRecord?, within limit: Duration?) throws -> Command.Output {
+  private func perform<Command: CustomCommand>(_ command: Command, once: OnceRecord?) throws -> Command.Output {
     if let sender, !cluster.knows(Command.self, on: sender) { throw TernError.unregistered(Command.self) }
-    var leader: SimulatedLeader = self
-    leader.limit = limit
-    let output: () throws -> Command.Output = try leader.perform(writes: true) { core in
-      try cluster.run(command, in: core, database: database, once: once) { TernError(ofCommand: $0) }
-    } after: {
-      $1
-    } relayed: { sender, end in
-      let batch: ForwardedBatch = try ForwardedBatch(command, once: once, cluster.commands)
-      let attempt: LeaderAttempt<ForwardedBatch.Outcome> = try sender.forward(batch, database: database, durability: durability, until: end)
-      return try attempt.flatMap { try batch.output(of: Command.self, in: $0) }.flatMap { output in .done({ output }) }
+    var output: () throws -> Command.Output = { throw TernError(.other, "\(Command.name) gave no reply") }
+    let write = CommandWrite(commitOptions, isRepeatable: once != nil) { engine in
+      guard let core: NodeCore = engine.delegate as? NodeCore else { return }
+      output = try cluster.run(command, in: core, database: database, once: once) { TernError(ofCommand: $0) }
+    } _: {
+      try ForwardedBatch(command, once: once, cluster.commands)
     }
-    return try output()
+    do {
+      guard let reply: Reply = try commitNow(write).replies.first?.get() else { return try output() }
+      return try Command.output(in: reply)
+    } catch let error as TernError {
+      throw TernError.unknownCommand(Command.name, answer: error)
+    }
   }
 }

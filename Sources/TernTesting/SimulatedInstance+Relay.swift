@@ -28,20 +28,13 @@ extension SimulatedInstance {
     return outcome ?? .failure(.lost("\(name) has ended"))
   }
 
-  /// One attempt to run a batch on the leader.
+  /// One attempt to read on the leader.
   func forward(_ batch: ForwardedBatch, database: Int, durability: Node.Durability?, until end: Int64) throws
     -> LeaderAttempt<ForwardedBatch.Outcome>
   {
-    if batch.writes { cluster.questions = 0 }
     let left: Int64 = max(1, end - cluster.world.now)
     let forwarding: Forwarding = Forwarding(batch, isRelayed: true, database: database, durability: durability, withinMilliseconds: left)
     let outcome: ProgramCall.Outcome = try relay(.commands(forwarding.commands), until: end)
-    if batch.writes, cluster.crashesNext, case .done = try forwarding.verdict(on: ProgramCall.replies(in: outcome)),
-      let leader: SimulatedNode = cluster.leadingNode
-    {
-      cluster.crashUnacknowledged(leader)
-      return try forwarding.verdict(on: .failure(.lost("\(leader.name) has ended")))
-    }
     return try forwarding.verdict(on: ProgramCall.replies(in: outcome))
   }
 }

@@ -1,9 +1,10 @@
+internal import Foundation
 public import Tern
 internal import TernEngine
 internal import TernNode
 
-/// The counterpart of `Node.leader` for a simulated cluster: runs commands on the leader, alone or as a transaction. They wait and fail
-/// like the cluster's closures.
+/// The counterpart of `Node.leader` for a simulated cluster: runs commands on the leader, alone or as a transaction. Writes go through
+/// the same commit queue as on a node.
 public struct SimulatedLeader: KeyspaceLeading {
   /// The cluster's.
   public var coder: any ValueCoder { cluster.coder }
@@ -63,8 +64,9 @@ public struct SimulatedLeader: KeyspaceLeading {
     if let invalid: TernError = batch.invalid { throw invalid }
     if isTransaction { batch.isTransaction = true }
     batch.wantsToken = wantsToken
-    return try perform(writes: batch.writes) { core in
-      ForwardedBatch.Outcome(replies: try execute(requests, in: core), token: nil)
+    if batch.writes { return try write(batch, requests) }
+    return try read { core in
+      ForwardedBatch.Outcome(replies: try execute(requests, in: core.engine), token: nil)
     } after: { core, outcome in
       ForwardedBatch.Outcome(replies: outcome.replies, token: wantsToken ? ConsistencyToken(core.notePosition()) : nil)
     } relayed: { sender, end in
@@ -73,19 +75,30 @@ public struct SimulatedLeader: KeyspaceLeading {
     }
   }
 
-  /// Runs `body` on the leader, or `relayed` on a follower that sends the call there.
-  func perform<Value>(
-    writes: Bool, _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Value,
-    relayed: (SimulatedInstance, _ end: Int64) throws -> LeaderAttempt<Value>
-  ) throws -> Value {
-    guard let sender else { return try cluster.perform(writes: writes, wait, limit, #fileID, #line, body, after: after) }
-    let instance: SimulatedInstance = SimulatedInstance(cluster: cluster, name: sender)
-    return try cluster.perform(from: instance, writes: writes, self, body, after: after) { try relayed(instance, $0) }
+  private func write(_ batch: ForwardedBatch, _ requests: [KeyspaceRequest]) throws -> ForwardedBatch.Outcome {
+    guard checksSlots else { return try commitNow(CommandWrite(batch, commitOptions)) }
+    if let instance, !SimulatedInstance(cluster: cluster, name: instance).isLeader {
+      try cluster.turn.withLock { try cluster.slotRule.check(requests, in: cluster.commands) { cluster.warnings.append($0.message) } }
+    }
+    var replies: [Result<Reply, TernError>] = []
+    var outcome: ForwardedBatch.Outcome = try commitNow(CommandWrite(batch, commitOptions) { replies = try execute(requests, in: $0) })
+    if outcome.replies.isEmpty { outcome.replies = replies }
+    return outcome
   }
 
-  private func execute(_ requests: [KeyspaceRequest], in core: NodeCore) throws -> [Result<Reply, TernError>] {
+  /// Runs `body` on the leader, or `relayed` on a follower that sends the call there.
+  private func read<Value>(
+    _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Value,
+    relayed: (SimulatedInstance, _ end: Int64) throws -> LeaderAttempt<Value>
+  ) throws -> Value {
+    guard let sender else { return try cluster.perform(writes: false, wait, limit, #fileID, #line, body, after: after) }
+    let instance: SimulatedInstance = SimulatedInstance(cluster: cluster, name: sender)
+    return try cluster.read(from: instance, self, body, after: after) { try relayed(instance, $0) }
+  }
+
+  private func execute(_ requests: [KeyspaceRequest], in engine: Engine) throws -> [Result<Reply, TernError>] {
     try cluster.checkingSlots(KeyspaceRequest.site(of: requests)) { watch in
-      let writer = try Writer(core.engine, database, coder: cluster.coder, watch: watch)
+      let writer = try Writer(engine, database, coder: cluster.coder, watch: watch)
       var replies: [Result<Reply, TernError>] = []
       for request in requests {
         do throws(TernError) {

@@ -36,7 +36,7 @@ public struct SimulatedProgram: Sendable {
 
   func definitions(for cluster: SimulatedCluster) -> [CustomCommandSpec] {
     let own: [CustomCommandSpec] = commands.map { $0.definition(for: cluster) }
-    return [Commit.definition(for: cluster)] + (own.isEmpty ? [] : [OnceRecord.definition(for: cluster)] + own)
+    return [CommitCommand.definition(for: cluster)] + (own.isEmpty ? [] : [OnceRecord.definition(for: cluster)] + own)
   }
 }
 
@@ -47,8 +47,12 @@ struct Deployments {
   var byNode: [String: SimulatedProgram] = [:]
   /// The parts of all versions so far. A test may call them, as an instance of that version would.
   var deployed: SimulatedProgram = SimulatedProgram()
-  /// By instance.
-  var transactions: [String: TransactionState] = [:]
+  /// The commit queues of the instances' present runs, and of the test itself.
+  var queues: [SimulatedCommitDriver] = []
+  /// How many queues there have been.
+  var queueCount: Int = 0
+  /// See `CommitDriver.firstDialect`.
+  var firstDialect: Dialect = .batches
 }
 
 /// Two versions of a program side by side.

@@ -37,18 +37,11 @@ struct SimulatedRecordHost: RecordHost {
     return try SimulatedInstance(cluster: cluster, name: name).read(consistency, body)
   }
 
+  nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value { try read(body) }
+
   func string(at key: Bytes) throws -> Bytes? { try read { try $0.get(key, as: Bytes.self) } }
 
   var mixesVersions: Bool { true }
-
-  /// Writes take the way of a follower, so that they meet the leader's version of the program.
-  var leads: Bool { false }
-
-  func catchUp(with token: ConsistencyToken) {
-    guard let name else { return }
-    let end: Int64 = cluster.virtualMilliseconds + cluster.commandLimit.wholeMilliseconds
-    SimulatedInstance(cluster: cluster, name: name).reaches(token, until: end)
-  }
 
   var takesSnapshots: Bool { false }
   func snapshot(of engine: Engine) -> Tern.Snapshot? { nil }

@@ -5,7 +5,7 @@ internal import TernReplication
 extension NodeCore {
   /// Milliseconds of a monotonic clock, for links and the quorum. If someone sets the wall clock, no acknowledgement is delayed, and no
   /// working link times out.
-  var steadyTime: Int64 { engine.monotonicNanoseconds() / 1_000_000 }
+  package var steadyTime: Int64 { engine.monotonicNanoseconds() / 1_000_000 }
 
   /// Converts a deadline for the driver, which uses the wall clock.
   func wallTime(ofSteady deadline: Int64) -> Int64 { now + max(0, deadline - steadyTime) }

@@ -87,7 +87,7 @@ extension Engine {
   /// Removes expired keys until the monotonic time `end`: see `ActiveExpiry.cycle`.
   @discardableResult
   package func expireCycle(segments: Int, until end: Int64 = .max) -> Int {
-    guard expiresKeys, settings.activeExpireEnabled, !holdsStill, !gates.contains(.loading) else { return 0 }
+    guard expiresKeys, settings.activeExpireEnabled, !holdsStill, !pause.isOn(.turn), !gates.contains(.loading) else { return 0 }
     return expiry.cycle(segments: segments) { end != .max && monotonicNanoseconds() >= end }
   }
 

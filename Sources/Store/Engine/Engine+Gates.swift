@@ -23,7 +23,7 @@ extension Engine {
     if belongsToPrimary(call, flags), let primary = settings.primary { return CommandError("REDIRECT \(primary)") }
     if gates.contains(.moved), let error = movedError(call, flags) { return error }
     let writes = flags.contains(.write)
-    if isOutOfMemory(), flags.contains(.denyOOM) || growsQueue(call) { return .outOfMemory }
+    if isOutOfMemory(), flags.contains(.denyOOM) && call.command.pointee.custom == nil || growsQueue(call) { return .outOfMemory }
     if gates.contains(.diskError), !gates.contains(.readOnlyReplica), writes || call.command.pointee.fullName == "ping" {
       return CommandError(diskErrorText)
     }
@@ -85,13 +85,14 @@ extension Engine {
 
   /// The error of the first gate that is closed for the embedding program, which has no session; nil if none is.
   ///
-  /// - Parameter awaitsQuorum: the program waits until a quorum has the write
-  package func hostRefusal(writes: Bool, awaitsQuorum: Bool = false) -> CommandError? {
-    currentRefusal { shutGate(writes: writes, awaitsQuorum) }
+  /// - Parameters:
+  ///   - awaitsQuorum: the program waits until a quorum has the write
+  ///   - needsMemory: false for a write that only removes data, or has a `GrowthGuard`
+  package func hostRefusal(writes: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true) -> CommandError? {
+    gates.isEmpty ? nil : currentRefusal { shutGate(writes: writes, awaitsQuorum, needsMemory) }
   }
 
-  private func shutGate(writes: Bool, _ awaitsQuorum: Bool) -> CommandError? {
-    if gates.isEmpty { return nil }
+  private func shutGate(writes: Bool, _ awaitsQuorum: Bool, _ needsMemory: Bool) -> CommandError? {
     if gates.contains(.loading) { return CommandError("LOADING Redis is loading the dataset in memory") }
     if gates.contains(.stale) {
       return .primaryIsDown
@@ -100,7 +101,7 @@ extension Engine {
     if let relocation { return relocation.error(slot: 0) }
     guard writes else { return nil }
     if gates.contains(.readOnlyReplica) { return CommandError("READONLY You can't write against a read only replica.") }
-    if gates.contains(.outOfMemory), relieveMemory() == .failed { return .outOfMemory }
+    if gates.contains(.outOfMemory), relieveMemory() == .failed, needsMemory { return .outOfMemory }
     if gates.contains(.diskError) { return CommandError(diskErrorText) }
     if gates.contains(.tooFewReplicas) { return CommandError("NOREPLICAS Not enough good replicas to write.") }
     if gates.contains(.noLease), !awaitsQuorum {

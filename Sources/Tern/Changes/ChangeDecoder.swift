@@ -75,7 +75,7 @@ struct ChangeDecoder {
     let olds = keys.changed.map(content)
     shadow?.apply(name, words, database)
     if keys.isWhole { unit.append(change(name, words, nil, database, replid)) }
-    for (place, old) in zip(keys.changed, olds) {
+    for (place, old) in zip(keys.changed, olds) where !words[place.index].starts(with: Receipt.prefix.utf8) {
       var change = change(name, words, words[place.index], place.database, replid)
       change.oldValue = old
       change.newValue = content(place)

@@ -261,9 +261,7 @@ final class ChangeReader: Sendable {
       guard !node.host.isInUse(by: HostThread.current) else { throw Node.reentrant }
       // A command longer than a chunk is read in few steps.
       let limit = state.withLock { max(Self.chunkBytes, $0.decoder.bufferedByteCount) }
-      let core = node.host.enterCore()
-      let read = core.readFeed(feed, limit: limit)
-      node.host.exitCore()
+      let read = try await node.whenUnlocked { node.host.withCore { core in core.readFeed(feed, limit: limit) } }
       switch read {
       case .bytes(let bytes, let end, let replid): try decode(bytes, end: end, replid: replid)
       case .disk(let offset, let limit): try await readFile(feed, from: offset, limit: limit)
@@ -300,9 +298,9 @@ final class ChangeReader: Sendable {
     guard let bytes else { throw fail(Self.tooSlow) }
     // The file lags behind the log for a moment.
     guard !bytes.isEmpty else { return try await node.clock.sleep(for: .milliseconds(5)) }
-    let core = node.host.enterCore()
-    let replid = core.feedTookFromDisk(feed, from: offset, count: bytes.count)
-    node.host.exitCore()
+    let replid = try await node.whenUnlocked {
+      node.host.withCore { core in core.feedTookFromDisk(feed, from: offset, count: bytes.count) }
+    }
     guard let replid else { throw fail(Self.tooSlow) }
     try decode(bytes, end: offset + Int64(bytes.count), replid: replid)
   }
@@ -351,9 +349,7 @@ final class ChangeReader: Sendable {
     let signal = WakeSignal()
     guard let waiter = node.waiters.add({ _ in signal.set() }) else { return }
     defer { node.waiters.remove(waiter) }
-    let core = node.host.enterCore()
-    core.awaitFeed(feed) { signal.set() }
-    node.host.exitCore()
+    try await node.whenUnlocked { node.host.withCore { core in core.awaitFeed(feed) { signal.set() } } }
     try await withTaskCancellationHandler {
       await signal.wait()
       try Task.checkCancellation()

@@ -62,24 +62,20 @@ extension Writer {
   borrowing func newRecord<Value>(inPartitionOf schema: RecordSchema<Value>, _ make: (Value.ID) throws -> Value) throws -> Value
   where Value.ID: FixedWidthInteger {
     let bucket: Int = Bucket.of(schema.partition(of: try RecordCollection<Value>.made(by: make, id: 1)) ?? [])
-    let counter: Bytes = Bytes(Bucket.tag(bucket) + schema.layout.counterKey.array)
+    let counter: Bytes = schema.counterKey(of: bucket)
     // The counter from before the partition key is in another slot, and no longer changes.
     let shared: Int = try Reader(database.engine, 0, coder: coder).get(schema.layout.counterKey, as: Int.self) ?? 0
-    var last: Int = max(try get(counter, as: Int.self) ?? 0, shared)
-    var step: Int = 0
-    while let id: Int = Bucket.number(after: last, in: bucket) {
+    var skip: Int = 0
+    while true {
+      let id: Int = try newID(from: counter, span: skip + 2 * Bucket.count) { last in
+        max(last, shared).adding(skip).flatMap { Bucket.number(after: $0, in: bucket) }
+      }
       let isTaken: Bool =
         try reader.direct.watch?.probing { exists(try reader.key(Value.ID(clamping: id), schema).name) }
         ?? exists(try schema.key(Value.ID(clamping: id)).name)
-      if !isTaken {
-        try set(counter, id)
-        return try RecordCollection<Value>.made(by: make, id: id)
-      }
-      // Others have chosen ids themselves, perhaps millions.
-      step = min(max(Bucket.count, step * 2), 1 << 32)
-      last = id + min(step - Bucket.count, .max - id)
+      if !isTaken { return try RecordCollection<Value>.made(by: make, id: id) }
+      skip = KeyWrite.step(after: max(skip, Bucket.count / 4))
     }
-    throw TernError(.notAnInteger, "there are no more ids for '\(schema.layout.name)'")
   }
 }
 

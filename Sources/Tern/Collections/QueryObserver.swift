@@ -89,7 +89,9 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
     while true {
       try Task.checkCancellation()
       let step: Step
-      do { step = try host.read { try self.step(in: $0) } } catch let error as TernError where Self.passes(error) { step = .wait(nil) }
+      do { step = try await host.readWhenUnlocked { try self.step(in: $0) } } catch let error as TernError where Self.passes(error) {
+        step = .wait(nil)
+      }
       switch step {
       case .read(let reading, let position, let isCommitted):
         // Until the result is delivered, the changes that were taken from the watch are only here.

@@ -79,7 +79,7 @@ extension RecordCollection {
     while true {
       if let result: Result = try finish(try await host.read(consistency) { try attempt(search, in: $0, host) }, search) { return result }
       // Without asking the leader for each step.
-      while try host.read({ try indexes(in: $0) == nil }) { _ = try await host.wait(for: nil, round: 0) }
+      while try await host.readWhenUnlocked({ try indexes(in: $0) == nil }) { _ = try await host.wait(for: nil, round: 0) }
     }
   }
 }

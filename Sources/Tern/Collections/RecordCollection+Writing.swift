@@ -2,13 +2,11 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// Writes, from any instance.
+/// Writes, from any instance. Each is applied once, also if the leader fails meanwhile.
 extension RecordCollection {
   private typealias Key = RecordSchema<Value>.Key
-  private static var updateAttempts: Int { 64 }
 
-  /// Adds a record, as a transaction: it is applied once, also if the leader fails meanwhile. Concurrent inserts through one
-  /// collection share a transaction, but each has its own result.
+  /// Adds a record. New ids will be higher than an integer id that you have chosen.
   ///
   /// - Parameter lifetime: after which the record is removed; nil: never.
   /// - Throws: ``TernError/Code/duplicate`` if its id is taken, or its values in a unique index are. ``TernError/Code/notEncodable`` if it
@@ -16,13 +14,11 @@ extension RecordCollection {
   ///   ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
   ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `transaction`.
   public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
-    batches.begin()
-    defer { batches.end() }
-    guard try await put(record, .new, lifetime) else { throw TernError.exists(try key(of: record.id)) }
+    guard try await put(record, isNew: true, lifetime) else { throw TernError.exists(try key(of: record.id)) }
   }
 
-  /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. With a partition key, they count up within each
-  /// partition.
+  /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after another has
+  /// returned gets a higher id. With a partition key, that holds within each partition.
   ///
   /// - Parameter make: gets the id. It is called again if that id turns out to be taken. With a partition key it is always called several
   ///   times, within a transaction.
@@ -31,23 +27,19 @@ extension RecordCollection {
   public nonisolated(nonsending) func insert(
     expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
   ) async throws -> Value where Value.ID: FixedWidthInteger {
-    _ = try hostIfAny
     guard schema.clusterLayout.partitionField == nil else {
-      return try await transactionAnywhere { try $0.insert(Value.self, expiresIn: lifetime, make) }
+      return try await transaction { try $0.insert(Value.self, expiresIn: lifetime, make) }
     }
-    batches.begin()
-    defer { batches.end() }
-    var step: Int = 1
-    while true {
-      let id: NewID = try await routed {
-        try await batches.takeID(from: schema.layout.counterKey, step: step, on: leader)
-      } there: {
-        try await NewID.take(from: schema.layout.counterKey, step: step, on: $0.cluster)
+    return try await writing { host in
+      var made: Value?
+      try await host.commitChange(of: .newID(counter: schema.counterKey), plain: plain(host)) { _, id in
+        let record: Value = try Self.made(by: make, id: id)
+        made = record
+        return try change(to: record, at: try schema.key(record.id), isNew: true, lifetime, on: host)
       }
-      let record: Value = try Self.made(by: make, id: id.number)
-      if try await put(record, .new, lifetime, id) { return record }
-      // Others have chosen ids themselves, perhaps millions.
-      step = min(step * 2, 1 << 32)
+      return try Node.result(made)
+    } there: {
+      try await insert(lifetime, in: $0) { try Self.made(by: make, id: $0) }
     }
   }
 
@@ -62,81 +54,39 @@ extension RecordCollection {
   ///
   /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
   public func upsert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
-    _ = try await put(record, .any, lifetime)
+    _ = try await put(record, isNew: false, lifetime)
   }
 
   /// Changes a record, and returns it; nil if there is none. It keeps its lifetime, and the fields that this type does not know.
   ///
-  /// No concurrent write is lost: if the record has changed since it was read, `change` runs again. For a record with many concurrent
-  /// writers, define a ``CustomCommand``, which needs one attempt.
+  /// No concurrent write is lost: if the record has changed since it was read, `change` runs again.
   ///
   /// - Parameter change: may be called several times, so it must have no side effects.
-  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; ``TernError/Code/conflict`` if the
-  ///   record changed during every attempt; as ``upsert(_:expiresIn:)``.
+  /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; as ``upsert(_:expiresIn:)``.
   @discardableResult
   public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
     let key: Key = try schema.key(id)
-    guard schema.references.isEmpty else { return try await transactionAnywhere { try $0.update(Value.self, id: id, change) } }
-    return try await routed {
-      try await updateOnNode(id, at: key, change)
+    return try await writing { host in
+      var result: Value?
+      do {
+        try await host.commitChange(of: .value(of: key.name), plain: plain(host)) { stored, _ in
+          result = nil
+          guard let stored else { return KeyChange(key: key.name, action: .nothing) }
+          var old: Value?
+          let (record, json): (Value, Bytes) = try schema.update(stored, at: key) { record in
+            if !schema.references.isEmpty { old = record }
+            try change(&record)
+          }
+          result = record
+          return try self.change(to: record, json, at: key, old: old, on: host)
+        }
+      } catch {
+        throw RecordSchema<Value>.named(error, key)
+      }
+      return result
     } there: {
       try await ClusterTransaction.perform(on: $0.cluster) { try $0.update(Value.self, id: id, change) }
     }
-  }
-
-  private nonisolated(nonsending) func updateOnNode(_ id: Value.ID, at key: Key, _ change: (inout Value) throws -> Void) async throws
-    -> Value?
-  {
-    let host: any RecordHost = try host
-    let turn: Int = id.hashValue
-    await turns.begin(turn)
-    var hasTurn: Bool = true
-    func endTurn() {
-      if hasTurn { turns.end(turn) }
-      hasTurn = false
-    }
-    defer { endTurn() }
-    // On the leader, the next update sees this one before it is durable.
-    let leads: Bool = host.leads
-    if let record: Value? = try await updateFromOwnCopy(at: key, on: host, change, written: { if leads { endTurn() } }) { return record }
-    for _ in 0..<Self.updateAttempts {
-      guard let old: Bytes = try await stored(at: key) else { return nil }
-      let (record, json): (Value, Bytes) = try schema.update(old, at: key, change)
-      if try await put(json, at: key, .equal, old: old, nil) { return record }
-    }
-    throw TernError(.conflict, "'\(key.name)' changed during each of \(Self.updateAttempts) attempts")
-  }
-
-  /// Updates in one transaction, which runs `change` before each attempt, and not under the lock. Returns nil if nothing was applied, and the
-  /// leader must be asked for the record.
-  ///
-  /// - Parameter written: called under the lock, when an attempt has written
-  private nonisolated(nonsending) func updateFromOwnCopy(
-    at key: Key, on host: any RecordHost, _ change: (inout Value) throws -> Void, written: () -> Void
-  ) async throws -> Value?? {
-    var old: Bytes?
-    var new: Result<(record: Value, json: Bytes)?, any Error> = .success(nil)
-    for _ in 0..<Self.updateAttempts {
-      do {
-        let outcome: UpdateOutcome<Value>? = try await leader.transactionIfOffered {
-          old = try? host.string(at: key.name)
-          new = Result { try old.map { try schema.update($0, at: key, change) } }
-        } _: { db in
-          guard try schema.naming(key, { try db.get(key.name, as: Bytes.self) }) == old else { return .changedMeanwhile }
-          guard let (record, json): (Value, Bytes) = try new.get() else { return .done(nil) }
-          if !schema.uniqueIndexes.isEmpty { try schema.indexes(in: db.reader).checkUnique(json, id: key.id) }
-          _ = try db.execute(KeyspaceRequest("SET").value(key.name).value(json).word("KEEPTTL"))
-          written()
-          return .done(record)
-        }
-        guard let outcome else { return nil }
-        if case .done(let record) = outcome { return .some(record) }
-      } catch let error as TernError where error.code == .newerVersion || error.code == .notConvertible {
-        // The leader may read the other records that a unique index needs.
-        return nil
-      }
-    }
-    return nil
   }
 
   /// Removes a record, or whatever else its key holds. Returns whether there was something.
@@ -144,10 +94,10 @@ extension RecordCollection {
   /// - Throws: ``TernError/Code/reference`` if another record refers to it, and forbids that; the errors of `Leader.run`.
   @discardableResult
   public func delete(_ id: Value.ID) async throws -> Bool {
-    guard !schema.isReferredTo else { return try await transactionAnywhere { try $0.delete(Value.self, id: id) } }
+    guard !schema.isReferredTo else { return try await transaction { try $0.delete(Value.self, id: id) } }
     let key: Key = try schema.key(id)
-    return try await routed {
-      try await send(.command("DEL", key.name)).integer == 1
+    return try await writing {
+      try await $0.runWithToken(.command("DEL", key.name)).value.integer == 1
     } there: {
       try await delete(key, from: $0)
     }
@@ -159,8 +109,9 @@ extension RecordCollection {
   @discardableResult
   public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
     let key: Bytes = try schema.key(id).name
-    return try await routed {
-      try await send(lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)).integer == 1
+    return try await writing { host in
+      try await host.runWithToken(lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)).value.integer
+        == 1
     } there: {
       try await ClusterTransaction.perform(on: $0.cluster) { try $0.expire(Value.self, id: id, in: lifetime) }
     }
@@ -190,140 +141,84 @@ extension RecordCollection {
     return count
   }
 
-  // MARK: sending
+  // MARK: entries
 
-  nonisolated(nonsending) func transaction<Result>(
-    using newID: NewID? = nil, _ body: (borrowing Writer) throws -> Result
+  private nonisolated(nonsending) func writing<Result>(
+    _ here: nonisolated(nonsending) (any NodeLeading) async throws -> Result,
+    there: nonisolated(nonsending) (ClusterRecords) async throws -> Result
   ) async throws -> Result {
-    _ = try host
-    return try await leader.transaction(using: newID, body)
+    _ = try hostIfAny
+    return try await backend.route(here) { try await there(try await $0.records(schema)) }
   }
 
-  private nonisolated(nonsending) func transactionAnywhere<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
-    try await routed {
-      try await transaction(body)
-    } there: {
-      try await ClusterTransaction.perform(on: $0.cluster, body)
-    }
+  private nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
+    _ = try hostIfAny
+    return try await backend.transaction(at: CallSite(#fileID, #line), body)
+  }
+
+  nonisolated(nonsending) func transactionOnNode<Result>(at site: CallSite, _ body: (borrowing Writer) throws -> Result) async throws
+    -> Result
+  {
+    guard try hostIfAny != nil, let host: any NodeLeading = backend.host else { throw schema.noIndexes }
+    return try await host.commitClosure(host.commitOptions, at: site, body).value
   }
 
   static func check(_ lifetime: Duration?) throws(TernError) {
     if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
   }
 
-  /// Returns false if the condition does not hold.
-  private func put(_ record: Value, _ condition: PutRecord.Condition, _ lifetime: Duration?, _ newID: NewID? = nil) async throws -> Bool {
-    try await routed {
-      try await putOnNode(record, condition, lifetime, newID)
+  /// Returns false if the id of a new record is taken.
+  private func put(_ record: Value, isNew: Bool, _ lifetime: Duration?) async throws -> Bool {
+    try await writing { host in
+      try await host.commitChange(of: .nothing, plain: plain(host)) { _, _ in
+        let key: Key = try schema.key(record.id)
+        var change: KeyChange = try change(to: record, at: key, isNew: isNew, lifetime, on: host)
+        if let use: IDUse = schema.idUse(of: key) { change.ids = [use] }
+        return change
+      }
     } there: {
-      try await put(record, isNew: condition == .new, lifetime, in: $0)
+      try await put(record, isNew: isNew, lifetime, in: $0)
     }
   }
 
-  private func putOnNode(_ record: Value, _ condition: PutRecord.Condition, _ lifetime: Duration?, _ newID: NewID?) async throws -> Bool {
-    let key: Key = try schema.key(record.id)
-    // A transaction compares the partition keys, and shows `slotCheck` an id with a hash tag.
-    let isPlain: Bool =
-      schema.references.isEmpty && (condition == .new || schema.clusterLayout.partitionField == nil)
-      && !(schema.layout.ids == .text && checksSlots && key.name.hashTag != nil)
-    if isPlain { return try await put(try schema.encode(record, at: key), at: key, condition, lifetime, newID) }
-    return try await transaction(using: newID) { db in
-      if condition == .new, db.exists(key.name) { return false }
-      try db.upsert(record, expiresIn: lifetime)
-      return true
-    }
-  }
-
-  private var checksSlots: Bool { ((leader as? Leader)?.node.closures.slotCheck ?? .warn) != .off }
-
-  /// Runs a command on the leader, and returns when this instance shows its effect.
-  private func send<Result>(_ command: KeyspaceCommand<Result>) async throws -> Result {
-    guard let host: any RecordHost = try hostIfAny, !host.leads else { return try await leader.run(command) }
-    let (result, token): (Result, ConsistencyToken) = try await leader.runWithToken(command)
-    await host.catchUp(with: token)
-    return result
-  }
-
-  /// Returns false if the condition does not hold.
-  private func put(
-    _ json: Bytes, at key: Key, _ condition: PutRecord.Condition, old: Bytes = "", _ lifetime: Duration?, _ newID: NewID? = nil
-  ) async throws
-    -> Bool
-  {
+  private func change(to record: Value, at key: Key, isNew: Bool, _ lifetime: Duration?, on host: any NodeLeading) throws -> KeyChange {
     try Self.check(lifetime)
-    let put: PutRecord = PutRecord(
-      collection: schema.layout.name, key: key.name, value: json, condition: condition, old: old,
-      milliseconds: lifetime?.wholeMilliseconds ?? 0,
-      uniqueIndexes: schema.uniqueIndexes)
-    // A write that depends on no earlier value needs no transaction, and then has no conflicts.
-    if condition != .any, try hostIfAny != nil {
-      do {
-        if let isWritten: Bool = try await commit(put, at: key, newID) { return isWritten }
-      } catch let error as TernError where error.code == .newerVersion || error.code == .notConvertible {
-        // The leader may read the records that this instance cannot.
-      }
+    var change: KeyChange = try change(to: record, try schema.encode(record, at: key), at: key, old: nil, on: host)
+    change.condition = isNew ? .new : .any
+    change.milliseconds = lifetime?.wholeMilliseconds ?? 0
+    // A rehearsal compares the partition keys, and shows `slotCheck` an id with a hash tag.
+    if !isNew && schema.clusterLayout.partitionField != nil || schema.layout.ids == .text && host.checksSlots && key.name.hashTag != nil {
+      change.needsRehearsal = true
     }
-    return try await send(put, at: key)
+    return change
   }
 
-  /// Leaves the checks to the leader, as far as it can make them.
-  private func send(_ put: PutRecord, at key: Key) async throws -> Bool {
-    if put.uniqueIndexes.isEmpty, try hostIfAny?.leads ?? true { return try await leader.run(put.plain) }
-    _ = try host
-    var put: PutRecord = put
-    while true {
-      do {
-        return try await send(try .command(put))
-      } catch let error as TernError {
-        // The leader runs another version of the program, or none.
-        let isUnknown: Bool = TernError.unknownCommand(PutRecord.name, answer: error).code == .unknownCommand
-        if !put.uniqueIndexes.isEmpty, isUnknown || [.noIndex, .newerVersion, .notConvertible].contains(error.code),
-          let isWritten: Bool = try await commit(put, at: key)
-        {
-          return isWritten
-        }
-        guard isUnknown || error.code == .noIndex && !put.uniqueIndexes.isEmpty else { throw error }
-        if !put.uniqueIndexes.isEmpty { try await checkUniqueHere(put.value, at: key) }
-        if isUnknown { return try await send(put.plain) }
-        put.uniqueIndexes = ""
-      }
-    }
-  }
-
-  /// Writes with the unique indexes of this instance. Returns nil if the leader has no transactions.
-  private func commit(_ put: PutRecord, at key: Key, _ newID: NewID? = nil) async throws -> Bool? {
-    if put.condition == .new,
-      try await batches.commit(
-        InsertBatches.Insert(put: put, id: key.id, newID: newID), on: leader,
-        { [schema] put, id, db in if !put.uniqueIndexes.isEmpty { try schema.indexes(in: db.reader).checkUnique(put.value, id: id) } })
-    {
+  private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, on host: any NodeLeading) throws -> KeyChange {
+    var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
+    change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) }
+    guard !schema.references.isEmpty else { return change }
+    change.needsRehearsal = host.checksSlots
+    _ = try schema.brokenReferences(of: record, old: old) { target in
+      change.references.append(target)
       return true
     }
-    return try await leader.transactionIfOffered(using: newID) { db in
-      if !put.uniqueIndexes.isEmpty {
-        guard put.isAllowed(in: db) else { return false }
-        try schema.indexes(in: db.reader).checkUnique(put.value, id: key.id)
-      }
-      return try db.run(put.plain)
-    }
+    return change
+  }
+
+  private func plain(_ host: any NodeLeading) -> PlainLeader? {
+    schema.references.isEmpty ? PlainLeader(leader: host, collection: (schema.layout.name, { try await checkUniqueHere($1, at: $0) })) : nil
   }
 
   /// Only a write at the same time on another instance can get past this check.
-  private func checkUniqueHere(_ json: Bytes, at key: Key) async throws {
+  private func checkUniqueHere(_ json: Bytes, at key: Bytes) async throws {
     _ = try await search(.leader) { [schema] view, _ -> Bool? in
       view.warn(
         "The leader does not enforce the unique indexes \(schema.uniqueIndexes) of '\(schema.layout.name)': it runs another version of the "
           + "program. Until it does, concurrent writes can create duplicates.")
-      try view.checkUnique(json, id: key.id)
+      try view.checkUnique(json, id: key.withKeyspaceBytes(schema.layout.id) ?? [])
       return true
     }
   }
-}
-
-private enum UpdateOutcome<Value> {
-  /// nil if there is no record.
-  case done(Value?)
-  case changedMeanwhile
 }
 
 extension TernError {

@@ -14,7 +14,7 @@ extension KeyspaceLeading {
   /// The records of a type, with this leader's durability and time limit: see ``KeyspaceTransacting/collection(_:)``. On a
   /// ``RedisClusterKeyspace`` the records are spread over all shards, and reads need a ``ReadConsistency``: see <doc:Growing>.
   public func collection<Value: Record>(_ type: Value.Type) -> RecordCollection<Value> {
-    RecordCollection(leader: self, host: (self as? any NodeLeading)?.recordHost)
+    RecordCollection(Backend(self))
   }
 }
 
@@ -29,31 +29,18 @@ extension KeyspaceLeading {
 /// Writes go to the leader, and return when they are durable and this instance shows them. Reads without a ``ReadConsistency`` are
 /// ``ReadConsistency/local``: they run on the caller's thread, and use no network.
 public struct RecordCollection<Value: Record>: Sendable {
-  enum Route {
-    /// A simulated one.
-    case node
-    /// The records may move to a mirror's target.
-    case leader(Leader)
-    case cluster(RedisClusterKeyspace)
-  }
-
   let schema: RecordSchema<Value> = .shared
-  let route: Route
-  /// It does not follow a switch, since records have other keys there.
-  let leader: any KeyspaceLeading
+  let backend: Backend
   /// nil on a Redis Cluster.
   private let instance: (any RecordHost)?
   private let database: Int
   private let state: CollectionState = CollectionState()
-  /// Updates of one record take turns in this process. Side by side, all but one would have to begin again.
-  let turns: SlotTurns = SlotTurns()
-  let batches: InsertBatches = InsertBatches()
 
-  package init(leader: any KeyspaceLeading, host: (any RecordHost)?) {
-    route = (leader as? Leader).map(Route.leader) ?? (leader as? RedisClusterKeyspace).map(Route.cluster) ?? .node
-    self.leader = (leader as? Leader)?.staying ?? leader
+  init(_ backend: Backend) {
+    let host: (any RecordHost)? = backend.host?.recordHost
+    self.backend = backend
     instance = host
-    database = (leader as? any NodeLeading)?.database ?? 0
+    database = backend.host?.commitOptions.database ?? 0
     let checksName: Bool = host?.mixesVersions == false
     host?.declare(ObjectIdentifier(Value.self), commands: [PutRecord.self]) { [schema, state] engine in
       do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return state.refuse(error) }
@@ -87,7 +74,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: ``TernError/Code/notEncodable`` if the id is too long.
   public func key(of id: Value.ID) throws(TernError) -> Bytes {
     let name: [UInt8] = try schema.key(id).name.array
-    guard case .cluster(let cluster) = route else { return Bytes(name) }
+    guard case .cluster(let cluster) = backend else { return Bytes(name) }
     let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: cluster.isRedisCluster)
     return Bytes(placement.isIndexed(name) && !placement.isPartitioned ? placement.tag(placement.home(of: name)) + name : name)
   }
@@ -143,11 +130,6 @@ public struct RecordCollection<Value: Record>: Sendable {
       try await get(keys, from: $0)
     }
     return try decode(values, keys)
-  }
-
-  /// The leader's value.
-  func stored(at key: RecordSchema<Value>.Key) async throws -> Bytes? {
-    do { return try await leader.run(.get(key.name)) } catch { throw RecordSchema<Value>.named(error, key) }
   }
 
   private func decode(_ values: [Bytes?], _ keys: [RecordSchema<Value>.Key]) throws -> [Value?] {

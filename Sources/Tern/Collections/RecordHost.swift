@@ -12,14 +12,11 @@ package protocol RecordHost: Sendable {
   /// The instance's own data.
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value
   func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) async throws -> Value
+  /// As the first, but the task is suspended while the node is busy.
+  nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value
   func string(at key: Bytes) throws -> Bytes?
   /// Whether the types of several versions of the program meet on one node, as they do in a simulation.
   var mixesVersions: Bool { get }
-
-  /// Whether writes run on this instance, which therefore sees them at once.
-  var leads: Bool { get }
-  /// Returns when the instance has a write that the leader has acknowledged, or when it is not likely to get it soon.
-  func catchUp(with token: ConsistencyToken) async
 
   /// Whether long queries move to a snapshot. If so, `snapshot` takes one within `read`.
   var takesSnapshots: Bool { get }
@@ -49,13 +46,15 @@ struct NodeRecordHost: RecordHost {
     try await node.read(consistency, body)
   }
 
+  nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value {
+    try await node.whenUnlocked { try node.read(body) }
+  }
+
   func string(at key: Bytes) throws -> Bytes? { try node.get(key, as: Bytes.self) }
 
   var mixesVersions: Bool { false }
 
   var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderPlace == .here }) ?? false }
-
-  func catchUp(with token: ConsistencyToken) async { try? await node.read(.after(token)) { _ in } }
 
   var takesSnapshots: Bool { true }
   func snapshot(of engine: Engine) -> Snapshot? { Snapshot(node, engine.takeSnapshot(), engine.snapshotContext) }

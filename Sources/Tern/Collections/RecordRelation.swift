@@ -110,7 +110,9 @@ extension RecordSelection {
           return try prepare(size, cursor, relation, in: db, host)
         }()
       } catch let error as TernError where error.serverCode == NotLeading.indexing {
-        while try host.read({ $0.database.engine.derived.build(steps: 1) }) { _ = try await host.wait(for: nil, round: 0) }
+        while try await host.readWhenUnlocked({ $0.database.engine.derived.build(steps: 1) }) {
+          _ = try await host.wait(for: nil, round: 0)
+        }
       }
     }
   }

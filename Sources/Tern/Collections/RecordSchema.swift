@@ -9,6 +9,7 @@ protocol NamedSchema: PlacedSchema {
   var defaultNamedType: String? { get }
   /// The same on two instances if their indexes have the same entries, as far as declarations tell.
   var fingerprint: Int64 { get }
+  var uniqueIndexes: String { get }
 
   /// Its records that refer to one of any collection.
   func referrers(to target: RecordAddress, in db: borrowing Reader) throws -> [(record: RecordAddress, rule: RecordRemovalRule)]
@@ -25,6 +26,10 @@ final class RecordSchema<Value: Record>: NamedSchema {
   let references: [Reference<Value>]
   /// `(email); (owner, title)`, by which instances compare them.
   let uniqueIndexes: String
+  /// `DocumentLayout.counterKey`
+  let counterKey: Bytes
+  /// Higher ids of the program's own do not raise the counter, which would soon run out. 0 unless ids are integers.
+  private let raisingIDMax: Int = (Value.ID.self as? any FixedWidthInteger.Type)?.halfOfRange ?? 0
   /// Why the type cannot be used.
   private let problem: TernError?
   /// The text and vector fields, if the type has any.
@@ -72,6 +77,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
       layout, types: fields.map(\.typeDescription), version: version,
       partitionField: fields.firstIndex { $0.path == partitionKeys.first?.path })
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
+    counterKey = layout.counterKey
     var reason: String?
     if name.isEmpty { reason = "an empty collectionName" }
     if declared.count > DocumentLayout.indexesMax { reason = "more than \(DocumentLayout.indexesMax) indexes" }
@@ -105,6 +111,15 @@ final class RecordSchema<Value: Record>: NamedSchema {
     }
     return key
   }
+
+  /// The counter that could give this record's id again; nil if there is none.
+  func idUse(of key: Key) -> IDUse? {
+    guard raisingIDMax > 0, let id: Int64 = Decimal.parse(Array(key.name.array.dropFirst(layout.prefix.count))), id > 0, id <= raisingIDMax
+    else { return nil }
+    return IDUse(counter: clusterLayout.partitionField == nil ? counterKey : counterKey(of: Bucket.of(number: id)), last: Int(id))
+  }
+
+  func counterKey(of bucket: Int) -> Bytes { Bytes(Bucket.tag(bucket) + counterKey.array) }
 
   private func values(of record: Value) -> FieldValues {
     var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: fields.count + 2))
@@ -220,6 +235,10 @@ final class RecordSchema<Value: Record>: NamedSchema {
       line: "NOINDEX the indexes of '\(layout.name)' are not here: declare them with collection(\(Value.self).self) on every instance. "
         + "On a Redis Cluster, queries need a ReadConsistency; references, searches and queries in closures do not work there")
   }
+}
+
+extension FixedWidthInteger {
+  fileprivate static var halfOfRange: Int { Int(clamping: Self.max) / 2 }
 }
 
 extension DocumentError {

@@ -87,9 +87,9 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:)`` and ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``;
   ///   ``TernError/Code/reference``.
   @discardableResult
-  public nonisolated(nonsending) func delete() async throws -> Int {
+  public nonisolated(nonsending) func delete(fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
     try await collection.routed {
-      try await collection.transaction { db in
+      try await collection.transactionOnNode(at: CallSite(fileID, line)) { db in
         db.reader.exemptCall(of: collection.schema)
         return try db.delete(query)
       }
@@ -102,17 +102,29 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// Cluster, each record has its own transaction.
   ///
   /// - Parameter change: may be called several times for a record, so it must have no side effects.
-  /// - Throws: as ``delete()`` and ``RecordCollection/update(_:_:)``.
+  /// - Throws: as ``delete(fileID:line:)`` and ``RecordCollection/update(_:_:)``.
   @discardableResult
-  public nonisolated(nonsending) func update(_ change: (inout Value) throws -> Void) async throws -> Int {
+  public nonisolated(nonsending) func update(fileID: StaticString = #fileID, line: UInt = #line, _ change: (inout Value) throws -> Void)
+    async throws -> Int
+  {
     try await collection.routed {
-      try await collection.transaction { db in
+      try await collection.transactionOnNode(at: CallSite(fileID, line)) { db in
         db.reader.exemptCall(of: collection.schema)
         return try db.update(query, change)
       }
     } there: {
       try await collection.change(query, in: $0) { id, db in try db.update(Value.self, id: id, change) }
     }
+  }
+
+  /// ``delete(fileID:line:)`` as a function value.
+  @discardableResult @_disfavoredOverload
+  public nonisolated(nonsending) func delete() async throws -> Int { try await delete(fileID: #fileID) }
+
+  /// ``update(fileID:line:_:)`` as a function value.
+  @discardableResult @_disfavoredOverload
+  public nonisolated(nonsending) func update(_ change: (inout Value) throws -> Void) async throws -> Int {
+    try await update(fileID: #fileID, change)
   }
 
   /// How the query would find its records now.

@@ -107,30 +107,48 @@ extension Writer {
     let schema: RecordSchema<Value> = try reader.schema()
     guard schema.clusterLayout.partitionField == nil else {
       let record: Value = try newRecord(inPartitionOf: schema, make)
-      try upsert(record, expiresIn: lifetime)
+      try put(record, lifetime, schema)
       return record
     }
-    var (id, step): (Int, Int) = (try increment(schema.layout.counterKey), 1)
-    while exists(try reader.key(Value.ID(clamping: id), schema).name) {
-      step = min(step * 2, 1 << 32)
-      id = try increment(schema.layout.counterKey, by: step)
-    }
+    var step: Int = 1
+    var id: Int
+    repeat {
+      id = try newID(from: schema.counterKey, span: step) { $0.adding(step) }
+      step = KeyWrite.step(after: step)
+    } while try Value.ID(exactly: id).map({ exists(try reader.key($0, schema).name) }) == true
     let record: Value = try RecordCollection<Value>.made(by: make, id: id)
-    try upsert(record, expiresIn: lifetime)
+    try put(record, lifetime, schema)
     return record
   }
 
   /// See ``RecordCollection/upsert(_:expiresIn:)``.
   public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     let schema: RecordSchema<Value> = try reader.schema()
+    if let use: IDUse = schema.idUse(of: try put(record, lifetime, schema)) { raise(use.counter, to: use.last) }
+  }
+
+  @discardableResult
+  private borrowing func put<Value>(_ record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws -> RecordSchema<Value>.Key
+  {
     let key: RecordSchema<Value>.Key = try reader.key(record.id, schema)
-    try checkReferences(of: record, old: nil, schema)
-    if let partition: [UInt8] = schema.partition(of: record), let old: Value = try? get(Value.self, id: record.id) {
-      guard schema.partition(of: old) == partition else { throw TernError.partitionChanges(key.name) }
-    }
-    let json: Bytes = try checked(try schema.encode(record, at: key), at: key, schema)
-    reader.direct.watch?.note(record: key.name, schema) { json }
+    let json: Bytes = try schema.encode(record, at: key)
+    try check(record, json, at: key, old: nil, schema)
     try set(key.name, json, expiresIn: lifetime)
+    return key
+  }
+
+  /// Throws unless the record's references, partition and unique indexes allow it to be written.
+  ///
+  /// - Parameter old: see `RecordSchema.brokenReferences`
+  borrowing func check<Value>(_ record: Value, _ json: Bytes, at key: RecordSchema<Value>.Key, old: Value?, _ schema: RecordSchema<Value>)
+    throws
+  {
+    try checkReferences(of: record, old: old, schema)
+    if let partition: [UInt8] = schema.partition(of: record), let stored: Value = try? get(Value.self, id: record.id) {
+      guard schema.partition(of: stored) == partition else { throw TernError.partitionChanges(key.name) }
+    }
+    _ = try checked(json, at: key, schema)
+    reader.direct.watch?.note(record: key.name, schema) { json }
   }
 
   /// See ``RecordCollection/update(_:_:)``. Here `change` runs once.
@@ -161,7 +179,7 @@ extension Writer {
     return true
   }
 
-  /// See ``RecordSelection/delete()``.
+  /// See ``RecordSelection/delete(fileID:line:)``.
   @discardableResult
   public borrowing func delete<Value>(_ query: RecordQuery<Value>) throws -> Int {
     let schema: RecordSchema<Value> = try reader.schema()
@@ -171,7 +189,7 @@ extension Writer {
     return records.count
   }
 
-  /// See ``RecordSelection/update(_:)``. If it throws and the closure goes on, the earlier records stay changed.
+  /// See ``RecordSelection/update(fileID:line:_:)``. If it throws and the closure goes on, the earlier records stay changed.
   @discardableResult
   public borrowing func update<Value>(_ query: RecordQuery<Value>, _ change: (inout Value) throws -> Void) throws -> Int {
     let records: [Value] = try all(query)
@@ -196,7 +214,14 @@ extension Writer {
   private borrowing func checkReferences<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
     guard !schema.references.isEmpty else { return }
     try requireIndexes(ofReferences: schema)
-    if let error: TernError = try schema.brokenReferences(of: record, old: old, exists: { exists($0) }).first { throw error }
+    if let error: TernError = try schema.brokenReferences(of: record, old: old, exists: { isPresent($0) }).first { throw error }
+  }
+
+  /// As `exists`, but a follower's transaction does not depend on the key's value.
+  private borrowing func isPresent(_ key: Bytes) -> Bool {
+    guard let watch: KeyWatch = reader.direct.watch, watch.ids != nil, database.peek(key) != nil else { return exists(key) }
+    watch.references.append(key)
+    return true
   }
 
   private borrowing func checked<Value>(_ json: Bytes, at key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) throws -> Bytes {

@@ -63,20 +63,6 @@ package struct ForwardedBatch: Sendable {
     if let invalid { throw invalid }
   }
 
-  /// The result of a batch with one command of the program.
-  package func output<Command: CustomCommand>(of type: Command.Type, in outcome: Outcome) throws(TernError) -> LeaderAttempt<Command.Output>
-  {
-    switch outcome.replies.first {
-    case .success(let reply)?:
-      do { return .done(try CommandValue.output(Command.Output.self, in: reply, of: Command.name)) } catch {
-        throw error.after(write: true)
-      }
-    case .failure(let error)? where isRepeatable && error.mayPass: return .again(error.message)
-    case .failure(let error)?: throw TernError.unknownCommand(Command.name, answer: error)
-    case nil: throw TernError(.other, "the command gave no reply").after(write: true)
-    }
-  }
-
   /// Whether a second run could have another result because of the first. That includes a cursor of a search, which would skip rows.
   var hasEffects: Bool { writes || commands.contains { $0.name == "FT.CURSOR" } }
 
@@ -95,7 +81,7 @@ package struct ForwardedBatch: Sendable {
     if isAsking { add("ASKING") }
     if isTransaction { add("MULTI") }
     for command in commands {
-      RESPCommand.encode(command.words, into: &bytes)
+      command.encode(into: &bytes)
       count += 1
     }
     if isTransaction { add("EXEC") }
@@ -164,7 +150,7 @@ package struct ForwardedBatch: Sendable {
     return !runsScripts || tellsWrites || NotLeading.redisLines.contains(where: line.hasPrefix)
   }
 
-  private static func result(_ value: RESPValue, of command: KeyspaceRequest, _ tellsWrites: Bool) -> Result<Reply, TernError> {
+  static func result(_ value: RESPValue, of command: KeyspaceRequest, _ tellsWrites: Bool) -> Result<Reply, TernError> {
     if let line = value.errorLine { return .failure(command.error(line: line, tellsWrites: tellsWrites)) }
     return .success(Reply(value))
   }

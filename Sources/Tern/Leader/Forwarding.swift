@@ -1,16 +1,13 @@
 package import TernEngine
 
 /// One attempt to run a batch on another node: what is sent, and what the outcome means.
-package struct Forwarding {
+package struct Forwarding: Sendable {
   package let commands: ForwardedCommands
   private let batch: ForwardedBatch
-  private let tokens: WriteTokens?
 
   package init(_ batch: ForwardedBatch, isRelayed: Bool, database: Int, durability: Node.Durability?, withinMilliseconds limit: Int64) {
     var batch: ForwardedBatch = batch
     batch.isRelayed = isRelayed
-    tokens = batch.writes ? WriteTokens.current : nil
-    if tokens != nil { batch.wantsToken = true }
     batch.isDisk = durability == .disk && batch.writes
     let encoded: (bytes: [UInt8], replies: Int) = batch.encoded(diskMilliseconds: limit)
     var commands: ForwardedCommands = ForwardedCommands(encoded.bytes, count: encoded.replies)
@@ -30,10 +27,7 @@ package struct Forwarding {
   /// - Throws: errors that another attempt would not change.
   package func verdict(on outcome: Result<[RESPValue], LeaderLinkFailure>) throws(TernError) -> LeaderAttempt<ForwardedBatch.Outcome> {
     switch outcome {
-    case .success(let replies):
-      let verdict: LeaderAttempt<ForwardedBatch.Outcome> = try batch.verdict(on: replies)
-      if case .done(let outcome) = verdict, let token: ConsistencyToken = outcome.token { tokens?.note(token) }
-      return verdict
+    case .success(let replies): return try batch.verdict(on: replies)
     case .failure(.notSent(let reason)): return .again(reason)
     case .failure(.refused(let line)):
       if NotLeading.isSaid(by: line) { return .again(line) }

@@ -31,7 +31,7 @@ public protocol KeyspaceLeading: Sendable {
 extension Leader: KeyspaceLeading {}
 
 /// The leader of a store that also runs closures.
-package protocol NodeLeading: KeyspaceLeading, TransactionHost {
+package protocol NodeLeading: KeyspaceLeading, CommitHost {
   var store: any KeyspaceTransacting { get }
   var recordHost: any RecordHost { get }
 }

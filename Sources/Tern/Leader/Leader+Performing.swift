@@ -2,7 +2,7 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// Finding the leader, and trying again where that is safe.
+/// Writes go through the commit queue. Reads find the leader here, and are simply repeated.
 extension Leader {
   /// Where a follower sends its calls.
   struct Route: Sendable {
@@ -13,12 +13,25 @@ extension Leader {
 
   func perform(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
     if let invalid = batch.invalid { throw invalid }
-    return try await attempt(wantsToken: batch.wantsToken) { end in
+    return batch.writes ? try await write(batch) : try await read(batch)
+  }
+
+  private func write(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
+    guard checksSlots else { return try await commit(CommandWrite(batch, commitOptions)) }
+    try node.checkSlots(batch.commands)
+    // Only the leader can also check the keys that a script does not name.
+    var replies: [Result<Reply, TernError>] = []
+    var outcome: ForwardedBatch.Outcome = try await commit(CommandWrite(batch, commitOptions) { replies = try run(batch, in: $0) })
+    if outcome.replies.isEmpty { outcome.replies = replies }
+    return outcome
+  }
+
+  private func read(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
+    try await attempt(wantsToken: batch.wantsToken) { end in
       try await here(batch, until: end)
     } there: { route, end in
       try node.checkSlots(batch.commands)
-      guard batch.outlivesCancellation else { return try await there(batch, route, until: end) }
-      return try await Task { try await there(batch, route, until: end) }.value
+      return try await there(batch, route, until: end)
     }
   }
 
@@ -30,9 +43,9 @@ extension Leader {
     var attempts: LeaderAttempts = try LeaderAttempts(within: limit, database: database)
     let end = node.clock.after(limit)
     while true {
-      if Task.isCancelled { throw attempts.doubt ?? CancellationError() }
+      try Task.checkCancellation()
       let outcome: LeaderAttempt<Value>
-      switch try place(wantsToken: wantsToken || WriteTokens.current != nil) {
+      switch try await node.whenUnlocked(until: end, { try place(wantsToken: wantsToken) }) {
       case (.here, _): outcome = try await here(end)
       case (.at(let host, let port), let isRelayed):
         outcome = try await there(Route(address: ServerAddress(host: host, port: port), isRelayed: isRelayed), end)
@@ -59,22 +72,9 @@ extension Leader {
 
   private func here(_ batch: ForwardedBatch, until end: ContinuousClock.Instant) async throws -> LeaderAttempt<ForwardedBatch.Outcome> {
     do {
-      let outcome = try await node.enterDurably(
-        writes: batch.writes, durability, isUndoable: node.closures.slotCheck == .refuse, until: end, nil
-      ) { core in
-        // Checks the number.
-        _ = try Reader(core.engine, database, coder: node.coder)
-        return try node.checkingSlots(of: batch.commands) { watch in
-          batch.commands.map { command -> Result<Reply, TernError> in
-            do throws(TernError) {
-              return .success(try command.run(core.engine, database: database, mayWrite: batch.writes, watch: watch))
-            } catch {
-              return .failure(error)
-            }
-          }
-        }
-      } after: { core, replies in
-        ForwardedBatch.Outcome(replies: replies, token: batch.wantsToken ? ConsistencyToken(core.notePosition()) : nil)
+      let outcome: ForwardedBatch.Outcome = try await node.readDurably(durability, until: end, nil) { core in
+        let replies: [Result<Reply, TernError>] = try run(batch, in: core.engine)
+        return ForwardedBatch.Outcome(replies: replies, token: batch.wantsToken ? ConsistencyToken(core.notePosition()) : nil)
       }
       if !batch.isTransaction, case .failure(let error)? = outcome.replies.first, error.serverCode == NotLeading.indexing {
         return .again(error.message)
@@ -88,9 +88,24 @@ extension Leader {
     }
   }
 
+  private func run(_ batch: ForwardedBatch, in engine: Engine) throws -> [Result<Reply, TernError>] {
+    // Checks the number.
+    _ = try Reader(engine, database, coder: node.coder)
+    return try node.checkingSlots(of: batch.commands) { watch in
+      batch.commands.map { command in
+        let changes: Int64 = engine.dirty
+        do throws(TernError) {
+          return .success(try command.run(engine, database: database, mayWrite: batch.writes, watch: watch))
+        } catch {
+          return .failure(error.after(write: engine.dirty != changes))
+        }
+      }
+    }
+  }
+
   // MARK: another node leads
 
-  func there(_ batch: ForwardedBatch, _ route: Route, until end: ContinuousClock.Instant) async throws
+  private func there(_ batch: ForwardedBatch, _ route: Route, until end: ContinuousClock.Instant) async throws
     -> LeaderAttempt<ForwardedBatch.Outcome>
   {
     try await node.withForwardSpan(batch, route.address.host, route.address.port) {

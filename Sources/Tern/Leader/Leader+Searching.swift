@@ -14,17 +14,18 @@ extension Leader {
     // FT.TAGVALS has no option to limit its time.
     var isLong: Bool = request.name == "FT.TAGVALS"
     while true {
+      let leads: Bool = try await node.whenUnlocked(until: end) { host.leads }
       do throws(any Error) {
         let left: Duration = end - node.clock.now
         let leader: Leader = node.leader(database: database, within: left, durability: durability)
-        guard host.leads else { return try await leader.reply(to: request) }
+        guard leads else { return try await leader.reply(to: request) }
         // Most queries are brief, and a snapshot would make the next writes copy memory.
         guard isLong else { return try await leader.reply(to: request.word("TIMEOUT").word("1")) }
         let snapshot: Snapshot? = try await node.read(.leader, within: left) { host.snapshot(of: $0.database.engine) }
         return try Node.result(snapshot).read(database: database) { try $0.execute(request) }
       } catch let error as TernError {
         let isBuilding: Bool = error.code == .loading && error.serverCode == "TRYAGAIN"
-        let needsSnapshot: Bool = !isLong && host.leads && error.message == "Timeout limit was reached"
+        let needsSnapshot: Bool = !isLong && leads && error.message == "Timeout limit was reached"
         guard isBuilding || needsSnapshot, node.clock.now + .milliseconds(20) < end else { throw error }
         if isBuilding { try await node.clock.sleep(for: .milliseconds(10)) }
         isLong = true

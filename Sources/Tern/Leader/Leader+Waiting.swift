@@ -36,7 +36,7 @@ extension Leader {
     while node.clock.now < end {
       let signal: WakeSignal = WakeSignal()
       // The watch comes first, so that no change after the check is missed.
-      let watch: Int64 = try watch(command, signal)
+      let watch: Int64 = try await node.whenUnlocked { try self.watch(command, signal) }
       defer { endWatch(watch) }
       if let reply: Reply = try await takeIfReady(command) { return reply }
       try await pause(signal, until: min(end, node.clock.after(Self.recheckInterval)))
@@ -48,8 +48,10 @@ extension Leader {
   }
 
   private func takeIfReady(_ command: WaitingCommand) async throws -> Reply? {
-    let isReady: Bool? = try? node.enterTyped(writes: false, isUndoable: false) { (engine) throws(TernError) in
-      try command.isReady(in: Reader(engine, database, coder: coder))
+    let isReady: Bool? = try? await node.whenUnlocked(until: node.clock.after(limit)) {
+      try node.enterTyped(writes: false, isUndoable: false) { (engine) throws(TernError) in
+        try command.isReady(in: Reader(engine, database, coder: coder))
+      }
     }
     // After an error the leader decides, as this node may be behind or loading.
     guard isReady ?? true else { return nil }
@@ -87,9 +89,8 @@ extension Leader {
   }
 
   private func endWatch(_ id: Int64) {
-    let now: Int64 = node.host.clock.wallMilliseconds()
-    node.host.withCore { core in
-      if let session: Session = core.engine.sessions[id] { core.closeSession(session, now: now) }
+    node.host.soon { core in
+      if let session: Session = core.engine.sessions[id] { core.closeSession(session, now: core.now) }
     }
   }
 }

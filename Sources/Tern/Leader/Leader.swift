@@ -10,9 +10,9 @@ internal import TernNode
 /// try await node.leader.run(Transfer(from: "ada", to: "bob", amount: 5))
 /// ```
 ///
-/// Results and errors are those of the leader. If a command was certainly not applied (the leader is unknown, no longer leads, is loading,
-/// or cannot be reached), it is tried again until ``limit`` is over, so that a failover is a pause and not an error. A write that was sent
-/// and not answered is never sent again, but throws ``TernError/Code/outcomeUnknown``. Reads are linearizable where writes wait for a
+/// Results and errors are those of the leader. A call is tried until ``limit`` is over, so a failover is a pause and not an error. A write is
+/// applied once, also if its reply is lost, and returns when this instance shows it: see <doc:AnyNode>.
+/// Reads are linearizable where writes wait for a
 /// quorum (`tern-durability quorum`). Otherwise they return the primary's latest data.
 ///
 /// Swift closures cannot be sent: ``Node/write(database:fileID:line:_:)-q74t`` on a node that does not lead throws ``TernError/Code/readOnly``,
@@ -34,8 +34,8 @@ public struct Leader: Sendable {
   /// Runs one command on the leader, on ``database``.
   ///
   /// - Throws: the command's error reply. ``TernError/Code/unavailable``: no leader accepted it in time, and nothing was applied.
-  ///   ``TernError/Code/outcomeUnknown``: it was sent, and may or may not have been applied, or may not survive; also if the task was
-  ///   cancelled meanwhile. ``TernError/Code/refused``: this leader cannot promise the durability. ``TernError/Code/noSuchDatabase``: the
+  ///   ``TernError/Code/outcomeUnknown``: it was sent, and the time was over or the task was cancelled before its outcome was
+  ///   known. ``TernError/Code/refused``: this leader cannot promise the durability. ``TernError/Code/noSuchDatabase``: the
   ///   leader does not have this database, and nothing was applied. ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   ///   `CancellationError`: nothing was applied. A reply that cannot be converted to `Value` is an error too, with
   ///   ``TernError/isOutcomeUnknown`` set if the command writes.

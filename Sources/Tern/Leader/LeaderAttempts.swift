@@ -5,19 +5,11 @@ package enum LeaderAttempt<Value> {
   case again(String)
   /// It may have been applied, and another attempt does no harm.
   case unclear(String)
-
-  package func flatMap<Other>(_ next: (Value) throws -> LeaderAttempt<Other>) rethrows -> LeaderAttempt<Other> {
-    switch self {
-    case .done(let value): try next(value)
-    case .again(let reason): .again(reason)
-    case .unclear(let reason): .unclear(reason)
-    }
-  }
 }
 
 extension LeaderAttempt: Sendable where Value: Sendable {}
 
-/// Decides whether a call on the leader is tried again, and when. A node and a simulated instance carry that out.
+/// Decides whether a read on the leader is tried again, and when. A node and a simulated instance carry that out.
 package struct LeaderAttempts {
   package enum Step<Value> {
     case done(Value)
@@ -29,8 +21,6 @@ package struct LeaderAttempts {
 
   private let limit: Duration
   private var count: Int = 0
-  /// The error for giving up, once an attempt may have been applied.
-  package private(set) var doubt: TernError?
 
   package init(within limit: Duration, database: Int) throws(TernError) {
     // SELECT refuses these with another error.
@@ -38,22 +28,19 @@ package struct LeaderAttempts {
     self.limit = limit
   }
 
-  /// - Throws: `unavailable` or `outcomeUnknown` if the time is over.
+  /// - Throws: `unavailable` if the time is over.
   package mutating func step<Value>(after attempt: LeaderAttempt<Value>, timeLeft: @autoclosure () -> Duration) throws(TernError)
     -> Step<Value>
   {
     let reason: String
     switch attempt {
     case .done(let value): return .done(value)
-    case .again(let why): reason = why
-    case .unclear(let why):
-      reason = why
-      doubt = TernError(.outcomeUnknown, why.hasPrefix("UNCERTAIN") ? why : "UNCERTAIN \(why); it may or may not have been applied")
+    case .again(let why), .unclear(let why): reason = why
     }
     let pause: Duration = .milliseconds(Self.pauses[min(count, Self.pauses.count - 1)])
     count += 1
     guard pause < timeLeft() else {
-      throw doubt ?? TernError(.unavailable, "no leader took it within \(limit), and nothing was applied: \(reason)")
+      throw TernError(.unavailable, "no leader took it within \(limit), and nothing was applied: \(reason)")
     }
     return .pause(pause)
   }

@@ -57,7 +57,9 @@ extension Node {
         return try body(reader)
       }
     }
-    if case .local = consistency { return try readExclusively(at: site, transaction) }
+    if case .local = consistency {
+      return try await whenUnlocked(until: limit.map(clock.after)) { try readExclusively(at: site, transaction) }
+    }
     let end = clock.after(limit ?? leaderTimeout)
     var reason = "the data of this node are not recent enough"
     while true {
@@ -78,19 +80,21 @@ extension Node {
   private nonisolated(nonsending) func fresh<Value: Sendable>(
     _ consistency: ReadConsistency, _ site: CallSite, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
   ) async throws -> Value? {
-    let (place, isQuorum, isRelayed) = try enterCoreTyped(refuses: false) { core in
-      (core.leaderPlace, core.offersQuorum, core.relay?.carriesProgram == true)
+    let (place, isQuorum, isRelayed) = try await whenUnlocked(until: end) {
+      try enterCoreTyped(refuses: false) { core in (core.leaderPlace, core.offersQuorum, core.relay?.carriesProgram == true) }
     }
     if isRelayed, place != .here, let request: ProgramCall.Request = consistency.firstRequest {
       try await relay(request, until: end)
-      let read: (value: Value, position: HistoryPosition) = try readExclusively(at: site) { (try body($0), $0.position) }
+      let read: (value: Value, position: HistoryPosition) = try await whenUnlocked(until: end) {
+        try readExclusively(at: site) { (try body($0), $0.position) }
+      }
       if consistency == .leader { try await relay(.commit(read.position), until: end) }
       return read.value
     }
     switch consistency {
     case .local: return nil
     case .after(let token):
-      switch try attempt(site, if: { $0.includes(token.position) }, body) {
+      switch try await whenUnlocked(until: end, { try attempt(site, if: { $0.includes(token.position) }, body) }) {
       case .done(let value, _): return value
       case .behind(let position, let signal):
         // The history's name is no longer known here. Writes that a quorum acknowledged are in every later history.
@@ -137,8 +141,7 @@ extension Node {
     _ site: CallSite, _ isQuorum: Bool, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
   ) async throws -> Value? {
     do {
-      return try await enterDurably(
-        writes: false, isQuorum ? .quorum : .async, isUndoable: false, until: end, site, body, after: { $1 })
+      return try await readDurably(isQuorum ? .quorum : .async, until: end, site, body)
     } catch let error as TernError where error.isOutcomeUnknown {
       return nil
     }
@@ -168,7 +171,7 @@ extension Node {
   ) async throws -> (value: Value, position: HistoryPosition)? {
     while true {
       try Task.checkCancellation()
-      switch try attempt(site, if: { $0.includes(position) }, body) {
+      switch try await whenUnlocked(until: end, { try attempt(site, if: { $0.includes(position) }, body) }) {
       case .done(let value, let position): return (value, position)
       case .behind(let own, let signal):
         await movement(signal)

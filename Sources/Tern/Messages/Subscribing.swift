@@ -83,10 +83,10 @@ extension Leader: MessageSource {
   package func subscriber(for inbox: MessageInbox) async throws -> Subscriber {
     // The first sync of a follower would skip a message that the caller publishes next.
     let end: ContinuousClock.Instant = node.clock.after(limit)
-    while node.clock.now < end, try !receivesMessages() { try await node.clock.sleep(for: .milliseconds(10)) }
+    while node.clock.now < end, try await !node.whenUnlocked(receivesMessages) { try await node.clock.sleep(for: .milliseconds(10)) }
     try Task.checkCancellation()
-    if node.host.withCore({ $0.engine.relocation != nil }) { try await node.successor.review(staying) }
-    try node.enterCoreTyped(refuses: false) { core in core.program.subscriptions.add(inbox) }
+    if try await node.whenUnlocked({ node.host.withCore { $0.engine.relocation != nil } }) { try await node.successor.review(staying) }
+    try await node.whenUnlocked { try node.enterCoreTyped(refuses: false) { core in core.program.subscriptions.add(inbox) } }
     let waiter: Int? = node.waiters.addBlocked { core in
       // The main loop may not have passed on the last messages yet.
       core.deliverMessages()

@@ -50,7 +50,7 @@ final class Successor: Sendable {
   ///   - leader: one that does not follow a switch
   ///   - wasOpen: what the caller has seen. If that has changed, another task has just asked.
   func review(_ leader: Leader, wasOpen: Bool = false) async throws {
-    await turns.begin(0)
+    try await turns.begin(0, within: leader.limit, on: leader.node.clock)
     defer { turns.end(0) }
     guard wasOpen == (cluster != nil) else { return }
     do {

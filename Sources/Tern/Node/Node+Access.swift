@@ -32,17 +32,18 @@ extension Node {
 
   @inline(never)
   private func enter<Value, Failure: Error>(
-    _ core: NodeCore, _ engine: Engine, writes: Bool, isUndoable: Bool, at site: CallSite?, _ body: (Engine) throws(Failure) -> Value
+    _ core: NodeCore, _ engine: Engine, writes: Bool, isUndoable: Bool, needsMemory: Bool = true, at site: CallSite?,
+    _ body: (Engine) throws(Failure) -> Value
   ) throws -> Value {
     let thread = HostThread.current
     try check(thread)
     let now = host.clock.coarseWallMilliseconds()
     host.enterClosure(writes: writes, thread: thread)
     let started = site == nil ? 0 : closures.time
-    if let failure = core.beginTransaction(writes: writes, isUndoable: isUndoable, now: now) {
+    if let failure = core.beginTransaction(writes: writes, isUndoable: isUndoable, needsMemory: needsMemory, now: now) {
       host.holder.store(0, ordering: .relaxed)
       host.exitCore()
-      throw refusal(failure)
+      return try enter(despite: failure, at: site, body)
     }
     let result: Result<Value, Failure>
     var undone: CommandError?
@@ -72,6 +73,18 @@ extension Node {
     }
   }
 
+  /// Throws the refusal, unless memory is full and the transaction needs no more.
+  @inline(never)
+  private func enter<Value>(despite failure: CommandError, at site: CallSite?, _ body: (Engine) throws -> Value) throws -> Value {
+    guard failure == .outOfMemory else { throw refusal(failure) }
+    return try enter(host.core, host.core.engine, writes: true, isUndoable: true, needsMemory: false, at: site) { engine in
+      let growth: GrowthGuard? = GrowthGuard(engine)
+      let value: Value = try body(engine)
+      try growth?.check()
+      return value
+    }
+  }
+
   /// Turns a refusal because this node does not lead into an error that names the leader.
   @inline(never)
   func refusal(_ error: CommandError) -> TernError {
@@ -89,9 +102,10 @@ extension Node {
   /// - Parameter isTimed: it sets an expiry.
   @inlinable
   func once<Value>(
-    writes: Bool, isTimed: Bool = false, method: StaticString = #function, _ body: (DirectAccess) throws(TernError) -> Value
+    writes: Bool, isTimed: Bool = false, needsMemory: Bool = true, method: StaticString = #function,
+    _ body: (DirectAccess) throws(TernError) -> Value
   ) throws(TernError) -> Value {
-    let database = try beginOnce(writes: writes, isTimed: isTimed)
+    let database = try beginOnce(writes: writes, isTimed: isTimed, needsMemory: needsMemory)
     let value: Value
     do throws(TernError) {
       value = try body(database)
@@ -105,17 +119,17 @@ extension Node {
 
   /// Takes the lock, which `endOnce` gives back; not if it throws.
   @usableFromInline
-  func beginOnce(writes: Bool, isTimed: Bool) throws(TernError) -> DirectAccess {
+  func beginOnce(writes: Bool, isTimed: Bool, needsMemory: Bool = false) throws(TernError) -> DirectAccess {
     if let database = host.beginOperation(writes: writes, isTimed: isTimed) { return DirectAccess(database) }
-    return try beginRefusable(writes: writes)
+    return try beginRefusable(writes: writes, needsMemory: needsMemory)
   }
 
   /// The slow path of `beginOnce`, for when something is in the way or was a moment ago.
   @inline(never)
-  private func beginRefusable(writes: Bool) throws(TernError) -> DirectAccess {
+  private func beginRefusable(writes: Bool, needsMemory: Bool) throws(TernError) -> DirectAccess {
     try check(HostThread.current)
     do throws(CommandError) {
-      return DirectAccess(try host.beginRefusableOperation(writes: writes))
+      return DirectAccess(try host.beginRefusableOperation(writes: writes, needsMemory: needsMemory))
     } catch {
       throw refusal(error)
     }

@@ -32,16 +32,7 @@ extension Node {
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
-    try await enterDurably(
-      writes: true, durability, isUndoable: true, until: nil, CallSite(fileID, line)
-    ) { core in
-      try checkingSlots(CallSite(fileID, line)) { watch in
-        let writer = try Writer(core.engine, database, coder: coder, watch: watch)
-        return try body(writer)
-      }
-    } after: {
-      $1
-    }
+    try await writeHere(database, durability, wantsToken: false, CallSite(fileID, line), body).value
   }
 
   /// As ``write(database:durability:fileID:line:_:)``, and also returns the log's position after the write. With
@@ -50,15 +41,23 @@ extension Node {
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, token: ConsistencyToken) {
-    try await enterDurably(
-      writes: true, durability, isUndoable: true, until: nil, CallSite(fileID, line)
-    ) { core in
-      try checkingSlots(CallSite(fileID, line)) { watch in
-        let writer = try Writer(core.engine, database, coder: coder, watch: watch)
-        return try body(writer)
-      }
-    } after: { core, value in
-      (value, ConsistencyToken(core.notePosition()))
+    let (value, position): (Value, HistoryPosition?) = try await writeHere(
+      database, durability, wantsToken: true, CallSite(fileID, line), body)
+    return (value, ConsistencyToken(try Node.result(position)))
+  }
+
+  private nonisolated(nonsending) func writeHere<Value>(
+    _ database: Int, _ durability: Durability, wantsToken: Bool, _ site: CallSite, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> (value: Value, position: HistoryPosition?) {
+    try check(HostThread.current)
+    var options = CommitOptions(database: database, limit: .longest, durability: durability)
+    options.runsOnce = true
+    options.wantsToken = wantsToken
+    // Programs clean up with this call after their task was cancelled.
+    if Task.isCancelled { options.cancellation = .isIgnored }
+    do { return try await leader.commitClosure(options, at: site, body) } catch let error as TernError where error.serverCode == "READONLY"
+    {
+      throw try await whenUnlocked { refusal(CommandError(error.message)) }
     }
   }
 
@@ -72,84 +71,56 @@ extension Node {
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    try await enterDurably(
-      writes: false, durability, isUndoable: false, until: nil, CallSite(fileID, line)
-    ) { core in
+    try await readDurably(durability, until: nil, CallSite(fileID, line)) { core in
       try checkingSlots(CallSite(fileID, line)) { watch in
         let reader = try Reader(core.engine, database, coder: coder, watch: watch)
         return try body(reader)
       }
-    } after: {
-      $1
     }
   }
 
-  /// Runs `body` as one transaction under the lock, on the caller's thread. Returns when everything that it wrote or read is as durable as
-  /// required.
+  /// Runs `body` under the lock, on the caller's thread. Returns when everything that it has read is as durable as required.
   ///
   /// - Parameters:
   ///   - durability: nil: as for a client that does not ask.
-  ///   - end: nil: the quorum has `tern-quorum-timeout`, and the disk ten seconds.
-  ///   - after: makes the result, under the lock, after everything is logged.
-  nonisolated(nonsending) func enterDurably<Value, Outcome: Sendable>(
-    writes: Bool, _ durability: Durability?, isUndoable: Bool, until end: ContinuousClock.Instant?, _ site: CallSite?,
-    _ body: (NodeCore) throws -> Value, after: (NodeCore, Value) -> Outcome
-  ) async throws -> Outcome {
-    try check(HostThread.current)
-    if writes {
-      // As `enterCoreToWrite`, without holding a thread.
-      for pause in NodeHost.lagPauses where host.withCore({ $0.delaysWriters(awaitingQuorum: durability != .async) }) {
-        try await clock.sleep(for: .milliseconds(pause))
-      }
-    }
-    let tokens: WriteTokens? = writes ? WriteTokens.current : nil
-    return try await withCheckedThrowingContinuation { continuation in
+  ///   - end: nil: the quorum has `tern-quorum-timeout`.
+  nonisolated(nonsending) func readDurably<Value>(
+    _ durability: Durability?, until end: ContinuousClock.Instant?, _ site: CallSite?, _ body: (NodeCore) throws -> Value
+  ) async throws -> Value {
+    let outcome: FirstOutcome<WriteOutcome?> = FirstOutcome()
+    let value: Value = try await whenUnlocked(until: end) {
+      try check(HostThread.current)
       var held: Int64 = 0
       defer { if let site { closures.note(held, site) } }
-      do {
-        try check(HostThread.current)
-        let now = host.clock.wallMilliseconds()
-        try host.withCore { core in
-          let waitsForQuorum = durability == .quorum || durability != .async && core.offersQuorum
-          if waitsForQuorum, let refusal = core.quorumRefusal {
-            guard refusal.code == "NOLEADER" else { throw Self.noQuorum }
-            throw TernError(writes ? .readOnly : .refused, refusal.line)
-          }
-          let waitsForDisk = durability == .disk && writes
-          if waitsForDisk, let refusal = core.diskRefusal { throw TernError(.refused, refusal.line) }
-          host.holder.store(HostThread.current, ordering: .relaxed)
-          defer { host.holder.store(0, ordering: .relaxed) }
-          let value = try closures.timed(&held) {
-            try core.transact(writes: writes, isUndoable: isUndoable, awaitsQuorum: waitsForQuorum, now: now) { _ in try body(core) }
-          }
-          let outcome = after(core, value)
-          let token: ConsistencyToken? = tokens == nil ? nil : ConsistencyToken(core.notePosition())
-          let finish: @Sendable (WriteOutcome) -> Void = { result in
-            switch result {
-            case .durable:
-              if let token { tokens?.note(token) }
-              continuation.resume(returning: outcome)
-            case .uncertain(let line): continuation.resume(throwing: TernError(.outcomeUnknown, line))
-            }
-          }
-          let limit = end.map { now + max(0, ($0 - clock.now).wholeMilliseconds) }
-          let diskLimit = limit ?? now + DiskWait.millisecondsMax
-          guard waitsForQuorum else {
-            // With `appendfsync always`, writes are acknowledged only when they are on the disk.
-            let waits = waitsForDisk || writes && durability != .async && core.syncsAlways
-            return waits ? core.awaitDisk(until: diskLimit, finish) : finish(.durable)
-          }
-          core.awaitDurability(until: limit ?? .max) { [unowned core] result in
-            guard waitsForDisk, result == .durable else { return finish(result) }
-            core.awaitDisk(until: diskLimit, finish)
-          }
+      let now: Int64 = host.clock.wallMilliseconds()
+      return try host.withCore { core in
+        let waitsForQuorum: Bool = durability == .quorum || durability != .async && core.offersQuorum
+        if waitsForQuorum, let refusal = core.quorumRefusal {
+          throw refusal.code == "NOLEADER" ? TernError(.refused, refusal.line) : Self.noQuorum
         }
-        if writes { host.logAdvanced() }
-      } catch let error as CommandError {
-        continuation.resume(throwing: refusal(error))
-      } catch {
-        continuation.resume(throwing: error)
+        host.holder.store(HostThread.current, ordering: .relaxed)
+        defer { host.holder.store(0, ordering: .relaxed) }
+        do {
+          let value: Value = try closures.timed(&held) {
+            try core.transact(writes: false, isUndoable: false, now: now) { _ in try body(core) }
+          }
+          let limit: Int64 = end.map { now + max(0, ($0 - clock.now).wholeMilliseconds) } ?? .max
+          if waitsForQuorum { core.awaitDurability(until: limit) { outcome.finish($0) } } else { outcome.finish(.durable) }
+          return value
+        } catch let error as CommandError {
+          throw TernError(error)
+        }
       }
+    }
+    let ending: WriteOutcome? = await withTaskCancellationHandler {
+      await withCheckedContinuation { outcome.resume($0) }
+    } onCancel: {
+      outcome.finish(nil)
+    }
+    switch ending {
+    case .durable?: return value
+    case .uncertain(let line)?: throw TernError(.outcomeUnknown, line)
+    case nil: throw CancellationError()
     }
   }
 }

@@ -126,7 +126,7 @@ extension Node {
   @inlinable
   public func popFirst<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError) -> Value? {
     try Search.value(at: key) { (name, take) throws(TernError) in
-      try once(writes: true) { (database) throws(TernError) in try database.popFirst(name, take) }
+      try once(writes: true, needsMemory: false) { (database) throws(TernError) in try database.popFirst(name, take) }
     }
   }
 
@@ -134,7 +134,7 @@ extension Node {
   @inlinable
   public func popLast<Value: KeyspaceValue>(_ key: some KeyspaceBytes, as type: Value.Type = Value.self) throws(TernError) -> Value? {
     try Search.value(at: key) { (name, take) throws(TernError) in
-      try once(writes: true) { (database) throws(TernError) in try database.popLast(name, take) }
+      try once(writes: true, needsMemory: false) { (database) throws(TernError) in try database.popLast(name, take) }
     }
   }
 
@@ -153,7 +153,7 @@ extension Node {
   @inlinable
   public func delete(_ key: some KeyspaceBytes) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) { (database) throws(TernError) in database.delete(key) }
+      try once(writes: true, needsMemory: false) { (database) throws(TernError) in database.delete(key) }
     }
   }
 
@@ -168,7 +168,7 @@ extension Node {
   @inlinable
   public func expire(_ key: some KeyspaceBytes, in lifetime: Duration) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true, isTimed: true) { (database) throws(TernError) in database.expire(key, lifetime) }
+      try once(writes: true, isTimed: true, needsMemory: false) { (database) throws(TernError) in database.expire(key, lifetime) }
     }
   }
 
@@ -177,7 +177,7 @@ extension Node {
   @inlinable
   public func persist(_ key: some KeyspaceBytes) throws(TernError) -> Bool {
     try key.withKeyspaceBytes { (key) throws(TernError) in
-      try once(writes: true) { (database) throws(TernError) in database.persist(key) }
+      try once(writes: true, needsMemory: false) { (database) throws(TernError) in database.persist(key) }
     }
   }
 

@@ -29,10 +29,12 @@ extension Node {
     let names = keys.map { Bytes($0).array }
     for _ in 0..<max(1, attempts) {
       try Task.checkCancellation()
-      let (source, context, watch) = try enterTyped(writes: false, isUndoable: false) { (engine) throws(TernError) in
-        // Checks the number.
-        _ = try Reader(engine, database, coder: coder)
-        return (engine.takeSnapshot(), engine.snapshotContext, engine.watches.begin(names, database: database))
+      let (source, context, watch) = try await whenUnlocked {
+        try enterTyped(writes: false, isUndoable: false) { (engine) throws(TernError) in
+          // Checks the number.
+          _ = try Reader(engine, database, coder: coder)
+          return (engine.takeSnapshot(), engine.snapshotContext, engine.watches.begin(names, database: database))
+        }
       }
       let snapshot = Snapshot(self, source, context)
       defer { host.soon { $0.engine.watches.end(watch) } }

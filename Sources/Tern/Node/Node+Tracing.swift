@@ -13,17 +13,29 @@ extension Node {
   ) async throws -> Value {
     #if Tracing
       try await withSpan("tern.forward", ofKind: .client) { span in
-        guard span.isRecording else { return try await body() }
-        span.attributes["server.address"] = host
-        span.attributes["server.port"] = port
-        span.attributes["db.system.name"] = "redis"
-        span.attributes["db.operation.name"] = batch.operationName
-        span.attributes["db.operation.batch.size"] = batch.commands.count
-        span.attributes["tern.writes"] = batch.writes
+        if span.isRecording { Self.describe(span, batch, host, port) }
         return try await body()
       }
     #else
       try await body()
+    #endif
+  }
+
+  /// The same for an entry of the commit queue. Its destination is only known afterwards.
+  nonisolated(nonsending) func withForwardSpan(
+    of call: CommitCall, _ request: CommitRequest, _ body: nonisolated(nonsending) () async -> Void
+  ) async {
+    #if Tracing
+      guard case .send(let entry) = request, !call.leader.isHere else { return await body() }
+      let start: DefaultTracerClock.Timestamp = DefaultTracerClock.now
+      await body()
+      guard case .at(let host, let port) = call.leader.place else { return }
+      let span: any Span = startSpan("tern.forward", ofKind: .client, at: start)
+      if span.isRecording { Self.describe(span, entry.forwarded, host, port) }
+      if case .failed(let error) = call.outcome { span.recordError(error) }
+      span.end()
+    #else
+      await body()
     #endif
   }
 
@@ -64,6 +76,16 @@ extension Node {
   }
 
   #if Tracing
+    /// - Parameter batch: nil for a transaction or a record
+    private static func describe(_ span: any Span, _ batch: ForwardedBatch?, _ host: String, _ port: Int) {
+      span.attributes["server.address"] = host
+      span.attributes["server.port"] = port
+      span.attributes["db.system.name"] = "redis"
+      span.attributes["db.operation.name"] = batch?.operationName ?? CommitCommand.name
+      span.attributes["db.operation.batch.size"] = batch?.commands.count ?? 1
+      span.attributes["tern.writes"] = batch?.writes ?? true
+    }
+
     private static func instant(_ milliseconds: Int64) -> DefaultTracerClock.Timestamp {
       .init(nanosecondsSinceEpoch: UInt64(max(0, milliseconds)) &* 1_000_000)
     }

@@ -109,7 +109,7 @@ extension Node {
     defer { waiters.remove(id) }
     do {
       return try await withTaskCancellationHandler {
-        begin(request, call, writes: writes)
+        try await whenUnlocked { begin(request, call, writes: writes) }
         return try await withCheckedThrowingContinuation { call.wait($0) }
       } onCancel: {
         // Not here, as the task may be cancelled by a thread that holds the lock.

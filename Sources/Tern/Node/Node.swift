@@ -84,8 +84,9 @@ public final class Node: Service, Sendable {
     let retained = Int64(max(0, configuration.changeLogBytes))
     host.withCore { core in
       core.program.feeds.retainedBytes = retained
-      _ = try? core.engine.register(Commit.definition(for: commands))
+      _ = try? core.engine.register(CommitCommand.definition(for: commands))
     }
+    _ = waiters.add { [commits = commands.commits] _ in commits.close() }
     successor.attach(to: self)
   }
 

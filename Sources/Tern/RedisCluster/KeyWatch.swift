@@ -26,10 +26,14 @@ package final class KeyWatch {
   private var known: Set<Bytes> = []
   /// Keys that it depends on without using them.
   var dependencies: [Bytes] = []
+  /// Keys that only have to exist.
+  var references: [Bytes] = []
   /// It has used keys that it did not name, as SCAN does.
   var hasUnnamedKeys: Bool = false
   /// nil unless the ranges of its queries matter.
   var ranges: RangeReads?
+  /// Set during a rehearsal for a leader that takes batches.
+  var ids: RehearsedIDs?
 
   package init() { purpose = .footprint }
 
@@ -66,6 +70,12 @@ package final class KeyWatch {
   func note(_ key: UnsafeRawBufferPointer) {
     let key = Bytes(Array(key))
     if known.insert(key).inserted { keys.append(key) }
+  }
+
+  fileprivate func note(_ names: [Bytes], of key: Bytes) {
+    // A repeated condition does no harm, and searching would take quadratic time.
+    let new: [Bytes] = purpose == .copies ? names.filter { fields[key]?.contains($0) != true } : names
+    fields[key, default: []] += new
   }
 
   /// SORT finds further keys by patterns.
@@ -107,11 +117,11 @@ extension Writer {
   /// Whether the closure runs on copies of a Redis Cluster's keys.
   package var runsOnCopies: Bool { reader.direct.watch?.purpose == .copies }
 
-  /// Spares a Redis Cluster the copy of a large key. The closure may only read these fields of it, and otherwise only add to it.
+  /// Declares that the closure only reads these fields of a key, and otherwise only adds to it. This spares a Redis Cluster the copy of a
+  /// large key, and a follower the conflicts with other fields.
   package borrowing func useOnly(_ fields: [Bytes], of key: Bytes) {
     guard let watch: KeyWatch = reader.direct.watch else { return }
-    let known: [Bytes] = watch.fields[key] ?? []
-    watch.fields[key] = known + fields.filter { !known.contains($0) }
+    watch.note(fields, of: key)
     key.withKeyspaceBytes { watch.note($0) }
   }
 }

@@ -67,7 +67,7 @@ public struct SearchSelection<Value: SearchableRecord>: Sendable {
       let attempt: Attempt = try await host.read(consistency) { try Self.attempt(search, in: $0, host) }
       if let hits: SearchHits<Value> = try Self.finish(search, attempt) { return hits }
       // Without asking the leader for each step.
-      while try host.read({ try !Self.build(search, in: $0) }) { _ = try await host.wait(for: nil, round: 0) }
+      while try await host.readWhenUnlocked({ try !Self.build(search, in: $0) }) { _ = try await host.wait(for: nil, round: 0) }
     }
   }
 

@@ -62,7 +62,7 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   /// The value as it is now, and the time.
   private func look(_ key: Bytes, _ tags: [String]) async throws -> (CacheEntry?, Int64) {
     try await services.routed {
-      try services.node?.read(database: 0, fileID: #fileID, line: #line) { db in (try db.cacheEntry(keys, key), db.unixMilliseconds) } ?? (
+      try await services.readLocally { db in (try db.cacheEntry(keys, key), db.unixMilliseconds) } ?? (
         nil, 0
       )
     } there: {

@@ -110,7 +110,7 @@ package struct FillCache: CustomCommand {
 }
 
 /// Removes a value, and invalidates one that is being computed.
-package struct EmptyCache: CustomCommand {
+package struct EmptyCache: RunsWhenMemoryIsFull {
   package static let name = "CACHE.REMOVE"
   package var cache: Bytes
   package var key: Bytes
@@ -130,7 +130,7 @@ package struct EmptyCache: CustomCommand {
 }
 
 /// Invalidates all values with a tag. O(1).
-package struct InvalidateTag: CustomCommand {
+package struct InvalidateTag: RunsWhenMemoryIsFull {
   package static let name = "CACHE.INVALIDATE"
   package var cache: Bytes
   /// As `ModuleKeys/inner(_:)` writes it.

@@ -27,7 +27,7 @@ package struct AddJob: CustomCommand {
 }
 
 /// Stores a job's progress. Returns false if the job belongs to another worker.
-package struct ReportJob: CustomCommand {
+package struct ReportJob: RunsWhenMemoryIsFull {
   package static let name = "JOBS.REPORT"
   package var job: JobTicket
   package var progress: Bytes
@@ -124,7 +124,7 @@ package struct FindJob: CustomCommand {
 }
 
 /// Removes a job that is not running. Returns false if it is running, or does not exist.
-package struct CancelJob: CustomCommand {
+package struct CancelJob: RunsWhenMemoryIsFull {
   package static let name = "JOBS.CANCEL"
   package var queue: Bytes
   package var id: Int

@@ -294,7 +294,7 @@ private final class WorkerRun<Work: Job>: Sendable {
   private func mayHaveJobs() async -> Bool {
     let keys = JobKeys(name)
     let found: Bool? = try? await services.routed {
-      try services.node?.read(database: 0, fileID: #fileID, line: #line) { try $0.hasDueJobs(keys) } ?? false
+      try await services.readLocally { try $0.hasDueJobs(keys) } ?? false
     } there: { cluster in
       // Two requests, since a transaction on both keys would be refused while their slot moves.
       async let due: Int = cluster.run(.zcount(keys.delayed, min: 0, max: Date().timeIntervalSince1970 * 1000), within: .seconds(1))

@@ -68,12 +68,15 @@ struct LaneSurvey<Work: Job> {
     changes = nil
     if !isRound { try await services.clock.sleep(for: .milliseconds(20)) }
     // One read for each lane, as `slotCheck` demands.
-    return try lanes.indices.map { lane in
-      try services.node?.read(database: 0, fileID: #fileID, line: #line) { db in
+    var sights: [Sight] = []
+    for lane in lanes.indices {
+      let sight: Sight? = try await services.readLocally { db in
         Sight(
           lane: lane, hasJobs: try db.hasDueJobs(lanes[lane]), workers: isRound ? Self.workers(try db.hgetall(lanes[lane].workers)) : [])
-      } ?? Sight(lane: lane)
+      }
+      sights.append(sight ?? Sight(lane: lane))
     }
+    return sights
   }
 
   private mutating func look(_ isRound: Bool, at cluster: RedisClusterKeyspace) async throws -> [Sight] {

@@ -44,7 +44,7 @@ package struct JobDelivery: Codable, Hashable, Sendable {
 
 /// The only command that a worker sends to its queue: it reports results, renews the lease, and fetches jobs. A worker sends one at a time,
 /// and may repeat it. A lost answer loses no job, as the next request lists the jobs that the worker knows.
-package struct SyncJobs: CustomCommand {
+package struct SyncJobs: RunsWhenMemoryIsFull {
   package static let name = "JOBS.SYNC"
   package var queue: Bytes
   /// Unique to each run of a worker.

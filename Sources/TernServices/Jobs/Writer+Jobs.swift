@@ -32,7 +32,7 @@ extension Writer {
   public borrowing func complete(_ job: JobTicket) throws {
     let keys = JobKeys(job.queue)
     let running = keys.running(job.worker)
-    if runsOnCopies { for key in [running, keys.data, keys.notes, keys.progress, keys.errors] { useOnly([Bytes(job.id)], of: key) } }
+    if tracksFields { for key in [running, keys.data, keys.notes, keys.progress, keys.errors] { useOnly([Bytes(job.id)], of: key) } }
     guard try hget(running, field: job.id, as: Int.self) == job.attempt else {
       throw TernError(.jobLost, "job \(job.id) of '\(job.queue)' is finished, or another worker has it by now", serverCode: "JOBLOST")
     }
@@ -41,13 +41,13 @@ extension Writer {
   }
 
   borrowing func addJob(_ keys: JobKeys, _ payload: Bytes, delay: Int64, priority: Int, unique: Bytes?) throws -> Int {
-    if runsOnCopies {
+    if tracksFields {
       for key in [keys.data, keys.notes, keys.delayed, keys.waiting(priority), keys.priorities] { useOnly([], of: key) }
       if let unique { useOnly([unique], of: keys.unique) }
     }
     if let unique, let id = try hget(keys.unique, field: unique, as: Int.self) { return id }
     let numbering: (first: Int, step: Int) = keys.numbering
-    let id = numbering.first &+ (try increment(keys.number)) &* numbering.step
+    let id = numbering.first &+ (try newID(from: keys.number) { $0.adding(1) }) &* numbering.step
     try hset(keys.data, field: id, value: payload)
     if priority != 0 || unique != nil {
       var notes = JobNotes()
@@ -67,7 +67,9 @@ extension Writer {
   borrowing func lineUp(_ id: Int, _ priority: Int, isFirst: Bool = false, _ keys: JobKeys) throws {
     let list = keys.waiting(priority)
     let count = isFirst ? try lpush(list, elements: [id]) : try rpush(list, elements: [id])
-    if count == 1 { try zadd(keys.priorities, score: 0 - Double(priority), member: priority) }
+    let score: Double = 0 - Double(priority)
+    if count == 1, try zadd(keys.priorities, score: score, member: priority) { return }
+    if tracksFields { addOnLeader(keys.priorities, score: score, member: priority) }
   }
 
   borrowing func notes(of id: Int, _ keys: JobKeys) throws -> JobNotes {
@@ -81,7 +83,7 @@ extension Writer {
     if exists(keys.notes) {
       for id in ids {
         guard let unique = try notes(of: id, keys).unique else { continue }
-        if runsOnCopies { useOnly([unique], of: keys.unique) }
+        if tracksFields { useOnly([unique], of: keys.unique) }
         if try hget(keys.unique, field: unique, as: Int.self) == id { try hdel(keys.unique, fields: [unique]) }
       }
       try hdel(keys.notes, fields: ids)

@@ -62,7 +62,7 @@ package struct LockState: Codable, Hashable, Sendable {
 }
 
 /// Takes a lock that is free, or whose holder was silent for too long. May be repeated if the answer was lost.
-package struct TakeLock: CustomCommand {
+package struct TakeLock: RunsWhenMemoryIsFull {
   package static let name = "LOCK.TAKE"
   package var lock: Bytes
   /// Unique to each attempt.
@@ -99,7 +99,7 @@ package struct TakeLock: CustomCommand {
 }
 
 /// Renews a lock. Returns false if the caller does not hold it.
-package struct KeepLock: CustomCommand {
+package struct KeepLock: RunsWhenMemoryIsFull {
   package static let name = "LOCK.KEEP"
   package var lock: Bytes
   package var owner: Bytes
@@ -121,7 +121,7 @@ package struct KeepLock: CustomCommand {
 }
 
 /// Frees a lock. Returns false if the caller did not hold it.
-package struct FreeLock: CustomCommand {
+package struct FreeLock: RunsWhenMemoryIsFull {
   package static let name = "LOCK.FREE"
   package var lock: Bytes
   package var owner: Bytes

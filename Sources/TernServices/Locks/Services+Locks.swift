@@ -82,8 +82,8 @@ extension Services {
       try await clock.sleep(for: min(.milliseconds(pause), left))
       if left <= .milliseconds(pause) { return }
       // Without data of its own, this instance has to ask again.
-      guard let node else { if pause < 40 { continue } else { return } }
-      let text = try? node.read(database: 0, fileID: #fileID, line: #line) { db in try db.get(key, as: Bytes.self) }
+      guard node != nil else { if pause < 40 { continue } else { return } }
+      let text = try? await readLocally { db in try db.get(key, as: Bytes.self) }
       guard let text = text ?? nil, LockRecord(text)?.mark == mark else { return }
     }
   }

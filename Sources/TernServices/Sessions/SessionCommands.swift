@@ -54,7 +54,7 @@ package struct WriteSession: CustomCommand {
 }
 
 /// Ends a session. Returns whether there was one.
-package struct EndSession: CustomCommand {
+package struct EndSession: RunsWhenMemoryIsFull {
   package static let name = "SESSION.END"
   package var key: Bytes
   package var keys: [Bytes] { [key] }

@@ -179,7 +179,7 @@ struct FailoverTests {
     #expect(!world.cores[0].groups[0].replicas.contains { $0.address.host == "10.0.1.0" })
   }
 
-  @Test func `a member's sentinel forgets an instance that it hears of again after it has left`() {
+  @Test func `a member's sentinel forgets a departed instance despite a late hello`() {
     var world = settled()
     var view = GroupView()
     (view.membersElect, view.own) = (true, ServerAddress(host: "10.0.1.0", port: 6379))

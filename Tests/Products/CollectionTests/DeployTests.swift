@@ -15,6 +15,17 @@ private protocol Card: Record where ID == Int {
 extension Card {
   fileprivate static func total(_ db: borrowing Writer) throws -> Int { try db.all(Self.where(.all)).reduce(0) { $0 + $1.weight } }
 
+  /// Changes that leave the total as it is.
+  @MainActor fileprivate static func touch(on instance: SimulatedInstance, kind: Int, board: Int, id: Int, label: String) async throws {
+    let (cards, weightless) = (instance.collection(Self.self), Self(id: 12 + id % 4, board: board, label: label, weight: 0))
+    switch kind {
+    case 0: try await cards.insert(weightless)
+    case 1: try await cards.upsert(weightless, expiresIn: .seconds(1))
+    case 2: try await cards.delete(weightless.id)
+    default: try await cards.update(id) { $0 = Self(id: id, board: board, label: label, weight: $0.weight) }
+    }
+  }
+
   /// Deletes a board, or changes or adds a card, perhaps on a missing board.
   fileprivate static func change(_ db: borrowing Writer, kind: Int, board: Int, id: Int, label: String) throws {
     if kind == 0 {
@@ -96,13 +107,14 @@ private struct Weigh<Version: Card>: CustomCommand {
 
   func request(on number: Int) async throws {
     let (version, kind, board, id, label) = (versions[number], draw(8), draw(3), draw(12), "\(draw(16))")
+    if draw(3) == 0 { return try await version.touch(on: cluster.instances[number], kind: kind / 2, board: board, id: id, label: label) }
     try await cluster.instances[number].transaction { try version.change($0, kind: kind, board: board, id: id, label: label) }
   }
 
   /// Reads the keys as the newest version does, without any instance's indexes.
   func check() throws {
     try cluster.read { db in
-      let cards = try (0..<12).compactMap { try db.get(SplitCard.self, id: $0) }
+      let cards = try (0..<16).compactMap { try db.get(SplitCard.self, id: $0) }
       if try cards.reduce(0, { $0 + $1.weight }) != db.get("total", as: Int.self) ?? 0 { violations.append("the sum differs") }
       if Set(cards.map(\.title)).count < cards.count { violations.append("a title is taken twice") }
       for card in cards where try db.get(Board.self, id: card.board) == nil { violations.append("card \(card.id) has no board") }
@@ -110,7 +122,7 @@ private struct Weigh<Version: Card>: CustomCommand {
   }
 
   /// - Parameter refuses: whether an instance may meet a version that it cannot read
-  func load(refuses: Bool) async throws {
+  func load(refuses: Bool, _ writes: EveryWrite) async throws {
     if draw(2) == 0 { cluster.failover() }
     let tasks = (0..<3).map { number in
       Task {
@@ -120,16 +132,18 @@ private struct Weigh<Version: Card>: CustomCommand {
             commits += 1
           } catch let error as TernError where error.code == .newerVersion && refuses && versions[number] != SplitCard.self {
             refusals += 1
-          } catch let error as TernError where error.code == .duplicate || error.code == .reference {}
+          } catch let error as TernError where error.code == .duplicate || error.code == .reference || error.serverCode == "OOM" {}
           try check()
         }
       }
     }
+    for _ in 0..<8 { await writes.step() }
     for task in tasks { try await task.value }
   }
 
   func run() async throws {
-    try await load(refuses: false)
+    let writes = try await EveryWrite(cluster, seed: random.next())
+    try await load(refuses: false, writes)
     let steps: [(version: any Card.Type, instances: [Int], refuses: Bool)] = [
       (RenamedCard.self, [0, 1], false), (FirstCard.self, [1], false), (RenamedCard.self, [1, 2], false), (SplitCard.self, [2, 1], true),
       (RenamedCard.self, [1], true), (SplitCard.self, [0, 1], true),
@@ -137,9 +151,11 @@ private struct Weigh<Version: Card>: CustomCommand {
     for step in steps {
       for number in step.instances {
         try deploy(step.version, to: number)
-        try await load(refuses: step.refuses)
+        try await load(refuses: step.refuses, writes)
       }
     }
+    try writes.conclude()
+    violations += writes.violations
   }
 }
 

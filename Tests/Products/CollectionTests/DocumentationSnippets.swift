@@ -146,3 +146,18 @@ import Testing
     #expect(try await Desk().close(node.collection(Ticket.self)) == 2)
   }
 }
+
+@Test func `a repeated payment is applied once`() async throws {
+  let node = try runningNode()
+  defer { node.stop() }
+  let amount = 5
+  for (request, balance) in [(1, -5), (2, -10), (1, -5)] {
+    let left = try await node.transaction(once: "payment:\(request)") { db in try db.increment("balance:ada", by: -amount) }
+    try await node.transaction(once: "note:\(request)") { db in
+      try db.increment("notes")
+      try db.set("last", request)
+    }
+    #expect(left == balance)
+  }
+  #expect(try node.get("notes") == 2)
+}

@@ -45,7 +45,9 @@ final class LogLines: Sendable {
       get { metadata[key] }
       set { metadata[key] = newValue }
     }
-    func log(event: LogEvent) { lines.lines.withLock { $0.append("\(event.message)") } }
+    func log(event: LogEvent) {
+      lines.lines.withLock { $0.append("\(event.message)" + (event.metadata?["tern.closure.site"].map { " \($0)" } ?? "")) }
+    }
   }
 
   private let lines: Mutex<[String]> = Mutex([])
@@ -60,7 +62,7 @@ func runningNode(_ configuration: Node.Configuration = Node.Configuration(), log
 }
 
 /// The code and the message of the error that `body` throws.
-func failure(of body: () async throws -> Void) async -> String {
+func failure(isolation: isolated (any Actor)? = #isolation, of body: () async throws -> Void) async -> String {
   do { try await body() } catch { return (error as? TernError).map { "\($0.code.rawValue): \($0.message)" } ?? "\(error)" }
   return "no error"
 }

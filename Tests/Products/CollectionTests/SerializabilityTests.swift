@@ -16,15 +16,17 @@ private struct Missing: Error {}
 @MainActor private final class Hotel {
   static let slots = 6
   let cluster: SimulatedCluster
+  let writes: EveryWrite
   var random: SplitMix64
   var violations: [String] = []
   /// By task.
   var (acknowledged, unknown) = ([Int: Int](), [Int: Int]())
   var (runs, receipts) = (0, 0)
 
-  init(seed: UInt64) {
+  init(seed: UInt64) async throws {
     cluster = SimulatedCluster(seed: seed, instances: 3)
     cluster.commandLimit = .seconds(120)
+    writes = try await EveryWrite(cluster, seed: seed)
     random = SplitMix64(seed: seed)
     for instance in cluster.instances { _ = instance.collection(Booking.self) }
   }
@@ -56,7 +58,7 @@ private struct Missing: Error {}
       }
     } catch is Missing {
       violations.append("task \(task) missed its own step")
-    } catch let error as TernError where error.isOutcomeUnknown || error.code == .notRunning {
+    } catch let error as TernError where error.isOutcomeUnknown || error.code == .notRunning || error.serverCode == "OOM" {
       if error.isOutcomeUnknown { unknown[task, default: 0] += 1 }
     }
     let bookings = try cluster.read { try $0.all(inRoom) }
@@ -72,14 +74,15 @@ private struct Missing: Error {}
     }
   }
 
-  func run(steps: Int) async throws {
+  /// - Parameter bookings: their share of the steps, in per cent
+  func run(steps: Int, bookings: Int) async throws {
     try await cluster.transaction { db in
       for id in [0, 1, Self.slots, Self.slots + 1] { try db.insert(Booking(id: id, room: id / Self.slots, seats: 3)) }
     }
     let tasks = (0..<6).map { task in
       Task {
-        for _ in 0..<steps where violations.isEmpty {
-          try await step(task)
+        for _ in 0..<steps where violations.isEmpty && writes.violations.isEmpty {
+          if draw(100) < bookings { try await step(task) } else { await writes.step() }
           disturb()
         }
       }
@@ -89,27 +92,30 @@ private struct Missing: Error {}
       let (stored, least) = (try cluster.read { try $0.get("steps:\(task)", as: Int.self) } ?? 0, acknowledged[task, default: 0])
       if !(least...least + unknown[task, default: 0]).contains(stored) { violations.append("task \(task): \(stored) of \(least) steps") }
     }
+    try writes.conclude()
+    violations += writes.violations
     receipts = try cluster.read { try $0.command("KEYS", "__tern:commit:*").elements?.count } ?? 0
   }
 }
 
 @Suite(CheckingInvariants(), .timeLimit(.minutes(10))) @MainActor struct SerializabilityTests {
-  @Test(arguments: testSeeds(1...2)) func `transactions on all instances are serializable, and apply once`(seed: UInt64) async throws {
-    let hotel = Hotel(seed: seed)
-    try await hotel.run(steps: 30)
+  @Test(arguments: testSeeds(1...2)) func `writes on all instances are serializable, and apply once`(seed: UInt64) async throws {
+    let hotel = try await Hotel(seed: seed)
+    do { try await hotel.run(steps: 50, bookings: 40) } catch { hotel.violations.append("\(error)") }
     #expect(hotel.violations == [], "\(hotel.cluster.faultLog)")
     let done = hotel.acknowledged.values.reduce(0, +)
-    #expect(done > 150 && hotel.runs > done && hotel.receipts <= 19)
+    #expect(done > 60 && hotel.runs > done && hotel.receipts < 60 && hotel.writes.seen.count >= 17, "\(done) \(hotel.writes.seen)")
     #expect(hotel.cluster.verify() == [])
   }
 
   @Test(
     .enabled(if: TransactionPlants.areCompiledIn),
-    arguments: [TransactionPlants.Plant.ignoresPhantoms, .ignoresRemovals, .ignoresReceipts, .trustsErrors])
+    arguments: TransactionPlants.Plant.allCases.filter { $0 != .skipsUnreadable })
   func `the test finds a planted bug`(plant: TransactionPlants.Plant) async throws {
+    let bookings = [.ignoresPhantoms, .ignoresRemovals, .trustsErrors].contains(plant) ? 100 : 0
     for seed: UInt64 in 1...20 {
-      let hotel = Hotel(seed: seed)
-      try await TransactionPlants.$planted.withValue(plant) { try await hotel.run(steps: 30) }
+      let hotel = try await Hotel(seed: seed)
+      try await TransactionPlants.$planted.withValue(plant) { try await hotel.run(steps: 30, bookings: bookings) }
       if !hotel.violations.isEmpty { return }
     }
     Issue.record("\(plant) was not found")

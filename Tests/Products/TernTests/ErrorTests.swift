@@ -98,14 +98,14 @@ import Testing
       let sentinel = try TestClient(port: try #require(replica.port))
       #expect(try client.command("CLIENT", "PAUSE", "100000", "ALL").text == "OK")
       let began = ContinuousClock.now
-      async let failed = failure { _ = try await replica.leader(within: .seconds(90)).incr("n") }
+      async let written = replica.leader(within: .seconds(90)).incr("n")
       try await waitUntil("the write was not sent") {
         primary.host.withCore { core in core.engine.sessions.values.contains { $0.gates.contains(.blocked) } }
       }
       async let read = replica.leader(within: .seconds(90)).get("n", as: Int.self)
       #expect(try sentinel.command("REPLICAOF", "NO", "ONE").text == "OK")
-      let (error, value) = try await (failed, read)
-      #expect(error?.code == .outcomeUnknown && value == 1)
+      let (sum, value) = try await (written, read)
+      #expect(sum == 2 && [1, 2].contains(value))
       #expect(ContinuousClock.now - began < .seconds(60))
     }
   }

@@ -95,7 +95,7 @@ import VirtualClock
         #expect(try await node.leader.incr("zero") == i + 1)
         #expect(try await node.leader(database: 4).run(.command("DBSIZE")).integer == 0)
       }
-      let keys = try primary.read(database: 3) { try $0.keys(pattern: "*") }.map { String($0) }
+      let keys = try primary.read(database: 3) { try $0.keys(pattern: "[a-z]*") }.map { String($0) }
       #expect(keys.sorted() == ["a", "m", "n", "tokens"])
       let others = try primary.read { [$0.exists("n"), $0.exists("tokens"), $0.exists("zero")] }
       #expect(others == [false, false, true])

@@ -1,4 +1,5 @@
 internal import CTern
+internal import Synchronization
 
 /// The lock of a node's core.
 ///
@@ -12,6 +13,8 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
 
   let sharedReads = SharedReads()
   private let mutex = HostLock()
+  /// The thread that has taken the mutex with `reserve`; 0 for none.
+  private let reserver: Atomic<UInt> = Atomic(0)
   private let isContested: Bool
   private let loops: [ClientLoop]
 
@@ -47,6 +50,26 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
     return false
   }
 
+  /// Takes the mutex if it becomes free within a moment. The thread's next attempt to lock then succeeds at once. `endReservation` must follow.
+  func reserve() -> Bool {
+    for _ in 0..<Self.attemptsMax {
+      if mutex.tryLock() {
+        reserver.store(HostThread.current, ordering: .relaxed)
+        return true
+      }
+      tern_relax()
+    }
+    return false
+  }
+
+  func endReservation() { if takeReservation() { mutex.unlock() } }
+
+  private func takeReservation() -> Bool {
+    guard reserver.load(ordering: .relaxed) == HostThread.current else { return false }
+    reserver.store(0, ordering: .relaxed)
+    return true
+  }
+
   @inline(__always)
   private func lockMutex() { if isContested { lockContested() } else if !mutex.tryLock() { sleepUntilLocked() } }
 
@@ -62,6 +85,7 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
 
   @inline(never)
   private func lockContested() {
+    if takeReservation() { return }
     for _ in 0..<Self.attemptsMax {
       if mutex.tryLock() { return }
       tern_relax()
@@ -72,6 +96,7 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   /// Returns false, without the lock, if a reader no longer needs it.
   @inline(never)
   private func contend(isReader: Bool) -> Bool {
+    if takeReservation() { return true }
     for _ in 0..<Self.attemptsMax {
       if isReader, sharedReads.isOpen { return false }
       if mutex.tryLock() { return true }
@@ -82,6 +107,7 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   }
 
   private func sleepUntilLocked() {
+    if takeReservation() { return }
     let loop: ClientLoop? = loops.first { $0.reactor.isCurrent }
     loop?.isWaitingForLock = true
     mutex.lock()

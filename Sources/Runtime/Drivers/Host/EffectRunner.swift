@@ -66,7 +66,7 @@ package final class EffectRunner: @unchecked Sendable {
   }
 
   /// Runs `body`, which writes the log on this thread, and only then carries out the effects that it causes.
-  func postponed(_ body: () -> Void) {
+  package func postponed(_ body: () -> Void) {
     guard !isDraining else { return body() }
     (isDraining, hasNewEffects) = (true, false)
     body()

@@ -20,6 +20,10 @@ extension NodeHost {
 
   package func exitCore() { leave() }
 
+  /// For tasks, whose threads must not wait for the lock: see `CoreLock.reserve`.
+  package func reserveLock() -> Bool { lock.reserve() }
+  package func endReservation() { lock.endReservation() }
+
   /// How many milliseconds a writing call waits while a disk or a replica is too far behind. Clients wait until it has caught up, but
   /// threads of the program must not be held that long.
   package static let lagPauses: [UInt32] = [1, 2, 4, 8, 16, 32]
@@ -132,9 +136,9 @@ extension NodeHost {
   }
 
   /// Like `beginOperation`, for callers outside a closure of the node.
-  package func beginRefusableOperation(writes: Bool) throws(CommandError) -> Database {
+  package func beginRefusableOperation(writes: Bool, needsMemory: Bool) throws(CommandError) -> Database {
     let core = writes ? enterCoreToWrite() : enterCore()
-    if let refusal = core.hostRefusal(writes: writes, now: clock.coarseWallMilliseconds()) {
+    if let refusal = core.hostRefusal(writes: writes, needsMemory: needsMemory, now: clock.coarseWallMilliseconds()) {
       leave()
       throw refusal
     }

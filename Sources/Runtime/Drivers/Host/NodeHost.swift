@@ -150,6 +150,7 @@ package final class NodeHost: @unchecked Sendable {
 
   /// Passes a call of the program to the relay. The main loop sends all that have arrived by its next turn together.
   package func relay(_ call: ProgramCall) {
+    guard mainLoop.isCurrent || lock.reserve() else { return mainLoop.execute { self.relay(call) } }
     lock.lock()
     core.relay?.begin(call)
     if isDrainScheduled || !call.isUnderWay { lock.unlock() } else { leaveAndDrain() }
@@ -168,9 +169,12 @@ package final class NodeHost: @unchecked Sendable {
 
   /// Before replies are sent, the writes that they acknowledge go to the append-only file.
   @inline(__always)
-  func writeLog(upTo offset: Int64) {
+  package func writeLog(upTo offset: Int64) {
     if let persistence, persistence.owesLog(upTo: offset) { write(persistence, upTo: offset) }
   }
+
+  /// Whether `writeLog` has something to do.
+  package func owesLog(upTo offset: Int64) -> Bool { persistence?.owesLog(upTo: offset) ?? false }
 
   @inline(never)
   private func write(_ persistence: PersistenceDriver, upTo offset: Int64) {
@@ -179,6 +183,10 @@ package final class NodeHost: @unchecked Sendable {
 
   /// Runs `body` on the event loop's thread, soon.
   package func onMainLoop(_ body: @escaping @Sendable () -> Void) { mainLoop.execute(body) }
+
+  package func onMainLoop(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) {
+    mainLoop.schedule(inMilliseconds: delay, body)
+  }
 
   // MARK: logging
 

@@ -120,8 +120,8 @@ extension NodeCore {
 }
 
 extension NodeCore: FollowerContext, LeaderContext {
-  var runID: String { process.identity.runID }
-  var streamLink: Int { upstream.link }
+  package var runID: String { process.identity.runID }
+  package var streamLink: Int { upstream.link }
   var isSyncing: Bool { upstream.isSyncing }
   var isReady: Bool { status.unreadiness(isStrict: false) == nil }
   var isStopping: Bool { shutdown.isUnderWay }

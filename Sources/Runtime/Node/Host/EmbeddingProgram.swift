@@ -6,8 +6,8 @@ package struct EmbeddingProgram {
   package let positions: PositionWaits
   package let subscriptions: ProgramSubscriptions
   var libraries = HostLibraries()
-  /// What the library keeps about the transactions of the cluster's instances.
-  package var referee: AnyObject?
+  /// Called before the log up to an offset is freed.
+  package var willTrimLog: ((Int64) -> Void)?
   /// The versions of its collections, except for those with version 1.
   package var versions: [String: Int] = [:]
   /// Called after a mirror has sent the clients to its target.

@@ -6,9 +6,13 @@ extension NodeCore {
   /// `isUndoable`, an error thrown by `body` undoes it. Writes that a client could not make, on a read-only replica or with a failing disk,
   /// are refused before `body` runs.
   package func transact<R, Failure: Error>(
-    writes: Bool, isUndoable: Bool, awaitsQuorum: Bool = false, now: Int64, _ body: (Engine) throws(Failure) -> R
+    writes: Bool, isUndoable: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64, _ body: (Engine) throws(Failure) -> R
   ) throws -> R {
-    if let refusal = beginTransaction(writes: writes, isUndoable: isUndoable, awaitsQuorum: awaitsQuorum, now: now) { throw refusal }
+    if let refusal = beginTransaction(
+      writes: writes, isUndoable: isUndoable, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory, now: now)
+    {
+      throw refusal
+    }
     let result: R
     do throws(Failure) {
       result = try body(engine)
@@ -21,8 +25,10 @@ extension NodeCore {
   }
 
   /// Begins a transaction, or returns the reason for a refusal. `commitTransaction` or `rollBackTransaction` must follow.
-  package func beginTransaction(writes: Bool, isUndoable: Bool, awaitsQuorum: Bool = false, now: Int64) -> CommandError? {
-    if let refusal = hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, now: now) { return refusal }
+  package func beginTransaction(writes: Bool, isUndoable: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64)
+    -> CommandError?
+  {
+    if let refusal = hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory, now: now) { return refusal }
     engine.programCalls &+= 1
     engine.beginHostTransaction(isUndoable: writes && isUndoable)
     return nil
@@ -43,8 +49,8 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// Why the embedding program cannot read or write now; nil if it can.
-  package func hostRefusal(writes: Bool, awaitsQuorum: Bool = false, now: Int64) -> CommandError? {
+  /// Why the embedding program cannot read or write now; nil if it can. See `Engine.hostRefusal`.
+  package func hostRefusal(writes: Bool, awaitsQuorum: Bool = false, needsMemory: Bool = true, now: Int64) -> CommandError? {
     setTime(now)
     if writes, engine.writersLag, aof.isFollowing {
       let lag = engine.log.endOffset - aof.cursor
@@ -52,7 +58,7 @@ extension NodeCore {
         return CommandError("MISCONF The disk takes less than is written: \(lag) bytes wait for the append only file")
       }
     }
-    return engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum)
+    return engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory)
   }
 
   /// Whether a write of the embedding program has to wait: for a slow disk or replica, or for a new lease if it does not wait for the

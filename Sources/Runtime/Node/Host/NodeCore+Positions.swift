@@ -6,6 +6,9 @@ extension NodeCore {
   /// The position of this node's data.
   package var position: HistoryPosition { HistoryPosition(replid: "\(history.replid)", offset: engine.log.endOffset) }
 
+  /// Changes with the history's name, and is cheaper than its text. Other processes have other values.
+  package var historyHash: Int { history.replid.hashValue }
+
   /// Like `position`, but the result stays valid when a replica begins to follow this node.
   package func notePosition() -> HistoryPosition {
     program.positions.isUsed = true

@@ -254,6 +254,7 @@ extension NodeCore {
     if aof.isFollowing { keep = min(keep, aof.cursor) }
     if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
     if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset)) }
+    program.willTrimLog?(keep)
     engine.log.trim(to: keep)
   }
 

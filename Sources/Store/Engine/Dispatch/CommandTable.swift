@@ -253,6 +253,12 @@ package final class CommandTable: @unchecked Sendable {
     return name.withUTF8 { find(declared: UnsafeRawBufferPointer($0)) }
   }
 
+  /// Whether `rename-command` has disabled the command with this declared name or, with `ifRenamed`, has given it another.
+  func hides(_ name: UnsafeRawBufferPointer, ifRenamed: Bool) -> Bool {
+    guard hasRenamed, let new: Renamed = renamed[String(decoding: name, as: UTF8.self).uppercased()] else { return false }
+    return ifRenamed || new.name == nil
+  }
+
   private static func newNames(
     _ commands: [(id: Int, name: String)], _ renames: [(from: [UInt8], to: [UInt8])]
   ) -> [String: Renamed] {

@@ -21,6 +21,8 @@ struct HostTransaction {
   var caller: [UInt8]?
   /// The session for commands of the embedding program, created when it is first needed.
   var session: Session?
+  /// See `Engine.referee`.
+  var referee: AnyObject?
   var restorable: Restorable?
   /// Changes before the savepoint was opened.
   var journal = KeyJournal()
@@ -113,6 +115,12 @@ extension Engine {
   func willChangeLibraries() {
     willChange()
     if hostTransaction.isUndoable, hostTransaction.libraries == nil { hostTransaction.libraries = scripting.librarySources }
+  }
+
+  /// The library's state for the commits of all instances.
+  package var referee: AnyObject? {
+    get { hostTransaction.referee }
+    set { hostTransaction.referee = newValue }
   }
 
   /// Whether changes stay if the program's closure throws.

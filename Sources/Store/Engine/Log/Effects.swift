@@ -163,6 +163,9 @@ package struct Effects: @unchecked Sendable {
   /// The present unit has effects.
   @inline(__always) package var isPending: Bool { state.pointee.count > 0 }
 
+  /// Those effects, as encoded commands. Valid until the next one.
+  package var pendingBytes: UnsafeRawBufferPointer { staging.bytes }
+
   /// The end of a unit.
   @inline(__always)
   package func commit() {

@@ -77,12 +77,14 @@ extension Engine {
     guard !gates.contains(.loading), !holdsStill, !isInTransaction else { return .fits }
     let (outcome, nanoseconds): (EvictionOutcome, Int64) = eviction.run(until: limit)
     latency.note("eviction-cycle", nanoseconds: nanoseconds, now: now)
+    eviction.hasFailed = outcome == .failed
     if outcome == .fits { endExcess() }
     return outcome
   }
 
   private func endExcess() {
     gates.remove(.outOfMemory)
+    eviction.hasFailed = false
     eviction.end()
   }
 

@@ -23,6 +23,8 @@ final class Eviction {
   private let monotonicNanoseconds: @Sendable () -> Int64
   var settings: MemorySettings = MemorySettings() { didSet { pool.removeAll() } }
   var evictedKeys: Int64 = 0
+  /// The last run has found nothing to evict, and memory has been full since.
+  var hasFailed: Bool = false
   /// By score, ascending.
   private var pool: [Candidate] = []
   /// Where the search for rare expiring keys continues, by database.

@@ -16,6 +16,8 @@ package struct Pause {
     case handover
     /// The leader of a quorum lets its successor catch up.
     case election
+    /// Writers wait for one transaction of the program, which has had several conflicts.
+    case turn
   }
 
   private struct Order {
@@ -27,7 +29,7 @@ package struct Pause {
   private var orders: [Order?] = Array(repeating: nil, count: Purpose.allCases.count)
   package private(set) var allCommands = false
   package private(set) var isOn = false
-  /// Writers only wait for a slow disk or replica.
+  /// Writers only wait for a slow disk, a slow replica, or the turn of a transaction.
   package private(set) var isForLag = false
   /// The time when the first pause ends by itself.
   package private(set) var nextEnd: Int64 = .max
@@ -56,7 +58,7 @@ package struct Pause {
   private mutating func sum() {
     isOn = orders.contains { $0 != nil }
     allCommands = orders.contains { $0?.allCommands == true }
-    isForLag = isOn && Purpose.allCases.allSatisfy { orders[$0.rawValue] == nil || $0 == .backpressure || $0 == .disk }
+    isForLag = isOn && Purpose.allCases.allSatisfy { orders[$0.rawValue] == nil || $0 == .backpressure || $0 == .disk || $0 == .turn }
     nextEnd = orders.compactMap { $0?.until }.min() ?? .max
   }
 }
@@ -68,6 +70,8 @@ extension Engine {
     // The commands that a relay carries wait one by one.
     if pause.allCommands { return session.origin == nil || call.command.pointee.fullName != "replconf" }
     if pause.isForLag, call.isSentinelHello { return false }
+    // The command knows whose turn it is.
+    if pause.isForLag, pause.isOn(.turn), call.command.pointee.fullName == "tern.commit" { return false }
     return !flags(of: call).any.isDisjoint(with: [.write, .mayReplicate])
   }
 
@@ -130,7 +134,7 @@ extension Engine {
 }
 
 extension Engine {
-  /// Writers wait for a slow disk or replica, and for nothing else.
+  /// See `Pause.isForLag`.
   package var writersLag: Bool { gates.contains(.paused) && pause.isForLag }
   /// Whether the embedding program's writes may have to wait. Defined here because other modules would call `Gates` through a witness table.
   package var mayDelayWriters: Bool { !gates.isDisjoint(with: [.paused, .noLease]) }

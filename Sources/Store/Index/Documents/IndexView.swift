@@ -164,9 +164,7 @@ package struct IndexView {
     if let reads { for source in plan.sources { reads.note(set, tree: source.tree, source.range) } }
     var count: Int = plan.sources.reduce(0) { $0 + tree($1.tree).count(in: $1.range) }
     guard tree(IndexRoot.expiries).count > 0 else { return count }
-    var now: [UInt8] = []
-    FieldValues.append(magnitude: place.now.magnitude, isNegative: place.now < 0, to: &now)
-    tree(IndexRoot.expiries).walk(ByteRange(lower: [], upper: now + [ByteRange.last])) { key in
+    tree(IndexRoot.expiries).walk(ByteRange(lower: [], upper: Self.bound(after: place.now))) { key in
       let id: RawBytes = key.id(inTree: IndexRoot.expiries)
       var isCounted: Bool = plan.sources.contains { $0.tree == IndexRoot.documents && $0.range.contains(id) }
       postings(of: id).forEach { posting in

@@ -9,7 +9,17 @@ package protocol CommandHost: AnyObject, Sendable {
   func checkingSlots<Value>(_ command: String, _ body: (KeyWatch?) throws -> Value) throws -> Value
 }
 
+/// A command that may add a little while memory is full, because work that frees memory depends on it.
+package protocol RunsWhenMemoryIsFull: CustomCommand {}
+
 extension CustomCommand {
+  private func runWithinMemory(_ db: borrowing Writer) throws -> Output {
+    guard let growth = GrowthGuard(db.database.engine), !(self is any RunsWhenMemoryIsFull) else { return try run(db) }
+    let output: Output = try run(db)
+    try growth.check()
+    return output
+  }
+
   /// The command as an engine knows it.
   package static func definition(for host: some CommandHost) -> CustomCommandSpec {
     let name = Self.name
@@ -24,7 +34,7 @@ extension CustomCommand {
           return try call.engine.runCustom(name, for: call.session) {
             try host.checkingSlots(name) { watch in
               let db = try Writer(call.engine, call.session.databaseIndex, coder: host.coder, watch: watch)
-              return try CommandValue.encode(try host.running(name) { try command.run(db) })
+              return try CommandValue.encode(try host.running(name) { try command.runWithinMemory(db) })
             }
           }
         }
@@ -50,7 +60,7 @@ extension CustomCommand {
       return try engine.runCustom(name, for: nil) {
         func run(_ watch: KeyWatch?) throws -> Output {
           let db = try Writer(engine, database, coder: host.coder, watch: watch)
-          return try host.running(name) { try self.run(db) }
+          return try host.running(name) { try runWithinMemory(db) }
         }
         return if let outer { try run(outer) } else { try host.checkingSlots(name, run) }
       }

@@ -3,7 +3,7 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// The program's custom commands on one node.
+/// The program's custom commands on one node, and the queue that carries its writes.
 final class CommandRegistry: CommandHost {
   private struct Record: @unchecked Sendable {
     /// Valid as long as the node's engine.
@@ -13,13 +13,13 @@ final class CommandRegistry: CommandHost {
   private let host: NodeHost
   private let closures: ClosureWatch
   package let coder: any ValueCoder
-  let transactions: TransactionState = TransactionState(
-    name: (0..<2).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined())
+  let commits: NodeCommitDriver
 
   init(host: NodeHost, coder: any ValueCoder, closures: ClosureWatch) {
     self.host = host
     self.coder = coder
     self.closures = closures
+    commits = NodeCommitDriver(host, coder: coder)
   }
 
   /// Why one of the commands cannot be called.
@@ -81,7 +81,7 @@ extension TernError {
   }
 
   /// Explains the answer of another node that does not know the command. Other answers are returned as they are.
-  static func unknownCommand(_ name: String, answer: TernError) -> TernError {
+  package static func unknownCommand(_ name: String, answer: TernError) -> TernError {
     let lowercased: String = answer.message.lowercased()
     if lowercased.hasPrefix("err wrong number of arguments for '\(name.lowercased())'") || answer.message.hasPrefix("ERR \(name) takes ") {
       return TernError(

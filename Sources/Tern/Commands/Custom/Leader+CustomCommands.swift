@@ -20,21 +20,9 @@ extension Leader {
   @discardableResult
   public func run<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
     try await following {
-      try await runOnNode(command)
+      try await runOnNode(command, nil)
     } there: {
       try await $0.run(command, within: limit)
-    }
-  }
-
-  private func runOnNode<Command: CustomCommand>(_ command: Command) async throws -> Command.Output {
-    let record = RecordReference(try node.commands.record(of: Command.self))
-    let database = self.database
-    return try await attempt { end in
-      try await here(isRepeatable: false, until: end) { [commands = node.commands] core in
-        try command.perform(in: core.engine, database: database, record.pointer, for: commands)
-      }
-    } there: { route, end in
-      try await there(command, once: nil, route, until: end)
     }
   }
 
@@ -62,51 +50,26 @@ extension Leader {
     }
   }
 
-  private func runOnNode<Command: CustomCommand>(_ command: Command, _ once: OnceRecord) async throws -> Command.Output {
-    let record = RecordReference(try node.commands.record(of: Command.self))
-    let database = self.database
-    return try await attempt { end in
-      try await here(isRepeatable: true, until: end) { [commands = node.commands] core in
-        try command.perform(in: core.engine, database: database, record.pointer, for: commands, once)
+  private func runOnNode<Command: CustomCommand>(_ command: Command, _ once: OnceRecord?) async throws -> Command.Output {
+    let record: UnsafeMutablePointer<CommandRecord> = try node.commands.record(of: Command.self)
+    var output: Command.Output?
+    let write = CommandWrite(commitOptions, isRepeatable: once != nil) { [database, commands = node.commands] engine in
+      do {
+        output =
+          if let once { try command.perform(in: engine, database: database, record, for: commands, once) } else {
+            try command.perform(in: engine, database: database, record, for: commands)
+          }
+      } catch {
+        throw TernError(ofCommand: error)
       }
-    } there: { route, end in
-      try await there(command, once: once, route, until: end)
+    } _: {
+      try ForwardedBatch(command, once: once, node.host.commandTable)
     }
-  }
-
-  /// Runs `body` here as one transaction of the program.
-  private func here<Value: Sendable>(
-    isRepeatable: Bool, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
-  ) async throws -> LeaderAttempt<Value> {
     do {
-      let value = try await node.enterDurably(writes: true, durability, isUndoable: true, until: end, nil) { core in
-        do { return try body(core) } catch { throw ErrorOfCommand(error: TernError(ofCommand: error)) }
-      } after: {
-        $1
-      }
-      return .done(value)
-    } catch let error as ErrorOfCommand {
-      if error.error.serverCode == NotLeading.indexing { return .again(error.error.message) }
-      throw error.error
+      guard let reply: Reply = try await commit(write).replies.first?.get() else { return try Node.result(output) }
+      return try Command.output(in: reply)
     } catch let error as TernError {
-      if error.isOutcomeUnknown { if isRepeatable { return .unclear(error.message) } else { throw error } }
-      if NotLeading.isSaid(by: error.message) || isRepeatable && error.mayPass { return .again(error.message) }
-      throw error
+      throw TernError.unknownCommand(Command.name, answer: error)
     }
   }
-
-  private func there<Command: CustomCommand>(
-    _ command: Command, once: OnceRecord?, _ route: Route, until end: ContinuousClock.Instant
-  ) async throws -> LeaderAttempt<Command.Output> {
-    let batch: ForwardedBatch = try ForwardedBatch(command, once: once, node.host.commandTable)
-    return try await there(batch, route, until: end).flatMap { try batch.output(of: Command.self, in: $0) }
-  }
-}
-
-/// Keeps an error of the program's code apart from those of the node.
-private struct ErrorOfCommand: Error { let error: TernError }
-
-private struct RecordReference: @unchecked Sendable {
-  let pointer: UnsafeMutablePointer<CommandRecord>
-  init(_ pointer: UnsafeMutablePointer<CommandRecord>) { self.pointer = pointer }
 }

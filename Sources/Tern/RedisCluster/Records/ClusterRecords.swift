@@ -152,7 +152,7 @@ extension RedisClusterKeyspace {
     let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: isRedisCluster)
     let id: ObjectIdentifier = ObjectIdentifier(schema)
     if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
-    await turns.begin(-1)
+    try await turns.begin(-1, within: .longest)
     defer { turns.end(-1) }
     if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
     try await RecordMigration(cluster: self, placement: placement).run()

@@ -8,11 +8,7 @@ extension RecordCollection {
   nonisolated(nonsending) func routed<Result>(
     here: nonisolated(nonsending) () async throws -> Result, there: nonisolated(nonsending) (ClusterRecords) async throws -> Result
   ) async throws -> Result {
-    switch route {
-    case .node: try await here()
-    case .leader(let leader): try await leader.following(here) { try await there(try await $0.records(schema)) }
-    case .cluster(let cluster): try await there(try await cluster.records(schema))
-    }
+    try await backend.route({ _ in try await here() }, there: { try await there(try await $0.records(schema)) })
   }
 
   func get(_ keys: [RecordSchema<Value>.Key], from records: ClusterRecords) async throws -> [Bytes?] {
@@ -41,6 +37,17 @@ extension RecordCollection {
     if try await records.write(RecordWrite(placed, isNew ? .new : .put, json, expiry: expiry)) != nil { return true }
     guard isNew else { throw TernError.partitionChanges(key.name) }
     return false
+  }
+
+  nonisolated(nonsending) func insert(_ lifetime: Duration?, in records: ClusterRecords, _ make: (Int) throws -> Value) async throws
+    -> Value
+  {
+    var step: Int = 1
+    while true {
+      let record: Value = try make(try await records.cluster.increment(schema.counterKey, by: step))
+      if try await put(record, isNew: true, lifetime, in: records) { return record }
+      step = KeyWrite.step(after: step)
+    }
   }
 
   func delete(_ key: RecordSchema<Value>.Key, from records: ClusterRecords) async throws -> Bool {

@@ -57,7 +57,7 @@ struct ClusterTransaction {
     guardAbsentRecords(of: run, inSlotOf: names.first, &commit, &places)
 
     if turn == nil, let name: [UInt8] = names.first {
-      await cluster.turns.begin(HashSlot.of(name))
+      try await cluster.turns.begin(HashSlot.of(name), within: end - cluster.deadline(after: .zero))
       turn = HashSlot.of(name)
     }
     let guesses: ClosureRunner.Copies = cluster.guesses.values(

@@ -73,19 +73,13 @@ struct SessionCache<Store: KeyspaceTransacting>: Sendable {
     #expect(try await cache.use(used) == nil)
   }
 
-  @Test func `a user who signs out while the leader is cut off gets an unknown outcome, and can repeat it`() async throws {
+  @Test func `a user who signs out while the leader is cut off is signed out by the next one`() async throws {
     let cluster = SimulatedCluster(seed: 36, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))
     let cache = SessionCache(store: cluster)
     let id = try await cache.begin(ada)
     let first = try #require(cluster.leader)
     try cluster.isolate(first)
-    await #expect {
-      try await cache.end(id)
-    } throws: { error in
-      (error as? TernError)?.isOutcomeUnknown == true
-    }
-    for _ in 0..<300 where cluster.leader == first { cluster.advance(by: .milliseconds(100)) }
     #expect(try await cache.end(id))
     cluster.heal()
     #expect(cluster.run(for: .seconds(60), untilSettled: true))

@@ -24,6 +24,8 @@ extension Heap {
     var spare = DeadList()
     var retiredBytes = 0
     var deferredFreeCount = 0
+    /// The size of the blocks that were born and freed since. They stay allocated until it is closed.
+    var freedBytes: Int = 0
 
     mutating func destroy() {
       otherFree?.deallocate()
@@ -42,6 +44,7 @@ extension Heap {
     if state.pointee.savepoint.otherFree == nil { state.pointee.savepoint.otherFree = Heap.newFreeLists() }
     state.pointee.savepoint.retiredBytes = state.pointee.retiredBytes
     state.pointee.savepoint.deferredFreeCount = state.pointee.deferredFrees.count
+    state.pointee.savepoint.freedBytes = 0
     _ = takeSnapshot()
     swap(&state.pointee.savepoint.spare, &state.pointee.snapshots[state.pointee.snapshots.count - 1].dead)
     exchange()
@@ -112,6 +115,9 @@ extension Heap {
 
   // MARK: while a savepoint is open
 
+  /// The value of `liveBytes` if the savepoint were committed now.
+  var bytesAfterCommit: Int { liveBytes &- (state.pointee.isTracking ? state.pointee.savepoint.freedBytes : 0) }
+
   @inline(never)
   func allocateTracked(_ size: Int) -> Block {
     exchange()
@@ -131,7 +137,8 @@ extension Heap {
   }
 
   @inline(never)
-  func markDead(_ block: Block) {
+  func markDead(_ block: Block, _ size: Int) {
+    state.pointee.savepoint.freedBytes &+= size
     // The commit reads the mark.
     block.unpoison(4)
     block.storeBytes(of: 0, as: UInt32.self)

@@ -134,7 +134,7 @@ struct Heap {
   @inline(__always)
   func free(_ block: Block, _ size: Int) {
     block.poison(size)
-    if state.pointee.isTracking { return markDead(block) }
+    if state.pointee.isTracking { return markDead(block, size) }
     state.pointee.usedBytes &-= size
     if size > Slabs.blockBytesMax { return state.pointee.large.free(block) }
     let slot = state.pointee.free + (size &>> 2)

@@ -2,7 +2,7 @@ internal import TernEngine
 internal import TernIndex
 
 /// Writes a record on the leader, if the leader's unique indexes allow it. It knows the collection by its name, as the sender may run
-/// another version of the program.
+/// another version of the program. Only earlier releases and `PlainLeader` send it.
 struct PutRecord: CustomCommand {
   static let name: String = "TERN.PUT"
   static let summary: String = "Writes a record of a collection, unless that violates a unique index."

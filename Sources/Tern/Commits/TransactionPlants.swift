@@ -5,8 +5,20 @@ package enum TransactionPlants {
     case ignoresPhantoms
     /// The leader misses a record that has left a query's range.
     case ignoresRemovals
-    /// An attempt after a lost reply does not look at the receipt.
+    /// The leader misses a record in a query's range that has expired.
+    case ignoresExpiry
+    /// The leader misses the changes of earlier entries in the same batch.
+    case ignoresOwnBatch
+    /// An inquiry does not look at the receipt.
     case ignoresReceipts
+    /// An update has no condition.
+    case ignoresOldValues
+    /// The queue sends a batch again without an inquiry.
+    case repeatsLostBatches
+    /// The queue ends a call before this instance shows it.
+    case returnsEarly
+    /// The leader accepts ids that it has not granted.
+    case trustsIDs
     /// A closure's error on a follower is thrown without asking the leader.
     case trustsErrors
     /// A query leaves out the records that its instance cannot read.

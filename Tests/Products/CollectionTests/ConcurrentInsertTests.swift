@@ -1,4 +1,3 @@
-import Synchronization
 import TestSupport
 import Testing
 
@@ -6,7 +5,7 @@ import Testing
 @testable import TernTesting
 
 /// Concurrent inserts share transactions, and no caller can tell.
-@Suite(.timeLimit(.minutes(5))) struct InsertBatchTests {
+@Suite(.timeLimit(.minutes(5))) struct ConcurrentInsertTests {
   private struct Member: Record {
     static let indexes = [unique(\.email)]
     var id: Int, email: String
@@ -14,10 +13,7 @@ import Testing
 
   private func members(in cluster: SimulatedCluster, onLeader: Bool) throws -> RecordCollection<Member> {
     for instance in cluster.instances { _ = instance.collection(Member.self) }
-    let members = try #require(cluster.instances.last { $0.isLeader == onLeader }).collection(Member.self)
-    // As if others were under way, so that even the first insert is part of a batch.
-    for _ in 0..<8 { members.batches.begin() }
-    return members
+    return try #require(cluster.instances.last { $0.isLeader == onLeader }).collection(Member.self)
   }
 
   private func concurrently<Value: Sendable>(_ count: Int, _ body: @escaping @Sendable (Int) async throws -> Value) async
@@ -59,43 +55,5 @@ import Testing
     cluster.crashBeforeNextAcknowledgement()
     _ = try await concurrently(60) { try await members.insert(Member(id: $0, email: "\($0)")) }.map { try $0.get() }
     #expect(try await members.all(.leader).map(\.id) == Array(0..<60) && !cluster.crashesNext)
-  }
-
-  @Test func `calls share a batch up to its limit, and get their own answers`() async throws {
-    let batcher = Batcher<Int, Int>(countMax: 8, lateCancellation: CancellationError())
-    let sizes = Mutex<[Int]>([])
-    let log: @Sendable (Int) -> Void = { size in sizes.withLock { $0.append(size) } }
-    let results = await concurrently(500) { number in
-      try await batcher.answer(to: number) { items in
-        log(items.count)
-        return items.map { -$0 }
-      } == -number
-    }
-    #expect(try results.allSatisfy { try $0.get() })
-    #expect(sizes.withLock { $0.reduce(0, +) == 500 && $0.allSatisfy { $0 <= 8 } })
-  }
-
-  @Test func `a cancelled caller returns at once, and learns whether its item has left`() async throws {
-    let batcher = Batcher<Int, Int>(countMax: 8, lateCancellation: TernError(.outcomeUnknown, "late"))
-    let (begun, release) = (AsyncStream<Void>.makeStream(), AsyncStream<Void>.makeStream())
-    let late = Task {
-      try await batcher.answer(to: 1) { items in
-        begun.continuation.finish()
-        for await _ in release.stream {}
-        return items
-      }
-    }
-    for await _ in begun.stream {}
-    late.cancel()
-    await #expect(throws: TernError.self) { try await late.value }
-    release.continuation.finish()
-    let early = Task {
-      withUnsafeCurrentTask { $0?.cancel() }
-      return try await batcher.answer(to: 2) { items in
-        Issue.record("a cancelled item has left")
-        return items
-      }
-    }
-    await #expect(throws: CancellationError.self) { try await early.value }
   }
 }

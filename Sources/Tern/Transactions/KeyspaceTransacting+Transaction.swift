@@ -9,7 +9,6 @@ extension KeyspaceTransacting {
   /// ```
   ///
   /// It returns when the changes are durable, and this instance shows them. They are applied once, also if the leader fails meanwhile.
-  /// For this, each process keeps a key `__tern:commit:…` for each of its concurrent transactions, until ten minutes after its last use.
   /// Cancelling the task does not interrupt `body`.
   ///
   /// - Parameters:
@@ -26,5 +25,29 @@ extension KeyspaceTransacting {
     line: UInt = #line, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     try await leader(database: database, within: limit, durability: durability).transaction(fileID: fileID, line: line, body)
+  }
+
+  /// Runs a closure as one transaction, at most once for `id`, so that a client may repeat its request. Once it has committed, a call with
+  /// the same id gets its result and changes nothing, on any instance. A closure that has thrown runs again.
+  ///
+  /// - Parameter lifetime: how long the result is kept, under a key of its own.
+  /// - Throws: as ``transaction(database:within:durability:fileID:line:_:)``. After ``TernError/Code/outcomeUnknown``, call again.
+  @discardableResult
+  public nonisolated(nonsending) func transaction<Value: Codable>(
+    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), database: Int = 0, within limit: Duration? = nil,
+    durability: Node.Durability? = nil, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    try await leader(database: database, within: limit, durability: durability)
+      .transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line, body)
+  }
+
+  /// The same for a closure without a result.
+  @_disfavoredOverload
+  public nonisolated(nonsending) func transaction(
+    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), database: Int = 0, within limit: Duration? = nil,
+    durability: Node.Durability? = nil, fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Void
+  ) async throws {
+    try await leader(database: database, within: limit, durability: durability)
+      .transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line, body)
   }
 }

@@ -1,0 +1,46 @@
+/// Where the calls of a `KeyspaceLeading` go. Behind an instance's queue, `Dialect` tells the kinds of leaders apart.
+enum Backend: Sendable {
+  /// Its queue or, after a mirror's switch, the mirror's target. `host` does not follow the switch.
+  case node(Leader, host: any NodeLeading)
+  case simulated(any NodeLeading)
+  case cluster(RedisClusterKeyspace)
+  /// A conformance from outside of this package.
+  case foreign(any KeyspaceLeading)
+
+  init(_ leader: some KeyspaceLeading) {
+    switch leader {
+    case let leader as Leader: self = .node(leader, host: leader.staying)
+    case let cluster as RedisClusterKeyspace: self = .cluster(cluster)
+    case let host as any NodeLeading: self = .simulated(host)
+    default: self = .foreign(leader)
+    }
+  }
+
+  /// nil if there is no instance.
+  var host: (any NodeLeading)? {
+    switch self {
+    case .node(_, let host), .simulated(let host): host
+    case .cluster, .foreign: nil
+    }
+  }
+
+  nonisolated(nonsending) func route<Value>(
+    _ here: nonisolated(nonsending) (any NodeLeading) async throws -> Value,
+    there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value
+  ) async throws -> Value {
+    switch self {
+    case .node(let leader, let host): try await leader.following({ try await here(host) }, there: there)
+    case .simulated(let host): try await here(host)
+    case .cluster(let cluster): try await there(cluster)
+    case .foreign(let leader): throw TernError(.refused, "\(type(of: leader)) does not support transactions")
+    }
+  }
+
+  nonisolated(nonsending) func transaction<Value>(at site: CallSite, _ body: (borrowing Writer) throws -> Value) async throws -> Value {
+    try await route { host in
+      try await host.commitClosure(host.commitOptions, at: site, body).value
+    } there: {
+      try await ClusterTransaction.perform(on: $0, within: host?.commitOptions.limit, body)
+    }
+  }
+}

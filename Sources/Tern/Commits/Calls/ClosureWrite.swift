@@ -1,0 +1,174 @@
+internal import TernDrivers
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+
+/// The attempts of a closure.
+///
+/// On the leader, it runs on the real data. A follower rehearses it on its own data, and sends what it has read and written. An error of
+/// the closure is validated like a result, since it may come from old data.
+struct ClosureWrite {
+  typealias Body = (borrowing Writer) throws -> Void
+
+  private let host: any CommitHost
+  private let site: CallSite
+  /// That of the last run.
+  private var failure: (any Error)?
+  private var ids: RehearsedIDs?
+  /// The time that the leader has named for the next rehearsal.
+  private var time: Int64?
+  /// Ids that the caller has got before the closure.
+  var usedIDs: [IDUse] = []
+
+  init(_ host: any CommitHost, at site: CallSite) {
+    self.host = host
+    self.site = site
+  }
+
+  /// - Throws: the closure's error, when the leader has confirmed it
+  mutating func attempt(_ call: CommitCall, _ driver: any CommitDriver, _ body: Body) throws -> CommitRequest? {
+    switch call.outcome {
+    case .verdict(.applied):
+      if let failure { throw failure }
+      return nil
+    case .verdict(.conflict(_, let named)): time = named
+    case .verdict(.ids(let last, let term)): ids?.take(last, term: term)
+    case .verdict(.staleIDs):
+      guard let needs: [IDRequest] = ids?.needs, !needs.isEmpty else { break }
+      driver.state.idHints.note(needs, at: site)
+      return request(needs)
+    default:
+      guard ids == nil, !call.leader.isHere, call.leader.dialect == .batches, let needs = driver.state.idHints.needs(at: site) else {
+        break
+      }
+      return request(needs)
+    }
+    let (host, site): (any CommitHost, CallSite) = (host, site)
+    let request: CommitRequest?
+    do {
+      request = try host.withNode(of: driver, at: site) { pump in
+        let (leader, sender): (LeaderView, Int) = pump.observeLeader()
+        guard leader.isHere || call.options.runsOnce else { return try rehearse(body, call, pump, for: leader.dialect) }
+        return try lead(body, call, pump, as: Turns.Name(sender: sender, claim: call.claimName))
+      }
+    } catch let error as TernError where error.passes(for: call.options) {
+      return .pause(error.message)
+    }
+    if request == nil, let failure { throw failure }
+    return request
+  }
+
+  private mutating func request(_ needs: [IDRequest]) -> CommitRequest {
+    ids = RehearsedIDs(requesting: needs)
+    return .send(CommitEntry(.ids(needs)))
+  }
+
+  /// Runs the closure in a transaction that can be undone, and notes its error.
+  private mutating func run(_ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyWatch?, _ growth: GrowthGuard?) {
+    let engine: Engine = pump.core.engine
+    failure = nil
+    do {
+      try host.checkingSlots(at: site) { checked in
+        checked?.ranges = watch?.ranges
+        checked?.ids = watch?.ids
+        watch = checked ?? watch
+        try body(try Writer(engine, call.options.database, coder: pump.driver.coder, watch: watch))
+      }
+      if let error: CommandError = engine.hostTransactionFailure { throw error }
+      try growth?.check()
+    } catch {
+      failure = (error as? CommandError).map(TernError.init) ?? error
+    }
+  }
+
+  /// The closure's error, if it only says that this instance is not ready.
+  private var unreadiness: String? { (failure as? TernError).flatMap { $0.code == .loading ? $0.message : nil } }
+
+  // MARK: this node leads
+
+  private mutating func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Turns.Name) throws -> CommitRequest? {
+    let (engine, referee): (Engine, Referee) = (pump.core.engine, Referee.of(pump.core))
+    if let reason: String = pump.delay(call.options.durability, since: call.times.began) { return .pause(reason) }
+    if let pauser: Turns.Name = referee.turns.pauser?.name, pauser != name { return .send(CommitEntry(.turn)) }
+    var departure: Flight.Departure?
+    let request: CommitRequest? = try pump.transact(call.options.durability) {
+      let db = try Writer(engine, call.options.database, coder: pump.driver.coder)
+      var watch: KeyWatch?
+      engine.beginHostTransaction(isUndoable: true)
+      run(body, call, pump, watch: &watch, GrowthGuard(engine))
+      if failure == nil, !call.options.runsOnce, let entry: CommitEntry = Self.turn(for: name, referee, engine) {
+        engine.rollBackHostTransaction()
+        return .send(entry)
+      }
+      let hasEffects: Bool = failure == nil && engine.hasHostChanges
+      if failure == nil { engine.commitHostTransaction() } else { engine.rollBackHostTransaction() }
+      referee.turns.leave(name)
+      referee.turns.endBatch()
+      if failure != nil, call.options.runsOnce { return nil }
+      if let unreadiness { return .pause(unreadiness) }
+      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects) }
+      try departure?.batch.receipt?.write([.applied([])], in: db)
+      return .commit
+    }
+    if let departure {
+      pump.awaitCommit(of: departure, [.applied([])], diskMillisecondsMax: call.options.runsOnce ? DiskWait.millisecondsMax : .max)
+    }
+    return request
+  }
+
+  /// An entry that waits for the keys that the closure has written; nil if no other call has claimed them.
+  private static func turn(for name: Turns.Name, _ referee: Referee, _ engine: Engine) -> CommitEntry? {
+    guard !referee.turns.isEmpty else { return nil }
+    let keys: [Bytes] = referee.changedKeys(of: engine.effects.pendingBytes)
+    guard let key: Bytes = referee.turns.reserved(among: keys, for: name) else { return nil }
+    let entry = CommitEntry(.turn)
+    entry.footprint.keys = keys.map { ($0, $0 == key ? .unchanged : .present) }
+    return entry
+  }
+
+  // MARK: another node leads
+
+  private mutating func rehearse(_ body: Body, _ call: CommitCall, _ pump: CommitPump, for dialect: Dialect) throws -> CommitRequest? {
+    guard dialect != .plainCommands else { throw TernError.noTransactions }
+    let engine: Engine = pump.core.engine
+    if let refusal: CommandError = pump.core.hostRefusal(writes: false, now: pump.time) { throw TernError(refusal) }
+    let db = try Reader(engine, call.options.database, coder: pump.driver.coder)
+    let clockOffset: Int64 = engine.leaderClockOffset
+    defer { engine.leaderClockOffset = clockOffset }
+    if let time: Int64 = time.take() { engine.leaderClockOffset = time &- engine.now }
+    engine.programCalls &+= 1
+    ids = ids ?? RehearsedIDs(requesting: [])
+    ids?.beginRun()
+    var watch: KeyWatch? = KeyWatch()
+    watch?.ranges = RangeReads()
+    watch?.ids = dialect == .batches ? ids : nil
+    let effects: [UInt8] = Rehearsal.run(in: engine, database: call.options.database) { run(body, call, pump, watch: &watch, nil) }
+    if let unreadiness { return .pause(unreadiness) }
+    if failure != nil, TransactionPlants.has(.trustsErrors) { return nil }
+    let entry = CommitEntry(.effects(failure == nil ? effects : []))
+    if let watch { entry.footprint = Footprint(watch, in: db, at: pump.core.position) }
+    if failure == nil { entry.ids = usedIDs + (ids?.uses ?? []) }
+    entry.isSingleCommit = dialect == .singleCommits
+    return .send(entry)
+  }
+}
+
+extension CommitHost {
+  nonisolated(nonsending) func commitClosure<Value>(
+    _ options: CommitOptions, at site: CallSite, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> (value: Value, position: HistoryPosition?) {
+    var write = ClosureWrite(self, at: site)
+    var value: Value?
+    var position: HistoryPosition?
+    try await commit(options) { call, driver in
+      position = call.position
+      return try write.attempt(call, driver) { value = try body($0) }
+    }
+    return (try Node.result(value), position)
+  }
+}
+
+extension TernError {
+  static let noTransactions: TernError = TernError(
+    .unknownCommand, "the leader does not know \(CommitCommand.name): it is an older release of Tern, a tern-server or a redis-server")
+}

@@ -1,0 +1,198 @@
+internal import TernEngine
+internal import TernNode
+
+/// A change of one string key, such as a record. It becomes an entry without a rehearsal.
+struct KeyChange {
+  enum Action {
+    /// Only the condition is checked.
+    case nothing
+    case delete
+    /// With the condition `equal`, the key keeps its lifetime.
+    case set(Bytes)
+  }
+
+  enum Condition {
+    case any
+    /// If the key exists, the call returns false.
+    case new
+    /// Otherwise the call makes another attempt.
+    case equal(Bytes?)
+  }
+
+  let key: Bytes
+  var action: Action
+  var condition: Condition = .any
+  /// The lifetime; 0 for none.
+  var milliseconds: Int64 = 0
+  /// Keys that must exist.
+  var references: [Bytes] = []
+  var uniqueIndexes: String = ""
+  var ids: [IDUse] = []
+  /// Makes the same checks on this instance's data, for a leader that cannot, and to explain a missing reference.
+  var check: ((borrowing Writer) throws -> Void)?
+  /// `check` knows rules that the leader does not.
+  var needsRehearsal: Bool = false
+
+  fileprivate var request: KeyspaceRequest? {
+    switch action {
+    case .nothing: return nil
+    case .delete: return KeyspaceRequest("DEL").value(key)
+    case .set(let value):
+      var request: KeyspaceRequest = KeyspaceRequest("SET").value(key).value(value)
+      if case .new = condition { request.token("NX") }
+      if case .equal = condition { request.token("KEEPTTL") }
+      return milliseconds > 0 ? request.word("PX").value(milliseconds) : request
+    }
+  }
+
+  fileprivate var entry: CommitEntry {
+    var bytes: [UInt8] = []
+    request?.encode(into: &bytes)
+    let entry = CommitEntry(.effects(bytes))
+    if case .equal(let old) = condition, !TransactionPlants.has(.ignoresOldValues) {
+      entry.footprint.keys = [(key, old.map { .string($0, expiry: nil) } ?? .absent)]
+    }
+    for reference in references { entry.footprint.keys.append((reference, .present)) }
+    entry.uniqueIndexes = uniqueIndexes
+    entry.ids = ids
+    if case .set(let value) = action { entry.newValue = value }
+    if case .delete = action { entry.newValue = .some(nil) }
+    return entry
+  }
+
+  /// The same as a closure. Returns false if the key of a new value exists.
+  fileprivate func apply(in db: borrowing Writer) throws -> Bool {
+    switch condition {
+    case .any: break
+    case .new: if db.exists(key) { return false }
+    case .equal(let old):
+      // With this code, the call pauses and begins again.
+      guard try db.get(key, as: Bytes.self) == old else { throw TernError(.loading, "others wrote '\(key)'") }
+    }
+    try check?(db)
+    if let request { _ = try db.execute(request) }
+    for use in ids { db.raise(use.counter, to: use.last) }
+    return true
+  }
+}
+
+/// The attempts of a call that changes one key. The program's code runs on its own task, and not under the node's lock.
+struct KeyWrite {
+  /// What the program's code needs.
+  enum Basis {
+    case nothing
+    case value(of: Bytes)
+    case newID(counter: Bytes)
+  }
+
+  typealias Prepare = (_ value: Bytes?, _ id: Int) throws -> KeyChange
+
+  private let host: any CommitHost
+  private let basis: Basis
+  private(set) var change: KeyChange?
+  /// Set when the change needs a rehearsal after all.
+  private var closure: ClosureWrite?
+  private var idStep: Int = 1
+  /// An error of the program's code counts when the leader has confirmed the value that it has got.
+  private var failure: (any Error)?
+  private(set) var isWritten: Bool = true
+
+  init(_ host: any CommitHost, _ basis: Basis) {
+    self.host = host
+    self.basis = basis
+  }
+
+  /// The step for the next id, after one was taken. Redis clients may have written millions without raising the counter.
+  static func step(after step: Int) -> Int { min(step * 2, 1 << 32) }
+
+  mutating func attempt(_ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare) throws -> CommitRequest? {
+    switch (call.outcome, basis) {
+    case (.verdict(.applied(let reply)), _):
+      if closure == nil { isWritten = reply.isEmpty } else { _ = try closure?.attempt(call, driver) { _ in } }
+      if let failure { throw failure }
+      guard !isWritten, case .newID = basis else { return nil }
+      idStep = Self.step(after: idStep)
+      change = nil
+    case (.verdict(.ids(let ids, let term)), .newID(let counter)):
+      guard let id: Int = ids.first else { throw TernError(.other, "the leader gave no id") }
+      change = try prepare(nil, id)
+      change?.ids = [IDUse(counter: counter, last: id, granted: (id, term))]
+    case (.verdict(.staleIDs), _): change = nil
+    case (.verdict(.conflict(let key, _)), _) where key != change?.key: rehearse()
+    case (.verdict(.unchecked), _), (.unsupported, _): rehearse()
+    default: break
+    }
+    if let request: CommitRequest = try prepareChange(call, driver, prepare) { return request }
+    guard let change else { return nil }
+    if change.needsRehearsal { rehearse() }
+    guard var write: ClosureWrite = closure else { return .send(change.entry) }
+    defer { closure = write }
+    call.chains = false
+    write.usedIDs = change.ids
+    return try write.attempt(call, driver) { isWritten = try change.apply(in: $0) }
+  }
+
+  private mutating func rehearse() { closure = closure ?? ClosureWrite(host, at: CallSite(#fileID, #line)) }
+
+  /// Returns a request if the basis is missing.
+  private mutating func prepareChange(_ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare) throws -> CommitRequest? {
+    switch basis {
+    case .nothing: change = try change ?? prepare(nil, 0)
+    case .newID(let counter): if change == nil { return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)]))) }
+    case .value(let key):
+      guard call.line != nil else { return .line(key) }
+      var old: Bytes?
+      if closure == nil, case .some(let pending) = call.pendingValue {
+        old = pending
+      } else if let request: CommitRequest = try read(key, into: &old, call, driver) {
+        return request
+      }
+      failure = nil
+      do { change = try prepare(old, 0) } catch {
+        failure = error
+        change = KeyChange(key: key, action: .nothing)
+      }
+      change?.condition = .equal(old)
+    }
+    return nil
+  }
+
+  private mutating func read(_ key: Bytes, into value: inout Bytes?, _ call: CommitCall, _ driver: any CommitDriver) throws
+    -> CommitRequest?
+  {
+    do {
+      return try host.withNode(of: driver, at: nil) { pump in
+        if let refusal: CommandError = pump.core.hostRefusal(writes: false, now: pump.time) { throw TernError(refusal) }
+        // The key may have expired.
+        defer { if pump.core.engine.effects.isPending { pump.core.endHostOperation() } }
+        value = try Reader(pump.core.engine, call.options.database, coder: driver.coder).get(key, as: Bytes.self)
+        return nil
+      }
+    } catch let error as TernError where error.passes(for: call.options) {
+      return .pause(error.message)
+    } catch let error as TernError where error.code == .wrongType {
+      // The rehearsal throws the same error, and has the leader confirm it.
+      rehearse()
+      return nil
+    }
+  }
+}
+
+extension NodeLeading {
+  /// Returns false if the key of a new value exists.
+  ///
+  /// - Parameter plain: for a leader without transactions; nil if the call needs them
+  @discardableResult
+  nonisolated(nonsending) func commitChange(
+    of basis: KeyWrite.Basis, plain: @autoclosure () -> PlainLeader?, _ prepare: KeyWrite.Prepare
+  ) async throws -> Bool {
+    var write = KeyWrite(self, basis)
+    do {
+      try await commit(commitOptions) { try write.attempt($0, $1, prepare) }
+      return write.isWritten
+    } catch let error as TernError where error == .noTransactions || error.serverCode == "NOPERM" && !error.isOutcomeUnknown {
+      guard write.change?.needsRehearsal != true, let plain: PlainLeader = plain() else { throw error }
+      return try await plain.commit(write.change, of: basis, prepare)
+    }
+  }
+}

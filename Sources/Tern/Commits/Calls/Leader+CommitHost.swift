@@ -1,0 +1,65 @@
+internal import Synchronization
+internal import TernDrivers
+internal import TernEngine
+internal import TernNode
+
+extension Leader: CommitHost {
+  package var commitOptions: CommitOptions { CommitOptions(database: database, limit: limit, durability: durability) }
+  package var checksSlots: Bool { node.closures.slotCheck != .off }
+
+  package var commitDriver: any CommitDriver {
+    get throws {
+      if !node.isStarting { try node.check(HostThread.current) }
+      return node.commands.commits
+    }
+  }
+
+  package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
+    await node.withForwardSpan(of: call, request) { await node.commands.commits.perform(request, of: call) }
+  }
+
+  package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws
+    -> CommitRequest?
+  {
+    guard !node.isStarting else { return .pause("this node is still starting") }
+    let (host, thread): (NodeHost, UInt) = (node.host, HostThread.current)
+    try node.check(thread)
+    guard host.reserveLock() else { return .lock }
+    var held: Int64 = 0
+    host.enterClosure(writes: false, thread: thread)
+    defer {
+      host.holder.store(0, ordering: .relaxed)
+      host.exitCore()
+      if let site { node.closures.note(held, site) }
+    }
+    return try node.closures.timed(&held) { try body(CommitPump(driver, host.core, time: host.clock.wallMilliseconds())) }
+  }
+
+  package func checkingSlots<Value>(at site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+    try node.checkingSlots(site, body)
+  }
+}
+
+extension Node {
+  /// Runs `body`, which takes the node's lock once, at a moment when the lock is free. Until then the task is suspended.
+  ///
+  /// - Throws: errors of `body`; `unavailable` at `end`; `CancellationError` if the task is cancelled while it waits.
+  package nonisolated(nonsending) func whenUnlocked<Value>(until end: ContinuousClock.Instant? = nil, _ body: () throws -> Value)
+    async throws -> Value
+  {
+    // In the first two cases, `body` throws.
+    while host.isServing.load(ordering: .relaxed), !host.isInUse(by: HostThread.current), !host.reserveLock() {
+      try await awaitUnlock(within: end.map { $0 - clock.now } ?? .longest)
+    }
+    defer { host.endReservation() }
+    return try body()
+  }
+
+  private nonisolated(nonsending) func awaitUnlock(within limit: Duration) async throws {
+    guard limit > .zero else { throw TernError(.unavailable, "this node is busy") }
+    let call: CommitCall = try commands.commits.begin(CommitOptions(database: 0, limit: limit, durability: nil))
+    defer { commands.commits.end(call) }
+    await commands.commits.perform(.lock, of: call)
+    if host.isServing.load(ordering: .relaxed) { try call.check() }
+  }
+}

@@ -1,0 +1,209 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+
+/// Entries that the leader judges in one transaction, and their encoding.
+///
+/// A batch without entries is an *inquiry*. It returns the verdicts of the batch with its receipt, and if that has not arrived, ensures
+/// that it is never applied.
+struct CommitBatch {
+  /// Tells the claims of different processes apart.
+  var sender: Int
+  var receipt: Receipt?
+  var entries: [CommitEntry]
+
+  var packed: [UInt8] {
+    var writer = PackedWriter()
+    writer.bytes.reserveCapacity(entries.reduce(128) { $0 + $1.commands.count + 64 })
+    writer.add(sender)
+    writer.add(receipt == nil ? 0 : 1)
+    if let receipt {
+      writer.add(receipt.key.array)
+      writer.add(receipt.number)
+      writer.add(receipt.milliseconds)
+    }
+    writer.add(entries.count)
+    for entry in entries { writer.add(entry) }
+    return writer.bytes
+  }
+}
+
+extension CommitBatch {
+  init(packed: [UInt8]) throws(CommandError) {
+    var next = PackedReader(packed)
+    sender = try next.integer()
+    if try next.flag() { receipt = try Receipt(key: next.bytes(), number: next.integer(), milliseconds: next.integer()) }
+    entries = try next.list(CommitEntry.init(reading:))
+    guard next.isAtEnd else { throw next.malformed }
+  }
+}
+
+// MARK: writing
+
+extension PackedWriter {
+  private mutating func add(kind: Int, _ bytes: [UInt8]) {
+    add(kind)
+    add(bytes)
+  }
+
+  fileprivate mutating func add(_ entry: CommitEntry) {
+    switch entry.work {
+    case .commands(let bytes): add(kind: 0, bytes)
+    case .effects(let bytes): add(kind: 1, bytes)
+    case .ids(let requests):
+      add(2)
+      add(requests.count)
+      for request in requests {
+        add(request.counter.array)
+        add(request.count)
+      }
+    case .turn: add(3)
+    }
+    add(entry.footprint)
+    add(entry.ids.count)
+    for use in entry.ids {
+      add(use.counter.array)
+      add(use.last)
+      add(optional: use.granted.map { Int64($0.id) })
+      if let term: Int = use.granted?.term { add(term) }
+      add(optional: use.guessed.map(Int64.init))
+    }
+    add(Array(entry.uniqueIndexes.utf8))
+    add(entry.claim.level.rawValue)
+    add(entry.claim.name)
+    add(entry.claim.milliseconds)
+  }
+
+  private mutating func add(_ footprint: Footprint) {
+    add(footprint.keys.count)
+    for key in footprint.keys {
+      add(key.name.array)
+      add(key.state)
+    }
+    add(footprint.regions.count)
+    for region in footprint.regions {
+      add(region.prefix.array)
+      add(Int(region.schema))
+      add(optional: region.nextExpiry)
+      add(region.ranges.count)
+      for range in region.ranges {
+        add(range.tree)
+        add(range.bounds.lower)
+        add(range.bounds.upper)
+        add(range.entries)
+      }
+    }
+    add(optional: footprint.rehearsal?.time)
+    if let position: HistoryPosition = footprint.rehearsal?.position { add(position) }
+  }
+
+  private mutating func add(_ state: Footprint.State) {
+    switch state {
+    case .absent: add(0)
+    case .present: add(1)
+    case .string(let value, let expiry):
+      add(kind: 2, value.array)
+      add(optional: expiry)
+    case .field(let name, let value):
+      add(kind: 3, name.array)
+      if let value { add(kind: 1, value.array) } else { add(0) }
+    case .unchanged: add(4)
+    }
+  }
+
+  mutating func add(_ position: HistoryPosition) {
+    add(Array(position.replid.utf8))
+    add(Int(position.offset))
+  }
+
+  mutating func add(_ verdicts: [Verdict]) {
+    add(verdicts.count)
+    for verdict in verdicts {
+      switch verdict {
+      case .applied(let replies): add(kind: 0, replies)
+      case .failed(let error): add(kind: 1, Array(CommandError(thrownBy: error).line.utf8))
+      case .conflict(let key, let time):
+        add(kind: 2, key.array)
+        add(optional: time)
+      case .wait(let key): add(kind: 3, key.array)
+      case .ids(let ids, let term):
+        add(4)
+        add(ids.count)
+        for id in ids { add(id) }
+        add(term)
+      case .staleIDs: add(5)
+      case .unchecked: add(6)
+      }
+    }
+  }
+}
+
+// MARK: reading
+
+extension CommitEntry {
+  fileprivate convenience init(reading next: inout PackedReader) throws(CommandError) {
+    switch try next.integer() {
+    case 0: self.init(.commands(try next.bytes().array))
+    case 1: self.init(.effects(try next.bytes().array))
+    case 2: self.init(.ids(try next.list { (next) throws(CommandError) in try IDRequest(counter: next.bytes(), count: next.integer()) }))
+    case 3: self.init(.turn)
+    default: throw next.malformed
+    }
+    footprint = try Footprint(&next)
+    for _ in 0..<(try next.count()) {
+      var use = try IDUse(counter: next.bytes(), last: next.integer())
+      if try next.flag() { use.granted = try (next.integer(), next.integer()) }
+      if try next.flag() { use.guessed = try next.integer() }
+      ids.append(use)
+    }
+    uniqueIndexes = String(try next.bytes())
+    guard let level = Claim.Level(rawValue: try next.integer()) else { throw next.malformed }
+    claim = try Claim(name: next.integer(), level: level, milliseconds: next.integer())
+  }
+}
+
+extension Footprint {
+  fileprivate init(_ next: inout PackedReader) throws(CommandError) {
+    for _ in 0..<(try next.count()) { keys.append(try (next.bytes(), State(&next))) }
+    for _ in 0..<(try next.count()) {
+      var region = try Region(prefix: next.bytes(), schema: Int64(next.integer()), nextExpiry: next.optional())
+      for _ in 0..<(try next.count()) {
+        region.ranges.append(try (next.integer(), ByteRange(lower: next.bytes().array, upper: next.bytes().array), next.integer()))
+      }
+      regions.append(region)
+    }
+    if let time: Int64 = try next.optional() { rehearsal = (try HistoryPosition(&next), time) }
+  }
+}
+
+extension Footprint.State {
+  fileprivate init(_ next: inout PackedReader) throws(CommandError) {
+    switch try next.integer() {
+    case 0: self = .absent
+    case 1: self = .present
+    case 2: self = try .string(next.bytes(), expiry: next.optional())
+    case 3: self = try .field(next.bytes(), value: next.flag() ? next.bytes() : nil)
+    case 4: self = .unchanged
+    default: throw next.malformed
+    }
+  }
+}
+
+extension HistoryPosition {
+  init(_ next: inout PackedReader) throws(CommandError) { try self.init(replid: String(next.bytes()), offset: Int64(next.integer())) }
+}
+
+extension Verdict {
+  init(_ next: inout PackedReader) throws(CommandError) {
+    switch try next.integer() {
+    case 0: self = .applied(try next.bytes().array)
+    case 1: self = .failed(TernError(line: String(try next.bytes())))
+    case 2: self = try .conflict(next.bytes(), time: next.optional())
+    case 3: self = .wait(try next.bytes())
+    case 4: self = try .ids(next.list { (next) throws(CommandError) in try next.integer() }, term: next.integer())
+    case 5: self = .staleIDs
+    case 6: self = .unchecked
+    default: throw next.malformed
+    }
+  }
+}

@@ -1,0 +1,104 @@
+internal import TernEngine
+
+/// One attempt at a write: its conditions, and the work that the leader does if they hold.
+package final class CommitEntry {
+  enum Work {
+    /// Encoded commands, each with its own reply or error, as between MULTI and EXEC.
+    case commands([UInt8])
+    /// Encoded plain writes. If one fails, all are undone.
+    case effects([UInt8])
+    case ids([IDRequest])
+    /// Waits until the keys of the footprint may be written. It then ends as a conflict.
+    case turn
+  }
+
+  let work: Work
+  var footprint: Footprint = Footprint()
+  var ids: [IDUse] = []
+  /// The indexes that the leader must check for the sender, as in `RecordSchema.uniqueIndexes`.
+  var uniqueIndexes: String = ""
+  var claim: Claim = Claim()
+
+  // The remaining properties are not sent.
+
+  /// Replaces the commands if the sender leads. It keeps its result as a Swift value.
+  var localWork: ((Engine) throws -> Void)?
+  /// The commands for a leader that takes no batches.
+  var forwarded: ForwardedBatch?
+  /// It was rehearsed for `Dialect.singleCommits`.
+  var isSingleCommit: Bool = false
+  /// The value that it leaves in the key of its line, if it changes that key.
+  var newValue: Bytes??
+  /// How many milliseconds its call has needed for it.
+  var buildTime: Int64 = 0
+
+  init(_ work: Work) { self.work = work }
+
+  var commands: [UInt8] {
+    switch work {
+    case .commands(let bytes), .effects(let bytes): bytes
+    case .ids, .turn: []
+    }
+  }
+
+  var asksForIDs: Bool { if case .ids = work { true } else { false } }
+}
+
+/// What an entry asks of `Turns` if it has a conflict.
+struct Claim {
+  enum Level: Int {
+    case nothing
+    /// Other entries wait before they write the keys that it reads.
+    case keys
+    /// All writers wait, including Redis clients.
+    case everything
+  }
+
+  /// The same for all attempts of a call, and for the calls of one line.
+  var name: Int = 0
+  var level: Level = .nothing
+  /// How long the leader waits for the next attempt.
+  var milliseconds: Int = 0
+}
+
+struct IDRequest {
+  let counter: Bytes
+  var count: Int
+}
+
+/// The ids of one counter that an entry writes.
+struct IDUse {
+  let counter: Bytes
+  /// The counter rises to this.
+  var last: Int
+  /// The first id that a leader has granted, and that leader's `Sequences.term`.
+  var granted: (id: Int, term: Int)?
+  /// The first id that the sender has derived from its own copy of the counter.
+  var guessed: Int?
+}
+
+/// The leader's decision about an entry.
+enum Verdict {
+  /// With the encoded replies. Effects have none, except for a SET NX that has found its key.
+  case applied([UInt8])
+  case failed(TernError)
+  /// This key or prefix has changed; it is empty if the leader cannot tell which. If the claim now holds back all writers, `time` is the
+  /// time at which to run the next attempt.
+  case conflict(Bytes, time: Int64?)
+  /// Another claim goes first. The entry can be sent again as it is.
+  case wait(Bytes)
+  /// The last id of each request.
+  case ids([Int], term: Int)
+  /// Its ids may have been given to others.
+  case staleIDs
+  /// The leader cannot check its unique indexes.
+  case unchecked
+
+  /// The caller gets it, so it waits for the commit of the data that it depends on.
+  var isFinal: Bool {
+    switch self {
+    case .applied, .failed: true
+    case .conflict, .wait, .ids, .staleIDs, .unchecked: false
+    }
+  }
+}

@@ -1,0 +1,39 @@
+internal import TernEngine
+
+/// A key that tells the outcome of a batch whose answer was lost. It is written in the batch's transaction, so a new leader has both or
+/// neither.
+///
+/// A process uses each of its keys for one batch after the other, with rising numbers. So it needs as many keys as it has batches under
+/// way, and a batch that arrives after a later one does nothing.
+///
+/// The value is the number, a space and the verdicts. The number alone stands for one entry that was applied and has no reply.
+struct Receipt {
+  static let prefix: String = "__tern:commit:"
+
+  var key: Bytes
+  var number: Int
+  var milliseconds: Int = 0
+
+  /// The verdicts in a stored value. They are empty if the batch can no longer be applied, and nil if it has not arrived.
+  func verdicts(in value: [UInt8]?) throws(CommandError) -> [Verdict]? {
+    guard let value, !TransactionPlants.has(.ignoresReceipts) else { return nil }
+    let end: Int = value.firstIndex(of: UInt8(ascii: " ")) ?? value.count
+    guard let stored: Int64 = Decimal.parse(Array(value[..<end])), stored >= number else { return nil }
+    guard stored == number else { return [] }
+    guard end < value.count else { return [.applied([])] }
+    var reader = PackedReader(Array(value[(end + 1)...]))
+    return try reader.list(Verdict.init)
+  }
+
+  func verdicts(in db: borrowing Writer) throws(CommandError) -> [Verdict]? {
+    try verdicts(in: db.database.peek(key).flatMap { $0.type == .string ? $0.withStringBytes { Array($0) } : nil })
+  }
+
+  func write(_ verdicts: [Verdict], in db: borrowing Writer) throws(TernError) {
+    let lifetime: Duration = .milliseconds(min(max(1, milliseconds), 1 << 50))
+    if verdicts.count == 1, case .applied([]) = verdicts[0] { return try db.set(key, number, expiresIn: lifetime) }
+    var writer = PackedWriter(bytes: Array("\(number) ".utf8))
+    writer.add(verdicts)
+    try db.set(key, Bytes(writer.bytes), expiresIn: lifetime)
+  }
+}

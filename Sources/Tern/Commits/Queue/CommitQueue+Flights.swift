@@ -1,0 +1,222 @@
+internal import TernEngine
+internal import TernNode
+
+/// Batches, their answers, and the inquiry after a lost one.
+extension CommitQueue {
+  /// With these, a batch holds the leader's lock for about a millisecond.
+  private static let entriesMax: Int = 128
+  private static let bytesMax: Int = 256 << 10
+  /// After this time without a leader, a closure runs again, since it has used the time and has set lifetimes.
+  private static let rehearsalAgeMax: Int64 = 1000
+  /// An entry that waits for another's turn asks again when the log grows, or after this time.
+  private static let pollDelay: Int64 = 2
+  private static let inquiryDelay: Int64 = 10
+  /// The leader keeps a turn for three times as long as an attempt has taken, and for this long besides.
+  private static let turnMargin: Int64 = 200
+
+  // MARK: departures
+
+  /// Inquiries that are due, and all ready entries.
+  mutating func takeDepartures() -> [Flight.Departure] {
+    var due: [Flight] = []
+    for flight in flights where flight.inquiryTime ?? .max <= now {
+      if flight.waitingCalls.isEmpty { land(flight) } else { due.append(flight) }
+    }
+    let inquiries: Int = due.count
+    while !ready.isEmpty {
+      for call in exchange(&ready, with: []) {
+        guard case .ready = call.stage, let entry: CommitEntry = call.entry else { continue }
+        guard leader.takes(entry) else {
+          call.outcome = .unsupported
+          resume(call)
+          continue
+        }
+        board(call, entry, &due, from: inquiries)
+      }
+    }
+    return due.map { departure(of: $0) }
+  }
+
+  private mutating func board(_ call: CommitCall, _ entry: CommitEntry, _ due: inout [Flight], from first: Int) {
+    let isContended: Bool = !leader.isHere && call.line.flatMap { lines[$0] }?.isContended == true
+    let kind = Flight.Kind(
+      database: call.options.database, durability: entry.asksForIDs ? .async : call.options.durability, asksForIDs: entry.asksForIDs,
+      isContended: isContended)
+    var open: Flight? = leader.dialect == .batches ? due[first...].last { $0.kind == kind } : nil
+    if let full: Flight = open, full.calls.count >= Self.entriesMax || full.byteCount >= Self.bytesMax {
+      if call.line == nil || full.calls.last??.line != call.line { open = nil }
+    }
+    let flight: Flight = open ?? Flight(kind)
+    if open == nil {
+      due.append(flight)
+      flights.append(flight)
+    }
+    entry.claim.milliseconds = Int(Self.turnMargin + 3 * (entry.buildTime + roundTrip)) << min(max(0, call.counts.conflicts - 2), 4)
+    call.stage = .sent
+    flight.calls.append(call)
+    flight.byteCount += entry.commands.count
+    if !entry.commands.isEmpty || entry.localWork != nil { flight.hasEffects = true }
+  }
+
+  private mutating func departure(of flight: Flight) -> Flight.Departure {
+    var batch = CommitBatch(sender: sender, entries: [])
+    var times: (began: Int64, deadline: Int64) = (now, now)
+    var wantsToken: Bool = false
+    for case let call? in flight.calls where call.isSent {
+      if flight.doubt == nil, let entry: CommitEntry = call.entry { batch.entries.append(entry) }
+      times = (min(times.began, call.times.began), max(times.deadline, call.times.deadline))
+      if call.options.wantsToken { wantsToken = true }
+    }
+    if let entry: CommitEntry = batch.entries.first, leader.keepsReceipt(for: entry), !flight.kind.asksForIDs {
+      flight.receipt = receipts.take(for: times.deadline - now, isSingle: leader.dialect != .batches)
+    }
+    batch.receipt = flight.receipt
+    flight.inquiryTime = nil
+    flight.sentAt = now
+    return Flight.Departure(flight: flight, batch: batch, wantsToken: wantsToken, times: times)
+  }
+
+  /// A closure has run on the leader. The caller writes the receipt in the same transaction.
+  mutating func adopt(_ call: CommitCall, hasEffects: Bool) -> Flight.Departure {
+    let flight = Flight(
+      Flight.Kind(database: call.options.database, durability: call.options.durability, asksForIDs: false, isContended: false))
+    call.stage = .sent
+    call.entry = nil
+    call.outcome = .none
+    flight.calls = [call]
+    flight.hasEffects = hasEffects || call.options.runsOnce
+    if hasEffects, leader.hasQuorum, !call.options.runsOnce {
+      flight.receipt = receipts.take(for: call.times.deadline - now, isSingle: false)
+    }
+    flights.append(flight)
+    leaveLine(call)
+    return departure(of: flight)
+  }
+
+  // MARK: answers
+
+  /// This instance leads, and has judged the batch. The next calls see its changes, so they need not wait for the commit.
+  mutating func judged(_ flight: Flight, _ verdicts: [Verdict], hasWritten: Bool, logEnd: Int64) {
+    guard flight.doubt == nil else { return }
+    flight.hasEffects = hasWritten && flight.hasEffects
+    for (index, verdict) in zip(flight.calls.indices, verdicts) {
+      guard let call: CommitCall = flight.calls[index], call.isSent else { continue }
+      if verdict.isFinal {
+        leaveLine(call)
+      } else {
+        flight.calls[index] = nil
+        take(verdict, for: call, at: nil, logEnd: logEnd)
+      }
+    }
+  }
+
+  mutating func receive(_ answer: Flight.Answer, for flight: Flight) {
+    flight.giveUp = nil
+    switch (answer, flight.doubt) {
+    case (.verdicts(let verdicts, let position), _) where verdicts.count == flight.calls.count:
+      if flight.doubt == nil { roundTrip = now - flight.sentAt }
+      for case (let call?, let verdict) in zip(flight.calls, verdicts) where call.isSent {
+        take(verdict, for: call, at: position, logEnd: position?.offset ?? .max)
+      }
+    case (.verdicts, let doubt): repeatAll(of: flight, after: doubt ?? "the batch has arrived late")
+    case (.replies(let replies, let position), _):
+      for call in flight.waitingCalls { catchUp(call, with: .replies(replies), at: position) }
+    case (.failed(let error), let doubt?) where !error.mayPass:
+      for call in flight.waitingCalls { fail(call, TernError.uncertain("\(doubt), and its receipt cannot be read: \(error)")) }
+    case (_, _?): return flight.inquiryTime = now + Self.inquiryDelay
+    case (.lost(let reason), nil) where flight.hasEffects && !TransactionPlants.has(.repeatsLostBatches):
+      if lose(flight, reason) { return }
+    case (.lost(let reason), nil), (.notTaken(let reason), nil): repeatAll(of: flight, after: reason)
+    case (.failed(let error), nil):
+      for call in flight.waitingCalls { refuse(call, error) }
+    case (.misunderstood, nil):
+      for call in flight.waitingCalls { pause(call, for: 0) }
+    }
+    land(flight)
+  }
+
+  /// The node that was judging or carrying the batches has ended.
+  package mutating func loseFlights(_ reason: String) {
+    for flight in flights where flight.inquiryTime == nil {
+      // A copy goes on, so that a late answer finds no calls.
+      let copy = Flight(flight.kind)
+      copy.calls = flight.calls
+      copy.receipt = flight.receipt.take()
+      copy.hasEffects = flight.hasEffects
+      copy.doubt = flight.doubt
+      flight.giveUp = nil
+      land(flight)
+      flights.append(copy)
+      receive(.lost(reason), for: copy)
+    }
+  }
+
+  /// Returns whether an inquiry follows.
+  private mutating func lose(_ flight: Flight, _ reason: String) -> Bool {
+    guard flight.receipt == nil || isClosed else {
+      flight.doubt = reason
+      flight.inquiryTime = now
+      return true
+    }
+    for call in flight.waitingCalls {
+      call.note(.doubt(reason))
+      if call.entry?.forwarded?.isRepeatable == true { retry(call, after: reason) } else { fail(call, call.failure) }
+    }
+    return false
+  }
+
+  private mutating func land(_ flight: Flight) {
+    guard let index: Int = flights.firstIndex(where: { $0 === flight }) else { return }
+    flights.remove(at: index)
+    flight.calls = []
+    if let receipt: Receipt = flight.receipt.take() { receipts.giveBack(receipt, afterInquiry: flight.doubt != nil) }
+  }
+
+  private mutating func repeatAll(of flight: Flight, after reason: String) {
+    for call in flight.waitingCalls {
+      if call.entry?.footprint.rehearsal != nil, now - call.times.resumed > Self.rehearsalAgeMax { call.entry = nil }
+      retry(call, after: reason)
+    }
+  }
+
+  private mutating func refuse(_ call: CommitCall, _ error: TernError) {
+    if error.passes(for: call.options) { retry(call, after: error.message) } else { fail(call, error) }
+  }
+
+  private mutating func take(_ verdict: Verdict, for call: CommitCall, at position: HistoryPosition?, logEnd: Int64) {
+    switch verdict {
+    case .applied: catchUp(call, with: .verdict(verdict), at: position)
+    case .failed(let error):
+      if error.serverCode == NotLeading.indexing { retry(call, after: error.message) } else { fail(call, error) }
+    case .wait(let key):
+      call.note(.conflict(key))
+      pause(call, for: Self.pollDelay, orBeyond: logEnd)
+    case .conflict(let key, _):
+      call.note(.conflict(key))
+      guard mayRetry(call, after: 0) else { return }
+      if case .effects? = call.entry?.work {
+        call.counts.conflicts += 1
+        call.line = call.line ?? key
+      }
+      catchUp(call, with: .verdict(verdict), at: position)
+    case .ids, .staleIDs, .unchecked:
+      guard mayRetry(call, after: 0) else { return }
+      call.outcome = .verdict(verdict)
+      resume(call)
+    }
+  }
+
+  private mutating func catchUp(_ call: CommitCall, with outcome: CommitCall.Outcome, at position: HistoryPosition?) {
+    call.outcome = outcome
+    call.position = position
+    call.stage = .catchingUp
+    catchingUp.append(call)
+  }
+}
+
+extension TernError {
+  /// Whether a call tries again after this refusal of a node.
+  func passes(for options: CommitOptions) -> Bool {
+    !options.runsOnce && !isOutcomeUnknown && (code == .loading || NotLeading.isSaid(by: message) || mayPass && options.outwaitsRefusals)
+  }
+}

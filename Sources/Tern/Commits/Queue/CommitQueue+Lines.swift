@@ -1,0 +1,88 @@
+/// The calls of one instance that compete for a key. Side by side, all but one would have a conflict.
+///
+/// They run one after the other. An update builds on the value that the one before it will write, and such a *group* leaves in one batch.
+/// Each entry has its old value as a condition, so a broken chain only causes conflicts.
+final class KeyLine {
+  static let groupMax: Int = 64
+
+  /// The call that is building its entry.
+  fileprivate var holder: CommitCall?
+  fileprivate var waiting: ArraySlice<CommitCall> = []
+  fileprivate var group: [CommitCall] = []
+  fileprivate var isGroupSent: Bool = false
+  fileprivate var pendingValue: Bytes??
+  /// Members of the group that need another attempt. They go first.
+  fileprivate var retries: [CommitCall] = []
+  /// Calls have had to wait here.
+  fileprivate(set) var isContended: Bool = false
+
+  fileprivate func takes(_ call: CommitCall) -> Bool {
+    guard let last: CommitCall = group.last else { return true }
+    return last.chains && call.chains && group.count < Self.groupMax && last.options.database == call.options.database
+      && last.options.durability == call.options.durability
+  }
+}
+
+extension CommitQueue {
+  /// Returns false if the call has no line, or holds it already.
+  mutating func joinLine(_ call: CommitCall) -> Bool {
+    guard let key: Bytes = call.line else { return false }
+    let known: KeyLine? = lines[key]
+    guard known?.holder !== call else { return false }
+    let line: KeyLine = known ?? KeyLine()
+    if known == nil { lines[key] = line } else { line.isContended = true }
+    call.stage = .inLine
+    if let index: Int = line.group.firstIndex(where: { $0 === call }) {
+      line.retries.append(line.group.remove(at: index))
+    } else {
+      if known != nil, call.counts.conflicts == 0 { call.note(.unavailable("earlier writes of the same key have not ended")) }
+      line.waiting.append(call)
+    }
+    advance(line, key)
+    return true
+  }
+
+  /// Adds the call's entry to the group. Returns false if the call holds no line.
+  mutating func passLine(from call: CommitCall) -> Bool {
+    guard let key: Bytes = call.line, let line: KeyLine = lines[key], line.holder === call else { return false }
+    line.holder = nil
+    line.group.append(call)
+    if let entry: CommitEntry = call.entry, case .some = entry.newValue { line.pendingValue = entry.newValue }
+    advance(line, key)
+    return true
+  }
+
+  mutating func leaveLine(_ call: CommitCall) {
+    guard let key: Bytes = call.line, let line: KeyLine = lines[key] else { return }
+    if line.holder === call {
+      line.holder = nil
+    } else if let index: Int = line.group.firstIndex(where: { $0 === call }) {
+      line.group.remove(at: index)
+    } else {
+      return
+    }
+    advance(line, key)
+  }
+
+  private mutating func advance(_ line: KeyLine, _ key: Bytes) {
+    guard line.holder == nil, !line.isGroupSent || line.group.isEmpty else { return }
+    if line.group.isEmpty {
+      line.isGroupSent = false
+      line.pendingValue = nil
+      if !line.retries.isEmpty { line.waiting = exchange(&line.retries, with: []) + line.waiting }
+    }
+    while let next: CommitCall = line.waiting.first {
+      guard case .inLine = next.stage else {
+        line.waiting.removeFirst()
+        continue
+      }
+      guard line.takes(next) else { break }
+      line.holder = line.waiting.removeFirst()
+      next.pendingValue = line.pendingValue
+      return run(next)
+    }
+    guard !line.group.isEmpty else { return lines[key] = nil }
+    line.isGroupSent = true
+    ready += line.group
+  }
+}

@@ -1,0 +1,236 @@
+internal import TernEngine
+internal import TernNode
+
+/// All awaited writes of one instance: a state machine without I/O. Times are steady milliseconds.
+///
+/// ```
+///            ┌─ inLine ◀─┐                        conflict
+///            ▼           ├───────────────────────────────────────┐
+/// begin ─▶ running ─▶ ready ─▶ sent ─▶ catchingUp ─▶ running ─▶ end
+///                        ▲       │ ▲ lost: an inquiry reads the receipt
+///                     paused ◀───┴─┘
+/// ```
+///
+/// A call's task builds an entry while it is running. Ready entries leave together as a `Flight`. The deadline and cancellation end
+/// every stage. Lists may still hold calls that have ended, so each use checks the stage.
+package struct CommitQueue {
+  /// Between attempts that found no leader. One that hands over is replaced within a few milliseconds; a failover takes seconds.
+  private static let pauses: [Int64] = [2, 5, 10, 20, 50, 100]
+  /// A cancelled call waits this long for an answer, which usually tells more than "unknown".
+  private static let cancellationDelay: Int64 = 10
+  /// After the deadline, the link has this long to report whether the request has left.
+  private static let giveUpDelay: Int64 = 250
+
+  let sender: Int
+  var leader: LeaderView = LeaderView()
+  private var lastNumber: Int = 0
+  private(set) var calls: [Int: CommitCall] = [:]
+  var lines: [Bytes: KeyLine] = [:]
+  var ready: [CommitCall] = []
+  private(set) var paused: [CommitCall] = []
+  var catchingUp: [CommitCall] = []
+  var flights: [Flight] = []
+  var receipts: ReceiptPool
+  /// The duration of the last flight that got verdicts.
+  var roundTrip: Int64 = 0
+  /// No call has an earlier deadline.
+  private var earliestDeadline: Int64 = .max
+  private(set) var isClosed: Bool = false
+  /// The driver takes and resumes them.
+  var resumptions: [UnsafeContinuation<Void, Never>] = []
+  /// The time of the present event.
+  var now: Int64 = 0
+
+  /// - Parameter name: no other process may have it, now or later
+  init(name: String) {
+    sender = Bytes(name).stableHash
+    receipts = ReceiptPool(name: name)
+  }
+
+  package var isIdle: Bool { calls.isEmpty }
+  /// A task has something to do.
+  package var hasRunningCalls: Bool { calls.values.contains { $0.isRunning } }
+  package func isRunning(_ call: CommitCall) -> Bool { call.isRunning }
+
+  // MARK: events of a call's task
+
+  /// `end` must follow.
+  mutating func begin(_ options: CommitOptions) -> CommitCall {
+    lastNumber += 1
+    let call = CommitCall(number: lastNumber, options, leader, now: now)
+    calls[lastNumber] = call
+    earliestDeadline = min(earliestDeadline, call.times.deadline)
+    return call
+  }
+
+  mutating func end(_ call: CommitCall) {
+    call.stage = .ended
+    calls[call.number] = nil
+    leaveLine(call)
+  }
+
+  mutating func submit(_ request: CommitRequest, of call: CommitCall) {
+    if case .commit = request { return }
+    guard !isClosed else { return fail(call, Node.notRunning) }
+    call.outcome = .none
+    call.entry = nil
+    switch request {
+    case .send(let entry):
+      entry.claim = Claim(name: call.claimName, level: call.claimLevel)
+      entry.buildTime = now - call.times.resumed
+      if case .turn = entry.work { entry.claim.level = .keys }
+      call.entry = entry
+      call.stage = .ready
+      if entry.asksForIDs || !passLine(from: call) { ready.append(call) }
+    case .line(let key):
+      call.line = key
+      call.chains = true
+      resume(call)
+    case .lock: pause(call, for: 0)
+    case .pause(let reason): retry(call, after: reason)
+    case .commit: break
+    }
+  }
+
+  package mutating func cancel(_ call: CommitCall) {
+    guard !call.isCancelled, call.options.cancellation != .isIgnored else { return }
+    call.isCancelled = true
+    switch call.stage {
+    case .running, .ended: break
+    case .inLine, .ready, .paused: fail(call, call.failure)
+    case .sent, .catchingUp:
+      guard call.options.cancellation == .endsCall else { return }
+      call.times.deadline = min(call.times.deadline, now + Self.cancellationDelay)
+      earliestDeadline = min(earliestDeadline, call.times.deadline)
+    }
+  }
+
+  // MARK: moving a call
+
+  /// Lets its task go on, when it is its turn.
+  mutating func resume(_ call: CommitCall) {
+    if call.outcome.isFinal { leaveLine(call) } else if joinLine(call) { return }
+    run(call)
+  }
+
+  mutating func run(_ call: CommitCall) {
+    call.stage = .running
+    call.times.resumed = now
+    call.leader = leader
+    if let continuation: UnsafeContinuation<Void, Never> = call.continuation.take() { resumptions.append(continuation) }
+  }
+
+  mutating func fail(_ call: CommitCall, _ error: any Error) {
+    call.outcome = .failed(error)
+    resume(call)
+  }
+
+  /// Ends the call unless it has the time for another attempt. One that the deadline cuts off would have an unknown outcome.
+  mutating func mayRetry(_ call: CommitCall, after delay: Int64) -> Bool {
+    let margin: Int64 = min(3 * roundTrip, (call.times.deadline - call.times.began) / 4)
+    if !call.isCancelled, !isClosed, now + delay + margin < call.times.deadline { return true }
+    fail(call, call.failure)
+    return false
+  }
+
+  mutating func retry(_ call: CommitCall, after reason: String) {
+    call.note(.unavailable(reason))
+    call.counts.pauses += 1
+    pause(call, for: Self.pauses[min(call.counts.pauses, Self.pauses.count) - 1])
+  }
+
+  /// Afterwards its entry is sent again. Without one, its task goes on.
+  mutating func pause(_ call: CommitCall, for delay: Int64, orBeyond offset: Int64 = .max) {
+    guard mayRetry(call, after: delay) else { return }
+    call.stage = .paused(until: now + delay, offset: offset)
+    paused.append(call)
+  }
+
+  // MARK: events of the node
+
+  mutating func endPauses(logEnd: Int64) {
+    for call in exchange(&paused, with: []) {
+      guard case .paused(let time, let offset) = call.stage else { continue }
+      if now < time, logEnd <= offset {
+        paused.append(call)
+      } else if call.entry == nil {
+        resume(call)
+      } else {
+        call.stage = .ready
+        ready.append(call)
+      }
+    }
+  }
+
+  /// When a pause ends, or an inquiry is due.
+  var nextTime: Int64? {
+    var next: Int64? = flights.lazy.compactMap(\.inquiryTime).min()
+    for call in paused { if case .paused(let time, _) = call.stage { next = min(next ?? time, time) } }
+    return next
+  }
+
+  /// The calls whose data this instance has. Pass them to `release` when the log has reached the kernel.
+  mutating func takeCaughtUp(_ includes: (HistoryPosition) -> Bool) -> [CommitCall] {
+    var done: [CommitCall] = []
+    var last: (position: HistoryPosition, isIncluded: Bool)?
+    catchingUp.removeAll { call in
+      guard case .catchingUp = call.stage else { return true }
+      if let position: HistoryPosition = call.position, !TransactionPlants.has(.returnsEarly) {
+        if last?.position != position { last = (position, includes(position)) }
+        guard last?.isIncluded == true else { return false }
+      }
+      done.append(call)
+      return true
+    }
+    return done
+  }
+
+  package mutating func release(_ calls: [CommitCall]) {
+    for call in calls { if case .catchingUp = call.stage { resume(call) } }
+  }
+
+  /// Ends the calls whose deadline has passed. The driver calls the results, which end requests that are under way.
+  package mutating func expire() -> [@Sendable () -> Void] {
+    guard now >= earliestDeadline else { return [] }
+    var giveUps: [@Sendable () -> Void] = []
+    for flight in flights {
+      for call in flight.waitingCalls where now >= call.times.deadline {
+        let reason: String =
+          isClosed ? "this node stops" : call.isCancelled ? "the task was cancelled" : "the leader did not answer in time"
+        if let giveUp = flight.giveUp, flight.doubt == nil {
+          giveUps.append { giveUp(reason) }
+          if now < call.times.deadline + Self.giveUpDelay { continue }
+        }
+        call.note(flight.hasEffects ? .doubt(flight.doubt ?? reason) : .unavailable(reason))
+        fail(call, call.failure)
+      }
+    }
+    // The last first, so that none of them gets the turn of another.
+    for call in calls.values.filter({ now >= $0.times.deadline }).sorted(by: { $0.number > $1.number }) { expire(call) }
+    earliestDeadline = calls.values.lazy.map(\.times.deadline).min() ?? .max
+    return giveUps
+  }
+
+  private mutating func expire(_ call: CommitCall) {
+    switch call.stage {
+    case .running, .sent, .ended: break
+    case .catchingUp where call.outcome.isFinal:
+      if call.options.cancellation == .endsUnsentCall { return resume(call) }
+      fail(
+        call, TernError(.outcomeUnknown, "UNCERTAIN the leader has run the call, but this instance has not received its effects in time"))
+    case .inLine, .ready, .paused, .catchingUp: fail(call, isClosed ? Node.notRunning : call.failure)
+    }
+  }
+
+  /// The node stops. Calls that are under way get `delay` for their answer, and `expire` ends all others.
+  package mutating func close(after delay: Int64) {
+    isClosed = true
+    earliestDeadline = now
+    for call in calls.values {
+      switch call.stage {
+      case .sent, .catchingUp, .running: call.times.deadline = min(call.times.deadline, now + delay)
+      case .inLine, .ready, .paused, .ended: call.times.deadline = now
+      }
+    }
+  }
+}

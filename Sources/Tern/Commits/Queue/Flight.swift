@@ -1,0 +1,80 @@
+internal import TernNode
+
+/// A batch from its departure until its outcome is known. Guarded by the queue's lock.
+final class Flight: @unchecked Sendable {
+  enum Answer {
+    /// None for an inquiry about a batch that was not applied.
+    case verdicts([Verdict], HistoryPosition?)
+    /// From a leader that takes no batches.
+    case replies([Result<Reply, TernError>], HistoryPosition?)
+    /// Nothing was applied, and another attempt may succeed.
+    case notTaken(String)
+    case lost(String)
+    case failed(TernError)
+    /// Nothing was applied, because the leader speaks an earlier dialect.
+    case misunderstood
+  }
+
+  /// Entries share a batch if they agree in this.
+  struct Kind: Equatable {
+    let database: Int
+    let durability: Node.Durability?
+    let asksForIDs: Bool
+    /// Conflicts are likely. A batch with nothing else is answered before the next commit.
+    let isContended: Bool
+  }
+
+  /// What a driver needs to send it. It stays valid outside of the queue's lock.
+  struct Departure {
+    let flight: Flight
+    let batch: CommitBatch
+    let wantsToken: Bool
+    let times: (began: Int64, deadline: Int64)
+  }
+
+  let kind: Kind
+  /// In the order of the entries; nil for a call that has got its verdict ahead of the others.
+  var calls: [CommitCall?] = []
+  var byteCount: Int = 0
+  var receipt: Receipt?
+  /// It must not be applied twice.
+  var hasEffects: Bool = false
+  /// Why its answer is missing. From then on, only inquiries are sent.
+  var doubt: String?
+  /// When the next inquiry is due; nil while a request is under way.
+  var inquiryTime: Int64?
+  var sentAt: Int64 = 0
+  /// Ends the request that is under way, as not sent or as lost.
+  var giveUp: (@Sendable (_ reason: String) -> Void)?
+
+  init(_ kind: Kind) { self.kind = kind }
+
+  /// Without the calls that have ended.
+  var waitingCalls: [CommitCall] { calls.compactMap { $0?.isSent == true ? $0 : nil } }
+}
+
+/// The keys for the receipts of one process.
+struct ReceiptPool {
+  /// Covers a request that is still on its way when its callers have given up.
+  private static let marginMilliseconds: Int = 600_000
+  private static let singleSuffix: [UInt8] = Array(":single".utf8)
+
+  private let name: String
+  private var count: Int = 0
+  private var idle: (batches: [Receipt], singles: [Receipt]) = ([], [])
+
+  init(name: String) { self.name = name }
+
+  /// - Parameter isSingle: for a `SingleCommit`, whose leader can only read a number
+  mutating func take(for milliseconds: Int64, isSingle: Bool) -> Receipt {
+    let last: Receipt? = isSingle ? idle.singles.popLast() : idle.batches.popLast()
+    if last == nil { count += 1 }
+    let key: Bytes = last?.key ?? Bytes(Array("\(Receipt.prefix)\(name):\(count)".utf8) + (isSingle ? Self.singleSuffix : []))
+    return Receipt(key: key, number: (last?.number ?? 0) + 1, milliseconds: Int(milliseconds) + Self.marginMilliseconds)
+  }
+
+  mutating func giveBack(_ receipt: Receipt, afterInquiry: Bool) {
+    guard receipt.key.array.last == Self.singleSuffix.last else { return idle.batches.append(receipt) }
+    if !afterInquiry { idle.singles.append(receipt) }
+  }
+}

@@ -1,0 +1,53 @@
+internal import TernEngine
+internal import TernNode
+
+/// The form in which a leader takes writes. The first batch finds it out, and it holds until the leader changes.
+package enum Dialect: Sendable {
+  case batches
+  /// The release before batches, or a leader that denies this member's user the commit.
+  case singleCommits
+  /// A Redis, a tern-server, or a release without transactions.
+  case plainCommands
+
+  /// The dialect of a leader that has answered a batch with this error; nil if the error has another cause.
+  init?(refusing error: TernError) {
+    if error.message.hasPrefix("ERR unknown command") {
+      self = .plainCommands
+    } else if error.message.hasPrefix("ERR wrong number of arguments") || error.code == .notAnInteger || error.serverCode == "NOPERM" {
+      self = .singleCommits
+    } else {
+      return nil
+    }
+  }
+}
+
+/// What a queue knows about its leader.
+struct LeaderView {
+  private(set) var place: NodeCore.LeaderPlace = .unknown("there is no leader")
+  /// `NodeCore.streamLink`, which also changes when a leader restarts at the same address.
+  private(set) var link: Int = -1
+  private(set) var hasQuorum: Bool = false
+  var dialect: Dialect = .batches
+
+  var isHere: Bool { if case .here = place { true } else { false } }
+
+  mutating func observe(_ core: NodeCore, assuming newest: Dialect) {
+    hasQuorum = core.offersQuorum
+    guard link != core.streamLink || place != core.leaderPlace else { return }
+    place = core.leaderPlace
+    link = core.streamLink
+    dialect = isHere ? .batches : newest
+  }
+
+  func takes(_ entry: CommitEntry) -> Bool {
+    switch entry.work {
+    case .commands: isHere || entry.forwarded != nil
+    case .ids: true
+    case .effects: dialect == .batches || dialect == .singleCommits && entry.isSingleCommit
+    case .turn: isHere
+    }
+  }
+
+  /// Without a quorum, nobody could answer for this node after it has failed.
+  func keepsReceipt(for entry: CommitEntry) -> Bool { isHere ? hasQuorum : dialect == .batches || entry.isSingleCommit }
+}

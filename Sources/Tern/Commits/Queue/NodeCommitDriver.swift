@@ -1,0 +1,166 @@
+internal import Synchronization
+internal import TernDrivers
+internal import TernEngine
+internal import TernNode
+
+/// Runs the queue of a `Node`. The main loop sends the entries, so those that arrive while it is busy share a batch.
+final class NodeCommitDriver: CommitDriver {
+  private static let deadlineCheckInterval: Duration = .milliseconds(10)
+  /// When the node stops, calls that are under way get this long for their answer.
+  private static let closingMilliseconds: Int64 = 1000
+
+  let state: CommitState = CommitState(name: (0..<2).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined())
+  let coder: any ValueCoder
+  private let host: NodeHost
+  private let isScheduled: Atomic<Bool> = Atomic(false)
+  private let isGathering: Atomic<Bool> = Atomic(false)
+  private let watchesLog: Atomic<Bool> = Atomic(false)
+  /// Changed under the queue's lock.
+  private let watchesDeadlines: Atomic<Bool> = Atomic(false)
+  private let timerTime: Atomic<Int64> = Atomic(.max)
+
+  init(_ host: NodeHost, coder: any ValueCoder) {
+    self.host = host
+    self.coder = coder
+  }
+
+  var now: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
+  var firstDialect: Dialect { .batches }
+  func interceptAcknowledgement() -> String? { nil }
+  func soon(_ body: @escaping @Sendable (NodeCore) -> Void) { host.soon(body) }
+
+  func forward(
+    _ commands: ForwardedCommands, to address: ServerAddress, withinMilliseconds limit: Int64,
+    _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
+  ) -> GiveUp {
+    let request: LinkRequest = host.forward(commands, to: address, withinMilliseconds: limit, completion)
+    return { [host] in host.giveUp(request, $0) }
+  }
+
+  func close() {
+    withQueue { $0.close(after: Self.closingMilliseconds) }
+    expire()
+  }
+
+  // MARK: tasks
+
+  /// Returns when the call is running again.
+  nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall) async {
+    var resumptions: [UnsafeContinuation<Void, Never>] = []
+    let (isRunning, hasWork, isAlone, hasCompany): (Bool, Bool, Bool, Bool) = withQueue { queue in
+      queue.submit(request, of: call)
+      swap(&resumptions, &queue.resumptions)
+      let hasWork: Bool = !queue.ready.isEmpty || !call.isRunning && !call.isSent
+      return (call.isRunning, hasWork, queue.leader.isHere && !queue.leader.hasQuorum, queue.calls.count > 1)
+    }
+    for next in resumptions { next.resume() }
+    if hasWork {
+      // A single node shares nothing between writes but its file, so a detour over the main loop would only add latency.
+      if isAlone, host.reserveLock() {
+        pump(isOnMainLoop: false)
+        if withQueue({ $0.isRunning(call) }) { return }
+      } else if hasCompany {
+        gather()
+      } else {
+        wake()
+      }
+    }
+    guard !isRunning else { return }
+    if !hasWork { host.logAdvanced() }
+    await withTaskCancellationHandler {
+      await withUnsafeContinuation { suspend(call, $0) }
+    } onCancel: {
+      update { $0.cancel(call) }
+    }
+  }
+
+  private func suspend(_ call: CommitCall, _ continuation: UnsafeContinuation<Void, Never>) {
+    let isWatched: Bool? = withQueue { _ in
+      guard !call.isRunning else { return nil }
+      call.continuation = continuation
+      return watchesDeadlines.exchange(true, ordering: .relaxed)
+    }
+    guard let isWatched else { return continuation.resume() }
+    if !isWatched { Task.detached { await self.watchDeadlines() } }
+  }
+
+  /// A task, because a long script holds up the main loop and its timers.
+  private func watchDeadlines() async {
+    var goesOn: Bool = true
+    while goesOn {
+      try? await TaskClock(host.clock).sleep(for: Self.deadlineCheckInterval)
+      expire()
+      withQueue { queue in
+        goesOn = !queue.isIdle
+        watchesDeadlines.store(goesOn, ordering: .relaxed)
+      }
+    }
+  }
+
+  private func expire() { for giveUp in update({ $0.expire() }) { giveUp() } }
+
+  /// A new task runs after those that are ready now, so their entries join the batch.
+  private func gather() {
+    guard !isGathering.exchange(true, ordering: .sequentiallyConsistent) else { return }
+    Task.detached(priority: Task.currentPriority) { [self] in
+      isGathering.store(false, ordering: .sequentiallyConsistent)
+      wake()
+    }
+  }
+
+  // MARK: the node
+
+  func wake() {
+    guard !isScheduled.exchange(true, ordering: .sequentiallyConsistent) else { return }
+    host.onMainLoop { [self] in
+      isScheduled.store(false, ordering: .sequentiallyConsistent)
+      // Finished calls do not wait for the sync of the next batch.
+      host.effects.postponed { pump(isOnMainLoop: true) }
+      host.logAdvanced()
+    }
+  }
+
+  private func pump(isOnMainLoop: Bool) {
+    let time: Int64 = host.clock.wallMilliseconds()
+    let core: NodeCore = host.enterCore()
+    let obstacle: String? = host.isServing.load(ordering: .relaxed) ? nil : "this node is not running yet"
+    let done: [CommitCall] = CommitPump(self, core, time: time).run(unless: obstacle)
+    // A quorum has stored the writes. Otherwise they must reach the kernel, so that they survive a crash of the process.
+    let offset: Int64 = core.offersQuorum || done.isEmpty ? .min : core.answeredOffset
+    let (awaitsLog, next): (Bool, Int64?) = withQueue {
+      (!$0.catchingUp.isEmpty || !$0.paused.isEmpty, $0.ready.isEmpty ? $0.nextTime : $0.now)
+    }
+    if awaitsLog { watchLog(of: core) }
+    host.exitCore()
+    if isOnMainLoop || !host.owesLog(upTo: offset) {
+      release(done, after: offset)
+    } else {
+      host.onMainLoop { self.release(done, after: offset) }
+    }
+    if !isOnMainLoop, done.isEmpty { host.logAdvanced() }
+    if let next { wake(at: next) }
+  }
+
+  private func release(_ calls: [CommitCall], after offset: Int64) {
+    host.writeLog(upTo: offset)
+    update { $0.release(calls) }
+  }
+
+  private func watchLog(of core: NodeCore) {
+    guard !watchesLog.exchange(true, ordering: .relaxed) else { return }
+    core.program.positions.awaitMovement { [self] in
+      watchesLog.store(false, ordering: .relaxed)
+      wake()
+    }
+  }
+
+  private func wake(at time: Int64) {
+    let delay: Int64 = time - now
+    guard delay > 0 else { return wake() }
+    guard timerTime.min(time, ordering: .sequentiallyConsistent).oldValue > time else { return }
+    host.onMainLoop(inMilliseconds: delay) { [self] in
+      _ = timerTime.compareExchange(expected: time, desired: .max, ordering: .sequentiallyConsistent)
+      wake()
+    }
+  }
+}

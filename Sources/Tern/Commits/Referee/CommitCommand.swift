@@ -1,0 +1,76 @@
+package import TernEngine
+internal import TernNode
+
+/// The command that carries entries to the leader.
+///
+/// ```
+/// TERN.COMMIT BATCH piece…     ◀─ the verdicts and the leader's position, packed
+/// ```
+///
+/// The pieces are a packed `CommitBatch`. Earlier releases send a `SingleCommit` instead.
+package enum CommitCommand {
+  static let name: String = "TERN.COMMIT"
+  /// Below the lowest `proto-max-bulk-len`.
+  private static let pieceBytes: Int = 512 << 10
+
+  static func request(for batch: CommitBatch) -> KeyspaceRequest {
+    var request: KeyspaceRequest = KeyspaceRequest("TERN.COMMIT").word("BATCH")
+    let packed: [UInt8] = batch.packed
+    for start in stride(from: 0, to: packed.count, by: pieceBytes) { request.add(Bytes(Array(packed[start...].prefix(pieceBytes)))) }
+    return request
+  }
+
+  static func answer(in reply: Reply) throws(CommandError) -> Flight.Answer {
+    var reader = PackedReader(reply.bytes?.array ?? [])
+    return try .verdicts(reader.list(Verdict.init), HistoryPosition(&reader))
+  }
+
+  package static func definition(for host: some CommandHost) -> CustomCommandSpec {
+    CustomCommandSpec(
+      name, summary: "Applies the writes of another instance, unless what they have read has changed.",
+      arguments: [.init("argument", "string", isOptional: false)], arity: -3, identity: ObjectIdentifier(CommitCommand.self),
+      keys: { _ in [] },
+      run: { [weak host] (call) throws(CommandError) in
+        // Its conditions tell about keys that it does not name.
+        guard call.readableKeys == nil, call.writableKeys == nil else { throw CommandError("NOPERM \(name) needs the right to all keys") }
+        return try CommandError.converting {
+          guard let host, let core: NodeCore = call.engine.delegate as? NodeCore else { throw Node.notRunning }
+          guard !Referee.of(core).isJudging, call.engine.keepsHostChanges else { throw CommandError("ERR \(name) cannot be nested") }
+          let db = try Writer(call.engine, call.session.databaseIndex, coder: host.coder)
+          guard call.is(1, "BATCH") else { return try SingleCommit(call).reply(to: call, in: db, of: core) }
+          return try reply(to: call, in: db, of: core)
+        }
+      })
+  }
+
+  private static func reply(to call: Call, in db: borrowing Writer, of core: NodeCore) throws -> RESPValue {
+    var packed: [UInt8] = []
+    for index in 2..<call.count { packed += call[index].buffer }
+    let batch = try CommitBatch(packed: packed)
+    let verdicts: [Verdict] = try judge(batch, for: call, in: db, of: core)
+    if !call.engine.isExecutingTransaction {
+      call.engine.effects.commit()
+      // The sender only tries again, so it need not wait for a commit. The relay resets this for the session's next call.
+      if call.session.gates.contains(.program), !batch.entries.isEmpty, !verdicts.contains(where: \.isFinal) {
+        call.session.isAsynchronous = true
+      }
+    }
+    var writer = PackedWriter()
+    writer.add(verdicts)
+    writer.add(core.position)
+    return .bulkString(writer.bytes)
+  }
+
+  static func judge(_ batch: CommitBatch, for call: Call, in db: borrowing Writer, of core: NodeCore) throws -> [Verdict] {
+    if let key: Bytes = batch.receipt?.key, !key.array.starts(with: Receipt.prefix.utf8) {
+      throw CommandError("ERR '\(key)' is not the key of a receipt")
+    }
+    // The sender waits for a position in the log, also if it is the first replica and has not connected yet.
+    if !core.offersQuorum { _ = core.notePosition() }
+    let referee: Referee = Referee.of(core)
+    referee.expectRehearsals()
+    core.engine.beginHostTransaction(isUndoable: false)
+    defer { core.engine.commitHostTransaction() }
+    return try referee.judge(batch, from: call.session, in: db).verdicts
+  }
+}

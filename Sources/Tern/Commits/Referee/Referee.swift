@@ -1,0 +1,208 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+
+/// The leader's side of the commit queues, for one leadership. It runs under the lock, in a transaction that is not undone as a whole.
+final class Referee {
+  /// The leader lacks a unique index of the sender, or cannot read the records in it.
+  private struct Unchecked: Error {}
+
+  private unowned(unsafe) let core: NodeCore
+  /// One of them changes whenever the node has followed another, or has got other data.
+  private let leadership: (history: Int, link: Int)
+  private let journal: ChangeJournal
+  let turns: Turns
+  let sequences: Sequences
+  /// For the entries of the leader's own program.
+  let session: Session = NestedCommands.programSession()
+  private var scan: CommandScan = CommandScan()
+  private(set) var isJudging: Bool = false
+
+  private init(_ core: NodeCore) {
+    self.core = core
+    leadership = (core.historyHash, core.streamLink)
+    journal = ChangeJournal(core)
+    turns = Turns(core.engine)
+    sequences = Sequences(term: Bytes("\(core.runID) \(core.streamLink) \(core.position.replid)").stableHash)
+  }
+
+  private var isCurrent: Bool { leadership == (core.historyHash, core.streamLink) }
+
+  /// nil before the first entry of this leadership.
+  static func current(in engine: Engine) -> Referee? {
+    guard let referee: Referee = engine.referee.map({ unsafeDowncast($0, to: Referee.self) }), referee.isCurrent else { return nil }
+    return referee
+  }
+
+  static func of(_ core: NodeCore) -> Referee {
+    if let referee: Referee = current(in: core.engine) { return referee }
+    let referee = Referee(core)
+    core.engine.referee = referee
+    core.program.willTrimLog = nil
+    return referee
+  }
+
+  /// Other instances write, so the journal must not miss a part of the log.
+  func expectRehearsals() {
+    guard core.program.willTrimLog == nil else { return }
+    core.program.willTrimLog = { [self] in if isCurrent { journal.willTrim(to: $0) } }
+  }
+
+  // MARK: batches
+
+  /// Returns a verdict for each entry, and whether the batch has written its receipt, or would have if it had one.
+  func judge(_ batch: CommitBatch, from session: Session, in db: borrowing Writer) throws -> (verdicts: [Verdict], hasWritten: Bool) {
+    if let known: [Verdict] = try batch.receipt?.verdicts(in: db) { return (known, true) }
+    let commands = NestedCommands(core.engine, session)
+    let changes: Int64 = core.engine.dirty
+    isJudging = true
+    journal.beginTransaction()
+    var verdicts: [Verdict] = []
+    verdicts.reserveCapacity(batch.entries.count)
+    for entry in batch.entries {
+      let name = Turns.Name(sender: batch.sender, claim: entry.claim.name)
+      do { verdicts.append(try judge(entry, as: name, commands, in: db)) } catch {
+        turns.leave(name)
+        verdicts.append(error is Unchecked ? .unchecked : .failed(error as? TernError ?? TernError(ofCommand: error)))
+      }
+    }
+    turns.endBatch()
+    isJudging = false
+    let hasWritten: Bool = batch.entries.isEmpty || core.engine.dirty != changes || core.engine.effects.isPending
+    if hasWritten { try batch.receipt?.write(verdicts, in: db) }
+    return (verdicts, hasWritten)
+  }
+
+  private func judge(_ entry: CommitEntry, as name: Turns.Name, _ commands: NestedCommands, in db: borrowing Writer) throws -> Verdict {
+    if let pauser: Turns.Name = turns.pauser?.name, pauser != name { return .wait("") }
+    if case .ids(let requests) = entry.work {
+      var ids: [Int] = []
+      for request in requests {
+        try checkRight(to: request.counter, commands)
+        ids.append(try sequences.grant(request, reserves: core.offersQuorum, in: db))
+      }
+      return .ids(ids, term: sequences.term)
+    }
+    for use in entry.ids {
+      try checkRight(to: use.counter, commands)
+      guard try sequences.accepts(use, in: db) else { return .staleIDs }
+    }
+    if let verdict: Verdict = obstacle(to: entry, as: name, in: db.reader) { return verdict }
+    turns.leave(name)
+    guard case .effects = entry.work else { return .applied(try run(entry, commands)) }
+    let reply: [UInt8] = try Rehearsal.replay(in: core.engine, at: entry.footprint.rehearsal?.time ?? .max) { try apply(entry, commands) }
+    for use in entry.ids { _ = try? sequences.advance(use.counter, in: db) { _ in use.last } }
+    return .applied(reply)
+  }
+
+  private func checkRight(to counter: Bytes, _ commands: NestedCommands) throws {
+    guard commands.session.gates.contains(.restricted) else { return }
+    func check(_ name: StaticString) throws {
+      _ = try KeyspaceRequest(name).value(counter).value(1).withViews { try commands.check(Array($0), isEffect: true) }
+    }
+    do { try check("INCRBY") } catch { try check("SET") }
+  }
+
+  // MARK: conflicts and turns
+
+  private func obstacle(to entry: CommitEntry, as name: Turns.Name, in db: borrowing Reader) -> Verdict? {
+    var conflict: Bytes? = ""
+    var written: [Bytes] = []
+    if case .turn = entry.work {
+      written = entry.footprint.keys.map(\.name)
+    } else {
+      // Nobody has written during a pause, so the entry can take effect at its start. Otherwise steady expiry could starve it.
+      conflict = Rehearsal.replay(in: core.engine, at: turns.pauser?.since ?? .max) { entry.footprint.conflict(in: db, journal) }
+      if !turns.isEmpty { written = entry.commands.withUnsafeBytes(changedKeys) }
+    }
+    if let conflict, entry.claim.level == .nothing {
+      turns.leave(name)
+      return .conflict(conflict, time: nil)
+    }
+    let reserved: Bytes? = turns.isEmpty ? nil : turns.reserved(among: written, for: name)
+    guard let key: Bytes = reserved ?? conflict else { return nil }
+    turns.keepPlace(name, for: entry, conflict: conflict)
+    guard reserved == nil else { return .wait(key) }
+    guard entry.claim.level == .everything else { return .conflict(key, time: nil) }
+    return turns.pauseOthers(for: name, entry.claim).map { .conflict(key, time: $0) } ?? .wait(key)
+  }
+
+  func changedKeys(of commands: UnsafeRawBufferPointer) -> [Bytes] {
+    var keys: [Bytes] = []
+    try? forEach(commands) { _ = scan.visitChangedKeys(core.engine.table) { keys.append(Bytes(keyspaceBytes: $0)) } }
+    return keys
+  }
+
+  // MARK: applying
+
+  /// Calls `body` while `scan` has the arguments of each command.
+  private func forEach(_ commands: UnsafeRawBufferPointer, _ body: () throws -> Void) throws {
+    var start: Int = 0
+    while start < commands.count {
+      guard let end: Int = scan.read(commands, at: start) else {
+        throw CommandError("ERR a command of an entry is malformed at byte \(start)")
+      }
+      try body()
+      start = end
+    }
+  }
+
+  /// As with EXEC, no command runs if one is refused.
+  private func run(_ entry: CommitEntry, _ commands: NestedCommands) throws -> [UInt8] {
+    try entry.commands.withUnsafeBytes { bytes in
+      var records: ArraySlice<UnsafeMutablePointer<CommandRecord>> = []
+      try forEach(bytes) { records.append(try commands.check(scan.arguments, isEffect: false)) }
+      if GrowthGuard(core.engine) != nil, records.contains(where: NestedCommands.needsMemory) { throw CommandError.outOfMemory }
+      var replies: [UInt8] = []
+      if let work: (Engine) throws -> Void = entry.localWork {
+        try core.engine.runCustom(CommitCommand.name, for: nil) { try work(core.engine) }
+      } else {
+        try forEach(bytes) { if let record = records.popFirst() { commands.run(record, scan.arguments, into: &replies) } }
+      }
+      return replies
+    }
+  }
+
+  private func apply(_ entry: CommitEntry, _ commands: NestedCommands) throws -> [UInt8] {
+    try entry.commands.withUnsafeBytes { bytes in
+      let growth: GrowthGuard? = GrowthGuard(core.engine)
+      var reply: [UInt8] = []
+      func applyAll() throws {
+        try forEach(bytes) {
+          let record: UnsafeMutablePointer<CommandRecord> = try commands.check(scan.arguments, isEffect: true)
+          if commands.session.databaseIndex == 0, record.pointee.fullName == "set" { try checkUnique(scan.arguments, for: entry) }
+          reply.removeAll(keepingCapacity: true)
+          commands.run(record, scan.arguments, into: &reply)
+          if reply.first == UInt8(ascii: "-") { throw CommandError(String(decoding: reply.dropFirst().dropLast(2), as: UTF8.self)) }
+        }
+        try growth?.check()
+      }
+      // A single command needs no savepoint.
+      if growth == nil, scan.read(bytes, at: 0) == bytes.count {
+        try applyAll()
+      } else {
+        try core.engine.runCustom(CommitCommand.name, for: commands.session, applyAll)
+      }
+      return entry.footprint.rehearsal == nil && reply.first == UInt8(ascii: "_") ? reply : []
+    }
+  }
+
+  /// The unique indexes of the leader also hold for a sender that lacks them.
+  private func checkUnique(_ set: [ArgumentView], for entry: CommitEntry) throws {
+    let key: UnsafeRawBufferPointer = set[1].buffer
+    let view = IndexView(core.engine) { $0.layout.hasUniqueIndex && $0.layout.id(of: key) != nil }
+    guard view != nil || !entry.uniqueIndexes.isEmpty else { return }
+    guard let view, let id: [UInt8] = view.set.layout.id(of: key) else { throw Unchecked() }
+    if set.count > 3, set[3].buffer.elementsEqual("NX".utf8), view.exists(key) { return }
+    if !entry.uniqueIndexes.isEmpty, (view.set.schema as? any NamedSchema)?.uniqueIndexes != entry.uniqueIndexes { throw Unchecked() }
+    do { try view.checkUnique(Bytes(keyspaceBytes: set[2].buffer), id: id) } catch is DocumentError {
+      // Only the sender can check a record that this version cannot read.
+      guard entry.uniqueIndexes.isEmpty else { throw Unchecked() }
+    }
+  }
+}
+
+extension Bytes {
+  /// The same in every process, so that a seed repeats a simulation.
+  var stableHash: Int { array.withUnsafeBytes { Int(truncatingIfNeeded: XXH3.hash($0)) } }
+}

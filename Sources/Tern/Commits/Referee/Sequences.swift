@@ -1,0 +1,80 @@
+internal import TernEngine
+
+/// Hands out the ids of records and jobs during one leadership, in ascending order and without waiting for a commit.
+///
+/// A counter's key holds the highest id that may have been handed out. While ids are in demand, the leader raises it by a whole range, and
+/// counts in memory. If anyone else changes the key, the rest of the range is skipped.
+///
+/// A failover can undo a reservation, so granted ids are only valid in their term. The leader accepts any other id if it is above all
+/// that it has handed out.
+final class Sequences {
+  private struct Demand {
+    var since: Int64
+    var count: Int = 0
+  }
+
+  /// A range is as long as the demand in this time. With less than `rangeSizes.lowerBound` there is none, and a failover leaves no gap.
+  private static let demandMilliseconds: Int64 = 100
+  private static let rangeSizes: ClosedRange<Int> = 16...1024
+
+  /// No other leadership has the same.
+  let term: Int
+  private var ranges: [Bytes: (last: Int, end: Int)] = [:]
+  private var demands: [Bytes: Demand] = [:]
+
+  init(term: Int) { self.term = term }
+
+  /// Sets the last id that was handed out to the result of `next`, unless that is lower. Returns the result.
+  ///
+  /// - Parameter spare: the size of a new range. The transaction must not be undone if there is one
+  @discardableResult
+  func advance(_ counter: Bytes, spare: Int = 0, in db: borrowing Writer, to next: (_ last: Int) -> Int?) throws(TernError) -> Int {
+    let stored: Int = try db.counter(counter)
+    let index = db.database.index == 0 && !ranges.isEmpty ? ranges.index(forKey: counter) : nil
+    let last: Int = index.flatMap { ranges.values[$0].end == stored ? ranges.values[$0].last : nil } ?? stored
+    guard let id: Int = next(last) else { throw .noMoreIDs(counter) }
+    if let index, id <= stored, last < stored {
+      ranges.values[index].last = max(last, id)
+      return id
+    }
+    if let index { ranges.remove(at: index) }
+    guard id > stored else { return id }
+    let end: Int = db.database.index == 0 ? id.adding(spare) ?? id : id
+    try db.setCounter(counter, from: stored, to: end)
+    if end > id { ranges[counter] = (id, end) }
+    return id
+  }
+
+  /// Returns the last of the ids.
+  func grant(_ request: IDRequest, reserves: Bool, in db: borrowing Writer) throws(TernError) -> Int {
+    let spare: Int = reserves ? rangeSize(for: request.counter, now: db.unixMilliseconds) : 0
+    return try advance(request.counter, spare: spare, in: db) { $0.adding(max(1, request.count)) }
+  }
+
+  private func rangeSize(for counter: Bytes, now: Int64) -> Int {
+    var demand: Demand = demands[counter] ?? Demand(since: now)
+    if abs(now - demand.since) > Self.demandMilliseconds { demand = Demand(since: now) }
+    demand.count += 1
+    demands[counter] = demand
+    return demand.count < Self.rangeSizes.lowerBound ? 0 : min(demand.count, Self.rangeSizes.upperBound)
+  }
+
+  /// Whether nobody else can have got these ids.
+  func accepts(_ use: IDUse, in db: borrowing Writer) throws(TernError) -> Bool {
+    let foreign: Int? = use.granted.flatMap { $0.term == term ? nil : $0.id }
+    guard let first: Int = foreign ?? use.guessed, !TransactionPlants.has(.trustsIDs) else { return true }
+    return try advance(use.counter, in: db) { $0 } < first
+  }
+}
+
+extension Int {
+  /// nil after an overflow.
+  package func adding(_ other: Int) -> Int? {
+    let (sum, overflows): (Int, Bool) = addingReportingOverflow(other)
+    return overflows ? nil : sum
+  }
+}
+
+extension TernError {
+  static func noMoreIDs(_ counter: Bytes) -> TernError { TernError(.notAnInteger, "the counter '\(counter)' has no more ids") }
+}

@@ -1,0 +1,52 @@
+internal import TernEngine
+
+extension KeyspaceLeading {
+  /// Runs a closure as one serializable transaction, with this leader's database, time limit and durability: see
+  /// ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``.
+  ///
+  /// On a ``RedisClusterKeyspace`` it runs like a command of the program: on copies of its keys, which must be in one slot, and without
+  /// queries. After a lost reply it throws ``TernError/Code/outcomeUnknown`` there.
+  @discardableResult
+  public nonisolated(nonsending) func transaction<Value>(
+    fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    try await Backend(self).transaction(at: CallSite(fileID, line), body)
+  }
+
+  /// Runs a closure as one transaction, at most once for `id`. Once it has committed, a call with the same id gets its result and changes
+  /// nothing, on any instance. A closure that has thrown runs again.
+  ///
+  /// - Parameters:
+  ///   - id: such as the idempotency key of a request. On a Redis Cluster it needs the hash tag of the closure's keys.
+  ///   - lifetime: how long the result is kept, under a key of its own.
+  /// - Throws: as without an id. After ``TernError/Code/outcomeUnknown``, call again.
+  @discardableResult
+  public nonisolated(nonsending) func transaction<Value: Codable>(
+    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID, line: UInt = #line,
+    _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    let once = try OnceRecord(id, lifetime: lifetime, words: ["TRANSACTION"])
+    return try await transaction(fileID: fileID, line: line) { db in
+      var first: Value?
+      let answer: RESPValue = try once.answer(in: db) {
+        let value: Value = try body(db)
+        first = value
+        return try CommandValue.encode(value)
+      }
+      if let first { return first }
+      return try CommandValue.output(Value.self, in: Reply(answer), of: "the transaction '\(once.id)'")
+    }
+  }
+
+  /// The same for a closure without a result.
+  @_disfavoredOverload
+  public nonisolated(nonsending) func transaction(
+    once id: some KeyspaceBytes, rememberedFor lifetime: Duration = .seconds(3600), fileID: StaticString = #fileID, line: UInt = #line,
+    _ body: (borrowing Writer) throws -> Void
+  ) async throws {
+    try await transaction(once: id, rememberedFor: lifetime, fileID: fileID, line: line) { db -> Bool in
+      try body(db)
+      return true
+    }
+  }
+}

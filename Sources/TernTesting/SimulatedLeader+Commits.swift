@@ -1,0 +1,85 @@
+internal import Foundation
+package import Tern
+internal import TernNode
+internal import TernSimulation
+
+/// Virtual time passes while all calls wait. Other tasks run at each wait, so their entries meet, and share batches.
+extension SimulatedLeader: CommitHost {
+  /// After this many virtual milliseconds, tasks that are not in a call get to run.
+  private static let stepsMax: Int = 10
+
+  var timeLimit: Duration { limit ?? cluster.commandLimit }
+  package var commitOptions: CommitOptions { CommitOptions(database: database, limit: timeLimit, durability: durability) }
+  package var checksSlots: Bool { cluster.slotCheck != .off }
+  package var commitDriver: any CommitDriver { get throws { try cluster.commitDriver(of: instance) } }
+
+  package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
+    cluster.turn.withLock { driver.submit(request, of: call) }
+    while !driver.withQueue({ $0.isRunning(call) }) {
+      await Task.yield()
+      cluster.turn.withLock {
+        if Task.isCancelled { driver.withQueue { $0.cancel(call) } }
+        func hasRunningCalls() -> Bool { cluster.deployments.queues.contains { $0.withQueue { $0.hasRunningCalls } } }
+        for _ in 0..<Self.stepsMax where !hasRunningCalls() { cluster.stepQueues(until: hasRunningCalls) }
+      }
+    }
+  }
+
+  /// The loop of `CommitHost.commit` for the methods that are not `async`.
+  func commitNow(_ write: CommandWrite) throws -> ForwardedBatch.Outcome {
+    cluster.turn.lock()
+    defer { cluster.turn.unlock() }
+    var write: CommandWrite = write
+    let driver: any CommitDriver = try commitDriver
+    let call: CommitCall = try driver.begin(write.options)
+    defer { driver.end(call) }
+    func isRunning() -> Bool { driver.withQueue { $0.isRunning(call) } }
+    while let request: CommitRequest = try write.attempt(call) {
+      driver.submit(request, of: call)
+      while !isRunning() { cluster.stepQueues(until: isRunning) }
+      try call.check()
+    }
+    return write.outcome
+  }
+
+  package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws
+    -> CommitRequest?
+  {
+    try cluster.turn.withLock {
+      guard let own: SimulatedCommitDriver = cluster.deployments.queues.first(where: { $0 === driver }) else { return .lock }
+      let request: CommitRequest?? = try own.withNode { pump in
+        cluster.isInClosure = true
+        defer { cluster.isInClosure = false }
+        return try body(pump)
+      }
+      return request ?? .pause("there is no leader")
+    }
+  }
+
+  package func checkingSlots<Value>(at site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+    try cluster.checkingSlots("\(site)", body)
+  }
+}
+
+extension SimulatedCluster {
+  /// - Parameter instance: nil for the calls of the cluster itself
+  fileprivate func commitDriver(of instance: String?) throws -> SimulatedCommitDriver {
+    try turn.withLock {
+      if isInClosure { throw Self.reentrant }
+      questions = 0
+      let node: SimulatedNode? = try instance.map(running)
+      if let known = deployments.queues.last(where: { $0.instance === node }), !known.hasEnded { return known }
+      deployments.queueCount += 1
+      let driver = SimulatedCommitDriver(self, node, name: "\(instance ?? "test").\(deployments.queueCount)")
+      deployments.queues.append(driver)
+      return driver
+    }
+  }
+
+  /// Runs the queues and, unless that is enough, lets a millisecond pass.
+  fileprivate func stepQueues(until isDone: () -> Bool) {
+    for queue in deployments.queues { queue.step() }
+    deployments.queues.removeAll { $0.hasEnded && $0.withQueue { $0.isIdle } }
+    if !isDone() { world.run(for: 1) }
+  }
+}

@@ -1,0 +1,149 @@
+import Foundation
+import Synchronization
+import TernDrivers
+import TernEngine
+import TernIndex
+import TernNode
+import TernServices
+import TernWire
+import TestSupport
+import Testing
+
+@testable import Tern
+
+private func entry(_ commands: String...) -> CommitEntry {
+  CommitEntry(.commands(commands.flatMap { RESPCommand.encode(words: $0.components(separatedBy: " ")) }))
+}
+
+extension TestClient {
+  /// The verdicts as text, or the error of the whole batch.
+  fileprivate func commit(_ packed: [UInt8]) throws -> [String] {
+    let reply = try command([Array("TERN.COMMIT".utf8), Array("BATCH".utf8), packed])
+    guard !reply.isError, case .verdicts(let verdicts, _) = try CommitCommand.answer(in: Reply(reply)) else { return [reply.text ?? ""] }
+    return verdicts.map { if case .applied(let bytes) = $0 { String(Bytes(Array(bytes.dropLast(2)))) } else { "\($0)" } }
+  }
+
+  fileprivate func commit(_ entries: CommitEntry..., number: Int? = nil) throws -> [String] {
+    try commit(
+      CommitBatch(sender: 1, receipt: number.map { Receipt(key: "__tern:commit:a", number: $0, milliseconds: 600_000) }, entries: entries)
+        .packed)
+  }
+}
+
+/// The commit on one real node.
+@Suite(.timeLimit(.minutes(5))) struct CommitCommandTests {
+  @Test func `an inquiry gets the verdicts of its batch, or keeps the batch from being applied`() throws {
+    let node = try runningNode(Node.Configuration(port: 0))
+    defer { node.stop() }
+    let client = try TestClient(port: try #require(node.port))
+    #expect(try client.commit(entry("INCR a"), entry("INCR a"), number: 1) == [":1", ":2"])
+    #expect(try client.commit(number: 1) == [":1", ":2"] && client.commit(number: 2) == [])
+    for late in 1...2 { #expect(try client.commit(entry("INCR a"), number: late) == []) }
+    #expect(try node.get("a") == 2)
+  }
+
+  @Test func `a batch gives a client no command that it lacks otherwise`() throws {
+    let text = "rename-command FLUSHDB \"\"\nrename-command DEL ERASE\nuser lists on >p ~* +@all -@string"
+    let node = try runningNode(Node.Configuration(port: 0, text: text))
+    defer { node.stop() }
+    try node.set("kept", 1)
+    let client = try TestClient(port: try #require(node.port))
+    #expect(try client.commit(entry("FLUSHDB"), entry("DEL kept")).count { $0.contains("unknown command") } == 2)
+    #expect(try client.commit(entry("TERN.COMMIT BATCH x")).first?.contains("cannot be nested") == true)
+    _ = try client.command("AUTH", "lists", "p")
+    let raise = CommitEntry(.effects([]))
+    raise.ids = [IDUse(counter: "kept", last: 9)]
+    let verdicts = try client.commit(
+      entry("RPUSH list a", "INCR kept"), entry("EVAL redis.call('incr','kept') 0"), raise,
+      CommitEntry(.ids([IDRequest(counter: "kept", count: 9)])))
+    #expect(verdicts.count { $0.contains("no permissions") } == 4, "\(verdicts)")
+    for rest in ["0 kept 9", "1 1 FLUSHDB"] {
+      #expect(try client.command("TERN.COMMIT __tern:commit:b 1 1 1000 0 0 x 0 0 0 0 \(rest)".components(separatedBy: " ")).isError)
+    }
+    #expect(try node.get("kept") == 1 && node.read { $0.count } == 1)
+  }
+
+  @Test(arguments: testSeeds(1...1)) func `a damaged batch gets an error or verdicts`(seed: UInt64) async throws {
+    let node = try runningNode(Node.Configuration(port: 0))
+    defer { node.stop() }
+    try await node.collection(Slip.self).insert(Slip(id: 1), expiresIn: .seconds(600))
+    let rich = CommitEntry(.effects(entry("SET a 1", "HSET b c d").commands))
+    rich.footprint.keys = [
+      ("x", .absent), ("slip:1", .unchanged), ("y", .field("f", value: nil)), ("tern:ids:slip", .string("1", expiry: 0)),
+    ]
+    rich.footprint.regions = [
+      .init(prefix: "slip:", schema: RecordSchema<Slip>.shared.fingerprint, ranges: [(0, .all, 1)], nextExpiry: .max)
+    ]
+    rich.footprint.rehearsal = (try node.token.position, .min)
+    rich.ids = [IDUse(counter: "n", last: .max, granted: nil, guessed: .max)]
+    let packed = CommitBatch(sender: .min, entries: [rich, entry("INCR c"), CommitEntry(.ids([IDRequest(counter: "m", count: .max)]))])
+      .packed
+    #expect(try CommitBatch(packed: packed).packed == packed)
+    let client = try TestClient(port: try #require(node.port))
+    var random = SplitMix64(seed: seed)
+    var malformed = 0
+    for _ in 0..<1000 {
+      var damaged = packed
+      for _ in 0...random.next() % 2 { damaged[.random(in: packed.indices, using: &random)] = .random(in: 0...255, using: &random) }
+      _ = try node.delete("n")
+      if try client.commit(damaged).first?.hasPrefix("ERR the batch of TERN.COMMIT is malformed at byte") == true { malformed += 1 }
+    }
+    #expect((100..<900).contains(malformed))
+  }
+
+  @Test func `while another thread has the node, calls are suspended, and end at their deadline or when cancelled`() async throws {
+    let node = try runningNode(Node.Configuration())
+    defer { node.stop() }
+    let (taken, release) = (AsyncStream<Void>.makeStream(), EndSignal())
+    Thread.detachNewThread {
+      try? node.write { _ in
+        taken.continuation.finish()
+        release.wait()
+      }
+    }
+    for await _ in taken.stream {}
+    // Enough to occupy every thread of the pool.
+    let count = 2 * ProcessInfo.processInfo.activeProcessorCount
+    let patient = node.leader(within: .seconds(600))
+    let calls: [@Sendable () async throws -> Void] = [
+      { try await patient.transaction { _ = try $0.increment("n") } }, { try await patient.increment("n") },
+      { try await patient.update(Key<Int>("n")) { $0 = ($0 ?? 0) + 1 } }, { _ = try await patient.exists("n") },
+      { try await node.read(.local) { _ in } },
+    ]
+    let tasks = calls.flatMap { call in (0..<count).map { _ in Task { try await call() } } }
+    let cancelled = calls.map { call in Task { try await call() } }
+    #expect(await failure { try await node.leader(within: .milliseconds(50)).increment("n") }.hasPrefix("unavailable"))
+    for task in cancelled {
+      task.cancel()
+      await #expect(throws: CancellationError.self) { try await task.value }
+    }
+    release.set()
+    for task in tasks { try await task.value }
+    #expect(try node.get("n") == 3 * count)
+  }
+
+  @Test func `a worker empties the queue that has filled the memory, and synchronous calls can delete`() async throws {
+    let node = try runningNode(Node.Configuration(text: "maxmemory 8mb"))
+    defer { node.stop() }
+    for key in ["a", "b"] { try node.set(key, 1) }
+    let letters = Services(node).jobs(Letter.self)
+    #expect(
+      await failure { while true { try await letters.enqueue(Letter(text: String(repeating: "x", count: 500_000))) } }.contains("OOM"))
+    #expect(try node.delete("a") && node.write { $0.delete("b") })
+    #expect(await failure { try node.write { try $0.set("c", 1) } }.contains("OOM"))
+    let worker = Task { try await letters.worker { _, _ in }.run() }
+    while try await letters.counts() != JobCounts() { await Task.yield() }
+    worker.cancel()
+    _ = await worker.result
+  }
+
+  @Test func `a slow update by query is logged with the caller's place`() async throws {
+    var configuration = Node.Configuration()
+    configuration.longestClosure = .zero
+    let log = LogLines()
+    let node = try runningNode(configuration, log: log)
+    defer { node.stop() }
+    try await node.collection(Tally.self).where(.all).update { $0.count += 1 }
+    #expect(log.containing("CommitCommandTests.swift").count == 1)
+  }
+}

@@ -1,0 +1,213 @@
+import Foundation
+import TernEngine
+import TernServices
+import TernWire
+import TestSupport
+import Testing
+
+@testable import Tern
+@testable import TernTesting
+
+private struct Stamp: CustomCommand {
+  static let name = "TEST.STAMP"
+  var date: Date
+  func run(_ db: borrowing Writer) throws -> Date {
+    try db.increment("stamps")
+    return date
+  }
+}
+
+/// A simulated cluster with 5 ms between its members.
+@MainActor private struct Trio {
+  let cluster = SimulatedCluster(seed: 1, instances: 3)
+  var leader: SimulatedInstance { cluster.instances.first { $0.isLeader } ?? cluster.instances[0] }
+  var follower: SimulatedInstance { cluster.instances.last { !$0.isLeader } ?? cluster.instances[0] }
+
+  init(dialect: Dialect = .batches) async throws {
+    cluster.deployments.firstDialect = dialect
+    for name in cluster.nodeNames { try cluster.setLag(.milliseconds(5), of: name) }
+    _ = (Services(cluster), cluster.collection(Slip.self))
+    cluster.register(Bump.self, Stamp.self)
+    try await cluster.collection(Tally.self).insert(Tally(id: 1))
+    cluster.advance(by: .milliseconds(100))
+  }
+
+  /// The runs of each of four transactions on a follower, while other tasks repeat `load`.
+  func runs(beside load: @escaping @MainActor (SimulatedLeader) async throws -> Void, _ body: (borrowing Writer) throws -> Void)
+    async throws -> [Int]
+  {
+    let eager = leader.leader(durability: .async)
+    let busy = Task {
+      while !Task.isCancelled {
+        try await load(eager)
+        cluster.advance(by: .milliseconds(1))
+        await Task.yield()
+      }
+    }
+    var counts: [Int] = []
+    for _ in 0..<4 {
+      var count = 0
+      try await follower.transaction { db in
+        count += 1
+        try body(db)
+      }
+      counts.append(count)
+    }
+    busy.cancel()
+    _ = await busy.result
+    return counts
+  }
+
+  func settle() {
+    cluster.restartAll()
+    #expect(cluster.run(for: .seconds(30), untilSettled: true))
+  }
+}
+
+@Suite(.timeLimit(.minutes(5))) @MainActor struct CommitQueueTests {
+  @Test func `each kind of write returns its exact result if the leader fails before it answers`() async throws {
+    let trio = try await Trio()
+    let date = Date(timeIntervalSinceReferenceDate: 800_000_000.0.nextUp)
+    let calls: [@MainActor (SimulatedInstance) async throws -> Bool] = [
+      { try await $0.collection(Slip.self).upsert(Slip(id: 1), expiresIn: .seconds(900)) == () },
+      { try await $0.collection(Slip.self).expire(1, in: nil) },
+      { try await $0.collection(Slip.self).delete(1) },
+      { try await $0.leader().increment("n") == 1 },
+      { try $0.leader().run(Stamp(date: date)) == date && $0.read { try $0.get("stamps") } == 1 },
+      { try await $0.transaction(once: "a") { _ in date } == $0.transaction(once: "a") { _ in Date.distantPast } },
+    ]
+    for (number, call) in calls.enumerated() {
+      trio.cluster.crashBeforeNextAcknowledgement()
+      #expect(try await call(trio.follower) && !trio.cluster.crashesNext, "call \(number)")
+      trio.settle()
+    }
+  }
+
+  @Test func `new ids and jobs cost one more run at most, and only the first time`() async throws {
+    let trio = try await Trio()
+    func add(_ db: borrowing Writer) throws {
+      let slip = try db.insert(Slip.self) { Slip(id: $0) }
+      try db.enqueue(Letter(), unique: "\(slip.id)")
+    }
+    #expect(try await trio.runs(beside: { try await $0.transaction(add) }, add) == [2, 1, 1, 1])
+    #expect(try await Services(trio.cluster).jobs(Letter.self).counts().waiting == trio.cluster.collection(Slip.self).count())
+  }
+
+  @Test func `a job is found although a worker has emptied its queue since the rehearsal`() async throws {
+    let trio = try await Trio()
+    let keys = ["waiting:0", "priorities"].map { "{tern:jobs}:\($0):\(Letter.queue)" }
+    try await trio.follower.transaction { try $0.enqueue(Letter()) }
+    try trio.cluster.setLag(.milliseconds(100), of: trio.follower.name)
+    #expect(try trio.leader.del(keys: keys) == 2)
+    try await trio.follower.transaction { try $0.enqueue(Letter()) }
+    #expect(try await Services(trio.cluster).jobs(Letter.self).counts().waiting == 1)
+  }
+
+  @Test func `an id of the program's own is not given again`() async throws {
+    let trio = try await Trio()
+    for (base, instance) in [(100, trio.leader), (200, trio.follower)] {
+      let slips = instance.collection(Slip.self)
+      try await slips.insert(Slip(id: base))
+      try await slips.delete(base)
+      #expect(try await slips.insert { Slip(id: $0) }.id == base + 1)
+      try await instance.transaction { db in
+        for id in [base + 50, .max] { try db.upsert(Slip(id: id)) }
+        try db.delete(Slip.self, id: base + 50)
+      }
+      #expect(try await slips.insert { Slip(id: $0) }.id == base + 51)
+    }
+  }
+
+  @Test func `megabytes of unrelated writes cause no second run`() async throws {
+    let trio = try await Trio()
+    try await trio.follower.transaction { try $0.hset("hash", field: "n", value: 0) }
+    try trio.cluster.setLag(.milliseconds(150), of: trio.leader.name)
+    var left = 0
+    let runs = try await trio.runs(
+      beside: {
+        left -= 1
+        if left > 0 { try $0.run(.set("picture", to: Bytes(Array(repeating: 0, count: 700_000)))) }
+      },
+      { db in
+        left = 5
+        _ = try (db.hincrby("hash", field: "n", increment: 1), db.all(Tally.where(.all)))
+      })
+    #expect(runs == [1, 1, 1, 1])
+  }
+
+  @Test func `a transaction commits within five runs beside writers whose keys are not known in advance`() async throws {
+    let trio = try await Trio()
+    func bump(_ leader: SimulatedLeader) async throws {
+      _ = try await leader.commit(CommandWrite(ForwardedBatch(Bump(), once: nil, trio.cluster.commands), leader.commitOptions))
+    }
+    let runs = try await trio.runs(beside: bump) { try $0.increment("count") }
+    #expect((4...5).contains(runs.max() ?? 0), "\(runs)")
+  }
+
+  @Test func `updates of one record on all instances share their commits`() async throws {
+    let trio = try await Trio()
+    let start = trio.cluster.elapsed
+    let tasks = (0..<60).map { number in
+      Task {
+        var runs = 0
+        try await trio.cluster.instances[number % 3].collection(Tally.self).update(1) { tally in
+          runs += 1
+          tally.count += 1
+        }
+        return runs
+      }
+    }
+    for task in tasks { #expect(try await task.value <= 3) }
+    // In virtual time, one commit after the other would take a second.
+    #expect(try trio.cluster.elapsed - start < .milliseconds(300) && trio.cluster.collection(Tally.self).get(1)?.count == 60)
+  }
+
+  @Test func `in an outage, each call ends at its own deadline or when it is cancelled`() async throws {
+    let trio = try await Trio()
+    let left = trio.follower
+    for name in trio.cluster.nodeNames where name != left.name { try trio.cluster.crash(name) }
+    trio.cluster.advance(by: .seconds(3))
+    let (tallies, start) = (left.leader(within: .seconds(2)).collection(Tally.self), trio.cluster.elapsed)
+    let tasks = (0..<8).map { _ in Task { try await tallies.update(1) { $0.count += 1 } } }
+    for _ in 0..<3 { await Task.yield() }
+    for cancelled in [tasks[7], tasks[0]] {
+      cancelled.cancel()
+      await #expect(throws: CancellationError.self) { try await cancelled.value }
+    }
+    #expect(trio.cluster.elapsed - start < .seconds(1.5))
+    for task in tasks[1..<7] { #expect(await failure { _ = try await task.value }.hasPrefix("unavailable")) }
+    #expect(trio.cluster.elapsed - start < .seconds(2.1))
+  }
+
+  @Test func `a full store only refuses what needs more memory`() async throws {
+    let trio = try await Trio()
+    try await trio.leader.transaction { db in for id in 1...20 { try db.insert(Slip(id: id, seat: id)) } }
+    trio.cluster.setMemory(isFull: true)
+    for (id, instance) in [(1, trio.leader), (11, trio.follower)] {
+      let slips = instance.collection(Slip.self)
+      #expect(await failure { try await slips.insert(Slip(id: 50)) }.contains("OOM"))
+      #expect(await failure { try await instance.transaction { try $0.set("a", 1) } }.contains("OOM"))
+      #expect(await failure { try instance.leader().run(Bump()) }.contains("OOM"))
+      #expect(try await instance.transaction { try $0.count(of: Slip.where(\.seat == id)) } == 1)
+      #expect(try await [slips.delete(id), slips.where(\.seat == id + 1).delete() == 1] == [true, true])
+    }
+    #expect(try trio.leader.collection(Slip.self).count() == 16)
+  }
+
+  @Test func `under a leader of the previous release, records and transactions are applied once`() async throws {
+    let trio = try await Trio(dialect: .singleCommits)
+    for round in 1...3 {
+      let follower = trio.follower
+      trio.cluster.crashBeforeNextAcknowledgement()
+      // The last answer is recovered from a leader that takes batches.
+      try await follower.collection(Tally.self).update(1) { tally in
+        tally.count += 1
+        if round == 3 { trio.cluster.deployments.firstDialect = .batches }
+      }
+      #expect(try await follower.collection(Slip.self).insert { Slip(id: $0) }.id == round)
+      #expect(try await follower.transaction { try $0.enqueue(Letter()) } == round)
+      #expect(try follower.collection(Tally.self).get(1)?.count == round && follower.leader().run(Bump()) == round)
+      trio.settle()
+    }
+  }
+}
