@@ -27,8 +27,6 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
   /// The node that has its batches.
   private var carrier: (node: SimulatedNode, core: NodeCore)?
   private var requests: [Request] = []
-  /// The leader whose acknowledgement was dropped. It crashes when the present event is over.
-  private var doomed: SimulatedNode?
 
   init(_ cluster: SimulatedCluster, _ instance: SimulatedNode?, name: String) {
     self.cluster = cluster
@@ -51,8 +49,7 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
     // A test may crash the node inside a closure, which is then not committed.
     if let carrier, carrier.node.core !== carrier.core { return "\(carrier.node.name) has ended" }
     guard cluster.crashesNext, let leader: SimulatedNode = cluster.leadingNode else { return nil }
-    cluster.crashesNext = false
-    doomed = leader
+    cluster.deployments.crashingLeader = leader
     return "\(leader.name) has ended"
   }
 
@@ -64,7 +61,8 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
   }
 
   func step() {
-    guard !withQueue({ $0.isIdle }) || !requests.isEmpty || doomed != nil else { return }
+    guard !withQueue({ $0.isIdle }) || !requests.isEmpty else { return }
+    defer { reviewCarrier() }
     let done: [CommitCall] = withNode { $0.run() } ?? []
     withQueue { $0.release(done) }
     for request in requests { serve(request) }
@@ -72,7 +70,7 @@ final class SimulatedCommitDriver: CommitDriver, @unchecked Sendable {
   }
 
   private func reviewCarrier() {
-    if let node: SimulatedNode = doomed.take() { cluster.world.crash(node.host) }
+    if let node: SimulatedNode = cluster.deployments.crashingLeader.take() { cluster.crashUnacknowledged(node) }
     if let (node, core) = carrier, node.core !== core || instance == nil && node !== cluster.leadingNode {
       carrier = nil
       withQueue { queue in

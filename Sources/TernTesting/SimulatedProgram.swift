@@ -51,6 +51,8 @@ struct Deployments {
   var queues: [SimulatedCommitDriver] = []
   /// How many queues there have been.
   var queueCount: Int = 0
+  /// The leader whose acknowledgement was dropped. It crashes when the present event is over.
+  var crashingLeader: SimulatedNode?
   /// See `CommitDriver.firstDialect`.
   var firstDialect: Dialect = .batches
 }

@@ -29,6 +29,15 @@ package enum RecordJSON {
     try JSONDocument(bytes).root(type)
   }
 
+  /// The same before an update, which needs `encode(_:replacing:)` only if the bytes may have fields that `Value` does not know.
+  static func decode<Value: Decodable>(_ type: Value.Type, from bytes: UnsafeRawBufferPointer, hasUnknownFields: inout Bool) throws -> Value
+  {
+    let document = try JSONDocument(bytes)
+    let value: Value = try document.root(type)
+    hasUnknownFields = document.hasUnknownFields(in: 0)
+    return value
+  }
+
   static func encode<Value: Encodable>(_ value: Value, dates: JSONDate.Format) throws -> [UInt8] {
     let tree: JSONTree = JSONTree(dates: dates)
     return try DeepStack.run {

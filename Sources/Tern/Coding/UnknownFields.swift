@@ -94,7 +94,7 @@ extension JSONDocument {
     for member in children(of: object) where Key(stringValue: name(of: member)) != nil { tokens[member - 1].isKnown = true }
   }
 
-  fileprivate func hasUnknownFields(in value: Int) -> Bool {
+  func hasUnknownFields(in value: Int) -> Bool {
     for object in value..<Int(tokens[value].next) where tokens[object].kind == .object {
       if children(of: object).contains(where: { !tokens[$0 - 1].isKnown }) { return true }
     }

@@ -195,6 +195,7 @@ extension RecordCollection {
 
   private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, on host: any NodeLeading) throws -> KeyChange {
     var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
+    guard schema.hasRules || host.checksSlots else { return change }
     change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) }
     guard !schema.references.isEmpty else { return change }
     change.needsRehearsal = host.checksSlots

@@ -86,6 +86,9 @@ final class RecordSchema<Value: Record>: NamedSchema {
     problem = (reason ?? search?.problem).map { TernError(.configuration, "\(Value.self) has \($0)") }
   }
 
+  /// Whether `Writer.check` can refuse a record.
+  var hasRules: Bool { !uniqueIndexes.isEmpty || !references.isEmpty || clusterLayout.partitionField != nil }
+
   /// The position among the indexed fields, `SortField.id` or `SortField.unindexed`.
   func position(of field: RecordField<Value>) -> Int {
     if type(of: field.path).valueType == Value.ID.self, idPaths.contains(field) { return SortField.id }
@@ -101,11 +104,16 @@ final class RecordSchema<Value: Record>: NamedSchema {
     let name: Bytes
   }
 
-  func key(_ id: Value.ID) throws(TernError) -> Key {
-    if let problem { throw problem }
+  private static func indexID(of id: Value.ID) -> [UInt8] {
     var encoder: IndexEncoder = .forID
     id.encode(forIndex: &encoder)
-    let key: Key = Key(id: encoder.values.bytes, name: Bytes(encoder.values.bytes.withUnsafeBytes(layout.key)))
+    return encoder.values.bytes
+  }
+
+  func key(_ id: Value.ID) throws(TernError) -> Key {
+    if let problem { throw problem }
+    let encoded: [UInt8] = Self.indexID(of: id)
+    let key = Key(id: encoded, name: Bytes(encoded.withUnsafeBytes(layout.key)))
     guard key.id.count <= IDFormat.bytesMax else {
       throw TernError(.notEncodable, "the id in '\(key.name)' is longer than \(IDFormat.bytesMax - 1) bytes")
     }
@@ -152,12 +160,15 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   /// Decodes, changes and encodes a record.
   func update(_ old: Bytes, at key: Key, _ change: (inout Value) throws -> Void) throws -> (record: Value, json: Bytes) {
-    var record: Value = try decode(old.array, id: key.id)
+    var hasUnknownFields: Bool = true
+    let stored: Value? = old.array.withUnsafeBytes { try? RecordJSON.decode(Value.self, from: $0, hasUnknownFields: &hasUnknownFields) }
+    // `decode` explains the problem.
+    var record: Value = if let stored, Self.indexID(of: stored.id) == key.id { stored } else { try decode(old.array, id: key.id) }
     let (id, partition): (Value.ID, [UInt8]?) = (record.id, partition(of: record))
     try change(&record)
     guard self.partition(of: record) == partition else { throw TernError.partitionChanges(key.name) }
     guard record.id == id else { throw TernError(.notEncodable, "an update cannot change the id of '\(key.name)'") }
-    return (record, try encode(record, at: key, replacing: old))
+    return (record, try encode(record, at: key, replacing: hasUnknownFields ? old : nil))
   }
 
   private static func checkSize(_ value: RawBytes) throws(DocumentError) {
@@ -177,9 +188,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     do { record = try RecordJSON.decode(Value.self, from: value) } catch {
       throw DocumentError("cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error, isForeign: Self.isForeign(value))
     }
-    var encoder: IndexEncoder = .forID
-    record.id.encode(forIndex: &encoder)
-    guard encoder.values.bytes.withUnsafeBytes(id.compare) == 0 else {
+    guard Self.indexID(of: record.id).withUnsafeBytes(id.compare) == 0 else {
       throw DocumentError("holds the record with the id \(printable("\(record.id)".utf8))", isForeign: true)
     }
     return record

@@ -163,8 +163,7 @@ extension Writer {
       try change(&record)
     }
     try checkReferences(of: record, old: before, schema)
-    let value: Bytes = try checked(json, at: key, schema)
-    try key.name.withKeyspaceBytes { name in try value.withKeyspaceBytes { try changing(name).replace(name, $0) } }
+    try replace(key.name, try checked(json, at: key, schema))
     return record
   }
 

@@ -34,6 +34,7 @@ public struct KeyspaceRequest: Sendable {
 
   package init(_ name: StaticString) {
     bytes.reserveCapacity(128)
+    ends.reserveCapacity(6)
     token(name)
   }
   init(word: Bytes) { add(word) }

@@ -53,6 +53,8 @@ extension Node {
     var options = CommitOptions(database: database, limit: .longest, durability: durability)
     options.runsOnce = true
     options.wantsToken = wantsToken
+    // The write is applied, and only the next sync is missing.
+    if durability == .disk { options.cancellation = .endsUnsentCall }
     // Programs clean up with this call after their task was cancelled.
     if Task.isCancelled { options.cancellation = .isIgnored }
     do { return try await leader.commitClosure(options, at: site, body) } catch let error as TernError where error.serverCode == "READONLY"

@@ -26,7 +26,10 @@ extension Node {
     of call: CommitCall, _ request: CommitRequest, _ body: nonisolated(nonsending) () async -> Void
   ) async {
     #if Tracing
-      guard case .send(let entry) = request, !call.leader.isHere else { return await body() }
+      guard case .send(let entry) = request, !call.leader.isHere, Swift.type(of: InstrumentationSystem.instrument) != NoOpInstrument.self
+      else {
+        return await body()
+      }
       let start: DefaultTracerClock.Timestamp = DefaultTracerClock.now
       await body()
       guard case .at(let host, let port) = call.leader.place else { return }

@@ -67,6 +67,10 @@ extension Node {
           let dimensions = label.map { [("node", $0)] } ?? []
           while !Task.isCancelled {
             guard host.isServing.load(ordering: .relaxed) else { return }
+            guard host.reserveLock() else {
+              try? await Task.sleep(for: .milliseconds(10))
+              continue
+            }
             let figures = host.withCore { NodeMetrics.figures(of: $0) }
             for (name, value) in figures { Gauge(label: name, dimensions: dimensions).record(value) }
             try? await Task.sleep(for: min(interval, .longest))

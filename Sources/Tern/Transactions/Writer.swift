@@ -106,6 +106,11 @@ public struct Writer: ~Copyable {
     }
   }
 
+  /// As `set`, but the key keeps its lifetime.
+  borrowing func replace(_ key: Bytes, _ value: Bytes) throws {
+    try key.withKeyspaceBytes { name in try value.withKeyspaceBytes { try changing(name).replace(name, $0) } }
+  }
+
   /// Adds `amount` to the integer at `key` (0 if there is none), and returns the sum. The key's lifetime stays. O(1).
   ///
   /// - Throws: ``TernError/Code/notAnInteger`` if the value is not an integer or the sum is out of range, ``TernError/Code/wrongType``.

@@ -21,6 +21,12 @@ public struct Bytes: Hashable, Sendable, RandomAccessCollection, ExpressibleBySt
   /// One byte. Traps if the position is out of range, like an array.
   public subscript(position: Int) -> UInt8 { array[position] }
 
+  /// Hashes all bytes at once.
+  public func hash(into hasher: inout Hasher) {
+    array.withUnsafeBytes { hasher.combine(bytes: $0) }
+    hasher.combine(UInt8(truncatingIfNeeded: array.count))
+  }
+
   /// As text; bytes that are not UTF-8 and control characters are shown as `\x00`.
   public var description: String { printable(array) }
 

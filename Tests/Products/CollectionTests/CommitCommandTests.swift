@@ -42,6 +42,27 @@ extension TestClient {
     #expect(try node.get("a") == 2)
   }
 
+  @Test func `an update does not overtake the one that it builds on, even if its old value matches by chance`() throws {
+    let node = try runningNode(Node.Configuration(port: 0))
+    defer { node.stop() }
+    try node.set("n", 6)
+    let chain = [5, 6].map { KeyChange(key: "n", action: .set(Bytes($0 + 1)), condition: .equal(Bytes($0))).entry }
+    #expect(try TestClient(port: #require(node.port)).commit(chain[0], chain[1]).count { $0.hasPrefix("conflict") } == 2)
+  }
+
+  @Test func `a call ends at its deadline while its own script is still running`() async throws {
+    let node = try runningNode(Node.Configuration(port: 0, text: "busy-reply-threshold 10"))
+    defer { node.stop() }
+    let client = try TestClient(port: try #require(node.port))
+    try await node.leader.increment("n")
+    // On a busy machine, the time can be over before the script begins.
+    var text = "unavailable"
+    while text.hasPrefix("unavailable") {
+      text = await failure { try await node.leader(within: .milliseconds(200)).run(.command("EVAL", "while true do end", 0)) }
+    }
+    #expect(try text.hasPrefix("outcomeUnknown") && client.command("SCRIPT", "KILL").text == "OK")
+  }
+
   @Test func `a batch gives a client no command that it lacks otherwise`() throws {
     let text = "rename-command FLUSHDB \"\"\nrename-command DEL ERASE\nuser lists on >p ~* +@all -@string"
     let node = try runningNode(Node.Configuration(port: 0, text: text))

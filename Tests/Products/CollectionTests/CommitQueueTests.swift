@@ -194,6 +194,30 @@ private struct Stamp: CustomCommand {
     #expect(try trio.leader.collection(Slip.self).count() == 16)
   }
 
+  @Test func `a long reply does not stay in its receipt`() async throws {
+    let trio = try await Trio()
+    for instance in [trio.leader, trio.follower] {
+      try await instance.leader().set("picture", Bytes(Array(repeating: 1, count: 50_000)))
+      #expect(try instance.leader().run(.getdel("picture"))?.count == 50_000)
+      trio.cluster.advance(by: .milliseconds(100))
+      #expect(try trio.leader.keys(pattern: "*").allSatisfy { try trio.leader.strlen($0) < 100 })
+    }
+  }
+
+  @Test func `a follower without the right to commit still writes, and uses the right when it gets it`() async throws {
+    let trio = try await Trio()
+    let follower = trio.follower
+    trio.cluster.administer(trio.cluster.nodeNames, "ACL SETUSER default -tern.commit")
+    #expect(try await follower.leader().increment("n") == 1)
+    #expect(try await follower.collection(Tally.self).update(1) { $0.count += 1 }?.count == 1)
+    #expect(await failure { try await follower.transaction { try $0.set("n", 0) } }.contains("NOPERM"))
+    trio.cluster.administer(trio.cluster.nodeNames, "ACL SETUSER default +tern.commit")
+    trio.cluster.advance(by: .seconds(3))
+    #expect(trio.cluster.transcript.count { $0.contains("Transactions fail") } == 1)
+    trio.cluster.crashBeforeNextAcknowledgement()
+    #expect(try await follower.leader().increment("n") == 2)
+  }
+
   @Test func `under a leader of the previous release, records and transactions are applied once`() async throws {
     let trio = try await Trio(dialect: .singleCommits)
     for round in 1...3 {

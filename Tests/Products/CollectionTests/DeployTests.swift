@@ -125,7 +125,7 @@ private struct Weigh<Version: Card>: CustomCommand {
   func load(refuses: Bool, _ writes: EveryWrite) async throws {
     if draw(2) == 0 { cluster.failover() }
     let tasks = (0..<3).map { number in
-      Task {
+      MainQueue.task { [self] in
         for _ in 0..<8 {
           do {
             try await request(on: number)

@@ -19,14 +19,33 @@ struct Bump: CustomCommand {
   func run(_ db: borrowing Writer) throws -> Int { try db.increment("count") }
 }
 
+/// Keeps the methods that leave the main actor on its queue, so that a seed decides their order.
+final class MainQueue: TaskExecutor {
+  private static let shared = MainQueue()
+
+  static func task(_ body: @escaping @MainActor () async throws -> Void) -> Task<Void, any Error> {
+    Task(executorPreference: shared) { try await body() }
+  }
+
+  func enqueue(_ job: consuming ExecutorJob) {
+    let job = UnownedJob(job)
+    DispatchQueue.main.async { job.runSynchronously(on: self.asUnownedTaskExecutor()) }
+  }
+}
+
 extension SimulatedCluster {
-  func setMemory(isFull: Bool) {
-    for node in world.nodes {
-      world.perform(in: node) { core, now in
-        core.execute(NestedCommands.programSession(), ["CONFIG", "SET", "maxmemory", isFull ? "1" : "0"].map { Array($0.utf8) }, now: now)
+  /// Runs an operator's command on the nodes that are up.
+  func administer(_ names: [String], _ command: String) {
+    turn.withLock {
+      for node in world.nodes where names.contains(node.name) {
+        world.perform(in: node) {
+          $0.execute(NestedCommands.programSession(), command.split(separator: " ").map { Array($0.utf8) }, now: $1)
+        }
       }
     }
   }
+
+  func setMemory(isFull: Bool) { administer(nodeNames, "CONFIG SET maxmemory \(isFull ? 1 : 0)") }
 }
 
 /// Draws from every public way to write, on any instance, and checks what each call returns. Some calls are cancelled, and memory is full
@@ -109,6 +128,8 @@ extension SimulatedCluster {
     if isFull { cluster.setMemory(isFull: true) }
     defer { if isFull { cluster.setMemory(isFull: false) } }
     let instance = cluster.instances[draw(3)]
+    // A paused follower gets its answers before the log.
+    if draw(15) == 0 { cluster.administer([instance.name], "CLIENT PAUSE 120 WRITE") }
     switch draw(8) {
     case 0: await attempt("life of a record", on: instance) { try await self.live(on: instance) }
     case 1: await attempt("expiry", on: instance) { try await self.confirmOrResell(on: instance) }
@@ -124,7 +145,7 @@ extension SimulatedCluster {
   private func attempt(_ name: String, on instance: SimulatedInstance, _ body: @escaping @MainActor () async throws -> Void) async -> Bool {
     let crashes = { self.cluster.faultLog.count { $0.hasSuffix("crash \(instance.name)") } }
     let before = crashes()
-    let task = Task { try await body() }
+    let task = MainQueue.task(body)
     if draw(10) == 0 {
       for _ in 0..<draw(8) { await Task.yield() }
       task.cancel()

@@ -64,7 +64,7 @@ private struct CountTickets: CustomCommand {
       await failure { try await accounts.insert(PlainAccount(id: "a", email: huge)) }.hasSuffix("'account:a' is longer than 1048576 bytes"))
     #expect(await failure { try await accounts.insert(PlainAccount(id: huge)) }.hasSuffix("is longer than 250 bytes"))
     try await shares.insert(Share(id: 1, part: 1, whole: 0))
-    #expect(try shares.where(\.ratio > 1e300).count() == 1 && node.read { $0.count } == 1)
+    #expect(try shares.where(\.ratio > 1e300).count() == 1 && Set(node.keys(pattern: "*")) == ["share:1", "tern:ids:share"])
   }
 
   @Test func `a unique index over duplicates names them, and accepts no further one`() async throws {

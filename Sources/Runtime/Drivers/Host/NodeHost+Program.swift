@@ -27,6 +27,8 @@ extension NodeHost {
   /// How many milliseconds a writing call waits while a disk or a replica is too far behind. Clients wait until it has caught up, but
   /// threads of the program must not be held that long.
   package static let lagPauses: [UInt32] = [1, 2, 4, 8, 16, 32]
+  /// The longest `Pause.Purpose.turn`.
+  package static let turnMillisecondsMax: Int64 = 3000
 
   /// Like `enterCore`, for work that writes.
   package func enterCoreToWrite() -> NodeCore {
@@ -45,11 +47,17 @@ extension NodeHost {
   /// Called under the lock, which it releases meanwhile.
   @inline(never)
   private func waitForLag() {
-    for pause in Self.lagPauses where core.delaysWriters(awaitingQuorum: false) {
+    func sleep(milliseconds: UInt32) {
       leave()
-      HostThread.sleep(microseconds: pause * 1000)
+      HostThread.sleep(microseconds: milliseconds * 1000)
       lock.lock()
     }
+    // Another instance runs a closure, for which this call would also wait if it ran here.
+    for _ in 0..<Self.turnMillisecondsMax {
+      guard core.engine.pause.isOn(.turn) else { break }
+      sleep(milliseconds: 1)
+    }
+    for pause in Self.lagPauses where core.delaysWriters(awaitingQuorum: false) { sleep(milliseconds: pause) }
   }
 
   /// Takes the lock for one operation on database 0 that changes everything or nothing. The caller must not block, and must call

@@ -1,81 +1,6 @@
 internal import TernEngine
 internal import TernNode
 
-/// A change of one string key, such as a record. It becomes an entry without a rehearsal.
-struct KeyChange {
-  enum Action {
-    /// Only the condition is checked.
-    case nothing
-    case delete
-    /// With the condition `equal`, the key keeps its lifetime.
-    case set(Bytes)
-  }
-
-  enum Condition {
-    case any
-    /// If the key exists, the call returns false.
-    case new
-    /// Otherwise the call makes another attempt.
-    case equal(Bytes?)
-  }
-
-  let key: Bytes
-  var action: Action
-  var condition: Condition = .any
-  /// The lifetime; 0 for none.
-  var milliseconds: Int64 = 0
-  /// Keys that must exist.
-  var references: [Bytes] = []
-  var uniqueIndexes: String = ""
-  var ids: [IDUse] = []
-  /// Makes the same checks on this instance's data, for a leader that cannot, and to explain a missing reference.
-  var check: ((borrowing Writer) throws -> Void)?
-  /// `check` knows rules that the leader does not.
-  var needsRehearsal: Bool = false
-
-  fileprivate var request: KeyspaceRequest? {
-    switch action {
-    case .nothing: return nil
-    case .delete: return KeyspaceRequest("DEL").value(key)
-    case .set(let value):
-      var request: KeyspaceRequest = KeyspaceRequest("SET").value(key).value(value)
-      if case .new = condition { request.token("NX") }
-      if case .equal = condition { request.token("KEEPTTL") }
-      return milliseconds > 0 ? request.word("PX").value(milliseconds) : request
-    }
-  }
-
-  fileprivate var entry: CommitEntry {
-    var bytes: [UInt8] = []
-    request?.encode(into: &bytes)
-    let entry = CommitEntry(.effects(bytes))
-    if case .equal(let old) = condition, !TransactionPlants.has(.ignoresOldValues) {
-      entry.footprint.keys = [(key, old.map { .string($0, expiry: nil) } ?? .absent)]
-    }
-    for reference in references { entry.footprint.keys.append((reference, .present)) }
-    entry.uniqueIndexes = uniqueIndexes
-    entry.ids = ids
-    if case .set(let value) = action { entry.newValue = value }
-    if case .delete = action { entry.newValue = .some(nil) }
-    return entry
-  }
-
-  /// The same as a closure. Returns false if the key of a new value exists.
-  fileprivate func apply(in db: borrowing Writer) throws -> Bool {
-    switch condition {
-    case .any: break
-    case .new: if db.exists(key) { return false }
-    case .equal(let old):
-      // With this code, the call pauses and begins again.
-      guard try db.get(key, as: Bytes.self) == old else { throw TernError(.loading, "others wrote '\(key)'") }
-    }
-    try check?(db)
-    if let request { _ = try db.execute(request) }
-    for use in ids { db.raise(use.counter, to: use.last) }
-    return true
-  }
-}
-
 /// The attempts of a call that changes one key. The program's code runs on its own task, and not under the node's lock.
 struct KeyWrite {
   /// What the program's code needs.
@@ -115,8 +40,7 @@ struct KeyWrite {
       change = nil
     case (.verdict(.ids(let ids, let term)), .newID(let counter)):
       guard let id: Int = ids.first else { throw TernError(.other, "the leader gave no id") }
-      change = try prepare(nil, id)
-      change?.ids = [IDUse(counter: counter, last: id, granted: (id, term))]
+      try use(IDUse(counter: counter, last: id, granted: (id, term)), prepare)
     case (.verdict(.staleIDs), _): change = nil
     case (.verdict(.conflict(let key, _)), _) where key != change?.key: rehearse()
     case (.verdict(.unchecked), _), (.unsupported, _): rehearse()
@@ -138,7 +62,12 @@ struct KeyWrite {
   private mutating func prepareChange(_ call: CommitCall, _ driver: any CommitDriver, _ prepare: Prepare) throws -> CommitRequest? {
     switch basis {
     case .nothing: change = try change ?? prepare(nil, 0)
-    case .newID(let counter): if change == nil { return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)]))) }
+    case .newID(let counter):
+      guard change == nil else { break }
+      guard let id: IDUse = try reservedID(of: counter, call, driver) else {
+        return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)])))
+      }
+      try use(id, prepare)
     case .value(let key):
       guard call.line != nil else { return .line(key) }
       var old: Bytes?
@@ -155,6 +84,22 @@ struct KeyWrite {
       change?.condition = .equal(old)
     }
     return nil
+  }
+
+  private mutating func use(_ id: IDUse, _ prepare: Prepare) throws {
+    change = try prepare(nil, id.last)
+    change?.ids = [id]
+  }
+
+  /// On the leader, an id from its reserved range needs no entry.
+  private func reservedID(of counter: Bytes, _ call: CommitCall, _ driver: any CommitDriver) throws -> IDUse? {
+    guard call.leader.isHere, call.leader.hasQuorum, idStep == 1 else { return nil }
+    var id: IDUse?
+    _ = try host.withNode(of: driver, at: nil) { pump in
+      id = Referee.current(in: pump.core.engine)?.sequences.takeReserved(counter, in: pump.core.engine.database(0))
+      return nil
+    }
+    return id
   }
 
   private mutating func read(_ key: Bytes, into value: inout Bytes?, _ call: CommitCall, _ driver: any CommitDriver) throws

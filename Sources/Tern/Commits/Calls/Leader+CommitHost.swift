@@ -47,19 +47,17 @@ extension Node {
   package nonisolated(nonsending) func whenUnlocked<Value>(until end: ContinuousClock.Instant? = nil, _ body: () throws -> Value)
     async throws -> Value
   {
+    var waiting: CommitCall?
+    defer { if let waiting { commands.commits.end(waiting) } }
     // In the first two cases, `body` throws.
     while host.isServing.load(ordering: .relaxed), !host.isInUse(by: HostThread.current), !host.reserveLock() {
-      try await awaitUnlock(within: end.map { $0 - clock.now } ?? .longest)
+      let call: CommitCall =
+        try waiting ?? commands.commits.begin(CommitOptions(database: 0, limit: end.map { $0 - clock.now } ?? .longest, durability: nil))
+      waiting = call
+      await commands.commits.perform(.lock, of: call)
+      if host.isServing.load(ordering: .relaxed) { try call.check() }
     }
     defer { host.endReservation() }
     return try body()
-  }
-
-  private nonisolated(nonsending) func awaitUnlock(within limit: Duration) async throws {
-    guard limit > .zero else { throw TernError(.unavailable, "this node is busy") }
-    let call: CommitCall = try commands.commits.begin(CommitOptions(database: 0, limit: limit, durability: nil))
-    defer { commands.commits.end(call) }
-    await commands.commits.perform(.lock, of: call)
-    if host.isServing.load(ordering: .relaxed) { try call.check() }
   }
 }

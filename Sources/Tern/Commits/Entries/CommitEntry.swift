@@ -13,24 +13,24 @@ package final class CommitEntry {
   }
 
   let work: Work
-  var footprint: Footprint = Footprint()
-  var ids: [IDUse] = []
+  @exclusivity(unchecked) var footprint: Footprint = Footprint()
+  @exclusivity(unchecked) var ids: [IDUse] = []
   /// The indexes that the leader must check for the sender, as in `RecordSchema.uniqueIndexes`.
-  var uniqueIndexes: String = ""
-  var claim: Claim = Claim()
+  @exclusivity(unchecked) var uniqueIndexes: String = ""
+  @exclusivity(unchecked) var claim: Claim = Claim()
 
   // The remaining properties are not sent.
 
   /// Replaces the commands if the sender leads. It keeps its result as a Swift value.
-  var localWork: ((Engine) throws -> Void)?
+  @exclusivity(unchecked) var localWork: ((Engine) throws -> Void)?
   /// The commands for a leader that takes no batches.
-  var forwarded: ForwardedBatch?
+  @exclusivity(unchecked) var forwarded: ForwardedBatch?
   /// It was rehearsed for `Dialect.singleCommits`.
-  var isSingleCommit: Bool = false
+  @exclusivity(unchecked) var isSingleCommit: Bool = false
   /// The value that it leaves in the key of its line, if it changes that key.
-  var newValue: Bytes??
+  @exclusivity(unchecked) var newValue: Bytes??
   /// How many milliseconds its call has needed for it.
-  var buildTime: Int64 = 0
+  @exclusivity(unchecked) var buildTime: Int64 = 0
 
   init(_ work: Work) { self.work = work }
 
@@ -93,6 +93,15 @@ enum Verdict {
   case staleIDs
   /// The leader cannot check its unique indexes.
   case unchecked
+
+  var replyByteCount: Int { if case .applied(let replies) = self { replies.count } else { 0 } }
+
+  var isObstacle: Bool {
+    switch self {
+    case .conflict, .wait: true
+    case .applied, .failed, .ids, .staleIDs, .unchecked: false
+    }
+  }
 
   /// The caller gets it, so it waits for the commit of the data that it depends on.
   var isFinal: Bool {

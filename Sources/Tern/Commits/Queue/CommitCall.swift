@@ -84,24 +84,24 @@ package final class CommitCall: @unchecked Sendable {
   let number: Int
   let options: CommitOptions
   /// Steady milliseconds. `resumed` is the start of the present attempt.
-  var times: (began: Int64, resumed: Int64, deadline: Int64)
-  var isCancelled: Bool = false
-  var stage: Stage = .running
-  var entry: CommitEntry?
-  var outcome: Outcome = .none
+  @exclusivity(unchecked) var times: (began: Int64, resumed: Int64, deadline: Int64)
+  @exclusivity(unchecked) var isCancelled: Bool = false
+  @exclusivity(unchecked) var stage: Stage = .running
+  @exclusivity(unchecked) var entry: CommitEntry?
+  @exclusivity(unchecked) var outcome: Outcome = .none
   /// The leader's position after the verdict.
-  var position: HistoryPosition?
-  var obstacle: Obstacle = .unavailable("this node is busy")
-  var counts: (conflicts: Int, pauses: Int) = (0, 0)
+  @exclusivity(unchecked) var position: HistoryPosition?
+  @exclusivity(unchecked) var obstacle: Obstacle = .unavailable("this node is busy")
+  @exclusivity(unchecked) var counts: (conflicts: Int, pauses: Int) = (0, 0)
   /// The key whose `KeyLine` it joins for each attempt.
-  var line: Bytes?
+  @exclusivity(unchecked) var line: Bytes?
   /// It updates only that key, so it can build on the entry before it.
-  var chains: Bool = false
+  @exclusivity(unchecked) var chains: Bool = false
   /// The value that the entry before it leaves in that key.
-  var pendingValue: Bytes??
+  @exclusivity(unchecked) var pendingValue: Bytes??
   /// As of the start of the present attempt.
-  var leader: LeaderView
-  var continuation: UnsafeContinuation<Void, Never>?
+  @exclusivity(unchecked) var leader: LeaderView
+  @exclusivity(unchecked) var continuation: UnsafeContinuation<Void, Never>?
 
   init(number: Int, _ options: CommitOptions, _ leader: LeaderView, now: Int64) {
     self.number = number

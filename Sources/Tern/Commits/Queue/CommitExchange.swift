@@ -50,12 +50,12 @@ struct CommitExchange: Sendable {
 
   var commands: ForwardedCommands { forwarding.commands }
 
-  /// - Parameter adopt: gets the dialect of a leader that has not understood the request
-  func answer(to result: Result<[RESPValue], LeaderLinkFailure>, adopt: (Dialect) -> Void) -> Flight.Answer {
+  /// - Parameter adopt: gets the error of a leader that speaks an earlier dialect
+  func answer(to result: Result<[RESPValue], LeaderLinkFailure>, adopt: (TernError) -> Void) -> Flight.Answer {
     if case .batch = form, case .success(let replies) = result, case .error(let line)? = replies.first,
-      let dialect = Dialect(refusing: TernError(line: String(Bytes(line))))
+      case let refusal = TernError(line: String(Bytes(line))), Dialect(refusing: refusal) != nil
     {
-      adopt(dialect)
+      adopt(refusal)
       return .misunderstood
     }
     do {

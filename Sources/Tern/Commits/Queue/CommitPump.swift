@@ -20,19 +20,22 @@ package struct CommitPump {
 
   func observeLeader() -> (leader: LeaderView, sender: Int) {
     driver.withQueue { queue in
-      queue.leader.observe(core, assuming: driver.firstDialect)
+      queue.leader.observe(core, assuming: driver.firstDialect, now: queue.now)
       return (queue.leader, queue.sender)
     }
   }
 
   /// Sends the ready entries. Returns the calls for `CommitQueue.release`.
   ///
-  /// - Parameter obstacle: why the node takes no writes
-  package func run(unless obstacle: String? = nil) -> [CommitCall] {
+  /// - Parameters:
+  ///   - obstacle: why the node takes no writes
+  ///   - allowsScripts: false on the thread of a task, which a script could hold beyond its deadline
+  package func run(unless obstacle: String? = nil, allowsScripts: Bool = true) -> [CommitCall] {
     let (departures, leader): ([Flight.Departure], LeaderView) = driver.withQueue { queue in
-      queue.leader.observe(core, assuming: driver.firstDialect)
+      queue.leader.observe(core, assuming: driver.firstDialect, now: queue.now)
       queue.endPauses(logEnd: core.engine.log.endOffset)
-      return (queue.takeDepartures(), queue.leader)
+      let mayLeave: Bool = allowsScripts || !queue.ready.contains { $0.entry?.forwarded?.runsScripts == true }
+      return (mayLeave ? queue.takeDepartures() : [], queue.leader)
     }
     for departure in departures {
       switch obstacle.map(NodeCore.LeaderPlace.unknown) ?? leader.place {
@@ -48,8 +51,7 @@ package struct CommitPump {
 
   /// After a full sync or two failovers, the name of the position's history is no longer known. The present one is a later one.
   private func includes(_ position: HistoryPosition) -> Bool {
-    if core.leaderPlace == .here { return true }
-    return core.includes(position) || core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset
+    core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderPlace == .here || core.includes(position)
   }
 
   // MARK: another node leads
@@ -64,8 +66,12 @@ package struct CommitPump {
       return driver.receive(.notTaken("this node is not connected to its leader"), for: flight)
     }
     let finish: @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void = { [link = leader.link] outcome in
-      let answer: Flight.Answer = exchange.answer(to: outcome) { dialect in
-        driver.withQueue { if $0.leader.link == link, !$0.leader.isHere { $0.leader.dialect = dialect } }
+      let answer: Flight.Answer = exchange.answer(to: outcome) { refusal in
+        let isNews: Bool = driver.withQueue { $0.leader.link == link && $0.leader.note(refusal, now: $0.now) }
+        guard isNews else { return }
+        driver.soon {
+          $0.engine.delegate?.report(.log(.warning, "Transactions fail, and a failover leaves writes with an unknown outcome: \(refusal)"))
+        }
       }
       driver.receive(answer, for: flight)
       driver.wake()

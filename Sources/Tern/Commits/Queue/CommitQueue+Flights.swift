@@ -13,6 +13,9 @@ extension CommitQueue {
   private static let inquiryDelay: Int64 = 10
   /// The leader keeps a turn for three times as long as an attempt has taken, and for this long besides.
   private static let turnMargin: Int64 = 200
+  /// A receipt with longer replies is erased after use, since it counts towards `maxmemory`.
+  private static let keptReplyBytesMax: Int = 4096
+  private static let erasingMillisecondsMax: Int64 = 30_000
 
   // MARK: departures
 
@@ -20,7 +23,13 @@ extension CommitQueue {
   mutating func takeDepartures() -> [Flight.Departure] {
     var due: [Flight] = []
     for flight in flights where flight.inquiryTime ?? .max <= now {
-      if flight.waitingCalls.isEmpty { land(flight) } else { due.append(flight) }
+      // Its callers have given up, so the size of its receipt is unknown.
+      if flight.waitingCalls.isEmpty, flight.erasesUntil == nil { erase(flight) }
+      if now < flight.erasesUntil ?? .max, flight.erasesUntil == nil || leader.dialect == .batches && !isClosed {
+        due.append(flight)
+      } else {
+        land(flight)
+      }
     }
     let inquiries: Int = due.count
     while !ready.isEmpty {
@@ -60,7 +69,7 @@ extension CommitQueue {
 
   private mutating func departure(of flight: Flight) -> Flight.Departure {
     var batch = CommitBatch(sender: sender, entries: [])
-    var times: (began: Int64, deadline: Int64) = (now, now)
+    var times: (began: Int64, deadline: Int64) = (now, flight.erasesUntil ?? now)
     var wantsToken: Bool = false
     for case let call? in flight.calls where call.isSent {
       if flight.doubt == nil, let entry: CommitEntry = call.entry { batch.entries.append(entry) }
@@ -118,6 +127,7 @@ extension CommitQueue {
       for case (let call?, let verdict) in zip(flight.calls, verdicts) where call.isSent {
         take(verdict, for: call, at: position, logEnd: position?.offset ?? .max)
       }
+      if flight.receipt != nil, verdicts.reduce(0, { $0 + $1.replyByteCount }) > Self.keptReplyBytesMax { return erase(flight) }
     case (.verdicts, let doubt): repeatAll(of: flight, after: doubt ?? "the batch has arrived late")
     case (.replies(let replies, let position), _):
       for call in flight.waitingCalls { catchUp(call, with: .replies(replies), at: position) }
@@ -165,6 +175,15 @@ extension CommitQueue {
     return false
   }
 
+  /// An inquiry about the next number replaces the verdicts in the receipt.
+  private mutating func erase(_ flight: Flight) {
+    flight.calls = []
+    flight.receipt?.number += 1
+    flight.doubt = "the receipt is no longer needed"
+    flight.inquiryTime = now
+    flight.erasesUntil = now + Self.erasingMillisecondsMax
+  }
+
   private mutating func land(_ flight: Flight) {
     guard let index: Int = flights.firstIndex(where: { $0 === flight }) else { return }
     flights.remove(at: index)
@@ -187,7 +206,11 @@ extension CommitQueue {
     switch verdict {
     case .applied: catchUp(call, with: .verdict(verdict), at: position)
     case .failed(let error):
-      if error.serverCode == NotLeading.indexing { retry(call, after: error.message) } else { fail(call, error) }
+      if error.serverCode == NotLeading.indexing {
+        retry(call, after: error.message)
+      } else {
+        catchUp(call, with: .failed(error), at: position)
+      }
     case .wait(let key):
       call.note(.conflict(key))
       pause(call, for: Self.pollDelay, orBeyond: logEnd)

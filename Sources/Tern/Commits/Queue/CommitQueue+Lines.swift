@@ -6,15 +6,17 @@ final class KeyLine {
   static let groupMax: Int = 64
 
   /// The call that is building its entry.
-  fileprivate var holder: CommitCall?
-  fileprivate var waiting: ArraySlice<CommitCall> = []
-  fileprivate var group: [CommitCall] = []
-  fileprivate var isGroupSent: Bool = false
-  fileprivate var pendingValue: Bytes??
+  @exclusivity(unchecked) fileprivate var holder: CommitCall?
+  @exclusivity(unchecked) fileprivate var waiting: ArraySlice<CommitCall> = []
+  @exclusivity(unchecked) fileprivate var group: [CommitCall] = []
+  @exclusivity(unchecked) fileprivate var isGroupSent: Bool = false
+  @exclusivity(unchecked) fileprivate var pendingValue: Bytes??
   /// Members of the group that need another attempt. They go first.
-  fileprivate var retries: [CommitCall] = []
+  @exclusivity(unchecked) fileprivate var retries: [CommitCall] = []
   /// Calls have had to wait here.
-  fileprivate(set) var isContended: Bool = false
+  @exclusivity(unchecked) fileprivate(set) var isContended: Bool = false
+
+  fileprivate init(holder: CommitCall) { self.holder = holder }
 
   fileprivate func takes(_ call: CommitCall) -> Bool {
     guard let last: CommitCall = group.last else { return true }
@@ -24,18 +26,21 @@ final class KeyLine {
 }
 
 extension CommitQueue {
-  /// Returns false if the call has no line, or holds it already.
+  /// Returns false if the call has no line, or holds it now.
   mutating func joinLine(_ call: CommitCall) -> Bool {
     guard let key: Bytes = call.line else { return false }
-    let known: KeyLine? = lines[key]
-    guard known?.holder !== call else { return false }
-    let line: KeyLine = known ?? KeyLine()
-    if known == nil { lines[key] = line } else { line.isContended = true }
+    guard let line: KeyLine = lines[key] else {
+      lines[key] = KeyLine(holder: call)
+      call.pendingValue = nil
+      return false
+    }
+    guard line.holder !== call else { return false }
+    line.isContended = true
     call.stage = .inLine
     if let index: Int = line.group.firstIndex(where: { $0 === call }) {
       line.retries.append(line.group.remove(at: index))
     } else {
-      if known != nil, call.counts.conflicts == 0 { call.note(.unavailable("earlier writes of the same key have not ended")) }
+      if call.counts.conflicts == 0 { call.note(.unavailable("earlier writes of the same key have not ended")) }
       line.waiting.append(call)
     }
     advance(line, key)

@@ -23,11 +23,12 @@ package struct CommitQueue {
 
   let sender: Int
   var leader: LeaderView = LeaderView()
-  private var lastNumber: Int = 0
-  private(set) var calls: [Int: CommitCall] = [:]
+  private(set) var calls: CallTable = CallTable()
   var lines: [Bytes: KeyLine] = [:]
   var ready: [CommitCall] = []
   private(set) var paused: [CommitCall] = []
+  /// They go on one at a time. Together, all but one would find the node's lock taken again.
+  private var awaitingLock: ArraySlice<CommitCall> = []
   var catchingUp: [CommitCall] = []
   var flights: [Flight] = []
   var receipts: ReceiptPool
@@ -47,30 +48,31 @@ package struct CommitQueue {
     receipts = ReceiptPool(name: name)
   }
 
-  package var isIdle: Bool { calls.isEmpty }
+  package var isIdle: Bool { calls.count == 0 }
   /// A task has something to do.
-  package var hasRunningCalls: Bool { calls.values.contains { $0.isRunning } }
+  package var hasRunningCalls: Bool { calls.all.contains { $0.isRunning } }
   package func isRunning(_ call: CommitCall) -> Bool { call.isRunning }
 
   // MARK: events of a call's task
 
   /// `end` must follow.
   mutating func begin(_ options: CommitOptions) -> CommitCall {
-    lastNumber += 1
-    let call = CommitCall(number: lastNumber, options, leader, now: now)
-    calls[lastNumber] = call
+    let call: CommitCall = calls.add { [leader, now] in CommitCall(number: $0, options, leader, now: now) }
     earliestDeadline = min(earliestDeadline, call.times.deadline)
     return call
   }
 
   mutating func end(_ call: CommitCall) {
     call.stage = .ended
-    calls[call.number] = nil
+    // It may refer to the node.
+    call.entry = nil
+    calls.remove(call)
     leaveLine(call)
+    if !call.outcome.isFinal { passLock() }
   }
 
   mutating func submit(_ request: CommitRequest, of call: CommitCall) {
-    if case .commit = request { return }
+    if case .commit = request { return passLock() }
     guard !isClosed else { return fail(call, Node.notRunning) }
     call.outcome = .none
     call.entry = nil
@@ -82,11 +84,15 @@ package struct CommitQueue {
       call.entry = entry
       call.stage = .ready
       if entry.asksForIDs || !passLine(from: call) { ready.append(call) }
+      if !entry.asksForIDs { passLock() }
     case .line(let key):
       call.line = key
       call.chains = true
       resume(call)
-    case .lock: pause(call, for: 0)
+    case .lock:
+      guard mayRetry(call, after: 0) else { return }
+      call.stage = .paused(until: .max, offset: .max)
+      awaitingLock.append(call)
     case .pause(let reason): retry(call, after: reason)
     case .commit: break
     }
@@ -125,11 +131,15 @@ package struct CommitQueue {
     resume(call)
   }
 
+  private mutating func giveUp(_ call: CommitCall) {
+    if case .doubt = call.obstacle { fail(call, call.failure) } else { fail(call, isClosed ? Node.notRunning : call.failure) }
+  }
+
   /// Ends the call unless it has the time for another attempt. One that the deadline cuts off would have an unknown outcome.
   mutating func mayRetry(_ call: CommitCall, after delay: Int64) -> Bool {
     let margin: Int64 = min(3 * roundTrip, (call.times.deadline - call.times.began) / 4)
     if !call.isCancelled, !isClosed, now + delay + margin < call.times.deadline { return true }
-    fail(call, call.failure)
+    giveUp(call)
     return false
   }
 
@@ -148,7 +158,15 @@ package struct CommitQueue {
 
   // MARK: events of the node
 
+  /// The node's lock was free a moment ago.
+  private mutating func passLock() {
+    while let call: CommitCall = awaitingLock.popFirst() {
+      if case .paused = call.stage { return resume(call) }
+    }
+  }
+
   mutating func endPauses(logEnd: Int64) {
+    passLock()
     for call in exchange(&paused, with: []) {
       guard case .paused(let time, let offset) = call.stage else { continue }
       if now < time, logEnd <= offset {
@@ -164,6 +182,7 @@ package struct CommitQueue {
 
   /// When a pause ends, or an inquiry is due.
   var nextTime: Int64? {
+    guard awaitingLock.isEmpty else { return now + 1 }
     var next: Int64? = flights.lazy.compactMap(\.inquiryTime).min()
     for call in paused { if case .paused(let time, _) = call.stage { next = min(next ?? time, time) } }
     return next
@@ -197,17 +216,17 @@ package struct CommitQueue {
       for call in flight.waitingCalls where now >= call.times.deadline {
         let reason: String =
           isClosed ? "this node stops" : call.isCancelled ? "the task was cancelled" : "the leader did not answer in time"
-        if let giveUp = flight.giveUp, flight.doubt == nil {
-          giveUps.append { giveUp(reason) }
+        if let endRequest = flight.giveUp, flight.doubt == nil {
+          giveUps.append { endRequest(reason) }
           if now < call.times.deadline + Self.giveUpDelay { continue }
         }
         call.note(flight.hasEffects ? .doubt(flight.doubt ?? reason) : .unavailable(reason))
-        fail(call, call.failure)
+        giveUp(call)
       }
     }
     // The last first, so that none of them gets the turn of another.
-    for call in calls.values.filter({ now >= $0.times.deadline }).sorted(by: { $0.number > $1.number }) { expire(call) }
-    earliestDeadline = calls.values.lazy.map(\.times.deadline).min() ?? .max
+    for call in calls.all.filter({ now >= $0.times.deadline }).sorted(by: { $0.times.began > $1.times.began }) { expire(call) }
+    earliestDeadline = calls.all.lazy.map(\.times.deadline).min() ?? .max
     return giveUps
   }
 
@@ -215,10 +234,11 @@ package struct CommitQueue {
     switch call.stage {
     case .running, .sent, .ended: break
     case .catchingUp where call.outcome.isFinal:
+      if case .failed = call.outcome { return resume(call) }
       if call.options.cancellation == .endsUnsentCall { return resume(call) }
       fail(
         call, TernError(.outcomeUnknown, "UNCERTAIN the leader has run the call, but this instance has not received its effects in time"))
-    case .inLine, .ready, .paused, .catchingUp: fail(call, isClosed ? Node.notRunning : call.failure)
+    case .inLine, .ready, .paused, .catchingUp: giveUp(call)
     }
   }
 
@@ -226,7 +246,7 @@ package struct CommitQueue {
   package mutating func close(after delay: Int64) {
     isClosed = true
     earliestDeadline = now
-    for call in calls.values {
+    for call in calls.all {
       switch call.stage {
       case .sent, .catchingUp, .running: call.times.deadline = min(call.times.deadline, now + delay)
       case .inLine, .ready, .paused, .ended: call.times.deadline = now

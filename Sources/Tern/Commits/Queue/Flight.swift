@@ -43,6 +43,8 @@ final class Flight: @unchecked Sendable {
   var doubt: String?
   /// When the next inquiry is due; nil while a request is under way.
   var inquiryTime: Int64?
+  /// Set if it has no calls, and only overwrites a receipt. It gives up at this time.
+  var erasesUntil: Int64?
   var sentAt: Int64 = 0
   /// Ends the request that is under way, as not sent or as lost.
   var giveUp: (@Sendable (_ reason: String) -> Void)?

@@ -23,20 +23,34 @@ package enum Dialect: Sendable {
 
 /// What a queue knows about its leader.
 struct LeaderView {
+  private static let denialMilliseconds: Int64 = 2000
+
   private(set) var place: NodeCore.LeaderPlace = .unknown("there is no leader")
   /// `NodeCore.streamLink`, which also changes when a leader restarts at the same address.
   private(set) var link: Int = -1
   private(set) var hasQuorum: Bool = false
-  var dialect: Dialect = .batches
+  private(set) var dialect: Dialect = .batches
+  /// When the leader has last denied the commit. The right can be granted at any time, so the queue asks again.
+  private var deniedAt: Int64?
 
   var isHere: Bool { if case .here = place { true } else { false } }
 
-  mutating func observe(_ core: NodeCore, assuming newest: Dialect) {
+  mutating func observe(_ core: NodeCore, assuming newest: Dialect, now: Int64) {
+    if let deniedAt, now - deniedAt > Self.denialMilliseconds { dialect = newest }
     hasQuorum = core.offersQuorum
     guard link != core.streamLink || place != core.leaderPlace else { return }
     place = core.leaderPlace
     link = core.streamLink
     dialect = isHere ? .batches : newest
+    deniedAt = nil
+  }
+
+  /// The leader has refused a batch. Returns whether that is its first denial for lack of a right.
+  mutating func note(_ refusal: TernError, now: Int64) -> Bool {
+    guard !isHere, let earlier = Dialect(refusing: refusal) else { return false }
+    dialect = earlier
+    let before: Int64? = exchange(&deniedAt, with: refusal.serverCode == "NOPERM" ? now : nil)
+    return before == nil && deniedAt != nil
   }
 
   func takes(_ entry: CommitEntry) -> Bool {

@@ -9,6 +9,9 @@ final class NodeCommitDriver: CommitDriver {
   /// When the node stops, calls that are under way get this long for their answer.
   private static let closingMilliseconds: Int64 = 1000
 
+  /// With this many entries, a batch leaves at once, so that the node works while further tasks build theirs.
+  private static let gatheredMax: Int = 64
+
   let state: CommitState = CommitState(name: (0..<2).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined())
   let coder: any ValueCoder
   private let host: NodeHost
@@ -51,7 +54,10 @@ final class NodeCommitDriver: CommitDriver {
       queue.submit(request, of: call)
       swap(&resumptions, &queue.resumptions)
       let hasWork: Bool = !queue.ready.isEmpty || !call.isRunning && !call.isSent
-      return (call.isRunning, hasWork, queue.leader.isHere && !queue.leader.hasQuorum, queue.calls.count > 1)
+      return (
+        call.isRunning, hasWork, queue.leader.isHere && !queue.leader.hasQuorum,
+        queue.calls.count > 1 && queue.ready.count < Self.gatheredMax
+      )
     }
     for next in resumptions { next.resume() }
     if hasWork {
@@ -124,7 +130,7 @@ final class NodeCommitDriver: CommitDriver {
     let time: Int64 = host.clock.wallMilliseconds()
     let core: NodeCore = host.enterCore()
     let obstacle: String? = host.isServing.load(ordering: .relaxed) ? nil : "this node is not running yet"
-    let done: [CommitCall] = CommitPump(self, core, time: time).run(unless: obstacle)
+    let done: [CommitCall] = CommitPump(self, core, time: time).run(unless: obstacle, allowsScripts: isOnMainLoop)
     // A quorum has stored the writes. Otherwise they must reach the kernel, so that they survive a crash of the process.
     let offset: Int64 = core.offersQuorum || done.isEmpty ? .min : core.answeredOffset
     let (awaitsLog, next): (Bool, Int64?) = withQueue {

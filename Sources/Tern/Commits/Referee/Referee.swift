@@ -15,7 +15,7 @@ final class Referee {
   let sequences: Sequences
   /// For the entries of the leader's own program.
   let session: Session = NestedCommands.programSession()
-  private var scan: CommandScan = CommandScan()
+  @exclusivity(unchecked) private var scan: CommandScan = CommandScan()
   private(set) var isJudging: Bool = false
 
   private init(_ core: NodeCore) {
@@ -59,7 +59,12 @@ final class Referee {
     journal.beginTransaction()
     var verdicts: [Verdict] = []
     verdicts.reserveCapacity(batch.entries.count)
-    for entry in batch.entries {
+    for (index, entry) in batch.entries.enumerated() {
+      // It builds on the entry before it. Its condition could hold by chance, and it would then use up that entry's turn.
+      if let last: Verdict = verdicts.last, last.isObstacle, batch.entries[index - 1].claim.name == entry.claim.name {
+        verdicts.append(last)
+        continue
+      }
       let name = Turns.Name(sender: batch.sender, claim: entry.claim.name)
       do { verdicts.append(try judge(entry, as: name, commands, in: db)) } catch {
         turns.leave(name)
@@ -91,7 +96,7 @@ final class Referee {
     turns.leave(name)
     guard case .effects = entry.work else { return .applied(try run(entry, commands)) }
     let reply: [UInt8] = try Rehearsal.replay(in: core.engine, at: entry.footprint.rehearsal?.time ?? .max) { try apply(entry, commands) }
-    for use in entry.ids { _ = try? sequences.advance(use.counter, in: db) { _ in use.last } }
+    for use in entry.ids { sequences.keep(use, in: db) }
     return .applied(reply)
   }
 

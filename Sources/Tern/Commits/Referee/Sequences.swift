@@ -13,7 +13,8 @@ final class Sequences {
     var count: Int = 0
   }
 
-  /// A range is as long as the demand in this time. With less than `rangeSizes.lowerBound` there is none, and a failover leaves no gap.
+  /// The first range needs that many requests in this time, so at a low rate a failover leaves no gap. Each range that is used up within
+  /// this time doubles the next.
   private static let demandMilliseconds: Int64 = 100
   private static let rangeSizes: ClosedRange<Int> = 16...1024
 
@@ -45,18 +46,42 @@ final class Sequences {
     return id
   }
 
+  /// The next id of the counter's range; nil if there is none left.
+  func takeReserved(_ counter: Bytes, in database: TernEngine.Database) -> IDUse? {
+    guard database.index == 0, let index = ranges.index(forKey: counter), case let range = ranges.values[index], range.last < range.end,
+      case .integer(Int64(range.end))? = database.peek(counter)?.string
+    else { return nil }
+    ranges.values[index].last += 1
+    return IDUse(counter: counter, last: range.last + 1, granted: (range.last + 1, term))
+  }
+
   /// Returns the last of the ids.
   func grant(_ request: IDRequest, reserves: Bool, in db: borrowing Writer) throws(TernError) -> Int {
+    if request.count == 1, let id: IDUse = takeReserved(request.counter, in: db.database) { return id.last }
     let spare: Int = reserves ? rangeSize(for: request.counter, now: db.unixMilliseconds) : 0
-    return try advance(request.counter, spare: spare, in: db) { $0.adding(max(1, request.count)) }
+    // The optimizer of Swift 6.3 crashes if the closure captures `request`.
+    let count: Int = max(1, request.count)
+    return try advance(request.counter, spare: spare, in: db) { $0.adding(count) }
   }
 
   private func rangeSize(for counter: Bytes, now: Int64) -> Int {
     var demand: Demand = demands[counter] ?? Demand(since: now)
     if abs(now - demand.since) > Self.demandMilliseconds { demand = Demand(since: now) }
-    demand.count += 1
+    demand =
+      demand.count < Self.rangeSizes.lowerBound
+      ? Demand(since: demand.since, count: demand.count + 1) : Demand(since: now, count: min(2 * demand.count, Self.rangeSizes.upperBound))
     demands[counter] = demand
-    return demand.count < Self.rangeSizes.lowerBound ? 0 : min(demand.count, Self.rangeSizes.upperBound)
+    return demand.count < Self.rangeSizes.lowerBound ? 0 : demand.count
+  }
+
+  /// An entry with these ids was applied. A counter that holds no number stays as it is.
+  func keep(_ use: IDUse, in db: borrowing Writer) {
+    if let granted = use.granted, granted == (use.last, term), case .integer(let stored)? = db.database.peek(use.counter)?.string,
+      stored >= use.last
+    {
+      return
+    }
+    _ = try? advance(use.counter, in: db) { [last = use.last] _ in last }
   }
 
   /// Whether nobody else can have got these ids.

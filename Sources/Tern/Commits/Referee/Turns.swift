@@ -1,3 +1,4 @@
+internal import TernDrivers
 internal import TernEngine
 
 /// The order in which the leader lets calls with conflicts go first. Correctness does not depend on it.
@@ -21,7 +22,7 @@ final class Turns {
     func covers(_ key: Bytes) -> Bool { keys.contains(key) || prefix.map(key.starts) == true }
   }
 
-  private static let millisecondsMax: Int64 = 3000
+  private static let millisecondsMax: Int64 = NodeHost.turnMillisecondsMax
   private static let placesMax: Int = 256
 
   private unowned(unsafe) let engine: Engine
@@ -53,6 +54,7 @@ final class Turns {
 
   /// Gives the entry a place, or renews it. Only a place with a conflict holds others back.
   func keepPlace(_ name: Name, for entry: CommitEntry, conflict: Bytes?) {
+    leaving.removeAll { $0 == name }
     if places.count < Self.placesMax, !places.contains(where: { $0.name == name }) { places.append(Place(name: name)) }
     guard let index: Int = places.firstIndex(where: { $0.name == name }) else { return }
     places[index].end = end(of: entry.claim)

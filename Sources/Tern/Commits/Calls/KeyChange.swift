@@ -1,0 +1,93 @@
+internal import TernEngine
+
+/// A change of one string key, such as a record. It becomes an entry without a rehearsal.
+struct KeyChange {
+  enum Action {
+    /// Only the condition is checked.
+    case nothing
+    case delete
+    /// With the condition `equal`, the key keeps its lifetime.
+    case set(Bytes)
+  }
+
+  enum Condition {
+    case any
+    /// If the key exists, the call returns false.
+    case new
+    /// Otherwise the call makes another attempt.
+    case equal(Bytes?)
+  }
+
+  let key: Bytes
+  var action: Action
+  var condition: Condition = .any
+  /// The lifetime; 0 for none.
+  var milliseconds: Int64 = 0
+  /// Keys that must exist.
+  var references: [Bytes] = []
+  var uniqueIndexes: String = ""
+  var ids: [IDUse] = []
+  /// Makes the same checks on this instance's data, for a leader that cannot, and to explain a missing reference.
+  var check: ((borrowing Writer) throws -> Void)?
+  /// `check` knows rules that the leader does not.
+  var needsRehearsal: Bool = false
+
+  /// Empty if there is none.
+  private var command: [UInt8] {
+    guard case .set(let value) = action else {
+      return if case .delete = action { RESPCommand.encode([Array("DEL".utf8), key.array]) } else { [] }
+    }
+    let option: StaticString? =
+      switch condition {
+      case .any: nil
+      case .new: "NX"
+      case .equal: "KEEPTTL"
+      }
+    var bytes: [UInt8] = []
+    func add(_ word: some KeyspaceBytes) { word.withKeyspaceBytes { RESPCommand.bulk($0, into: &bytes) } }
+    bytes.reserveCapacity(key.count + value.count + 80)
+    RESPCommand.header("*", 3 + (option == nil ? 0 : 1) + (milliseconds > 0 ? 2 : 0), into: &bytes)
+    add("SET")
+    add(key)
+    add(value)
+    option?.withUTF8Buffer { RESPCommand.bulk(UnsafeRawBufferPointer($0), into: &bytes) }
+    if milliseconds > 0 {
+      add("PX")
+      add(milliseconds)
+    }
+    return bytes
+  }
+
+  var entry: CommitEntry {
+    let entry = CommitEntry(.effects(command))
+    if case .equal(let old) = condition, !TransactionPlants.has(.ignoresOldValues) {
+      entry.footprint.keys = [(key, old.map { .string($0, expiry: nil) } ?? .absent)]
+    }
+    for reference in references { entry.footprint.keys.append((reference, .present)) }
+    entry.uniqueIndexes = uniqueIndexes
+    entry.ids = ids
+    if case .set(let value) = action { entry.newValue = value }
+    if case .delete = action { entry.newValue = .some(nil) }
+    return entry
+  }
+
+  /// The same as a closure. Returns false if the key of a new value exists.
+  func apply(in db: borrowing Writer) throws -> Bool {
+    switch condition {
+    case .any: break
+    case .new: if db.exists(key) { return false }
+    case .equal(let old):
+      // With this code, the call pauses and begins again.
+      guard try db.get(key, as: Bytes.self) == old else { throw TernError(.loading, "others wrote '\(key)'") }
+    }
+    try check?(db)
+    switch (action, condition) {
+    case (.nothing, _): break
+    case (.delete, _): db.delete(key)
+    case (.set(let value), .equal): try db.replace(key, value)
+    case (.set(let value), _): try db.set(key, value, expiresIn: milliseconds > 0 ? .milliseconds(milliseconds) : nil)
+    }
+    for use in ids { db.raise(use.counter, to: use.last) }
+    return true
+  }
+}
