@@ -160,7 +160,7 @@ private struct CountTickets: CustomCommand {
     let client = try TestClient(port: try #require(node.port))
     try client.expectOK("CONFIG", "SET", "maxmemory", "1")
     try await waitUntil("the other keys are evicted") {
-      let refusal = await failure { try await tickets.upsert(Ticket(id: 1), expiresIn: .seconds(1000)) }
+      let refusal = await failure { try await tickets.update(1) { $0.owner += String(repeating: "x", count: 500) } }
       return try refusal.hasPrefix("refused: OOM") && node.read { $0.count } <= 206
     }
     #expect(try tickets.count() == 200 && node.read { db in (own + ["tern:ids:ticket"]).allSatisfy { db.exists($0) } })
