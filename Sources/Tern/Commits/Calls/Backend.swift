@@ -16,7 +16,7 @@ enum Backend: Sendable {
     }
   }
 
-  /// nil if there is no instance.
+  /// The instance that has the commit queue. A Redis Cluster and a leader of the user's own have none.
   var host: (any NodeLeading)? {
     switch self {
     case .node(_, let host), .simulated(let host): host

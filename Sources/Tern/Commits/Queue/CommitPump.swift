@@ -49,7 +49,7 @@ package struct CommitPump {
     return driver.withQueue { $0.takeCaughtUp(includes) }
   }
 
-  /// After a full sync or two failovers, the name of the position's history is no longer known. The present one is a later one.
+  /// After a full sync or two failovers, the position's replication id is no longer known. The current history continues it.
   private func includes(_ position: HistoryPosition) -> Bool {
     core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderPlace == .here || core.includes(position)
   }

@@ -47,32 +47,38 @@ final class NodeCommitDriver: CommitDriver {
 
   // MARK: tasks
 
+  /// How the ready entries leave after a task has made its request.
+  private enum Sending {
+    case nothing
+    /// On the task's thread. A single node shares nothing between writes but its file, so the main loop would only add latency.
+    case inline
+    /// On the main loop, together with the entries of the tasks that are ready to run.
+    case gathered
+    /// On the main loop, without waiting for other tasks.
+    case now
+  }
+
   /// Returns when the call is running again.
   nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall) async {
     var resumptions: [UnsafeContinuation<Void, Never>] = []
-    let (isRunning, hasWork, isAlone, hasCompany): (Bool, Bool, Bool, Bool) = withQueue { queue in
+    let (isRunning, sending): (Bool, Sending) = withQueue { queue in
       queue.submit(request, of: call)
       swap(&resumptions, &queue.resumptions)
       let hasWork: Bool = !queue.ready.isEmpty || !call.isRunning && !call.isSent
-      return (
-        call.isRunning, hasWork, queue.leader.isHere && !queue.leader.hasQuorum,
-        queue.calls.count > 1 && queue.ready.count < Self.gatheredMax
-      )
+      guard hasWork else { return (call.isRunning, .nothing) }
+      if queue.leader.isHere, !queue.leader.hasQuorum { return (call.isRunning, .inline) }
+      return (call.isRunning, queue.calls.count > 1 && queue.ready.count < Self.gatheredMax ? .gathered : .now)
     }
     for next in resumptions { next.resume() }
-    if hasWork {
-      // A single node shares nothing between writes but its file, so a detour over the main loop would only add latency.
-      if isAlone, host.reserveLock() {
-        pump(isOnMainLoop: false)
-        if withQueue({ $0.isRunning(call) }) { return }
-      } else if hasCompany {
-        gather()
-      } else {
-        wake()
-      }
+    switch sending {
+    case .inline where host.reserveLock():
+      pump(isOnMainLoop: false)
+      if withQueue({ $0.isRunning(call) }) { return }
+    case .inline, .now: wake()
+    case .gathered: gather()
+    case .nothing: if !isRunning { host.logAdvanced() }
     }
     guard !isRunning else { return }
-    if !hasWork { host.logAdvanced() }
     await withTaskCancellationHandler {
       await withUnsafeContinuation { suspend(call, $0) }
     } onCancel: {
