@@ -80,10 +80,8 @@ extension Node {
   private nonisolated(nonsending) func fresh<Value: Sendable>(
     _ consistency: ReadConsistency, _ site: CallSite, until end: ContinuousClock.Instant, _ body: (NodeCore) throws -> Value
   ) async throws -> Value? {
-    let (place, isQuorum, isRelayed) = try await whenUnlocked(until: end) {
-      try enterCoreTyped(refuses: false) { core in (core.leaderPlace, core.offersQuorum, core.relay?.carriesProgram == true) }
-    }
-    if isRelayed, place != .here, let request: ProgramCall.Request = consistency.firstRequest {
+    let role: ReaderRole = try await whenUnlocked(until: end) { try enterCoreTyped(refuses: false) { ReaderRole($0) } }
+    if role.isRelayed, !role.leads, let request: ProgramCall.Request = consistency.firstRequest {
       try await relay(request, until: end)
       let read: (value: Value, position: HistoryPosition) = try await whenUnlocked(until: end) {
         try readExclusively(at: site) { (try body($0), $0.position) }
@@ -98,16 +96,16 @@ extension Node {
       case .done(let value, _): return value
       case .behind(let position, let signal):
         // The history's name is no longer known here. Writes that a quorum acknowledged are in every later history.
-        let isForeign = position.offset >= token.position.offset || place == .here
-        if isForeign, isQuorum { return try await fresh(.leader, site, until: end, body) }
-        if place == .here {
+        let isForeign = position.offset >= token.position.offset || role.leads
+        if isForeign, role.hasQuorum { return try await fresh(.leader, site, until: end, body) }
+        if role.leads {
           throw TernError(.stale, "the token belongs to another history than this node's data: a failover may have lost its write")
         }
         await movement(signal)
         return nil
       }
     case .atMost(let age):
-      if place == .here { return try await confirmed(site, isQuorum, until: end, body) }
+      if role.leads { return try await confirmed(site, role.hasQuorum, until: end, body) }
       let sight: LeaderSight
       let oldest = host.clock.monotonicNanoseconds() - age.wholeNanoseconds
       if let known = leaderSight.withLock({ $0 }), known.askedAt > oldest {
@@ -120,10 +118,10 @@ extension Node {
       leaderSight.withLock { known in if known == sight { known = nil } }
       return nil
     case .leader:
-      if place == .here { return try await confirmed(site, isQuorum, until: end, body) }
+      if role.leads { return try await confirmed(site, role.hasQuorum, until: end, body) }
       let sight = try await look(until: end)
       guard let read = try await reached(sight.position, site, until: end, body) else { return nil }
-      guard isQuorum, read.position != sight.position, read.position.offset > sight.position.offset else { return read.value }
+      guard role.hasQuorum, read.position != sight.position, read.position.offset > sight.position.offset else { return read.value }
       // The data may include writes that the leader has not committed. The leader's next reply confirms all of them.
       let later = try await look(until: end)
       return later.position.replid == read.position.replid && later.position.offset >= read.position.offset ? read.value : nil
@@ -226,6 +224,19 @@ extension Node {
     } onCancel: {
       signal.set()
     }
+  }
+}
+
+/// The facts about a node that decide how it confirms a read.
+private struct ReaderRole {
+  let leads: Bool
+  let hasQuorum: Bool
+  let isRelayed: Bool
+
+  init(_ core: NodeCore) {
+    leads = core.leaderPlace == .here
+    hasQuorum = core.offersQuorum
+    isRelayed = core.relay?.carriesProgram == true
   }
 }
 

@@ -29,16 +29,16 @@ extension Node {
     let names = keys.map { Bytes($0).array }
     for _ in 0..<max(1, attempts) {
       try Task.checkCancellation()
-      let (source, context, watch) = try await whenUnlocked {
+      let start: (snapshot: Snapshot, watch: HostWatch) = try await whenUnlocked {
         try enterTyped(writes: false, isUndoable: false) { (engine) throws(TernError) in
           // Checks the number.
           _ = try Reader(engine, database, coder: coder)
-          return (engine.takeSnapshot(), engine.snapshotContext, engine.watches.begin(names, database: database))
+          return (Snapshot(self, engine.takeSnapshot(), engine.snapshotContext), engine.watches.begin(names, database: database))
         }
       }
-      let snapshot = Snapshot(self, source, context)
+      let watch: HostWatch = start.watch
       defer { host.soon { $0.engine.watches.end(watch) } }
-      let plan = try await compute(snapshot)
+      let plan = try await compute(start.snapshot)
       try Task.checkCancellation()
       let outcome: Value? = try await transaction(database: database, fileID: fileID, line: line) { db in
         // The watch covers the time until this attempt, and the leader's validation the rest.

@@ -236,7 +236,7 @@ import Testing
   }
 
   /// Root has all privileges, and would notice nothing; other users run all of these tests without them.
-  static let dropsPrivileges = getuid() == 0 && ChildProcess.locate("setpriv") != nil
+  static let dropsPrivileges = getuid() == 0 && Programs.find("setpriv") != nil
 
   @Test(.enabled(if: dropsPrivileges, "needs root and setpriv"))
   func `without any of root's privileges a server serves clients, follows a primary, and watches it`() async throws {
@@ -249,7 +249,7 @@ import Testing
       try text.write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
       let program = try ServerProgram.tern.path()
       let child = try ChildProcess(
-        executable: try #require(ChildProcess.locate("setpriv")),
+        executable: try #require(Programs.find("setpriv")),
         arguments: ["--bounding-set=-all", "--inh-caps=-all", "--no-new-privs", program, directory.file("server.conf")] + arguments,
         log: directory.file("log"))
       let connection = try await connectWhenUp(port) {
