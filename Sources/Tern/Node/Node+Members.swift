@@ -96,17 +96,16 @@ extension Leader {
       guard NotLeading.isSaid(by: failure) else { throw TernError(.refused, failure) }
       return .again(failure)
     }
-    try await attempt { _ in
-      let failure: String? = try await withCheckedThrowingContinuation { continuation in
-        do throws(TernError) {
-          try node.enterCoreTyped(refuses: false) { core in
-            core.perform(order, now: node.host.clock.wallMilliseconds()) { continuation.resume(returning: $0) }
-          }
-        } catch {
-          continuation.resume(throwing: error)
-        }
+    try await attempt { end in
+      let failure: FirstOutcome<String?> = FirstOutcome()
+      try await node.whenUnlocked(until: end) {
+        try node.enterCoreTyped(refuses: false) { $0.perform(order, now: node.host.clock.wallMilliseconds()) { failure.finish($0) } }
       }
-      return try outcome(failure)
+      return try await withTaskCancellationHandler {
+        try outcome(await withCheckedContinuation { failure.resume($0) })
+      } onCancel: {
+        failure.finish("UNCERTAIN the task was cancelled; the change may or may not be made")
+      }
     } there: { route, end in
       let request: ForwardedCommands = ForwardedCommands(RESPCommand.encode(words: ["TERN"] + words), count: 1)
       switch await PendingCall.forward(request, route, from: node, withinMilliseconds: max(1, (end - node.clock.now).wholeMilliseconds)) {

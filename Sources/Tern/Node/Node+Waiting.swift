@@ -116,9 +116,11 @@ extension Node {
         host.soon { core in self.giveUp(call, core, CancellationError()) }
       }
     } catch let error as CommandError {
-      // This ends the waits on a node that ceases to lead. CLIENT UNBLOCK uses the same word.
-      guard writes, error.code == "UNBLOCKED", host.withCore({ $0.leaderPlace }) != .here else { throw refusal(error) }
-      throw refusal(CommandError("READONLY \(error.line)"))
+      throw try await whenUnlocked { () -> TernError in
+        // This ends the waits on a node that ceases to lead. CLIENT UNBLOCK uses the same word.
+        guard writes, error.code == "UNBLOCKED", host.withCore({ $0.leaderPlace }) != .here else { return refusal(error) }
+        return refusal(CommandError("READONLY \(error.line)"))
+      }
     }
   }
 
