@@ -28,7 +28,7 @@ extension RecordCollection {
     expiresIn lifetime: Duration? = nil, _ make: (Value.ID) throws -> Value
   ) async throws -> Value where Value.ID: FixedWidthInteger {
     guard schema.clusterLayout.partitionField == nil else {
-      return try await transaction { try $0.insert(Value.self, expiresIn: lifetime, make) }
+      return try await transaction(at: CallSite(#fileID, #line)) { try $0.insert(Value.self, expiresIn: lifetime, make) }
     }
     return try await writing { host in
       var made: Value?
@@ -93,8 +93,8 @@ extension RecordCollection {
   ///
   /// - Throws: ``TernError/Code/reference`` if another record refers to it, and forbids that; the errors of `Leader.run`.
   @discardableResult
-  public func delete(_ id: Value.ID) async throws -> Bool {
-    guard !schema.isReferredTo else { return try await transaction { try $0.delete(Value.self, id: id) } }
+  public func delete(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bool {
+    guard !schema.isReferredTo else { return try await transaction(at: CallSite(fileID, line)) { try $0.delete(Value.self, id: id) } }
     let key: Key = try schema.key(id)
     return try await writing {
       try await $0.runWithToken(.command("DEL", key.name)).value.integer == 1
@@ -102,6 +102,10 @@ extension RecordCollection {
       try await delete(key, from: $0)
     }
   }
+
+  /// ``delete(_:fileID:line:)`` as a function value.
+  @discardableResult @_disfavoredOverload
+  public func delete(_ id: Value.ID) async throws -> Bool { try await delete(id, fileID: #fileID) }
 
   /// Lets a record expire after `lifetime`, or never for nil. Returns whether that has changed it.
   ///
@@ -151,9 +155,11 @@ extension RecordCollection {
     return try await backend.route(here) { try await there(try await $0.records(schema)) }
   }
 
-  private nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
+  private nonisolated(nonsending) func transaction<Result>(at site: CallSite, _ body: (borrowing Writer) throws -> Result) async throws
+    -> Result
+  {
     _ = try hostIfAny
-    return try await backend.transaction(at: CallSite(#fileID, #line), body)
+    return try await backend.transaction(at: site, body)
   }
 
   nonisolated(nonsending) func transactionOnNode<Result>(at site: CallSite, _ body: (borrowing Writer) throws -> Result) async throws
