@@ -9,7 +9,12 @@ extension Footprint {
     var logged: Set<UInt64> = []
     for (name, state) in keys {
       guard Self.holds(state, at: name, in: db) else { return name }
-      if case .unchanged = state { logged.insert(name.array.withUnsafeBytes { XXH3.hash($0) }) }
+      guard case .unchanged = state else { continue }
+      // A field of a hash expires before the log says so.
+      if let time: Int64 = rehearsal?.time, db.database.peek(name)?.losesFields(between: time, and: db.unixMilliseconds) == true {
+        return name
+      }
+      logged.insert(name.array.withUnsafeBytes { XXH3.hash($0) })
     }
     guard !logged.isEmpty || !regions.isEmpty else { return nil }
     guard let (position, time) = rehearsal else { return "" }

@@ -255,4 +255,9 @@ extension Entry {
 
   /// How many fields a hash has.
   package var fieldCount: Int { HashView(self).count }
+
+  /// Whether this is a hash with a field that expires between two times, in either order.
+  package func losesFields(between first: Int64, and second: Int64) -> Bool {
+    holdsTimedFields && HashView(self).liveCount(horizon: first) != HashView(self).liveCount(horizon: second)
+  }
 }
