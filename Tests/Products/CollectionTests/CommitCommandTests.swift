@@ -42,6 +42,38 @@ extension TestClient {
     #expect(try node.get("a") == 2)
   }
 
+  @Test func `long results in receipts evict no keys`() throws {
+    let node = try runningNode(Node.Configuration(port: 0, text: "maxmemory 8mb\nmaxmemory-policy allkeys-lru"))
+    defer { node.stop() }
+    try node.set("long", String(repeating: "x", count: 500_000))
+    let client = try TestClient(port: try #require(node.port))
+    for number in 1...30 {
+      let receipt = Receipt(key: Bytes("__tern:commit:\(number)"), number: 1, milliseconds: 600_000)
+      _ = try client.commit(CommitBatch(sender: 1, receipt: receipt, entries: [entry("INCR n", "GET long")]).packed)
+    }
+    #expect(try node.get("n") == 30 && node.exists("long"))
+    _ = try client.command("FLUSHALL")
+    _ = try client.command("INFO", "memory")
+    for number in 1...30 { try node.set("k\(number)", String(repeating: "x", count: 500_000)) }
+    #expect(try node.read { $0.count } < 20, "the limit holds again when the receipts are gone")
+  }
+
+  @Test func `a field of a hash that expires between the times of rehearsal and leader is a conflict`() throws {
+    let node = try runningNode(Node.Configuration(port: 0))
+    defer { node.stop() }
+    let client = try TestClient(port: try #require(node.port))
+    _ = try client.commit(entry("HSET holds a 1 b 2", "HEXPIRE holds 3600 FIELDS 1 a"))
+    func verdict(rehearsedAt time: Int64) throws -> String? {
+      let read = CommitEntry(.effects([]))
+      read.footprint.keys = [("holds", .unchanged)]
+      read.footprint.rehearsal = (try node.token.position, time)
+      return try client.commit(read).first
+    }
+    let now = try node.read { $0.unixMilliseconds }
+    #expect(try verdict(rehearsedAt: now) == "")
+    #expect(try verdict(rehearsedAt: now + 7_200_000)?.hasPrefix("conflict") == true)
+  }
+
   @Test func `an update does not overtake the one that it builds on, even if its old value matches by chance`() throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }

@@ -5,7 +5,7 @@ extension Engine {
   /// Dead blocks that snapshots still need.
   package var retiredBytes: Int { heap.usedBytes - heap.liveBytes }
   /// The part of `usedMemory` that does not cause evictions.
-  package var uncountedMemory: Int { memory.uncounted + retiredBytes }
+  package var uncountedMemory: Int { memory.uncounted + retiredBytes + eviction.exempt.byteCount }
 
   /// Updates the account, and applies the limits. O(connections). `inParts` is for periodic calls: with many connections, it only counts
   /// some hundreds of them each time.
@@ -19,6 +19,7 @@ extension Engine {
     let channels = pubsub.channelCount + pubsub.shardChannelCount + pubsub.patternCount
     memory.tables = tracking.table.memoryBytes + channels * 128 + commandLogs.count * 256 + (derived.keeper?.maintain(in: self) ?? 0)
     measureScripts()
+    eviction.exempt.measure(in: databases)
     memory.startup = startupBytes
     applyMemoryLimits()
     memory.peak = max(memory.peak, usedMemory)
@@ -44,8 +45,14 @@ extension Engine {
       }
     }
     memory.sessions = clientMemory.total
+    applyHeapLimit()
+  }
+
+  func applyHeapLimit() {
+    let limit: MemorySettings = settings.memory
+    let others: Int = memory.total - memory.uncounted - eviction.exempt.byteCount
     // Negative if the other memory alone exceeds the limit. Then even an empty heap is too large.
-    hot.pointee.heapBytesMax = limit.bytesMax == 0 || limit.isIgnored ? .max : limit.bytesMax - (memory.total - memory.uncounted)
+    hot.pointee.heapBytesMax = limit.bytesMax == 0 || limit.isIgnored ? .max : min(limit.bytesMax, .max / 2) - others
     if heap.liveBytes <= hot.pointee.heapBytesMax { endExcess() } else { gates.insert(.outOfMemory) }
   }
 

@@ -23,6 +23,7 @@ final class Eviction {
   private let monotonicNanoseconds: @Sendable () -> Int64
   var settings: MemorySettings = MemorySettings() { didSet { pool.removeAll() } }
   var evictedKeys: Int64 = 0
+  var exempt: ExemptKeys = ExemptKeys()
   /// The last run has found nothing to evict, and memory has been full since.
   var hasFailed: Bool = false
   /// By score, ascending.

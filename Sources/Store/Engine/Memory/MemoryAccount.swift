@@ -8,7 +8,7 @@
 /// | the replication backlog | `mem_replication_backlog` | `maxmemory` |
 /// | the log for slow replicas | `mem_clients_slaves` | `client-output-buffer-limit replica` |
 /// | the log for the append-only file | `mem_aof_buffer` | nothing |
-/// | replaced values that a snapshot needs | `mem_not_counted_for_evict` | nothing |
+/// | replaced values that a snapshot needs, and `ExemptKeys` | `mem_not_counted_for_evict` | nothing |
 /// | tables for tracking, subscriptions and the slowlog | `used_memory_overhead` | `maxmemory` |
 /// | the interpreter, scripts and function libraries | `used_memory_vm_total`, `used_memory_scripts` | `maxmemory` |
 ///
@@ -47,7 +47,7 @@ package struct SessionMemory: Sendable, Equatable {
   /// Exempt connections: the primary's link, and clients with CLIENT NO-EVICT.
   var sparedClients = 0
   var replicas = 0
-  /// The part that does not cause evictions: messages about evicted keys, and output for replicas.
+  /// The part that does not cause evictions: messages about evicted keys, and output for replicas and other members.
   var uncounted = 0
 
   var total: Int { clients + sparedClients + replicas }
@@ -62,7 +62,7 @@ package struct SessionMemory: Sendable, Equatable {
       uncounted = session.outputBytes
     } else {
       if session.gates.isDisjoint(with: [.primaryLink, .loader, .noEvict]) { clients = bytes } else { sparedClients = bytes }
-      uncounted = min(session.outputBytes, invalidationBytes)
+      uncounted = session.origin == nil ? min(session.outputBytes, invalidationBytes) : session.outputBytes
     }
   }
 

@@ -31,9 +31,12 @@ struct Receipt {
 
   func write(_ verdicts: [Verdict], in db: borrowing Writer) throws(TernError) {
     let lifetime: Duration = .milliseconds(min(max(1, milliseconds), 1 << 50))
+    var byteCount: Int = 0
+    defer { db.database.exemptFromMemoryLimit(key.array, valueBytes: byteCount) }
     if verdicts.count == 1, case .applied([]) = verdicts[0] { return try db.set(key, number, expiresIn: lifetime) }
     var writer = PackedWriter(bytes: Array("\(number) ".utf8))
     writer.add(verdicts)
+    byteCount = writer.bytes.count
     try db.set(key, Bytes(writer.bytes), expiresIn: lifetime)
   }
 }

@@ -13,7 +13,7 @@ extension CommitQueue {
   private static let inquiryDelay: Int64 = 10
   /// The leader keeps a turn for three times as long as an attempt has taken, and for this long besides.
   private static let turnMargin: Int64 = 200
-  /// A receipt with longer replies is erased after use, since it counts towards `maxmemory`.
+  /// A receipt with longer replies is erased after use, to free its memory.
   private static let keptReplyBytesMax: Int = 4096
   private static let erasingMillisecondsMax: Int64 = 30_000
 
