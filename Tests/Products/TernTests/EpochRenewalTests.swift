@@ -18,6 +18,11 @@ import Testing
         let command = CommandPicker.pick(&random)
         subject.inTransaction { $0.run(command) }
       }
+      if heap.needsRenewal {
+        let content = subject.content
+        heap.renewEpochs(steps: .random(in: 1...2000, using: &random))
+        #expect(subject.content == content, "round \(round)")
+      }
       switch Int.random(in: 0..<8, using: &random) {
       case 0, 1, 2:
         if snapshots.count < 5 { snapshots.append((subject.engine.takeSnapshot(), subject.engine.snapshotContext, subject.content)) }
@@ -28,15 +33,12 @@ import Testing
         subject.engine.release(dropped.snapshot)
       case 4: subject.engine.reclaim(steps: Int.random(in: 1...500, using: &random))
       case 5:
-        let content = subject.content
-        heap.state.pointee.epoch = max(heap.epoch, Heap.epochsMax)
-        subject.engine.renewEpochsIfNeeded()
-        #expect(heap.epoch == UInt32(snapshots.count + 1))
-        #expect(subject.content == content, "round \(round)")
+        if !heap.needsRenewal { heap.state.pointee.epoch = Heap.epochsMax + .random(in: 0..<1 << 30, using: &random) }
         for kept in snapshots { look(kept, round) }
       default: break
       }
     }
+    #expect(heap.nextSnapshotNumber > 2 << 32, "the stored births have wrapped around")
     for kept in snapshots {
       look(kept, 150)
       subject.engine.release(kept.snapshot)
@@ -46,17 +48,15 @@ import Testing
     #expect(heap.usedBytes == 0 && heap.liveBytes == 0, "nothing leaks")
   }
 
-  @Test func `keys that are being loaded are waited for`() {
+  @Test func `keys that are being loaded are renewed, too`() {
     let subject = EngineUnderTest(seed: 4)
     let heap = subject.engine.heap
-    heap.state.pointee.epoch = Heap.epochsMax
     let staged = subject.engine.stageKeyspace()
     staged.insert(Array("a".utf8), .bytes(Array("1".utf8)), expiry: nil, into: 0)
+    heap.state.pointee.epoch = Heap.epochsMax
     subject.engine.renewEpochsIfNeeded()
-    #expect(heap.epoch == Heap.epochsMax)
+    #expect(heap.epoch == 2)
     subject.engine.install(staged)
-    subject.engine.renewEpochsIfNeeded()
-    #expect(heap.epoch == 1)
     let before = subject.engine.takeSnapshot()
     subject.inTransaction { $0.run(["SET", "a", "2"]) }
     let view = EngineUnderTest(viewing: before, subject.engine.snapshotContext)

@@ -12,7 +12,6 @@ package final class StagedKeyspace {
   package var isWithinValue: Bool { builder != nil || longString != nil }
 
   init(_ engine: Engine) {
-    engine.heap.state.pointee.stagedKeyspaces += 1
     self.engine = engine
     tables = .allocate(capacity: engine.databaseCount)
     for i in tables.indices { tables.initializeElement(at: i, to: KeyTable(heap: engine.heap, hash: engine.byteHash)) }
@@ -73,7 +72,6 @@ package final class StagedKeyspace {
   func takeTables() -> [KeyTable]? {
     guard !isOver else { return nil }
     isOver = true
-    engine.heap.state.pointee.stagedKeyspaces -= 1
     builder?.discard()
     builder = nil
     longString?.discard()

@@ -131,7 +131,7 @@ extension KeyTable {
     guard let source = old.baseAddress, !old.isEmpty else { return }
     let block = heap.allocate(old.count)
     block.copyMemory(from: source, byteCount: old.count)
-    block.storeBytes(of: heap.epoch, as: UInt32.self)
+    block.storeBytes(of: heap.birthStamp, as: UInt32.self)
     let entry = Entry(block)
     if let source = value.baseAddress, !value.isEmpty {
       let copy = heap.allocateSized(value.count)

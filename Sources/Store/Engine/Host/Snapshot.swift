@@ -63,22 +63,9 @@ extension Engine {
 
   package func release(_ snapshot: Snapshot) { heap.dropSnapshot(snapshot.number) }
 
-  /// Call this from time to time between commands: see `Heap+Renewal.swift`. It only does something once in two billion snapshots, and then
-  /// takes a second for several million keys. It waits for the end of a load, whose keys are not in the tables yet.
-  package func renewEpochsIfNeeded() {
-    guard heap.needsRenewal, heap.state.pointee.stagedKeyspaces == 0, !hot.pointee.keepsNotices else { return }
-    let started = monotonicNanoseconds()
-    while reclaim(steps: 1_000_000) {}
-    heap.renewEpochs {
-      derived.discardValues()
-      for table in tables {
-        let tree = table.tree
-        var position: UInt64? = tree.root == nil ? nil : 0
-        while position != nil { table.dismantle(tree, from: &position) }
-      }
-    }
-    latency.note("epoch-renewal", nanoseconds: monotonicNanoseconds() - started, now: now)
-  }
+  /// Call this at each tick, between commands. Once in two billion snapshots, it takes the steps of `Heap+Renewal.swift`: enough for a
+  /// billion blocks in an hour and a half.
+  package func renewEpochsIfNeeded() { if heap.needsRenewal, !hot.pointee.keepsNotices { heap.renewEpochs(steps: 20_000) } }
 
   /// nil while reads are refused, and with an LFU policy, under which each read changes a counter.
   package var sharedKeyspace: SharedKeyspace? {

@@ -79,6 +79,11 @@ __attribute__((no_sanitize("address"), noinline)) static inline void tern_link_s
   ((struct tern_link *)p)->next = next;
 }
 
+/// Raises the birth in the first word of a block to at least `floor`. Births are stored with `base` added. The block may be free.
+__attribute__((no_sanitize("address"))) static inline void tern_raise_birth(void *block, uint32_t base, uint32_t floor) {
+  if (*(uint32_t *)block - base < floor) *(uint32_t *)block = base + floor;
+}
+
 // MARK: pages
 
 /// `bytes` of zeroed, page-aligned memory, or NULL. Pages become resident when they are touched.

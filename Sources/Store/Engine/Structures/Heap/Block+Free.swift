@@ -6,21 +6,21 @@ internal import CTern
 /// The sanitizer tracks groups of 8 bytes, and blocks are aligned to 4. So it may miss an access to the first or last 4 bytes of a free block.
 /// It also misses one that comes after the block was allocated again.
 extension Block {
-  /// The link of a block on a free list.
+  /// The link of a block on a free list. It follows the birth, which a renewal overwrites.
   @inline(__always)
   var nextFree: Block? {
     get {
       #if TERN_POISON_HEAP
-        tern_link_load(self)
+        tern_link_load(self + 4)
       #else
-        loadUnaligned(as: Block?.self)
+        loadUnaligned(fromByteOffset: 4, as: Block?.self)
       #endif
     }
     nonmutating set {
       #if TERN_POISON_HEAP
-        tern_link_store(self, newValue)
+        tern_link_store(self + 4, newValue)
       #else
-        storeBytes(of: newValue, as: Block?.self)
+        storeBytes(of: newValue, toByteOffset: 4, as: Block?.self)
       #endif
     }
   }

@@ -39,6 +39,8 @@ extension Heap {
     guard size <= Slabs.blockBytesMax, state.pointee.slabs.isInSparseSlab(block) else { return block }
     let copy: Block = allocate(size)
     copy.copyMemory(from: block, byteCount: size)
+    // A renewal may have passed the new place already.
+    copy.storeBytes(of: birthStamp, as: UInt32.self)
     willMove(copy)
     state.pointee.usedBytes -= size
     state.pointee.movedBlocks += 1

@@ -54,10 +54,10 @@ extension Heap {
   func commitSavepoint() {
     exchange()
     var dead = closeSnapshot()
-    let epoch = self.epoch
+    let stamp: UInt32 = birthStamp
     while let size = state.pointee.savepoint.born.popLast(), let word = state.pointee.savepoint.born.popLast() {
       guard let block = Block(bitPattern: word) else { continue }
-      if block.load(as: UInt32.self) == 0 { free(block, Int(size)) } else { block.storeBytes(of: epoch, as: UInt32.self) }
+      if birth(of: block) == 0 { free(block, Int(size)) } else { block.storeBytes(of: stamp, as: UInt32.self) }
     }
     settle(&dead)
   }
@@ -98,14 +98,14 @@ extension Heap {
     while left > 0, let tagged = dead.popLast() {
       left -= 1
       guard let (block, kind) = Heap.retired(tagged) else { continue }
-      if newest >= 0, block.load(as: UInt32.self) <= frozen {
+      if newest >= 0, birth(of: block) <= frozen {
         state.pointee.snapshots[newest].dead.append(tagged)
       } else {
         state.pointee.retiredBytes &-= byteCount(block, kind)
         release(block, kind)
       }
     }
-    if dead.isEmpty { keep(&dead) } else { state.pointee.reclaiming.append((epoch, dead)) }
+    if dead.isEmpty { keep(&dead) } else { state.pointee.reclaiming.append((nextSnapshotNumber, dead)) }
   }
 
   private func keep(_ empty: inout DeadList) {
@@ -131,7 +131,7 @@ extension Heap {
 
   private func noteBorn(_ block: Block, _ size: Int) {
     // Until the caller has written the header, the block must not look like a discarded one.
-    block.storeBytes(of: .max, as: UInt32.self)
+    block.storeBytes(of: birthStamp, as: UInt32.self)
     state.pointee.savepoint.born.append(UInt(bitPattern: block))
     state.pointee.savepoint.born.append(UInt(size))
   }
@@ -141,6 +141,6 @@ extension Heap {
     state.pointee.savepoint.freedBytes &+= size
     // The commit reads the mark.
     block.unpoison(4)
-    block.storeBytes(of: 0, as: UInt32.self)
+    block.storeBytes(of: state.pointee.birthBase, as: UInt32.self)
   }
 }

@@ -11,7 +11,7 @@ enum BlockKind: Int {
 
 /// The memory of one keyspace: free lists in front of `Slabs` and `LargeBlocks`, birth epochs, dead lists.
 ///
-/// Every block that a snapshot can reach begins with the epoch of its birth (UInt32). Taking a snapshot is `frozen = epoch; epoch += 1`.
+/// Every block begins with the epoch of its birth (UInt32). Taking a snapshot is `frozen = epoch; epoch += 1`.
 /// A block with `birth <= frozen` is immutable: a writer copies it, and puts the old block on the newest snapshot's dead list. When a
 /// snapshot is dropped, `reclaim(steps:)` walks its dead list in small steps: a block that an older live snapshot can still reach
 /// moves to that snapshot's list, any other is freed. (The scheme of ZFS's dead lists: Bonwick and Moore, 2007.)
@@ -32,18 +32,17 @@ struct Heap {
     var epoch: UInt32 = 1
     /// The newest live snapshot's epoch, 0 without one.
     var frozen: UInt32 = 0
+    /// Blocks store their birth plus this, modulo 2³²: see Heap+Renewal.
+    var birthBase: UInt32 = 0
     var usedBytes = 0
     /// The part of `usedBytes` in dead blocks that only snapshots still reach.
     var retiredBytes = 0
     /// A free list for each size of small blocks, divided by 4.
     var free: UnsafeMutablePointer<Block?>
     var snapshots: [Held] = []
-    /// Added to an epoch to get a snapshot's number; grows when epochs restart.
-    var numberBase: UInt64 = 0
-    /// Keyspaces that are being filled; their content is not in a table yet.
-    var stagedKeyspaces = 0
+    var renewal: Renewal = Renewal()
     /// Dead lists of dropped snapshots, not yet walked to the end.
-    var reclaiming: [(epoch: UInt32, dead: DeadList)] = []
+    var reclaiming: [(number: UInt64, dead: DeadList)] = []
     /// The total number of dismantling steps that were done at once. A caller that removes many values can measure its cost with it.
     var promptSteps = 0
     /// Large collections that were removed and are not yet dismantled.
@@ -103,12 +102,18 @@ struct Heap {
   }
 
   @inline(__always) var epoch: UInt32 { state.pointee.epoch }
+  /// The first word of a block that is born now.
+  @inline(__always) var birthStamp: UInt32 { state.pointee.epoch &+ state.pointee.birthBase }
+  var nextSnapshotNumber: UInt64 { state.pointee.renewal.numberBase &+ UInt64(epoch) }
   @inline(__always) var usedBytes: Int { state.pointee.usedBytes }
   /// The memory of the present content, without old versions that only snapshots hold.
   @inline(__always) var liveBytes: Int { state.pointee.usedBytes &- state.pointee.retiredBytes }
 
   @inline(__always)
-  func isFrozen(_ block: Block) -> Bool { block.load(as: UInt32.self) <= state.pointee.frozen }
+  func birth(of block: Block) -> UInt32 { block.load(as: UInt32.self) &- state.pointee.birthBase }
+
+  @inline(__always)
+  func isFrozen(_ block: Block) -> Bool { birth(of: block) <= state.pointee.frozen }
 
   // MARK: allocation
 
@@ -116,7 +121,7 @@ struct Heap {
   @inline(__always)
   static func rounded(_ bytes: Int) -> Int { (bytes &+ 7) & ~7 }
 
-  /// `size` is a multiple of 4, and at least 8. The block is aligned to 8 if its size is a multiple of that. It is not zeroed.
+  /// `size` is a multiple of 4, and at least 12. The block is aligned to 8 if its size is a multiple of that. It is not zeroed.
   @inline(__always)
   func allocate(_ size: Int) -> Block {
     state.pointee.usedBytes &+= size
@@ -154,9 +159,9 @@ struct Heap {
 
   /// A block of the `sized` kind: birth and size are written, the rest is not.
   func allocateSized(_ bytes: Int) -> Block {
-    let size = Heap.rounded(bytes)
+    let size: Int = max(Heap.rounded(bytes), 16)
     let block = allocate(size)
-    block.storeBytes(of: epoch, as: UInt32.self)
+    block.storeBytes(of: birthStamp, as: UInt32.self)
     block.storeBytes(of: UInt32(truncatingIfNeeded: size >> 3), toByteOffset: 4, as: UInt32.self)
     return block
   }
@@ -195,7 +200,7 @@ struct Heap {
   /// O(1). The caller keeps the roots; everything reachable from them stays as it is until `dropSnapshot` of the number that is returned.
   func takeSnapshot() -> UInt64 {
     let taken = state.pointee.epoch
-    let number = state.pointee.numberBase &+ UInt64(taken)
+    let number: UInt64 = nextSnapshotNumber
     state.pointee.snapshots.append(Held(epoch: taken, number: number))
     state.pointee.frozen = taken
     state.pointee.epoch = taken &+ 1
@@ -208,7 +213,7 @@ struct Heap {
     var dropped: Held = i == snapshotCount - 1 ? state.pointee.snapshots.removeLast() : state.pointee.snapshots.remove(at: i)
     state.pointee.frozen = state.pointee.snapshots.last?.epoch ?? 0
     // Nothing has changed during its lifetime, so there is nothing to free.
-    if dropped.dead.isEmpty { dropped.dead.deallocate() } else { state.pointee.reclaiming.append((dropped.epoch, dropped.dead)) }
+    if dropped.dead.isEmpty { dropped.dead.deallocate() } else { state.pointee.reclaiming.append((dropped.number, dropped.dead)) }
   }
 
   var hasGarbage: Bool { !state.pointee.reclaiming.isEmpty || hasDeferredFrees }
@@ -220,14 +225,14 @@ struct Heap {
     var left = steps
     // The last one first: in which order they go does not matter, and taking the first out would move all others.
     while left > 0, let last = state.pointee.reclaiming.indices.last {
-      let dropped = state.pointee.reclaiming[last].epoch
+      let dropped = state.pointee.reclaiming[last].number
       // The block died when `dropped` was the newest snapshot: only older live ones can reach it, the newest of them first.
-      let older = state.pointee.snapshots.lastIndex { $0.epoch < dropped }
+      let older = state.pointee.snapshots.lastIndex { $0.number < dropped }
       let olderEpoch = older.map { state.pointee.snapshots[$0].epoch } ?? 0
       while left > 0, let tagged = state.pointee.reclaiming[last].dead.popLast() {
         left -= 1
         guard let (block, kind) = Heap.retired(tagged) else { continue }
-        if let older, block.load(as: UInt32.self) <= olderEpoch {
+        if let older, birth(of: block) <= olderEpoch {
           state.pointee.snapshots[older].dead.append(tagged)
         } else {
           state.pointee.retiredBytes &-= byteCount(block, kind)

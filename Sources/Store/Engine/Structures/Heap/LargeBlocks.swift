@@ -12,8 +12,10 @@ struct LargeBlocks {
     var note: Int = 0
   }
 
-  /// A doubly linked list, for `destroy`.
+  /// A doubly linked list, the newest first.
   private var live: Block?
+  /// The next block for `continueWalk`.
+  private var cursor: Block?
   /// A stack, linked by `next`.
   private var freed: Block?
   private(set) var liveBytes: Int = 0
@@ -51,6 +53,7 @@ struct LargeBlocks {
   @inline(never)
   mutating func free(_ block: Block) {
     let header: Header = Self.header(block).pointee
+    if cursor == block { cursor = header.next }
     if let previous: Block = header.previous { Self.header(previous).pointee.next = header.next } else { live = header.next }
     if let next: Block = header.next { Self.header(next).pointee.previous = header.previous }
     Self.header(block).pointee.next = freed
@@ -65,6 +68,12 @@ struct LargeBlocks {
     freedBytes -= Self.header(block).pointee.size
     return block
   }
+
+  /// Begins a walk over the blocks that are live now. Blocks may be allocated and freed during it.
+  mutating func beginWalk() { cursor = live }
+
+  /// nil at the end.
+  mutating func continueWalk() -> Block? { cursor.flatMap { exchange(&cursor, with: Self.header($0).pointee.next) } }
 
   // MARK: purging
 

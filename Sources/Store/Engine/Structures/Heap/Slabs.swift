@@ -73,7 +73,7 @@ struct Slabs {
 
   // MARK: blocks
 
-  /// Takes between one block and 4 KB of them. Each begins with the address of the next.
+  /// Takes between one block and 4 KB of them. Each has the address of the next.
   mutating func takeList(size: Int) -> Block {
     if rings.isEmpty { rings = Array(repeating: nil, count: Self.blockBytesMax / 4 + 1) }
     let stride: Int = Self.stride(for: size)
@@ -120,6 +120,18 @@ struct Slabs {
   func isInSparseSlab(_ block: Block) -> Bool {
     let slab: Slab = Self.slab(of: block)
     return slab.pointee.capacity - slab.pointee.taken >= slab.pointee.capacity / 16 && rings[Int(slab.pointee.stride) / 4] != slab
+  }
+
+  /// Visits the blocks of a slab, also free ones. Slabs are numbered from 0. Returns false if there is no such slab.
+  func visitSlab(_ number: Int, _ body: (Block) -> Void) -> Bool {
+    let place: (quotient: Int, remainder: Int) = number.quotientAndRemainder(dividingBy: Self.regionBytes / Self.slabBytes)
+    guard place.quotient < regions.count else { return false }
+    let start: Block = regions[place.quotient] + place.remainder * Self.slabBytes
+    let slab: Slab = Self.slab(of: start)
+    // The descriptor of a slab that was never used is all zeros.
+    guard slab.pointee.taken > 0 else { return true }
+    for index in 0..<Int(slab.pointee.touched) { body(start + index * Int(slab.pointee.stride)) }
+    return true
   }
 
   // MARK: slabs

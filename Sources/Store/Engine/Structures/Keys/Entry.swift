@@ -70,7 +70,7 @@ package struct Entry {
   init(_ heap: Heap, _ key: KeyView, _ type: ValueType, _ layout: ValueLayout, valueArea: Int, expiry: Int64?, access: UInt32?) {
     let header: Int = expiry != nil ? 20 : access != nil ? 12 : 9
     block = heap.allocate(Self.rounded(header &+ key.count &+ valueArea))
-    block.storeBytes(of: heap.epoch, as: UInt32.self)
+    block.storeBytes(of: heap.birthStamp, as: UInt32.self)
     block.storeBytes(of: UInt16(truncatingIfNeeded: key.count), toByteOffset: 4, as: UInt16.self)
     if _slowPath(key.count >= UInt16.max) {
       block.storeBytes(of: .max, toByteOffset: 4, as: UInt16.self)

@@ -48,7 +48,7 @@ extension KeyTable {
     guard heap.isFrozen(segment) else { return segment }
     let fresh = heap.allocate(Heap.segmentBytes)
     fresh.copyMemory(from: segment, byteCount: Heap.segmentBytes)
-    fresh.storeBytes(of: heap.epoch, as: UInt32.self)
+    fresh.storeBytes(of: heap.birthStamp, as: UInt32.self)
     setSlots(of: segment, hash, to: fresh)
     heap.discard(segment, .segment)
     return fresh

@@ -107,7 +107,7 @@ struct KeyTable {
   func newSegment(depth: Int) -> Block {
     let segment = heap.allocate(Heap.segmentBytes)
     segment.initializeMemory(as: UInt8.self, repeating: 0, count: Heap.segmentBytes)
-    segment.storeBytes(of: heap.epoch, as: UInt32.self)
+    segment.storeBytes(of: heap.birthStamp, as: UInt32.self)
     segment.storeBytes(of: UInt8(truncatingIfNeeded: depth), toByteOffset: 4, as: UInt8.self)
     Self.setEarliestExpiry(segment, .max)
     Self.setEarliestFieldExpiry(segment, .max)

@@ -9,12 +9,14 @@ package struct ValueHeap {
   @inlinable package static var rootHeaderBytes: Int { 16 }
 
   private let heap: Heap
-  /// A copy of the heap's, so that other modules can inline `editable`. It does not change during a command.
+  /// Copies of the heap's, so that other modules can inline `editable`. They do not change during a command.
   @usableFromInline let frozen: UInt32
+  @usableFromInline let birthBase: UInt32
 
   init(_ heap: Heap) {
     self.heap = heap
     frozen = heap.state.pointee.frozen
+    birthBase = heap.state.pointee.birthBase
   }
 
   /// Room for `bytes` after the header, filled with zeros.
@@ -61,7 +63,7 @@ package struct ValueHeap {
   /// The block itself, or a copy that replaces it if a snapshot can reach it. The caller stores the result where it had the block, so it
   /// makes the root editable first.
   @inlinable
-  package func editable(_ block: ValueBlock) -> ValueBlock { block.load(as: UInt32.self) > frozen ? block : replaced(block) }
+  package func editable(_ block: ValueBlock) -> ValueBlock { block.load(as: UInt32.self) &- birthBase > frozen ? block : replaced(block) }
 
   @usableFromInline
   func replaced(_ block: ValueBlock) -> ValueBlock {
