@@ -28,6 +28,28 @@ extension SimulatedInstance {
     return outcome ?? .failure(.lost("\(name) has ended"))
   }
 
+  /// A published snapshot, if the node has one that is fresh enough. Time passes while a follower asks its leader.
+  func snapshot(_ freshness: SnapshotBoard.Freshness) -> (snapshot: RecordSnapshot?, timeLeft: Duration?) {
+    cluster.turn.withLock {
+      guard !cluster.isInClosure, cluster.slotCheck == .off, let node: SimulatedNode = try? cluster.running(name), let core = node.core
+      else { return (nil, nil) }
+      let world: World = cluster.world
+      let end: Int64 = world.now + cluster.commandLimit.wholeMilliseconds
+      let board: SnapshotBoard = core.program.snapshots.board
+      var answer: PublishedSnapshot??
+      switch board.find(freshness, at: core.steadyTime) {
+      case .needsLock: return (nil, nil)
+      case .found(let published): answer = published
+      case .needsLeader:
+        world.perform(in: node) { core, _ in core.relay?.askForSnapshot { answer = $0 } }
+        while answer == nil, node.core === core, world.now < end { world.run(for: 1) }
+      }
+      let timeLeft: Duration = .milliseconds(end - world.now)
+      guard let published: PublishedSnapshot = answer ?? nil, node.core === core else { return (nil, timeLeft) }
+      return (world.perform(in: node) { RecordSnapshot(published, on: board, now: $1) }, timeLeft)
+    }
+  }
+
   /// One attempt to read on the leader.
   func forward(_ batch: ForwardedBatch, database: Int, durability: Node.Durability?, until end: Int64) throws
     -> LeaderAttempt<ForwardedBatch.Outcome>

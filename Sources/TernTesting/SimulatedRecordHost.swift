@@ -32,9 +32,11 @@ struct SimulatedRecordHost: RecordHost {
     if let name { try cluster.read(on: name, body) } else { try cluster.readOnLeader(.nothing, nil, 0, #fileID, #line, body) }
   }
 
-  func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) throws -> Value {
+  func read<Value: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ body: @Sendable (borrowing Reader) throws -> Value)
+    throws -> Value
+  {
     guard let name else { return try cluster.read(consistency, body) }
-    return try SimulatedInstance(cluster: cluster, name: name).read(consistency, body)
+    return try SimulatedInstance(cluster: cluster, name: name).read(consistency, within: limit, body)
   }
 
   nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value { try read(body) }
@@ -42,6 +44,16 @@ struct SimulatedRecordHost: RecordHost {
   func string(at key: Bytes) throws -> Bytes? { try read { try $0.get(key, as: Bytes.self) } }
 
   var mixesVersions: Bool { true }
+
+  private var instance: SimulatedInstance? { name.map { SimulatedInstance(cluster: cluster, name: $0) } }
+
+  var localSnapshot: RecordSnapshot? { instance?.snapshot(.local).snapshot }
+
+  nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, timeLeft: inout Duration?) async -> RecordSnapshot? {
+    guard let instance, let found = consistency.freshness.map(instance.snapshot) else { return nil }
+    timeLeft = found.timeLeft
+    return found.snapshot
+  }
 
   var takesSnapshots: Bool { false }
   func snapshot(of engine: Engine) -> Tern.Snapshot? { nil }

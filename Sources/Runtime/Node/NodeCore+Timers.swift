@@ -94,6 +94,7 @@ extension NodeCore {
     trimLog()
     reviewSafeStart()
     updateGates()
+    if quorum != nil { captureSnapshot(renews: true) }
     housekeeping.closeIdleClients(after: configuration.timeout, besides: replicas, now: now)
     housekeeping.measure(process, configuration, now: now)
     loadHostLibrariesIfLeading()

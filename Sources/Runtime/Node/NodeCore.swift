@@ -142,6 +142,8 @@ package final class NodeCore {
   func enter(_ role: NodeRole) {
     backup.roleChanged(isReplica: role.isReplica, logEnd: engine.log.endOffset, hasLedQuorum: leads)
     self.role = role
+    program.snapshots.withdraw()
+    holding.unawaitedEnd = -1
     coordination?.nextStep = .min
     // Its data are the group's from now on.
     if !role.isReplica { syncs.divergence = nil }
@@ -251,6 +253,7 @@ package final class NodeCore {
   }
 
   func logGrew() {
+    if quorum != nil { captureSnapshot() }
     perform(downstream.logAdvanced(to: engine.log.endOffset))
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }

@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernIndex
 
-/// Runs searches so that they hold the node's lock only briefly, and never see an incomplete index.
+/// Runs searches on a published snapshot, or else so that they hold the node's lock only briefly. They never see an incomplete index.
 extension RecordCollection {
   /// Returns nil if it needs more than the budget.
   typealias Search<Result> = @Sendable (IndexView, _ budget: inout Int) throws -> Result?
@@ -44,6 +44,13 @@ extension RecordCollection {
   ///
   /// - Parameter isDiagnostic: the program does not need it on a Redis Cluster
   func search<Result: Sendable>(isDiagnostic: Bool = false, _ search: Search<Result>) throws -> Result {
+    if let result: Result = try localSnapshot?.search(schema, search) { return result }
+    return try searchUnderLock(isDiagnostic: isDiagnostic, search)
+  }
+
+  var localSnapshot: RecordSnapshot? { schema.isUsable ? try? hostIfAny?.localSnapshot : nil }
+
+  func searchUnderLock<Result: Sendable>(isDiagnostic: Bool = false, _ search: Search<Result>) throws -> Result {
     let host: any RecordHost = try host
     return try helpingToBuild {
       let attempt: Attempt<Result> = try host.read { db in
@@ -64,20 +71,31 @@ extension RecordCollection {
   }
 
   /// The rows of a page, from a node or a Redis Cluster.
-  func find(_ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency) async throws
+  func find(
+    _ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency, within limit: Duration? = nil
+  ) async throws
     -> FoundRows
   {
     try await routed {
-      try await self.search(consistency) { try search.find(size, after: cursor, budget: &$1, in: $0) }
+      try await searchUnderLock(consistency, within: limit) { try search.find(size, after: cursor, budget: &$1, in: $0) }
     } there: {
       try await ClusterSearch(search, $0).find(size, after: cursor)
     }
   }
 
   func search<Result: Sendable>(_ consistency: ReadConsistency, _ search: Search<Result>) async throws -> Result {
+    var timeLeft: Duration?
+    if let result: Result = try await snapshot(consistency, &timeLeft)?.search(schema, search) { return result }
+    return try await searchUnderLock(consistency, within: timeLeft, search)
+  }
+
+  private func searchUnderLock<Result: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ search: Search<Result>)
+    async throws -> Result
+  {
     let host: any RecordHost = try host
     while true {
-      if let result: Result = try finish(try await host.read(consistency) { try attempt(search, in: $0, host) }, search) { return result }
+      let first: Attempt<Result> = try await host.read(consistency, within: limit) { try attempt(search, in: $0, host) }
+      if let result: Result = try finish(first, search) { return result }
       // Without asking the leader for each step.
       while try await host.readWhenUnlocked({ try indexes(in: $0) == nil }) { _ = try await host.wait(for: nil, round: 0) }
     }

@@ -88,9 +88,11 @@ public struct RecordCollection<Value: Record>: Sendable {
   public func get(_ id: Value.ID) throws -> Value? {
     let key: RecordSchema<Value>.Key = try schema.key(id)
     let host: any RecordHost = try localData
+    var record: Value?
+    if try host.localSnapshot?.read(key, schema, into: &record) == true { return record }
     guard state.hasData.load(ordering: .acquiring) else {
       // Only this way of reading tells a missing record from missing data.
-      let record: Value? = try get([id]).first ?? nil
+      record = try get([id]).first ?? nil
       state.hasData.store(true, ordering: .releasing)
       return record
     }
@@ -102,6 +104,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: as for one id.
   public func get(_ ids: [Value.ID]) throws -> [Value?] {
     let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
+    if let records: [Value?] = try localData.localSnapshot?.records(keys, schema) { return records }
     let values: [Bytes?] = try localData.read { db in
       db.exemptCall(of: schema, isSynchronous: true)
       return try db.strings(keys, schema)
@@ -113,7 +116,11 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: as above; ``TernError/Code/stale``.
   public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
-    try await get([id], consistency).first ?? nil
+    let key: RecordSchema<Value>.Key = try schema.key(id)
+    var timeLeft: Duration?
+    var record: Value?
+    if try await snapshot(consistency, &timeLeft)?.read(key, schema, into: &record) == true { return record }
+    return try await get([key], consistency, within: timeLeft).first ?? nil
   }
 
   /// The records, as fresh as asked for. On a Redis Cluster each is read at its own moment.
@@ -121,8 +128,20 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: as above.
   public func get(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
     let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
+    var timeLeft: Duration?
+    if let records: [Value?] = try await snapshot(consistency, &timeLeft)?.records(keys, schema) { return records }
+    return try await get(keys, consistency, within: timeLeft)
+  }
+
+  /// nil if the read must take the lock, or go to a Redis Cluster.
+  nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, _ timeLeft: inout Duration?) async -> RecordSnapshot? {
+    guard database == 0, state.refusal == nil, schema.isUsable, !backend.hasSwitched else { return nil }
+    return await instance?.snapshot(consistency, timeLeft: &timeLeft)
+  }
+
+  private func get(_ keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?) async throws -> [Value?] {
     let values: [Bytes?] = try await routed {
-      try await host.read(consistency) { [schema] db in
+      try await host.read(consistency, within: limit) { [schema] db in
         db.exemptCall(of: schema)
         return try db.strings(keys, schema)
       }

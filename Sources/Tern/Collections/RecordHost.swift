@@ -11,12 +11,20 @@ package protocol RecordHost: Sendable {
 
   /// The instance's own data.
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value
-  func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) async throws -> Value
+  func read<Value: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ body: @Sendable (borrowing Reader) throws -> Value)
+    async throws -> Value
   /// As the first, but the task is suspended while the node is busy.
   nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value
   func string(at key: Bytes) throws -> Bytes?
   /// Whether the types of several versions of the program meet on one node, as they do in a simulation.
   var mixesVersions: Bool { get }
+
+  /// The instance's present data; nil if the read must take the lock.
+  var localSnapshot: RecordSnapshot? { get }
+  /// The same for data that are fresh enough.
+  ///
+  /// - Parameter timeLeft: after a wait, gets the limit for a read under the lock
+  nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, timeLeft: inout Duration?) async -> RecordSnapshot?
 
   /// Whether long queries move to a snapshot. If so, `snapshot` takes one within `read`.
   var takesSnapshots: Bool { get }
@@ -31,6 +39,14 @@ package protocol RecordHost: Sendable {
   func underLock(_ body: @escaping @Sendable () -> Void)
 }
 
+extension RecordHost {
+  package func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) async throws
+    -> Value
+  {
+    try await read(consistency, within: nil, body)
+  }
+}
+
 struct NodeRecordHost: RecordHost {
   let node: Node
 
@@ -42,9 +58,16 @@ struct NodeRecordHost: RecordHost {
 
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value { try node.read(body) }
 
-  func read<Value: Sendable>(_ consistency: ReadConsistency, _ body: @Sendable (borrowing Reader) throws -> Value) async throws -> Value {
-    try await node.read(consistency, body)
+  func read<Value: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ body: @Sendable (borrowing Reader) throws -> Value)
+    async throws -> Value
+  {
+    let mark: Int = openOutcomes.mark
+    let value: Value = try await node.read(consistency, within: limit, body)
+    if consistency == .leader { openOutcomes.close(upTo: mark) }
+    return value
   }
+
+  private var openOutcomes: OpenOutcomes { node.commands.commits.state.openOutcomes }
 
   nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value {
     try await node.whenUnlocked { try node.read(body) }
@@ -55,6 +78,15 @@ struct NodeRecordHost: RecordHost {
   var mixesVersions: Bool { false }
 
   var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderPlace == .here }) ?? false }
+
+  var localSnapshot: RecordSnapshot? { node.reads.snapshots?.local }
+
+  nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, timeLeft: inout Duration?) async -> RecordSnapshot? {
+    guard let freshness: SnapshotBoard.Freshness = consistency.freshness, openOutcomes.isEmpty || freshness != .linearizable else {
+      return nil
+    }
+    return await node.reads.snapshots?.snapshot(freshness, timeLeft: &timeLeft)
+  }
 
   var takesSnapshots: Bool { true }
   func snapshot(of engine: Engine) -> Snapshot? { Snapshot(node, engine.takeSnapshot(), engine.snapshotContext) }

@@ -239,6 +239,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
     }
   }
 
+  var isUsable: Bool { problem == nil }
+
   var noIndexes: TernError {
     TernError(
       line: "NOINDEX the indexes of '\(layout.name)' are not here: declare them with collection(\(Value.self).self) on every instance. "

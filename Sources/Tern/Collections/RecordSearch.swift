@@ -215,6 +215,40 @@ struct RecordSearch<Value: Record>: Sendable {
     return rows.map { FoundRows(rows: $0, unreadableCount: view.unreadableCount) }
   }
 
+  /// nil if the query must take the lock.
+  func page(_ size: Int, after cursor: RecordCursor?, in snapshot: RecordSnapshot?) throws -> RecordPage<Value>? {
+    try snapshot?.search(schema) { view, budget in
+      try pageInPlace(size, after: cursor, in: view) ?? find(size, after: cursor, budget: &budget, in: view).map { try page(size, of: $0) }
+    }
+  }
+
+  /// Decodes the records where they are stored, without rows. nil unless one range of an index has exactly the result, in its order.
+  private func pageInPlace(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>? {
+    let start: (limit: Int, after: [UInt8]?) = try start(size, after: cursor)
+    guard var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: sortFields) else { return nil }
+    if let after: [UInt8] = start.after { source = source.part(.after, after) }
+    var records: [Value] = []
+    records.reserveCapacity(min(size, 64))
+    var left: Int = size
+    var lastKey: [UInt8] = []
+    var needsRows: Bool = false
+    view.walk(source, batch: start.limit) { [isDescending = source.isDescending] hit in
+      needsRows = hit.sortKey == nil
+      guard let key: RawBytes = hit.sortKey else { return false }
+      func sortKey() -> [UInt8] { isDescending ? key.map(~) : Array(key) }
+      if left == size, start.after?.precedes(sortKey()) == false { return true }
+      left -= 1
+      guard left >= 0 else { return false }
+      if left == 0 { lastKey = sortKey() }
+      do { records.append(try RecordJSON.decode(Value.self, from: hit.value)) } catch { needsRows = true }
+      return !needsRows
+    }
+    guard !needsRows else { return nil }
+    try checkResult(in: view)
+    return RecordPage(
+      records: records, next: left < 0 ? RecordCursor(bytes: signature + lastKey) : nil, unreadableCount: view.unreadableCount)
+  }
+
   func page(_ size: Int, of found: FoundRows) throws(TernError) -> RecordPage<Value> {
     var records: [Value] = []
     records.reserveCapacity(min(size, found.rows.count))

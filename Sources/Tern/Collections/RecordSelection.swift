@@ -30,7 +30,8 @@ public struct RecordSelection<Value: Record>: Sendable {
   ///   `Node.read`.
   public func page(_ size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try search.page(size, of: try collection.search { try search.find(size, after: cursor, budget: &$1, in: $0) })
+    if let page: RecordPage<Value> = try search.page(size, after: cursor, in: collection.localSnapshot) { return page }
+    return try search.page(size, of: try collection.searchUnderLock { try search.find(size, after: cursor, budget: &$1, in: $0) })
   }
 
   /// Up to `size` records, as fresh as asked for.
@@ -38,7 +39,10 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:)``; ``TernError/Code/stale``.
   public func page(_ size: Int, after cursor: RecordCursor? = nil, _ consistency: ReadConsistency) async throws -> RecordPage<Value> {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try search.page(size, of: try await collection.find(search, size, after: cursor, consistency))
+    var timeLeft: Duration?
+    let snapshot: RecordSnapshot? = await collection.snapshot(consistency, &timeLeft)
+    if let page: RecordPage<Value> = try search.page(size, after: cursor, in: consume snapshot) { return page }
+    return try search.page(size, of: try await collection.find(search, size, after: cursor, consistency, within: timeLeft))
   }
 
   /// All matching records of this instance's data.

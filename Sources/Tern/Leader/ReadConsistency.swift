@@ -108,14 +108,14 @@ extension Node {
       if role.leads { return try await confirmed(site, role.hasQuorum, until: end, body) }
       let sight: LeaderSight
       let oldest = host.clock.monotonicNanoseconds() - age.wholeNanoseconds
-      if let known = leaderSight.withLock({ $0 }), known.askedAt > oldest {
+      if let known = reads.leaderSight.withLock({ $0 }), known.askedAt > oldest {
         sight = known
       } else {
         sight = try await look(until: end)
       }
       if let read = try await reached(sight.position, site, until: end, body) { return read.value }
       // The information may belong to an abandoned history, and would otherwise be used until it is too old.
-      leaderSight.withLock { known in if known == sight { known = nil } }
+      reads.leaderSight.withLock { known in if known == sight { known = nil } }
       return nil
     case .leader:
       if role.leads { return try await confirmed(site, role.hasQuorum, until: end, body) }
@@ -158,7 +158,7 @@ extension Node {
       throw TernError(.unavailable, "the leader did not report its position")
     }
     let sight = LeaderSight(position: token.position, former: HistoryPosition(formerIn: text), askedAt: askedAt)
-    leaderSight.withLock { known in if known.map({ $0.askedAt < askedAt }) ?? true { known = sight } }
+    reads.leaderSight.withLock { known in if known.map({ $0.askedAt < askedAt }) ?? true { known = sight } }
     return sight
   }
 

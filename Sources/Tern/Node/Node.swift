@@ -40,12 +40,10 @@ public final class Node: Service, Sendable {
   let unwaited: UnwaitedWrites?
   let waiters = Waiters()
   let successor: Successor = Successor()
-  let views = SnapshotViews()
+  let reads: ReadState
   /// Converts values of the program's own types to bytes: ``Configuration/coder``.
   public let coder: any ValueCoder
   let leaderTimeout: Duration
-  /// The latest information about the leader; see `ReadConsistency.atMost`.
-  let leaderSight = Mutex<LeaderSight?>(nil)
   let metricsTask = Mutex<Task<Void, Never>?>(nil)
   private let functionLibraries: [[UInt8]]
   private let metrics: (interval: Duration?, label: String?)
@@ -81,12 +79,15 @@ public final class Node: Service, Sendable {
     host.effects.peers.finder = configuration.cluster?.discovery?.finder
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
+    let publishes: Bool = settings.ternDurability == .quorum && configuration.slotCheck == .off
+    reads = ReadState(snapshots: publishes ? SnapshotReads(host, limit: configuration.leaderTimeout) : nil)
     let retained = Int64(max(0, configuration.changeLogBytes))
     host.withCore { core in
       core.program.feeds.retainedBytes = retained
       _ = try? core.engine.register(CommitCommand.definition(for: commands))
     }
     _ = waiters.add { [commits = commands.commits] _ in commits.close() }
+    _ = waiters.add { [snapshots = reads.snapshots] _ in snapshots?.close() }
     successor.attach(to: self)
   }
 

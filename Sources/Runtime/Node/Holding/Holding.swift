@@ -7,6 +7,8 @@ final class Holding: NodePart {
   private let replicas: ReplicaConnections
   /// Replies that depend on log bytes after this offset are held. `.max` unless `appendfsync always` or a quorum is used.
   @exclusivity(unchecked) var releasedOffset: Int64 = .max
+  /// The end of the latest write that was answered before its commit.
+  @exclusivity(unchecked) var unawaitedEnd: Int64 = -1
   /// The number of sessions that have `held`.
   @exclusivity(unchecked) private(set) var sessions = 0
   @exclusivity(unchecked) private(set) var queue = HoldQueue()
@@ -65,6 +67,7 @@ final class Holding: NodePart {
     var asksForBarrier = false
     for i in 0..<(inputs?.count ?? 0) {
       guard let session = inputs?[i].session else { break }
+      if session.isAsynchronous, session.mayHaveWritten { unawaitedEnd = written }
       let mustWait =
         (isPending || lacksLease) && session.hasTouchedData && !session.isAsynchronous
         && !(skipsReads && session.reply.bytes.first == UInt8(ascii: "*"))
@@ -75,6 +78,8 @@ final class Holding: NodePart {
       for session in engine.sessions.touched {
         // Output without a request: the end of a wait (BLPOP, KEYS), a message, or an invalidation.
         let wasWaiting = session.hasTouchedData
+        // `CommitCommand` knows whether the call of another instance has written.
+        if session.isAsynchronous, session.mayHaveWritten, !session.gates.contains(.program) { unawaitedEnd = written }
         let mustWait = isPending && (wasWaiting || listens(session)) || lacksLease && wasWaiting
         let isHeld = hold(
           session, if: mustWait && !session.isAsynchronous, offset: wasWaiting ? offset : written, isPush: !wasWaiting, clock)

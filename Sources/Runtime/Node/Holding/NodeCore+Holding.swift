@@ -30,6 +30,8 @@ extension NodeCore {
     if backup.isOn, leads { stampLog() }
     let clock = steadyTime
     let skipsReads: Bool = quorum?.plants.has(.answersReadsAtOnce) ?? false
+    let unawaitedEnd: Int64 = holding.unawaitedEnd
+    defer { if holding.unawaitedEnd != unawaitedEnd { publishSnapshots() } }
     if holding.holdOutput(inputs, written: dataEnd, lacksLease: lacksLease(clock), skipsReads: skipsReads, clock) { askForBarrier(clock) }
   }
 
@@ -47,6 +49,7 @@ extension NodeCore {
   /// The log up to `offset` is durable.
   func release(upTo offset: Int64) {
     holding.releasedOffset = offset
+    publishSnapshots()
     if backup.isOn, leads { backup.committed = max(backup.committed, offset) }
     if quorum != nil { holding.noteCommittedCounts(dataEnd: leads ? dataEnd : nil) }
     if program.feeds.isUsed { program.feeds.wakeAll() }

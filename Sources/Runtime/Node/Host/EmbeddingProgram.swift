@@ -5,6 +5,7 @@ package struct EmbeddingProgram {
   package let feeds: ChangeFeeds
   package let positions: PositionWaits
   package let subscriptions: ProgramSubscriptions
+  package let snapshots: SnapshotPublisher
   var libraries = HostLibraries()
   /// Called before the log up to an offset is freed.
   package var willTrimLog: ((Int64) -> Void)?
@@ -19,10 +20,12 @@ package struct EmbeddingProgram {
   init(_ engine: Engine, _ effects: EffectList) {
     (feeds, positions) = (ChangeFeeds(engine, effects), PositionWaits(engine, effects))
     subscriptions = ProgramSubscriptions(engine, effects)
+    snapshots = SnapshotPublisher(engine, effects)
   }
 
   /// The log no longer continues the one that feeds and subscriptions have followed.
   func logWasReplaced() {
+    snapshots.withdraw()
     feeds.breakAll()
     subscriptions.interrupt()
   }

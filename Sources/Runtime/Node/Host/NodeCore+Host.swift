@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernReplication
 
 /// Work on behalf of the embedding program: transactions, function libraries, and commands that the driver answers.
 extension NodeCore {
@@ -20,7 +21,7 @@ extension NodeCore {
       rollBackTransaction()
       throw error
     }
-    try commitTransaction()
+    try commitTransaction(awaitsQuorum: awaitsQuorum)
     return result
   }
 
@@ -35,13 +36,19 @@ extension NodeCore {
   }
 
   /// - Throws: the reason why everything was undone, such as a script that had to be rolled back.
-  package func commitTransaction() throws(CommandError) {
+  package func commitTransaction(awaitsQuorum: Bool = false) throws(CommandError) {
     if let failure = engine.hostTransactionFailure {
       rollBackTransaction()
       throw failure
     }
     engine.commitHostTransaction()
+    if awaitsQuorum || quorum == nil { afterEvent() } else { afterUnawaitedEvent() }
+  }
+
+  private func afterUnawaitedEvent() {
+    let start: Int64 = downstream.logEnd
     afterEvent()
+    if engine.log.endOffset != start { noteUnawaitedWrite() }
   }
 
   package func rollBackTransaction() {
@@ -75,7 +82,7 @@ extension NodeCore {
   /// Completes an operation that the engine began for the embedding program, if it has further effects.
   package func endHostOperation() {
     now = engine.now
-    afterEvent()
+    if quorum == nil { afterEvent() } else { afterUnawaitedEvent() }
   }
 
   /// Runs a command for a session without a connection.

@@ -107,7 +107,9 @@ extension NodeCore {
     let actions = machine.step(ask)
     quorum.machine = machine
     for action in actions { perform(action) }
+    let leaseEnd: Int64 = quorum.leadership.leaseEnd
     quorum.refreshLease()
+    if quorum.leadership.leaseEnd != leaseEnd { publishSnapshots() }
   }
 
   private func perform(_ action: QuorumAction) {

@@ -2,9 +2,10 @@ internal import TernEngine
 
 /// Lets a follower answer every client (rule 14). It has one connection to its leader besides the stream, for all of its clients:
 ///
-///     REPLCONF TERN-FROM run number                      ◀─ +OK: see `Origin`
+///     REPLCONF TERN-FROM run number                      ◀─ +OK commits: see `Origin`
 ///     REPLCONF TERN-RELAY                                ◀─ +OK programs
 ///     REPLCONF TERN-READ                                 ◀─ [position, epoch, end of the data, end of the log, time] or [noPosition]
+///     REPLCONF TERN-COMMITTED                            ◀─ [committed, epoch, commit offset, required offset, time], or [committed]
 ///     REPLCONF TERN-RUN client database flags user address bytes…
 ///                                                        ◀─ [output, client, database, bytes] …, [retry, client] or [lost, client]
 ///     REPLCONF TERN-POSITION                             ◀─ [history, offset]: within the bytes of a program's TERN-RUN
@@ -21,7 +22,8 @@ internal import TernEngine
 /// Both ends send a sign of life at every tick, and count the ticks without one. The leader stops serving a silent link before the follower
 /// gives it up, so a client that has got UNCERTAIN for BLPOP takes no later element. A pause of a process does not count as silence.
 ///
-/// Earlier releases answer TERN-RELAY with a plain OK, and know neither programs nor TERN-VERSIONS. The first ones also refuse TERN-FROM, and
+/// Releases that answer TERN-FROM with a plain OK do not know TERN-COMMITTED.
+/// Earlier ones answer TERN-RELAY with a plain OK, and know neither programs nor TERN-VERSIONS. The first ones also refuse TERN-FROM, and
 /// know neither the last four requests nor signs of life.
 package final class Relay: NodePart {
   enum Frame: Int64 {
@@ -40,6 +42,8 @@ package final class Relay: NodePart {
     case superseded
     /// A program's call has not run, for the reason that follows.
     case refused
+    /// It has no further fields if the leader lacks its lease.
+    case committed
   }
 
   /// The letters in the flags of TERN-RUN, after the version of the protocol.
@@ -54,6 +58,8 @@ package final class Relay: NodePart {
   }
 
   static let greeting: String = "OK programs"
+  static let originReply: String = "OK commits"
+  static let commitQuestion: [UInt8] = RESPCommand.encode("REPLCONF", "TERN-COMMITTED")
   static let endlessWait: String = "relay-blocking"
   /// The message on this channel is `run client`: see `Session.signature`.
   static let writerChannel: String = "__tern:writer"
@@ -85,6 +91,8 @@ package final class Relay: NodePart {
 
   /// The driver must take the node's effects afterwards.
   package func begin(_ call: ProgramCall) { follower.begin(call) }
+  /// Likewise. `completion` gets a linearizable snapshot, or nil if the read must take the lock.
+  package func askForSnapshot(_ completion: @escaping SnapshotPublisher.Completion) { follower.askForSnapshot(completion) }
   package func giveUp(_ call: ProgramCall, _ reason: String) { follower.giveUp(call, reason) }
 
   // MARK: events

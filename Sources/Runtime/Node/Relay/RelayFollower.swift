@@ -18,6 +18,7 @@ protocol FollowerContext: AnyObject {
   var isReady: Bool { get }
   var program: EmbeddingProgram { get }
   func includes(_ position: HistoryPosition) -> Bool
+  func publishSnapshots()
 }
 
 /// The follower's end of the relay. It blocks sessions whose commands wait for the leader, and forwards their writes.
@@ -57,10 +58,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     super.init(holding.engine, holding.effects)
   }
 
-  private var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
+  var current: RelayLink? { links.last.flatMap { $0.phase == .retired ? nil : $0 } }
   /// The log is known to be committed up to here.
   var committed: Int64 { max(confirmed, member.quorum?.following.knownCommit ?? -1) }
-  private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed }
+  private var awaitsCommit: Bool { !held.isEmpty || holdsMessages || awaitedOffset ?? .min > committed || snapshots.awaitsCommit }
   private var holdsMessages: Bool { !holding.queue.isEmpty && !member.leads && !member.isMixed }
   var isBusy: Bool {
     !links.isEmpty || !engine.deferring.arrivals.isEmpty || !waiting.isEmpty || awaitsCommit || member.isConnectedToPrimary
@@ -210,12 +211,20 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   private func takePosition(epoch: UInt64, dataEnd: Int64, logEnd: Int64, _ link: RelayLink) {
     guard let question = link.question else { return }
     link.question = nil
-    guard member.quorum?.machine?.role == .following(epoch: epoch), member.isConnectedToPrimary, member.streamLink == link.stream else {
-      return waiting += question.readers
-    }
-    confirmed = max(confirmed, logEnd)
-    held.release(upTo: logEnd)
+    guard follows(epoch: epoch, link) else { return waiting += question.readers }
+    confirm(upTo: logEnd)
     if !question.readers.isEmpty { link.catchingUp.append((dataEnd, question.readers, question.at)) }
+  }
+
+  func follows(epoch: UInt64, _ link: RelayLink) -> Bool {
+    member.quorum?.machine?.role == .following(epoch: epoch) && member.isConnectedToPrimary && member.streamLink == link.stream
+  }
+
+  /// The present leader has committed its log up to `offset`.
+  func confirm(upTo offset: Int64) {
+    confirmed = max(confirmed, offset)
+    held.release(upTo: offset)
+    member.publishSnapshots()
   }
 
   /// Holds the replies of reads that have seen more than is known to be committed.
@@ -231,7 +240,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   /// Corrects the time by which keys expire, if it disagrees with the leader's. The leader has read its clock since `askedAt`.
-  private func takeLeaderTime(_ time: Int64, askedAt: Int64) {
+  func takeLeaderTime(_ time: Int64, askedAt: Int64) {
     let least: Int64 = time &- member.now
     // Both clocks have whole milliseconds.
     let uncertainty: Int64 = steadyTime &- askedAt &+ 2
@@ -264,7 +273,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let timeout: Int64 = timeout(at: clock)
     if let link = current,
       !member.isConnectedToPrimary && !member.isSyncing || link.stream != member.streamLink
-        || clock - (link.question?.at ?? clock) > timeout
+        || clock - min(link.question?.at ?? clock, snapshots.waitingSince ?? clock) > timeout
     {
       retire(link)
     }
@@ -297,6 +306,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     confirmed = -1
     waiting += (link.question?.readers ?? []) + link.catchingUp.flatMap(\.readers)
     (link.question, link.catchingUp) = (nil, [])
+    snapshots.failQuestions()
     for id in link.clients.keys { if let session = engine.sessions[id] { loseWatches(of: session) } }
     subscribers.end(committed: committed)
   }
@@ -364,8 +374,9 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
         updateDeferralRules()
         throw .init(text)
       }
-      link.isLegacy = true
+      link.release = .first
     }
+    if reply.text == Relay.originReply { link.release = .namingCommits }
     link.silence = RelayLink.Silence()
     link.phase = left > 0 ? .greeting(left) : .ready
     guard left == 0 else { return }
@@ -390,6 +401,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     case .position:
       if fields.count > 4, let question = link.question { takeLeaderTime(try number(4), askedAt: question.at) }
       takePosition(epoch: UInt64(try number(1)), dataEnd: try number(2), logEnd: try number(3), link)
+    case .committed: try takeCommitReport(isEmpty: fields.count == 1, number, link)
     case .pong:
       guard link.phase == .ready else { return }
       takeLeaderTime(try number(3), askedAt: try number(2))

@@ -9,6 +9,8 @@ protocol LeaderContext: AnyObject {
   var isStopping: Bool { get }
   var diskRefusal: CommandError? { get }
   var program: EmbeddingProgram { get }
+  /// The epoch, the commit offset, and the offset that a linearizable read must include; nil without a lease.
+  var commitReport: [Int64]? { get }
   /// Returns false if it is refused.
   func handOver(to name: MemberName?, _ completion: @escaping (String?) -> Void) -> Bool
   /// Answers when everything that the leader has now is committed, and while no other leader can exist.
@@ -49,7 +51,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     case .from(let origin):
       clientLimit.noteMember(session)
       engine.sessions.introduce(session, as: origin)
-      call.reply.ok()
+      call.reply.simple(Relay.originReply)
     case .position:
       let position: HistoryPosition = member.position
       call.reply.array(2)
@@ -85,6 +87,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         member.confirmPosition { [unowned self, time = member.now] position, isCommitted in
           send(isCommitted ? .position : .noPosition, position + [time], to: carrier)
         }
+      case .committed: send(.committed, member.commitReport.map { $0 + [member.now] } ?? [], to: carrier)
       case .end(let client):
         requests.removeAll { if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false } }
         carrier.users[client] = nil

@@ -21,6 +21,15 @@ final class RelayLink {
     case retired
   }
 
+  /// The leader's release, by its reply to TERN-FROM.
+  enum Release {
+    /// It refuses the request.
+    case first
+    case namingOrigins
+    /// It also knows TERN-COMMITTED.
+    case namingCommits
+  }
+
   /// Ticks since the leader has last shown that it hears this link.
   struct Silence {
     var ticks: Int = 0
@@ -32,8 +41,7 @@ final class RelayLink {
   /// `UpstreamMachine.link`. The relay lasts as long as the stream.
   let stream: Int
   var phase: Phase = .connecting
-  /// The leader is of a release without TERN-FROM.
-  var isLegacy: Bool = false
+  var release: Release = .namingOrigins
   /// The leader knows `Relay.Flag.isProgram` and TERN-VERSIONS.
   var takesPrograms: Bool = false
   /// Those that the leader has been told.
@@ -53,6 +61,8 @@ final class RelayLink {
   private var runCount: Int64 = 0
 
   init(id: Int, stream: Int) { (self.id, self.stream) = (id, stream) }
+
+  var isLegacy: Bool { release == .first }
 
   /// Below the lowest `proto-max-bulk-len`.
   private static let pieceBytes: Int = 512 << 10

@@ -18,6 +18,7 @@ enum RelayRequest {
   case from(Origin)
   case begin
   case read
+  case committed
   /// The last command of a program's call that wants a token.
   case position
   case run(Run)
@@ -41,6 +42,7 @@ enum RelayRequest {
         Run(
           client: try call.integer(2, in: 0...Int64.max, or: .notInteger), database: Int(database), flags: call.bytes(4),
           user: call[5].count == 0 ? nil : call.bytes(5), address: call[6].count == 0 ? "" : printable(call.bytes(6)), bytes: bytes))
+    case 2 where call.is(1, "TERN-COMMITTED"): self = .committed
     case 2 where call.is(1, "TERN-READ"): self = .read
     case 2 where call.is(1, "TERN-POSITION"): self = .position
     case 2 where call.is(1, "TERN-RELAY"): self = .begin

@@ -174,11 +174,33 @@ extension NodeCore {
   }
 
   private func execute(_ session: Session, _ bytes: UnsafeRawBufferPointer) -> Int {
+    let start: Int64 = engine.log.endOffset
+    var consumed: Int = 0
+    var end: Int = 0
+    // The commit offset may stop at any of the leader's batches. With a snapshot at each, reads need not wait for a later commit.
+    var stopsLeft: Int = program.snapshots.isPublishing ? 16 : 0
+    repeat {
+      end = stopsLeft > 0 ? CommandScan.likelyTransactionEnd(in: bytes, from: end) : bytes.count
+      stopsLeft -= 1
+      consumed += executeAndLog(session, UnsafeRawBufferPointer(rebasing: bytes[consumed..<end]))
+    } while end < bytes.count && isIntact(session)
+    guard engine.log.endOffset != start else { return consumed }
+    perform(upstream.applied(to: engine.log.endOffset, link: upstream.link, now: steadyTime))
+    if stream.needsAcknowledgement {
+      stream.needsAcknowledgement = false
+      perform(upstream.acknowledgementRequested(link: upstream.link, now: steadyTime))
+    }
+    return consumed
+  }
+
+  private func isIntact(_ session: Session) -> Bool { !session.gates.contains(.closing) && (quorum == nil || syncs.divergence == nil) }
+
+  private func executeAndLog(_ session: Session, _ bytes: UnsafeRawBufferPointer) -> Int {
     engine.effects.isSuspended = true
     let consumed = engine.execute(session, bytes, now: now)
     engine.effects.isSuspended = false
     // A malformed rest counts as consumed, but must not be logged.
-    guard !session.gates.contains(.closing), quorum == nil || syncs.divergence == nil else { return consumed }
+    guard isIntact(session) else { return consumed }
     guard consumed > 0 else { return 0 }
     let whole = min(session.committedBytes, consumed)
     guard whole > 0 else {
@@ -194,11 +216,6 @@ extension NodeCore {
     engine.effects.setSelectedDatabase(session.databaseIndex)
     afterCommands()
     if quorum != nil { holdMessages() }
-    perform(upstream.applied(to: engine.log.endOffset, link: upstream.link, now: steadyTime))
-    if stream.needsAcknowledgement {
-      stream.needsAcknowledgement = false
-      perform(upstream.acknowledgementRequested(link: upstream.link, now: steadyTime))
-    }
     return consumed
   }
 

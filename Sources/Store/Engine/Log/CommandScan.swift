@@ -1,3 +1,5 @@
+internal import CTern
+
 /// Splits encoded commands into their arguments without copying them, so a long value costs no more than a short one.
 package struct CommandScan {
   /// Those of the last command. They point into the scanned bytes.
@@ -47,5 +49,17 @@ package struct CommandScan {
     let keys: [KeyReference] = KeyReference.find(record.pointee.spec, arguments, arguments.count)
     for key in keys where !key.flags.contains(.readOnly) { visit(arguments[key.index].buffer) }
     return !keys.isEmpty
+  }
+}
+
+extension CommandScan {
+  /// The offset after the next EXEC, or the end of the bytes. It does not parse them, so it may also stop within a value.
+  package static func likelyTransactionEnd(in bytes: UnsafeRawBufferPointer, from start: Int) -> Int {
+    var at: Int = start
+    while let base: UnsafeRawPointer = bytes.baseAddress, at < bytes.count {
+      at += tern_index_of_byte(base + at, UInt8(ascii: "X"), bytes.count - at) + 1
+      if at + 4 <= bytes.count, bytes[at...].starts(with: "EC\r\n".utf8) { return at + 4 }
+    }
+    return bytes.count
   }
 }

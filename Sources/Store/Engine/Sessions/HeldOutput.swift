@@ -147,6 +147,8 @@ extension Session {
   package var hasTouchedData: Bool {
     hot.pointee.commandFlags & (CommandFlags.touchesData.rawValue | CommandFlags.mayReplicate.rawValue) != 0
   }
+  /// The same for a command that may have written.
+  package var mayHaveWritten: Bool { hot.pointee.commandFlags & (CommandFlags.write.rawValue | CommandFlags.mayReplicate.rawValue) != 0 }
   package func forgetCommands() { hot.pointee.commandFlags = 0 }
   /// CLIENT DURABILITY async: replies are not held.
   package var isAsynchronous: Bool {

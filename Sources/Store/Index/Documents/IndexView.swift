@@ -4,13 +4,64 @@ package import TernEngine
 /// expired are left out, whether or not their keys are removed yet.
 package struct IndexView {
   package let set: IndexSet
-  let place: DerivedPlace
-  private let isSnapshot: Bool
+  private let origin: Origin
   /// Hears of the ranges that queries and checks read.
   package var reads: RangeReads?
+  /// Set for a published snapshot.
+  package private(set) var notes: Notes?
+
+  private enum Origin {
+    /// The engine of a snapshot has no log.
+    case engine(DerivedPlace, hasLog: Bool)
+    case snapshot(KeyReader, root: ValueBlock?)
+  }
+
+  /// What a query of a published snapshot has met.
+  package final class Notes {
+    @exclusivity(unchecked) package fileprivate(set) var hasMetExpired: Bool = false
+    @exclusivity(unchecked) package fileprivate(set) var warning: String?
+  }
 
   init(_ set: IndexSet, _ place: DerivedPlace, isSnapshot: Bool = false) {
-    (self.set, self.place, self.isSnapshot) = (set, place, isSnapshot)
+    self.set = set
+    origin = .engine(place, hasLog: !isSnapshot)
+  }
+
+  /// The indexes of a schema in a snapshot, for any thread.
+  ///
+  /// - Parameter now: the time by which documents expire
+  package init?(_ snapshot: Snapshot, schema: AnyObject, now: Int64) {
+    let derived: DerivedData.State = snapshot.derived
+    for number in derived.followers.indices {
+      guard let set: IndexSet = derived.followers[number] as? IndexSet, set.schema === schema else { continue }
+      var keys: KeyReader = snapshot.reader(of: 0)
+      keys.now = now
+      self.set = set
+      origin = .snapshot(keys, root: derived.roots[number])
+      notes = Notes()
+      return
+    }
+    return nil
+  }
+
+  var root: ValueBlock? {
+    switch origin {
+    case .engine(let place, _): place.root
+    case .snapshot(_, let root): root
+    }
+  }
+
+  var keys: KeyReader {
+    switch origin {
+    case .engine(let place, _): place.reader
+    case .snapshot(let keys, _): keys
+    }
+  }
+
+  private func isLive(_ entry: Entry) -> Bool {
+    guard entry.hasExpiry, entry.isExpired(at: keys.now) else { return true }
+    notes?.hasMetExpired = true
+    return false
   }
 
   /// The first set of the engine that fits.
@@ -24,13 +75,15 @@ package struct IndexView {
   }
 
   /// The share of the keys that the build has visited, in per cent; nil when it is complete. Nothing else may be asked before that.
-  package var progress: Int? { place.root.map { IndexRoot($0).position.map { Int(($0 >> 32) * 100 >> 32) } } ?? 0 }
+  package var progress: Int? { root.map { IndexRoot($0).position.map { Int(($0 >> 32) * 100 >> 32) } } ?? 0 }
 
-  func tree(_ number: Int) -> ByteTree { place.root.map { IndexRoot($0).trees[number] } ?? ByteTree() }
-  func postings(of id: RawBytes) -> Postings { place.root.map { IndexRoot($0).postings(of: id) } ?? Postings() }
+  func tree(_ number: Int) -> ByteTree { root.map { IndexRoot($0).trees[number] } ?? ByteTree() }
+  func postings(of id: RawBytes) -> Postings { root.map { IndexRoot($0).postings(of: id) } ?? Postings() }
 
-  /// Logs something about a query, once. A snapshot has no log.
-  package func warn(_ text: String) { if !isSnapshot { set.queryWarnings.log(text, at: place) } }
+  /// Logs something about a query, once.
+  package func warn(_ text: String) {
+    if case .engine(let place, true) = origin { set.queryWarnings.log(text, at: place) } else { notes?.warning = text }
+  }
 
   /// The number of keys whose values are not documents, or cannot be read.
   package var unreadableCount: Int { tree(IndexRoot.foreign).count + tree(IndexRoot.unreadable).count }
@@ -65,11 +118,11 @@ package struct IndexView {
   }
 
   private func entry(of id: RawBytes) -> Entry? {
-    set.layout.key(of: id).withUnsafeBytes(place.entry).flatMap { $0.isExpired(at: place.now) ? nil : $0 }
+    set.layout.key(of: id).withUnsafeBytes(keys.entry).flatMap { isLive($0) ? $0 : nil }
   }
 
   /// Whether any key exists at the same moment.
-  package func exists(_ key: RawBytes) -> Bool { place.entry(key)?.isExpired(at: place.now) == false }
+  package func exists(_ key: RawBytes) -> Bool { keys.entry(key).map(isLive) ?? false }
 
   /// The value of a document that is in the indexes.
   package func value(of id: RawBytes) -> [UInt8]? { postings(of: id).bytes.isEmpty ? nil : entry(of: id)?.withStringBytes { Array($0) } }
@@ -164,7 +217,7 @@ package struct IndexView {
     if let reads { for source in plan.sources { reads.note(set, tree: source.tree, source.range) } }
     var count: Int = plan.sources.reduce(0) { $0 + tree($1.tree).count(in: $1.range) }
     guard tree(IndexRoot.expiries).count > 0 else { return count }
-    tree(IndexRoot.expiries).walk(ByteRange(lower: [], upper: Self.bound(after: place.now))) { key in
+    tree(IndexRoot.expiries).walk(ByteRange(lower: [], upper: Self.bound(after: keys.now))) { key in
       let id: RawBytes = key.id(inTree: IndexRoot.expiries)
       var isCounted: Bool = plan.sources.contains { $0.tree == IndexRoot.documents && $0.range.contains(id) }
       postings(of: id).forEach { posting in
@@ -172,7 +225,10 @@ package struct IndexView {
           if plan.sources.contains(where: { $0.tree == posting.tree && $0.range.contains(key) }) { isCounted = true }
         }
       }
-      if isCounted { count -= 1 }
+      if isCounted {
+        count -= 1
+        notes?.hasMetExpired = true
+      }
       budget -= 1
       return budget >= 0
     }
@@ -202,8 +258,8 @@ package struct IndexView {
     found.reserveCapacity(batch)
     func flush() {
       keys.bytes.withUnsafeBytes { names in
-        place.forEachEntry(keys.count, { RawBytes(rebasing: names[keys.range($0)]) }) { i, entry in
-          guard let entry, !entry.isExpired(at: place.now) else { return }
+        self.keys.forEachEntry(keys.count, { RawBytes(rebasing: names[keys.range($0)]) }) { i, entry in
+          guard isLive(entry) else { return }
           entry.stringBytes.prefetch()
           found.append((i, entry))
         }

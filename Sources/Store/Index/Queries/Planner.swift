@@ -92,11 +92,46 @@ package struct Planner {
     return plan
   }
 
+  /// The range that has exactly the documents of a query, in its order; nil if there is none. Most queries have one: they name single values
+  /// for the first fields of an index, perhaps a range for the next, and sort by the rest. That needs no candidates and no counts.
+  package func onlySource(_ filters: [Filter], order: [SortField]) -> Plan.Source? {
+    for number in layout.indexes.indices {
+      if let source: Plan.Source = source(IndexRoot.firstIndex + number, layout.indexes[number].fields, filters, order) { return source }
+    }
+    return source(IndexRoot.documents, [], filters, order)
+  }
+
+  /// - Parameter fields: without the id
+  private func source(_ tree: Int, _ fields: [Int], _ filters: [Filter], _ order: [SortField]) -> Plan.Source? {
+    let fixedCount: Int = fields.count + 1 - order.count
+    guard let isDescending: Bool = order.last?.isDescending, fixedCount >= 0, (0...1).contains(filters.count - fixedCount) else {
+      return nil
+    }
+    for i in order.indices {
+      let field: Int = fixedCount + i < fields.count ? fields[fixedCount + i] : SortField.id
+      guard order[i] == SortField(field, isDescending: isDescending), !isArray(field) else { return nil }
+    }
+    func onlyRange(of field: Int) -> ByteRange? {
+      for case .field(field, let values) in filters { return values.ranges.count == 1 ? values.ranges[0] : nil }
+      return nil
+    }
+    var fixed: [UInt8] = []
+    var range: ByteRange = .all
+    for i in 0..<filters.count {
+      let field: Int = i < fixedCount ? fields[i] : order[0].field
+      guard !fields[..<i].contains(field), let next: ByteRange = onlyRange(of: field), next.isPoint || i == fixedCount else { return nil }
+      range = next.after(fixed)
+      if i < fixedCount { fixed = range.lower }
+    }
+    return range.isLong ? nil : Plan.Source(tree: tree, range: range, fixed: fixed, isDescending: isDescending)
+  }
+
   /// - Parameters:
   ///   - order: ends with the id; empty if any will do
   ///   - limit: the number of documents that are wanted
   ///   - view: nil if the indexes are on other servers
   package func plan(_ filters: [Filter], order: [SortField], limit: Int, in view: IndexView?) -> Plan {
+    if let source: Plan.Source = onlySource(filters, order: order) { return Plan(sources: [source], usedFilters: filters.count) }
     var candidates: [Plan] = []
     for match in matches(filters) {
       // Without a filter or the order, an index is no better than the documents' tree.

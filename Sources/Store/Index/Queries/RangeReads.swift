@@ -61,7 +61,7 @@ extension IndexView {
 
   /// Whether the document at this key has an entry in the ranges, or might have if it were readable.
   package func mayHaveEntry(for key: RawBytes, in ranges: RangeUnion) -> Bool {
-    guard let id: [UInt8] = set.layout.id(of: key), place.entry(key) != nil else { return false }
+    guard let id: [UInt8] = set.layout.id(of: key), keys.entry(key) != nil else { return false }
     return id.withUnsafeBytes { mayHaveEntry(id: $0, in: ranges) }
   }
 
@@ -90,8 +90,8 @@ extension IndexView {
   package var nextExpiry: Int64? {
     guard tree(IndexRoot.expiries).count > 0 else { return nil }
     var time: Int64?
-    tree(IndexRoot.expiries).walk(ByteRange(lower: Self.bound(after: place.now), upper: [ByteRange.last])) { key in
-      time = set.layout.key(of: key.id(inTree: IndexRoot.expiries)).withUnsafeBytes(place.entry)?.expiry
+    tree(IndexRoot.expiries).walk(ByteRange(lower: Self.bound(after: keys.now), upper: [ByteRange.last])) { key in
+      time = set.layout.key(of: key.id(inTree: IndexRoot.expiries)).withUnsafeBytes(keys.entry)?.expiry
       return false
     }
     return time

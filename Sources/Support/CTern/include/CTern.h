@@ -43,6 +43,11 @@ void tern_pack_registers(void *packed, const uint8_t *registers, size_t count);
 
 static inline int tern_memcmp(const void *a, const void *b, size_t n) { return n == 0 ? 0 : __builtin_memcmp(a, b, n); }
 static inline bool tern_contains_byte(const void *bytes, uint8_t byte, size_t n) { return __builtin_memchr(bytes, byte, n) != NULL; }
+/// The index of the first such byte, or `n`.
+static inline size_t tern_index_of_byte(const void *bytes, uint8_t byte, size_t n) {
+  const char *found = (const char *)__builtin_memchr(bytes, byte, n);
+  return found ? (size_t)(found - (const char *)bytes) : n;
+}
 
 /// A stemmer of Snowball's libstemmer for UTF-8, which is loaded at the first call; NULL if the library or the language is missing.
 void *tern_stemmer(const char *language);

@@ -7,6 +7,8 @@ package protocol CommitHost: Sendable {
   /// - Throws: `notRunning`, `reentrant`
   var commitDriver: any CommitDriver { get throws }
   var checksSlots: Bool { get }
+  /// The instance's present data, if it publishes them.
+  var newestSnapshot: RecordSnapshot? { get }
 
   /// Submits the request, and returns when the call is running again.
   nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async
@@ -28,7 +30,10 @@ extension CommitHost {
     let call: CommitCall = try driver.begin(options)
     defer { driver.end(call) }
     while true {
-      try call.check()
+      do { try call.check() } catch let error as TernError where error.isOutcomeUnknown {
+        driver.state.openOutcomes.add()
+        throw error
+      }
       guard let request: CommitRequest = try attempt(call, driver) else { return }
       await perform(request, of: call, on: driver)
     }

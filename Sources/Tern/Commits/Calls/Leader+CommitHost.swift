@@ -6,6 +6,7 @@ internal import TernNode
 extension Leader: CommitHost {
   package var commitOptions: CommitOptions { CommitOptions(database: database, limit: limit, durability: durability) }
   package var checksSlots: Bool { node.closures.slotCheck != .off }
+  package var newestSnapshot: RecordSnapshot? { node.reads.snapshots?.newest }
 
   package var commitDriver: any CommitDriver {
     get throws {

@@ -32,6 +32,7 @@ package final class CommitState: @unchecked Sendable {
   fileprivate let lock: HostLock = HostLock()
   @exclusivity(unchecked) fileprivate var queue: CommitQueue
   let idHints: IDHints = IDHints()
+  let openOutcomes: OpenOutcomes = OpenOutcomes()
 
   /// - Parameter name: no other process may have it, now or later
   package init(name: String) { queue = CommitQueue(name: name) }

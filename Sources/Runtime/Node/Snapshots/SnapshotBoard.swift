@@ -1,0 +1,131 @@
+internal import Synchronization
+package import TernEngine
+
+/// A snapshot that any thread may read while it has this object.
+package final class PublishedSnapshot: Sendable {
+  /// Snapshots that have lost their last reader. Only the holder of the node's lock can release them.
+  final class Returns: Sendable {
+    let snapshots: Mutex<[Snapshot]> = Mutex([])
+    /// Keeps the heap alive for a reader that outlasts its node.
+    private nonisolated(unsafe) let engine: Engine
+
+    init(_ engine: Engine) { self.engine = engine }
+  }
+
+  package let data: Snapshot
+  private let returns: Returns
+
+  init(_ data: Snapshot, _ returns: Returns) {
+    self.data = data
+    self.returns = returns
+  }
+
+  deinit { returns.snapshots.withLock { [data] in $0.append(data) } }
+}
+
+/// Where the program's threads find the snapshots of a `SnapshotPublisher`, without the node's lock. Times are `NodeCore.steadyTime`.
+package final class SnapshotBoard: Sendable {
+  package enum Freshness: Equatable, Sendable {
+    case local
+    /// Everything that was acknowledged until this many milliseconds ago.
+    case behind(Int64)
+    case linearizable
+  }
+
+  package enum Lookup: Sendable {
+    case found(PublishedSnapshot)
+    /// `Relay.askForSnapshot` provides one.
+    case needsLeader
+    case needsLock
+  }
+
+  /// How a member knows what is committed.
+  enum Confirmation {
+    case none
+    /// It leads, and no other member can until this time.
+    case lease(PublishedSnapshot, until: Int64)
+    /// It follows, and has everything that was acknowledged before this time.
+    case leader(freshAt: Int64?)
+  }
+
+  /// A side effect of a read, which needs the node's lock.
+  package typealias Chore = @Sendable (Engine) -> Void
+
+  /// What readers have done since the publisher last looked.
+  struct Usage {
+    var isWanted: Bool = false
+    var reads: Int64 = 0
+    var chores: [Chore] = []
+  }
+
+  private struct State {
+    var newest: PublishedSnapshot?
+    var confirmation: Confirmation = .none
+    var usage: Usage = Usage()
+  }
+
+  private static let choresMax: Int = 4096
+
+  private let state: Mutex<State> = Mutex(State())
+  private let clockOffset: Atomic<Int64> = Atomic(0)
+  private let hits: Atomic<Int64> = Atomic(0)
+  private let misses: Atomic<Int64> = Atomic(0)
+
+  // MARK: readers
+
+  /// - Parameter time: any moment since the read has begun
+  package func find(_ freshness: Freshness, at time: Int64) -> Lookup {
+    state.withLock { state in
+      state.usage.isWanted = true
+      let lookup: Lookup =
+        switch (freshness, state.confirmation) {
+        case (.local, _): state.newest.map(Lookup.found) ?? .needsLock
+        case (_, .lease(let committed, let end)) where time < end: .found(committed)
+        case (.behind(let age), .leader(let freshAt?)) where time - freshAt < age: state.newest.map(Lookup.found) ?? .needsLock
+        case (_, .leader): .needsLeader
+        case (_, .lease), (_, .none): .needsLock
+        }
+      if case .needsLock = lookup { return lookup }
+      state.usage.reads &+= 1
+      return lookup
+    }
+  }
+
+  /// The present data, if they are published anyway.
+  package var newest: PublishedSnapshot? { state.withLock { $0.newest } }
+
+  /// `Engine.leaderClockOffset`
+  package var leaderClockOffset: Int64 { clockOffset.load(ordering: .relaxed) }
+
+  package func countLookup(isHit: Bool) {
+    if isHit { hits.wrappingAdd(1, ordering: .relaxed) } else { misses.wrappingAdd(1, ordering: .relaxed) }
+  }
+
+  /// Runs `chore` under the lock soon. Returns false if too many are waiting.
+  package func add(_ chore: @escaping Chore) -> Bool {
+    state.withLock { state in
+      guard state.usage.chores.count < Self.choresMax else { return false }
+      state.usage.chores.append(chore)
+      return true
+    }
+  }
+
+  // MARK: the publisher
+
+  func post(newest: PublishedSnapshot?, _ confirmation: Confirmation, clockOffset offset: Int64) {
+    clockOffset.store(offset, ordering: .relaxed)
+    state.withLock { state in
+      state.newest = newest
+      state.confirmation = confirmation
+    }
+  }
+
+  /// Carries out the side effects of reads. Returns whether there has been a read since the last call.
+  func settle(in engine: Engine) -> Bool {
+    let usage: Usage = state.withLock { exchange(&$0.usage, with: Usage()) }
+    SnapshotSource(engine).count(
+      reads: usage.reads, hits: hits.exchange(0, ordering: .relaxed), misses: misses.exchange(0, ordering: .relaxed))
+    for chore in usage.chores { chore(engine) }
+    return usage.isWanted
+  }
+}

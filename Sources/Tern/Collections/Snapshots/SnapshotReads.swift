@@ -1,0 +1,141 @@
+internal import Synchronization
+internal import TernDrivers
+internal import TernNode
+
+/// Finds the snapshots for the reads of a `Node`. A follower has one question to its leader open at a time, and all reads that arrive
+/// meanwhile share the next.
+final class SnapshotReads: Sendable {
+  private struct Waiter {
+    let id: Int
+    let deadline: Int64
+    let continuation: UnsafeContinuation<PublishedSnapshot?, Never>
+  }
+
+  private struct State {
+    var asked: [Waiter] = []
+    var next: [Waiter] = []
+    /// A question is open, or about to be sent.
+    var isAsking: Bool = false
+    var watchesDeadlines: Bool = false
+    var isClosed: Bool = false
+  }
+
+  private static let deadlineCheckInterval: Duration = .milliseconds(20)
+
+  private let host: NodeHost
+  private let board: SnapshotBoard
+  private let limitMilliseconds: Int64
+  private let lastID: Atomic<Int> = Atomic(0)
+  private let state: Mutex<State> = Mutex(State())
+
+  init(_ host: NodeHost, limit: Duration) {
+    self.host = host
+    board = host.withCore { $0.program.snapshots.board }
+    limitMilliseconds = limit.wholeNanoseconds / 1_000_000
+  }
+
+  private var now: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
+  /// Otherwise the read under the lock throws the right error.
+  private var mayRead: Bool { host.isServing.load(ordering: .relaxed) && !host.isInUse(by: HostThread.current) }
+
+  private func open(_ published: PublishedSnapshot) -> RecordSnapshot {
+    RecordSnapshot(published, on: board, now: host.clock.wallMilliseconds())
+  }
+
+  /// For a write, which is no reason to go on publishing.
+  var newest: RecordSnapshot? { mayRead ? board.newest.map(open) : nil }
+
+  var local: RecordSnapshot? {
+    guard mayRead, case .found(let published) = board.find(.local, at: 0) else { return nil }
+    return open(published)
+  }
+
+  /// See `RecordHost.snapshot(_:timeLeft:)`.
+  nonisolated(nonsending) func snapshot(_ freshness: SnapshotBoard.Freshness, timeLeft: inout Duration?) async -> RecordSnapshot? {
+    guard mayRead, !Task.isCancelled else { return nil }
+    let start: Int64 = now
+    switch board.find(freshness, at: start) {
+    case .found(let published): return open(published)
+    case .needsLock: return nil
+    case .needsLeader:
+      let published: PublishedSnapshot? = await askLeader(until: start + limitMilliseconds)
+      timeLeft = .milliseconds(start + limitMilliseconds - now)
+      return published.map(open)
+    }
+  }
+
+  /// The node stops.
+  func close() {
+    state.withLock { $0.isClosed = true }
+    dismiss { _ in true }
+  }
+
+  // MARK: waiting
+
+  private nonisolated(nonsending) func askLeader(until deadline: Int64) async -> PublishedSnapshot? {
+    let id: Int = lastID.wrappingAdd(1, ordering: .relaxed).newValue
+    return await withTaskCancellationHandler {
+      await withUnsafeContinuation { add(Waiter(id: id, deadline: deadline, continuation: $0)) }
+    } onCancel: {
+      dismiss { $0.id == id }
+    }
+  }
+
+  private func add(_ waiter: Waiter) {
+    let before: (isAsking: Bool, isWatched: Bool)? = state.withLock { state in
+      guard !state.isClosed, !Task.isCancelled else { return nil }
+      state.next.append(waiter)
+      return (exchange(&state.isAsking, with: true), exchange(&state.watchesDeadlines, with: true))
+    }
+    guard let before else { return waiter.continuation.resume(returning: nil) }
+    // A new task runs after those that are ready now, so their reads share the question.
+    if !before.isAsking { Task.detached(priority: Task.currentPriority) { self.host.soon(self.ask) } }
+    if !before.isWatched { Task.detached { await self.watchDeadlines() } }
+  }
+
+  private func dismiss(where isOver: (Waiter) -> Bool) {
+    let dismissed: [Waiter] = state.withLock { state in
+      let dismissed: [Waiter] = state.asked.filter(isOver) + state.next.filter(isOver)
+      state.asked.removeAll(where: isOver)
+      state.next.removeAll(where: isOver)
+      return dismissed
+    }
+    for waiter in dismissed { waiter.continuation.resume(returning: nil) }
+  }
+
+  /// A task, because a long script holds up the main loop and its timers.
+  private func watchDeadlines() async {
+    var goesOn: Bool = true
+    while goesOn {
+      try? await TaskClock(host.clock).sleep(for: Self.deadlineCheckInterval)
+      dismiss { [now] in $0.deadline <= now }
+      state.withLock { state in
+        goesOn = !state.asked.isEmpty || !state.next.isEmpty
+        state.watchesDeadlines = goesOn
+      }
+    }
+  }
+
+  // MARK: the node
+
+  @Sendable private func ask(_ core: NodeCore) {
+    state.withLock { $0.asked = exchange(&$0.next, with: []) }
+    guard let relay: Relay = core.relay else { return answer(nil) }
+    relay.askForSnapshot { [weak self] in self?.answer($0) }
+  }
+
+  /// Called under the node's lock, so another thread wakes the tasks.
+  private func answer(_ published: PublishedSnapshot?) {
+    Task.detached { [self] in
+      let asked: [Waiter] = state.withLock { exchange(&$0.asked, with: []) }
+      for waiter in asked { waiter.continuation.resume(returning: published) }
+      // Their next reads can join those that are waiting.
+      if asked.count > 1 { await Task.yield() }
+      let asksAgain: Bool = state.withLock { state in
+        state.isAsking = !state.next.isEmpty
+        return state.isAsking
+      }
+      if asksAgain { host.soon(ask) }
+    }
+  }
+}
