@@ -42,10 +42,18 @@ extension JSONDocument {
     }
   }
 
+  @inline(__always)
   private func string(at index: Int) throws -> String {
+    guard tokens[index].kind == .string, !tokens[index].isComplex else { return try complexString(at: index) }
+    if let short = ShortText(ascii: bytes + Int(tokens[index].start) + 1, count: Int(tokens[index].count)) { return short.string }
+    return String(decoding: text(at: index, inset: 1), as: UTF8.self)
+  }
+
+  @inline(never)
+  private func complexString(at index: Int) throws -> String {
     guard tokens[index].kind == .string else { throw mismatch(String.self, at: index) }
-    guard tokens[index].isComplex else { return String(decoding: text(at: index, inset: 1), as: UTF8.self) }
-    guard let string = JSONText.unescaped(text(at: index, inset: 1)) else {
+    let text: UnsafeBufferPointer<UInt8> = text(at: index, inset: 1)
+    guard let string = tokens[index].hasEscapes ? JSONText.unescaped(text) : JSONText.validated(text) else {
       throw corrupted(at: index, "the string has an invalid escape, or is not UTF-8")
     }
     return string
@@ -59,16 +67,18 @@ extension JSONDocument {
   /// Nil unless the token is an integer that is too short to overflow.
   @inline(__always)
   private func shortInteger(at index: Int) -> Int64? {
-    let text: UnsafeBufferPointer<UInt8> = text(at: index)
-    guard tokens[index].kind == .integer, text.count <= 18 else { return nil }
-    let isNegative: Bool = text[0] == UInt8(ascii: "-")
-    var value: Int64 = 0
-    for place in (isNegative ? 1 : 0)..<text.count { value = value &* 10 &+ Int64(text[place] &- UInt8(ascii: "0")) }
-    return isNegative ? 0 &- value : value
+    guard tokens[index].kind == .integer, tokens[index].end &- tokens[index].start <= 18 else { return nil }
+    return Int64(bitPattern: tokens[index].word)
   }
 
+  @inline(__always)
   private func integer<Value: FixedWidthInteger>(_ type: Value.Type, at index: Int) throws -> Value {
     if let short = shortInteger(at: index), let value = Value(exactly: short) { return value }
+    return try unusualInteger(type, at: index)
+  }
+
+  @inline(never)
+  private func unusualInteger<Value: FixedWidthInteger>(_ type: Value.Type, at index: Int) throws -> Value {
     let text: String = try number(type, at: index)
     // Other programs write whole numbers as `3.0` or `3e2`.
     let fraction: Substring = text.drop { $0 != "." }
@@ -77,9 +87,31 @@ extension JSONDocument {
     return value
   }
 
+  /// Nil unless the token has a fraction, at most 15 digits and no exponent. Then the digits and the power of ten are both exact as a
+  /// `Double`, so their quotient is rounded correctly.
+  @inline(__always)
+  private func shortReal(at index: Int) -> Double? {
+    let text: UnsafeBufferPointer<UInt8> = text(at: index)
+    guard tokens[index].kind == .real, text.count <= 16 else { return nil }
+    let isNegative: Bool = text[0] == UInt8(ascii: "-")
+    var digits: Int64 = 0
+    var scale: Int64 = 0
+    for byte in text.dropFirst(isNegative ? 1 : 0) {
+      if byte == UInt8(ascii: ".") {
+        scale = 1
+        continue
+      }
+      guard byte &- UInt8(ascii: "0") < 10 else { return nil }
+      digits = digits &* 10 &+ Int64(byte &- UInt8(ascii: "0"))
+      scale &*= 10
+    }
+    return Double(digits) / Double(isNegative ? 0 &- scale : scale)
+  }
+
   private func double(at index: Int) throws -> Double {
     // Zero may have a sign.
     if let short = shortInteger(at: index), short != 0 { return Double(short) }
+    if let short = shortReal(at: index) { return short }
     guard let value = Double(try number(Double.self, at: index)), value.isFinite else { throw unfit(Double.self, at: index) }
     return value
   }

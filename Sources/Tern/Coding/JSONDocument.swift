@@ -2,48 +2,81 @@ internal import TernEngine
 
 /// A JSON text with its tokens. Values are addressed by the index of their token; the root is 0.
 ///
-/// It owns a copy of the text, since a type may keep its `Decoder` after `init(from:)` has returned.
-final class JSONDocument {
-  let bytes: UnsafePointer<UInt8>
-  let tokens: UnsafeMutablePointer<JSONToken>
-  /// The index of a null that is not part of the text, and thus the number of tokens that are.
-  let absent: Int
+/// It owns a copy of the text, since a type may keep its `Decoder` after `init(from:)` has returned. The copy also has the padding that
+/// spares the scanner its bounds checks.
+final class JSONDocument: PooledCoder {
+  static let pool: CoderPool<JSONDocument> = CoderPool()
+  static let canReuseContainers: Bool = Array("{}".utf8).withUnsafeBytes { text in
+    let reader: JSONReader? = try? JSONReader(document: JSONDocument(text), index: 0, owner: Void.self)
+    return (try? reader?.container(keyedBy: JSONKey.self)).map(ContainerPlans.canReuse) ?? false
+  }
+  /// These bound the memory of an idle document.
+  private static var idleBytesMax: Int { 8192 }
+  private static var idleTokensMax: Int { 512 }
+  /// So few levels fit on any thread's stack. Threads would otherwise compete for the spare one.
+  private static var shallowDepthMax: Int { 8 }
+
   let dates: JSONDate.Format
   let notesKnownFields: Bool
-  let mayHaveVersions: Bool
-  private let memory: UnsafeMutableRawPointer
+  // No access to these lasts while the program's code runs.
+  @exclusivity(unchecked) var plans: ContainerPlans = ContainerPlans()
+  @exclusivity(unchecked) private var textMemory: ScratchMemory<UInt8> = ScratchMemory(capacity: 512)
+  @exclusivity(unchecked) private var tokenMemory: ScratchMemory<JSONToken> = ScratchMemory(capacity: 32)
+  @exclusivity(unchecked) private var summary: JSONScanner.Summary = JSONScanner.Summary()
   /// Kept here, since a type may catch the error, and would then be written back without the part that it could not read.
   @exclusivity(unchecked) var newerVersion: TernError?
 
+  var bytes: UnsafePointer<UInt8> { UnsafePointer(textMemory.start) }
+  var tokens: UnsafeMutablePointer<JSONToken> { tokenMemory.start }
+  /// The index of a null that is not part of the text, and thus the number of tokens that are.
+  var absent: Int { Int(tokens[0].next) }
+  var mayHaveVersions: Bool { summary.mayHaveVersions }
+
+  init() {
+    dates = .iso8601
+    notesKnownFields = false
+  }
+
+  /// Creates a document outside of the pool.
   init(_ text: UnsafeRawBufferPointer, dates: JSONDate.Format = .iso8601, notesKnownFields: Bool = false) throws {
-    guard text.count < Int32.max - 2 else { throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it exceeds 2 GB")) }
-    // For a small record, this stays below 1 KB, which allocators serve from a thread's cache.
-    let capacity: Int = min(max(22, text.count / 16), 1024)
-    let tokenBytes: Int = capacity * MemoryLayout<JSONToken>.stride
-    let memory: UnsafeMutableRawPointer = .allocate(byteCount: tokenBytes + text.count + JSONScanner.padding, alignment: 8)
-    if let source = text.baseAddress { (memory + tokenBytes).copyMemory(from: source, byteCount: text.count) }
-    (memory + tokenBytes + text.count).initializeMemory(as: UInt8.self, repeating: 0, count: JSONScanner.padding)
-    let bytes: UnsafePointer<UInt8> = UnsafePointer((memory + tokenBytes).assumingMemoryBound(to: UInt8.self))
-    var scanner = JSONScanner(
-      bytes, length: text.count, tokens: memory.bindMemory(to: JSONToken.self, capacity: capacity), capacity: capacity)
-    do { try scanner.scan() } catch {
-      if scanner.hasGrown { scanner.tokens.deallocate() }
-      memory.deallocate()
-      throw error
-    }
-    (self.memory, self.bytes, self.dates, self.notesKnownFields) = (memory, bytes, dates, notesKnownFields)
-    (tokens, absent, mayHaveVersions) = (scanner.tokens, scanner.count - 1, scanner.mayHaveVersions)
+    self.dates = dates
+    self.notesKnownFields = notesKnownFields
+    try load(text)
   }
 
-  deinit {
-    if UnsafeMutableRawPointer(tokens) != memory { tokens.deallocate() }
-    memory.deallocate()
-  }
-
+  /// Replaces the text. The document has no valid tokens until this succeeds.
   @inline(__always)
-  func root<Value: Decodable>(_ type: Value.Type) throws -> Value {
-    guard mayHaveVersions else { return try DeepStack.run { try value(type, at: 0) } }
-    let result: Result<Value, any Error> = Result { try DeepStack.run { try value(type, at: 0) } }
+  func load(_ text: UnsafeRawBufferPointer) throws {
+    guard text.count < Int32.max - 2 else { throw DecodingError.dataCorrupted(.init(codingPath: [], debugDescription: "it exceeds 2 GB")) }
+    textMemory.reserve(text.count + JSONScanner.padding, keeping: 0)
+    if let source = text.baseAddress { UnsafeMutableRawPointer(textMemory.start).copyMemory(from: source, byteCount: text.count) }
+    (textMemory.start + text.count).initialize(repeating: 0, count: JSONScanner.padding)
+    summary = try JSONScanner.scan(bytes, length: text.count, into: &tokenMemory)
+  }
+
+  func reset() {
+    if _slowPath(newerVersion != nil) { newerVersion = nil }
+    textMemory.shrink(to: Self.idleBytesMax)
+    tokenMemory.shrink(to: Self.idleTokensMax)
+  }
+
+  /// - Parameter mayBeNested: whether an `init(from:)` may have begun this call. The levels of nested calls add up.
+  @inline(__always)
+  func root<Value: Decodable>(_ type: Value.Type, mayBeNested: Bool = true) throws -> Value {
+    let isShallow: Bool = !mayBeNested && summary.depth <= Self.shallowDepthMax
+    guard isShallow, !mayHaveVersions else { return try checkedRoot(type, isShallow: isShallow) }
+    return try value(type, at: 0)
+  }
+
+  @inline(never)
+  private func checkedRoot<Value: Decodable>(_ type: Value.Type, isShallow: Bool) throws -> Value {
+    func read() throws -> Value { try isShallow ? value(type, at: 0) : DeepStack.run { try value(type, at: 0) } }
+    return try mayHaveVersions ? refusingNewerVersions(read) : read()
+  }
+
+  @inline(never)
+  private func refusingNewerVersions<Value>(_ read: () throws -> Value) throws -> Value {
+    let result: Result<Value, any Error> = Result(catching: read)
     if let newerVersion { throw newerVersion }
     return try result.get()
   }
@@ -67,37 +100,44 @@ final class JSONDocument {
   }
 
   /// The value of a member of an object.
+  @inline(__always)
   func member(_ name: String, of object: Int) -> Int? {
-    var copy: String = name
-    return copy.withUTF8 { wanted in
-      let end: Int32 = tokens[object].next
-      var key: Int = Int(tokens[object].cursor)
-      var left: Int32 = tokens[object].count
-      // Here and below, `for` would take most of the time in a debug build.
-      while left > 0 {
-        left &-= 1
-        let following: Int32 = tokens[key &+ 1].next
-        let next: Int = following == end ? object &+ 1 : Int(following)
-        if tokens[key].isComplex ? isComplexKey(key, name) : Self.isEqual(text(at: key, inset: 1), wanted) {
-          tokens[object].cursor = Int32(truncatingIfNeeded: next)
-          tokens[key].isKnown = true
-          return key &+ 1
-        }
-        key = next
-      }
-      return nil
+    guard let short = ShortText(name), _fastPath(!summary.hasComplexKeys) else { return member(anyName: name, of: object) }
+    return member(of: object) { key in
+      tokens[key].word == short.head && tokens[key].count == short.count && short.hasTail(of: bytes + Int(tokens[key].start) + 1)
     }
   }
 
   @inline(never)
-  private func isComplexKey(_ key: Int, _ name: String) -> Bool { self.name(of: key + 1) == name }
+  private func member(anyName name: String, of object: Int) -> Int? {
+    var copy: String = name
+    return copy.withUTF8 { wanted in
+      member(of: object) { key in
+        // Strings can be equal although their bytes differ.
+        if tokens[key].isComplex { return self.name(of: key + 1) == name }
+        return tokens[key].count == wanted.count && JSONText.isEqual(bytes + Int(tokens[key].start) + 1, wanted)
+      }
+    }
+  }
 
+  /// Searches the keys from the cursor to the end, and then from the beginning. Marks the one that matches as known.
   @inline(__always)
-  private static func isEqual(_ first: UnsafeBufferPointer<UInt8>, _ second: UnsafeBufferPointer<UInt8>) -> Bool {
-    guard first.count == second.count else { return false }
-    var index: Int = 0
-    while index < first.count, first[index] == second[index] { index &+= 1 }
-    return index == first.count
+  private func member(of object: Int, whereKey matches: (Int) -> Bool) -> Int? {
+    let tokens: UnsafeMutablePointer<JSONToken> = tokens
+    @inline(__always)
+    func search(from start: Int, to end: Int) -> Int? {
+      var key: Int = start
+      while key != end {
+        if matches(key) { return key }
+        key = Int(tokens[key &+ 1].next)
+      }
+      return nil
+    }
+    let cursor: Int = Int(tokens[object].cursor)
+    guard let key = search(from: cursor, to: Int(tokens[object].next)) ?? search(from: object &+ 1, to: cursor) else { return nil }
+    tokens[object].cursor = tokens[key &+ 1].next
+    tokens[key].isKnown = true
+    return key &+ 1
   }
 
   /// The key of a member's value.

@@ -3,8 +3,8 @@ struct JSONToken {
   enum Kind: UInt8 { case null, `true`, `false`, integer, real, string, array, object }
 
   var kind: Kind
-  /// For a string: it has escapes, or bytes that are not ASCII.
-  var isComplex: Bool = false
+  /// For a string: it contains a backslash.
+  var hasEscapes: Bool = false
   /// For a key: the decoded type has this field. See `UnknownFields`.
   var isKnown: Bool = false
   /// For an object: a ``Versioned`` type has accepted its version.
@@ -18,110 +18,152 @@ struct JSONToken {
   var parent: Int32
   /// The number of values before this one in its parent.
   var position: Int32
-  /// For a container: its number of values.
+  /// For a container: its number of values. For a string: its length, or -1 if it is complex.
   var count: Int32 = 0
   /// For an object: the key at which the next search begins. Dictionaries ask for their keys in order, and so take linear time.
   var cursor: Int32 = 0
+  /// For a key that is not complex: its first eight bytes, padded with zeros. For an integer: the lowest 64 bits of its value.
+  var word: UInt64 = 0
+
+  /// For a string: it has escapes, or bytes that are not ASCII.
+  var isComplex: Bool { count < 0 }
 }
 
 /// Checks the syntax of a JSON text and lists its tokens, in one pass and without recursion.
 struct JSONScanner {
-  /// Zero bytes after the text. They end every token, so loops need no bounds check and may read a word at a time.
+  /// Zero bytes after the text. They end every token, so loops need no bounds check and may read 16 bytes at a time.
   static let padding: Int = 16
 
-  private let bytes: UnsafePointer<UInt8>
-  private let length: Int
-  private var offset: Int = 0
-  private(set) var tokens: UnsafeMutablePointer<JSONToken>
-  private(set) var count: Int = 0
-  private var capacity: Int
-  /// Whether `tokens` has outgrown the initial memory, and must be deallocated.
-  private(set) var hasGrown: Bool = false
-  /// Whether any key is as long as that of a version, and begins like it.
-  private(set) var mayHaveVersions: Bool = false
+  struct Summary {
+    /// The most levels of nesting.
+    var depth: Int = 0
+    /// Whether any key is as long as that of a version, and begins like it.
+    var mayHaveVersions: Bool = false
+    var hasComplexKeys: Bool = false
+  }
 
-  init(_ bytes: UnsafePointer<UInt8>, length: Int, tokens: UnsafeMutablePointer<JSONToken>, capacity: Int) {
-    (self.bytes, self.length, self.tokens, self.capacity) = (bytes, length, tokens, capacity)
+  private let bytes: UnsafePointer<UInt8>
+  private var tokens: UnsafeMutablePointer<JSONToken>
+  private var offset: Int = 0
+  private var count: Int = 0
+  /// The innermost open container, or -1.
+  private var parent: Int = -1
+  /// The number of values in `parent` so far.
+  private var position: Int32 = 0
+  private var summary: Summary = Summary()
+
+  private init(_ bytes: UnsafePointer<UInt8>, tokens: UnsafeMutablePointer<JSONToken>) {
+    self.bytes = bytes
+    self.tokens = tokens
   }
 
   /// The last token is an additional null, which stands for missing values.
+  @inline(never)
+  static func scan(_ bytes: UnsafePointer<UInt8>, length: Int, into memory: inout ScratchMemory<JSONToken>) throws -> Summary {
+    var scanner = JSONScanner(bytes, tokens: memory.start)
+    if bytes[0] == 0xEF, bytes[1] == 0xBB, bytes[2] == 0xBF { scanner.offset = 3 }
+    try scanner.root(into: &memory)
+    guard scanner.offset == length else { throw scanner.failure("the end") }
+    scanner.add(.null, from: length)
+    return scanner.summary
+  }
+
   @inline(__always)
-  mutating func scan() throws {
-    if bytes[0] == 0xEF, bytes[1] == 0xBB, bytes[2] == 0xBF { offset = 3 }
-    var parent: Int = -1
+  private mutating func root(into memory: inout ScratchMemory<JSONToken>) throws {
     var depth: Int = 0
+    // The bracket that ends `parent`. Outside of all containers it is a space, which `skipSpace` never returns.
+    var closer: UInt8 = UInt8(ascii: " ")
     while true {
+      // A key, a value, and the final null.
+      memory.reserve(count &+ 3, keeping: count)
+      tokens = memory.start
       var byte: UInt8 = skipSpace()
       // An empty container ends here. So does one with a trailing comma, which Foundation accepts.
-      if parent < 0 || byte != closer(of: parent) {
-        if parent >= 0, tokens[parent].kind == .object { byte = try key(in: parent) }
-        let index: Int = try value(beginningWith: byte, in: parent)
-        if byte | 0x20 == UInt8(ascii: "{") {
+      if byte != closer {
+        if closer == UInt8(ascii: "}") { byte = try key() }
+        if byte == UInt8(ascii: "\"") {
+          try string(isKey: false)
+        } else if byte &- UInt8(ascii: "0") < 10 {
+          try number(isNegative: false)
+        } else if byte | 0x20 == UInt8(ascii: "{") {
+          beginContainer(byte == UInt8(ascii: "{") ? .object : .array)
+          closer = byte &+ 2
           depth &+= 1
+          summary.depth = max(summary.depth, depth)
           guard depth <= RecordJSON.depthMax else { throw failure("at most \(RecordJSON.depthMax) levels of nesting") }
-          parent = index
+          continue
+        } else {
+          try otherScalar(beginningWith: byte)
+        }
+        position &+= 1
+        if _fastPath(bytes[offset] == UInt8(ascii: ",") && parent >= 0) {
+          offset &+= 1
           continue
         }
         byte = skipSpace()
       }
-      while parent >= 0, byte == closer(of: parent) {
-        offset &+= 1
-        tokens[parent].end = Int32(truncatingIfNeeded: offset)
-        tokens[parent].next = Int32(truncatingIfNeeded: count)
-        parent = Int(tokens[parent].parent)
+      while byte == closer {
+        endContainer()
+        closer = parent < 0 ? UInt8(ascii: " ") : bytes[Int(tokens[parent].start)] &+ 2
         depth &-= 1
         byte = skipSpace()
       }
-      if parent < 0 { break }
+      if parent < 0 { return }
       guard byte == UInt8(ascii: ",") else { throw failure("a comma or a closing bracket") }
       offset &+= 1
     }
-    guard offset == length else { throw failure("the end") }
-    add(.null, from: offset, in: -1)
   }
 
   @inline(__always)
-  private func closer(of container: Int) -> UInt8 { tokens[container].kind == .object ? UInt8(ascii: "}") : UInt8(ascii: "]") }
+  private mutating func beginContainer(_ kind: JSONToken.Kind) {
+    add(kind, from: offset)
+    offset &+= 1
+    parent = count &- 1
+    position = 0
+    tokens[parent].cursor = Int32(truncatingIfNeeded: count)
+  }
+
+  @inline(__always)
+  private mutating func endContainer() {
+    offset &+= 1
+    tokens[parent].end = Int32(truncatingIfNeeded: offset)
+    tokens[parent].next = Int32(truncatingIfNeeded: count)
+    tokens[parent].count = position
+    position = tokens[parent].position &+ 1
+    parent = Int(tokens[parent].parent)
+  }
 
   @inline(__always)
   private mutating func skipSpace() -> UInt8 {
-    while true {
-      let byte: UInt8 = bytes[offset]
-      guard byte <= 0x20, byte == 0x20 || byte == 0x0A || byte == 0x0D || byte == 0x09 else { return byte }
-      offset &+= 1
+    if _slowPath(bytes[offset] <= 0x20) {
+      while bytes[offset] == 0x20 || bytes[offset] == 0x0A || bytes[offset] == 0x0D || bytes[offset] == 0x09 { offset &+= 1 }
     }
+    return bytes[offset]
   }
 
   /// Returns the first byte of the member's value.
   @inline(__always)
-  private mutating func key(in parent: Int) throws -> UInt8 {
+  private mutating func key() throws -> UInt8 {
     let start: Int = offset
     guard bytes[start] == UInt8(ascii: "\"") else { throw failure("a key") }
-    try string(in: parent)
-    if tokens[count &- 1].isComplex, JSONText.unescaped(UnsafeBufferPointer(start: bytes + start + 1, count: offset - start - 2)) == nil {
-      throw Self.failure("a key with valid escapes and UTF-8", at: start)
+    try string(isKey: true)
+    if _slowPath(offset &- start == VersionField.name.utf8CodeUnitCount &+ 2), bytes[start &+ 5] == UInt8(ascii: ":") {
+      summary.mayHaveVersions = true
     }
-    if offset &- start == VersionField.name.utf8CodeUnitCount &+ 2, bytes[start &+ 5] == UInt8(ascii: ":") { mayHaveVersions = true }
-    guard skipSpace() == UInt8(ascii: ":") else { throw failure("a colon") }
+    guard _fastPath(bytes[offset] == UInt8(ascii: ":")) || skipSpace() == UInt8(ascii: ":") else { throw failure("a colon") }
     offset &+= 1
     return skipSpace()
   }
 
   @inline(__always)
-  private mutating func value(beginningWith byte: UInt8, in parent: Int) throws -> Int {
+  private mutating func otherScalar(beginningWith byte: UInt8) throws {
     let start: Int = offset
     switch byte {
-    case UInt8(ascii: "\""): try string(in: parent)
-    case UInt8(ascii: "{"), UInt8(ascii: "["):
-      offset &+= 1
-      add(byte == UInt8(ascii: "{") ? .object : .array, from: start, in: parent)
-    case UInt8(ascii: "t"): add(try literal("true", .true), from: start, in: parent)
-    case UInt8(ascii: "f"): add(try literal("false", .false), from: start, in: parent)
-    case UInt8(ascii: "n"): add(try literal("null", .null), from: start, in: parent)
-    default: add(try number(), from: start, in: parent)
+    case UInt8(ascii: "t"): add(try literal("true", .true), from: start)
+    case UInt8(ascii: "f"): add(try literal("false", .false), from: start)
+    case UInt8(ascii: "n"): add(try literal("null", .null), from: start)
+    default: try number(isNegative: byte == UInt8(ascii: "-"))
     }
-    if parent >= 0 { tokens[parent].count &+= 1 }
-    return count &- 1
   }
 
   @inline(__always)
@@ -132,76 +174,83 @@ struct JSONScanner {
   }
 
   @inline(__always)
-  private mutating func number() throws -> JSONToken.Kind {
+  private mutating func number(isNegative: Bool) throws {
+    let start: Int = offset
     var kind: JSONToken.Kind = .integer
-    if bytes[offset] == UInt8(ascii: "-") { offset &+= 1 }
-    if bytes[offset] == UInt8(ascii: "0") { offset &+= 1 } else { try digits(or: "a value") }
+    var magnitude: UInt64 = 0
+    if isNegative { offset &+= 1 }
+    if bytes[offset] == UInt8(ascii: "0") { offset &+= 1 } else { magnitude = try digits(or: "a value") }
     if bytes[offset] == UInt8(ascii: ".") {
-      (kind, offset) = (.real, offset &+ 1)
+      kind = .real
+      offset &+= 1
       try digits(or: "a digit")
     }
     if bytes[offset] | 0x20 == UInt8(ascii: "e") {
-      (kind, offset) = (.real, offset &+ 1)
+      kind = .real
+      offset &+= 1
       if bytes[offset] == UInt8(ascii: "+") || bytes[offset] == UInt8(ascii: "-") { offset &+= 1 }
       try digits(or: "a digit")
     }
-    return kind
+    add(kind, from: start, word: isNegative ? 0 &- magnitude : magnitude)
+  }
+
+  /// Returns the lowest 64 bits of their value.
+  @inline(__always) @discardableResult
+  private mutating func digits(or expected: String) throws -> UInt64 {
+    var digit: UInt64 = UInt64(bytes[offset]) &- 0x30
+    guard digit < 10 else { throw failure(expected) }
+    var value: UInt64 = 0
+    repeat {
+      value = value &* 10 &+ digit
+      offset &+= 1
+      digit = UInt64(bytes[offset]) &- 0x30
+    } while digit < 10
+    return value
   }
 
   @inline(__always)
-  private mutating func digits(or expected: String) throws {
+  private mutating func string(isKey: Bool) throws {
     let start: Int = offset
-    while bytes[offset] &- UInt8(ascii: "0") < 10 { offset &+= 1 }
-    guard offset > start else { throw failure(expected) }
-  }
-
-  /// The escapes and the UTF-8 of a value are checked when it is read.
-  @inline(__always)
-  private mutating func string(in parent: Int) throws {
-    let start: Int = offset
-    var end: Int = start &+ 1
-    var seen: UInt64 = 0
-    while true {
-      let word: UInt64 = UInt64(littleEndian: UnsafeRawPointer(bytes + end).loadUnaligned(as: UInt64.self))
-      let special: UInt64 = JSONText.specialBytes(in: word)
-      if special == 0 {
-        seen |= word
-        end &+= 8
-        continue
-      }
-      seen |= word & (special ^ (special &- 1))
-      end &+= special.trailingZeroBitCount >> 3
-      if bytes[end] == UInt8(ascii: "\"") { break }
-      guard bytes[end] == UInt8(ascii: "\\"), bytes[end &+ 1] >= 0x20 else {
-        offset = end
-        throw failure("a closing quote")
-      }
-      seen = .max
-      end &+= 2
-    }
-    offset = end &+ 1
-    add(.string, from: start, in: parent)
-    tokens[count &- 1].isComplex = seen & JSONText.highBits != 0
+    let plain: (length: Int, head: UInt64) = JSONText.plainPrefix(of: bytes + start + 1)
+    offset = start &+ plain.length &+ 2
+    add(.string, from: start, length: plain.length, word: isKey ? plain.head : 0)
+    if _fastPath(bytes[offset &- 1] == UInt8(ascii: "\"")) { return }
+    offset = try Self.finishComplex(&tokens[count &- 1], in: bytes, isKey: isKey)
+    if isKey { summary.hasComplexKeys = true }
   }
 
   @inline(__always)
-  private mutating func add(_ kind: JSONToken.Kind, from start: Int, in parent: Int) {
-    if count == capacity { (tokens, capacity, hasGrown) = (Self.doubled(tokens, count: count, isOwn: hasGrown), count * 2, true) }
-    let next: Int32 = Int32(truncatingIfNeeded: count &+ 1)
+  private mutating func add(_ kind: JSONToken.Kind, from start: Int, length: Int = 0, word: UInt64 = 0) {
     tokens[count] = JSONToken(
-      kind: kind, start: Int32(truncatingIfNeeded: start), end: Int32(truncatingIfNeeded: offset), next: next,
-      parent: Int32(truncatingIfNeeded: parent), position: parent < 0 ? 0 : tokens[parent].count, cursor: next)
+      kind: kind, start: Int32(truncatingIfNeeded: start), end: Int32(truncatingIfNeeded: offset),
+      next: Int32(truncatingIfNeeded: count &+ 1),
+      parent: Int32(truncatingIfNeeded: parent), position: position, count: Int32(truncatingIfNeeded: length), word: word)
     count &+= 1
   }
 
   // These two are static, so that the scanner's properties can stay in registers.
 
+  /// Scans the rest of a string after its plain beginning, and returns its end. The escapes and the UTF-8 of a value are checked when it
+  /// is read.
   @inline(never)
-  private static func doubled(_ tokens: UnsafeMutablePointer<JSONToken>, count: Int, isOwn: Bool) -> UnsafeMutablePointer<JSONToken> {
-    let larger: UnsafeMutablePointer<JSONToken> = .allocate(capacity: count * 2)
-    larger.initialize(from: tokens, count: count)
-    if isOwn { tokens.deallocate() }
-    return larger
+  private static func finishComplex(_ token: inout JSONToken, in bytes: UnsafePointer<UInt8>, isKey: Bool) throws -> Int {
+    let start: Int = Int(token.start)
+    var end: Int = Int(token.end) &- 1
+    while true {
+      let special: UInt64 = JSONText.specialBytes(in: UInt64(littleEndian: UnsafeRawPointer(bytes + end).loadUnaligned(as: UInt64.self)))
+      end &+= special.trailingZeroBitCount >> 3
+      if special == 0 { continue }
+      if bytes[end] == UInt8(ascii: "\"") { break }
+      guard bytes[end] == UInt8(ascii: "\\"), bytes[end &+ 1] >= 0x20 else { throw failure("a closing quote", at: end) }
+      token.hasEscapes = true
+      end &+= 2
+    }
+    if isKey, JSONText.unescaped(UnsafeBufferPointer(start: bytes + start + 1, count: end - start - 1)) == nil {
+      throw failure("a key with valid escapes and UTF-8", at: start)
+    }
+    token.count = -1
+    token.end = Int32(truncatingIfNeeded: end &+ 1)
+    return end &+ 1
   }
 
   @inline(never)

@@ -12,9 +12,60 @@ enum JSONText {
     return (controlOrQuote | backslash) & ~word & highBits
   }
 
+  /// The text before the first quote, backslash, control character or byte that is not ASCII. Reads up to 15 bytes beyond that byte.
+  ///
+  /// - Returns: its length, and its first eight bytes, padded with zeros.
+  @inline(__always)
+  static func plainPrefix(of text: UnsafeRawPointer) -> (length: Int, head: UInt64) {
+    let head: UInt64 = UInt64(littleEndian: text.loadUnaligned(as: UInt64.self))
+    var stops: SIMD2<UInt64> = stopBytes(at: text)
+    if stops[0] != 0 { return (stops[0].trailingZeroBitCount >> 3, head & (stops[0] &- 1) & ~stops[0]) }
+    var length: Int = 0
+    while stops[0] | stops[1] == 0 {
+      length &+= 16
+      stops = stopBytes(at: text + length)
+    }
+    return (length &+ (stops[0] != 0 ? stops[0].trailingZeroBitCount : 64 &+ stops[1].trailingZeroBitCount) >> 3, head)
+  }
+
+  /// 0xFF for each of 16 bytes that is not plain. Bytes that are not ASCII compare as negative.
+  @inline(__always)
+  private static func stopBytes(at text: UnsafeRawPointer) -> SIMD2<UInt64> {
+    let block: SIMD16<Int8> = text.loadUnaligned(as: SIMD16<Int8>.self)
+    let isQuote: SIMDMask<SIMD16<Int8>> = block .== SIMD16<Int8>(repeating: 0x22)
+    let isBackslash: SIMDMask<SIMD16<Int8>> = block .== SIMD16<Int8>(repeating: 0x5C)
+    return unsafeBitCast((block .< SIMD16<Int8>(repeating: 0x20)) .| isQuote .| isBackslash, to: SIMD2<UInt64>.self)
+  }
+
+  /// - Parameter first: has at least as many bytes as `second`.
+  @inline(__always)
+  static func isEqual(_ first: UnsafePointer<UInt8>, _ second: UnsafeBufferPointer<UInt8>) -> Bool {
+    guard let start = second.baseAddress, !second.isEmpty else { return true }
+    let count: Int = second.count
+    if count < 4 { return first[0] == start[0] && first[count >> 1] == start[count >> 1] && first[count &- 1] == start[count &- 1] }
+    @inline(__always)
+    func matches(at offset: Int) -> Bool {
+      UnsafeRawPointer(first + offset).loadUnaligned(as: UInt32.self) == UnsafeRawPointer(start + offset).loadUnaligned(as: UInt32.self)
+    }
+    var offset: Int = count &- 4
+    while offset > 0 {
+      guard matches(at: offset) else { return false }
+      offset &-= 4
+    }
+    return matches(at: 0)
+  }
+
+  /// Nil if the text is not UTF-8. `String(validating:as:)` is not specialized, and takes twice as long.
+  static func validated(_ text: UnsafeBufferPointer<UInt8>) -> String? {
+    var string = String(decoding: text, as: UTF8.self)
+    guard let start = text.baseAddress else { return string }
+    let isUnchanged: Bool = string.withUTF8 { $0.count == text.count && isEqual(start, $0) }
+    return isUnchanged ? string : nil
+  }
+
   /// The string between two quotes. Nil if it has an invalid escape, or is not UTF-8.
   static func unescaped(_ text: UnsafeBufferPointer<UInt8>) -> String? {
-    guard text.contains(UInt8(ascii: "\\")) else { return String(validating: text, as: UTF8.self) }
+    guard text.contains(UInt8(ascii: "\\")) else { return validated(text) }
     var result: [UInt8] = []
     result.reserveCapacity(text.count)
     var rest: Slice<UnsafeBufferPointer<UInt8>> = text[...]
@@ -37,7 +88,7 @@ enum JSONText {
       default: return nil
       }
     }
-    return String(validating: result, as: UTF8.self)
+    return result.withUnsafeBufferPointer(validated)
   }
 
   /// Reads the digits after `\u`, and the second half of a surrogate pair.

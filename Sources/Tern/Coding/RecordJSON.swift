@@ -4,7 +4,7 @@ internal import TernEngine
 ///
 /// It reads and writes what Foundation's coders do with sorted keys and ISO 8601 dates. It is several times as fast, and it knows
 /// ``Default`` and ``Versioned``. `JSONScanner` makes a `JSONDocument` of the bytes, from which `JSONReader` decodes. `JSONWriter` encodes
-/// into a `JSONTree`, which renders the bytes.
+/// into a `JSONTree`, which renders the bytes. `CoderPool` and `ContainerPlans` keep what need not be made again for each call.
 package enum RecordJSON {
   /// As in Foundation. It bounds the recursion of `init(from:)`.
   static let depthMax: Int = 512
@@ -26,16 +26,25 @@ package enum RecordJSON {
   ///
   /// - Throws: `DecodingError`, ``TernError/Code/newerVersion``, or an error of the type. `TernError(reading:at:_:)` words them for users.
   package static func decode<Value: Decodable>(_ type: Value.Type, from bytes: UnsafeRawBufferPointer) throws -> Value {
-    try JSONDocument(bytes).root(type)
+    let loan: CoderPool<JSONDocument>.Loan = JSONDocument.pool.lend()
+    defer { loan.end() }
+    return try loan.coder._withUnsafeGuaranteedRef { document in
+      try document.load(bytes)
+      return try document.root(type, mayBeNested: loan.mayBeNested)
+    }
   }
 
   /// The same before an update, which needs `encode(_:replacing:)` only if the bytes may have fields that `Value` does not know.
   static func decode<Value: Decodable>(_ type: Value.Type, from bytes: UnsafeRawBufferPointer, hasUnknownFields: inout Bool) throws -> Value
   {
-    let document = try JSONDocument(bytes)
-    let value: Value = try document.root(type)
-    hasUnknownFields = document.hasUnknownFields(in: 0)
-    return value
+    let loan: CoderPool<JSONDocument>.Loan = JSONDocument.pool.lend()
+    defer { loan.end() }
+    return try loan.coder._withUnsafeGuaranteedRef { document in
+      try document.load(bytes)
+      let value: Value = try document.root(type, mayBeNested: loan.mayBeNested)
+      hasUnknownFields = document.hasUnknownFields(in: 0)
+      return value
+    }
   }
 
   static func encode<Value: Encodable>(_ value: Value, dates: JSONDate.Format) throws -> [UInt8] {

@@ -96,7 +96,11 @@ extension JSONDocument {
 
   func hasUnknownFields(in value: Int) -> Bool {
     for object in value..<Int(tokens[value].next) where tokens[object].kind == .object {
-      if children(of: object).contains(where: { !tokens[$0 - 1].isKnown }) { return true }
+      var key: Int = object + 1
+      while key < tokens[object].next {
+        guard tokens[key].isKnown else { return true }
+        key = Int(tokens[key + 1].next)
+      }
     }
     return false
   }
