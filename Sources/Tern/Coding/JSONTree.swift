@@ -1,6 +1,6 @@
 /// The values that a type has encoded. They cannot go straight to the output: keys are sorted, and `Codable` allows writing to several
 /// containers in turns. Keys and scalars are JSON text already, so rendering only copies. Nodes are addressed by index; the root is 0.
-final class JSONTree {
+final class JSONTree: PooledCoder {
   struct Node {
     /// A value that encodes nothing is an empty object, as in Foundation.
     enum Kind: UInt8 { case unset, scalar, array, object }
@@ -17,32 +17,42 @@ final class JSONTree {
     var count: Int32 = 0
     /// In `text`, with quotes. Empty in an array.
     var key: Range<Int> = 0..<0
+    /// The first eight bytes of the key as a big-endian number, padded with zeros. They decide most comparisons.
+    var keyOrder: UInt64 = 0
     var scalar: Range<Int> = 0..<0
   }
 
-  let dates: JSONDate.Format
+  static let pool: CoderPool<JSONTree> = CoderPool()
+  static let canReuseContainers: Bool = ContainerPlans.canReuse(JSONWriter(tree: JSONTree(), index: 0).container(keyedBy: JSONKey.self))
+  /// Bounds the memory of an idle tree.
+  private static var idleNodesMax: Int { 256 }
+
   // Checks for exclusive access would take a quarter of the time. No access lasts while the program's code runs.
-  @exclusivity(unchecked) var text: JSONBuffer = JSONBuffer(capacity: 1000)
-  @exclusivity(unchecked) private(set) var nodes: UnsafeMutablePointer<Node> = .allocate(capacity: 16)
+  @exclusivity(unchecked) var dates: JSONDate.Format = .iso8601
+  @exclusivity(unchecked) var plans: ContainerPlans = ContainerPlans()
+  @exclusivity(unchecked) var text: JSONBuffer = JSONBuffer()
+  @exclusivity(unchecked) private var nodeMemory: ScratchMemory<Node> = ScratchMemory(capacity: 16)
   @exclusivity(unchecked) private var count: Int = 1
-  @exclusivity(unchecked) private var capacity: Int = 16
   /// An error of a method that cannot throw.
-  @exclusivity(unchecked) private var failure: EncodingError?
+  @exclusivity(unchecked) private var failure: (any Error)?
 
-  init(dates: JSONDate.Format) {
-    self.dates = dates
+  var nodes: UnsafeMutablePointer<Node> { nodeMemory.start }
+
+  init() { nodes.initialize(to: Node()) }
+
+  func reset() {
+    text.removeAll()
+    nodeMemory.shrink(to: Self.idleNodesMax)
     nodes.initialize(to: Node())
-  }
-
-  deinit {
-    text.deallocate()
-    nodes.deallocate()
+    count = 1
+    failure = nil
   }
 
   /// Adds an element to an array.
   @inline(__always)
   func add(to parent: Int) -> Int {
-    if count == capacity { grow() }
+    nodeMemory.reserve(count &+ 1, keeping: count)
+    let nodes: UnsafeMutablePointer<Node> = nodes
     let index: Int32 = Int32(truncatingIfNeeded: count)
     nodes[count] = Node(depth: nodes[parent].depth &+ 1, parent: Int32(truncatingIfNeeded: parent))
     if nodes[parent].count == 0 { nodes[parent].first = index } else { nodes[Int(nodes[parent].last)].next = index }
@@ -58,6 +68,9 @@ final class JSONTree {
     let start: Int = text.count
     text.append(quoted: key)
     nodes[index].key = Range(uncheckedBounds: (start, text.count))
+    let length: Int = text.count &- start &- 2
+    let head: UInt64 = UInt64(bigEndian: UnsafeRawPointer(text.start + start + 1).loadUnaligned(as: UInt64.self))
+    nodes[index].keyOrder = length < 8 ? head & ~(UInt64.max &>> UInt64(truncatingIfNeeded: length &* 8)) : head
     return index
   }
 
@@ -112,13 +125,6 @@ final class JSONTree {
     nodes[index].scalar = Range(uncheckedBounds: (start, text.count))
   }
 
-  private func grow() {
-    let larger: UnsafeMutablePointer<Node> = .allocate(capacity: capacity * 4)
-    larger.initialize(from: nodes, count: count)
-    nodes.deallocate()
-    (nodes, capacity) = (larger, capacity * 4)
-  }
-
   @inline(__always)
   private func bytes(_ range: Range<Int>) -> UnsafeBufferPointer<UInt8> {
     UnsafeBufferPointer(start: text.start + range.lowerBound, count: range.upperBound &- range.lowerBound)
@@ -151,7 +157,7 @@ final class JSONTree {
   func rendered() throws -> [UInt8] {
     if let failure { throw failure }
     // A node adds at most a comma, a colon and two brackets.
-    return [UInt8](unsafeUninitializedCapacity: text.count + 4 * count) { output, length in
+    return [UInt8](unsafeUninitializedCapacity: text.count + 4 * count + JSONBuffer.slack) { output, length in
       guard let start = output.baseAddress else { return }
       length = render(0, at: start) - start
     }
@@ -166,7 +172,13 @@ final class JSONTree {
   @inline(__always)
   private func copy(_ range: Range<Int>, to output: UnsafeMutablePointer<UInt8>) -> UnsafeMutablePointer<UInt8> {
     let length: Int = range.upperBound &- range.lowerBound
-    output.initialize(from: text.start + range.lowerBound, count: length)
+    // A copy of a constant length needs no call.
+    if length <= JSONBuffer.slack {
+      let block: SIMD16<UInt8> = UnsafeRawPointer(text.start + range.lowerBound).loadUnaligned(as: SIMD16<UInt8>.self)
+      UnsafeMutableRawPointer(output).storeBytes(of: block, as: SIMD16<UInt8>.self)
+    } else {
+      output.initialize(from: text.start + range.lowerBound, count: length)
+    }
     return output + length
   }
 
@@ -206,6 +218,12 @@ final class JSONTree {
   /// Negative, zero or positive, by the bytes of the keys.
   @inline(__always)
   private func compare(_ first: Int32, _ second: Int32) -> Int {
+    if nodes[Int(first)].keyOrder == nodes[Int(second)].keyOrder { return compareWholeKeys(first, second) }
+    return nodes[Int(first)].keyOrder < nodes[Int(second)].keyOrder ? -1 : 1
+  }
+
+  @inline(never)
+  private func compareWholeKeys(_ first: Int32, _ second: Int32) -> Int {
     let (a, b) = (bytes(nodes[Int(first)].key), bytes(nodes[Int(second)].key))
     var place: Int = 1
     while place < min(a.count, b.count) &- 1 {
@@ -217,24 +235,40 @@ final class JSONTree {
 
   /// Of members with the same key, the last stays.
   private func sortMembers(of object: Int) {
-    let count: Int = Int(nodes[object].count)
-    guard count > 1 else { return }
-    withUnsafeTemporaryAllocation(of: Int32.self, capacity: count) { memory in
-      var members: UnsafeMutableBufferPointer<Int32> = memory
-      var member: Int32 = nodes[object].first
-      for filled in 0..<count {
-        // Insertion sort, while the object is as small as a struct.
-        var place: Int = filled
-        while count <= 24, place > 0, compare(members[place &- 1], member) > 0 {
-          (members[place], place) = (members[place &- 1], place &- 1)
-        }
-        members[place] = member
-        member = nodes[Int(member)].next
+    guard nodes[object].count <= 24 else { return sortManyMembers(of: object) }
+    // Insertion sort, since the object is as small as a struct.
+    var head: Int32 = 0
+    var member: Int32 = nodes[object].first
+    while member != 0 {
+      let following: Int32 = nodes[Int(member)].next
+      var before: Int32 = 0
+      var after: Int32 = head
+      while after != 0, compare(after, member) < 0 {
+        before = after
+        after = nodes[Int(after)].next
       }
-      if count > 24 { members.sort { (compare($0, $1), $0) < (0, $1) } }
-      var head: Int32 = 0
-      for member in members.reversed() where head == 0 || compare(member, head) != 0 { (nodes[Int(member)].next, head) = (head, member) }
-      nodes[object].first = head
+      nodes[Int(member)].next = after != 0 && compare(after, member) == 0 ? nodes[Int(after)].next : after
+      if before == 0 { head = member } else { nodes[Int(before)].next = member }
+      member = following
     }
+    nodes[object].first = head
+  }
+
+  @inline(never)
+  private func sortManyMembers(of object: Int) {
+    var members: [Int32] = []
+    members.reserveCapacity(Int(nodes[object].count))
+    var next: Int32 = nodes[object].first
+    while next != 0 {
+      members.append(next)
+      next = nodes[Int(next)].next
+    }
+    members.sort { (compare($0, $1), $0) < (0, $1) }
+    var head: Int32 = 0
+    for member in members.reversed() where head == 0 || compare(member, head) != 0 {
+      nodes[Int(member)].next = head
+      head = member
+    }
+    nodes[object].first = head
   }
 }

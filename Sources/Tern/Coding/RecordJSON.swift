@@ -48,10 +48,14 @@ package enum RecordJSON {
   }
 
   static func encode<Value: Encodable>(_ value: Value, dates: JSONDate.Format) throws -> [UInt8] {
-    let tree: JSONTree = JSONTree(dates: dates)
-    return try DeepStack.run {
-      try tree.set(0, to: value)
-      return try tree.rendered()
+    let loan: CoderPool<JSONTree>.Loan = JSONTree.pool.lend()
+    defer { loan.end() }
+    return try loan.coder._withUnsafeGuaranteedRef { tree in
+      tree.dates = dates
+      return try DeepStack.run {
+        try tree.set(0, to: value)
+        return try tree.rendered()
+      }
     }
   }
 

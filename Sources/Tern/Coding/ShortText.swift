@@ -39,6 +39,17 @@ struct ShortText {
   /// The first eight characters, padded with zeros.
   var head: UInt64 { words.low }
 
+  /// Whether JSON needs no escapes for it. The zeros after the characters count as special, so the first special byte tells.
+  @inline(__always)
+  var isPlain: Bool {
+    let special: UInt64 = JSONText.specialBytes(in: words.low)
+    return (special != 0 ? special.trailingZeroBitCount : 64 &+ JSONText.specialBytes(in: words.high).trailingZeroBitCount) >> 3 >= count
+  }
+
+  /// Writes 16 bytes, which begin with the characters.
+  @inline(__always)
+  func write(to output: UnsafeMutableRawPointer) { output.storeBytes(of: words, as: Words.self) }
+
   /// Whether the characters after `head` are those of a text of the same length.
   ///
   /// - Parameter text: 16 readable bytes.

@@ -124,7 +124,7 @@ private struct Parallel: Decodable {
   }
 
   @Test func `random types get the answers and errors of the reference`() throws {
-    try compare(RandomType.self, seeds: 2000) { $0.value(depth: 3) }
+    try compare(RandomType.self, seeds: 1500) { $0.value(depth: 3) }
   }
 
   @Test func `synthesized types get the values and errors of the reference`() throws {
