@@ -18,28 +18,34 @@ protocol PooledCoder: AnyObject {
 struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
   struct Loan {
     /// Unmanaged, so that any further reference to it is one that the program has kept.
-    let coder: Unmanaged<Coder>
+    fileprivate let coder: Unmanaged<Coder>
     /// False for at most one of a thread's open loans.
     let mayBeNested: Bool
-    fileprivate let slot: UnsafeMutablePointer<Slot>?
+    fileprivate let slot: Slot?
+
+    @inline(__always)
+    func withCoder<Value>(_ body: (Coder) throws -> Value) rethrows -> Value { try coder._withUnsafeGuaranteedRef(body) }
 
     /// A type may keep its `Decoder`, `Encoder` or container after the call. The coder then leaves the pool and stays as it is.
     @inline(__always)
     func end() {
       guard let slot else { return coder.release() }
       coder._withUnsafeGuaranteedRef { $0.plans.endCall() }
-      if isKnownUniquelyReferenced(&slot.pointee.coder) {
+      if isKnownUniquelyReferenced(&slot.coder.pointee) {
         coder._withUnsafeGuaranteedRef { $0.reset() }
       } else {
-        slot.pointee.coder.take()?.plans = ContainerPlans()
+        slot.coder.pointee.take()?.plans = ContainerPlans()
       }
-      slot.pointee.isTaken.store(false, ordering: .releasing)
+      slot.isTaken.pointee.store(false, ordering: .releasing)
     }
   }
 
-  fileprivate struct Slot: ~Copyable {
-    let isTaken: Atomic<Bool> = Atomic(false)
-    var coder: Coder?
+  /// The two parts are separate values, since other threads test the flag while the borrower changes the coder.
+  fileprivate struct Slot: Equatable {
+    let address: UnsafeMutableRawPointer
+
+    var coder: UnsafeMutablePointer<Coder?> { address.assumingMemoryBound(to: Coder?.self) }
+    var isTaken: UnsafeMutablePointer<Atomic<Bool>> { (address + 8).assumingMemoryBound(to: Atomic<Bool>.self) }
   }
 
   private static var slotBits: Int { 8 }
@@ -52,7 +58,10 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
   init() {
     let count: Int = 1 << Self.slotBits + Self.attemptsMax
     slots = .allocate(byteCount: count * Self.slotBytes, alignment: Self.slotBytes)
-    for index in 0..<count { (slots + index * Self.slotBytes).bindMemory(to: Slot.self, capacity: 1).initialize(to: Slot()) }
+    for index in 0..<count {
+      slot(index).coder.initialize(to: nil)
+      slot(index).isTaken.initialize(to: Atomic(false))
+    }
   }
 
   /// The caller must end the loan.
@@ -61,25 +70,25 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
     let thread: UInt = HostThread.current
     let home: Int = Int(truncatingIfNeeded: (UInt64(thread) &* 0x9E37_79B9_7F4A_7C15) >> (64 - Self.slotBits))
     guard let taken = takeSlot(from: home) else { return Loan(coder: .passRetained(Coder()), mayBeNested: true, slot: nil) }
-    let coder: Unmanaged<Coder> = taken.pointee.coder.map { .passUnretained($0) } ?? fill(taken)
+    let coder: Unmanaged<Coder> = taken.coder.pointee.map { .passUnretained($0) } ?? fill(taken)
     coder._withUnsafeGuaranteedRef { $0.plans.beginCall(on: thread) }
     return Loan(coder: coder, mayBeNested: taken != slot(home), slot: taken)
   }
 
   @inline(never)
-  private func fill(_ slot: UnsafeMutablePointer<Slot>) -> Unmanaged<Coder> {
+  private func fill(_ slot: Slot) -> Unmanaged<Coder> {
     let coder = Coder()
     if Coder.canReuseContainers { coder.plans.enable() }
-    slot.pointee.coder = coder
+    slot.coder.pointee = coder
     return .passUnretained(coder)
   }
 
   @inline(__always)
-  private func slot(_ index: Int) -> UnsafeMutablePointer<Slot> { (slots + index &* Self.slotBytes).assumingMemoryBound(to: Slot.self) }
+  private func slot(_ index: Int) -> Slot { Slot(address: slots + index &* Self.slotBytes) }
 
   @inline(__always)
-  private func takeSlot(from home: Int) -> UnsafeMutablePointer<Slot>? {
-    for index in home..<home &+ Self.attemptsMax where !slot(index).pointee.isTaken.exchange(true, ordering: .acquiring) {
+  private func takeSlot(from home: Int) -> Slot? {
+    for index in home..<home &+ Self.attemptsMax where !slot(index).isTaken.pointee.exchange(true, ordering: .acquiring) {
       return slot(index)
     }
     return nil

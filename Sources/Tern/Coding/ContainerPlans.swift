@@ -37,8 +37,8 @@ struct ContainerPlans: ~Copyable {
     let keyType: ObjectIdentifier
     /// A retained `StoredContainer`.
     let stored: Unmanaged<AnyObject>
-    /// The container's only property.
-    let box: UnsafeMutablePointer<AnyObject>
+    /// The container's only property. Optional, since the check for uniqueness would open and copy a plain `AnyObject` in a debug build.
+    let box: UnsafeMutablePointer<AnyObject?>
     /// The container keeps it alive.
     let target: Unmanaged<ContainerTarget>
     /// The next entry of the same bucket.
@@ -155,7 +155,7 @@ final class StoredContainer<Container> {
   fileprivate init(_ container: Container) { storage.initialize(to: container) }
   deinit { storage.deinitialize(count: 1).deallocate() }
 
-  fileprivate var box: UnsafeMutablePointer<AnyObject> { UnsafeMutableRawPointer(storage).assumingMemoryBound(to: AnyObject.self) }
+  fileprivate var box: UnsafeMutablePointer<AnyObject?> { UnsafeMutableRawPointer(storage).assumingMemoryBound(to: AnyObject?.self) }
 
   /// Not inlined: here the object supplies the metadata of `Container`, which the caller would have to look up.
   @inline(never)

@@ -28,7 +28,7 @@ package enum RecordJSON {
   package static func decode<Value: Decodable>(_ type: Value.Type, from bytes: UnsafeRawBufferPointer) throws -> Value {
     let loan: CoderPool<JSONDocument>.Loan = JSONDocument.pool.lend()
     defer { loan.end() }
-    return try loan.coder._withUnsafeGuaranteedRef { document in
+    return try loan.withCoder { document in
       try document.load(bytes)
       return try document.root(type, mayBeNested: loan.mayBeNested)
     }
@@ -39,7 +39,7 @@ package enum RecordJSON {
   {
     let loan: CoderPool<JSONDocument>.Loan = JSONDocument.pool.lend()
     defer { loan.end() }
-    return try loan.coder._withUnsafeGuaranteedRef { document in
+    return try loan.withCoder { document in
       try document.load(bytes)
       let value: Value = try document.root(type, mayBeNested: loan.mayBeNested)
       hasUnknownFields = document.hasUnknownFields(in: 0)
@@ -50,7 +50,7 @@ package enum RecordJSON {
   static func encode<Value: Encodable>(_ value: Value, dates: JSONDate.Format) throws -> [UInt8] {
     let loan: CoderPool<JSONTree>.Loan = JSONTree.pool.lend()
     defer { loan.end() }
-    return try loan.coder._withUnsafeGuaranteedRef { tree in
+    return try loan.withCoder { tree in
       tree.dates = dates
       return try DeepStack.run {
         try tree.set(0, to: value)

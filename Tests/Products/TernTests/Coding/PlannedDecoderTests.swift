@@ -139,6 +139,28 @@ private struct Parallel: Decodable {
     #expect(ShortText("abcdefghijklmnop") == nil && ShortText("é") == nil)
   }
 
+  @Test func `a document stays in the pool if the type keeps nothing`() throws {
+    struct Observer: Decodable {
+      weak var document: JSONDocument?
+      init(from decoder: any Decoder) throws { document = try Keeper(from: decoder).document }
+    }
+    // A test on another thread may share the slot, and take the document away.
+    #expect(try (0..<100).contains { _ in try read(Observer.self, json: "{}").document != nil })
+  }
+
+  @Test func `types that share their keys have their own defaults`() throws {
+    enum Keys: CodingKey { case size }
+    struct Small: Decodable {
+      typealias CodingKeys = Keys
+      @Default var size: Int = 1
+    }
+    struct Large: Decodable {
+      typealias CodingKeys = Keys
+      @Default var size: Int = 2
+    }
+    #expect(try [read(Small.self, json: "{}").size, read(Large.self, json: "{}").size] == [1, 2])
+  }
+
   @Test func `a kept container reads its own text, and frees it in the end`() throws {
     var keepers: [Keeper] = try (0..<3).map { try read(Keeper.self, json: #"{"a":\#($0)}"#) }
     for index in keepers.indices {
@@ -161,8 +183,8 @@ private struct Parallel: Decodable {
 
   @Test func `threads with small stacks code shallow and deep values at once`() async {
     let results = AsyncStream<Bool> { results in
-      for number in 0..<8 {
-        let chains: [Chain] = ([250] + (0..<100).map { 1 + $0 % 12 }).map { Chain(from: number * 1000, length: $0) }
+      for number in 0..<32 {
+        let chains: [Chain] = ([250] + (0..<24).map { 1 + $0 % 12 }).map { Chain(from: number * 1000, length: $0) }
         let thread = Thread {
           results.yield(chains.allSatisfy { chain in (try? json(read(Chain.self, json: json(chain))) == json(chain)) ?? false })
         }
@@ -170,6 +192,6 @@ private struct Parallel: Decodable {
         thread.start()
       }
     }
-    for await isEqual in results.prefix(8) { #expect(isEqual) }
+    for await isEqual in results.prefix(32) { #expect(isEqual) }
   }
 }
