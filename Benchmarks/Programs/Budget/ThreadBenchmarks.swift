@@ -41,6 +41,30 @@ enum ThreadBenchmarks {
     print("\nA `write` closure with a set and an increment takes \(spread(ratios, "%.2f")) times as long as the two alone.")
   }
 
+  /// Compares pages on two threads with those on one, while a task updates a record each millisecond.
+  static func comparePages() {
+    let leader = LoneLeader()
+    let writer: Task<Void, any Error> = Task.detached { [tickets = leader.tickets] in
+      while true {
+        try await tickets.update(.random(in: LoneLeader.ids)) { $0.edits += 1 }
+        try await Task.sleep(for: .milliseconds(1))
+      }
+    }
+    defer { writer.cancel() }
+    func time(threads: Int) -> Duration {
+      ContinuousClock().measure {
+        run(threads: threads) {
+          for _ in 0..<20_000 / threads {
+            let page: RecordPage<Ticket>? = try? leader.tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10)
+            if page?.count != 10 { fail("a page is incomplete") }
+          }
+        }
+      }
+    }
+    let ratios: [Double] = (0..<rounds).map { _ in time(threads: 1) / time(threads: 2) }
+    print("\nBeside a writer, two threads of a quorum's leader read \(spread(ratios, "%.2f")) times as many pages of ten as one.")
+  }
+
   /// The elapsed time for each operation of all threads together.
   ///
   /// - Parameter period: every so many operations, one is a set

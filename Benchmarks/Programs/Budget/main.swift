@@ -18,7 +18,7 @@ import TernMicro
 @inline(never)
 func measuredRegion(_ run: () -> Int) -> Int { run() }
 
-let all = MicroBenchmark.all + NodeBenchmarks.all + DictionaryBenchmarks.all
+let all = MicroBenchmark.all + NodeBenchmarks.all + RecordBenchmarks.all + DictionaryBenchmarks.all
 let named = Dictionary(uniqueKeysWithValues: all.map { ($0.name, $0) })
 guard CommandLine.arguments.count > 1 else {
   for benchmark in all { print("\(benchmark.operations)\t\(benchmark.name)") }
@@ -27,6 +27,7 @@ guard CommandLine.arguments.count > 1 else {
 if CommandLine.arguments[1] == "--threads" {
   try ThreadBenchmarks.run()
   ThreadBenchmarks.compareClosure()
+  ThreadBenchmarks.comparePages()
   exit(0)
 }
 let isTimed = CommandLine.arguments[1] == "--time"
@@ -70,7 +71,7 @@ func threadNanoseconds() -> Int {
   return time.tv_sec * 1_000_000_000 + time.tv_nsec
 }
 
-func fail(_ message: String) -> Never {
+@Sendable func fail(_ message: String) -> Never {
   print(message)
   exit(1)
 }

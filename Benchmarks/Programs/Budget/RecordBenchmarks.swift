@@ -1,0 +1,65 @@
+import Foundation
+import Tern
+import TernMicro
+
+/// The record of `tern-service`.
+struct Ticket: Record {
+  static let indexes: [RecordIndex<Self>] = [index(\.owner, \.opened)]
+
+  var id: Int, owner: String, opened: Int, title: String, text: String, edits: Int = 0
+
+  init(id: Int) {
+    self.id = id
+    owner = "user-\(id % 10)"
+    opened = 1_800_000_000 + id
+    title = "The printer jams again, no. \(id)"
+    text = "It takes the first sheet, makes a noise, and stops. Turning it off and on helps for about ten minutes."
+  }
+}
+
+/// A record that is harder to decode.
+private struct Order: Codable {
+  enum State: String, Codable { case placed, shipped }
+
+  var id: Int = 1234
+  var state: State = .shipped
+  var placed: Date = Date(timeIntervalSince1970: 1_800_000_000.25)
+  var shipped: Date? = Date(timeIntervalSince1970: 1_800_090_000)
+  var items: [String] = ["Käsereibe", "Thé vert", "鉛筆"]
+  var note: String = "Bitte beim Nachbarn läuten, falls niemand öffnet."
+}
+
+/// Reads of records by the leader of a quorum.
+enum RecordBenchmarks {
+  static let all: [MicroBenchmark] = [
+    decoding("records: decode", Ticket(id: 1234)),
+    decoding("records: decode dates, an enum, an array and Unicode", Order()),
+    reading("records: linearizable get") { tickets, id in try await tickets.get(id, .leader)?.id ?? 0 },
+    reading("records: linearizable page of ten") { tickets, _ in
+      try await tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10, .leader).count
+    },
+  ]
+
+  private static func decoding<Value: Codable & Sendable>(_ name: String, _ value: Value) -> MicroBenchmark {
+    MicroBenchmark(name) {
+      let coder = JSONValueCoder()
+      let json: [UInt8] = (try? coder.encode(value)) ?? []
+      return MicroRun { (0..<1000).count { _ in (try? coder.decode(Value.self, from: json)) != nil } }
+    }
+  }
+
+  private static func reading(
+    _ name: String, _ read: @escaping @Sendable (RecordCollection<Ticket>, _ id: Int) async throws -> Int
+  ) -> MicroBenchmark {
+    MicroBenchmark(name) {
+      let leader = LoneLeader()
+      return MicroRun {
+        CallingThread.run {
+          var sum: Int = 0
+          for id in LoneLeader.ids { sum &+= try await read(leader.tickets, id) }
+          return sum
+        }
+      }
+    }
+  }
+}
