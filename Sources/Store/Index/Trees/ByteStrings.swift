@@ -25,11 +25,39 @@ extension RawBytes {
 
   @inline(__always)
   func compare(_ other: [UInt8]) -> Int { other.withUnsafeBytes { compare($0) } }
+
+  /// The first eight bytes as a number, padded with zeros. If those of two strings differ, they give their order.
+  @inline(__always)
+  var leadingWord: UInt64 {
+    guard count < 8 else { return loadUnaligned(as: UInt64.self).bigEndian }
+    var word: UInt64 = 0
+    for i in 0..<7 where i < count { word |= UInt64(self[i]) &<< UInt64(truncatingIfNeeded: 56 &- 8 &* i) }
+    return word
+  }
+
+  /// The length of the common prefix.
+  @inline(__always)
+  func sharedCount(with other: RawBytes) -> Int {
+    let limit: Int = Swift.min(count, other.count)
+    var length: Int = 0
+    while length < limit, self[length] == other[length] { length &+= 1 }
+    return length
+  }
 }
 
 extension [UInt8] {
   /// Like `lexicographicallyPrecedes`, but not byte by byte.
   package func precedes(_ other: [UInt8]) -> Bool { withUnsafeBytes { $0.compare(other) < 0 } }
+}
+
+extension UnsafeRawPointer {
+  /// `RawBytes.leadingWord` with one load, for a string that follows at least seven readable bytes. It reads nothing after the string.
+  @inline(__always)
+  func leadingWord(of length: Int) -> UInt64 {
+    guard length < 8 else { return loadUnaligned(as: UInt64.self).bigEndian }
+    guard length > 0 else { return 0 }
+    return (self + (length &- 8)).loadUnaligned(as: UInt64.self).bigEndian &<< UInt64(truncatingIfNeeded: 64 &- 8 &* length)
+  }
 }
 
 extension UnsafeMutableRawPointer {
@@ -62,8 +90,28 @@ package struct ByteStrings: Sendable {
   package subscript(i: Int) -> [UInt8] { Array(bytes[range(i)]) }
 
   /// The length of the common prefix of two strings.
-  func sharedCount(_ a: Int, _ b: Int) -> Int {
-    with(a) { a in with(b) { b in zip(a, b).prefix { $0 == $1 }.reduce(0) { n, _ in n + 1 } } }
+  func sharedCount(_ a: Int, _ b: Int) -> Int { with(a) { a in with(b) { a.sharedCount(with: $0) } } }
+
+  /// Appends strings with a common head.
+  ///
+  /// - Parameter tailBytes: the length of all tails together
+  @inline(__always)
+  mutating func append(_ head: RawBytes, tails part: Range<Int>, tailBytes: Int, _ tail: (Int) -> RawBytes) {
+    var end: Int = bytes.count
+    bytes += [UInt8](repeating: 0, count: part.count * head.count + tailBytes)
+    ends += bytes.withUnsafeMutableBytes { room in
+      [Int](unsafeUninitializedCapacity: part.count) { added, count in
+        guard let start: UnsafeMutableRawPointer = room.baseAddress else { return }
+        for i in part {
+          let rest: RawBytes = tail(i)
+          (start + end).copy(head)
+          (start + end + head.count).copy(rest)
+          end &+= head.count &+ rest.count
+          added[count] = end
+          count &+= 1
+        }
+      }
+    }
   }
 
   /// Appends one string, which may come in two parts.

@@ -15,6 +15,30 @@ extension ByteTree {
     return rank &+ page.rank(of: key).rank
   }
 
+  /// The key that begins with `name`, in two parts that are valid until the tree changes. Only for a tree in which each key begins with
+  /// its own name, and no name is a prefix of another. Separators are then no longer than names, so one descent finds the key.
+  @inline(__always)
+  func key(named name: RawBytes) -> (head: RawBytes, tail: RawBytes)? {
+    guard var page: Page = root else { return nil }
+    while !page.isLeaf {
+      page = page.child(page.route(name))
+      page.prefetch()
+    }
+    let rank: Int = page.rank(of: name).rank
+    guard rank < page.count, page.hasPrefix(of: name) else { return nil }
+    let rest: RawBytes = name.after(page.prefix.count)
+    return page.entry(rank).sharedCount(with: rest) == rest.count ? (page.prefix, page.entry(rank)) : nil
+  }
+
+  /// Whether a key begins with these `FieldValues`.
+  func hasKey(withValues values: RawBytes) -> Bool {
+    withUnsafeTemporaryAllocation(byteCount: values.count + 1, alignment: 1) { upper in
+      upper.baseAddress?.copy(values)
+      upper[values.count] = ByteRange.last
+      return root.map { !Self.walk($0, values, RawBytes(upper).first(values.count + 1), false) { _, _ in false } } ?? false
+    }
+  }
+
   /// O(log n).
   func count(in range: ByteRange) -> Int { max(0, range.upper.withUnsafeBytes(rank) - range.lower.withUnsafeBytes(rank)) }
 

@@ -1,3 +1,4 @@
+internal import CTern
 internal import TernEngine
 
 /// A node of a `ByteTree`: sorted byte strings in one heap block.
@@ -63,11 +64,13 @@ struct Page {
   }
 
   /// Appends all entries, with their prefix.
-  func copyEntries(_ part: Range<Int>, to entries: inout ByteStrings) { for i in part { entries.append(prefix, entry(i)) } }
+  func copyEntries(_ part: Range<Int>, to entries: inout ByteStrings) {
+    entries.append(prefix, tails: part, tailBytes: start(part.upperBound) - start(part.lowerBound), entry)
+  }
 
   /// A search and a change both touch most of the page.
   @inline(__always)
-  func prefetch() { RawBytes(start: block, count: Self.bytes).prefetch() }
+  func prefetch() { for line in 0...Self.bytes / 64 { tern_prefetch(block + line &* 64) } }
 
   // MARK: children
 
@@ -88,12 +91,23 @@ struct Page {
 
   // MARK: searching
 
+  /// Compares entry `i`, without its first `skipped` bytes, with a key. The key's `leadingWord` usually decides.
+  @inline(__always)
+  private func compare(_ i: Int, skipping skipped: Int, with key: RawBytes, _ word: UInt64) -> Int {
+    let from: Int = start(i) &+ skipped
+    let length: Int = Int(ends[0 &- i]) &- from
+    let own: UInt64 = UnsafeRawPointer(data + from).leadingWord(of: length)
+    if own != word { return own < word ? -1 : 1 }
+    return RawBytes(start: data + from, count: length).compare(key)
+  }
+
   /// The child that has `key`, if any has.
   func route(_ key: RawBytes) -> Int {
+    let word: UInt64 = key.leadingWord
     var (low, high): (Int, Int) = (1, count)
     while low < high {
       let middle: Int = (low &+ high) &>> 1
-      if separator(middle).compare(key) <= 0 { low = middle &+ 1 } else { high = middle }
+      if compare(middle, skipping: Self.childBytes, with: key, word) <= 0 { low = middle &+ 1 } else { high = middle }
     }
     return low &- 1
   }
@@ -104,10 +118,11 @@ struct Page {
     let order: Int = key.first(min(key.count, shared.count)).compare(shared)
     guard order == 0 else { return (order < 0 ? 0 : count, false) }
     let rest: RawBytes = key.after(shared.count)
+    let word: UInt64 = rest.leadingWord
     var (low, high): (Int, Int) = (0, count)
     while low < high {
       let middle: Int = (low &+ high) &>> 1
-      let order: Int = entry(middle).compare(rest)
+      let order: Int = compare(middle, skipping: 0, with: rest, word)
       if order == 0 { return (middle, true) }
       if order < 0 { low = middle &+ 1 } else { high = middle }
     }
