@@ -97,23 +97,16 @@ extension RecordIndex where Value: Record {
 struct RecordField<Value>: @unchecked Sendable {
   let path: AnyKeyPath
   let isArray: Bool
-  /// Appends its values, and does not end the field.
-  let encode: (Value, inout IndexEncoder) -> Void
+  let reader: FieldReader
 
   init<Field: IndexField>(_ path: KeyPath<Value, Field>) {
     self.path = path
     isArray = Field.hasIndexElements
-    // To follow a key path takes longer than to encode the value.
-    guard let offset: Int = MemoryLayout<Value>.offset(of: path) else {
-      encode = { $0[keyPath: path].encodeIndexElements(to: &$1) }
-      return
-    }
-    encode = { record, encoder in
-      withUnsafePointer(to: record) {
-        (UnsafeRawPointer($0) + offset).assumingMemoryBound(to: Field.self).pointee.encodeIndexElements(to: &encoder)
-      }
-    }
+    reader = FieldReader(path)
   }
+
+  /// Appends its values, and does not end the field.
+  func encode(_ record: Value, _ encoder: inout IndexEncoder) { withUnsafePointer(to: record) { reader.encode($0, &encoder) } }
 
   /// The name of its type, and the cases of an enum, whose places may be in the index.
   var typeDescription: String {
@@ -126,5 +119,30 @@ struct RecordField<Value>: @unchecked Sendable {
   var name: String {
     let names: [Substring] = path.debugDescription.drop { $0 != "." }.split(separator: "<", maxSplits: 1, omittingEmptySubsequences: false)
     return (names.first?.dropFirst() ?? "") + (names.count > 1 ? "<computed>" : "")
+  }
+}
+
+/// Encodes a property of the record at an address. It is not generic, so its callers look up no types at run time.
+enum FieldReader: @unchecked Sendable {
+  case integer(offset: Int)
+  case text(offset: Int)
+  case other((UnsafeRawPointer, inout IndexEncoder) -> Void)
+
+  init<Value, Field: IndexField>(_ path: KeyPath<Value, Field>) {
+    // To follow a key path takes longer than to encode the value.
+    switch MemoryLayout<Value>.offset(of: path) {
+    case let offset? where Field.self == Int.self: self = .integer(offset: offset)
+    case let offset? where Field.self == String.self: self = .text(offset: offset)
+    case let offset?: self = .other { ($0 + offset).assumingMemoryBound(to: Field.self).pointee.encodeIndexElements(to: &$1) }
+    case nil: self = .other { $0.assumingMemoryBound(to: Value.self).pointee[keyPath: path].encodeIndexElements(to: &$1) }
+    }
+  }
+
+  func encode(_ record: UnsafeRawPointer, _ encoder: inout IndexEncoder) {
+    switch self {
+    case .integer(let offset): record.load(fromByteOffset: offset, as: Int.self).encodeIndexElements(to: &encoder)
+    case .text(let offset): (record + offset).assumingMemoryBound(to: String.self).pointee.encodeIndexElements(to: &encoder)
+    case .other(let encode): encode(record, &encoder)
+    }
   }
 }

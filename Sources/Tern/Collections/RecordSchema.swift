@@ -23,6 +23,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
   let fingerprint: Int64
   let version: Int = (Value.self as? any Versioned.Type)?.version ?? 1
   let fields: [RecordField<Value>]
+  /// One for each of `fields`.
+  private let readers: [FieldReader]
   let references: [Reference<Value>]
   /// `(email); (owner, title)`, by which instances compare them.
   let uniqueIndexes: String
@@ -66,6 +68,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     let partitionKeys: [RecordField<Value>] = declared.filter(\.isPartition).compactMap(\.fields.first)
     if let key: RecordField<Value> = partitionKeys.first, !fields.contains(where: { $0.path == key.path }) { fields.append(key) }
     self.fields = fields
+    readers = fields.map(\.reader)
     references = declared.compactMap { $0.reference as? Reference<Value> }
     layout = DocumentLayout(
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
@@ -110,6 +113,12 @@ final class RecordSchema<Value: Record>: NamedSchema {
     return encoder.values.bytes
   }
 
+  @inline(__always)
+  private static func isEncoding(_ bytes: RawBytes, of id: Value.ID) -> Bool {
+    guard Value.ID.self == Int.self else { return indexID(of: id).withUnsafeBytes(bytes.compare) == 0 }
+    return withUnsafePointer(to: id) { FieldValues.isEncoding(bytes, of: UnsafeRawPointer($0).load(as: Int.self)) }
+  }
+
   func key(_ id: Value.ID) throws(TernError) -> Key {
     if let problem { throw problem }
     let encoded: [UInt8] = Self.indexID(of: id)
@@ -130,12 +139,18 @@ final class RecordSchema<Value: Record>: NamedSchema {
   func counterKey(of bucket: Int) -> Bytes { Bytes(Bucket.tag(bucket) + counterKey.array) }
 
   private func values(of record: Value) -> FieldValues {
-    var encoder: IndexEncoder = IndexEncoder(values: FieldValues(capacity: fields.count + 2))
-    for field in fields {
-      field.encode(record, &encoder)
+    var values = FieldValues(capacity: readers.count + 2)
+    withUnsafePointer(to: record) { appendFields(at: $0, to: &values) }
+    return values
+  }
+
+  private func appendFields(at record: UnsafeRawPointer, to values: inout FieldValues) {
+    var encoder = IndexEncoder(values: consume values)
+    for reader in readers {
+      reader.encode(record, &encoder)
       encoder.values.endField()
     }
-    return encoder.values
+    values = encoder.values
   }
 
   /// The JSON of a record that the indexes will accept.
@@ -188,7 +203,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     do { record = try RecordJSON.decode(Value.self, from: value) } catch {
       throw DocumentError("cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error, isForeign: Self.isForeign(value))
     }
-    guard Self.indexID(of: record.id).withUnsafeBytes(id.compare) == 0 else {
+    guard Self.isEncoding(id, of: record.id) else {
       throw DocumentError("holds the record with the id \(printable("\(record.id)".utf8))", isForeign: true)
     }
     return record
@@ -204,9 +219,10 @@ final class RecordSchema<Value: Record>: NamedSchema {
     }
   }
 
-  func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues {
+  func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError) {
     try Self.checkSize(value)
-    return values(of: try read(value, id: id))
+    var record: Value = try read(value, id: id)
+    withUnsafePointer(to: &record) { appendFields(at: $0, to: &values) }
   }
 
   /// Runs a read of the key's string, and names the key if it holds something else.

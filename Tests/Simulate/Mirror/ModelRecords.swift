@@ -18,16 +18,14 @@ final class ModelRecords: PlacedSchema {
     clusterLayout = ClusterLayout(layout, types: ["String", "String"], version: 1, partitionField: partitionField)
   }
 
-  func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues {
+  func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError) {
     let parts: [[UInt8]] = value.dropFirst().dropLast().split(separator: UInt8(ascii: ",")).map(Array.init)
     guard value.first == UInt8(ascii: "{"), parts.count == 2 else { throw DocumentError("is not a record", isForeign: true) }
-    var values: FieldValues = FieldValues()
     for part in parts {
       part.withUnsafeBytes { values.append(text: $0) }
       values.endValue()
       values.endField()
     }
-    return values
   }
 }
 

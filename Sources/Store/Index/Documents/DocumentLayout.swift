@@ -1,8 +1,16 @@
 /// Reads the indexed fields of documents, which are the keys with one prefix.
 package protocol DocumentSchema: AnyObject, Sendable {
   var layout: DocumentLayout { get }
-  /// The values of all of `layout.fields`, in their order. Called under the node's lock, with any bytes.
-  func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues
+  /// Appends the values of all of `layout.fields`, in their order, to empty `values`. Called under the node's lock, with any bytes.
+  func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError)
+}
+
+extension DocumentSchema {
+  package func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues {
+    var values = FieldValues(capacity: layout.fields.count + 2)
+    try readFields(of: value, id: id, into: &values)
+    return values
+  }
 }
 
 /// Why a value cannot be indexed. The text continues a sentence about the key: `is not JSON`.
@@ -68,6 +76,11 @@ package struct DocumentLayout: Sendable {
 
   package var hasUniqueIndex: Bool { indexes.contains(where: \.isUnique) }
 
+  @inline(__always)
+  func isUnique(_ posting: Postings.Posting) -> Bool {
+    posting.tree >= IndexRoot.firstIndex && indexes[posting.tree - IndexRoot.firstIndex].isUnique && !posting.hasNull
+  }
+
   /// `(owner, opened)`
   package func name(of index: Index) -> String { "(" + index.fields.map { fields[$0].name }.joined(separator: ", ") + ")" }
 
@@ -81,8 +94,15 @@ package struct DocumentLayout: Sendable {
 
   /// nil if the key is not that of a document.
   package func id(of key: RawBytes) -> [UInt8]? {
-    var id: [UInt8] = []
-    id.reserveCapacity(24)
-    return key.starts(with: prefix) && ids.appendID(named: key.after(prefix.count), to: &id) ? id : nil
+    ByteWriter.with(capacity: IDFormat.roomBytes) { appendID(of: key, to: &$0) ? Array($0.bytes) : nil }
   }
+
+  /// Returns false if the key is not that of a document.
+  @inline(__always)
+  func appendID(of key: RawBytes, to id: inout ByteWriter) -> Bool {
+    hasPrefix(of: key) && ids.appendID(named: key.after(prefix.count), to: &id)
+  }
+
+  @inline(__always)
+  func hasPrefix(of key: RawBytes) -> Bool { key.count >= prefix.count && key.first(prefix.count).compare(prefix) == 0 }
 }

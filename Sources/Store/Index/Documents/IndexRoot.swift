@@ -31,6 +31,7 @@ struct IndexRoot: HeapValue, @unchecked Sendable {
   private var header: UnsafeMutablePointer<Header> { (block + ValueHeap.headerBytes).assumingMemoryBound(to: Header.self) }
   var trees: UnsafeMutablePointer<ByteTree> { UnsafeMutableRawPointer(header + 1).assumingMemoryBound(to: ByteTree.self) }
   var treeCount: Int { header.pointee.treeCount }
+  var hasRejections: Bool { trees[Self.foreign].count > 0 || trees[Self.unreadable].count > 0 }
 
   /// The position in the keyspace where the build continues; nil when it is complete.
   var position: UInt64? {
@@ -41,14 +42,10 @@ struct IndexRoot: HeapValue, @unchecked Sendable {
   /// The entries that the indexes have for a document.
   func postings(of id: RawBytes) -> Postings {
     var postings: Postings = Postings()
-    withUnsafeTemporaryAllocation(byteCount: id.count + 1, alignment: 1) { upper in
-      upper.baseAddress?.copy(id)
-      upper[id.count] = ByteRange.last
-      trees[Self.documents].walk(from: id, to: RawBytes(upper).first(id.count + 1)) { key in
-        postings.bytes = Array(key)
-        return false
-      }
-    }
+    guard let (head, tail) = trees[Self.documents].key(named: id) else { return postings }
+    postings.bytes.reserveCapacity(head.count + tail.count)
+    postings.bytes += head
+    postings.bytes += tail
     return postings
   }
 

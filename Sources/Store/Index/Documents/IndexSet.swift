@@ -10,6 +10,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   package let schema: any DocumentSchema
   package let layout: DocumentLayout
   package let watches: RangeWatches
+  private let reader: DocumentReader
   /// Apart, so that many bad keys do not silence the other kind.
   private let keyWarnings: Warnings = Warnings()
   let queryWarnings: Warnings = Warnings()
@@ -19,6 +20,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   private init(_ schema: any DocumentSchema) {
     self.schema = schema
     layout = schema.layout
+    reader = DocumentReader(schema)
     watches = RangeWatches(trees: IndexRoot.firstIndex + layout.indexes.count)
   }
 
@@ -57,27 +59,33 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   package func follow(_ key: RawBytes, at place: DerivedPlace) { follow(key, place.entry(key), at: place) }
 
   private func follow(_ key: RawBytes, _ entry: Entry?, at place: DerivedPlace) {
-    layout.id(of: key)?.withUnsafeBytes { id in
-      var new: Postings = Postings()
-      var rejectedTo: Int?
-      do throws(DocumentError) {
-        if let entry { new = try postings(of: entry, id: id) }
-      } catch {
-        rejectedTo = error.isForeign ? IndexRoot.foreign : IndexRoot.unreadable
-        let consequence: String = error.isForeign ? "leave it out" : "fail"
-        keyWarnings.log("'\(printable(key))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: place)
-        if !error.isForeign { watches.noteAll() }
-      }
-      guard let block: ValueBlock = place.root else { return }
-      if rejectedTo != nil || IndexRoot(block).trees[IndexRoot.foreign].count + IndexRoot(block).trees[IndexRoot.unreadable].count > 0 {
-        noteRejection(of: id, in: rejectedTo, at: place)
-      }
-      let old: Postings = IndexRoot(place.root ?? block).postings(of: id)
-      let isSame: Bool = old.bytes == new.bytes
-      if !isSame { replace(old, by: new, id: id, at: place) }
-      guard !watches.isEmpty else { return }
-      watches.note(id, old)
-      if !isSame { watches.note(id, new) }
+    if let id: RawBytes = reader.id(of: key) { update(id, entry, at: place) }
+  }
+
+  /// Makes the trees agree with a document.
+  private func update(_ id: RawBytes, _ entry: Entry?, at place: DerivedPlace) {
+    let new: RawPostings = read(entry, id: id, at: place)
+    guard let block: ValueBlock = place.root else { return }
+    let old: RawPostings = reader.storedPostings(of: id, in: IndexRoot(block))
+    let isSame: Bool = old.bytes.compare(new.bytes) == 0
+    if !isSame { replace(old, by: new, id: id, at: place) }
+    guard !watches.isEmpty else { return }
+    watches.note(id, Postings(old))
+    if !isSame { watches.note(id, Postings(new)) }
+  }
+
+  /// The entries that a key should have. Also updates the lists of rejected keys.
+  private func read(_ entry: Entry?, id: RawBytes, at place: DerivedPlace) -> RawPostings {
+    do throws(DocumentError) {
+      let postings: RawPostings = if let entry { try reader.postings(of: entry, id: id) } else { RawPostings() }
+      if place.root.map(IndexRoot.init)?.hasRejections == true { noteRejection(of: id, in: nil, at: place) }
+      return postings
+    } catch {
+      let consequence: String = error.isForeign ? "leave it out" : "fail"
+      keyWarnings.log("'\(printable(layout.key(of: id)))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: place)
+      if !error.isForeign { watches.noteAll() }
+      noteRejection(of: id, in: error.isForeign ? IndexRoot.foreign : IndexRoot.unreadable, at: place)
+      return RawPostings()
     }
   }
 
@@ -91,35 +99,43 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     }
   }
 
+  /// For any thread.
   func postings(of entry: Entry, id: RawBytes) throws(DocumentError) -> Postings {
-    guard entry.type == .string else { throw DocumentError("holds a \(entry.typeName)", isForeign: true) }
-    let fields: FieldValues = try entry.withStringBytes { (value) throws(DocumentError) in try schema.fields(of: value, id: id) }
-    return try Postings(fields, id: id, expiry: entry.expiry, layout)
+    let reader = DocumentReader(schema)
+    defer { withExtendedLifetime(reader) {} }
+    return Postings(try reader.postings(of: entry, id: id))
   }
 
-  private func replace(_ old: Postings, by new: Postings, id: RawBytes, at place: DerivedPlace) {
+  private func replace(_ old: RawPostings, by new: RawPostings, id: RawBytes, at place: DerivedPlace) {
     guard let root: IndexRoot = editableRoot(place) else { return }
     let heap: ValueHeap = place.heap
     // A bit for each tree whose entries stay.
     var kept: UInt128 = 0
     if !old.bytes.isEmpty, !new.bytes.isEmpty {
-      for tree in 1..<root.treeCount where old.section(of: tree) == new.section(of: tree) { kept |= 1 << tree }
+      var compared: Int = IndexRoot.documents
+      new.forEach { posting in
+        guard posting.tree != compared else { return }
+        compared = posting.tree
+        if old.section(of: compared).compare(new.section(of: compared)) == 0 { kept |= 1 << compared }
+      }
     }
     old.forEach { posting in
       if kept >> posting.tree & 1 == 0 { posting.withKey(id) { root.trees[posting.tree].remove($0, heap) } }
     }
     new.forEach { posting in
       guard kept >> posting.tree & 1 == 0 else { return }
+      if isUnique(posting), root.trees[posting.tree].hasKey(withValues: posting.values) { noteClash(of: posting, id: id, at: place) }
       posting.withKey(id) { root.trees[posting.tree].insert($0, heap) }
-      if isUnique(posting), let clash: String = IndexView(self, place).clash(of: posting, id: id) { keyWarnings.log(clash, at: place) }
     }
-    if !old.bytes.isEmpty { old.bytes.withUnsafeBytes { root.trees[IndexRoot.documents].remove($0, heap) } }
-    if !new.bytes.isEmpty { new.bytes.withUnsafeBytes { root.trees[IndexRoot.documents].insert($0, heap) } }
+    if !old.bytes.isEmpty { root.trees[IndexRoot.documents].remove(old.bytes, heap) }
+    if !new.bytes.isEmpty { root.trees[IndexRoot.documents].insert(new.bytes, heap) }
   }
 
-  func isUnique(_ posting: Postings.Posting) -> Bool {
-    posting.tree >= IndexRoot.firstIndex && layout.indexes[posting.tree - IndexRoot.firstIndex].isUnique && !posting.hasNull
+  private func noteClash(of posting: Postings.Posting, id: RawBytes, at place: DerivedPlace) {
+    if let clash: String = IndexView(self, place).clash(of: posting, id: id) { keyWarnings.log(clash, at: place) }
   }
+
+  func isUnique(_ posting: Postings.Posting) -> Bool { layout.isUnique(posting) }
 
   private func editableRoot(_ place: DerivedPlace) -> IndexRoot? {
     place.root = place.root.map(place.heap.editable)

@@ -29,84 +29,106 @@ package struct Postings {
 
   /// - Parameter expiry: milliseconds since 1970
   package init(_ fields: FieldValues, id: RawBytes, expiry: Int64?, _ layout: DocumentLayout) throws(DocumentError) {
-    if let field: Int = fields.fieldWithNaN { throw DocumentError("has NaN in the indexed field '\(layout.fields[field].name)'") }
-    bytes.reserveCapacity(id.count + fields.bytes.count + 4 * fields.count + 16)
-    bytes.append(contentsOf: id)
-    if let expiry {
-      let start: Int = beginPosting(IndexRoot.expiries)
-      FieldValues.append(magnitude: expiry.magnitude, isNegative: expiry < 0, to: &bytes)
-      endPosting(start)
-    }
-    for number in layout.indexes.indices { try append(number, fields, layout) }
-    bytes.append(UInt8(truncatingIfNeeded: id.count))
+    let room: UnsafeMutableRawPointer = .allocate(byteCount: id.count + RawPostings.bytesMax, alignment: 1)
+    defer { room.deallocate() }
+    bytes = Array(try RawPostings(fields, id: id, expiry: expiry, layout, in: room).bytes)
   }
 
-  private mutating func beginPosting(_ tree: Int) -> Int {
-    bytes.append(UInt8(truncatingIfNeeded: tree))
-    bytes.append(0)
-    return bytes.count - 2
-  }
-
-  private mutating func endPosting(_ start: Int) {
-    let length: Int = bytes.count - start - 2
-    bytes[start + 1] = UInt8(clamping: length)
-    if length >= 255 { bytes.insert(contentsOf: [UInt8(truncatingIfNeeded: length), UInt8(length >> 8)], at: start + 2) }
-  }
-
-  private mutating func cutValues(from start: Int) {
-    let hash: UInt64 = bytes.withUnsafeBytes { XXH3.hash($0.after(start)) }
-    bytes.removeSubrange((start + DocumentLayout.entryBytesMax)...)
-    bytes.append(0)
-    withUnsafeBytes(of: hash.bigEndian) { bytes.append(contentsOf: $0) }
-  }
-
-  /// Appends one posting for each combination of the values of the index's fields.
-  private mutating func append(_ number: Int, _ fields: FieldValues, _ layout: DocumentLayout) throws(DocumentError) {
-    let index: DocumentLayout.Index = layout.indexes[number]
-    var combination: Int = 0
-    while true {
-      let start: Int = beginPosting(IndexRoot.firstIndex + number)
-      // The digits of `combination` choose the values.
-      var rest: Int = combination
-      for field in index.fields {
-        let choices: Range<Int> = fields.values(of: field)
-        guard !choices.isEmpty else { return bytes.removeSubrange(start...) }
-        let chosen: Int = choices.lowerBound + rest % choices.count
-        rest /= choices.count
-        fields.bytes.withUnsafeBytes { bytes.append(contentsOf: RawBytes(rebasing: $0[fields.range(chosen)])) }
-        if fields.values[chosen].hasNull { bytes[start] |= 0x80 }
-      }
-      if bytes.count - start - 2 > DocumentLayout.entryBytesMax { cutValues(from: start + 2) }
-      endPosting(start)
-      guard bytes.count <= DocumentLayout.entriesBytesMax else {
-        throw DocumentError("has more than \(DocumentLayout.entriesBytesMax) bytes of indexed values, with \(layout.name(of: index))")
-      }
-      combination += 1
-      if combination == index.fields.reduce(1, { min($0 * fields.values(of: $1).count, Int(Int32.max)) }) { return }
-    }
-  }
+  init(_ raw: RawPostings) { bytes = Array(raw.bytes) }
 
   /// In the order of their trees. The values are valid only during the call.
   @inline(__always)
-  package func forEach(_ body: (Posting) -> Void) {
-    bytes.withUnsafeBytes { bytes in
-      var start: Int = Int(bytes.last ?? 0)
-      while start < bytes.count - 1 {
-        let isLong: Bool = bytes[start + 1] == 255
-        let length: Int = isLong ? Int(bytes[start + 2]) | Int(bytes[start + 3]) << 8 : Int(bytes[start + 1])
-        let posting: Posting = Posting(
-          tree: Int(bytes[start] & 0x7F), values: bytes.after(start + (isLong ? 4 : 2)).first(length), hasNull: bytes[start] >= 0x80)
-        body(posting)
-        start += posting.byteCount
-      }
+  package func forEach(_ body: (Posting) -> Void) { bytes.withUnsafeBytes { RawPostings(bytes: $0).forEach(body) } }
+}
+
+/// `Postings` in borrowed memory.
+struct RawPostings {
+  /// The posting that exceeds the limit is written before it is refused.
+  static let bytesMax: Int = DocumentLayout.entriesBytesMax + DocumentLayout.entryBytesMax + 32
+
+  var bytes: RawBytes = RawBytes(start: nil, count: 0)
+
+  @inline(__always)
+  func forEach(_ body: (Postings.Posting) -> Void) {
+    var start: Int = Int(bytes.last ?? 0)
+    while start < bytes.count &- 1 {
+      let isLong: Bool = bytes[start &+ 1] == 255
+      let length: Int = isLong ? Int(bytes[start &+ 2]) | Int(bytes[start &+ 3]) << 8 : Int(bytes[start &+ 1])
+      let posting = Postings.Posting(
+        tree: Int(bytes[start] & 0x7F), values: bytes.after(start &+ (isLong ? 4 : 2)).first(length), hasNull: bytes[start] >= 0x80)
+      body(posting)
+      start &+= posting.byteCount
     }
   }
 
   /// The part of `bytes` with the postings of one tree.
-  func section(of tree: Int) -> ArraySlice<UInt8> {
-    var (start, length): (Int, Int) = (Int(bytes.last ?? 0), 0)
+  func section(of tree: Int) -> RawBytes {
+    var start: Int = Int(bytes.last ?? 0)
+    var length: Int = 0
     forEach { if $0.tree < tree { start += $0.byteCount } else if $0.tree == tree { length += $0.byteCount } }
-    return bytes[start..<start + length]
+    return bytes.after(start).first(length)
+  }
+}
+
+extension RawPostings {
+  /// - Parameter room: has `bytesMax` bytes
+  @inline(__always)
+  init(_ fields: FieldValues, id: RawBytes, expiry: Int64?, _ layout: DocumentLayout, in room: UnsafeMutableRawPointer)
+    throws(DocumentError)
+  {
+    if let field: Int = fields.fieldWithNaN { throw DocumentError("has NaN in the indexed field '\(layout.fields[field].name)'") }
+    var writer = ByteWriter(room)
+    writer.append(id)
+    if let expiry {
+      ByteWriter.with(capacity: ByteWriter.integerBytesMax) { time in
+        time.append(magnitude: expiry.magnitude, isNegative: expiry < 0)
+        writer.beginPosting(in: IndexRoot.expiries, length: time.count, hasNull: false)
+        writer.append(time.bytes)
+      }
+    }
+    for number in layout.indexes.indices {
+      guard writer.appendPostings(in: IndexRoot.firstIndex + number, of: layout.indexes[number].fields, fields) else {
+        let name: String = layout.name(of: layout.indexes[number])
+        throw DocumentError("has more than \(DocumentLayout.entriesBytesMax) bytes of indexed values, with \(name)")
+      }
+    }
+    writer.append(UInt8(truncatingIfNeeded: id.count))
+    bytes = writer.bytes
+  }
+}
+
+extension ByteWriter {
+  @inline(__always)
+  fileprivate mutating func beginPosting(in tree: Int, length: Int, hasNull: Bool) {
+    append(UInt8(truncatingIfNeeded: tree) | (hasNull ? 0x80 : 0))
+    append(UInt8(clamping: length))
+    guard length >= 255 else { return }
+    append(UInt8(truncatingIfNeeded: length))
+    append(UInt8(truncatingIfNeeded: length >> 8))
+  }
+
+  /// Appends one posting for each combination of the values of an index's fields. Returns false if they are too long.
+  fileprivate mutating func appendPostings(in tree: Int, of indexed: [Int], _ fields: FieldValues) -> Bool {
+    var combinations: Int = 1
+    for field in indexed { combinations = min(combinations * fields.positions(of: field).count, Int(Int32.max)) }
+    for combination in 0..<combinations {
+      var length: Int = 0
+      var hasNull: Bool = false
+      fields.forEachValue(of: indexed, combination) { value, isNull in
+        length &+= value.count
+        hasNull = hasNull || isNull
+      }
+      if length <= DocumentLayout.entryBytesMax {
+        beginPosting(in: tree, length: length, hasNull: hasNull)
+        fields.forEachValue(of: indexed, combination) { value, _ in append(value) }
+      } else {
+        let cut: [UInt8] = fields.cutValues(of: indexed, combination)
+        beginPosting(in: tree, length: cut.count, hasNull: hasNull)
+        cut.withUnsafeBytes { append($0) }
+      }
+      guard count <= DocumentLayout.entriesBytesMax else { return false }
+    }
+    return true
   }
 }
 
@@ -125,20 +147,30 @@ extension Postings.Posting {
 }
 
 extension FieldValues {
-  /// The first value of a field; empty if it has none.
-  package func bytes(ofField field: Int) -> [UInt8] { values(of: field).first.map { Array(bytes[range($0)]) } ?? [] }
-
-  /// The positions of a field's values.
-  fileprivate func values(of field: Int) -> Range<Int> {
-    func first(from field: Int) -> Int {
-      var (low, high): (Int, Int) = (0, values.count)
-      while low < high {
-        let middle: Int = (low + high) / 2
-        if values[middle].field < field { low = middle + 1 } else { high = middle }
+  /// Visits one value of each field. The digits of `combination` choose them.
+  @inline(__always)
+  fileprivate func forEachValue(of fields: [Int], _ combination: Int, _ body: (RawBytes, _ hasNull: Bool) -> Void) {
+    var rest: Int = combination
+    for field in fields {
+      let choices: Range<Int> = positions(of: field)
+      var chosen: Int = choices.lowerBound
+      if rest > 0 {
+        chosen += rest % choices.count
+        rest /= choices.count
       }
-      return low
+      bytes.withUnsafeBytes { body(RawBytes(rebasing: $0[range(chosen)]), values[chosen].hasNull) }
     }
-    return first(from: field)..<first(from: field + 1)
+  }
+
+  @inline(never)
+  fileprivate func cutValues(of fields: [Int], _ combination: Int) -> [UInt8] {
+    var joined: [UInt8] = []
+    forEachValue(of: fields, combination) { value, _ in joined += value }
+    let hash: UInt64 = joined.withUnsafeBytes { XXH3.hash($0) }
+    joined.removeSubrange(DocumentLayout.entryBytesMax...)
+    joined.append(0)
+    withUnsafeBytes(of: hash.bigEndian) { joined += $0 }
+    return joined
   }
 }
 

@@ -14,6 +14,8 @@ package struct FieldValues: Sendable {
   private(set) var values: [(end: Int, field: Int, hasNull: Bool)] = []
   private var field: Int = 0
   private var hasNull: Bool = false
+  /// Each field that has ended has exactly one value.
+  private var hasOneValueEach: Bool = true
   /// The first field with a NaN, which has no place in an order.
   package private(set) var fieldWithNaN: Int?
 
@@ -28,6 +30,25 @@ package struct FieldValues: Sendable {
 
   func range(_ i: Int) -> Range<Int> { (i == 0 ? 0 : values[i - 1].end)..<values[i].end }
 
+  /// The positions of a field's values.
+  @inline(__always)
+  func positions(of field: Int) -> Range<Int> {
+    hasOneValueEach && field < self.field ? field..<field + 1 : firstPosition(from: field)..<firstPosition(from: field + 1)
+  }
+
+  private func firstPosition(from field: Int) -> Int {
+    var low: Int = 0
+    var high: Int = values.count
+    while low < high {
+      let middle: Int = (low &+ high) &>> 1
+      if values[middle].field < field { low = middle &+ 1 } else { high = middle }
+    }
+    return low
+  }
+
+  /// The first value of a field; empty if it has none.
+  package func bytes(ofField field: Int) -> [UInt8] { positions(of: field).first.map { Array(bytes[range($0)]) } ?? [] }
+
   /// Whether one of the values is in the ranges.
   package func intersects(_ ranges: ValueRanges) -> Bool {
     bytes.withUnsafeBytes { bytes in values.indices.contains { ranges.contains(RawBytes(rebasing: bytes[range($0)])) } }
@@ -40,12 +61,18 @@ package struct FieldValues: Sendable {
   }
 
   /// Ends a field, which may have any number of values.
-  package mutating func endField() { field += 1 }
+  package mutating func endField() {
+    field += 1
+    if values.count != field { hasOneValueEach = false }
+  }
 
   package mutating func removeAll() {
     bytes.removeAll(keepingCapacity: true)
     values.removeAll(keepingCapacity: true)
-    (field, hasNull, fieldWithNaN) = (0, false, nil)
+    field = 0
+    hasNull = false
+    hasOneValueEach = true
+    fieldWithNaN = nil
   }
 
   // MARK: parts of a value
@@ -89,20 +116,26 @@ package struct FieldValues: Sendable {
     bytes.append(contentsOf: fixed)
   }
 
+  /// Whether these bytes are the encoding of the integer.
+  package static func isEncoding(_ bytes: RawBytes, of value: Int) -> Bool {
+    ByteWriter.with(capacity: ByteWriter.integerBytesMax) { writer in
+      writer.append(magnitude: UInt64(value.magnitude), isNegative: value < 0)
+      return writer.bytes.compare(bytes) == 0
+    }
+  }
+
   static func append(magnitude: UInt64, isNegative: Bool, to bytes: inout [UInt8]) {
-    let length: Int = 8 - magnitude.leadingZeroBitCount / 8
-    bytes.append(UInt8(truncatingIfNeeded: 0x80 + (isNegative ? -length : length)))
-    withUnsafeBytes(of: (isNegative ? ~magnitude : magnitude).bigEndian) { bytes.append(contentsOf: $0.after(8 - length)) }
+    ByteWriter.with(capacity: ByteWriter.integerBytesMax) { writer in
+      writer.append(magnitude: magnitude, isNegative: isNegative)
+      bytes.append(contentsOf: writer.bytes)
+    }
   }
 
   static func append(text: RawBytes, to bytes: inout [UInt8]) {
     guard text.contains(where: { $0 &+ 2 < 4 }) else { return bytes.append(contentsOf: text) }
-    for byte in text {
-      switch byte {
-      case 0, 1: bytes += [1, byte + 1]
-      case 0xFE, 0xFF: bytes += [0xFE, byte - 0xFD]
-      default: bytes.append(byte)
-      }
+    ByteWriter.with(capacity: 2 * text.count) { writer in
+      writer.append(text: text)
+      bytes.append(contentsOf: writer.bytes)
     }
   }
 }

@@ -11,27 +11,45 @@ package enum IDFormat: Sendable {
 
   /// An entry gives the length of its id in one byte, which must be less than `ByteRange.last`.
   package static let bytesMax: Int = 251
+  /// The room that `appendID` needs.
+  static let roomBytes: Int = 2 * bytesMax
 
   private static let digits: [UInt8] = Array("0123456789ABCDEF".utf8)
   private static let dash: UInt8 = UInt8(ascii: "-")
 
   /// Appends the id that `name` spells. Returns false if `appendName` would never write this name.
-  func appendID(named name: RawBytes, to id: inout [UInt8]) -> Bool {
+  func appendID(named name: RawBytes, to id: inout ByteWriter) -> Bool {
     switch self {
     case .integer:
       guard let value: Int64 = Decimal.parse(name) else { return false }
-      FieldValues.append(magnitude: value.magnitude, isNegative: value < 0, to: &id)
+      id.append(magnitude: value.magnitude, isNegative: value < 0)
     case .uuid:
-      let nibbles: [UInt8] = name.compactMap { Self.digits.firstIndex(of: $0).map(UInt8.init) }
-      guard name.count == 36, nibbles.count == 32, [8, 13, 18, 23].allSatisfy({ name[$0] == Self.dash }) else { return false }
+      guard name.count == 36 else { return false }
       id.append(3)
-      for i in 0..<16 { id.append(nibbles[2 * i] << 4 | nibbles[2 * i + 1]) }
+      var next: Int = 0
+      for i in 0..<16 {
+        if i == 4 || i == 6 || i == 8 || i == 10 {
+          guard name[next] == Self.dash else { return false }
+          next += 1
+        }
+        guard let high: UInt8 = Self.nibble(name[next]), let low: UInt8 = Self.nibble(name[next + 1]) else { return false }
+        id.append(high << 4 | low)
+        next += 2
+      }
     case .text:
       guard name.count < Self.bytesMax else { return false }
-      FieldValues.append(text: name, to: &id)
+      id.append(text: name)
       id.append(0)
     }
     return id.count <= Self.bytesMax
+  }
+
+  private static func nibble(_ digit: UInt8) -> UInt8? {
+    switch digit {
+    case UInt8(ascii: "0")...UInt8(ascii: "9"): digit - UInt8(ascii: "0")
+    case UInt8(ascii: "A")...UInt8(ascii: "F"): digit - UInt8(ascii: "A") + 10
+    default: nil
+    }
   }
 
   /// Appends the end of the key for an id.
