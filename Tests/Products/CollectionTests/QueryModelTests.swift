@@ -43,7 +43,7 @@ import VirtualClock
     }
     while let (snapshot, tickets) = snapshots.popLast() { try snapshot.read { try random.compare(tickets, $0, queries: 5) } }
     try node.write { db in _ = try db.command("FLUSHALL") }
-    try await clock.wait(for: "all memory but the indexes' root") { node.host.withCore { $0.engine.usedBytes } < 200 }
+    try await clock.wait(for: "all memory but the indexes' root") { node.host.withCore { $0.engine.usedBytes } < 240 }
   }
 
   @Test(arguments: testSeeds(1...2))

@@ -2,22 +2,29 @@ package import TernEngine
 
 /// The indexes of one set of documents in one engine.
 ///
-/// There is one way to change them: `follow` looks at a key, and makes the indexes agree with it. It does not matter how the key has
-/// changed, or whether it has. So the build is just `follow` for all keys, while writes go on.
+/// `IndexBuild` fills them. After that there is one way to change them: `update` looks at a document, and makes the indexes agree with it. It
+/// does not matter how the key has changed, or whether it has.
 ///
 /// Used under the node's lock. Snapshots only read `schema` and `layout`.
 package final class IndexSet: KeyFollower, @unchecked Sendable {
   package let schema: any DocumentSchema
   package let layout: DocumentLayout
   package let watches: RangeWatches
-  private let reader: DocumentReader
+  let reader: DocumentReader
   /// Apart, so that many bad keys do not silence the other kind.
   private let keyWarnings: Warnings = Warnings()
   let queryWarnings: Warnings = Warnings()
   /// The node has served the present keys while it could read them all. One bad write must not make all members unready at once.
   private var hasBeenReady: Bool = false
+  private let batchBytes: Int
+  private var buildLog: BuildLog
 
-  private init(_ schema: any DocumentSchema) {
+  /// - Parameters:
+  ///   - batchBytes: how much a step of the build sorts
+  ///   - clock: monotonic nanoseconds, only for the log
+  init(_ schema: any DocumentSchema, batchBytes: Int = IndexBuild.batchBytes, clock: @escaping @Sendable () -> Int64) {
+    self.batchBytes = batchBytes
+    buildLog = BuildLog(clock: clock)
     self.schema = schema
     layout = schema.layout
     reader = DocumentReader(schema)
@@ -26,7 +33,9 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
 
   /// Begins to index the documents, unless the engine does that already.
   package static func declare(_ schema: any DocumentSchema, in engine: Engine) {
-    if IndexView(engine, where: { $0.schema === schema }) == nil { engine.derived.add(IndexSet(schema)) }
+    if IndexView(engine, where: { $0.schema === schema }) == nil {
+      engine.derived.add(IndexSet(schema, clock: engine.monotonicNanoseconds))
+    }
   }
 
   package var prefixes: [[UInt8]] { [layout.prefix] }
@@ -47,23 +56,30 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     return missed.map { "this instance cannot read its records: '\($0.key)' \($0.error.reason)" }
   }
 
-  /// Indexes the keys of one segment.
   package func build(at place: DerivedPlace) -> Bool {
-    if place.root == nil { place.root = IndexRoot(indexes: layout.indexes.count, in: place.heap).block }
-    guard let block: ValueBlock = place.root, let position: UInt64 = IndexRoot(block).position else { return false }
-    let next: UInt64? = place.keys.visit(at: position) { follow($0.keyBytes, $0, at: place) }
-    editableRoot(place)?.position = next
-    return next != nil
+    if place.root == nil {
+      place.root = IndexRoot(indexes: layout.indexes.count, in: place.heap).block
+      buildLog.begin()
+    }
+    guard place.root.map(IndexRoot.init)?.phase.progress != nil, let root: IndexRoot = editableRoot(place) else { return false }
+    IndexBuild(set: self, root: root, place: place).step(batchBytes: batchBytes)
+    buildLog.noteStep(of: layout.name, root, at: place)
+    guard case .complete = root.phase else { return true }
+    watches.noteAll()
+    return false
   }
 
-  package func follow(_ key: RawBytes, at place: DerivedPlace) { follow(key, place.entry(key), at: place) }
-
-  private func follow(_ key: RawBytes, _ entry: Entry?, at place: DerivedPlace) {
-    if let id: RawBytes = reader.id(of: key) { update(id, entry, at: place) }
+  package func follow(_ key: RawBytes, at place: DerivedPlace) {
+    guard let block: ValueBlock = place.root, let id: RawBytes = reader.id(of: key) else { return }
+    switch IndexRoot(block).phase {
+    case .complete, .catchingUp: update(id, place.entry(key), at: place)
+    case .scanning(let position) where place.reader.hash.of(key) >= position: break
+    case .scanning, .sorting: editableRoot(place)?.changed.insert(id, place.heap)
+    }
   }
 
   /// Makes the trees agree with a document.
-  private func update(_ id: RawBytes, _ entry: Entry?, at place: DerivedPlace) {
+  func update(_ id: RawBytes, _ entry: Entry?, at place: DerivedPlace) {
     let new: RawPostings = read(entry, id: id, at: place)
     guard let block: ValueBlock = place.root else { return }
     let old: RawPostings = reader.storedPostings(of: id, in: IndexRoot(block))
@@ -75,7 +91,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   }
 
   /// The entries that a key should have. Also updates the lists of rejected keys.
-  private func read(_ entry: Entry?, id: RawBytes, at place: DerivedPlace) -> RawPostings {
+  func read(_ entry: Entry?, id: RawBytes, at place: DerivedPlace) -> RawPostings {
     do throws(DocumentError) {
       let postings: RawPostings = if let entry { try reader.postings(of: entry, id: id) } else { RawPostings() }
       if place.root.map(IndexRoot.init)?.hasRejections == true { noteRejection(of: id, in: nil, at: place) }
@@ -124,14 +140,16 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     }
     new.forEach { posting in
       guard kept >> posting.tree & 1 == 0 else { return }
-      if isUnique(posting), root.trees[posting.tree].hasKey(withValues: posting.values) { noteClash(of: posting, id: id, at: place) }
+      if isUnique(posting), root.trees[posting.tree].hasKey(withValues: posting.values) {
+        if root.changed.count > 0 { root.noteSuspect(id, heap) } else { logClash(of: posting, id: id, at: place) }
+      }
       posting.withKey(id) { root.trees[posting.tree].insert($0, heap) }
     }
     if !old.bytes.isEmpty { root.trees[IndexRoot.documents].remove(old.bytes, heap) }
     if !new.bytes.isEmpty { root.trees[IndexRoot.documents].insert(new.bytes, heap) }
   }
 
-  private func noteClash(of posting: Postings.Posting, id: RawBytes, at place: DerivedPlace) {
+  func logClash(of posting: Postings.Posting, id: RawBytes, at place: DerivedPlace) {
     if let clash: String = IndexView(self, place).clash(of: posting, id: id) { keyWarnings.log(clash, at: place) }
   }
 

@@ -20,21 +20,27 @@ package struct ByteTree {
 
   /// Does nothing if the key is there already.
   package mutating func insert(_ key: RawBytes, _ heap: ValueHeap) {
-    var entries: ByteStrings
-    switch root.map({ Self.insert(key, below: $0, heap) }) {
+    guard let root else {
+      var entries = ByteStrings()
+      entries.append(key)
+      return adopt(.grown(Page(entries, 0..<1, isLeaf: true, in: heap)), added: 1, heap)
+    }
+    adopt(Self.insert(key, below: root, heap), added: 1, heap)
+  }
+
+  /// Applies a change of the root.
+  @inline(__always)
+  private mutating func adopt(_ growth: Growth, added: Int, _ heap: ValueHeap) {
+    switch growth {
     case .unchanged: return
     case .grown(let page): root = page
     case .split(let left, let right, let separator):
-      entries = ByteStrings()
+      var entries = ByteStrings()
       entries.append { $0 += left.reference(RawBytes(start: nil, count: 0)) }
       entries.append { $0 += separator.withUnsafeBytes(right.reference) }
       root = Page(entries, 0..<2, isLeaf: false, in: heap)
-    case nil:
-      entries = ByteStrings()
-      entries.append(key)
-      root = Page(entries, 0..<1, isLeaf: true, in: heap)
     }
-    count += 1
+    count += added
   }
 
   private static func insert(_ key: RawBytes, below page: Page, _ heap: ValueHeap) -> Growth {
@@ -101,6 +107,42 @@ package struct ByteTree {
       Page(entries, 0..<cut, isLeaf: isLeaf, in: heap), Page(entries, cut..<count, isLeaf: isLeaf, in: heap), separator: separator)
   }
 
+  // MARK: appending
+
+  /// Adds keys that are greater than all present ones, a leaf at a time. The leaves keep some room, so that the first writes split few.
+  mutating func append(_ keys: borrowing SortedBatch, _ heap: ValueHeap) {
+    var first: Int = 0
+    while first < keys.count {
+      let leaf = Page(keys, from: first, limit: Page.bytes * 15 / 16, in: heap)
+      let key: RawBytes = keys[first]
+      let shared: Int = first > 0 ? key.sharedCount(with: keys[first - 1]) : last?.withUnsafeBytes(key.sharedCount) ?? 0
+      adopt(root.map { Self.append(leaf, separator: key.first(shared + 1), below: $0, heap) } ?? .grown(leaf), added: leaf.count, heap)
+      first += leaf.count
+    }
+  }
+
+  private static func append(_ leaf: Page, separator: RawBytes, below page: Page, _ heap: ValueHeap) -> Growth {
+    guard !page.isLeaf else { return .split(page, leaf, separator: Array(separator)) }
+    let page: Page = page.editable(heap)
+    let i: Int = page.count - 1
+    switch append(leaf, separator: separator, below: page.child(i), heap) {
+    case .unchanged: return .grown(page)
+    case .grown(let child):
+      page.setChild(i, child, keyCount: page.keyCount(below: i) + leaf.count)
+      return .grown(page)
+    case .split(let left, let right, let separator):
+      page.setChild(i, left, keyCount: left.keyCount)
+      return separator.withUnsafeBytes(right.reference).withUnsafeBytes { add($0, at: i + 1, to: page, heap) }
+    }
+  }
+
+  /// The greatest key.
+  private var last: [UInt8]? {
+    guard var page: Page = root else { return nil }
+    while !page.isLeaf { page = page.child(page.count - 1) }
+    return Array(page.prefix) + page.entry(page.count - 1)
+  }
+
   // MARK: removing
 
   private enum Loss {
@@ -123,6 +165,13 @@ package struct ByteTree {
       root = page
     }
     count -= 1
+  }
+
+  /// Removes the greatest key.
+  mutating func popLast(_ heap: ValueHeap) -> [UInt8]? {
+    let key: [UInt8]? = last
+    key?.withUnsafeBytes { remove($0, heap) }
+    return key
   }
 
   private static func remove(_ key: RawBytes, below page: Page, _ heap: ValueHeap) -> Loss {

@@ -22,25 +22,49 @@ struct Page {
   /// A new page with these entries, of which there is at least one.
   init(_ entries: ByteStrings, _ part: Range<Int>, isLeaf: Bool, in heap: ValueHeap) {
     let (shared, size): (Int, Int) = Self.measure(entries, part, isLeaf: isLeaf)
+    self = entries.bytes.withUnsafeBytes { bytes in
+      Page(part, shared: shared, size: size, isLeaf: isLeaf, in: heap) { RawBytes(rebasing: bytes[entries.range($0)]) }
+    }
+  }
+
+  /// A new leaf with as many keys from `first` on as fit into `limit`, but at least one.
+  init(_ keys: borrowing SortedBatch, from first: Int, limit: Int, in heap: ValueHeap) {
+    var end: Int = first + 1
+    var shared: Int = keys[first].count
+    var keyBytes: Int = shared
+    while end < keys.count {
+      let common: Int = keys[first].first(shared).sharedCount(with: keys[end])
+      guard Self.size(count: end + 1 - first, bytes: keyBytes + keys[end].count, shared: common) <= limit else { break }
+      shared = common
+      keyBytes += keys[end].count
+      end += 1
+    }
+    if end == first + 1 { shared = 0 }
+    self.init(first..<end, shared: shared, size: Self.size(count: end - first, bytes: keyBytes, shared: shared), isLeaf: true, in: heap) {
+      keys[$0]
+    }
+  }
+
+  @inline(__always)
+  private init(_ part: Range<Int>, shared: Int, size: Int, isLeaf: Bool, in heap: ValueHeap, _ entry: (Int) -> RawBytes) {
     block = heap.allocate(max(Self.bytes, size) - ValueHeap.headerBytes)
     block.storeBytes(of: UInt16(truncatingIfNeeded: shared), toByteOffset: 10, as: UInt16.self)
     block.storeBytes(of: isLeaf ? 1 : 0, toByteOffset: 12, as: UInt8.self)
-    entries.with(part.lowerBound) { (block + Self.headerBytes).copy($0.first(shared)) }
-    var end: Int = 0
+    (block + Self.headerBytes).copy(entry(part.lowerBound).first(shared))
+    var writer = ByteWriter(data)
     for i in part {
-      entries.with(i) { entry in
-        (data + end).copy(entry.after(shared))
-        end += entry.count - shared
-      }
-      ends[part.lowerBound - i] = UInt16(truncatingIfNeeded: end)
+      writer.append(entry(i).after(shared))
+      ends[part.lowerBound &- i] = UInt16(truncatingIfNeeded: writer.count)
     }
     setCount(part.count)
   }
 
+  private static func size(count: Int, bytes: Int, shared: Int) -> Int { headerBytes &+ shared &+ bytes &+ count &* (2 &- shared) }
+
   /// The length of the prefix, and the size of a page with these entries.
   static func measure(_ entries: ByteStrings, _ part: Range<Int>, isLeaf: Bool) -> (shared: Int, size: Int) {
     let shared: Int = isLeaf && part.count > 1 ? entries.sharedCount(part.lowerBound, part.upperBound - 1) : 0
-    return (shared, headerBytes + shared + entries.byteCount(part) + part.count * (2 - shared))
+    return (shared, size(count: part.count, bytes: entries.byteCount(part), shared: shared))
   }
 
   var count: Int { Int(block.load(fromByteOffset: 8, as: UInt16.self)) }
