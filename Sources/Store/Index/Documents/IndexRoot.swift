@@ -43,8 +43,10 @@ struct IndexRoot: HeapValue, @unchecked Sendable {
     nonmutating set { header.pointee.phase = newValue }
   }
 
-  /// The progress of the build as a fraction of 2⁶⁴; nil when it is complete.
-  var position: UInt64? { phase.progress.map { UInt64($0) * (1 << 32 / 100 + 1) << 32 } }
+  /// Includes documents that the build has read, but not sorted yet.
+  var hasDocuments: Bool {
+    trees[Self.documents].count > 0 || sorter.map(KeySorter.piles)?.contains { !$0.isEmpty } == true
+  }
 
   /// The stored `KeySorter`, until the build has sorted all keys.
   var sorter: ValueBlock? {

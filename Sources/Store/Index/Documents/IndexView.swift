@@ -74,8 +74,8 @@ package struct IndexView {
     return nil
   }
 
-  /// The share of the keys that the build has visited, in per cent; nil when it is complete. Nothing else may be asked before that.
-  package var progress: Int? { root.map { IndexRoot($0).position.map { Int(($0 >> 32) * 100 >> 32) } } ?? 0 }
+  /// The progress of the build, in per cent; nil when it is complete. Nothing else may be asked before that.
+  package var progress: Int? { root.map { IndexRoot($0).phase.progress } ?? 0 }
 
   func tree(_ number: Int) -> ByteTree { root.map { IndexRoot($0).trees[number] } ?? ByteTree() }
   func postings(of id: RawBytes) -> Postings { root.map { IndexRoot($0).postings(of: id) } ?? Postings() }
@@ -87,7 +87,7 @@ package struct IndexView {
 
   /// The number of keys whose values are not documents, or cannot be read.
   package var unreadableCount: Int { tree(IndexRoot.foreign).count + tree(IndexRoot.unreadable).count }
-  package var isEmpty: Bool { tree(IndexRoot.documents).count == 0 }
+  package var isEmpty: Bool { place.root.map(IndexRoot.init)?.hasDocuments != true }
 
   /// A document that is in no index, because the schema cannot read it.
   package struct Missed {
