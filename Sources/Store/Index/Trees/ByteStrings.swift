@@ -98,17 +98,18 @@ package struct ByteStrings: Sendable {
   @inline(__always)
   mutating func append(_ head: RawBytes, tails part: Range<Int>, tailBytes: Int, _ tail: (Int) -> RawBytes) {
     var end: Int = bytes.count
-    bytes += [UInt8](repeating: 0, count: part.count * head.count + tailBytes)
-    ends += bytes.withUnsafeMutableBytes { room in
-      [Int](unsafeUninitializedCapacity: part.count) { added, count in
-        guard let start: UnsafeMutableRawPointer = room.baseAddress else { return }
+    let shift: Int = ends.count - part.lowerBound
+    bytes += repeatElement(0, count: part.count * head.count + tailBytes)
+    ends += repeatElement(0, count: part.count)
+    bytes.withUnsafeMutableBytes { room in
+      guard let start: UnsafeMutableRawPointer = room.baseAddress else { return }
+      ends.withUnsafeMutableBufferPointer { ends in
         for i in part {
           let rest: RawBytes = tail(i)
           (start + end).copy(head)
           (start + end + head.count).copy(rest)
           end &+= head.count &+ rest.count
-          added[count] = end
-          count &+= 1
+          ends[i &+ shift] = end
         }
       }
     }

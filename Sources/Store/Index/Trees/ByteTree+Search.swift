@@ -20,8 +20,9 @@ extension ByteTree {
   @inline(__always)
   func key(named name: RawBytes) -> (head: RawBytes, tail: RawBytes)? {
     guard var page: Page = root else { return nil }
+    var isAtEnd: Bool = true
     while !page.isLeaf {
-      page = page.child(page.route(name))
+      page = page.child(page.route(name, isAtEnd: &isAtEnd))
       page.prefetch()
     }
     let rank: Int = page.rank(of: name).rank

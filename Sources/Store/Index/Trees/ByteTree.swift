@@ -25,7 +25,7 @@ package struct ByteTree {
       entries.append(key)
       return adopt(.grown(Page(entries, 0..<1, isLeaf: true, in: heap)), added: 1, heap)
     }
-    adopt(Self.insert(key, below: root, heap), added: 1, heap)
+    adopt(Self.insert(key, below: root, isAtEnd: true, heap), added: 1, heap)
   }
 
   /// Applies a change of the root.
@@ -43,14 +43,15 @@ package struct ByteTree {
     count += added
   }
 
-  private static func insert(_ key: RawBytes, below page: Page, _ heap: ValueHeap) -> Growth {
+  private static func insert(_ key: RawBytes, below page: Page, isAtEnd: Bool, _ heap: ValueHeap) -> Growth {
     page.prefetch()
     guard !page.isLeaf else {
       let (rank, isPresent): (Int, Bool) = page.rank(of: key)
       return isPresent ? .unchanged : add(key, at: rank, to: page, heap)
     }
-    let i: Int = page.route(key)
-    switch insert(key, below: page.child(i), heap) {
+    var isAtEnd: Bool = isAtEnd
+    let i: Int = page.route(key, isAtEnd: &isAtEnd)
+    switch insert(key, below: page.child(i), isAtEnd: isAtEnd, heap) {
     case .unchanged: return .unchanged
     case .grown(let child):
       let page: Page = page.editable(heap)
@@ -206,7 +207,7 @@ package struct ByteTree {
   private static func merge(_ i: Int, of parent: Page, limit: Int = Page.bytes * 7 / 8, _ heap: ValueHeap) -> Bool {
     let (left, right): (Page, Page) = (parent.child(i), parent.child(i + 1))
     // They share a header, and perhaps a part of their prefixes.
-    guard left.usedBytes + right.usedBytes <= limit + 32 else { return false }
+    guard left.usedBytes + right.usedBytes <= limit + 32, !left.isLeaf || left.size(joinedWith: right) <= limit else { return false }
     var entries: ByteStrings = ByteStrings()
     left.copyEntries(0..<left.count, to: &entries)
     // The first separator of a page need not be right.

@@ -67,11 +67,24 @@ struct Page {
     return (shared, size(count: part.count, bytes: entries.byteCount(part), shared: shared))
   }
 
+  /// The size of a leaf with the keys of this one and the next, without copying them.
+  func size(joinedWith next: Page) -> Int {
+    let last: RawBytes = next.entry(next.count - 1)
+    let shared: Int = ByteWriter.with(capacity: next.prefix.count + last.count + 1) { key in
+      key.append(next.prefix)
+      key.append(last)
+      let common: Int = prefix.sharedCount(with: key.bytes)
+      return common < prefix.count ? common : common + entry(0).sharedCount(with: key.bytes.after(common))
+    }
+    return Self.size(count: count + next.count, bytes: keyBytes + next.keyBytes, shared: shared)
+  }
+
   var count: Int { Int(block.load(fromByteOffset: 8, as: UInt16.self)) }
   var isLeaf: Bool { block.load(fromByteOffset: 12, as: UInt8.self) == 1 }
   var prefix: RawBytes { RawBytes(start: block + Self.headerBytes, count: Int(block.load(fromByteOffset: 10, as: UInt16.self))) }
   var usedBytes: Int { Self.headerBytes &+ prefix.count &+ start(count) &+ 2 &* count }
 
+  private var keyBytes: Int { start(count) + count * prefix.count }
   private var capacity: Int { Int(block.load(fromByteOffset: 4, as: UInt32.self)) &<< 3 }
   private var data: UnsafeMutableRawPointer { block + (Self.headerBytes &+ prefix.count) }
   /// The end of entry `i` is at `-i`.
@@ -134,6 +147,13 @@ struct Page {
       if compare(middle, skipping: Self.childBytes, with: key, word) <= 0 { low = middle &+ 1 } else { high = middle }
     }
     return low &- 1
+  }
+
+  /// `route` that tries the last child first while `isAtEnd`, since new ids and times usually ascend. Clears it for any other child.
+  @inline(__always)
+  func route(_ key: RawBytes, isAtEnd: inout Bool) -> Int {
+    isAtEnd = isAtEnd && (count == 1 || separator(count &- 1).compare(key) <= 0)
+    return isAtEnd ? count &- 1 : route(key)
   }
 
   /// The number of keys in a leaf that are less than `key`, and whether the next one equals it.
