@@ -44,7 +44,7 @@ extension Record {
   /// An index on one or several fields. It serves conditions on its first fields, and an order by the remaining ones. An array has an entry
   /// for each element.
   public static func index<each Field: IndexField>(_ fields: repeat KeyPath<Self, each Field>) -> RecordIndex<Self> {
-    var all: [RecordField<Self>] = []
+    var all: [RecordField] = []
     for field in repeat each fields { all.append(RecordField(field)) }
     return RecordIndex(fields: all, isUnique: false)
   }
@@ -81,7 +81,7 @@ public protocol _CheckedRecordDeclarations: _RecordDeclarations where _Collectio
 
 /// One of a record type's ``Record/indexes``.
 public struct RecordIndex<Value>: Sendable {
-  let fields: [RecordField<Value>]
+  let fields: [RecordField]
   let isUnique: Bool
   /// Its first field is the partition key.
   var isPartition: Bool = false
@@ -94,19 +94,19 @@ extension RecordIndex where Value: Record {
 }
 
 /// A property of a record, without its type. Key paths are immutable.
-struct RecordField<Value>: @unchecked Sendable {
+struct RecordField: @unchecked Sendable {
   let path: AnyKeyPath
   let isArray: Bool
   let reader: FieldReader
 
-  init<Field: IndexField>(_ path: KeyPath<Value, Field>) {
+  init<Value, Field: IndexField>(_ path: KeyPath<Value, Field>) {
     self.path = path
     isArray = Field.hasIndexElements
     reader = FieldReader(path)
   }
 
-  /// Appends its values, and does not end the field.
-  func encode(_ record: Value, _ encoder: inout IndexEncoder) { withUnsafePointer(to: record) { reader.encode($0, &encoder) } }
+  /// Appends its values, and does not end the field. `Value` must be the root of the path.
+  func encode<Value>(_ record: Value, _ encoder: inout IndexEncoder) { withUnsafePointer(to: record) { reader.encode($0, &encoder) } }
 
   /// The name of its type, and the cases of an enum, whose places may be in the index.
   var typeDescription: String {

@@ -30,20 +30,15 @@ extension KeyspaceLeading {
 /// ``ReadConsistency/local``: they run on the caller's thread, and use no network.
 public struct RecordCollection<Value: Record>: Sendable {
   let schema: RecordSchema<Value> = .shared
-  let backend: Backend
-  /// nil on a Redis Cluster.
-  private let instance: (any RecordHost)?
-  private let database: Int
-  private let state: CollectionState = CollectionState()
+  private let state: CollectionState
+  var backend: Backend { state.backend }
 
   init(_ backend: Backend) {
-    let host: (any RecordHost)? = backend.host?.recordHost
-    self.backend = backend
-    instance = host
-    database = backend.host?.commitOptions.database ?? 0
+    state = CollectionState(backend)
+    let host: (any RecordHost)? = state.instance
     let checksName: Bool = host?.mixesVersions == false
-    host?.declare(ObjectIdentifier(Value.self), commands: [PutRecord.self]) { [schema, state] engine in
-      do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return state.refuse(error) }
+    host?.declare(ObjectIdentifier(Value.self), commands: [PutRecord.self]) { [schema, refusal = state.refusal] engine in
+      do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return refusal.note(error) }
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
       if schema.version > 1 {
@@ -55,9 +50,9 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// nil on a Redis Cluster.
   var hostIfAny: (any RecordHost)? {
     get throws(TernError) {
-      guard database == 0 else { throw .collectionOutsideDatabase0 }
-      if let refusal: TernError = state.refusal { throw refusal }
-      return instance
+      guard state.database == 0 else { throw .collectionOutsideDatabase0 }
+      if let refusal: TernError = state.refusal.error { throw refusal }
+      return state.instance
     }
   }
 
@@ -88,11 +83,10 @@ public struct RecordCollection<Value: Record>: Sendable {
   public func get(_ id: Value.ID) throws -> Value? {
     let key: RecordSchema<Value>.Key = try schema.key(id)
     let host: any RecordHost = try localData
-    var record: Value?
-    if try host.localSnapshot?.read(key, schema, into: &record) == true { return record }
+    if let stored: RecordSnapshot.Stored = host.localSnapshot?.find(key, schema) { return try stored.record(key, schema) }
     guard state.hasData.load(ordering: .acquiring) else {
       // Only this way of reading tells a missing record from missing data.
-      record = try get([id]).first ?? nil
+      let record: Value? = try get([id]).first ?? nil
       state.hasData.store(true, ordering: .releasing)
       return record
     }
@@ -118,9 +112,10 @@ public struct RecordCollection<Value: Record>: Sendable {
   public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
     let key: RecordSchema<Value>.Key = try schema.key(id)
     var timeLeft: Duration?
-    var record: Value?
-    if try await snapshot(consistency, &timeLeft)?.read(key, schema, into: &record) == true { return record }
-    return try await get([key], consistency, within: timeLeft).first ?? nil
+    if let stored: RecordSnapshot.Stored = await snapshot(consistency, &timeLeft)?.find(key, schema) {
+      return try stored.record(key, schema)
+    }
+    return try await get([key], consistency, within: timeLeft)[0]
   }
 
   /// The records, as fresh as asked for. On a Redis Cluster each is read at its own moment.
@@ -135,8 +130,8 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   /// nil if the read must take the lock, or go to a Redis Cluster.
   nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, _ timeLeft: inout Duration?) async -> RecordSnapshot? {
-    guard database == 0, state.refusal == nil, schema.isUsable, !backend.hasSwitched else { return nil }
-    return await instance?.snapshot(consistency, timeLeft: &timeLeft)
+    guard state.database == 0, state.refusal.error == nil, schema.isUsable, state.successor?.cluster == nil else { return nil }
+    return await state.instance?.snapshot(consistency, timeLeft: &timeLeft)
   }
 
   private func get(_ keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?) async throws -> [Value?] {
@@ -240,18 +235,34 @@ extension Reader {
   }
 }
 
-/// What the copies of a ``RecordCollection`` share.
+/// What the copies of a ``RecordCollection`` share. Each query copies its collection, so that must be cheap.
 private final class CollectionState: Sendable {
+  let backend: Backend
+  /// nil on a Redis Cluster.
+  let instance: (any RecordHost)?
+  let successor: Successor?
+  let database: Int
   /// The instance is past its first sync.
   let hasData: Atomic<Bool> = Atomic(false)
+  let refusal: CollectionRefusal = CollectionRefusal()
+
+  init(_ backend: Backend) {
+    self.backend = backend
+    instance = backend.host?.recordHost
+    successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
+    database = backend.host?.commitOptions.database ?? 0
+  }
+}
+
+/// Why the node has not declared a collection.
+private final class CollectionRefusal: Sendable {
   private let isRefused: Atomic<Bool> = Atomic(false)
-  private let error: Mutex<TernError?> = Mutex(nil)
+  private let reason: Mutex<TernError?> = Mutex(nil)
 
-  /// Why the node has not declared the collection.
-  var refusal: TernError? { isRefused.load(ordering: .acquiring) ? error.withLock { $0 } : nil }
+  var error: TernError? { isRefused.load(ordering: .acquiring) ? reason.withLock { $0 } : nil }
 
-  func refuse(_ reason: TernError) {
-    error.withLock { $0 = reason }
+  func note(_ error: TernError) {
+    reason.withLock { $0 = error }
     isRefused.store(true, ordering: .releasing)
   }
 }

@@ -10,7 +10,7 @@ public enum RecordOrder: Hashable, Sendable {
 /// `db.all(Ticket.where(\.owner == "ada"))`. Elsewhere, begin with ``RecordCollection/where(_:)``.
 public struct RecordQuery<Value: Record>: Sendable {
   var condition: RecordCondition<Value>
-  var order: [(field: RecordField<Value>, isDescending: Bool)] = []
+  var order: [(field: RecordField, isDescending: Bool)] = []
   var skipsUnreadable: Bool = false
 
   /// The records that also meet this condition.
@@ -25,7 +25,9 @@ public struct RecordQuery<Value: Record>: Sendable {
   /// Sorts by a field, after the fields of earlier calls. Records with equal values are sorted by their ids, in the last direction. Without
   /// an order, records come as the index for the condition has them.
   public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordQuery {
-    RecordQuery(condition: condition, order: order + [(RecordField(field), direction == .descending)], skipsUnreadable: skipsUnreadable)
+    var sorted: RecordQuery = self
+    sorted.order.append((RecordField(field), direction == .descending))
+    return sorted
   }
 }
 

@@ -33,7 +33,7 @@ extension Record {
 
 /// A field of `Value` with the id of another record. Its closures only hold key paths and types.
 struct Reference<Value: Record>: @unchecked Sendable {
-  let field: RecordField<Value>
+  let field: RecordField
   let rule: RecordRemovalRule
   /// The name of the other collection.
   let target: String
@@ -42,7 +42,7 @@ struct Reference<Value: Record>: @unchecked Sendable {
 
   /// It must not ask for the schema of `Target` yet, which may be the one that is being made.
   fileprivate init<Target: Record>(
-    _ field: RecordField<Value>, to type: Target.Type, _ rule: RecordRemovalRule, id: @escaping (Value) -> Target.ID?
+    _ field: RecordField, to type: Target.Type, _ rule: RecordRemovalRule, id: @escaping (Value) -> Target.ID?
   ) {
     self.field = field
     self.rule = rule

@@ -22,9 +22,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   let clusterLayout: ClusterLayout
   let fingerprint: Int64
   let version: Int = (Value.self as? any Versioned.Type)?.version ?? 1
-  let fields: [RecordField<Value>]
-  /// One for each of `fields`.
-  private let readers: [FieldReader]
+  let fields: [RecordField]
   let references: [Reference<Value>]
   /// `(email); (owner, title)`, by which instances compare them.
   let uniqueIndexes: String
@@ -53,7 +51,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   private init() {
     let (name, declared): (String, [RecordIndex<Value>]) = (Value.collectionName, Value.indexes)
-    var fields: [RecordField<Value>] = []
+    var fields: [RecordField] = []
     var indexes: [DocumentLayout.Index] = []
     for index in declared.prefix(DocumentLayout.indexesMax) {
       // Every index ends with the id anyway.
@@ -65,10 +63,9 @@ final class RecordSchema<Value: Record>: NamedSchema {
       }
       if !positions.isEmpty { indexes.append(DocumentLayout.Index(positions, isUnique: index.isUnique)) }
     }
-    let partitionKeys: [RecordField<Value>] = declared.filter(\.isPartition).compactMap(\.fields.first)
-    if let key: RecordField<Value> = partitionKeys.first, !fields.contains(where: { $0.path == key.path }) { fields.append(key) }
+    let partitionKeys: [RecordField] = declared.filter(\.isPartition).compactMap(\.fields.first)
+    if let key: RecordField = partitionKeys.first, !fields.contains(where: { $0.path == key.path }) { fields.append(key) }
     self.fields = fields
-    readers = fields.map(\.reader)
     references = declared.compactMap { $0.reference as? Reference<Value> }
     layout = DocumentLayout(
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
@@ -93,7 +90,9 @@ final class RecordSchema<Value: Record>: NamedSchema {
   var hasRules: Bool { !uniqueIndexes.isEmpty || !references.isEmpty || clusterLayout.partitionField != nil }
 
   /// The position among the indexed fields, `SortField.id` or `SortField.unindexed`.
-  func position(of field: RecordField<Value>) -> Int {
+  func position(of field: RecordField) -> Int {
+    // Equal literals are usually one object.
+    for i in fields.indices where fields[i].path === field.path && layout.fields[i].name != "id" { return i }
     if type(of: field.path).valueType == Value.ID.self, idPaths.contains(field) { return SortField.id }
     return fields.firstIndex { $0.path == field.path } ?? SortField.unindexed
   }
@@ -108,6 +107,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   private static func indexID(of id: Value.ID) -> [UInt8] {
+    if Value.ID.self == Int.self { return withUnsafePointer(to: id) { FieldValues.encoding(of: UnsafeRawPointer($0).load(as: Int.self)) } }
     var encoder: IndexEncoder = .forID
     id.encode(forIndex: &encoder)
     return encoder.values.bytes
@@ -122,7 +122,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   func key(_ id: Value.ID) throws(TernError) -> Key {
     if let problem { throw problem }
     let encoded: [UInt8] = Self.indexID(of: id)
-    let key = Key(id: encoded, name: Bytes(encoded.withUnsafeBytes(layout.key)))
+    let key = Key(id: encoded, name: Bytes(encoded.withUnsafeBytes { layout.key(of: $0) }))
     guard key.id.count <= IDFormat.bytesMax else {
       throw TernError(.notEncodable, "the id in '\(key.name)' is longer than \(IDFormat.bytesMax - 1) bytes")
     }
@@ -139,15 +139,15 @@ final class RecordSchema<Value: Record>: NamedSchema {
   func counterKey(of bucket: Int) -> Bytes { Bytes(Bucket.tag(bucket) + counterKey.array) }
 
   private func values(of record: Value) -> FieldValues {
-    var values = FieldValues(capacity: readers.count + 2)
+    var values = FieldValues(capacity: fields.count + 2)
     withUnsafePointer(to: record) { appendFields(at: $0, to: &values) }
     return values
   }
 
   private func appendFields(at record: UnsafeRawPointer, to values: inout FieldValues) {
     var encoder = IndexEncoder(values: consume values)
-    for reader in readers {
-      reader.encode(record, &encoder)
+    for i in fields.indices {
+      fields[i].reader.encode(record, &encoder)
       encoder.values.endField()
     }
     values = encoder.values
@@ -210,10 +210,12 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   func decode(_ value: [UInt8], id: [UInt8]) throws(TernError) -> Value {
+    try value.withKeyspaceBytes { (value) throws(TernError) in try decode(inPlace: value, id: id) }
+  }
+
+  func decode(inPlace value: RawBytes, id: [UInt8]) throws(TernError) -> Value {
     do throws(DocumentError) {
-      return try value.withKeyspaceBytes { (value) throws(DocumentError) in
-        try id.withKeyspaceBytes { (id) throws(DocumentError) in try read(value, id: id) }
-      }
+      return try id.withUnsafeBufferPointer { (id) throws(DocumentError) in try read(value, id: RawBytes(id)) }
     } catch {
       throw TernError(error.code, "'\(Bytes(id.withUnsafeBytes(layout.key)))' \(error.reason)")
     }
@@ -287,7 +289,7 @@ private final class IDPaths: @unchecked Sendable {
   private struct Path: Hashable, @unchecked Sendable { let path: AnyKeyPath }
   private let known: Mutex<[Path: Bool]> = Mutex([:])
 
-  func contains<Value>(_ field: RecordField<Value>) -> Bool {
+  func contains(_ field: RecordField) -> Bool {
     known.withLock { known in
       if let isID: Bool = known[Path(path: field.path)] { return isID }
       let isID: Bool = field.name == "id"

@@ -11,10 +11,9 @@ struct RecordSearch<Value: Record>: Sendable {
   static var lockedBudget: Int { 500 }
 
   let schema: RecordSchema<Value>
-  private let condition: RecordCondition<Value>.Node
   private let filters: [Filter]
   /// Ends with the id, whose field is nil.
-  private var order: [RecordField<Value>?] = []
+  private var order: [RecordField?] = []
   private var sortFields: [SortField] = []
   private let query: RecordQuery<Value>
 
@@ -24,14 +23,15 @@ struct RecordSearch<Value: Record>: Sendable {
     }
     self.schema = schema
     self.query = query
-    condition = query.condition.node
-    filters = Self.filters(condition, schema)
+    filters = Self.filters(query.condition.node, schema)
     guard !query.order.isEmpty else {
       sortFields = Planner(schema.layout).naturalOrder(filters)
       order = sortFields.map { $0.field == SortField.id ? nil : schema.fields[$0.field] }
       return
     }
     var isDescending: Bool = false
+    order.reserveCapacity(query.order.count + 1)
+    sortFields.reserveCapacity(query.order.count + 1)
     for step in query.order {
       isDescending = step.isDescending
       let position: Int = schema.position(of: step.field)
@@ -45,7 +45,7 @@ struct RecordSearch<Value: Record>: Sendable {
     sortFields.append(SortField(SortField.id, isDescending: isDescending))
   }
 
-  private static func filters(_ condition: RecordCondition<Value>.Node, _ schema: RecordSchema<Value>) -> [Filter] {
+  private static func filters(_ condition: ConditionNode, _ schema: RecordSchema<Value>) -> [Filter] {
     condition.parts(all: true).map { part in
       switch part {
       case .field(let field, let ranges):
@@ -69,6 +69,7 @@ struct RecordSearch<Value: Record>: Sendable {
     try RawOrder.check(isOrdered ? query.condition.compared + query.order.map(\.field.path) : query.condition.compared)
   }
 
+  private var condition: ConditionNode { query.condition.node }
   var skipsUnreadable: Bool { query.skipsUnreadable }
 
   /// The encoded partition keys of all records that can match; nil if they can have any.

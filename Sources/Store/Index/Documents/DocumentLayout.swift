@@ -85,11 +85,16 @@ package struct DocumentLayout: Sendable {
   package func name(of index: Index) -> String { "(" + index.fields.map { fields[$0].name }.joined(separator: ", ") + ")" }
 
   package func key(of id: RawBytes) -> [UInt8] {
-    var key: [UInt8] = []
-    key.reserveCapacity(prefix.count + 20)
-    key += prefix
+    ByteWriter.with(capacity: prefix.count + IDFormat.nameBytesMax(of: id)) { key in
+      appendKey(of: id, to: &key)
+      return Array(key.bytes)
+    }
+  }
+
+  @inline(__always)
+  func appendKey(of id: RawBytes, to key: inout ByteWriter) {
+    prefix.withUnsafeBytes { key.append($0) }
     ids.appendName(of: id, to: &key)
-    return key
   }
 
   /// nil if the key is not that of a document.

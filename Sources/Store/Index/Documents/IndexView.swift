@@ -58,7 +58,7 @@ package struct IndexView {
     }
   }
 
-  private func isLive(_ entry: Entry) -> Bool {
+  func isLive(_ entry: Entry) -> Bool {
     guard entry.hasExpiry, entry.isExpired(at: keys.now) else { return true }
     notes?.hasMetExpired = true
     return false
@@ -87,7 +87,7 @@ package struct IndexView {
 
   /// The number of keys whose values are not documents, or cannot be read.
   package var unreadableCount: Int { tree(IndexRoot.foreign).count + tree(IndexRoot.unreadable).count }
-  package var isEmpty: Bool { place.root.map(IndexRoot.init)?.hasDocuments != true }
+  package var isEmpty: Bool { root.map(IndexRoot.init)?.hasDocuments != true }
 
   /// A document that is in no index, because the schema cannot read it.
   package struct Missed {
@@ -235,70 +235,4 @@ package struct IndexView {
     return count
   }
 
-  /// A document that a source has found. The bytes are valid only while it is being visited.
-  package struct Hit {
-    package let id: RawBytes
-    /// The values of the order's fields, and the id; nil if the source has another order, or the entry was cut.
-    package let sortKey: RawBytes?
-    /// The beginning of the entry's values if they were cut. Entries that share it follow each other in no order.
-    package let cut: RawBytes?
-    package let value: RawBytes
-  }
-
-  /// Visits the documents of a source in its order, until `body` returns false.
-  ///
-  /// - Parameter batch: how many the caller probably wants. Their keys are looked up together
-  package func walk(_ source: Plan.Source, batch: Int, _ body: (Hit) -> Bool) {
-    let batch: Int = max(1, min(batch, 32))
-    var entries: ByteStrings = ByteStrings(capacity: batch, bytes: batch * 32)
-    var keys: ByteStrings = ByteStrings(capacity: batch, bytes: batch * (set.layout.prefix.count + 8))
-    var goesOn: Bool = true
-    var visited: ByteRange = source.range
-    var found: [(position: Int, entry: Entry)] = []
-    found.reserveCapacity(batch)
-    func flush() {
-      keys.bytes.withUnsafeBytes { names in
-        self.keys.forEachEntry(keys.count, { RawBytes(rebasing: names[keys.range($0)]) }) { i, entry in
-          guard isLive(entry) else { return }
-          entry.stringBytes.prefetch()
-          found.append((i, entry))
-        }
-      }
-      for (i, entry) in found where goesOn {
-        goesOn = entries.with(i) { key in
-          let id: RawBytes = key.id(inTree: source.tree)
-          let isIndex: Bool = source.tree != IndexRoot.documents
-          let cut: RawBytes? =
-            isIndex && key.count - 1 - id.count > DocumentLayout.entryBytesMax ? key.first(DocumentLayout.entryBytesMax) : nil
-          var sortKey: RawBytes?
-          if let start: Int = source.sortKeyStart, cut == nil, start < key.count {
-            sortKey = isIndex ? key.first(key.count - 1).after(start) : id
-          }
-          guard case .integer? = entry.string else { return body(Hit(id: id, sortKey: sortKey, cut: cut, value: entry.stringBytes)) }
-          return entry.withStringBytes { body(Hit(id: id, sortKey: sortKey, cut: cut, value: $0)) }
-        }
-        guard !goesOn, reads != nil else { continue }
-        entries.with(i) { if source.isDescending { visited.lower = Array($0) } else { visited.upper = Array($0) + [0] } }
-      }
-      found.removeAll(keepingCapacity: true)
-      entries.removeAll()
-      keys.removeAll()
-    }
-    tree(source.tree).walk(source.range, isDescending: source.isDescending) { key in
-      entries.append(key)
-      keys.append {
-        $0 += set.layout.prefix
-        set.layout.ids.appendName(of: key.id(inTree: source.tree), to: &$0)
-      }
-      if keys.count == batch { flush() }
-      return goesOn
-    }
-    if keys.count > 0 { flush() }
-    reads?.note(set, tree: source.tree, visited)
-  }
-}
-
-extension Entry {
-  /// Empty unless it is a string that is stored as bytes.
-  fileprivate var stringBytes: RawBytes { if case .bytes(let bytes)? = string { bytes } else { RawBytes(start: nil, count: 0) } }
 }

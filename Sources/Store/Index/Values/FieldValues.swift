@@ -116,6 +116,13 @@ package struct FieldValues: Sendable {
     bytes.append(contentsOf: fixed)
   }
 
+  package static func encoding(of value: Int) -> [UInt8] {
+    ByteWriter.with(capacity: ByteWriter.integerBytesMax) { writer in
+      writer.append(magnitude: UInt64(value.magnitude), isNegative: value < 0)
+      return Array(writer.bytes)
+    }
+  }
+
   /// Whether these bytes are the encoding of the integer.
   package static func isEncoding(_ bytes: RawBytes, of value: Int) -> Bool {
     ByteWriter.with(capacity: ByteWriter.integerBytesMax) { writer in

@@ -54,13 +54,22 @@ package enum IDFormat: Sendable {
 
   /// Appends the end of the key for an id.
   package func appendName(of id: RawBytes, to key: inout [UInt8]) {
+    ByteWriter.with(capacity: Self.nameBytesMax(of: id)) { writer in
+      appendName(of: id, to: &writer)
+      key += writer.bytes
+    }
+  }
+
+  static func nameBytesMax(of id: RawBytes) -> Int { 2 * id.count + 24 }
+
+  func appendName(of id: RawBytes, to key: inout ByteWriter) {
     guard let tag: UInt8 = id.first else { return }
     switch self {
     case .integer:
       let magnitude: UInt64 = id.after(1).reduce(0) { $0 << 8 | UInt64(tag < 0x80 ? ~$1 : $1) }
       let value: Int64 = Int64(truncatingIfNeeded: tag < 0x80 ? 0 &- magnitude : magnitude)
       withUnsafeTemporaryAllocation(byteCount: 24, alignment: 8) { digits in
-        key.append(contentsOf: RawBytes(digits).first(digits.baseAddress.map { Decimal.write(value, to: $0) } ?? 0))
+        key.append(RawBytes(digits).first(digits.baseAddress.map { Decimal.write(value, to: $0) } ?? 0))
       }
     case .uuid:
       for (i, byte) in id.after(1).enumerated() {

@@ -19,30 +19,43 @@ package struct RecordSnapshot {
     self.now = now &+ board.leaderClockOffset
   }
 
-  /// Passes the string at a key of database 0 to `body`, if there is one. Returns false if the read needs the lock.
-  func readString(at key: Bytes, _ body: (RawBytes) throws -> Void) rethrows -> Bool {
-    defer { withExtendedLifetime(published) {} }
-    let entry: Entry? = key.array.withUnsafeBytes(published.data.reader(of: 0).entry)
-    if let entry, entry.type != .string || entry.isExpired(at: now) { return false }
-    board.countLookup(isHit: entry != nil)
-    if case .bytes(let bytes)? = entry?.string { try body(bytes) } else { try entry?.withStringBytes { Array($0) }.withUnsafeBytes(body) }
-    return true
-  }
+  /// The string at a key, or its absence. It keeps the snapshot alive.
+  struct Stored {
+    fileprivate let bytes: RawBytes?
+    fileprivate let owner: PublishedSnapshot
 
-  /// Leaves `record` as it is if there is none. Returns false if the read needs the lock.
-  func read<Value>(_ key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>, into record: inout Value?) throws -> Bool {
-    if schema.layout.isEvictable, !board.add({ [name = key.name.array] in SnapshotSource($0).noteAccess(to: name) }) { return false }
-    return try readString(at: key.name) { json in
-      // The second attempt only words the error.
-      do { try key.id.withUnsafeBytes { record = try schema.read(json, id: $0) } } catch {
-        record = try schema.decode(Array(json), id: key.id)
-      }
+    var copy: Bytes? { withExtendedLifetime(owner) { bytes.map { Bytes(keyspaceBytes: $0) } } }
+
+    func record<Value>(_ key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) throws -> Value? {
+      guard let bytes else { return nil }
+      defer { withExtendedLifetime(owner) {} }
+      return try schema.decode(inPlace: bytes, id: key.id)
     }
   }
 
+  /// A key of database 0. Integers and other types need the lock.
+  func find(_ name: Bytes) -> Stored? {
+    var bytes: RawBytes?
+    if let entry: Entry = name.array.withUnsafeBytes(published.data.reader(of: 0).entry) {
+      guard case .bytes(let string)? = entry.string, !entry.isExpired(at: now) else { return nil }
+      bytes = string
+    }
+    board.countLookup(isHit: bytes != nil)
+    return Stored(bytes: bytes, owner: published)
+  }
+
+  func find<Value>(_ key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) -> Stored? {
+    if schema.layout.isEvictable, !board.add({ [name = key.name.array] in SnapshotSource($0).noteAccess(to: name) }) { return nil }
+    return find(key.name)
+  }
+
   func records<Value>(_ keys: [RecordSchema<Value>.Key], _ schema: RecordSchema<Value>) throws -> [Value?]? {
-    var records: [Value?] = Array(repeating: nil, count: keys.count)
-    return try keys.indices.allSatisfy { try read(keys[$0], schema, into: &records[$0]) } ? records : nil
+    var records: [Value?] = []
+    for key in keys {
+      guard let stored: Stored = find(key, schema) else { return nil }
+      records.append(try stored.record(key, schema))
+    }
+    return records
   }
 
   func search<Result>(_ schema: any DocumentSchema, _ search: (IndexView, _ budget: inout Int) throws -> Result?) throws -> Result? {

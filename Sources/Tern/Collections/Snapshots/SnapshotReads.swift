@@ -38,16 +38,16 @@ final class SnapshotReads: Sendable {
   /// Otherwise the read under the lock throws the right error.
   private var mayRead: Bool { host.isServing.load(ordering: .relaxed) && !host.isInUse(by: HostThread.current) }
 
-  private func open(_ published: PublishedSnapshot) -> RecordSnapshot {
+  private func reading(_ published: PublishedSnapshot) -> RecordSnapshot {
     RecordSnapshot(published, on: board, now: host.clock.wallMilliseconds())
   }
 
   /// For a write, which is no reason to go on publishing.
-  var newest: RecordSnapshot? { mayRead ? board.newest.map(open) : nil }
+  var newest: RecordSnapshot? { mayRead ? board.newest.map(reading) : nil }
 
   var local: RecordSnapshot? {
     guard mayRead, case .found(let published) = board.find(.local, at: 0) else { return nil }
-    return open(published)
+    return reading(published)
   }
 
   /// See `RecordHost.snapshot(_:timeLeft:)`.
@@ -55,12 +55,12 @@ final class SnapshotReads: Sendable {
     guard mayRead, !Task.isCancelled else { return nil }
     let start: Int64 = now
     switch board.find(freshness, at: start) {
-    case .found(let published): return open(published)
+    case .found(let published): return reading(published)
     case .needsLock: return nil
     case .needsLeader:
       let published: PublishedSnapshot? = await askLeader(until: start + limitMilliseconds)
       timeLeft = .milliseconds(start + limitMilliseconds - now)
-      return published.map(open)
+      return published.map(reading)
     }
   }
 

@@ -24,9 +24,6 @@ enum Backend: Sendable {
     }
   }
 
-  /// A mirror has moved the node's data.
-  var hasSwitched: Bool { if case .node(let leader, _) = self { leader.node.successor.cluster != nil } else { false } }
-
   nonisolated(nonsending) func route<Value>(
     _ here: nonisolated(nonsending) (any NodeLeading) async throws -> Value,
     there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value

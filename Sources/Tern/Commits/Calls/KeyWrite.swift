@@ -105,7 +105,10 @@ struct KeyWrite {
   private mutating func read(_ key: Bytes, into value: inout Bytes?, _ call: CommitCall, _ driver: any CommitDriver) throws
     -> CommitRequest?
   {
-    if call.options.database == 0, host.newestSnapshot?.readString(at: key, { value = Bytes(keyspaceBytes: $0) }) == true { return nil }
+    if call.options.database == 0, let stored: RecordSnapshot.Stored = host.newestSnapshot?.find(key) {
+      value = stored.copy
+      return nil
+    }
     do {
       return try host.withNode(of: driver, at: nil) { pump in
         if let refusal: CommandError = pump.core.hostRefusal(writes: false, now: pump.time) { throw TernError(refusal) }
