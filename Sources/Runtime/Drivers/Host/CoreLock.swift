@@ -51,8 +51,8 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   }
 
   /// Takes the mutex if it becomes free within a moment. The thread's next attempt to lock then succeeds at once. `endReservation` must follow.
-  func reserve() -> Bool {
-    for _ in 0..<Self.attemptsMax {
+  func reserve(spins: Bool = true) -> Bool {
+    for _ in 0..<(spins ? Self.attemptsMax : 1) {
       if mutex.tryLock() {
         reserver.store(HostThread.current, ordering: .relaxed)
         return true

@@ -19,9 +19,11 @@ extension NodeHost {
   }
 
   package func exitCore() { leave() }
+  /// Leaves the effects to the next holder of the lock. The caller sees to it that there is one soon.
+  package func exitCoreWithoutEffects() { lock.unlock() }
 
   /// For tasks, whose threads must not wait for the lock: see `CoreLock.reserve`.
-  package func reserveLock() -> Bool { lock.reserve() }
+  package func reserveLock(spins: Bool = true) -> Bool { lock.reserve(spins: spins) }
   package func endReservation() { lock.endReservation() }
 
   /// How many milliseconds a writing call waits while a disk or a replica is too far behind. Clients wait until it has caught up, but

@@ -25,15 +25,18 @@ extension Leader: CommitHost {
     guard !node.isStarting else { return .pause("this node is still starting") }
     let (host, thread): (NodeHost, UInt) = (node.host, HostThread.current)
     try node.check(thread)
-    guard host.reserveLock() else { return .lock }
+    guard node.commands.commits.reserveLock() else { return .lock }
+    var request: CommitRequest?
     var held: Int64 = 0
     host.enterClosure(writes: false, thread: thread)
     defer {
       host.holder.store(0, ordering: .relaxed)
-      host.exitCore()
+      // The driver sends the log of several closures together.
+      if case .commit? = request, host.core.offersQuorum { host.exitCoreWithoutEffects() } else { host.exitCore() }
       if let site { node.closures.note(held, site) }
     }
-    return try node.closures.timed(&held) { try body(CommitPump(driver, host.core, time: host.clock.wallMilliseconds())) }
+    request = try node.closures.timed(&held) { try body(CommitPump(driver, host.core, time: host.clock.wallMilliseconds())) }
+    return request
   }
 
   package func checkingSlots<Value>(at site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {

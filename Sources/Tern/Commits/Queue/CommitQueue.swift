@@ -49,6 +49,7 @@ package struct CommitQueue {
   }
 
   package var isIdle: Bool { calls.count == 0 }
+  var hasLockWaiters: Bool { !awaitingLock.isEmpty }
   /// A task has something to do.
   package var hasRunningCalls: Bool { calls.all.contains { $0.isRunning } }
   package func isRunning(_ call: CommitCall) -> Bool { call.isRunning }

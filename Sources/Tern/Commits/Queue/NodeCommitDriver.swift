@@ -11,12 +11,18 @@ final class NodeCommitDriver: CommitDriver {
 
   /// With this many entries, a batch leaves at once, so that the node works while further tasks build theirs.
   private static let gatheredMax: Int = 64
+  /// The same for the log of closures that have run on the leader.
+  private static let closuresMax: Int = 16
 
   let state: CommitState = CommitState(name: (0..<2).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined())
   let coder: any ValueCoder
   private let host: NodeHost
   private let isScheduled: Atomic<Bool> = Atomic(false)
   private let isGathering: Atomic<Bool> = Atomic(false)
+  /// The closures that have run on this leader since the main loop's last turn.
+  private let closureCount: Atomic<Int> = Atomic(0)
+  /// The last task has not got the node's lock.
+  private let isLockBusy: Atomic<Bool> = Atomic(false)
   private let watchesLog: Atomic<Bool> = Atomic(false)
   /// Changed under the queue's lock.
   private let watchesDeadlines: Atomic<Bool> = Atomic(false)
@@ -56,14 +62,29 @@ final class NodeCommitDriver: CommitDriver {
     case gathered
     /// On the main loop, without waiting for other tasks.
     case now
+    /// With the closures that wait for the node's lock. While there are any, the main loop runs the queue each millisecond.
+    case later
+  }
+
+  /// See `NodeHost.reserveLock`. While the lock is held for long, only the first task spins in vain.
+  func reserveLock() -> Bool {
+    let wasBusy: Bool = isLockBusy.load(ordering: .relaxed)
+    let isReserved: Bool = host.reserveLock(spins: !wasBusy)
+    if wasBusy == isReserved { isLockBusy.store(!isReserved, ordering: .relaxed) }
+    return isReserved
   }
 
   /// Returns when the call is running again.
   nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall) async {
     var resumptions: [UnsafeContinuation<Void, Never>] = []
     let (isRunning, sending): (Bool, Sending) = withQueue { queue in
+      let hasLockWaiters: Bool = queue.hasLockWaiters
       queue.submit(request, of: call)
       swap(&resumptions, &queue.resumptions)
+      if case .commit = request, queue.leader.hasQuorum {
+        let isFull: Bool = closureCount.wrappingAdd(1, ordering: .relaxed).newValue >= Self.closuresMax
+        return (call.isRunning, isFull || queue.calls.count == 1 ? .now : hasLockWaiters ? .later : .gathered)
+      }
       let hasWork: Bool = !queue.ready.isEmpty || !call.isRunning && !call.isSent
       guard hasWork else { return (call.isRunning, .nothing) }
       if queue.leader.isHere, !queue.leader.hasQuorum { return (call.isRunning, .inline) }
@@ -76,6 +97,7 @@ final class NodeCommitDriver: CommitDriver {
       if withQueue({ $0.isRunning(call) }) { return }
     case .inline, .now: wake()
     case .gathered: gather()
+    case .later: break
     case .nothing: if !isRunning { host.logAdvanced() }
     }
     guard !isRunning else { return }
@@ -126,6 +148,7 @@ final class NodeCommitDriver: CommitDriver {
     guard !isScheduled.exchange(true, ordering: .sequentiallyConsistent) else { return }
     host.onMainLoop { [self] in
       isScheduled.store(false, ordering: .sequentiallyConsistent)
+      closureCount.store(0, ordering: .relaxed)
       // Finished calls do not wait for the sync of the next batch.
       host.effects.postponed { pump(isOnMainLoop: true) }
       host.logAdvanced()
