@@ -134,8 +134,9 @@ package struct Entry {
   @inline(__always) package var access: UInt32 {
     get { block.load(fromByteOffset: 8, as: UInt32.self) &>> 8 }
     nonmutating set {
-      let tagged = (newValue &<< 8) | UInt32(tag)
-      block.storeBytes(of: tagged, toByteOffset: 8, as: UInt32.self)
+      // Readers of a snapshot may be loading the tag beside it.
+      block.storeBytes(of: UInt8(truncatingIfNeeded: newValue), toByteOffset: 9, as: UInt8.self)
+      block.storeBytes(of: UInt16(truncatingIfNeeded: newValue &>> 8), toByteOffset: 10, as: UInt16.self)
     }
   }
 
