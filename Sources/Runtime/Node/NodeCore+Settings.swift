@@ -103,7 +103,7 @@ extension NodeCore {
     let isSlowlogFine = configuration.slowlogLogSlowerThan >= 0 && configuration.slowlogLogSlowerThan < 1000
     set(.timed, isSlowlogFine || configuration.latencyMonitorThreshold > 0)
     if gates != engine.gates { engine.gates = gates }
-    publishSnapshots()
+    snapshotEvents.standingChanged()
   }
 
   // MARK: users

@@ -94,7 +94,7 @@ extension NodeCore {
     trimLog()
     reviewSafeStart()
     updateGates()
-    if quorum != nil { captureSnapshot(renews: true) }
+    if quorum != nil { snapshotEvents.tick() }
     housekeeping.closeIdleClients(after: configuration.timeout, besides: replicas, now: now)
     housekeeping.measure(process, configuration, now: now)
     loadHostLibrariesIfLeading()

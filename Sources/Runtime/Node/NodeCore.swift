@@ -41,6 +41,7 @@ package final class NodeCore {
   @exclusivity(unchecked) package internal(set) var quorum: QuorumNode?
   var coordination: Coordination? { quorum?.coordination }
   package var relay: Relay? { quorum?.relay }
+  package var snapshotEvents: SnapshotEvents { SnapshotEvents(node: self) }
 
   /// Nil: there is no mirror.
   package var mirror: MirrorStatus?
@@ -253,7 +254,7 @@ package final class NodeCore {
   }
 
   func logGrew() {
-    if quorum != nil { captureSnapshot() }
+    if quorum != nil { snapshotEvents.logGrew() }
     perform(downstream.logAdvanced(to: engine.log.endOffset))
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }

@@ -31,7 +31,7 @@ extension NodeCore {
     let clock = steadyTime
     let skipsReads: Bool = quorum?.plants.has(.answersReadsAtOnce) ?? false
     let unawaitedEnd: Int64 = holding.unawaitedEnd
-    defer { if holding.unawaitedEnd != unawaitedEnd { publishSnapshots() } }
+    defer { if holding.unawaitedEnd != unawaitedEnd { snapshotEvents.standingChanged() } }
     if holding.holdOutput(inputs, written: dataEnd, lacksLease: lacksLease(clock), skipsReads: skipsReads, clock) { askForBarrier(clock) }
   }
 
@@ -49,7 +49,7 @@ extension NodeCore {
   /// The log up to `offset` is durable.
   func release(upTo offset: Int64) {
     holding.releasedOffset = offset
-    publishSnapshots()
+    snapshotEvents.standingChanged()
     if backup.isOn, leads { backup.committed = max(backup.committed, offset) }
     if quorum != nil { holding.noteCommittedCounts(dataEnd: leads ? dataEnd : nil) }
     if program.feeds.isUsed { program.feeds.wakeAll() }

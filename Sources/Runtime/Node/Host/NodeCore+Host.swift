@@ -48,7 +48,7 @@ extension NodeCore {
   private func afterUnawaitedEvent() {
     let start: Int64 = downstream.logEnd
     afterEvent()
-    if engine.log.endOffset != start { noteUnawaitedWrite() }
+    if engine.log.endOffset != start { snapshotEvents.noteUnawaitedWrite() }
   }
 
   package func rollBackTransaction() {

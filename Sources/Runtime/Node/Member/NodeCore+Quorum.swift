@@ -109,7 +109,7 @@ extension NodeCore {
     for action in actions { perform(action) }
     let leaseEnd: Int64 = quorum.leadership.leaseEnd
     quorum.refreshLease()
-    if quorum.leadership.leaseEnd != leaseEnd { publishSnapshots() }
+    if quorum.leadership.leaseEnd != leaseEnd { snapshotEvents.standingChanged() }
   }
 
   private func perform(_ action: QuorumAction) {

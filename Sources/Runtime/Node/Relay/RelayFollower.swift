@@ -17,8 +17,8 @@ protocol FollowerContext: AnyObject {
   /// As for TERN READY.
   var isReady: Bool { get }
   var program: EmbeddingProgram { get }
+  var snapshotEvents: SnapshotEvents { get }
   func includes(_ position: HistoryPosition) -> Bool
-  func publishSnapshots()
 }
 
 /// The follower's end of the relay. It blocks sessions whose commands wait for the leader, and forwards their writes.
@@ -224,7 +224,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   func confirm(upTo offset: Int64) {
     confirmed = max(confirmed, offset)
     held.release(upTo: offset)
-    member.publishSnapshots()
+    member.snapshotEvents.standingChanged()
   }
 
   /// Holds the replies of reads that have seen more than is known to be committed.

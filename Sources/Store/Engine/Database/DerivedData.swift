@@ -55,12 +55,6 @@ package struct DerivedPlace {
     return database.table.locate(key.hash, key.bytes, key.count)?.entry
   }
 
-  /// Like `entry`, for many keys at once, whose cache misses overlap.
-  package func forEachEntry(_ count: Int, _ name: (Int) -> UnsafeRawBufferPointer, _ body: (Int, Entry?) -> Void) {
-    database.forEachKey(count, { database.key(name($0)) }) { i, key in body(i, database.table.locate(key.hash, key.bytes, key.count)?.entry)
-    }
-  }
-
   package var writes: IndexedWrites { database.engine.derived.writes }
 
   /// The follower has left work for `build`.

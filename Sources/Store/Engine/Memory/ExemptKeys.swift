@@ -28,10 +28,3 @@ struct ExemptKeys {
     byteCount += value.count
   }
 }
-
-extension Database {
-  /// Call this after each write of a key that belongs to `ExemptKeys`.
-  package func exemptFromMemoryLimit(_ key: [UInt8], valueBytes: Int) {
-    if engine.eviction.exempt.note(key, valueBytes: valueBytes, database: index, in: engine.databases) { engine.applyHeapLimit() }
-  }
-}
