@@ -96,7 +96,7 @@ check_plants() {
 
 collection_tests() {
   TERN_SEEDS=$1-$2 Tests/run.sh --no-parallel --skip 'the test finds' --filter 'ModelRecordTests' \
-    --filter '^(Collection|Search|Document)Tests\.(QueryModel|Serializability|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
+    --filter '^(Collection|Search|Document)Tests\.(QueryModel|Serializability|SnapshotLinearizability|PublishedSnapshot|IndexBuild|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
 }
 check_collections() { in_halves collection_tests "$@"; }
 check_places() { TERN_SEEDS=$1-$2 Tests/run.sh --filter EveryPlaceTests; }

@@ -42,9 +42,8 @@ enum RecordBenchmarks {
 
   private static func decoding<Value: Codable & Sendable>(_ name: String, _ value: Value) -> MicroBenchmark {
     MicroBenchmark(name) {
-      let coder = JSONValueCoder()
-      let json: [UInt8] = (try? coder.encode(value)) ?? []
-      return MicroRun { (0..<1000).count { _ in (try? coder.decode(Value.self, from: json)) != nil } }
+      let json: [UInt8] = (try? RecordJSON.encode(value)) ?? []
+      return MicroRun { json.withUnsafeBytes { json in (0..<1000).count { _ in (try? RecordJSON.decode(Value.self, from: json)) != nil } } }
     }
   }
 

@@ -129,6 +129,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   /// nil if the read must take the lock, or go to a Redis Cluster.
+  @inline(__always)
   nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, _ timeLeft: inout Duration?) async -> RecordSnapshot? {
     guard state.database == 0, state.refusal.error == nil, schema.isUsable, state.successor?.cluster == nil else { return nil }
     return await state.instance?.snapshot(consistency, timeLeft: &timeLeft)

@@ -6,15 +6,15 @@ internal import TernSharding
 ///
 /// The methods take a budget, which is the number of records that they may read. They return nil if it is not enough. The caller then
 /// repeats the search on a snapshot, without the lock.
-struct RecordSearch<Value: Record>: Sendable {
+final class RecordSearch<Value: Record>: Sendable {
   /// About a millisecond of decoding.
   static var lockedBudget: Int { 500 }
 
   let schema: RecordSchema<Value>
   private let filters: [Filter]
   /// Ends with the id, whose field is nil.
-  private var order: [RecordField?] = []
-  private var sortFields: [SortField] = []
+  private let order: [RecordField?]
+  private let sortFields: [SortField]
   private let query: RecordQuery<Value>
 
   init(_ query: RecordQuery<Value>, _ schema: RecordSchema<Value>) throws(TernError) {
@@ -25,11 +25,13 @@ struct RecordSearch<Value: Record>: Sendable {
     self.query = query
     filters = Self.filters(query.condition.node, schema)
     guard !query.order.isEmpty else {
-      sortFields = Planner(schema.layout).naturalOrder(filters)
-      order = sortFields.map { $0.field == SortField.id ? nil : schema.fields[$0.field] }
+      self.sortFields = Planner(schema.layout).naturalOrder(filters)
+      self.order = self.sortFields.map { $0.field == SortField.id ? nil : schema.fields[$0.field] }
       return
     }
     var isDescending: Bool = false
+    var order: [RecordField?] = []
+    var sortFields: [SortField] = []
     order.reserveCapacity(query.order.count + 1)
     sortFields.reserveCapacity(query.order.count + 1)
     for step in query.order {
@@ -43,6 +45,8 @@ struct RecordSearch<Value: Record>: Sendable {
     }
     order.append(nil)
     sortFields.append(SortField(SortField.id, isDescending: isDescending))
+    self.order = order
+    self.sortFields = sortFields
   }
 
   private static func filters(_ condition: ConditionNode, _ schema: RecordSchema<Value>) -> [Filter] {
@@ -184,20 +188,28 @@ struct RecordSearch<Value: Record>: Sendable {
   // MARK: pages
 
   /// Identifies the order, so that a cursor of another one is noticed.
-  private var signature: [UInt8] {
+  private var signature: (UInt8, UInt8) {
     var hash: UInt32 = 2_166_136_261
-    for (field, sortField) in zip(order, sortFields) {
-      let name: String = sortField.field >= 0 ? schema.layout.fields[sortField.field].name : field?.name ?? ""
+    for (i, sortField) in sortFields.enumerated() {
+      let name: String = sortField.field >= 0 ? schema.layout.fields[sortField.field].name : order[i]?.name ?? ""
       for byte in name.utf8 { hash = (hash ^ UInt32(byte)) &* 16_777_619 }
       hash = (hash ^ (sortField.isDescending ? 1 : 0)) &* 16_777_619
     }
-    return [UInt8(hash >> 24), UInt8(truncatingIfNeeded: hash >> 8)]
+    return (UInt8(hash >> 24), UInt8(truncatingIfNeeded: hash >> 8))
+  }
+
+  private func makeCursor(_ sortKey: RawBytes, inverting: Bool = false) -> RecordCursor {
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(2 + sortKey.count)
+    withUnsafeBytes(of: signature) { bytes += $0 }
+    for byte in sortKey { bytes.append(inverting ? ~byte : byte) }
+    return RecordCursor(bytes: bytes)
   }
 
   /// How many rows a page needs, and the sort key that they follow.
   func start(_ size: Int, after cursor: RecordCursor?) throws(TernError) -> (limit: Int, after: [UInt8]?) {
     guard size > 0 else { throw TernError(.invalidQuery, "a page of '\(schema.layout.name)' cannot have \(size) records") }
-    guard cursor?.bytes.starts(with: signature) ?? true else {
+    if let cursor, !withUnsafeBytes(of: signature, { cursor.bytes.starts(with: $0) }) {
       throw TernError(
         .invalidQuery,
         "the cursor belongs to another order than this query of '\(schema.layout.name)'. If instances declare different indexes, name an order"
@@ -228,33 +240,38 @@ struct RecordSearch<Value: Record>: Sendable {
     let start: (limit: Int, after: [UInt8]?) = try start(size, after: cursor)
     guard var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: sortFields) else { return nil }
     if let after: [UInt8] = start.after { source = source.part(.after, after) }
-    var records: [Value] = []
-    records.reserveCapacity(min(size, 64))
-    var left: Int = size
-    var lastKey: [UInt8] = []
+    var next: RecordCursor?
+    var hasMore: Bool = false
     var needsRows: Bool = false
-    view.walk(source, batch: start.limit) { [isDescending = source.isDescending] hit in
-      needsRows = hit.sortKey == nil
-      guard let key: RawBytes = hit.sortKey else { return false }
-      func sortKey() -> [UInt8] { isDescending ? key.map(~) : Array(key) }
-      if left == size, start.after?.precedes(sortKey()) == false { return true }
-      left -= 1
-      guard left >= 0 else { return false }
-      if left == 0 { lastKey = sortKey() }
-      do { records.append(try RecordJSON.decode(Value.self, from: hit.value)) } catch { needsRows = true }
-      return !needsRows
+    let capacity: Int = size <= 64 ? size : min(size, source.entryCount(in: view))
+    // Each `append` would look up the array's type.
+    let records = [Value](unsafeUninitializedCapacity: capacity) { room, count in
+      guard let first: UnsafeMutablePointer<Value> = room.baseAddress else { return }
+      view.walk(source, batch: start.limit) { [isDescending = source.isDescending] hit in
+        needsRows = hit.sortKey == nil
+        guard let key: RawBytes = hit.sortKey else { return false }
+        if count == 0, start.after?.precedes(isDescending ? key.map(~) : Array(key)) == false { return true }
+        hasMore = count == capacity
+        guard !hasMore else { return false }
+        do { (first + count).initialize(to: try RecordJSON.decode(Value.self, from: hit.value)) } catch {
+          needsRows = true
+          return false
+        }
+        count += 1
+        if count == size { next = makeCursor(key, inverting: isDescending) }
+        return true
+      }
     }
     guard !needsRows else { return nil }
     try checkResult(in: view)
-    return RecordPage(
-      records: records, next: left < 0 ? RecordCursor(bytes: signature + lastKey) : nil, unreadableCount: view.unreadableCount)
+    return RecordPage(records: records, next: hasMore ? next : nil, unreadableCount: view.unreadableCount)
   }
 
   func page(_ size: Int, of found: FoundRows) throws(TernError) -> RecordPage<Value> {
     var records: [Value] = []
     records.reserveCapacity(min(size, found.rows.count))
     for row in found.rows.prefix(size) { records.append(try record(in: row)) }
-    let next: RecordCursor? = found.rows.count > size ? RecordCursor(bytes: signature + found.rows[size - 1].sortKey) : nil
+    let next: RecordCursor? = found.rows.count > size ? found.rows[size - 1].sortKey.withUnsafeBytes { makeCursor($0) } : nil
     return RecordPage(records: records, next: next, unreadableCount: found.unreadableCount)
   }
 

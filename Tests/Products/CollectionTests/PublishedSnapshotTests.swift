@@ -135,7 +135,12 @@ private struct Publishing {
       let memo = Memo(id: 1, text: "\(number)")
       if number % 2 == 0 { try leader.write { try $0.upsert(memo) } } else { try await hasty.upsert(memo) }
       try await withThrowingDiscardingTaskGroup { group in
-        for reader in 0..<9 { group.addTask { #expect(try await memos[reader % 3].get(1, .leader)?.text == memo.text) } }
+        for reader in 0..<9 {
+          group.addTask {
+            let seen = try await memos[reader % 3].get(1, .leader)
+            #expect(seen?.text == memo.text)
+          }
+        }
       }
     }
     #expect(await failure { try follower.read { _ in _ = try memos[other].get(1) } }.hasPrefix("reentrant"))

@@ -114,7 +114,8 @@ import Testing
   }
 
   @Test(arguments: [
-    "TERN-RELAY", "TERN-READ", "TERN-RUN 1 0 2 default here FLUSHALL", "TERN-PEER run=1", "TERN-FROM run 1", "TERN-LISTEN 1 0 news 1",
+    "TERN-RELAY", "TERN-READ", "TERN-COMMITTED", "TERN-RUN 1 0 2 default here FLUSHALL", "TERN-PEER run=1", "TERN-FROM run 1",
+    "TERN-LISTEN 1 0 news 1",
   ])
   func `only a member may relay or take part`(option: String) {
     #expect(direct.pipeline("ACL SETUSER copy on >secret +replconf +psync", "AUTH copy secret") == ["OK", "OK"])

@@ -16,18 +16,18 @@ extension IndexView {
   ///
   /// - Parameter batch: how many the caller probably wants. Their keys are looked up together
   package func walk(_ source: Plan.Source, batch: Int, _ body: (Hit) -> Bool) {
-    var pending = PendingHits(capacity: max(1, min(batch, 32)))
+    var pending = PendingHits(source, capacity: max(1, min(batch, 32)))
     defer { pending.deallocate() }
     var last: RawBytes?
-    tree(source.tree).walk(source.range, isDescending: source.isDescending) { [set, number = source.tree] key in
-      let id: RawBytes = key.id(inTree: number)
-      pending.add(key, nameBytesMax: set.layout.prefix.count + IDFormat.nameBytesMax(of: id)) {
-        set.layout.appendKey(of: id, to: &$0)
+    // The tree would copy the view and the source at each of its levels if the closure captured them.
+    withUnsafePointer(to: self) { view in
+      _ = tree(source.tree).walk(source.range, isDescending: source.isDescending) { key in
+        pending.add(key, of: view.pointee.set)
+        if pending.isFull { last = view.pointee.visit(&pending, body) }
+        return last == nil
       }
-      if pending.isFull { last = visit(&pending, of: source, body) }
-      return last == nil
     }
-    if last == nil { last = visit(&pending, of: source, body) }
+    if last == nil { last = visit(&pending, body) }
     guard let reads else { return }
     var visited: ByteRange = source.range
     if let last { if source.isDescending { visited.lower = Array(last) } else { visited.upper = Array(last) + [0] } }
@@ -35,23 +35,23 @@ extension IndexView {
   }
 
   /// Empties the batch. Returns the key in the tree at which `body` has ended the walk; it is valid until the next `add`.
-  private func visit(_ pending: inout PendingHits, of source: Plan.Source, _ body: (Hit) -> Bool) -> RawBytes? {
+  private func visit(_ pending: inout PendingHits, _ body: (Hit) -> Bool) -> RawBytes? {
     let batch: PendingHits = pending
     pending.removeAll()
-    keys.forEachEntry(batch.count, batch.name) { i, entry in
+    keys.forEachEntry(batch.count, { batch.name($0) }) { i, entry in
       guard isLive(entry) else { return }
       entry.stringBytes.prefetch()
       batch.items[i].entry = entry
     }
-    let isIndex: Bool = source.tree != IndexRoot.documents
+    let isIndex: Bool = batch.tree != IndexRoot.documents
     for i in 0..<batch.count {
       guard let entry: Entry = batch.items[i].entry else { continue }
       let key: RawBytes = batch.key(i)
-      let id: RawBytes = key.id(inTree: source.tree)
+      let id: RawBytes = key.id(inTree: batch.tree)
       let cut: RawBytes? =
         isIndex && key.count - 1 - id.count > DocumentLayout.entryBytesMax ? key.first(DocumentLayout.entryBytesMax) : nil
       var sortKey: RawBytes?
-      if let start: Int = source.sortKeyStart, cut == nil, start < key.count {
+      if let start: Int = batch.sortKeyStart, cut == nil, start < key.count {
         sortKey = isIndex ? key.first(key.count - 1).after(start) : id
       }
       let goesOn: Bool =
@@ -74,12 +74,16 @@ private struct PendingHits {
     var entry: Entry?
   }
 
+  let tree: Int
+  let sortKeyStart: Int?
   let items: UnsafeMutableBufferPointer<Item>
   private(set) var count: Int = 0
   private var room: Int = 1000
   private var writer: ByteWriter
 
-  init(capacity: Int) {
+  init(_ source: Plan.Source, capacity: Int) {
+    tree = source.tree
+    sortKeyStart = source.sortKeyStart
     items = .allocate(capacity: capacity)
     writer = ByteWriter(.allocate(byteCount: room, alignment: 1))
   }
@@ -94,11 +98,13 @@ private struct PendingHits {
   func name(_ i: Int) -> RawBytes { RawBytes(rebasing: writer.bytes[items[i].key.upperBound..<items[i].nameEnd]) }
 
   @inline(__always)
-  mutating func add(_ key: RawBytes, nameBytesMax: Int, appendName: (inout ByteWriter) -> Void) {
+  mutating func add(_ key: RawBytes, of set: IndexSet) {
+    let id: RawBytes = key.id(inTree: tree)
+    let nameBytesMax: Int = set.layout.prefix.count + IDFormat.nameBytesMax(of: id)
     let place: Range<Int> = writer.count..<writer.count + key.count
     if place.upperBound + nameBytesMax > room { grow(to: 2 * (place.upperBound + nameBytesMax)) }
     writer.append(key)
-    appendName(&writer)
+    set.layout.appendKey(of: id, to: &writer)
     items.initializeElement(at: count, to: Item(key: place, nameEnd: writer.count))
     count += 1
   }

@@ -37,6 +37,9 @@ package struct Plan: Sendable {
     package var sortKeyStart: Int? { fixed?.count }
     package var isOrdered: Bool { fixed != nil }
 
+    /// O(log n).
+    package func entryCount(in view: IndexView) -> Int { view.tree(tree).count(in: range) }
+
     /// The part after a sort key, or the part up to and including it. A source with another order stays as it is, and a long key leaves
     /// entries that begin like it.
     ///
@@ -67,7 +70,7 @@ package struct Plan: Sendable {
   package var isOrdered: Bool { sources.allSatisfy(\.isOrdered) }
 
   /// The number of entries in the sources. O(log n) for each.
-  package func entryCount(in view: IndexView) -> Int { sources.reduce(0) { $0 + view.tree($1.tree).count(in: $1.range) } }
+  package func entryCount(in view: IndexView) -> Int { sources.reduce(0) { $0 + $1.entryCount(in: view) } }
 
   /// For indexes that cannot be counted at hand: each filter is assumed to leave a thirtieth.
   package var estimatedEntryCount: Int { sources.count * max(1, 1_000_000 >> (5 * min(usedFilters, 4))) }

@@ -51,6 +51,7 @@ final class SnapshotReads: Sendable {
   }
 
   /// See `RecordHost.snapshot(_:timeLeft:)`.
+  @inline(__always)
   nonisolated(nonsending) func snapshot(_ freshness: SnapshotBoard.Freshness, timeLeft: inout Duration?) async -> RecordSnapshot? {
     guard mayRead, !Task.isCancelled else { return nil }
     let start: Int64 = now
