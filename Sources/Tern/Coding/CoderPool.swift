@@ -1,12 +1,9 @@
 internal import Synchronization
 internal import TernDrivers
 
-/// The state of one call of a coder, which later calls can use again together with its memory and its plans.
+/// The state of one call of a coder, which later calls can use again together with its memory.
 protocol PooledCoder: AnyObject {
-  /// See `ContainerPlans.canReuse`.
-  static var canReuseContainers: Bool { get }
   init()
-  var plans: ContainerPlans { get set }
   /// Forgets the last call, and frees the memory of an unusually large value.
   func reset()
 }
@@ -30,11 +27,10 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
     @inline(__always)
     func end() {
       guard let slot else { return coder.release() }
-      coder._withUnsafeGuaranteedRef { $0.plans.endCall() }
       if isKnownUniquelyReferenced(&slot.coder.pointee) {
         coder._withUnsafeGuaranteedRef { $0.reset() }
       } else {
-        slot.coder.pointee.take()?.plans = ContainerPlans()
+        slot.coder.pointee = nil
       }
       slot.isTaken.pointee.store(false, ordering: .releasing)
     }
@@ -71,14 +67,12 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
     let home: Int = Int(truncatingIfNeeded: (UInt64(thread) &* 0x9E37_79B9_7F4A_7C15) >> (64 - Self.slotBits))
     guard let taken = takeSlot(from: home) else { return Loan(coder: .passRetained(Coder()), mayBeNested: true, slot: nil) }
     let coder: Unmanaged<Coder> = taken.coder.pointee.map { .passUnretained($0) } ?? fill(taken)
-    coder._withUnsafeGuaranteedRef { $0.plans.beginCall(on: thread) }
     return Loan(coder: coder, mayBeNested: taken != slot(home), slot: taken)
   }
 
   @inline(never)
   private func fill(_ slot: Slot) -> Unmanaged<Coder> {
     let coder = Coder()
-    if Coder.canReuseContainers { coder.plans.enable() }
     slot.coder.pointee = coder
     return .passUnretained(coder)
   }

@@ -55,19 +55,8 @@ struct JSONBuffer: ~Copyable {
     append(digits: value.magnitude)
   }
 
-  @inline(__always)
-  mutating func append(quoted text: String) {
-    guard let short = ShortText(text), short.isPlain else { return append(quotedAnyText: text) }
-    reserve(short.count &+ 2)
-    let output: UnsafeMutablePointer<UInt8> = start + count
-    count &+= short.count &+ 2
-    output[0] = UInt8(ascii: "\"")
-    short.write(to: output + 1)
-    output[short.count &+ 1] = UInt8(ascii: "\"")
-  }
-
   @inline(never)
-  private mutating func append(quotedAnyText text: String) {
+  mutating func append(quoted text: String) {
     var text: String = text
     text.withUTF8 { text in
       reserve(text.count &+ 2)

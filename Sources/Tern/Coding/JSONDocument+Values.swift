@@ -45,7 +45,6 @@ extension JSONDocument {
   @inline(__always)
   private func string(at index: Int) throws -> String {
     guard tokens[index].kind == .string, !tokens[index].isComplex else { return try complexString(at: index) }
-    if let short = ShortText(ascii: bytes + Int(tokens[index].start) + 1, count: Int(tokens[index].count)) { return short.string }
     return String(decoding: text(at: index, inset: 1), as: UTF8.self)
   }
 

@@ -6,10 +6,6 @@ internal import TernEngine
 /// spares the scanner its bounds checks.
 final class JSONDocument: PooledCoder {
   static let pool: CoderPool<JSONDocument> = CoderPool()
-  static let canReuseContainers: Bool = Array("{}".utf8).withUnsafeBytes { text in
-    let reader: JSONReader? = try? JSONReader(document: JSONDocument(text), index: 0, owner: Void.self)
-    return (try? reader?.container(keyedBy: JSONKey.self)).map(ContainerPlans.canReuse) ?? false
-  }
   /// These bound the memory of an idle document.
   private static var idleBytesMax: Int { 8192 }
   private static var idleTokensMax: Int { 512 }
@@ -19,7 +15,6 @@ final class JSONDocument: PooledCoder {
   let dates: JSONDate.Format
   let notesKnownFields: Bool
   // No access to these lasts while the program's code runs.
-  @exclusivity(unchecked) var plans: ContainerPlans = ContainerPlans()
   @exclusivity(unchecked) private var textMemory: ScratchMemory<UInt8> = ScratchMemory(capacity: 512)
   @exclusivity(unchecked) private var tokenMemory: ScratchMemory<JSONToken> = ScratchMemory(capacity: 32)
   @exclusivity(unchecked) private var summary: JSONScanner.Summary = JSONScanner.Summary()
@@ -100,16 +95,8 @@ final class JSONDocument: PooledCoder {
   }
 
   /// The value of a member of an object.
-  @inline(__always)
-  func member(_ name: String, of object: Int) -> Int? {
-    guard let short = ShortText(name), _fastPath(!summary.hasComplexKeys) else { return member(anyName: name, of: object) }
-    return member(of: object) { key in
-      tokens[key].word == short.head && tokens[key].count == short.count && short.hasTail(of: bytes + Int(tokens[key].start) + 1)
-    }
-  }
-
   @inline(never)
-  private func member(anyName name: String, of object: Int) -> Int? {
+  func member(_ name: String, of object: Int) -> Int? {
     var copy: String = name
     return copy.withUTF8 { wanted in
       member(of: object) { key in

@@ -12,18 +12,7 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
     guard document.tokens[index].kind == .object else { throw document.mismatch([String: Any].self, at: index, expected: "an object") }
     if document.mayHaveVersions { try document.checkVersion(at: index, for: owner) }
     if document.notesKnownFields { document.noteFields(of: index, knownTo: type) }
-    let planned: Unmanaged<StoredContainer<KeyedDecodingContainer<Key>>>? =
-      document.plans.areAvailable ? document.plans.reuse(keyedBy: type, index: index, owner: owner) : nil
-    guard let planned else { return newContainer(keyedBy: type) }
-    return planned._withUnsafeGuaranteedRef { $0.copy() }
-  }
-
-  @inline(never)
-  private func newContainer<Key: CodingKey>(keyedBy type: Key.Type) -> KeyedDecodingContainer<Key> {
-    let target = ContainerTarget(in: document, index: index, owner: owner)
-    let container = KeyedDecodingContainer(ObjectReader<Key>(target: target))
-    if document.plans.areAvailable { document.plans.add(container, keyedBy: type, target: target) }
-    return container
+    return KeyedDecodingContainer(ObjectReader<Key>(reader: self))
   }
 
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
@@ -63,15 +52,7 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
 }
 
 private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
-  let target: ContainerTarget
-
-  private var reader: JSONReader { withReader { $0 } }
-
-  /// For the frequent calls: it does not retain the document.
-  @inline(__always)
-  private func withReader<Value>(_ body: (JSONReader) throws -> Value) rethrows -> Value {
-    try target.withCoder(JSONDocument.self) { try body(JSONReader(document: $0, index: target.index, owner: target.owner)) }
-  }
+  let reader: JSONReader
 
   var codingPath: [any CodingKey] { reader.codingPath }
 
@@ -85,7 +66,7 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
 
   @inline(never)
   private func missing<Value>(_ type: Value.Type, _ key: Key) throws -> Value {
-    guard let value = try Defaults.value(type, forKey: key, of: target.owner, in: reader) else {
+    guard let value = try Defaults.value(type, forKey: key, of: reader.owner, in: reader) else {
       throw DecodingError.missingField(key, at: codingPath)
     }
     return value
@@ -96,22 +77,20 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
 
   @inline(__always)
   func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
-    try withReader { reader in
-      guard let member = reader.member(key) else { return try missing(type, key) }
-      return try reader.document.value(type, at: member)
-    }
+    guard let member = reader.member(key) else { return try missing(type, key) }
+    return try reader.document.value(type, at: member)
   }
   func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 { try reader.document.value(type, at: reader.required(key)) }
   func decode(_ type: UInt128.Type, forKey key: Key) throws -> UInt128 { try reader.document.value(type, at: reader.required(key)) }
 
   // The default implementations search for the key three times.
   func decodeIfPresent<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? {
-    try withReader { try $0.optional(type, key) }
+    try reader.optional(type, key)
   }
-  func decodeIfPresent(_ type: String.Type, forKey key: Key) throws -> String? { try withReader { try $0.optional(type, key) } }
-  func decodeIfPresent(_ type: Int.Type, forKey key: Key) throws -> Int? { try withReader { try $0.optional(type, key) } }
-  func decodeIfPresent(_ type: Double.Type, forKey key: Key) throws -> Double? { try withReader { try $0.optional(type, key) } }
-  func decodeIfPresent(_ type: Bool.Type, forKey key: Key) throws -> Bool? { try withReader { try $0.optional(type, key) } }
+  func decodeIfPresent(_ type: String.Type, forKey key: Key) throws -> String? { try reader.optional(type, key) }
+  func decodeIfPresent(_ type: Int.Type, forKey key: Key) throws -> Int? { try reader.optional(type, key) }
+  func decodeIfPresent(_ type: Double.Type, forKey key: Key) throws -> Double? { try reader.optional(type, key) }
+  func decodeIfPresent(_ type: Bool.Type, forKey key: Key) throws -> Bool? { try reader.optional(type, key) }
 
   func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<Other> {
     try JSONReader(reader.document, part: reader.required(key)).container(keyedBy: type)

@@ -22,7 +22,7 @@ struct JSONToken {
   var count: Int32 = 0
   /// For an object: the key at which the next search begins. Dictionaries ask for their keys in order, and so take linear time.
   var cursor: Int32 = 0
-  /// For a key that is not complex: its first eight bytes, padded with zeros. For an integer: the lowest 64 bits of its value.
+  /// For an integer: the lowest 64 bits of its value.
   var word: UInt64 = 0
 
   /// For a string: it has escapes, or bytes that are not ASCII.
@@ -39,7 +39,6 @@ struct JSONScanner {
     var depth: Int = 0
     /// Whether any key is as long as that of a version, and begins like it.
     var mayHaveVersions: Bool = false
-    var hasComplexKeys: Bool = false
   }
 
   private let bytes: UnsafePointer<UInt8>
@@ -211,12 +210,11 @@ struct JSONScanner {
   @inline(__always)
   private mutating func string(isKey: Bool) throws {
     let start: Int = offset
-    let plain: (length: Int, head: UInt64) = JSONText.plainPrefix(of: bytes + start + 1)
-    offset = start &+ plain.length &+ 2
-    add(.string, from: start, length: plain.length, word: isKey ? plain.head : 0)
+    let length: Int = JSONText.plainPrefix(of: bytes + start + 1)
+    offset = start &+ length &+ 2
+    add(.string, from: start, length: length)
     if _fastPath(bytes[offset &- 1] == UInt8(ascii: "\"")) { return }
     offset = try Self.finishComplex(&tokens[count &- 1], in: bytes, isKey: isKey)
-    if isKey { summary.hasComplexKeys = true }
   }
 
   @inline(__always)

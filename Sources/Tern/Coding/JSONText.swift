@@ -14,18 +14,17 @@ enum JSONText {
 
   /// The text before the first quote, backslash, control character or byte that is not ASCII. Reads up to 15 bytes beyond that byte.
   ///
-  /// - Returns: its length, and its first eight bytes, padded with zeros.
+  /// - Returns: its length.
   @inline(__always)
-  static func plainPrefix(of text: UnsafeRawPointer) -> (length: Int, head: UInt64) {
-    let head: UInt64 = UInt64(littleEndian: text.loadUnaligned(as: UInt64.self))
+  static func plainPrefix(of text: UnsafeRawPointer) -> Int {
     var stops: SIMD2<UInt64> = stopBytes(at: text)
-    if stops[0] != 0 { return (stops[0].trailingZeroBitCount >> 3, head & (stops[0] &- 1) & ~stops[0]) }
+    if stops[0] != 0 { return stops[0].trailingZeroBitCount >> 3 }
     var length: Int = 0
     while stops[0] | stops[1] == 0 {
       length &+= 16
       stops = stopBytes(at: text + length)
     }
-    return (length &+ (stops[0] != 0 ? stops[0].trailingZeroBitCount : 64 &+ stops[1].trailingZeroBitCount) >> 3, head)
+    return length &+ (stops[0] != 0 ? stops[0].trailingZeroBitCount : 64 &+ stops[1].trailingZeroBitCount) >> 3
   }
 
   /// 0xFF for each of 16 bytes that is not plain. Bytes that are not ASCII compare as negative.

@@ -23,13 +23,11 @@ final class JSONTree: PooledCoder {
   }
 
   static let pool: CoderPool<JSONTree> = CoderPool()
-  static let canReuseContainers: Bool = ContainerPlans.canReuse(JSONWriter(tree: JSONTree(), index: 0).container(keyedBy: JSONKey.self))
   /// Bounds the memory of an idle tree.
   private static var idleNodesMax: Int { 256 }
 
   // Checks for exclusive access would take a quarter of the time. No access lasts while the program's code runs.
   @exclusivity(unchecked) var dates: JSONDate.Format = .iso8601
-  @exclusivity(unchecked) var plans: ContainerPlans = ContainerPlans()
   @exclusivity(unchecked) var text: JSONBuffer = JSONBuffer()
   @exclusivity(unchecked) private var nodeMemory: ScratchMemory<Node> = ScratchMemory(capacity: 16)
   @exclusivity(unchecked) private var count: Int = 1

@@ -8,18 +8,7 @@ struct JSONWriter: Encoder, SingleValueEncodingContainer {
 
   func container<Key: CodingKey>(keyedBy type: Key.Type) -> KeyedEncodingContainer<Key> {
     tree.begin(.object, at: index)
-    let planned: Unmanaged<StoredContainer<KeyedEncodingContainer<Key>>>? =
-      tree.plans.areAvailable ? tree.plans.reuse(keyedBy: type, index: index) : nil
-    guard let planned else { return newContainer(keyedBy: type) }
-    return planned._withUnsafeGuaranteedRef { $0.copy() }
-  }
-
-  @inline(never)
-  private func newContainer<Key: CodingKey>(keyedBy type: Key.Type) -> KeyedEncodingContainer<Key> {
-    let target = ContainerTarget(in: tree, index: index)
-    let container = KeyedEncodingContainer(ObjectWriter<Key>(target: target))
-    if tree.plans.areAvailable { tree.plans.add(container, keyedBy: type, target: target) }
-    return container
+    return KeyedEncodingContainer(ObjectWriter<Key>(tree: tree, index: index))
   }
 
   func unkeyedContainer() -> any UnkeyedEncodingContainer {
@@ -36,10 +25,8 @@ struct JSONWriter: Encoder, SingleValueEncodingContainer {
 }
 
 private struct ObjectWriter<Key: CodingKey>: KeyedEncodingContainerProtocol {
-  let target: ContainerTarget
-
-  private var tree: JSONTree { target.withCoder(JSONTree.self) { $0 } }
-  private var index: Int { target.index }
+  let tree: JSONTree
+  let index: Int
 
   var codingPath: [any CodingKey] { tree.path(to: index) }
 
@@ -49,7 +36,7 @@ private struct ObjectWriter<Key: CodingKey>: KeyedEncodingContainerProtocol {
   func encodeNil(forKey key: Key) { tree.set(member(key), verbatim: "null") }
   @inline(__always)
   func encode(_ value: some Encodable, forKey key: Key) throws {
-    try target.withCoder(JSONTree.self) { try $0.fill($0.add(key.stringValue, to: index), with: value) }
+    try tree.fill(member(key), with: value)
   }
   func encode(_ value: Int128, forKey key: Key) throws { try tree.set(member(key), to: value) }
   func encode(_ value: UInt128, forKey key: Key) throws { try tree.set(member(key), to: value) }

@@ -4,7 +4,7 @@ internal import TernEngine
 ///
 /// It reads and writes what Foundation's coders do with sorted keys and ISO 8601 dates. It is several times as fast, and it knows
 /// ``Default`` and ``Versioned``. `JSONScanner` makes a `JSONDocument` of the bytes, from which `JSONReader` decodes. `JSONWriter` encodes
-/// into a `JSONTree`, which renders the bytes. `CoderPool` and `ContainerPlans` keep what need not be made again for each call.
+/// into a `JSONTree`, which renders the bytes. `CoderPool` keeps their memory from one call to the next.
 package enum RecordJSON {
   /// As in Foundation. It bounds the recursion of `init(from:)`.
   static let depthMax: Int = 512

@@ -1,6 +1,6 @@
 @testable import Tern
 
-/// The decoder without pool, plans or shortcuts, with which `PlannedDecoderTests` compares the real one.
+/// The decoder without pool or shortcuts, with which `PooledDecoderTests` compares the real one.
 ///
 /// Values are addressed by the index of their token; the root is 0.
 ///

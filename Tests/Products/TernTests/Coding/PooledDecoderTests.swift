@@ -85,7 +85,7 @@ private struct Parallel: Decodable {
   }
 }
 
-@Suite struct PlannedDecoderTests {
+@Suite struct PooledDecoderTests {
   /// All that a caller or the type can observe.
   private func answers<Value: Decodable>(_ type: Value.Type, _ bytes: [UInt8], seed: UInt64, isReference: Bool) -> [String] {
     let script = DecodingScript(seed: ~seed)
@@ -131,12 +131,6 @@ private struct Parallel: Decodable {
     try compare(Purchase.self, seeds: 400) { Purchase.text(&$0, depth: 1) }
     try compare([Double].self, seeds: 1000) { $0.array { $0.real() } }
     try compare([String].self, seeds: 1000) { $0.array { $0.string() } }
-  }
-
-  @Test func `the standard library has the layouts that the fast paths need`() {
-    #expect(JSONDocument.canReuseContainers)
-    #expect(ShortText("abcdefghijklmno")?.count == 15)
-    #expect(ShortText("abcdefghijklmnop") == nil && ShortText("é") == nil)
   }
 
   @Test func `a document stays in the pool if the type keeps nothing`() throws {

@@ -28,7 +28,7 @@ private struct Undecided: Encodable {
   }
 }
 
-@Suite struct PlannedEncoderTests {
+@Suite struct PooledEncoderTests {
   @Test func `members are sorted by their bytes, and the last of a name stays`() throws {
     let choices: [String] = RandomJSON.names.dropLast(4) + ["a ", "a!", "abcdefg ", "é"]
     for seed in 0..<UInt64(300) {
@@ -41,7 +41,6 @@ private struct Undecided: Encodable {
   }
 
   @Test func `a kept container does not write into later values`() throws {
-    #expect(JSONTree.canReuseContainers)
     let keeper = Positions(["a"], keepsContainer: true)
     #expect(try json(keeper) == #"{"a":0}"#)
     try keeper.kept?.encode(1, forKey: JSONKey(stringValue: "late"))
