@@ -46,7 +46,7 @@ extension SimulatedInstance {
       }
       let timeLeft: Duration = .milliseconds(end - world.now)
       guard let published: PublishedSnapshot = answer ?? nil, node.core === core else { return (nil, timeLeft) }
-      return (world.perform(in: node) { RecordSnapshot(published, on: board, now: $1) }, timeLeft)
+      return (world.perform(in: node) { RecordSnapshot(published, on: board, now: $1, isLocal: freshness == .local) }, timeLeft)
     }
   }
 

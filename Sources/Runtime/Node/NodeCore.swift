@@ -212,6 +212,7 @@ package final class NodeCore {
   /// Handles bytes from several clients, with one input for each.
   package func receive(_ inputs: UnsafeMutableBufferPointer<Engine.Input>, now: Int64) {
     setTime(now)
+    if quorum != nil { snapshotEvents.willRunCommands() }
     engine.execute(inputs, now: now)
     engine.statistics.inputBytes &+= Int64(engine.consumedBytes)
     afterCommands()

@@ -62,7 +62,8 @@ struct NodeRecordHost: RecordHost {
     async throws -> Value
   {
     let mark: Int = openOutcomes.mark
-    let value: Value = try await node.read(consistency, within: limit, body)
+    let value: Value = try await node.read(
+      consistency, limit: node.leaderTimeout, timeLeft: limit, database: 0, at: CallSite(#fileID, #line), body)
     if consistency == .leader { openOutcomes.close(upTo: mark) }
     return value
   }

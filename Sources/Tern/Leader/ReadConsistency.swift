@@ -12,7 +12,7 @@ public enum ReadConsistency: Hashable, Sendable {
   /// leader once in that time, however many reads there are.
   case atMost(behind: Duration)
   /// Linearizable: includes everything that was acknowledged before the read began, and, with `tern-durability quorum`, nothing that a
-  /// failover can undo. A follower asks the leader once or twice, and then reads its own data. Without a quorum, a primary that was deposed
+  /// failover can undo. A follower asks the leader, and then reads its own data. Without a quorum, a primary that was deposed
   /// and does not know it yet can give a wrong answer.
   case leader
   /// Everything up to a ``ConsistencyToken``, for instance your own writes, and perhaps writes that are not acknowledged yet. Sends
@@ -50,7 +50,14 @@ extension Node {
     _ consistency: ReadConsistency, within limit: Duration? = nil, database: Int = 0, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
-    let site = CallSite(fileID, line)
+    try await read(consistency, limit: limit ?? leaderTimeout, timeLeft: limit, database: database, at: CallSite(fileID, line), body)
+  }
+
+  /// - Parameter timeLeft: nil for all of `limit`, and for a local read without one
+  nonisolated(nonsending) func read<Value: Sendable>(
+    _ consistency: ReadConsistency, limit: Duration, timeLeft: Duration?, database: Int, at site: CallSite,
+    _ body: (borrowing Reader) throws -> Value
+  ) async throws -> Value {
     func transaction(_ core: NodeCore) throws -> Value {
       try checkingSlots(site) { watch in
         let reader = try Reader(core.engine, database, coder: coder, watch: watch)
@@ -58,9 +65,9 @@ extension Node {
       }
     }
     if case .local = consistency {
-      return try await whenUnlocked(until: limit.map(clock.after)) { try readExclusively(at: site, transaction) }
+      return try await whenUnlocked(until: timeLeft.map(clock.after)) { try readExclusively(at: site, transaction) }
     }
-    let end = clock.after(limit ?? leaderTimeout)
+    let end = clock.after(timeLeft ?? limit)
     var reason = "the data of this node are not recent enough"
     while true {
       try Task.checkCancellation()
@@ -71,7 +78,7 @@ extension Node {
         try await clock.sleep(for: .milliseconds(10))
       }
       guard clock.now < end else {
-        throw TernError(.stale, "the data of this node did not become recent enough within \(limit ?? leaderTimeout): \(reason)")
+        throw TernError(.stale, "the data of this node did not become recent enough within \(limit): \(reason)")
       }
     }
   }

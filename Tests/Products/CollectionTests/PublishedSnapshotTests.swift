@@ -27,7 +27,7 @@ private struct Publishing {
     leader = try #require(cluster.instances.first { $0.isLeader })
     core = try #require(try cluster.running(leader.name).core)
     memos = leader.collection(Memo.self)
-    try keepReading(for: 2)
+    _ = try memos.get(0)
     try #require(core.program.snapshots.isPublishing)
   }
 
@@ -80,6 +80,15 @@ private struct Publishing {
       subject.cluster.advance(by: .milliseconds(4))
       #expect(try await read())
     }
+  }
+
+  @Test func `a local read leaves out an expired record without taking the lock`() async throws {
+    let subject = try Publishing()
+    subject.core.engine.settings.activeExpireEnabled = false
+    try await subject.memos.insert(Memo(id: 1), expiresIn: .seconds(1))
+    try subject.keepReading(for: 11)
+    #expect(try subject.memos.get(1) == nil && subject.memos.count() == 0 && subject.memos.all().isEmpty)
+    #expect(subject.core.engine.expiredKeys == 0, "a read under the lock removes it")
   }
 
   @Test func `a read counts as an access, and as a hit`() async throws {

@@ -24,6 +24,10 @@ private final class Journal {
     cluster = SimulatedCluster(seed: seed, instances: seed % 3 == 0 ? 5 : 3)
     random = SplitMix64(seed: seed)
     self.plant = plant
+    if seed % 2 == 0 {
+      cluster.world.faults.latency = 0...15
+      cluster.world.faults.diskLatency = 1...2
+    }
     for name in cluster.nodeNames { try cluster.setLag(.milliseconds(draw(8)), of: name) }
   }
 
@@ -98,7 +102,7 @@ private final class Journal {
   }
 
   func run() throws {
-    for fault in (0..<7).shuffled(using: &random) where violations.isEmpty {
+    for fault in (0..<8).shuffled(using: &random) where violations.isEmpty {
       work(milliseconds: 700)
       let name = cluster.nodeNames[draw(cluster.nodeNames.count)]
       switch fault {
@@ -108,6 +112,10 @@ private final class Journal {
       case 3: _ = cluster.world.askForFailover(attempt: 0)
       case 4: try cluster.isolate(name)
       case 5: _ = try cluster.putToSleep(name)
+      case 6:
+        // It gets its leader's answers, but holds back the stream.
+        let follower = cluster.world.nodes.first { $0.core?.isConnectedToPrimary == true }
+        follower?.core.map { $0.engine.startPause(.client, until: $0.now + 300, allCommands: false) }
       default: _ = try cluster.crash(name)
       }
       work(milliseconds: fault < 3 ? 2500 : Int64(draw(1000)))

@@ -65,6 +65,7 @@ extension NodeCore {
         return CommandError("MISCONF The disk takes less than is written: \(lag) bytes wait for the append only file")
       }
     }
+    if quorum != nil { snapshotEvents.willRunCommands() }
     return engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory)
   }
 

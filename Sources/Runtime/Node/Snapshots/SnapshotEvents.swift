@@ -18,6 +18,9 @@ package struct SnapshotEvents {
     standingChanged()
   }
 
+  /// Precedes work that may take long. A read since the last event ends a pause now, so that the next ones do not wait for that work.
+  func willRunCommands() { if !publisher.isPublishing { logGrew() } }
+
   func tick() {
     publisher.capture(isServing: isServing, renews: true)
     standingChanged()

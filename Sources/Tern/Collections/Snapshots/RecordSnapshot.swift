@@ -4,16 +4,18 @@ package import TernNode
 
 /// One read of a member's published snapshot. It decodes records in place, on the caller's thread.
 ///
-/// The methods return nil if the read must take the node's lock after all. That is so when it meets an expired record: a write that is not
+/// The methods return nil if the read must take the node's lock after all. That is so when a read that is not local meets an expired record: a write that is not
 /// in the snapshot may have prolonged its lifetime in time.
 package struct RecordSnapshot {
   private let published: PublishedSnapshot
   private let board: SnapshotBoard
   /// The time by which records expire.
   private let now: Int64
+  private let isLocal: Bool
 
   /// - Parameter now: this instance's milliseconds since 1970
-  package init(_ published: PublishedSnapshot, on board: SnapshotBoard, now: Int64) {
+  package init(_ published: PublishedSnapshot, on board: SnapshotBoard, now: Int64, isLocal: Bool) {
+    self.isLocal = isLocal
     self.published = published
     self.board = board
     self.now = now &+ board.leaderClockOffset
@@ -36,7 +38,7 @@ package struct RecordSnapshot {
   /// A key of database 0. Integers and other types need the lock.
   func find(_ name: Bytes) -> Stored? {
     var bytes: RawBytes?
-    if let entry: Entry = name.array.withUnsafeBytes(published.data.reader(of: 0).entry) {
+    if let entry: Entry = name.array.withUnsafeBytes(published.data.reader(of: 0).entry), !isLocal || !entry.isExpired(at: now) {
       guard case .bytes(let string)? = entry.string, !entry.isExpired(at: now) else { return nil }
       bytes = string
     }
@@ -64,7 +66,7 @@ package struct RecordSnapshot {
     var budget: Int = .max
     let result: Result? = try search(view, &budget)
     if let text: String = view.notes?.warning { _ = board.add { IndexView($0) { $0.schema === schema }?.warn(text) } }
-    return view.notes?.hasMetExpired == true ? nil : result
+    return !isLocal && view.notes?.hasMetExpired == true ? nil : result
   }
 }
 

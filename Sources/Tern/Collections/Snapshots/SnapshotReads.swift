@@ -38,16 +38,16 @@ final class SnapshotReads: Sendable {
   /// Otherwise the read under the lock throws the right error.
   private var mayRead: Bool { host.isServing.load(ordering: .relaxed) && !host.isInUse(by: HostThread.current) }
 
-  private func reading(_ published: PublishedSnapshot) -> RecordSnapshot {
-    RecordSnapshot(published, on: board, now: host.clock.wallMilliseconds())
+  private func reading(_ published: PublishedSnapshot, isLocal: Bool) -> RecordSnapshot {
+    RecordSnapshot(published, on: board, now: host.clock.wallMilliseconds(), isLocal: isLocal)
   }
 
   /// For a write, which is no reason to go on publishing.
-  var newest: RecordSnapshot? { mayRead ? board.newest.map(reading) : nil }
+  var newest: RecordSnapshot? { mayRead ? board.newest.map { reading($0, isLocal: false) } : nil }
 
   var local: RecordSnapshot? {
     guard mayRead, case .found(let published) = board.find(.local, at: 0) else { return nil }
-    return reading(published)
+    return reading(published, isLocal: true)
   }
 
   /// See `RecordHost.snapshot(_:timeLeft:)`.
@@ -56,12 +56,12 @@ final class SnapshotReads: Sendable {
     guard mayRead, !Task.isCancelled else { return nil }
     let start: Int64 = now
     switch board.find(freshness, at: start) {
-    case .found(let published): return reading(published)
+    case .found(let published): return reading(published, isLocal: freshness == .local)
     case .needsLock: return nil
     case .needsLeader:
       let published: PublishedSnapshot? = await askLeader(until: start + limitMilliseconds)
       timeLeft = .milliseconds(start + limitMilliseconds - now)
-      return published.map(reading)
+      return published.map { reading($0, isLocal: false) }
     }
   }
 

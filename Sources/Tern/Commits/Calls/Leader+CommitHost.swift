@@ -59,7 +59,11 @@ extension Node {
         try waiting ?? commands.commits.begin(CommitOptions(database: 0, limit: end.map { $0 - clock.now } ?? .longest, durability: nil))
       waiting = call
       await commands.commits.perform(.lock, of: call)
-      if host.isServing.load(ordering: .relaxed) { try call.check() }
+      do {
+        if host.isServing.load(ordering: .relaxed) { try call.check() }
+      } catch let error as TernError where error.code == .unavailable {
+        throw TernError(.unavailable, "this node was busy until the time limit, as with a long transaction or script")
+      }
     }
     defer { host.endReservation() }
     return try body()
