@@ -148,7 +148,7 @@ extension BloomFilter.Layer {
 
   @inline(__always)
   fileprivate mutating func insert(_ hash: BloomFilter.Hash, in heap: ValueHeap) {
-    for i in 0..<hashCount { bits.insert(Int(truncatingIfNeeded: (hash.a &+ i &* hash.b) % bitCount), in: heap) }
+    bits.insert(count: hashCount, in: heap) { [bitCount] in Int(truncatingIfNeeded: (hash.a &+ $0 &* hash.b) % bitCount) }
     itemCount &+= 1
   }
 }

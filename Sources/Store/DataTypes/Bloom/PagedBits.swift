@@ -49,11 +49,17 @@ struct PagedBits {
     return (block + ValueHeap.headerBytes).assumingMemoryBound(to: UInt8.self) + (offset & (Self.pageBytes &- 1))
   }
 
+  @inline(__always)
+  private mutating func editableRoot(in heap: ValueHeap) -> ValueBlock {
+    let block: ValueBlock = root.map(heap.editable) ?? newBlock(rootShift == Self.pageShift ? byteCount : Self.pageBytes, in: heap)
+    root = block
+    return block
+  }
+
   /// The place of the byte at `offset`, in a page that may be changed.
   @inline(__always)
-  private mutating func editable(_ offset: Int, in heap: ValueHeap) -> UnsafeMutablePointer<UInt8> {
-    var block: ValueBlock = root.map(heap.editable) ?? newBlock(rootShift == Self.pageShift ? byteCount : Self.pageBytes, in: heap)
-    root = block
+  private mutating func editable(_ offset: Int, below editableRoot: ValueBlock, in heap: ValueHeap) -> UnsafeMutablePointer<UInt8> {
+    var block: ValueBlock = editableRoot
     var shift: Int = rootShift
     while shift > Self.pageShift {
       shift &-= Self.fanoutShift
@@ -80,7 +86,13 @@ struct PagedBits {
   }
 
   @inline(__always)
-  mutating func insert(_ bit: Int, in heap: ValueHeap) { editable(bit &>> 3, in: heap).pointee |= 1 &<< UInt8(truncatingIfNeeded: bit & 7) }
+  mutating func insert(count: UInt64, in heap: ValueHeap, bitAt: (UInt64) -> Int) {
+    let top: ValueBlock = editableRoot(in: heap)
+    for i in 0..<count {
+      let bit: Int = bitAt(i)
+      editable(bit &>> 3, below: top, in: heap).pointee |= 1 &<< UInt8(truncatingIfNeeded: bit & 7)
+    }
+  }
 
   // MARK: bytes
 
@@ -110,7 +122,8 @@ struct PagedBits {
     Self.forEachPart(of: offset..<(offset + bytes.count)) { part in
       let source: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[(part.lowerBound - offset)..<(part.upperBound - offset)])
       guard find(part.lowerBound) != nil || source.contains(where: { $0 != 0 }) else { return }
-      UnsafeMutableRawBufferPointer(start: editable(part.lowerBound, in: heap), count: part.count).copyMemory(from: source)
+      let top: ValueBlock = editableRoot(in: heap)
+      UnsafeMutableRawBufferPointer(start: editable(part.lowerBound, below: top, in: heap), count: part.count).copyMemory(from: source)
     }
   }
 
