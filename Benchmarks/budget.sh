@@ -14,7 +14,6 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
 answer_help "${1:-}" "$tern_root/Benchmarks/budget.sh"
 
-tolerance=3
 file=Benchmarks/budget.txt
 record=no program=
 while [ $# -gt 0 ]; do
@@ -113,6 +112,8 @@ mapfile -t budgets < <(sed -n 's/^ *\([0-9][0-9.]*\)  .*/\1/p' "$file")
 mapfile -t counts < <(tr -d ' ' <"$work/counts")
 exceeds() { awk -v count="$1" -v budget="$2" -v tolerance="$tolerance" 'BEGIN { exit !(count > budget * (1 + tolerance / 100)) }'; }
 for i in "${!names[@]}"; do
+  # Codable looks up types in hash tables of the runtime, whose collisions depend on the program's addresses.
+  case ${names[i]} in records:*) tolerance=10 ;; *) tolerance=3 ;; esac
   # The lowest of eight counts. Other threads can only add to one, and a benchmark of a single key varies in steps of 16 instructions.
   for _ in 1 2 3 4 5 6 7; do
     exceeds "${counts[i]}" "${budgets[i]}" || break
