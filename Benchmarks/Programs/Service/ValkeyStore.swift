@@ -2,79 +2,80 @@ import Tern
 import TernDrivers
 import TernWire
 
-/// The same on a Valkey primary, with a sorted set for each owner, and as few round trips as that allows.
-struct ValkeyStore: TicketStore {
-  /// Changing the number in the text avoids decoding and encoding the whole record.
-  private static let library: String = """
-    #!lua name=service
-    local function add(key, pattern, amount)
-      local text = redis.call('GET', key)
-      local first, old, rest = string.match(text, pattern)
-      local new = old + amount
-      redis.call('SET', key, string.sub(text, 1, first - 1) .. new .. string.sub(text, rest))
-      return new
-    end
-    redis.register_function('edit', function(keys) return add(keys[1], '"edits":()(%d+)()', 1) end)
-    redis.register_function('transfer', function(keys, args)
-      add(keys[1], '"balance":()(%-?%d+)()', -args[1])
-      add(keys[2], '"balance":()(%-?%d+)()', args[1])
-      local row = redis.call('INCR', 'rows')
-      redis.call('HSET', 'ledger', row, string.format('{"amount":%s,"id":%d,"payee":%s,"payer":%s}', args[1], row, args[3], args[2]))
-      local job = redis.call('INCR', 'jobs')
-      redis.call('HSET', 'jobs:data', job, '{"row":' .. row .. '}')
-      return redis.call('RPUSH', 'jobs:waiting', job)
-    end)
-    """
+/// Changing the number in the text avoids decoding and encoding the whole record.
+private let library: String = """
+  #!lua name=service
+  local function add(key, pattern, amount)
+    local text = redis.call('GET', key)
+    local first, old, rest = string.match(text, pattern)
+    local new = old + amount
+    redis.call('SET', key, string.sub(text, 1, first - 1) .. new .. string.sub(text, rest))
+    return new
+  end
+  redis.register_function('edit', function(keys) return add(keys[1], '"edits":()(%d+)()', 1) end)
+  redis.register_function('transfer', function(keys, args)
+    add(keys[1], '"balance":()(%-?%d+)()', -args[1])
+    add(keys[2], '"balance":()(%-?%d+)()', args[1])
+    local row = redis.call('INCR', 'rows')
+    redis.call('HSET', 'ledger', row, string.format('{"amount":%s,"id":%d,"payee":%s,"payer":%s}', args[1], row, args[3], args[2]))
+    local job = redis.call('INCR', 'jobs')
+    redis.call('HSET', 'jobs:data', job, '{"row":' .. row .. '}')
+    return redis.call('RPUSH', 'jobs:waiting', job)
+  end)
+  """
 
+private let waitForQuorum: [UInt8] = RESPCommand.encode("WAITAOF", "1", "1", "0")
+
+/// The same on a Valkey primary, with a sorted set for each owner, and as few round trips as that allows.
+struct ValkeyStore<Item: ServiceTicket>: TicketStore {
   /// All tasks of the instance pipeline their reads on it.
   let reads: ServerConnection
   /// The task's own, since WAITAOF blocks it.
   let writes: ServerConnection
 
-  private static let wait: [UInt8] = RESPCommand.encode("WAITAOF", "1", "1", "0")
   private let coder: JSONValueCoder = JSONValueCoder()
 
   static func connection(to port: Int) -> ServerConnection {
     ServerConnection(ServerAddress(host: "127.0.0.1", port: port), onPush: { _ in }, onEnd: { _ in })
   }
 
-  func get(_ id: Int) async throws -> Ticket? { try await stored(id).map { try coder.decode(Ticket.self, from: $0) } }
+  func get(_ id: Int) async throws -> Item? { try await stored(id).map { try coder.decode(Item.self, from: $0) } }
 
-  func page(of owner: String, size: Int) async throws -> [Ticket] {
+  func page(of owner: String, size: Int) async throws -> [Item] {
     let keys: [RESPValue] =
       try await send([RESPCommand.encode("ZRANGE", "owner:\(owner)", "0", "\(size - 1)", "REV")], on: reads)[0].elements ?? []
     let values: RESPValue = try await send([RESPCommand.encode([Array("MGET".utf8)] + keys.compactMap(\.bytes))], on: reads)[0]
-    return try (values.elements ?? []).compactMap(\.bytes).map { try coder.decode(Ticket.self, from: $0) }
+    return try (values.elements ?? []).compactMap(\.bytes).map { try coder.decode(Item.self, from: $0) }
   }
 
   func insert(for owner: String) async throws -> Int {
     let id: Int64? = try await send([RESPCommand.encode("INCR", "tickets")], on: reads)[0].integerValue
-    try await insert([Ticket(id: Int(id ?? 0), owner: owner)], waits: true)
+    try await insert([Item(id: Int(id ?? 0), owner: owner)], waits: true)
     return Int(id ?? 0)
   }
 
-  private func insert(_ tickets: [Ticket], waits: Bool) async throws {
+  private func insert(_ tickets: [Item], waits: Bool) async throws {
     var commands: [[UInt8]] = [RESPCommand.encode("MULTI")]
     for ticket in tickets {
       commands.append(RESPCommand.encode([Array("SET".utf8), Array("ticket:\(ticket.id)".utf8), try coder.encode(ticket)]))
       commands.append(RESPCommand.encode("ZADD", "owner:\(ticket.owner)", "\(ticket.opened)", "ticket:\(ticket.id)"))
     }
-    _ = try await send(commands + [RESPCommand.encode("EXEC")] + (waits ? [Self.wait] : []), on: writes)
+    _ = try await send(commands + [RESPCommand.encode("EXEC")] + (waits ? [waitForQuorum] : []), on: writes)
   }
 
   func edit(_ id: Int) async throws -> Int? {
-    try await send([RESPCommand.encode("FCALL", "edit", "1", "ticket:\(id)"), Self.wait], on: writes)[0].integerValue.map { Int($0) }
+    try await send([RESPCommand.encode("FCALL", "edit", "1", "ticket:\(id)"), waitForQuorum], on: writes)[0].integerValue.map { Int($0) }
   }
 
   func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws {
     let call: [UInt8] = RESPCommand.encode(
       "FCALL", "transfer", "2", "wallet:\(payer)", "wallet:\(payee)", "\(amount)", "\(payer)", "\(payee)")
-    _ = try await send([call, Self.wait], on: writes)
+    _ = try await send([call, waitForQuorum], on: writes)
   }
 
-  func loadScripts() async throws { _ = try await send([RESPCommand.encode("FUNCTION", "LOAD", "REPLACE", Self.library)], on: writes) }
+  func beginLoading() async throws { _ = try await send([RESPCommand.encode("FUNCTION", "LOAD", "REPLACE", library)], on: writes) }
 
-  func load(_ new: [Ticket]) async throws {
+  func load(_ new: [Item]) async throws {
     _ = try await send([RESPCommand.encode("INCRBY", "tickets", "\(new.count)")], on: writes)
     // Without other writes, each WAITAOF would take a second.
     try await insert(new, waits: false)
@@ -87,13 +88,13 @@ struct ValkeyStore: TicketStore {
 
   func inventory() async throws -> Inventory {
     try await Inventory(
-      edits: records(Ticket.self, prefix: "ticket", count: Mix.recordCount).map { $0?.edits },
+      edits: records(Item.self, prefix: "ticket", count: Mix.recordCount).map { $0?.edits },
       balances: records(Wallet.self, prefix: "wallet", count: Wallet.count).map { $0?.balance },
       ticketCount: sum(of: (0..<Mix.ownerCount).map { RESPCommand.encode("ZCARD", "owner:\(Mix.owner(of: $0))") }),
       rowCount: sum(of: [RESPCommand.encode("HLEN", "ledger")]), jobCount: sum(of: [RESPCommand.encode("LLEN", "jobs:waiting")]))
   }
 
-  private func records<Value: Record>(_ type: Value.Type, prefix: String, count: Int) async throws -> [Value?] {
+  private func records<Value: Decodable>(_ type: Value.Type, prefix: String, count: Int) async throws -> [Value?] {
     let replies: [RESPValue] = try await send((1...count).map { RESPCommand.encode("GET", "\(prefix):\($0)") }, on: reads)
     return try replies.map { reply in try reply.bytes.map { try coder.decode(type, from: $0) } }
   }

@@ -21,7 +21,7 @@ enum Mix: String {
     var hottestUpdates: [Duration] = []
   }
 
-  static let recordCount: Int = 100_000
+  static let recordCount: Int = Workload.current.recordCount
   static let ownerCount: Int = recordCount / 100
   static func owner(of id: Int) -> String { "user-\(id % ownerCount)" }
 
@@ -45,12 +45,13 @@ enum Mix: String {
   }
 
   /// The time of each operation that ends in the period.
-  func run(on store: CheckedStore, during period: Range<ContinuousClock.Instant>) async throws -> Timings {
+  func run(on store: CheckedStore<some TicketStore>, during period: Range<ContinuousClock.Instant>) async throws -> Timings {
+    let isUniform: Bool = Workload.current.isUniform || self == .update || self == .insert
     var random: Generator = Generator()
     var timings: Timings = Timings()
     var sent: ContinuousClock.Instant = .now
     while sent < period.upperBound {
-      let id: Int = self == .update || self == .insert ? .random(in: 1...Self.recordCount, using: &random) : Self.id(using: &random)
+      let id: Int = isUniform ? .random(in: 1...Self.recordCount, using: &random) : Self.id(using: &random)
       var isHottestUpdate: Bool = false
       switch (self, Int.random(in: 0..<100, using: &random)) {
       case (.a, ..<50), (.b, ..<5), (.update, _):

@@ -1,19 +1,19 @@
 /// Runs operations on a store, and throws if it contradicts a write that any instance has seen acknowledged.
-struct CheckedStore: Sendable {
-  let store: any TicketStore
+struct CheckedStore<Store: TicketStore>: Sendable {
+  let store: Store
   let tally: Tally
   /// Otherwise reads may be stale.
   let isLinearizable: Bool
 
   func get(_ id: Int) async throws {
     let least: Int = isLinearizable ? tally[.latestEdit, id] : 0
-    guard let ticket: Ticket = try await store.get(id), ticket.id == id else { throw Failure(reason: "ticket \(id) is missing") }
+    guard let ticket: Store.Item = try await store.get(id), ticket.id == id else { throw Failure(reason: "ticket \(id) is missing") }
     guard ticket.edits >= least else { throw Failure(reason: "stale read: ticket \(id) has \(ticket.edits) of \(least) edits") }
   }
 
   func page(forOwnerOf id: Int, size: Int) async throws {
     let least: Int = isLinearizable ? tally[.newestTicket, id % Mix.ownerCount] : 0
-    let page: [Ticket] = try await store.page(of: Mix.owner(of: id), size: size)
+    let page: [Store.Item] = try await store.page(of: Mix.owner(of: id), size: size)
     try expect(page.count, toBe: size, "the size of a page")
     guard page[0].id >= least else { throw Failure(reason: "stale read: a page lacks ticket \(least)") }
   }

@@ -1,0 +1,87 @@
+import Tern
+import TernServices
+
+protocol IndexedTicket: ServiceTicket, Record where ID == Int {
+  /// Each type has its own, since a query needs key paths to stored properties.
+  static func newest(of owner: String, in tickets: RecordCollection<Self>) -> RecordSelection<Self>
+}
+
+extension Ticket: IndexedTicket {
+  static let indexes: [RecordIndex<Self>] = [index(\.owner, \.opened)]
+
+  static func newest(of owner: String, in tickets: RecordCollection<Self>) -> RecordSelection<Self> {
+    tickets.where(\.owner == owner).order(by: \.opened, .descending)
+  }
+}
+
+extension RichTicket: IndexedTicket {
+  static let indexes: [RecordIndex<Self>] = [index(\.owner, \.opened)]
+
+  static func newest(of owner: String, in tickets: RecordCollection<Self>) -> RecordSelection<Self> {
+    tickets.where(\.owner == owner).order(by: \.opened, .descending)
+  }
+}
+
+extension Wallet: Record {}
+
+struct LedgerRow: Record {
+  var id: Int, payer: Int, payee: Int, amount: Int
+}
+
+struct PaymentNotice: Job {
+  var row: Int
+}
+
+final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
+  private let node: Node
+  private let tickets: RecordCollection<Item>
+  private let wallets: RecordCollection<Wallet>
+  private let ledger: RecordCollection<LedgerRow>
+  private let notices: JobQueue<PaymentNotice>
+  private let isLinearizable: Bool
+
+  init(node: Node, services: Services, isLinearizable: Bool) {
+    self.node = node
+    self.isLinearizable = isLinearizable
+    tickets = node.collection(Item.self)
+    wallets = node.collection(Wallet.self)
+    ledger = node.collection(LedgerRow.self)
+    notices = services.jobs(PaymentNotice.self)
+  }
+
+  func get(_ id: Int) async throws -> Item? { isLinearizable ? try await tickets.get(id, .leader) : try tickets.get(id) }
+
+  func page(of owner: String, size: Int) async throws -> [Item] {
+    let newest: RecordSelection<Item> = Item.newest(of: owner, in: tickets)
+    return Array(isLinearizable ? try await newest.page(size, .leader) : try newest.page(size))
+  }
+
+  func insert(for owner: String) async throws -> Int { try await tickets.insert { Item(id: $0, owner: owner) }.id }
+  func edit(_ id: Int) async throws -> Int? { try await tickets.update(id) { $0.edits += 1 }?.edits }
+
+  func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws {
+    try await node.transaction { db in
+      try db.update(Wallet.self, id: payer) { $0.balance -= amount }
+      try db.update(Wallet.self, id: payee) { $0.balance += amount }
+      let row: LedgerRow = try db.insert(LedgerRow.self) { LedgerRow(id: $0, payer: payer, payee: payee, amount: amount) }
+      try db.enqueue(PaymentNotice(row: row.id))
+    }
+  }
+
+  func load(_ new: [Item]) async throws {
+    let ids: [Int] = try await node.transaction { db in
+      try new.map { ticket in try db.insert(Item.self) { Item(id: $0, owner: ticket.owner) }.id }
+    }
+    guard ids == new.map(\.id) else { throw Failure(reason: "the mixes need consecutive ids, but loading has left a gap") }
+  }
+
+  func load(_ new: [Wallet]) async throws { try await node.transaction { db in for wallet in new { try db.insert(wallet) } } }
+
+  func inventory() async throws -> Inventory {
+    var edits: [Int?] = []
+    for ids in batches(upTo: Mix.recordCount) { edits += try await tickets.get(Array(ids), .leader).map { $0?.edits } }
+    return try await Inventory(
+      edits: edits, balances: wallets.get(Array(1...Wallet.count), .leader).map { $0?.balance },
+      ticketCount: tickets.count(.leader), rowCount: ledger.count(.leader), jobCount: notices.counts().waiting)
+  }
+}

@@ -1,0 +1,90 @@
+import Foundation
+
+// An instance answers each order of Benchmarks/Scripts/service.py with a line of JSON, an `Answer`.
+//
+//   < PATH                              the first line, without an answer: the file of the `Tally`
+//   < workload                          does nothing; builds that would ignore the `Workload` answer with an error
+//   < load                              stores the records
+//   < MIX TASKS SECONDS LINEARIZABLE    runs a `Mix`; the last is 1 or 0
+//   < audit                             checks that each write was applied once
+
+struct Answer: Encodable {
+  /// Includes the warm-up.
+  var operations: Int = 0
+  /// How many operations took so many microseconds, rounded up by less than 7 %.
+  var all: [Int: Int] = [:], hottest: [Int: Int] = [:]
+  var error: String?
+
+  mutating func add(_ timings: Mix.Timings) {
+    operations += timings.operationCount
+    for time in timings.all { all[Self.bucket(of: time), default: 0] += 1 }
+    for time in timings.hottestUpdates { hottest[Self.bucket(of: time), default: 0] += 1 }
+  }
+
+  private static func bucket(of time: Duration) -> Int {
+    let microseconds: Int = Int(time / .microseconds(1))
+    return (microseconds | (1 << max(0, 59 - microseconds.leadingZeroBitCount) - 1)) + 1
+  }
+}
+
+func measure(_ mix: Mix, on stores: [CheckedStore<some TicketStore>], seconds: Double) async throws -> Answer {
+  let begin: ContinuousClock.Instant = .now + .milliseconds(500)
+  return try await withThrowingTaskGroup(of: Mix.Timings.self) { group in
+    for store in stores { group.addTask { try await mix.run(on: store, during: begin..<begin + .seconds(seconds)) } }
+    var all: [Mix.Timings] = []
+    for try await timings in group { all.append(timings) }
+    return all.reduce(into: Answer()) { $0.add($1) }
+  }
+}
+
+/// The ids from 1 to `count`, which is a multiple of the batch size.
+func batches(upTo count: Int) -> [Range<Int>] {
+  stride(from: 1, through: count, by: Workload.batchSize).map { $0..<$0 + Workload.batchSize }
+}
+
+func load<Store: TicketStore>(_ store: Store) async throws {
+  try await store.beginLoading()
+  for ids in batches(upTo: Mix.recordCount) { try await store.load(ids.map { Store.Item(id: $0, owner: Mix.owner(of: $0)) }) }
+  for ids in batches(upTo: Wallet.count) { try await store.load(ids.map { Wallet(id: $0) }) }
+  try await store.finishLoading()
+}
+
+/// Returns the store for one task. The tasks of each order are numbered from 0.
+typealias StoreProvider<Store> = @Sendable (_ task: UInt, _ isLinearizable: Bool) -> Store
+
+func answer<Store: TicketStore>(_ order: [Substring], tally: Tally, store: StoreProvider<Store>) async throws -> Answer {
+  let isLinearizable: Bool = order.last != "0"
+  func checked(task: UInt) -> CheckedStore<Store> {
+    CheckedStore(store: store(task, isLinearizable), tally: tally, isLinearizable: isLinearizable)
+  }
+  switch order {
+  case ["workload"]: break
+  case ["load"]: try await load(store(0, true))
+  case ["audit"]: try await checked(task: 0).audit()
+  default:
+    guard order.count == 4, let mix: Mix = Mix(rawValue: String(order[0])), let tasks: UInt = UInt(order[1]),
+      let seconds: Double = Double(order[2]), seconds > 0
+    else { throw Failure(reason: "the order is not valid") }
+    return try await measure(mix, on: (0..<tasks).map(checked), seconds: seconds)
+  }
+  return Answer()
+}
+
+/// Answers the orders on standard input. Send an order only after the previous answer.
+///
+/// It is synchronous, so that an idle instance blocks no thread of the pool. Besides, valgrind crashes in an asynchronous main.
+func serve<Store: TicketStore>(store: @escaping StoreProvider<Store>) throws {
+  guard let path: String = readLine() else { return }
+  let tally: Tally = try Tally(path: path)
+  while let order: [Substring] = readLine()?.split(separator: " ") {
+    Task {
+      let reply: Answer
+      do {
+        reply = try await answer(order, tally: tally, store: store)
+      } catch {
+        reply = Answer(error: (error as? Failure)?.reason ?? "\(error)")
+      }
+      FileHandle.standardOutput.write(try JSONEncoder().encode(reply) + Data("\n".utf8))
+    }
+  }
+}

@@ -1,0 +1,36 @@
+/// What a store has after a run. The arrays have the loaded records, in the order of their ids.
+struct Inventory {
+  var edits: [Int?], balances: [Int?]
+  var ticketCount: Int, rowCount: Int, jobCount: Int
+}
+
+struct Failure: Error {
+  let reason: String
+}
+
+/// What one task of the service needs. Writes return when two of three nodes have synced them.
+protocol TicketStore: Sendable {
+  associatedtype Item: ServiceTicket
+
+  func get(_ id: Int) async throws -> Item?
+  /// The owner's newest tickets.
+  func page(of owner: String, size: Int) async throws -> [Item]
+  /// Returns the new id.
+  func insert(for owner: String) async throws -> Int
+  /// Counts an edit, without losing a concurrent one. Returns the new count.
+  func edit(_ id: Int) async throws -> Int?
+  /// Atomically changes both wallets, inserts a ledger row with a new id, and enqueues a job.
+  func transfer(_ amount: Int, from payer: Int, to payee: Int) async throws
+  /// Installs the scripts or the schema.
+  func beginLoading() async throws
+  /// Stores tickets with the next ids.
+  func load(_ new: [Item]) async throws
+  func load(_ new: [Wallet]) async throws
+  func finishLoading() async throws
+  func inventory() async throws -> Inventory
+}
+
+extension TicketStore {
+  func beginLoading() async throws {}
+  func finishLoading() async throws {}
+}
