@@ -37,3 +37,11 @@ let package = Package(
     .target(name: "CAllocations", path: "Allocations"),
   ]
 )
+
+// It uses epoll, and service.py needs Linux too.
+#if os(Linux)
+  package.targets += [
+    .executableTarget(name: "PostgresService", dependencies: ["CLibPQ"], path: "PostgresService", swiftSettings: settings),
+    .systemLibrary(name: "CLibPQ", path: "LibPQ", pkgConfig: "libpq", providers: [.apt(["libpq-dev"])]),
+  ]
+#endif

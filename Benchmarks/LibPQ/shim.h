@@ -1,0 +1,3 @@
+#include <libpq-fe.h>
+// Swift's Glibc module lacks epoll.
+#include <sys/epoll.h>
