@@ -125,7 +125,7 @@ class Cluster:
         # Called with the host and the process for each start of a `member`.
         self.on_member: Callable[[str, subprocess.Popen], None] = lambda host, process: None
         # Called for each start of a data node. Returns the words to put before its command, such as `env`.
-        self.prefix = list
+        self.prefix: Callable[[], list[str]] = list
         self.is_quorum = mode in QUORUM_MODES
         self.nodes = list(nodes)
         self.sentinels = [] if mode in ("quorum", "swift") else list(sentinels or nodes)
