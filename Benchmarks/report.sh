@@ -7,20 +7,23 @@
 # the others still run. Throughput, memory, waits, durable writes and failovers are compared with all peers, and the rest with the first.
 #
 # Without --b, micromamba installs the peers and etcd from conda-forge into .build/peers. The rows of Swift need tern-writer, tern-service and
-# tern-budget next to TERN_SERVER, and the service needs Valkey as the first peer.
+# tern-budget next to TERN_SERVER, and the service needs Valkey as the first peer. Without --b and --postgres, it also installs PostgreSQL
+# and builds PostgresService.
 #
 #   (no option)      more than an hour
-#   --short          fewer rounds and smaller sizes: 50 minutes
+#   --short          fewer rounds and smaller sizes: about an hour
 #   --full           also 10 million keys and elements in stress.py: half an hour more
 #   --quick          only checks that everything works
 #   --again PATTERN  runs only the parts whose headings match, and keeps the others of an existing report
+#   --postgres PATH  a built PostgresService
+#   --baseline PATH  tern-service with another version of Tern, for the part "A service"
 #   --documentation  also updates Benchmarks/Measurements.md and the table in README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
 answer_help "${1:-}" "$tern_root/Benchmarks/report.sh"
 
-quick=no short=no full=no documentation=no out=benchmark-report a="" b="" again=""
+quick=no short=no full=no documentation=no out=benchmark-report a="" b="" again="" postgres="" baseline=""
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) quick=yes && shift ;;
@@ -28,6 +31,8 @@ while [ $# -gt 0 ]; do
     --full) full=yes && shift ;;
     --documentation) documentation=yes && shift ;;
     --again) again=$2 && shift 2 ;;
+    --postgres) postgres=$2 && shift 2 ;;
+    --baseline) baseline=$2 && shift 2 ;;
     --out) out=$2 && shift 2 ;;
     --a) a=$2 && shift 2 ;;
     --b) b=$2 && shift 2 ;;
@@ -47,6 +52,12 @@ conda_package() {
   command -v micromamba >/dev/null 2>&1 || fail "micromamba is missing. Install it, or name the servers to compare with by --b."
   micromamba create -q -y -p "$PWD/.build/peers/$1" --override-channels -c conda-forge "$2"
 }
+if [ -z "$b" ] && [ -z "$postgres" ] && [ -x "$(dirname "$a")/tern-service" ]; then
+  need_swift
+  need_packages postgresql libpq-dev pkg-config
+  swift build --package-path Benchmarks -c release --product PostgresService
+  postgres=Benchmarks/.build/release/PostgresService
+fi
 durable=()
 if [ -z "$b" ]; then
   conda_package valkey-server valkey-server=9.1
@@ -103,7 +114,13 @@ part() { # heading charts command…
 
 [ -n "$again" ] && [ -e "$out/report.md" ] || printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" \
   "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" >"$out/report.md"
-[ ! -x "$programs/tern-service" ] || part "A service" "" python3 Benchmarks/Scripts/service.py --service "$programs/tern-service" --valkey "$first" "${service[@]}"
+if [ -x "$programs/tern-service" ]; then
+  service=(python3 Benchmarks/Scripts/service.py --service "$programs/tern-service" --valkey "$first" "${service[@]}")
+  [ -z "$postgres" ] || service+=(--postgres "$postgres")
+  part "A service" "" "${service[@]}" --tenfold ${baseline:+--baseline "$baseline"}
+  part "A service with rich records" "" "${service[@]}" --rich --rows A B E
+  part "A service with uniform keys" "" "${service[@]}" --uniform --rows A B E
+fi
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Throughput with a client that costs little" compare-light.svg \
   python3 Benchmarks/Scripts/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"

@@ -121,10 +121,10 @@ def headlines(page):
         return line(text, number(own["ratio"]), "%s and %s" % (own["writes a second"], peer["writes a second"]), True)
 
     def service(row):
-        ratio = "" if row["ratio"] == "1" else " (%s ×)" % marked(number(row["ratio"]), True)
+        ratio = "" if not row["store"].startswith("Tern") else " (%s ×)" % marked(number(row["ratio"]), True)
         return "%s%s, %s ms" % (row["operations a second"], ratio, row["p99 ms"])
 
-    mixes = tables(page["A service with three instances"])[0]
+    mixes = [row for row in tables(page["A service with three instances"])[0] if row["store"] != "baseline"]
     first = table(["operations a second, and p99", *dict.fromkeys(row["store"] for row in mixes)],
                   [[mix.split(": ")[1], *(service(row) for row in mixes if row["mix"] == mix)] for mix in dict.fromkeys(row["mix"] for row in mixes)])
     speeds, memory = tables(page["Throughput"])[0], tables(page["Memory"])[0]
@@ -163,7 +163,20 @@ reads go to the primary, and may see writes that a failover undoes; Tern's linea
 operations go to one record. On Valkey, an update or a transfer is one script, sent together with its `WAITAOF`. A transfer changes two wallets, inserts a
 ledger row with a new id, and enqueues a job.
 
+PostgreSQL, where listed, is a primary that waits for one of two standbys. Each operation is one prepared statement on the task's own connection.
+A row stays locked until its commit is replicated, which limits updates of the hottest record. The first table's ratios are to Valkey.
+
 {whole(parts["A service"])}
+""",
+    "The service with rich records": lambda parts: f"""
+Each record also has two dates, an enum, an array and non-ASCII text.
+
+{whole(parts["A service with rich records"])}
+""",
+    "The service with uniform keys": lambda parts: f"""
+All records are equally likely, so updates rarely conflict.
+
+{whole(parts["A service with uniform keys"])}
 """,
     "Throughput": lambda parts: f"""
 {method(parts[USUAL])}
@@ -280,7 +293,7 @@ def main():
         for chart in re.findall(r"\(charts/(.+?)\)", section):
             if os.path.exists(os.path.join(folder, chart)):
                 shutil.copy(os.path.join(folder, chart), CHARTS)
-    replace(PAGE, "\n" + "".join("### %s\n\n%s\n\n" % (heading, whole(page[heading])) for heading in SECTIONS))
+    replace(PAGE, "\n" + "".join("### %s\n\n%s\n\n" % (heading, whole(page[heading])) for heading in SECTIONS if heading in page))
     replace(README, "\n" + headlines(page) + "\n")
 
 
