@@ -48,14 +48,16 @@ struct FenceRoundTests {
     #expect(winner(choose(lost(4, 20, owes: (4, 100)))) == 1)
   }
 
-  @Test func `the latest leader has everything, whatever the others have lost`() throws {
+  @Test func `the latest leader has all writes of its epoch, but cannot rule out a later one`() throws {
     guard case .answered(var leader) = answer(4, 100) else { throw CancellationError() }
     leader.lastLed = 4
-    let all: [Election<InstanceID>.Candidate] = [
-      candidate(1, .answered(leader)), candidate(2, lost(0, 0, owes: (6, 0))), candidate(3, lost(0, 0, owes: (6, 0))),
-    ]
-    #expect(winner(Election<InstanceID>.choose(all, members: 3, copies: 2, latestEpoch: 4)) == 1)
-    #expect(winner(Election<InstanceID>.choose(all, members: 3, copies: 2, latestEpoch: 5)) == nil)
+    func choose(owing epoch: UInt64, latestEpoch: UInt64 = 4) -> Election<InstanceID>.Choice {
+      let all = [candidate(1, .answered(leader)), candidate(2, lost(0, 0, owes: (epoch, 900))), candidate(3, lost(0, 0, owes: (6, 0)))]
+      return Election<InstanceID>.choose(all, members: 3, copies: 2, latestEpoch: latestEpoch)
+    }
+    #expect(winner(choose(owing: 4)) == 1)
+    #expect(winner(choose(owing: 4, latestEpoch: 5)) == nil)
+    #expect("\(choose(owing: 6))".contains("waiting for the data of node-2:6379, node-3:6379"))
   }
 
   @Test func `the files of another cluster win no election`() {

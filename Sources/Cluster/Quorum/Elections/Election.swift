@@ -93,7 +93,7 @@ package enum Election<ID: Hashable & Sendable> {
       if answered.allSatisfy({ $0.answer?.position.historyEpoch == 0 && $0.answer?.owed?.offset ?? 0 == 0 }) {
         return win(answered, .firstStart)
       }
-      let missing: [String] = plants.has(.ignoresLostDisks) ? [] : unaccounted(answered, latestEpoch: latestEpoch)
+      let missing: [String] = plants.has(.ignoresLostDisks) ? [] : unaccounted(answered, copies: copies, latestEpoch: latestEpoch)
       if answered.count - missing.count >= needed { return win(answered, .disaster) }
       if !isForced {
         return .insufficient(
@@ -107,16 +107,16 @@ package enum Election<ID: Hashable & Sendable> {
   }
 
   /// The members that have lost data which the best answer may lack.
-  private static func unaccounted(_ answered: [Candidate], latestEpoch: UInt64) -> [String] {
+  private static func unaccounted(_ answered: [Candidate], copies: Int, latestEpoch: UInt64) -> [String] {
     guard let best = answered.compactMap(\.answer).max(by: { $0.position < $1.position }) else { return [] }
-    // A leader has all writes up to the end of its epoch.
-    let hasLedLast: Bool = answered.contains {
-      $0.answer?.isTrusted == true && $0.answer?.lastLed == max(best.position.historyEpoch, latestEpoch)
-    }
     // Data without a cluster are from a single node that is getting its first peers, or from an earlier release.
-    let isAlone: Bool = best.position.historyEpoch > 0 && best.cluster == nil
-    guard !hasLedLast, !isAlone else { return [] }
-    return answered.filter { $0.answer?.isTrusted == false && $0.answer?.owed ?? best.position > best.position }.map(\.name)
+    guard best.position.historyEpoch == 0 || best.cluster != nil else { return [] }
+    let owing: [Candidate] = answered.filter { $0.answer?.isTrusted == false && $0.answer?.owed ?? best.position > best.position }
+    let epoch: UInt64 = max(best.position.historyEpoch, latestEpoch)
+    guard answered.contains(where: { $0.answer?.isTrusted == true && $0.answer?.lastLed == epoch }) else { return owing.map(\.name) }
+    // A leader has all writes of its epoch. But while it was cut off, enough others may have committed writes in a later one.
+    let later: [Candidate] = owing.filter { $0.answer?.owed?.historyEpoch ?? 0 > epoch }
+    return later.count < copies ? [] : later.map(\.name)
   }
 
   /// A member with the files of another cluster than the majority's counts as empty.
