@@ -25,7 +25,7 @@ for argument in "$@"; do
 done
 
 whole="LuaTests StructuresTests DocumentTests CollectionTests QueryLanguageTests SearchTests VectorTests TernSearchTests"
-export TERN_TEST_TARGETS="$whole EngineTests DriversTests"
+export TERN_TEST_TARGETS="$whole EngineTests DriversTests TernTests"
 # Swift's own metadata is never freed, which the leak checker would report.
 export ASAN_OPTIONS="detect_leaks=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}"
 log=$(mktemp)
@@ -47,6 +47,7 @@ for sanitizer in ${sanitizers:-address thread}; do
   fi
   swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" --skip "$skipped" \
     --filter "^(${whole// /|})\\." --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead|Compaction)[A-Za-z]*Tests' \
+    --filter '^TernTests\.Pooled' \
     --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads|PlantedRace)Tests' 2>&1 | tee "$log" || status=$?
   # Without the sanitizer's options this suite does not run, and all others would pass as well.
   proof=$([ "$sanitizer" = address ] && echo HeapPoisonTests || echo PlantedRaceTests)

@@ -26,6 +26,7 @@ final class JSONDocument: PooledCoder {
   /// The index of a null that is not part of the text, and thus the number of tokens that are.
   var absent: Int { Int(tokens[0].next) }
   var mayHaveVersions: Bool { summary.mayHaveVersions }
+  var hasComplexKeys: Bool { summary.hasComplexKeys }
 
   init() {
     dates = .iso8601
@@ -104,6 +105,17 @@ final class JSONDocument: PooledCoder {
         if tokens[key].isComplex { return self.name(of: key + 1) == name }
         return tokens[key].count == wanted.count && JSONText.isEqual(bytes + Int(tokens[key].start) + 1, wanted)
       }
+    }
+  }
+
+  /// The same for a document without complex keys.
+  @inline(__always)
+  func member(_ name: KeyNames.Name, of object: Int) -> Int? {
+    member(of: object) { [tokens, bytes] key in
+      guard tokens[key].count == name.bytes.count else { return false }
+      let text: UnsafePointer<UInt8> = bytes + Int(tokens[key].start) + 1
+      guard UInt64(littleEndian: UnsafeRawPointer(text).loadUnaligned(as: UInt64.self)) & name.mask == name.head else { return false }
+      return name.bytes.count <= 8 || JSONText.isEqual(text, name.bytes)
     }
   }
 

@@ -12,7 +12,7 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
     guard document.tokens[index].kind == .object else { throw document.mismatch([String: Any].self, at: index, expected: "an object") }
     if document.mayHaveVersions { try document.checkVersion(at: index, for: owner) }
     if document.notesKnownFields { document.noteFields(of: index, knownTo: type) }
-    return KeyedDecodingContainer(ObjectReader<Key>(reader: self))
+    return KeyPlans.plan(for: type) { KeyPlan(ObjectReader<Key>.self) }._withUnsafeGuaranteedRef { $0.makeContainer(self) }
   }
 
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
@@ -43,16 +43,11 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
     guard let member = member(key) else { throw DecodingError.missingField(key, at: codingPath) }
     return member
   }
-
-  @inline(__always)
-  fileprivate func optional<Value: Decodable>(_ type: Value.Type, _ key: some CodingKey) throws -> Value? {
-    guard let member = member(key), document.tokens[member].kind != .null else { return nil }
-    return try document.value(type, at: member)
-  }
 }
 
-private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
+private struct ObjectReader<Key: CodingKey>: PlannedReader {
   let reader: JSONReader
+  let names: KeyNames?
 
   var codingPath: [any CodingKey] { reader.codingPath }
 
@@ -72,12 +67,24 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
     return value
   }
 
+  @inline(__always)
+  private func member(_ key: Key) -> Int? {
+    guard let names, !reader.document.hasComplexKeys else { return reader.member(key) }
+    return reader.document.member(names.name(of: key), of: reader.index)
+  }
+
+  @inline(__always)
+  private func optional<Value: Decodable>(_ type: Value.Type, _ key: Key) throws -> Value? {
+    guard let member = member(key), reader.document.tokens[member].kind != .null else { return nil }
+    return try reader.document.value(type, at: member)
+  }
+
   func contains(_ key: Key) -> Bool { reader.member(key) != nil }
   func decodeNil(forKey key: Key) throws -> Bool { reader.document.tokens[try reader.required(key)].kind == .null }
 
   @inline(__always)
   func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
-    guard let member = reader.member(key) else { return try missing(type, key) }
+    guard let member = member(key) else { return try missing(type, key) }
     return try reader.document.value(type, at: member)
   }
   func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 { try reader.document.value(type, at: reader.required(key)) }
@@ -85,12 +92,12 @@ private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
 
   // The default implementations search for the key three times.
   func decodeIfPresent<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value? {
-    try reader.optional(type, key)
+    try optional(type, key)
   }
-  func decodeIfPresent(_ type: String.Type, forKey key: Key) throws -> String? { try reader.optional(type, key) }
-  func decodeIfPresent(_ type: Int.Type, forKey key: Key) throws -> Int? { try reader.optional(type, key) }
-  func decodeIfPresent(_ type: Double.Type, forKey key: Key) throws -> Double? { try reader.optional(type, key) }
-  func decodeIfPresent(_ type: Bool.Type, forKey key: Key) throws -> Bool? { try reader.optional(type, key) }
+  func decodeIfPresent(_ type: String.Type, forKey key: Key) throws -> String? { try optional(type, key) }
+  func decodeIfPresent(_ type: Int.Type, forKey key: Key) throws -> Int? { try optional(type, key) }
+  func decodeIfPresent(_ type: Double.Type, forKey key: Key) throws -> Double? { try optional(type, key) }
+  func decodeIfPresent(_ type: Bool.Type, forKey key: Key) throws -> Bool? { try optional(type, key) }
 
   func nestedContainer<Other: CodingKey>(keyedBy type: Other.Type, forKey key: Key) throws -> KeyedDecodingContainer<Other> {
     try JSONReader(reader.document, part: reader.required(key)).container(keyedBy: type)

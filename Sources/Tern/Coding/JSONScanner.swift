@@ -39,6 +39,8 @@ struct JSONScanner {
     var depth: Int = 0
     /// Whether any key is as long as that of a version, and begins like it.
     var mayHaveVersions: Bool = false
+    /// See `JSONToken.isComplex`.
+    var hasComplexKeys: Bool = false
   }
 
   private let bytes: UnsafePointer<UInt8>
@@ -214,6 +216,7 @@ struct JSONScanner {
     offset = start &+ length &+ 2
     add(.string, from: start, length: length)
     if _fastPath(bytes[offset &- 1] == UInt8(ascii: "\"")) { return }
+    if isKey { summary.hasComplexKeys = true }
     offset = try Self.finishComplex(&tokens[count &- 1], in: bytes, isKey: isKey)
   }
 

@@ -133,6 +133,15 @@ private struct Parallel: Decodable {
     try compare([String].self, seeds: 1000) { $0.array { $0.string() } }
   }
 
+  @Test(arguments: ["", #","\u00e9":0"#]) func `a plan tells keys with the same beginning apart`(extra: String) throws {
+    struct Similar: Decodable, Equatable { var a: Int, ab: Int, shipping: Int, shippingFee: Int, shippingTax: Int, shippingDay: Int? }
+    let json = Array(#"{"shippingTax":5,"shippingFee":4,"shipping":3,"ab":2,"a":1,"":9\#(extra)}"#.utf8)
+    for _ in 0..<2 {
+      let found = try json.withUnsafeBytes { try RecordJSON.decode(Similar.self, from: $0) }
+      #expect(found == Similar(a: 1, ab: 2, shipping: 3, shippingFee: 4, shippingTax: 5, shippingDay: nil))
+    }
+  }
+
   @Test func `a document stays in the pool if the type keeps nothing`() throws {
     struct Observer: Decodable {
       weak var document: JSONDocument?
