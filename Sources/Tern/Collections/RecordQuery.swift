@@ -10,7 +10,7 @@ public enum RecordOrder: Hashable, Sendable {
 /// `db.all(Ticket.where(\.owner == "ada"))`. Elsewhere, begin with ``RecordCollection/where(_:)``.
 public struct RecordQuery<Value: Record>: Sendable {
   var condition: RecordCondition<Value>
-  var order: [(field: RecordField, isDescending: Bool)] = []
+  var order: [QueryShape.Step] = []
   var skipsUnreadable: Bool = false
 
   /// The records that also meet this condition.

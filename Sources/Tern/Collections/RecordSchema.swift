@@ -34,6 +34,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   private let problem: TernError?
   /// The text and vector fields, if the type has any.
   let search: (any RecordSearchFields)? = (Value.self as? any _SearchedRecord.Type)?._searchFields as? any RecordSearchFields
+  let shapes: QueryShapes = QueryShapes()
   private let idPaths: IDPaths = IDPaths()
 
   /// The one for this type.
@@ -106,8 +107,12 @@ final class RecordSchema<Value: Record>: NamedSchema {
     let name: Bytes
   }
 
+  /// As `id as? Int`, without the dynamic cast.
+  @inline(__always)
+  static func integer(_ id: Value.ID) -> Int? { Value.ID.self == Int.self ? unsafeBitCast(id, to: Int.self) : nil }
+
   private static func indexID(of id: Value.ID) -> [UInt8] {
-    if Value.ID.self == Int.self { return withUnsafePointer(to: id) { FieldValues.encoding(of: UnsafeRawPointer($0).load(as: Int.self)) } }
+    if let number: Int = integer(id) { return FieldValues.encoding(of: number) }
     var encoder: IndexEncoder = .forID
     id.encode(forIndex: &encoder)
     return encoder.values.bytes
@@ -115,8 +120,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   @inline(__always)
   private static func isEncoding(_ bytes: RawBytes, of id: Value.ID) -> Bool {
-    guard Value.ID.self == Int.self else { return indexID(of: id).withUnsafeBytes(bytes.compare) == 0 }
-    return withUnsafePointer(to: id) { FieldValues.isEncoding(bytes, of: UnsafeRawPointer($0).load(as: Int.self)) }
+    guard let number: Int = integer(id) else { return indexID(of: id).withUnsafeBytes(bytes.compare) == 0 }
+    return FieldValues.isEncoding(bytes, of: number)
   }
 
   func key(_ id: Value.ID) throws(TernError) -> Key {
@@ -178,7 +183,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
     var hasUnknownFields: Bool = true
     let stored: Value? = old.array.withUnsafeBytes { try? RecordJSON.decode(Value.self, from: $0, hasUnknownFields: &hasUnknownFields) }
     // `decode` explains the problem.
-    var record: Value = if let stored, Self.indexID(of: stored.id) == key.id { stored } else { try decode(old.array, id: key.id) }
+    var record: Value =
+      if let stored, key.id.withUnsafeBytes({ Self.isEncoding($0, of: stored.id) }) { stored } else { try decode(old.array, id: key.id) }
     let (id, partition): (Value.ID, [UInt8]?) = (record.id, partition(of: record))
     try change(&record)
     guard self.partition(of: record) == partition else { throw TernError.partitionChanges(key.name) }

@@ -12,69 +12,52 @@ final class RecordSearch<Value: Record>: Sendable {
 
   let schema: RecordSchema<Value>
   private let filters: [Filter]
-  /// Ends with the id, whose field is nil.
-  private let order: [RecordField?]
-  private let sortFields: [SortField]
-  private let query: RecordQuery<Value>
+  private let shape: QueryShape
+  // The parts of the query. To copy the whole would look up its type.
+  private let condition: ConditionNode
+  nonisolated(unsafe) private let compared: [AnyKeyPath]
+  private let steps: [QueryShape.Step]
+  let skipsUnreadable: Bool
 
-  init(_ query: RecordQuery<Value>, _ schema: RecordSchema<Value>) throws(TernError) {
+  init(_ query: borrowing RecordQuery<Value>, _ schema: RecordSchema<Value>) throws(TernError) {
     if let field: String = query.condition.invalidField {
       throw TernError(.invalidQuery, "a query of '\(schema.layout.name)' compares '\(field)' with NaN")
     }
     self.schema = schema
-    self.query = query
-    filters = Self.filters(query.condition.node, schema)
-    guard !query.order.isEmpty else {
-      self.sortFields = Planner(schema.layout).naturalOrder(filters)
-      self.order = self.sortFields.map { $0.field == SortField.id ? nil : schema.fields[$0.field] }
-      return
-    }
-    var isDescending: Bool = false
-    var order: [RecordField?] = []
-    var sortFields: [SortField] = []
-    order.reserveCapacity(query.order.count + 1)
-    sortFields.reserveCapacity(query.order.count + 1)
-    for step in query.order {
-      isDescending = step.isDescending
-      let position: Int = schema.position(of: step.field)
-      if position == SortField.id { break }
-      let isFixed: Bool = filters.contains { if case .field(position, let ranges) = $0 { ranges.isSingleValue } else { false } }
-      if isFixed { continue }
-      order.append(step.field)
-      sortFields.append(SortField(position, isDescending: isDescending))
-    }
-    order.append(nil)
-    sortFields.append(SortField(SortField.id, isDescending: isDescending))
-    self.order = order
-    self.sortFields = sortFields
+    condition = query.condition.node
+    compared = query.condition.compared
+    steps = query.order
+    skipsUnreadable = query.skipsUnreadable
+    filters = Self.filters(condition, schema)
+    shape = schema.shapes.shape(filters, steps, schema)
   }
 
   private static func filters(_ condition: ConditionNode, _ schema: RecordSchema<Value>) -> [Filter] {
-    condition.parts(all: true).map { part in
-      switch part {
-      case .field(let field, let ranges):
-        let position: Int = schema.position(of: field)
-        // Ids are indexed as they are in their keys, and conditions have composed characters.
-        let isComposedID: Bool = position == SortField.id && schema.layout.ids == .text && ranges.mayHaveUnicode
-        return position == SortField.unindexed || isComposedID ? .opaque : .field(position, ranges)
-      case .any(let branches): return .either(branches.map { filters($0, schema) })
-      case .all, .test: return .opaque
-      }
+    guard case .all(let parts) = condition else { return [filter(condition, schema)] }
+    return parts.map { filter($0, schema) }
+  }
+
+  private static func filter(_ part: ConditionNode, _ schema: RecordSchema<Value>) -> Filter {
+    switch part {
+    case .field(let field, let ranges):
+      let position: Int = schema.position(of: field)
+      // Ids are indexed as they are in their keys, and conditions have composed characters.
+      let isComposedID: Bool = position == SortField.id && schema.layout.ids == .text && ranges.mayHaveUnicode
+      return position == SortField.unindexed || isComposedID ? .opaque : .field(position, ranges)
+    case .any(let branches): return .either(branches.map { filters($0, schema) })
+    case .all, .test: return .opaque
     }
   }
 
   /// Throws if a result may be incomplete, or in another order than Swift's. It follows the search, which may reveal the latter.
   func checkResult(in view: IndexView, isOrdered: Bool = true) throws(TernError) {
-    if !query.skipsUnreadable { try view.checkReadable() }
+    if !skipsUnreadable { try view.checkReadable() }
     try checkOrder(isOrdered: isOrdered)
   }
 
   func checkOrder(isOrdered: Bool = true) throws(TernError) {
-    try RawOrder.check(isOrdered ? query.condition.compared + query.order.map(\.field.path) : query.condition.compared)
+    try RawOrder.check(isOrdered ? compared + steps.map(\.field.path) : compared)
   }
-
-  private var condition: ConditionNode { query.condition.node }
-  var skipsUnreadable: Bool { query.skipsUnreadable }
 
   /// The encoded partition keys of all records that can match; nil if they can have any.
   var partitions: [[UInt8]]? { schema.clusterLayout.partitionField.flatMap { condition.values(of: schema.fields[$0]) } }
@@ -83,14 +66,14 @@ final class RecordSearch<Value: Record>: Sendable {
 
   /// - Parameter view: nil for a Redis Cluster
   func plan(limit: Int, isOrdered: Bool = true, in view: IndexView?) -> Plan {
-    Planner(schema.layout).plan(filters, order: isOrdered ? sortFields : [], limit: limit, in: view)
+    Planner(schema.layout).plan(filters, order: isOrdered ? shape.sortFields : [], limit: limit, in: view)
   }
 
   /// Logs a plan whose cost grows with the collection, and not with the result.
   func review(_ plan: Plan, limit: Int, in view: IndexView) {
     let sortsMany: Bool = !plan.isOrdered && limit < Self.lockedBudget && plan.entryCount(in: view) > Self.lockedBudget
     guard plan.scans && (limit < .max || !plan.isExact) || sortsMany else { return }
-    let by: String = order.compactMap { $0?.name }.joined(separator: ", ")
+    let by: String = shape.order.compactMap { $0?.name }.joined(separator: ", ")
     view.warn(
       "A query of '\(schema.layout.name)'" + (filters.isEmpty ? "" : " on \(condition.shape)") + (by.isEmpty ? "" : " ordered by \(by)")
         + (plan.scans ? " scans the collection" : " sorts all its matches for each page") + ": add an index to \(Value.self).indexes.")
@@ -108,7 +91,7 @@ final class RecordSearch<Value: Record>: Sendable {
   private func sortKey(of record: Value, id: RawBytes) -> [UInt8] {
     var key: [UInt8] = []
     var encoder: IndexEncoder = IndexEncoder()
-    for (field, sortField) in zip(order, sortFields) {
+    for (field, sortField) in zip(shape.order, shape.sortFields) {
       let start: Int = key.count
       encoder.values.removeAll()
       field?.encode(record, &encoder)
@@ -187,21 +170,10 @@ final class RecordSearch<Value: Record>: Sendable {
 
   // MARK: pages
 
-  /// Identifies the order, so that a cursor of another one is noticed.
-  private var signature: (UInt8, UInt8) {
-    var hash: UInt32 = 2_166_136_261
-    for (i, sortField) in sortFields.enumerated() {
-      let name: String = sortField.field >= 0 ? schema.layout.fields[sortField.field].name : order[i]?.name ?? ""
-      for byte in name.utf8 { hash = (hash ^ UInt32(byte)) &* 16_777_619 }
-      hash = (hash ^ (sortField.isDescending ? 1 : 0)) &* 16_777_619
-    }
-    return (UInt8(hash >> 24), UInt8(truncatingIfNeeded: hash >> 8))
-  }
-
   private func makeCursor(_ sortKey: RawBytes, inverting: Bool = false) -> RecordCursor {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(2 + sortKey.count)
-    withUnsafeBytes(of: signature) { bytes += $0 }
+    withUnsafeBytes(of: shape.signature) { bytes += $0 }
     for byte in sortKey { bytes.append(inverting ? ~byte : byte) }
     return RecordCursor(bytes: bytes)
   }
@@ -209,7 +181,7 @@ final class RecordSearch<Value: Record>: Sendable {
   /// How many rows a page needs, and the sort key that they follow.
   func start(_ size: Int, after cursor: RecordCursor?) throws(TernError) -> (limit: Int, after: [UInt8]?) {
     guard size > 0 else { throw TernError(.invalidQuery, "a page of '\(schema.layout.name)' cannot have \(size) records") }
-    if let cursor, !withUnsafeBytes(of: signature, { cursor.bytes.starts(with: $0) }) {
+    if let cursor, !withUnsafeBytes(of: shape.signature, { cursor.bytes.starts(with: $0) }) {
       throw TernError(
         .invalidQuery,
         "the cursor belongs to another order than this query of '\(schema.layout.name)'. If instances declare different indexes, name an order"
@@ -238,7 +210,7 @@ final class RecordSearch<Value: Record>: Sendable {
   /// Decodes the records where they are stored, without rows. nil unless one range of an index has exactly the result, in its order.
   private func pageInPlace(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>? {
     let start: (limit: Int, after: [UInt8]?) = try start(size, after: cursor)
-    guard var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: sortFields) else { return nil }
+    guard var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: shape.sortFields) else { return nil }
     if let after: [UInt8] = start.after { source = source.part(.after, after) }
     var next: RecordCursor?
     var hasMore: Bool = false

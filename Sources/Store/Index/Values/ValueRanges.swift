@@ -75,6 +75,7 @@ package struct ValueRanges: Hashable, Sendable {
   }
 
   package var isSingleValue: Bool { ranges.count == 1 && ranges[0].isPoint }
+  package var isSingleRange: Bool { ranges.count == 1 }
 
   /// The values; nil if a range has more than one.
   package var points: [[UInt8]]? { ranges.allSatisfy(\.isPoint) ? ranges.map(\.lower) : nil }
