@@ -14,14 +14,18 @@ package final class PeerLinks: @unchecked Sendable {
   private(set) var view: GroupView?
   /// nil while it connects.
   private var sockets: [PeerLinkID: LinkSocket?] = [:]
+  /// Consecutive messages on one link share a packet.
+  private var unsent: (link: PeerLinkID, bytes: [UInt8])?
   private var isClosed: Bool = false
   private var busyWatch: BusyWatch?
 
   func perform(_ effect: PeerEffect, _ host: NodeHost) {
     guard !isClosed else { return }
+    if case .send(let link, let bytes) = effect, link == unsent?.link { return unsent?.bytes.append(contentsOf: bytes) ?? () }
+    flush()
     switch effect {
     case .open(let link, let address): connect(link, to: address, host)
-    case .send(let link, let bytes): sockets[link]??.send(bytes)
+    case .send(let link, let bytes): unsent = (link, bytes)
     case .close(let link): sockets.removeValue(forKey: link)??.close()
     case .discover: discover(host)
     case .announce(let view):
@@ -30,6 +34,9 @@ package final class PeerLinks: @unchecked Sendable {
       updateBusyWatch(host)
     }
   }
+
+  /// Must follow a series of effects.
+  func flush() { if let (link, bytes) = unsent.take() { sockets[link]??.send(bytes) } }
 
   /// Called when the instances or the configuration have changed.
   func updateBusyWatch(_ host: NodeHost) {

@@ -57,6 +57,7 @@ package final class EffectRunner: @unchecked Sendable {
       if let deadline { ticker.schedule(atLatest: deadline) }
       if effects.isEmpty, touched.isEmpty, killed.isEmpty, resumed.isEmpty, !cutsPrimary { return }
       for effect in effects { perform(effect) }
+      peers.flush()
       host.writeLog(upTo: answered)
       for client in touched { client.onLoop { $0.flushReplies() } }
       for client in killed { client.onLoop { $0.close() } }

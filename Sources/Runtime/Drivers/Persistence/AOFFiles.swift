@@ -1,6 +1,7 @@
 internal import TernEngine
 internal import TernFormats
 internal import TernNode
+internal import TernReplication
 
 /// The open files of the append-only log and their health, which appending, syncing and rewriting share. Like those parts, it is guarded by
 /// the `turnLock` of `AOFWriter`.
@@ -42,7 +43,7 @@ final class AOFFiles {
     }
   }
   /// The replication id of the log when it was last copied; recorded in the increment.
-  var logID = ""
+  private(set) var logID: String = ""
   /// The amount of superseded increments to keep for replicas.
   private(set) var retention: (bytesMax: Int64, cursor: Int64?) = (0, nil)
   /// Whole transactions that were taken from the log, but are not in the file yet.
@@ -52,6 +53,8 @@ final class AOFFiles {
   /// The node does not know the present size of the files yet.
   var isUnreported = false
   var recovery = Recovery()
+  /// The source of `logID`.
+  private var namedLog: (history: ReplicationID, epoch: UInt64?)?
 
   init(_ core: CoreAccess, _ written: WrittenOffset, _ index: AOFLogIndex) {
     self.core = core
@@ -73,8 +76,13 @@ final class AOFFiles {
     settings.keepsHistory = node.configuration.aofDisableAutoGc
   }
 
+  func readLogID(_ node: NodeCore) {
+    let name: (history: ReplicationID, epoch: UInt64?) = (node.history.replid, node.quorum?.historyEpoch(at: node.aof.cursor))
+    if namedLog.map({ $0 != name }) ?? true { (namedLog, logID) = (name, node.logID) }
+  }
+
   func noteIndex(_ bounds: (start: Int64, listedStart: Int64, end: Int64)?, _ node: NodeCore) {
-    logID = node.logID
+    readLogID(node)
     retention = node.noteDiskLog(bounds)
   }
 

@@ -60,7 +60,7 @@ final class AOFRewriter {
     core {
       files.readSettings($0)
       $0.startLogging()
-      files.logID = $0.logID
+      files.readLogID($0)
       offset = $0.engine.log.endOffset
     }
     files.store?.historyEpoch = AOFLogScan.epoch(in: files.logID)
@@ -212,7 +212,7 @@ final class AOFRewriter {
       files.readSettings($0)
       version = $0.process.identity.compatibleVersion
       begun = $0.beginAOFRewrite(rest: &files.pending, now: core.now())
-      files.logID = $0.logID
+      files.readLogID($0)
     }
     guard let (job, isFresh) = begun else { return }
     appender.isCaughtUp = true

@@ -125,7 +125,7 @@ extension NodeCore {
 extension NodeCore: FollowerContext, LeaderContext {
   package var runID: String { process.identity.runID }
   package var streamLink: Int { upstream.link }
-  var isSyncing: Bool { upstream.isSyncing }
+  var isSyncing: Bool { inPlace(&upstream) { $0.isSyncing } }
   var isReady: Bool { status.unreadiness(isStrict: false) == nil }
   var isStopping: Bool { shutdown.isUnderWay }
 

@@ -101,11 +101,10 @@ extension NodeCore {
 
   /// Passes an event to the machine and carries out its actions.
   func stepQuorum(_ ask: (inout QuorumMachine) -> [QuorumAction]) {
-    guard let quorum, var machine = quorum.machine else { return }
     // Taken out during the call, so that the machine is not copied.
-    quorum.machine = nil
+    guard let quorum, var machine = quorum.machine.take() else { return }
     let actions = machine.step(ask)
-    quorum.machine = machine
+    quorum.machine = consume machine
     for action in actions { perform(action) }
     let leaseEnd: Int64 = quorum.leadership.leaseEnd
     quorum.refreshLease()

@@ -54,7 +54,7 @@ package final class QuorumNode: NodePart {
     return membership.flatMap { $0.version > .configured ? $0.text : nil }
   }
   package var historyEpoch: UInt64 { machine?.historyEpoch ?? loaded.epoch }
-  func historyEpoch(at offset: Int64) -> UInt64 { markers.epoch(at: offset, newest: historyEpoch) }
+  package func historyEpoch(at offset: Int64) -> UInt64 { markers.epoch(at: offset, newest: historyEpoch) }
 
   func adopt(_ new: Configuration) {
     if !new.replicaIgnoreMaxmemory, !refusals.hasNotedEviction {

@@ -34,7 +34,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   var memberLogin: [[UInt8]]?
   var forwardsWrites: Bool = false
   /// The present one comes last, if there is one. The others only wait for their last replies.
-  private(set) var links: [RelayLink] = []
+  @exclusivity(unchecked) private(set) var links: [RelayLink] = []
   private var nextLink: Int = 1
   /// The earliest times for the next link, with and without clients that wait for it.
   private var opensAt: (urgent: Int64, idle: Int64) = (.min, .min)

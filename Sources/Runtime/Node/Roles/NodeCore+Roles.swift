@@ -279,7 +279,7 @@ extension NodeCore {
   }
 
   package var primaryEndpoint: (host: String, port: Int)? { upstream.primary.map { ($0.host, $0.port) } }
-  package var isConnectedToPrimary: Bool { upstream.isConnected }
+  package var isConnectedToPrimary: Bool { inPlace(&upstream) { $0.isConnected } }
   /// Replicas that receive the stream.
   package var replicaEndpoints: [(host: String, port: Int)] {
     downstream.replicas.filter(\.isOnline).map { ($0.shownAddress, $0.listeningPort) }
