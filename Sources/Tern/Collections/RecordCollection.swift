@@ -81,9 +81,9 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/newerVersion``; the errors of `Node.read`. On a Redis Cluster, which has no
   ///   local data, ``TernError/Code/refused``.
   public func get(_ id: Value.ID) throws -> Value? {
-    let key: RecordSchema<Value>.Key = try schema.key(id)
     let host: any RecordHost = try localData
-    if let stored: RecordSnapshot.Stored = host.localSnapshot?.find(key, schema) { return try stored.record(key, schema) }
+    if let stored: RecordSnapshot.Stored = try host.localSnapshot?.find(id, schema) { return try stored.record(id, schema) }
+    let key: RecordSchema<Value>.Key = try schema.key(id)
     guard state.hasData.load(ordering: .acquiring) else {
       // Only this way of reading tells a missing record from missing data.
       let record: Value? = try get([id]).first ?? nil
@@ -97,8 +97,8 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: as for one id.
   public func get(_ ids: [Value.ID]) throws -> [Value?] {
+    if let records: [Value?] = try localData.localSnapshot?.records(ids, schema) { return records }
     let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
-    if let records: [Value?] = try localData.localSnapshot?.records(keys, schema) { return records }
     let values: [Bytes?] = try localData.read { db in
       db.exemptCall(of: schema, isSynchronous: true)
       return try db.strings(keys, schema)
@@ -110,22 +110,20 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: as above; ``TernError/Code/stale``.
   public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
-    let key: RecordSchema<Value>.Key = try schema.key(id)
     var timeLeft: Duration?
-    if let stored: RecordSnapshot.Stored = await snapshot(consistency, &timeLeft)?.find(key, schema) {
-      return try stored.record(key, schema)
+    if let stored: RecordSnapshot.Stored = try await snapshot(consistency, &timeLeft)?.find(id, schema) {
+      return try stored.record(id, schema)
     }
-    return try await get([key], consistency, within: timeLeft)[0]
+    return try await get([schema.key(id)], consistency, within: timeLeft)[0]
   }
 
   /// The records, as fresh as asked for. On a Redis Cluster each is read at its own moment.
   ///
   /// - Throws: as above.
   public func get(_ ids: [Value.ID], _ consistency: ReadConsistency) async throws -> [Value?] {
-    let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
     var timeLeft: Duration?
-    if let records: [Value?] = try await snapshot(consistency, &timeLeft)?.records(keys, schema) { return records }
-    return try await get(keys, consistency, within: timeLeft)
+    if let records: [Value?] = try await snapshot(consistency, &timeLeft)?.records(ids, schema) { return records }
+    return try await get(ids.map(schema.key), consistency, within: timeLeft)
   }
 
   /// nil if the read must take the lock, or go to a Redis Cluster.

@@ -101,8 +101,10 @@ private final class Journal {
     }
   }
 
+  func occupyLeader(for milliseconds: Int64) { if let leader = cluster.leadingNode { cluster.world.occupy(leader, for: milliseconds) } }
+
   func run() throws {
-    for fault in (0..<8).shuffled(using: &random) where violations.isEmpty {
+    for fault in (0..<10).shuffled(using: &random) where violations.isEmpty {
       work(milliseconds: 700)
       let name = cluster.nodeNames[draw(cluster.nodeNames.count)]
       switch fault {
@@ -116,6 +118,14 @@ private final class Journal {
         // It gets its leader's answers, but holds back the stream.
         let follower = cluster.world.nodes.first { $0.core?.isConnectedToPrimary == true }
         follower?.core.map { $0.engine.startPause(.client, until: $0.now + 300, allCommands: false) }
+      case 7: occupyLeader(for: Int64(200 + draw(600)))
+      case 8:
+        // It is replaced, and asks for a lease again before it can notice that.
+        occupyLeader(for: 3500)
+        work(milliseconds: 300)
+        if let busy = cluster.world.nodes.first(where: { cluster.world.isAsleep($0.host) }) { try cluster.isolate(busy.name) }
+        work(milliseconds: 2500)
+        cluster.world.heal()
       default: _ = try cluster.crash(name)
       }
       work(milliseconds: fault < 3 ? 2500 : Int64(draw(1000)))
@@ -132,6 +142,19 @@ private final class Journal {
     try journal.run()
     #expect(journal.violations == [])
     #expect(journal.counts.onLeader > 100 && journal.counts.onFollowers > 100 && journal.counts.besideWrites > 20, "\(journal.counts)")
+  }
+
+  @Test(arguments: [1, 3]) func `all members read while the leader's lock is held for longer than its lease`(seed: UInt64) throws {
+    let journal = try Journal(seed: seed)
+    journal.work(milliseconds: 700)
+    journal.cluster.world.run(for: 100)
+    journal.occupyLeader(for: 3000)
+    journal.work(milliseconds: 1000)
+    journal.counts = (journal.counts.writes, 0, 0, 0)
+    journal.work(milliseconds: 1500)
+    #expect(journal.counts.onLeader > 100 && journal.counts.onFollowers > 100, "\(journal.counts)")
+    journal.work(milliseconds: 1500)
+    #expect(journal.violations == [])
   }
 
   @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: SnapshotPublisher.Plant.allCases)

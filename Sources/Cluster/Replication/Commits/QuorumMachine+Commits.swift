@@ -85,5 +85,5 @@ extension QuorumMachine {
 
   /// Clocks may differ in speed by up to a tenth.
   static func withMargin(_ lease: Int64) -> Int64 { lease + lease / 10 + 1 }
-  private static func lessMargin(_ lease: Int64) -> Int64 { lease - lease / 10 - 1 }
+  package static func lessMargin(_ lease: Int64) -> Int64 { lease - lease / 10 - 1 }
 }

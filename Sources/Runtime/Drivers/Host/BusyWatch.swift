@@ -28,6 +28,7 @@ final class BusyWatch: @unchecked Sendable {
   private let mainClock: ThreadClock = ThreadClock()
   // Used on the reactor's thread.
   private var links: [ServerAddress: ServerLink] = [:]
+  private var leaseWatch: LeaseWatch?
   /// Nanoseconds at the last look.
   private var used: (wall: Int64, main: Int64, process: Int64) = (0, 0, 0)
 
@@ -36,11 +37,27 @@ final class BusyWatch: @unchecked Sendable {
     self.host = host
     request = BusySignal.request(of: host.options.identity)
     reactor.execute { self.look() }
+    // A server has no program that reads snapshots.
+    guard !host.options.isServerProcess else { return }
+    let lease: BusyLease = host.lock.withLock { host.core.program.snapshots.board.busyLease }
+    reactor.execute { self.keep(lease) }
   }
 
   func stop() {
-    reactor.execute { self.closeLinks() }
+    reactor.execute {
+      self.closeLinks()
+      self.leaseWatch.take()?.stop()
+    }
     reactor.stop()
+  }
+
+  private func keep(_ lease: BusyLease) {
+    leaseWatch = LeaseWatch(lease, reactor) {
+      self.audience.withLock { $0.addresses }
+    } makeLink: {
+      self.makeLink(to: $0, self.audience.withLock { $0 })
+    }
+    leaseWatch?.watch()
   }
 
   private func look() {

@@ -89,9 +89,11 @@ enum ReplicationCommands {
     let isOwnOption: Bool = node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
     if isOwnOption, try node.relay?.leader.take(call) == true { return }
     let isStatus: Bool = isOwnOption && call.is(1, "TERN-PEER")
+    let isLease: Bool = isOwnOption && call.is(1, "TERN-LEASE")
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
-    if speaksAsMember || isStatus, !call.engine.access.isMember(call.session) { throw notMember }
-    if speaksAsMember || isStatus { node.clientLimit.noteMember(call.session) }
+    if speaksAsMember || isStatus || isLease, !call.engine.access.isMember(call.session) { throw notMember }
+    if speaksAsMember || isStatus || isLease { node.clientLimit.noteMember(call.session) }
+    if isLease { return try node.snapshotEvents.grantLease(call) }
     if isStatus { return try ClusterCommands.takeStatus(call) }
     node.replicas.add(call.session)
     if speaksAsMember { return try QuorumCommands.member(call) }

@@ -15,10 +15,18 @@ extension RelayFollower {
   func takeCommitReport(isEmpty: Bool, _ number: (Int) throws(RESPReplyParser.Malformed) -> Int64, _ link: RelayLink)
     throws(RESPReplyParser.Malformed)
   {
-    guard link.phase == .ready, let askedAt: Int64 = snapshots.unansweredSince else { return }
-    guard !isEmpty, follows(epoch: UInt64(try number(1)), link) else { return snapshots.takeAnswer(required: nil) }
+    guard link.phase == .ready else { return }
+    var required: Int64?
+    if !isEmpty, follows(epoch: UInt64(try number(1)), link) { required = try number(3) }
+    guard let askedAt: Int64 = snapshots.takeAnswer(required: required), required != nil else { return }
     takeLeaderTime(try number(4), askedAt: askedAt)
-    snapshots.takeAnswer(required: try number(3))
     confirm(upTo: try number(2))
+  }
+
+  /// From a `BusyLease`.
+  func takeBusyReport(epoch: UInt64, committed: Int64, required: Int64, answering questions: Int64) {
+    guard let link: RelayLink = current, link.phase == .ready, follows(epoch: epoch, link) else { return }
+    snapshots.answerQuestions(upTo: questions, required: required)
+    confirm(upTo: committed)
   }
 }

@@ -66,6 +66,8 @@ package final class SnapshotBoard: Sendable {
 
   private static let choresMax: Int = 4096
 
+  package let busyLease: BusyLease = BusyLease()
+  private let allowsCommands: Atomic<Bool> = Atomic(true)
   private let state: Mutex<State> = Mutex(State())
   private let clockOffset: Atomic<Int64> = Atomic(0)
   private let hits: Atomic<Int64> = Atomic(0)
@@ -80,7 +82,7 @@ package final class SnapshotBoard: Sendable {
       let lookup: Lookup =
         switch (freshness, state.confirmation) {
         case (.local, _): state.newest.map(Lookup.found) ?? .needsLock
-        case (_, .lease(let committed, let end)) where time < end: .found(committed)
+        case (_, .lease(let committed, let end)) where time < end || time < busyLease.end: .found(committed)
         case (.behind(let age), .leader(let freshAt?)) where time - freshAt < age: state.newest.map(Lookup.found) ?? .needsLock
         case (_, .leader): .needsLeader
         case (_, .lease), (_, .none): .needsLock
@@ -97,8 +99,12 @@ package final class SnapshotBoard: Sendable {
   /// `Engine.leaderClockOffset`
   package var leaderClockOffset: Int64 { clockOffset.load(ordering: .relaxed) }
 
-  package func countLookup(isHit: Bool) {
-    if isHit { hits.wrappingAdd(1, ordering: .relaxed) } else { misses.wrappingAdd(1, ordering: .relaxed) }
+  /// `SnapshotSource.allowsCommands`
+  package var servesCommands: Bool { allowsCommands.load(ordering: .relaxed) }
+
+  package func count(hits found: Int64 = 0, misses missed: Int64 = 0) {
+    if found > 0 { hits.wrappingAdd(found, ordering: .relaxed) }
+    if missed > 0 { misses.wrappingAdd(missed, ordering: .relaxed) }
   }
 
   /// Runs `chore` under the lock soon. Returns false if too many are waiting.
@@ -125,6 +131,7 @@ package final class SnapshotBoard: Sendable {
     let usage: Usage = state.withLock { exchange(&$0.usage, with: Usage()) }
     SnapshotSource(engine).count(
       reads: usage.reads, hits: hits.exchange(0, ordering: .relaxed), misses: misses.exchange(0, ordering: .relaxed))
+    allowsCommands.store(SnapshotSource(engine).allowsCommands, ordering: .relaxed)
     for chore in usage.chores { chore(engine) }
     return usage.isWanted
   }

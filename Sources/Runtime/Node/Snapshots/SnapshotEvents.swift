@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 internal import TernReplication
 
 /// Tells the `SnapshotPublisher` of a member what has happened to its node.
@@ -28,6 +29,7 @@ package struct SnapshotEvents {
 
   /// The commit offset, the lease or the gates may have changed.
   func standingChanged() {
+    if node.quorum != nil { publisher.board.busyLease.post(leadership) }
     guard publisher.isPublishing else { return }
     guard isServing, let quorum: QuorumNode = node.quorum, let follower: RelayFollower<NodeCore> = quorum.relay?.follower else {
       return publisher.withdraw()
@@ -36,6 +38,36 @@ package struct SnapshotEvents {
     let committed: Int64 = quorum.machine?.committed ?? -1
     publisher.publish(
       as: .leader(committed: committed, required: requiredOffset(committed: committed), leaseEnd: quorum.leadership.leaseEnd))
+  }
+
+  private var leadership: BusyLease.Standing? {
+    guard let epoch: UInt64 = node.leadingEpoch, let quorum: QuorumNode = node.quorum, let committed: Int64 = quorum.machine?.committed,
+      let membership: QuorumMembership = quorum.machine?.membership
+    else { return nil }
+    return BusyLease.Standing(
+      history: node.history.replid, epoch: epoch, membership: membership, committed: committed,
+      required: requiredOffset(committed: committed),
+      leaseEnd: quorum.leadership.leaseEnd, leaseMilliseconds: QuorumMachine.lessMargin(quorum.configuration.leaseMilliseconds),
+      time: node.steadyTime)
+  }
+
+  /// A follower's part of a `BusyLease`.
+  func grantLease(_ call: Call) throws(CommandError) {
+    guard call.count == 7 else { throw .syntax }
+    let epoch: UInt64 = UInt64(clamping: try call.integer(3))
+    let (committed, required, answered): (Int64, Int64, Int64) = try (call.integer(4), call.integer(5), call.integer(6))
+    let follows: Bool = node.quorum?.machine?.role == .following(epoch: epoch) && ReplicationID(call[2].buffer) == node.history.replid
+    let now: Int64 = node.steadyTime
+    guard let quorum: QuorumNode = node.quorum,
+      follows && quorum.machine?.acknowledgement(now: now) != nil || publisher.plants(.grantsAnyLease)
+    else {
+      throw CommandError("STALEEPOCH this member does not follow epoch \(epoch)")
+    }
+    quorum.relay?.follower.takeBusyReport(epoch: epoch, committed: committed, required: required, answering: answered)
+    call.session.isAsynchronous = true
+    call.reply.array(2)
+    call.reply.bulk(quorum.configuration.own)
+    call.reply.integer(publisher.counts.asked)
   }
 
   /// The latest write returns before its commit. Linearizable reads must include it all the same.

@@ -25,7 +25,9 @@ package final class SnapshotPublisher: NodePart {
   }
 
   /// Rules that the simulator breaks on purpose.
-  package enum Plant: CaseIterable, Sendable { case publishesEarly, ignoresLease, readsBehindLeader, ignoresUnawaitedWrites }
+  package enum Plant: CaseIterable, Sendable {
+    case publishesEarly, ignoresLease, readsBehindLeader, ignoresUnawaitedWrites, grantsAnyLease
+  }
 
   package typealias Completion = (PublishedSnapshot?) -> Void
 
@@ -37,6 +39,7 @@ package final class SnapshotPublisher: NodePart {
   }
 
   private struct Question {
+    let number: Int64
     let askedAt: Int64
     let completion: Completion
     /// nil until the leader has answered.
@@ -56,6 +59,8 @@ package final class SnapshotPublisher: NodePart {
   @exclusivity(unchecked) private var versions: [Version] = []
   /// In the order in which they were sent.
   @exclusivity(unchecked) private var questions: [Question] = []
+  /// All questions so far, and those for which no further answer will come through the relay.
+  @exclusivity(unchecked) private(set) var counts: (asked: Int64, answered: Int64) = (0, 0)
   /// Also counts the snapshots that only readers still have.
   private var liveCount: Int = 0
   private var unreadCount: Int = SnapshotPublisher.unreadMax
@@ -175,19 +180,31 @@ package final class SnapshotPublisher: NodePart {
   var awaitsCommit: Bool { questions.first?.required ?? .max <= versions.last?.end ?? .min }
   /// When the oldest question without a snapshot was asked.
   var waitingSince: Int64? { questions.first?.askedAt }
-  /// The same for the oldest without an answer.
-  var unansweredSince: Int64? { questions.first { $0.required == nil }?.askedAt }
 
-  func expectAnswer(_ completion: @escaping Completion) { questions.append(Question(askedAt: steadyTime, completion: completion)) }
+  func expectAnswer(_ completion: @escaping Completion) {
+    counts.asked += 1
+    questions.append(Question(number: counts.asked, askedAt: steadyTime, completion: completion))
+  }
 
-  /// `publish` must follow.
+  /// The relay's answer to the next question. Returns when that was asked; nil if a `BusyLease` has served it. `publish` must follow.
   ///
   /// - Parameter required: nil if the leader cannot tell
-  func takeAnswer(required: Int64?) {
-    guard let index: Int = questions.firstIndex(where: { $0.required == nil }) else { return }
-    if let required, isPublishing { questions[index].required = required } else { questions.remove(at: index).completion(nil) }
+  func takeAnswer(required: Int64?) -> Int64? {
+    guard counts.answered < counts.asked else { return nil }
+    counts.answered += 1
+    defer { answerQuestions(upTo: counts.answered, required: required) }
+    return questions.first { $0.number == counts.answered }?.askedAt
+  }
+
+  func answerQuestions(upTo number: Int64, required: Int64?) {
+    while let index: Int = questions.firstIndex(where: { $0.required == nil && $0.number <= number }) {
+      if let required, isPublishing { questions[index].required = required } else { questions.remove(at: index).completion(nil) }
+    }
   }
 
   /// The link to the leader has ended.
-  func failQuestions() { for question in exchange(&questions, with: []) { question.completion(nil) } }
+  func failQuestions() {
+    counts.answered = counts.asked
+    for question in exchange(&questions, with: []) { question.completion(nil) }
+  }
 }

@@ -6,6 +6,8 @@ package struct SnapshotSource {
 
   /// False while the program's reads are refused, or must announce their misses.
   package var allowsReads: Bool { engine.gates.isDisjoint(with: .hostReads) && engine.settings.notifications?.includes(.miss) != true }
+  /// False if MONITOR must show each command, or if the leader must see each access to choose keys for eviction.
+  package var allowsCommands: Bool { !engine.gates.contains(.monitors) && engine.settings.memory.policy.order == .none }
   /// The data are exactly those of the log's end, and no savepoint is open.
   package var isAtRest: Bool { !engine.isExecutingTransaction && !engine.effects.isPending && !engine.effects.isSuspended }
   /// Includes the copies that snapshots have caused.

@@ -7,10 +7,10 @@ package import TernNode
 /// The methods return nil if the read must take the node's lock after all. That is so when a read that is not local meets an expired record: a write that is not
 /// in the snapshot may have prolonged its lifetime in time.
 package struct RecordSnapshot {
-  private let published: PublishedSnapshot
+  let published: PublishedSnapshot
   private let board: SnapshotBoard
   /// The time by which records expire.
-  private let now: Int64
+  let now: Int64
   private let isLocal: Bool
 
   /// - Parameter now: this instance's milliseconds since 1970
@@ -25,37 +25,58 @@ package struct RecordSnapshot {
   struct Stored {
     fileprivate let bytes: RawBytes?
     fileprivate let owner: PublishedSnapshot
+    /// `RecordSchema.Key.id`; nil for an `Int`.
+    fileprivate let indexID: [UInt8]?
 
     var copy: Bytes? { withExtendedLifetime(owner) { bytes.map { Bytes(keyspaceBytes: $0) } } }
 
-    func record<Value>(_ key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) throws -> Value? {
+    func record<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws -> Value? {
       guard let bytes else { return nil }
       defer { withExtendedLifetime(owner) {} }
-      return try schema.decode(inPlace: bytes, id: key.id)
+      if indexID == nil {
+        // The second attempt only words the error.
+        do { if case let record = try RecordJSON.decode(Value.self, from: bytes), record.id == id { return record } } catch {}
+      }
+      return try schema.decode(inPlace: bytes, id: indexID ?? schema.key(id).id)
     }
   }
 
   /// A key of database 0. Integers and other types need the lock.
-  func find(_ name: Bytes) -> Stored? {
+  func find(_ name: Bytes) -> Stored? { name.array.withUnsafeBytes { find($0, indexID: nil) } }
+
+  private func find(_ name: RawBytes, indexID: [UInt8]?) -> Stored? {
     var bytes: RawBytes?
-    if let entry: Entry = name.array.withUnsafeBytes(published.data.reader(of: 0).entry), !isLocal || !entry.isExpired(at: now) {
+    if let entry: Entry = published.data.reader(of: 0).entry(name), !isLocal || !entry.isExpired(at: now) {
       guard case .bytes(let string)? = entry.string, !entry.isExpired(at: now) else { return nil }
       bytes = string
     }
-    board.countLookup(isHit: bytes != nil)
-    return Stored(bytes: bytes, owner: published)
+    if bytes == nil { board.count(misses: 1) } else { board.count(hits: 1) }
+    return Stored(bytes: bytes, owner: published, indexID: indexID)
   }
 
-  func find<Value>(_ key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) -> Stored? {
+  func find<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws(TernError) -> Stored? {
+    if let number: Int = RecordSchema<Value>.integer(id), schema.isUsable, !schema.layout.isEvictable {
+      return find(schema.layout.prefix, number)
+    }
+    let key: RecordSchema<Value>.Key = try schema.key(id)
     if schema.layout.isEvictable, !board.add({ [name = key.name.array] in SnapshotSource($0).noteAccess(to: name) }) { return nil }
-    return find(key.name)
+    return key.name.array.withUnsafeBytes { find($0, indexID: key.id) }
   }
 
-  func records<Value>(_ keys: [RecordSchema<Value>.Key], _ schema: RecordSchema<Value>) throws -> [Value?]? {
+  /// The arrays of a `RecordSchema.Key` would be a tenth of the read.
+  private func find(_ prefix: [UInt8], _ number: Int) -> Stored? {
+    withUnsafeTemporaryAllocation(byteCount: prefix.count + 24, alignment: 8) { room in
+      guard let start: UnsafeMutableRawPointer = room.baseAddress else { return nil }
+      prefix.withUnsafeBytes(room.copyMemory)
+      return find(RawBytes(start: start, count: prefix.count + Decimal.write(Int64(number), to: start + prefix.count)), indexID: nil)
+    }
+  }
+
+  func records<Value>(_ ids: [Value.ID], _ schema: RecordSchema<Value>) throws -> [Value?]? {
     var records: [Value?] = []
-    for key in keys {
-      guard let stored: Stored = find(key, schema) else { return nil }
-      records.append(try stored.record(key, schema))
+    for id in ids {
+      guard let stored: Stored = try find(id, schema) else { return nil }
+      records.append(try stored.record(id, schema))
     }
     return records
   }
