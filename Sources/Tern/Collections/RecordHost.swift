@@ -83,9 +83,7 @@ struct NodeRecordHost: RecordHost {
   var localSnapshot: RecordSnapshot? { node.reads.snapshots?.local }
 
   nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, timeLeft: inout Duration?) async -> RecordSnapshot? {
-    guard let freshness: SnapshotBoard.Freshness = consistency.freshness, openOutcomes.isEmpty || freshness != .linearizable else {
-      return nil
-    }
+    guard let freshness: SnapshotBoard.Freshness = consistency.freshness else { return nil }
     return await node.reads.snapshots?.snapshot(freshness, timeLeft: &timeLeft)
   }
 

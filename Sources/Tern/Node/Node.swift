@@ -80,7 +80,7 @@ public final class Node: Service, Sendable {
     ending = NodeEnding(host: host, ended: ended, waiters: waiters)
     commands = CommandRegistry(host: host, coder: coder, closures: closures)
     let publishes: Bool = settings.ternDurability == .quorum && configuration.slotCheck == .off
-    reads = ReadState(snapshots: publishes ? SnapshotReads(host, limit: configuration.leaderTimeout) : nil)
+    reads = ReadState(snapshots: publishes ? SnapshotReads(host, commands.commits, limit: configuration.leaderTimeout) : nil)
     let retained = Int64(max(0, configuration.changeLogBytes))
     host.withCore { core in
       core.program.feeds.retainedBytes = retained

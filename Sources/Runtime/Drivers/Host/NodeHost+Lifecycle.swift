@@ -81,6 +81,7 @@ extension NodeHost {
 
   /// Work of the embedding program may have added to the log.
   package func logAdvanced() { persistence?.logAdvanced() }
+  package func requestSync() { persistence?.requestSync() }
 
   /// Runs a blocking operation on its own thread.
   package func onThread(_ body: @escaping @Sendable () throws -> Void) async throws {

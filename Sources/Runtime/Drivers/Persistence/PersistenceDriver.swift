@@ -181,6 +181,9 @@ package final class PersistenceDriver: @unchecked Sendable {
     ring()
   }
 
+  /// Has the log synced now, and does not wait for that.
+  func requestSync() { aof?.post(.flush(Outcome())) }
+
   private func ring() { if doorbell.claim() { aof?.post(.wake) } }
 
   /// Whether the log up to `offset` must still be written before replies are sent.

@@ -23,13 +23,17 @@ final class SnapshotReads: Sendable {
   private static let deadlineCheckInterval: Duration = .milliseconds(20)
 
   private let host: NodeHost
-  private let board: SnapshotBoard
+  let board: SnapshotBoard
+  private let gatherer: TaskGatherer
+  private let openOutcomes: OpenOutcomes
   private let limitMilliseconds: Int64
   private let lastID: Atomic<Int> = Atomic(0)
   private let state: Mutex<State> = Mutex(State())
 
-  init(_ host: NodeHost, limit: Duration) {
+  init(_ host: NodeHost, _ commits: NodeCommitDriver, limit: Duration) {
     self.host = host
+    gatherer = commits.gatherer
+    openOutcomes = commits.state.openOutcomes
     board = host.withCore { $0.program.snapshots.board }
     limitMilliseconds = limit.wholeNanoseconds / 1_000_000
   }
@@ -50,17 +54,18 @@ final class SnapshotReads: Sendable {
     return reading(published, isLocal: true)
   }
 
-  /// See `RecordHost.snapshot(_:timeLeft:)`.
+  /// See `RecordHost.snapshot(_:timeLeft:)`. If `timeLeft` is set, it replaces the node's limit.
   @inline(__always)
   nonisolated(nonsending) func snapshot(_ freshness: SnapshotBoard.Freshness, timeLeft: inout Duration?) async -> RecordSnapshot? {
-    guard mayRead, !Task.isCancelled else { return nil }
+    guard mayRead, !Task.isCancelled, openOutcomes.isEmpty || freshness != .linearizable else { return nil }
     let start: Int64 = now
     switch board.find(freshness, at: start) {
     case .found(let published): return reading(published, isLocal: freshness == .local)
     case .needsLock: return nil
     case .needsLeader:
-      let published: PublishedSnapshot? = await askLeader(until: start + limitMilliseconds)
-      timeLeft = .milliseconds(start + limitMilliseconds - now)
+      let deadline: Int64 = start + (timeLeft.map { $0.wholeNanoseconds / 1_000_000 } ?? limitMilliseconds)
+      let published: PublishedSnapshot? = await askLeader(until: deadline)
+      timeLeft = .milliseconds(deadline - now)
       return published.map { reading($0, isLocal: false) }
     }
   }
@@ -89,8 +94,8 @@ final class SnapshotReads: Sendable {
       return (exchange(&state.isAsking, with: true), exchange(&state.watchesDeadlines, with: true))
     }
     guard let before else { return waiter.continuation.resume(returning: nil) }
-    // A new task runs after those that are ready now, so their reads share the question.
-    if !before.isAsking { Task.detached(priority: Task.currentPriority) { self.host.soon(self.ask) } }
+    gatherer.noteCaller()
+    if !before.isAsking { gatherer.gather(ask) }
     if !before.isWatched { Task.detached { await self.watchDeadlines() } }
   }
 
@@ -119,24 +124,29 @@ final class SnapshotReads: Sendable {
 
   // MARK: the node
 
-  @Sendable private func ask(_ core: NodeCore) {
-    state.withLock { $0.asked = exchange(&$0.next, with: []) }
-    guard let relay: Relay = core.relay else { return answer(nil) }
-    relay.askForSnapshot { [weak self] in self?.answer($0) }
+  /// On the main loop.
+  @Sendable private func ask() {
+    let isWanted: Bool = state.withLock { state in
+      state.asked = exchange(&state.next, with: [])
+      state.isAsking = !state.asked.isEmpty
+      return state.isAsking
+    }
+    guard isWanted else { return }
+    host.withCore { core in
+      guard let relay: Relay = core.relay else { return answer(nil) }
+      relay.askForSnapshot { [weak self] in self?.answer($0) }
+    }
   }
 
-  /// Called under the node's lock, so another thread wakes the tasks.
+  /// Called under the node's lock.
   private func answer(_ published: PublishedSnapshot?) {
-    Task.detached { [self] in
-      let asked: [Waiter] = state.withLock { exchange(&$0.asked, with: []) }
-      for waiter in asked { waiter.continuation.resume(returning: published) }
-      // Their next reads can join those that are waiting.
-      if asked.count > 1 { await Task.yield() }
-      let asksAgain: Bool = state.withLock { state in
+    gatherer.resumeTasks { [self] in
+      let (asked, asksAgain): ([Waiter], Bool) = state.withLock { state in
         state.isAsking = !state.next.isEmpty
-        return state.isAsking
+        return (exchange(&state.asked, with: []), state.isAsking)
       }
-      if asksAgain { host.soon(ask) }
+      if asksAgain { gatherer.gather(ask) }
+      for waiter in asked { waiter.continuation.resume(returning: published) }
     }
   }
 }

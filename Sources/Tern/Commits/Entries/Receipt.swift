@@ -25,8 +25,8 @@ struct Receipt {
     return try reader.list(Verdict.init)
   }
 
-  func verdicts(in db: borrowing Writer) throws(CommandError) -> [Verdict]? {
-    try verdicts(in: db.database.peek(key).flatMap { $0.type == .string ? $0.withStringBytes { Array($0) } : nil })
+  func verdicts(in database: TernEngine.Database) throws(CommandError) -> [Verdict]? {
+    try verdicts(in: database.peek(key).flatMap { $0.type == .string ? $0.withStringBytes { Array($0) } : nil })
   }
 
   func write(_ verdicts: [Verdict], in db: borrowing Writer) throws(TernError) {

@@ -15,6 +15,8 @@ package protocol CommitDriver: AnyObject, Sendable {
 
   /// Calls `CommitPump.run` soon. The caller may hold the node's lock.
   func wake()
+  /// Resumes tasks, and sends the entries that have become ready.
+  func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool)
   /// Runs `body` under the node's lock, now or later.
   func soon(_ body: @escaping @Sendable (NodeCore) -> Void)
   /// Sends commands to a leader that has no relay. `completion` is called once, on any thread.
@@ -61,13 +63,7 @@ extension CommitDriver {
       }
       return body(&queue)
     }
-    // Each resumption from outside of the pool could wake a thread.
-    if resumptions.count > 1 {
-      Task.detached { [resumptions] in for next in resumptions { next.resume() } }
-    } else {
-      resumptions.first?.resume()
-    }
-    if hasEntries { wake() }
+    if hasEntries || !resumptions.isEmpty { proceed(resuming: resumptions, hasEntries: hasEntries) }
     return value
   }
 

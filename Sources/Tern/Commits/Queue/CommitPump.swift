@@ -30,12 +30,14 @@ package struct CommitPump {
   /// - Parameters:
   ///   - obstacle: why the node takes no writes
   ///   - allowsScripts: false on the thread of a task, which a script could hold beyond its deadline
-  package func run(unless obstacle: String? = nil, allowsScripts: Bool = true) -> [CommitCall] {
+  ///   - expectsMore: tasks are building entries, and another run follows, so only a full batch leaves
+  package func run(unless obstacle: String? = nil, allowsScripts: Bool = true, expectsMore: Bool = false) -> [CommitCall] {
     let (departures, leader): ([Flight.Departure], LeaderView) = driver.withQueue { queue in
       queue.leader.observe(core, assuming: driver.firstDialect, now: queue.now)
-      queue.endPauses(logEnd: core.engine.log.endOffset)
+      queue.readReceipts(logEnd: core.engine.log.endOffset, storedVerdicts)
+      queue.endPauses(logEnd: core.engine.log.endOffset, digest)
       let mayLeave: Bool = allowsScripts || !queue.ready.contains { $0.entry?.forwarded?.runsScripts == true }
-      return (mayLeave ? queue.takeDepartures() : [], queue.leader)
+      return (mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures() : [], queue.leader)
     }
     for departure in departures {
       switch obstacle.map(NodeCore.LeaderPlace.unknown) ?? leader.place {
@@ -54,7 +56,16 @@ package struct CommitPump {
     core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderPlace == .here || core.includes(position)
   }
 
+  private func digest(of key: Bytes, in database: Int) -> Int64? {
+    database < core.engine.databaseCount ? Turns.digest(of: key, in: core.engine.database(database)) : nil
+  }
+
   // MARK: another node leads
+
+  private func storedVerdicts(of receipt: Receipt, in database: Int) -> [Verdict]? {
+    guard core.isConnectedToPrimary, database < core.engine.databaseCount else { return nil }
+    return try? receipt.verdicts(in: core.engine.database(database))
+  }
 
   private func send(_ departure: Flight.Departure, to address: ServerAddress, _ leader: LeaderView) {
     let (driver, flight): (any CommitDriver, Flight) = (driver, departure.flight)

@@ -47,10 +47,8 @@ extension CommitQueue {
   }
 
   private mutating func board(_ call: CommitCall, _ entry: CommitEntry, _ due: inout [Flight], from first: Int) {
-    let isContended: Bool = !leader.isHere && call.line.flatMap { lines[$0] }?.isContended == true
     let kind = Flight.Kind(
-      database: call.options.database, durability: entry.asksForIDs ? .async : call.options.durability, asksForIDs: entry.asksForIDs,
-      isContended: isContended)
+      database: call.options.database, durability: entry.asksForIDs ? .async : call.options.durability, asksForIDs: entry.asksForIDs)
     var open: Flight? = leader.dialect == .batches ? due[first...].last { $0.kind == kind } : nil
     if let full: Flight = open, full.calls.count >= Self.entriesMax || full.byteCount >= Self.bytesMax {
       if call.line == nil || full.calls.last??.line != call.line { open = nil }
@@ -79,6 +77,8 @@ extension CommitQueue {
     if let entry: CommitEntry = batch.entries.first, leader.keepsReceipt(for: entry), !flight.kind.asksForIDs {
       flight.receipt = receipts.take(for: times.deadline - now, isSingle: leader.dialect != .batches)
     }
+    flight.awaitsReceipt =
+      !leader.isHere && leader.hasQuorum && leader.dialect == .batches && batch.entries.contains { !$0.footprint.keys.isEmpty }
     batch.receipt = flight.receipt
     flight.inquiryTime = nil
     flight.sentAt = now
@@ -88,7 +88,7 @@ extension CommitQueue {
   /// A closure has run on the leader. The caller writes the receipt in the same transaction.
   mutating func adopt(_ call: CommitCall, hasEffects: Bool) -> Flight.Departure {
     let flight = Flight(
-      Flight.Kind(database: call.options.database, durability: call.options.durability, asksForIDs: false, isContended: false))
+      Flight.Kind(database: call.options.database, durability: call.options.durability, asksForIDs: false))
     call.stage = .sent
     call.entry = nil
     call.outcome = .none
@@ -104,7 +104,16 @@ extension CommitQueue {
 
   // MARK: answers
 
-  /// This instance leads, and has judged the batch. The next calls see its changes, so they need not wait for the commit.
+  /// A follower gets a receipt with the log, and the answer only after the commit. Meanwhile a call with a conflict would hold its turn.
+  mutating func readReceipts(logEnd: Int64, _ stored: (Receipt, _ database: Int) -> [Verdict]?) {
+    for flight in flights where flight.awaitsReceipt {
+      guard let receipt: Receipt = flight.receipt, let verdicts: [Verdict] = stored(receipt, flight.kind.database) else { continue }
+      flight.awaitsReceipt = false
+      if verdicts.count == flight.calls.count { judged(flight, verdicts, hasWritten: true, logEnd: logEnd) }
+    }
+  }
+
+  /// The batch is judged, and this instance has its effects. The next calls see its changes, so they need not wait for the commit.
   mutating func judged(_ flight: Flight, _ verdicts: [Verdict], hasWritten: Bool, logEnd: Int64) {
     guard flight.doubt == nil else { return }
     flight.hasEffects = hasWritten && flight.hasEffects
@@ -211,9 +220,14 @@ extension CommitQueue {
       } else {
         catchUp(call, with: .failed(error), at: position)
       }
-    case .wait(let key):
+    case .wait(let key, let digest):
       call.note(.conflict(key))
-      pause(call, for: Self.pollDelay, orBeyond: logEnd)
+      if digest != nil, call.chains, call.counts.earlyRuns == 0, logEnd < .max {
+        call.outcome = .verdict(verdict)
+        pause(call, for: Self.pollDelay + roundTrip, orBeyond: logEnd - 1)
+      } else {
+        pause(call, for: Self.pollDelay, orBeyond: logEnd)
+      }
     case .conflict(let key, _):
       call.note(.conflict(key))
       guard mayRetry(call, after: 0) else { return }

@@ -13,8 +13,6 @@ final class KeyLine {
   @exclusivity(unchecked) fileprivate var pendingValue: Bytes??
   /// Members of the group that need another attempt. They go first.
   @exclusivity(unchecked) fileprivate var retries: [CommitCall] = []
-  /// Calls have had to wait here.
-  @exclusivity(unchecked) fileprivate(set) var isContended: Bool = false
 
   fileprivate init(holder: CommitCall) { self.holder = holder }
 
@@ -35,7 +33,6 @@ extension CommitQueue {
       return false
     }
     guard line.holder !== call else { return false }
-    line.isContended = true
     call.stage = .inLine
     if let index: Int = line.group.firstIndex(where: { $0 === call }) {
       line.retries.append(line.group.remove(at: index))

@@ -49,6 +49,9 @@ package struct CommitQueue {
   }
 
   package var isIdle: Bool { calls.count == 0 }
+  var awaitsLog: Bool { !catchingUp.isEmpty || !paused.isEmpty || flights.contains(where: \.awaitsReceipt) }
+  /// The ready entries should leave at once, so that the node works while further tasks build theirs.
+  var hasFullBatch: Bool { ready.count >= (calls.count > 256 ? 128 : 64) }
   var hasLockWaiters: Bool { !awaitingLock.isEmpty }
   /// A task has something to do.
   package var hasRunningCalls: Bool { calls.all.contains { $0.isRunning } }
@@ -166,11 +169,22 @@ package struct CommitQueue {
     }
   }
 
-  mutating func endPauses(logEnd: Int64) {
+  /// - Parameter digest: see `Turns.digest`
+  mutating func endPauses(logEnd: Int64, _ digest: (Bytes, _ database: Int) -> Int64?) {
     passLock()
     for call in exchange(&paused, with: []) {
       guard case .paused(let time, let offset) = call.stage else { continue }
-      if now < time, logEnd <= offset {
+      var isDue: Bool = now >= time || logEnd > offset
+      if case .verdict(.wait(let key, let old)) = call.outcome {
+        // Its entry is out of date then, and sending it would cost a round trip of the turn.
+        if logEnd > offset, digest(key, call.options.database) != old {
+          call.counts.earlyRuns += 1
+          call.entry = nil
+        }
+        isDue = now >= time || call.entry == nil
+        if isDue { call.outcome = .none }
+      }
+      if !isDue {
         paused.append(call)
       } else if call.entry == nil {
         resume(call)

@@ -20,8 +20,6 @@ final class Flight: @unchecked Sendable {
     let database: Int
     let durability: Node.Durability?
     let asksForIDs: Bool
-    /// Conflicts are likely. A batch with nothing else is answered before the next commit.
-    let isContended: Bool
   }
 
   /// What a driver needs to send it. It stays valid outside of the queue's lock.
@@ -39,6 +37,8 @@ final class Flight: @unchecked Sendable {
   var receipt: Receipt?
   /// It must not be applied twice.
   var hasEffects: Bool = false
+  /// It may have conflicts, and its receipt has not arrived with the leader's log yet.
+  var awaitsReceipt: Bool = false
   /// Why its answer is missing. From then on, only inquiries are sent.
   var doubt: String?
   /// When the next inquiry is due; nil while a request is under way.

@@ -9,13 +9,12 @@ final class NodeCommitDriver: CommitDriver {
   /// When the node stops, calls that are under way get this long for their answer.
   private static let closingMilliseconds: Int64 = 1000
 
-  /// With this many entries, a batch leaves at once, so that the node works while further tasks build theirs.
-  private static let gatheredMax: Int = 64
-  /// The same for the log of closures that have run on the leader.
+  /// After this many closures on the leader, their log leaves at once, so that the node works while further ones run.
   private static let closuresMax: Int = 16
 
   let state: CommitState = CommitState(name: (0..<2).map { _ in String(UInt64.random(in: 0 ... .max), radix: 36) }.joined())
   let coder: any ValueCoder
+  let gatherer: TaskGatherer
   private let host: NodeHost
   private let isScheduled: Atomic<Bool> = Atomic(false)
   private let isGathering: Atomic<Bool> = Atomic(false)
@@ -31,6 +30,7 @@ final class NodeCommitDriver: CommitDriver {
   init(_ host: NodeHost, coder: any ValueCoder) {
     self.host = host
     self.coder = coder
+    gatherer = TaskGatherer(host)
   }
 
   var now: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
@@ -88,7 +88,7 @@ final class NodeCommitDriver: CommitDriver {
       let hasWork: Bool = !queue.ready.isEmpty || !call.isRunning && !call.isSent
       guard hasWork else { return (call.isRunning, .nothing) }
       if queue.leader.isHere, !queue.leader.hasQuorum { return (call.isRunning, .inline) }
-      return (call.isRunning, queue.calls.count > 1 && queue.ready.count < Self.gatheredMax ? .gathered : .now)
+      return (call.isRunning, (queue.calls.count > 1 || gatherer.isGathering) && !queue.hasFullBatch ? .gathered : .now)
     }
     for next in resumptions { next.resume() }
     switch sending {
@@ -96,7 +96,9 @@ final class NodeCommitDriver: CommitDriver {
       pump(isOnMainLoop: false)
       if withQueue({ $0.isRunning(call) }) { return }
     case .inline, .now: wake()
-    case .gathered: gather()
+    case .gathered:
+      gatherer.noteCaller()
+      gather()
     case .later: break
     case .nothing: if !isRunning { host.logAdvanced() }
     }
@@ -105,6 +107,8 @@ final class NodeCommitDriver: CommitDriver {
       await withUnsafeContinuation { suspend(call, $0) }
     } onCancel: {
       update { $0.cancel(call) }
+      // Such a write may wait for its result, which need not take until the next regular sync.
+      if call.options.durability == .disk { host.requestSync() }
     }
   }
 
@@ -133,12 +137,16 @@ final class NodeCommitDriver: CommitDriver {
 
   private func expire() { for giveUp in update({ $0.expire() }) { giveUp() } }
 
-  /// A new task runs after those that are ready now, so their entries join the batch.
+  func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool) {
+    if resumptions.count > 1 { gatherer.resumeTasks { for next in resumptions { next.resume() } } } else { resumptions.first?.resume() }
+    if hasEntries { wake() }
+  }
+
   private func gather() {
     guard !isGathering.exchange(true, ordering: .sequentiallyConsistent) else { return }
-    Task.detached(priority: Task.currentPriority) { [self] in
+    gatherer.gather { [self] in
       isGathering.store(false, ordering: .sequentiallyConsistent)
-      wake()
+      pump(isOnMainLoop: true)
     }
   }
 
@@ -148,22 +156,24 @@ final class NodeCommitDriver: CommitDriver {
     guard !isScheduled.exchange(true, ordering: .sequentiallyConsistent) else { return }
     host.onMainLoop { [self] in
       isScheduled.store(false, ordering: .sequentiallyConsistent)
-      closureCount.store(0, ordering: .relaxed)
       // Finished calls do not wait for the sync of the next batch.
-      host.effects.postponed { pump(isOnMainLoop: true) }
+      host.effects.postponed {
+        pump(isOnMainLoop: true, expectsMore: isGathering.load(ordering: .sequentiallyConsistent))
+      }
       host.logAdvanced()
     }
   }
 
-  private func pump(isOnMainLoop: Bool) {
+  private func pump(isOnMainLoop: Bool, expectsMore: Bool = false) {
+    closureCount.store(0, ordering: .relaxed)
     let time: Int64 = host.clock.wallMilliseconds()
     let core: NodeCore = host.enterCore()
     let obstacle: String? = host.isServing.load(ordering: .relaxed) ? nil : "this node is not running yet"
-    let done: [CommitCall] = CommitPump(self, core, time: time).run(unless: obstacle, allowsScripts: isOnMainLoop)
+    let done: [CommitCall] = CommitPump(self, core, time: time).run(unless: obstacle, allowsScripts: isOnMainLoop, expectsMore: expectsMore)
     // A quorum has stored the writes. Otherwise they must reach the kernel, so that they survive a crash of the process.
     let offset: Int64 = core.offersQuorum || done.isEmpty ? .min : core.answeredOffset
     let (awaitsLog, next): (Bool, Int64?) = withQueue {
-      (!$0.catchingUp.isEmpty || !$0.paused.isEmpty, $0.ready.isEmpty ? $0.nextTime : $0.now)
+      ($0.awaitsLog, expectsMore ? nil : $0.ready.isEmpty ? $0.nextTime : $0.now)
     }
     if awaitsLog { watchLog(of: core) }
     host.exitCore()

@@ -52,7 +52,7 @@ final class Referee {
 
   /// Returns a verdict for each entry, and whether the batch has written its receipt, or would have if it had one.
   func judge(_ batch: CommitBatch, from session: Session, in db: borrowing Writer) throws -> (verdicts: [Verdict], hasWritten: Bool) {
-    if let known: [Verdict] = try batch.receipt?.verdicts(in: db) { return (known, true) }
+    if let known: [Verdict] = try batch.receipt?.verdicts(in: db.database) { return (known, true) }
     let commands = NestedCommands(core.engine, session)
     let changes: Int64 = core.engine.dirty
     isJudging = true
@@ -126,8 +126,12 @@ final class Referee {
     }
     let reserved: Bytes? = turns.isEmpty ? nil : turns.reserved(among: written, for: name)
     guard let key: Bytes = reserved ?? conflict else { return nil }
-    turns.keepPlace(name, for: entry, conflict: conflict)
-    guard reserved == nil else { return .wait(key) }
+    // The claim before an update is about to cause a conflict.
+    let isUpdate: Bool = entry.footprint.rehearsal == nil && entry.claim.level != .nothing && entry.footprint.keys.first?.name == key
+    turns.keepPlace(name, for: entry, conflict: isUpdate ? key : conflict)
+    guard reserved == nil else {
+      return .wait(key, digest: isUpdate && turns.isNext(name, for: key) ? Turns.digest(of: key, in: db.database) : nil)
+    }
     guard entry.claim.level == .everything else { return .conflict(key, time: nil) }
     return turns.pauseOthers(for: name, entry.claim).map { .conflict(key, time: $0) } ?? .wait(key)
   }

@@ -1,0 +1,63 @@
+internal import Synchronization
+internal import TernDrivers
+
+/// Resumes the program's tasks in groups, and passes their next requests to the main loop together. Reads and writes then share a wake-up
+/// and a packet.
+///
+/// It works in a task of its own. That runs after the tasks that are ready, so a request waits for those, and never for a timer.
+final class TaskGatherer: Sendable {
+  typealias Work = @Sendable () -> Void
+
+  private struct State {
+    var resumptions: [Work] = []
+    var requests: [Work] = []
+    var isRunning: Bool = false
+  }
+
+  private let host: NodeHost
+  private let state: Mutex<State> = Mutex(State())
+  /// That of the latest caller. With another priority, each answer would pass through a thread of another pool.
+  private let priority: Atomic<UInt8> = Atomic(TaskPriority.medium.rawValue)
+
+  init(_ host: NodeHost) { self.host = host }
+
+  /// Runs `resume` in the pool. From outside, each resumption could wake a thread. The caller may hold the node's lock.
+  func resumeTasks(_ resume: @escaping Work) { add { $0.resumptions.append(resume) } }
+
+  /// Call this from a task that is about to wait.
+  func noteCaller() { priority.store(max(Task.currentPriority, .medium).rawValue, ordering: .relaxed) }
+
+  /// Runs `request` on the main loop when the ready tasks have run.
+  func gather(_ request: @escaping Work) { add { $0.requests.append(request) } }
+
+  /// More requests are probably about to be made.
+  var isGathering: Bool { state.withLock { $0.isRunning } }
+
+  private func add(_ change: (inout State) -> Void) {
+    let wasRunning: Bool = state.withLock { state in
+      change(&state)
+      return exchange(&state.isRunning, with: true)
+    }
+    if !wasRunning { Task.detached(priority: TaskPriority(rawValue: priority.load(ordering: .relaxed))) { await self.run() } }
+  }
+
+  private func run() async {
+    var goesOn: Bool = true
+    while goesOn {
+      let resumptions: [Work] = state.withLock { exchange(&$0.resumptions, with: []) }
+      for resume in resumptions { resume() }
+      if !resumptions.isEmpty { await Task.yield() }
+      let requests: [Work] = state.withLock { state in
+        goesOn = !state.resumptions.isEmpty
+        state.isRunning = goesOn
+        return exchange(&state.requests, with: [])
+      }
+      if !requests.isEmpty {
+        host.onMainLoop { [host] in
+          host.effects.postponed { for request in requests { request() } }
+          host.logAdvanced()
+        }
+      }
+    }
+  }
+}
