@@ -2,7 +2,7 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// Writes go through the commit queue. Reads find the leader here, and are simply repeated.
+/// Writes go through the commit queue. Reads that no snapshot serves find the leader here, and are simply repeated.
 extension Leader {
   /// Where a follower sends its calls.
   struct Route: Sendable {
@@ -27,21 +27,36 @@ extension Leader {
   }
 
   private func read(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
-    try await attempt(wantsToken: batch.wantsToken) { end in
+    let end: ContinuousClock.Instant = node.clock.after(limit)
+    if database == 0, durability == nil, !batch.wantsToken,
+      let replies = await node.reads.commands.replies(to: batch.commands, on: node, within: limit)
+    {
+      return ForwardedBatch.Outcome(replies: replies, token: nil)
+    }
+    let open: OpenOutcomes = node.commands.commits.state.openOutcomes
+    let mark: Int = open.mark
+    let outcome: ForwardedBatch.Outcome = try await attempt(wantsToken: batch.wantsToken, until: end) { end in
       try await here(batch, until: end)
     } there: { route, end in
       try node.checkSlots(batch.commands)
       return try await there(batch, route, until: end)
     }
+    // Only the reply to a read of data waits for the leader's whole log.
+    if !open.isEmpty, durability == nil, case .success? = outcome.replies.first, SnapshotCommands.keys(of: batch.commands, on: node) != nil
+    {
+      open.close(upTo: mark)
+    }
+    return outcome
   }
 
   /// Tries `here` or `there`, depending on who leads, until one of them is done or the time is over.
   func attempt<Value>(
-    wantsToken: Bool = false, here: (ContinuousClock.Instant) async throws -> LeaderAttempt<Value>,
+    wantsToken: Bool = false, until deadline: ContinuousClock.Instant? = nil,
+    here: (ContinuousClock.Instant) async throws -> LeaderAttempt<Value>,
     there: (Route, ContinuousClock.Instant) async throws -> LeaderAttempt<Value>
   ) async throws -> Value {
     var attempts: LeaderAttempts = try LeaderAttempts(within: limit, database: database)
-    let end = node.clock.after(limit)
+    let end: ContinuousClock.Instant = deadline ?? node.clock.after(limit)
     while true {
       try Task.checkCancellation()
       let outcome: LeaderAttempt<Value>

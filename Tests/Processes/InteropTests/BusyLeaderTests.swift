@@ -1,8 +1,11 @@
 import Foundation
 import SampleSupport
+import Synchronization
 import TernEngine
 import TestSupport
 import Testing
+
+@testable import Tern
 
 /// Real processes tell a leader that works from one that hangs.
 @Suite(.timeLimit(.minutes(5))) struct BusyLeaderTests {
@@ -49,6 +52,36 @@ import Testing
     #expect(try await followers[1].ask("EXISTS", "k") == .integer(0))
     #expect(try await leader.info()["tern_epoch"] == epoch)
     try await ServerProcess.kill([leader] + followers)
+  }
+
+  @Test func `all members read while a transaction holds the leader for longer than its lease`() async throws {
+    final class Flags: Sendable { let hasBegun = Atomic(false), mayEnd = Atomic(false) }
+    let trio = try await NodeTrio(isFirstKillable: false)
+    let leader = try #require(trio[try await trio.leader()])
+    try await leader.leader.set("k", "committed")
+    for node in trio.all {
+      try await waitUntil("snapshots") {
+        _ = try await node.leader.get("k", as: String.self)
+        return node.reads.snapshots?.local != nil
+      }
+    }
+    try await leader.leader.set("other", "commits the first snapshots")
+    let flags = Flags()
+    defer { flags.mayEnd.store(true, ordering: .relaxed) }
+    Thread {
+      try? leader.write { db in
+        try db.set("k", "open")
+        flags.hasBegun.store(true, ordering: .relaxed)
+        while !flags.mayEnd.load(ordering: .relaxed) {}
+      }
+    }.start()
+    try await waitUntil("the transaction") { flags.hasBegun.load(ordering: .relaxed) }
+    try await Task.sleep(for: .milliseconds(600))
+    for node in trio.all {
+      try await waitUntil("a read") { (try? await node.leader(within: .milliseconds(200)).get("k", as: String.self)) == "committed" }
+    }
+    flags.mayEnd.store(true, ordering: .relaxed)
+    try await trio.end()
   }
 
   @Test func `a leader that hangs without working is replaced`() async throws {

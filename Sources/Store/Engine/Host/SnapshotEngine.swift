@@ -37,14 +37,22 @@ extension Engine {
     scripting.take(context.scripting)
     derived.adopt(snapshot.derived)
     hot.pointee.limits = context.limits
+    becomeView()
+    showTables(of: snapshot)
+  }
+
+  func becomeView() {
     hot.pointee.accessMode = .untouched
     hot.pointee.heapBytesMax = .max
     hot.pointee.tracksLatency = false
     hot.pointee.expiresKeys = false
     _ = heap.takeSnapshot()
     heap.state.pointee.frozen = .max
-    for (i, tree) in snapshot.databases.enumerated() {
-      let state = tables[i].state
+  }
+
+  func showTables(of snapshot: Snapshot) {
+    for (table, tree) in zip(tables, snapshot.databases) {
+      let state = table.state
       state.pointee.root = tree.root
       state.pointee.count = tree.count
       state.pointee.expiryCount = tree.expiryCount
