@@ -164,22 +164,21 @@ private struct Stamp: CustomCommand {
     #expect(try trio.cluster.elapsed - start < .milliseconds(300) && trio.cluster.collection(Tally.self).get(1)?.count == 60)
   }
 
-  @Test func `an update that is next runs again when the value changes, before the leader's answer`() async throws {
+  @Test func `a receipt in the log settles a conflict, but a result waits for the commit`() async throws {
     let trio = try await Trio()
     var queue = CommitQueue(name: "test")
     queue.leader.observe(
       try #require(trio.cluster.world.nodes.compactMap(\.core).first { $0.isConnectedToPrimary }), assuming: .batches, now: 0)
     let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
     queue.submit(.line("k"), of: call)
-    for isFirst in [true, false] {
+    for verdict in [Verdict.conflict("k", time: nil), .applied([])] {
       queue.submit(.send(KeyChange(key: "k", action: .set("b"), condition: .equal("a")).entry), of: call)
       _ = queue.takeDepartures()
-      queue.readReceipts(logEnd: 100) { _, _ in [.wait("k", digest: 1)] }
-      if isFirst { queue.endPauses(logEnd: 150) { _, _ in 1 } }
-      #expect(queue.paused.count == 1)
-      queue.endPauses(logEnd: 200) { _, _ in 2 }
-      #expect(call.isRunning == isFirst && queue.ready.isEmpty == isFirst, "after one early run, it sends its entry as it is")
+      queue.readReceipts(logEnd: 100) { _, _ in [verdict] }
+      queue.release(queue.takeCaughtUp { _ in true })
+      #expect(call.isRunning == !verdict.isFinal)
     }
+    #expect(call.isSent && queue.lines.isEmpty, "the next update of the key need not wait")
   }
 
   @Test func `in an outage, each call ends at its own deadline or when it is cancelled`() async throws {

@@ -85,9 +85,8 @@ enum Verdict {
   /// This key or prefix has changed; it is empty if the leader cannot tell which. If the claim now holds back all writers, `time` is the
   /// time at which to run the next attempt.
   case conflict(Bytes, time: Int64?)
-  /// Another claim goes first. The entry can be sent again as it is. An update that is next gets the `Turns.digest` of the key's
-  /// value: when that changes, its turn has come.
-  case wait(Bytes, digest: Int64? = nil)
+  /// Another claim goes first. The entry can be sent again as it is.
+  case wait(Bytes)
   /// The last id of each request.
   case ids([Int], term: Int)
   /// Its ids may have been given to others.

@@ -92,8 +92,7 @@ package final class CommitCall: @unchecked Sendable {
   /// The leader's position after the verdict.
   @exclusivity(unchecked) var position: HistoryPosition?
   @exclusivity(unchecked) var obstacle: Obstacle = .unavailable("this node is busy")
-  /// An early run begins when the call sees its turn come, without a conflict. One is allowed, which keeps the total within five.
-  @exclusivity(unchecked) var counts: (conflicts: Int, pauses: Int, earlyRuns: Int) = (0, 0, 0)
+  @exclusivity(unchecked) var counts: (conflicts: Int, pauses: Int) = (0, 0)
   /// The key whose `KeyLine` it joins for each attempt.
   @exclusivity(unchecked) var line: Bytes?
   /// It updates only that key, so it can build on the entry before it.

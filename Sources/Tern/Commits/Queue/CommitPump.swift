@@ -35,7 +35,7 @@ package struct CommitPump {
     let (departures, leader): ([Flight.Departure], LeaderView) = driver.withQueue { queue in
       queue.leader.observe(core, assuming: driver.firstDialect, now: queue.now)
       queue.readReceipts(logEnd: core.engine.log.endOffset, storedVerdicts)
-      queue.endPauses(logEnd: core.engine.log.endOffset, digest)
+      queue.endPauses(logEnd: core.engine.log.endOffset)
       let mayLeave: Bool = allowsScripts || !queue.ready.contains { $0.entry?.forwarded?.runsScripts == true }
       return (mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures() : [], queue.leader)
     }
@@ -54,10 +54,6 @@ package struct CommitPump {
   /// After a full sync or two failovers, the position's replication id is no longer known. The current history continues it.
   private func includes(_ position: HistoryPosition) -> Bool {
     core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderPlace == .here || core.includes(position)
-  }
-
-  private func digest(of key: Bytes, in database: Int) -> Int64? {
-    database < core.engine.databaseCount ? Turns.digest(of: key, in: core.engine.database(database)) : nil
   }
 
   // MARK: another node leads

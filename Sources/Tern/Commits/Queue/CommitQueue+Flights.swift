@@ -220,14 +220,9 @@ extension CommitQueue {
       } else {
         catchUp(call, with: .failed(error), at: position)
       }
-    case .wait(let key, let digest):
+    case .wait(let key):
       call.note(.conflict(key))
-      if digest != nil, call.chains, call.counts.earlyRuns == 0, logEnd < .max {
-        call.outcome = .verdict(verdict)
-        pause(call, for: Self.pollDelay + roundTrip, orBeyond: logEnd - 1)
-      } else {
-        pause(call, for: Self.pollDelay, orBeyond: logEnd)
-      }
+      pause(call, for: Self.pollDelay, orBeyond: logEnd)
     case .conflict(let key, _):
       call.note(.conflict(key))
       guard mayRetry(call, after: 0) else { return }

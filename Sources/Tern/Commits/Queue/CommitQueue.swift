@@ -51,7 +51,7 @@ package struct CommitQueue {
   package var isIdle: Bool { calls.count == 0 }
   var awaitsLog: Bool { !catchingUp.isEmpty || !paused.isEmpty || flights.contains(where: \.awaitsReceipt) }
   /// The ready entries should leave at once, so that the node works while further tasks build theirs.
-  var hasFullBatch: Bool { ready.count >= (calls.count > 256 ? 128 : 64) }
+  var hasFullBatch: Bool { ready.count >= 64 }
   var hasLockWaiters: Bool { !awaitingLock.isEmpty }
   /// A task has something to do.
   package var hasRunningCalls: Bool { calls.all.contains { $0.isRunning } }
@@ -169,22 +169,11 @@ package struct CommitQueue {
     }
   }
 
-  /// - Parameter digest: see `Turns.digest`
-  mutating func endPauses(logEnd: Int64, _ digest: (Bytes, _ database: Int) -> Int64?) {
+  mutating func endPauses(logEnd: Int64) {
     passLock()
     for call in exchange(&paused, with: []) {
       guard case .paused(let time, let offset) = call.stage else { continue }
-      var isDue: Bool = now >= time || logEnd > offset
-      if case .verdict(.wait(let key, let old)) = call.outcome {
-        // Its entry is out of date then, and sending it would cost a round trip of the turn.
-        if logEnd > offset, digest(key, call.options.database) != old {
-          call.counts.earlyRuns += 1
-          call.entry = nil
-        }
-        isDue = now >= time || call.entry == nil
-        if isDue { call.outcome = .none }
-      }
-      if !isDue {
+      if now < time, logEnd <= offset {
         paused.append(call)
       } else if call.entry == nil {
         resume(call)

@@ -126,12 +126,8 @@ final class Referee {
     }
     let reserved: Bytes? = turns.isEmpty ? nil : turns.reserved(among: written, for: name)
     guard let key: Bytes = reserved ?? conflict else { return nil }
-    // The claim before an update is about to cause a conflict.
-    let isUpdate: Bool = entry.footprint.rehearsal == nil && entry.claim.level != .nothing && entry.footprint.keys.first?.name == key
-    turns.keepPlace(name, for: entry, conflict: isUpdate ? key : conflict)
-    guard reserved == nil else {
-      return .wait(key, digest: isUpdate && turns.isNext(name, for: key) ? Turns.digest(of: key, in: db.database) : nil)
-    }
+    turns.keepPlace(name, for: entry, conflict: conflict)
+    guard reserved == nil else { return .wait(key) }
     guard entry.claim.level == .everything else { return .conflict(key, time: nil) }
     return turns.pauseOthers(for: name, entry.claim).map { .conflict(key, time: $0) } ?? .wait(key)
   }

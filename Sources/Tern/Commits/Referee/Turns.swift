@@ -24,7 +24,6 @@ final class Turns {
 
   private static let millisecondsMax: Int64 = NodeHost.turnMillisecondsMax
   private static let placesMax: Int = 256
-  private static let digestedBytesMax: Int = 16 << 10
 
   private unowned(unsafe) let engine: Engine
   private var places: [Place] = []
@@ -51,15 +50,6 @@ final class Turns {
       if let key: Bytes = keys.first(where: place.covers) { return key }
     }
     return nil
-  }
-
-  /// Only one earlier claim covers the key.
-  func isNext(_ name: Name, for key: Bytes) -> Bool { places.prefix { $0.name != name }.count { $0.covers(key) } == 1 }
-
-  /// The same on all members that have the same value; nil unless it is a short string.
-  static func digest(of key: Bytes, in database: TernEngine.Database) -> Int64? {
-    guard let entry: Entry = database.peek(key), entry.type == .string else { return nil }
-    return entry.withStringBytes { $0.count <= digestedBytesMax ? Int64(XXH3.hash($0) >> 33) : nil }
   }
 
   /// Gives the entry a place, or renews it. Only a place with a conflict holds others back.
