@@ -209,6 +209,10 @@ import Testing
     #expect(Terminal(world, to: others[0])("TERN RECOVER FORCE") == "OK")
     world.crash(others[0].host)
     for host in [others[0].host, 3, 4] { world.restart(host) }
+    for _ in 0..<1000 where world.nodes[3...4].contains(where: { $0.core?.status.unreadiness(isStrict: true) != nil }) {
+      world.run(for: 10)
+    }
+    #expect(world.voters.count == 3, "a deploy may stop an instance as soon as the new ones are strictly ready")
     try world.settle()
     #expect(Terminal(world, to: world.nodes[4])("GET k") == "v")
   }

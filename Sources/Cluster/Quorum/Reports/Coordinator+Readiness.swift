@@ -73,7 +73,13 @@ extension Coordinator {
       }
       guard voter.sightings.contains(where: { $0.run == own.run }) else { return "the voter \(name) does not reach this instance" }
     }
-    return nil
+    let voters: [MemberName] = newestMembership.names
+    let standbys: Int = statuses.count { other in
+      other.instance.size > 0 && !voters.contains(other.state.name) && !other.state.isLeaving && !other.state.isImpaired
+        && leading?.barred.contains(other.run) != true
+    }
+    let grows: Bool = discovers && SeatPlan.grows(from: voters.count, to: size, standbys: standbys)
+    return grows ? "the cluster has \(voters.count) of \(size) voters, and is adding more" : nil
   }
 
   /// There is no leader because instances are missing, and nothing suggests that they are running.

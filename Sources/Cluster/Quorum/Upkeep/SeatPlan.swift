@@ -23,7 +23,7 @@ struct SeatPlan {
     let count: Int = voters.count
     let hasUnwanted: Bool = voters.contains(where: \.isUnwanted)
     if count > size { return removal }
-    let grows: Bool = count < size && (count.isMultiple(of: 2) || standbys.count >= 2)
+    let grows: Bool = Self.grows(from: count, to: size, standbys: standbys.count)
     if let standby = standbys.min(by: { crowd($0.zone) < crowd($1.zone) }) {
       let spreads: Bool =
         count == size && voters.allSatisfy(\.isSound) && !standby.zone.isEmpty
@@ -32,6 +32,8 @@ struct SeatPlan {
     }
     return hasUnwanted && count.isMultiple(of: 2) && count > 2 ? removal : nil
   }
+
+  static func grows(from count: Int, to size: Int, standbys: Int) -> Bool { count < size && standbys >= (count.isMultiple(of: 2) ? 1 : 2) }
 
   private func crowd(_ zone: String) -> Int { voters.count { $0.zone == zone && !$0.isUnwanted } }
 
