@@ -35,7 +35,8 @@ package struct LeaderAttempts {
     let reason: String
     switch attempt {
     case .done(let value): return .done(value)
-    case .again(let why), .unclear(let why): reason = why
+    // The node words that error for writes.
+    case .again(let why), .unclear(let why): reason = why.contains("UNCERTAIN the write") ? "a quorum has not confirmed what it read" : why
     }
     let pause: Duration = .milliseconds(Self.pauses[min(count, Self.pauses.count - 1)])
     count += 1

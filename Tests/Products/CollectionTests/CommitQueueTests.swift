@@ -179,6 +179,11 @@ private struct Stamp: CustomCommand {
       #expect(call.isRunning == !verdict.isFinal)
     }
     #expect(call.isSent && queue.lines.isEmpty, "the next update of the key need not wait")
+
+    let other = queue.begin(call.options)
+    queue.submit(.send(KeyChange(key: "other", action: .delete).entry), of: other)
+    for departure in queue.takeDepartures() { queue.receive(.verdicts([.wait("")], nil), for: departure.flight) }
+    #expect("\(other.failure)".contains("goes first"), "waiting for the turn of another call is not a conflict")
   }
 
   @Test func `in an outage, each call ends at its own deadline or when it is cancelled`() async throws {

@@ -221,7 +221,10 @@ extension CommitQueue {
         catchUp(call, with: .failed(error), at: position)
       }
     case .wait(let key):
-      call.note(.conflict(key))
+      if call.counts.conflicts == 0 {
+        let mayConflict: Bool = !key.isEmpty && call.entry?.forwarded == nil
+        call.note(mayConflict ? .conflict(key) : .unavailable("a transaction that has had conflicts goes first"))
+      }
       pause(call, for: Self.pollDelay, orBeyond: logEnd)
     case .conflict(let key, _):
       call.note(.conflict(key))
