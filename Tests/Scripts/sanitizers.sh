@@ -7,7 +7,7 @@
 # Each has its own build, which takes several minutes. Under AddressSanitizer, Tern's own heap poisons what it frees, and the hot modules
 # are optimized: see Package.swift.
 #
-# Each sanitizer must also report a planted fault. Tests/Support/CRaces teaches ThreadSanitizer about Swift's `Mutex`.
+# Each sanitizer must also report a planted fault. Tests/Support/CRaces teaches ThreadSanitizer about Swift's `Mutex` and continuations.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 . Samples/setup.sh
