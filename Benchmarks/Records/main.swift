@@ -34,7 +34,7 @@ struct TernStore {
   func page(_ owner: String) throws -> Int { try tickets.where(\.owner == owner).order(by: \.opened, .descending).page(20).count }
 }
 
-func measureMemory(_ workload: Workload, indexed: TernStore) throws {
+func measureMemory(_ workload: Workload, indexed: TernStore) async throws {
   let node: Node = try Node()
   try node.start()
   defer { node.stop() }
@@ -42,7 +42,7 @@ func measureMemory(_ workload: Workload, indexed: TernStore) throws {
   let (plain, entries, start): (Double, Double, ContinuousClock.Instant) = (
     try TernStore.memory(of: node), Double(3 * workload.count), .now
   )
-  _ = try node.collection(Ticket.self).count()
+  _ = try await node.collection(Ticket.self).count(.local)
   print(
     String(
       format: "An index entry takes %.1f bytes after the inserts, and %.1f after a build, which takes %.1f s.\n",
@@ -76,7 +76,7 @@ func run(_ workload: Workload) async throws {
   defer { tern.node.stop() }
   let json: [UInt8] = try JSONValueCoder().encode(workload.ticket(workload.count))
   print("\(workload.count) records of \(json.count) bytes.")
-  try measureMemory(workload, indexed: tern)
+  try await measureMemory(workload, indexed: tern)
 
   print("| | Tern | GRDB, Codable | GRDB, tuned by hand |\n|---|---|---|---|")
   try await comparison.row(

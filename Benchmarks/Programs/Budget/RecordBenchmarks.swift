@@ -29,7 +29,7 @@ private struct Order: Codable {
   var note: String = "Bitte beim Nachbarn läuten, falls niemand öffnet."
 }
 
-/// Reads of records by the leader of a quorum.
+/// Reads of records by the leader of a quorum, and the upkeep of an index.
 enum RecordBenchmarks {
   static let all: [MicroBenchmark] = [
     decoding("records: decode", Ticket(id: 1234)),
@@ -37,6 +37,15 @@ enum RecordBenchmarks {
     reading("records: linearizable get") { tickets, id in try await tickets.get(id, .leader)?.id ?? 0 },
     reading("records: linearizable page of ten") { tickets, _ in
       try await tickets.where(\.owner == "user-7").order(by: \.opened, .descending).page(10, .leader).count
+    },
+    MicroBenchmark("records: set under an index, with the same entries") {
+      guard let running = try? RunningNode([], [], []), (try? running.node.collection(Ticket.self).count()) == 0 else {
+        return MicroRun(run: { 0 })
+      }
+      let records: [(key: String, json: [UInt8])] = LoneLeader.ids.map { ("ticket:\($0)", (try? RecordJSON.encode(Ticket(id: $0))) ?? []) }
+      func setAll() -> Int { records.count { (try? running.node.set($0.key, $0.json)) != nil } }
+      _ = setAll()
+      return MicroRun(run: setAll)
     },
   ]
 
