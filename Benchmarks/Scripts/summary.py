@@ -159,7 +159,7 @@ def replace(path, text):
 SECTIONS = {
     "A service with three instances": lambda parts: f"""
 Each instance is the same Swift program (`Service`), with 100 000 records. Writes return when two of three nodes have synced them. On Valkey,
-reads go to the primary, and may see writes that a failover undoes; Tern's linearizable reads wait until what they saw is committed. A twelfth of the
+reads go to the primary, and may see writes that a failover undoes; Tern's linearizable reads see only what is committed. A twelfth of the
 operations go to one record. On Valkey, an update or a transfer is one script, sent together with its `WAITAOF`. A transfer changes two wallets, inserts a
 ledger row with a new id, and enqueues a job.
 
