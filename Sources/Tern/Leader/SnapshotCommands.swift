@@ -5,6 +5,8 @@ internal import TernNode
 
 /// Runs the reads of `Node.leader` on the committed snapshot, if they only depend on their keys.
 final class SnapshotCommands: Sendable {
+  typealias Replies = [Result<Reply, TernError>]
+
   private struct Idle: @unchecked Sendable { let viewer: SnapshotViewer }
 
   private static let idleMax: Int = 64
@@ -19,9 +21,7 @@ final class SnapshotCommands: Sendable {
   }
 
   /// nil if the commands must run on the leader, under its lock.
-  nonisolated(nonsending) func replies(to commands: [KeyspaceRequest], on node: Node, within limit: Duration) async -> [Result<
-    Reply, TernError
-  >]? {
+  nonisolated(nonsending) func replies(to commands: [KeyspaceRequest], on node: Node, within limit: Duration) async -> Replies? {
     guard let reads: SnapshotReads = node.reads.snapshots, reads.board.servesCommands else { return nil }
     var timeLeft: Duration? = limit
     guard let keys: [[Int]] = Self.keys(of: commands, on: node),
@@ -31,7 +31,7 @@ final class SnapshotCommands: Sendable {
   }
 
   private func run(_ commands: [KeyspaceRequest], _ keys: [[Int]], on snapshot: RecordSnapshot, of node: Node, _ board: SnapshotBoard)
-    -> [Result<Reply, TernError>]?
+    -> Replies?
   {
     let data: TernEngine.Snapshot = snapshot.published.data
     // A write that is not committed yet may have prolonged the lifetime in time.
@@ -42,16 +42,16 @@ final class SnapshotCommands: Sendable {
       if hasExpired { return nil }
     }
     let lent: Idle = idle.withLock { $0.popLast() } ?? makeViewer(like: data, of: node)
-    let (replies, hits, misses): ([Result<Reply, TernError>], Int64, Int64) = lent.viewer.view(data, at: snapshot.now) { engine in
+    let seen: (value: Replies, hits: Int64, misses: Int64) = lent.viewer.view(data, at: snapshot.now) { engine in
       commands.map { command in Result { () throws(TernError) in try command.run(engine, database: 0, mayWrite: false) } }
     }
-    board.count(hits: hits, misses: misses)
+    board.count(hits: seen.hits, misses: seen.misses)
     if lent.viewer.isReusable {
       idle.withLock { if $0.count < Self.idleMax { $0.append(lent) } }
     } else {
       node.reads.views.giveBack(lent.viewer.table)
     }
-    return replies
+    return seen.value
   }
 
   private func makeViewer(like data: TernEngine.Snapshot, of node: Node) -> Idle {

@@ -76,6 +76,7 @@ import Testing
       }
     }.start()
     try await waitUntil("the transaction") { flags.hasBegun.load(ordering: .relaxed) }
+    // The ordinary lease must run out, and its renewal only works in real time.
     try await Task.sleep(for: .milliseconds(600))
     for node in trio.all {
       try await waitUntil("a read") { (try? await node.leader(within: .milliseconds(200)).get("k", as: String.self)) == "committed" }

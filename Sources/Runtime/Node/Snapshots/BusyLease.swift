@@ -45,7 +45,7 @@ package final class BusyLease: Sendable {
   /// No other member can lead before this time.
   var end: Int64 { renewedEnd.load(ordering: .acquiring) }
 
-  /// Call this before anybody hears of the change.
+  /// Call this before a reply or a message reveals the change.
   ///
   /// - Parameter new: nil unless the member leads
   func post(_ new: Standing?) {

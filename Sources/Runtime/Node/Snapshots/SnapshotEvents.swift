@@ -55,7 +55,9 @@ package struct SnapshotEvents {
   func grantLease(_ call: Call) throws(CommandError) {
     guard call.count == 7 else { throw .syntax }
     let epoch: UInt64 = UInt64(clamping: try call.integer(3))
-    let (committed, required, answered): (Int64, Int64, Int64) = try (call.integer(4), call.integer(5), call.integer(6))
+    let committed: Int64 = try call.integer(4)
+    let required: Int64 = try call.integer(5)
+    let answered: Int64 = try call.integer(6)
     let follows: Bool = node.quorum?.machine?.role == .following(epoch: epoch) && ReplicationID(call[2].buffer) == node.history.replid
     let now: Int64 = node.steadyTime
     guard let quorum: QuorumNode = node.quorum,
