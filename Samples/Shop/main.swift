@@ -28,8 +28,7 @@ let store: any KeyspaceLeading
 if let servers = environment["SHOP_SERVERS"] {
   store = try await RedisClusterKeyspace([servers])
 } else {
-  var configuration = try Node.Configuration(environment: environment)
-  configuration.persistence = .appendOnly(.everySecond)
+  let configuration = try Node.Configuration(environment: environment)
   let node = try Node(configuration: configuration, logger: logger)
   node.register(Buy.self)
   background.append(node)

@@ -45,8 +45,7 @@ struct Count: CustomCommand {
   }
 }
 
-var configuration = try Node.Configuration(environment: ProcessInfo.processInfo.environment)
-configuration.persistence = .appendOnly(.everySecond)
+let configuration = try Node.Configuration(environment: ProcessInfo.processInfo.environment)
 let logger = Logger(label: "trio")
 let node = try Node(configuration: configuration, logger: logger)
 let services = Services(node, logger: logger)

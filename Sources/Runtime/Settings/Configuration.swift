@@ -90,7 +90,12 @@ package struct Configuration: Sendable {
   package var appendonly = false
   package var appendfilename = "appendonly.aof"
   package var appenddirname = "appendonlydir"
-  package var appendfsync = AppendFsync.everysec
+  /// With `tern-join`, a member syncs before it acknowledges, unless its user has chosen otherwise.
+  package var appendfsync: AppendFsync {
+    get { chosenAppendfsync ?? (discovers && appendonly ? .always : .everysec) }
+    set { chosenAppendfsync = newValue }
+  }
+  private(set) var chosenAppendfsync: AppendFsync?
   package var noAppendfsyncOnRewrite = false
   /// The growth since the last rewrite, in percent, that starts another one; zero means never.
   package var autoAofRewritePercentage = 100

@@ -39,7 +39,7 @@ extension World {
         repl-diskless-sync-delay 0
         save ""
         appendonly yes
-        appendfsync \(setup.syncsAlways ? "always" : "everysec")
+        \(setup.syncsAlways ? "" : "appendfsync everysec")
         """
       guard let configuration = try? Configuration.parse(text.utf8, environment: ConfigurationEnvironment()) else {
         return note("the configuration is refused: \(text)")

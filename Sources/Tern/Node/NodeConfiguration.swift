@@ -98,10 +98,13 @@ extension Node {
     public var unixSocket: String?
     /// The folder for all files. Required for persistence, and created if missing. Two nodes must not share a folder.
     public var directory: String?
-    /// The data that survive a restart. The default is `.appendOnly(.everySecond)` with a ``directory``, and `.none` without one. With a
-    /// ``file``, its directives decide instead.
+    /// The data that survive a restart. Without a ``directory``, the default is `.none`. With one, it is `.appendOnly(.always)` in a cluster
+    /// with discovery, and otherwise `.appendOnly(.everySecond)`. With a ``file``, its directives decide instead.
     public var persistence: Persistence {
-      get { chosenPersistence ?? (directory == nil || file != nil ? .none : .appendOnly(.everySecond)) }
+      get {
+        let sync: Persistence.Sync = cluster?.discovery == nil ? .everySecond : .always
+        return chosenPersistence ?? (directory == nil || file != nil ? .none : .appendOnly(sync))
+      }
       set { chosenPersistence = newValue }
     }
     private var chosenPersistence: Persistence?
@@ -157,7 +160,7 @@ extension Node {
       self.persistence = persistence
     }
 
-    /// The same, with the default of ``persistence``: with a directory, `.appendOnly(.everySecond)`.
+    /// The same, with the default of ``persistence``.
     public init(
       port: Int? = nil, directory: String? = nil, replicaOf: Endpoint? = nil, password: String? = nil, cluster: Cluster? = nil,
       text: String = ""
@@ -224,7 +227,7 @@ extension Node.Configuration {
       case .appendOnly(let sync):
         add("save", "")
         add("appendonly", "yes")
-        add("appendfsync", sync.rawValue)
+        if chosenPersistence != nil { add("appendfsync", sync.rawValue) }
       }
     }
     if let port { add(servesTLS ? "tls-port" : "port", "\(port)") }
