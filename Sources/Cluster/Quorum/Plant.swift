@@ -74,8 +74,6 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case deposesBusyLeader
   /// Timeouts neither follow the delay of links nor back off.
   case ignoresDelays
-  /// A member with a boot record acknowledges what it has not written.
-  case acknowledgesUnwritten
   /// A blank instance joins any cluster that contacts it.
   case joinsUnnamed
   /// The doctor counts voters whose disks fail.

@@ -38,8 +38,6 @@ package enum NodeEffect {
   case aofSettingsChanged
   /// Replace the file with the node's promises, sync it and its directory, then call `quorumStateStored`.
   case storeQuorumState([UInt8])
-  /// Write the `BootRecord`, in order with the promises. nil: remove it, then call `bootRecordRemoved`.
-  case storeBootRecord(boots: UInt64?)
   case inspect(Inspection)
   /// Rewrite the configuration file, then call `completeHostWait`.
   case rewriteConfiguration(Session)

@@ -130,7 +130,7 @@ final class SimulatedLog {
       _ = core.takeAOFBytes(into: &pending, limit: .max)
     }
     guard !pending.isEmpty, append(core, now), core.quorum != nil else { return }
-    core.aofWritten(upTo: store.writtenOffset, now: now)
+    core.aofWritten(upTo: store.writtenOffset)
   }
 
   private func append(_ core: NodeCore, _ now: Int64) -> Bool {

@@ -74,15 +74,10 @@ package final class SimulatedNode: SimulatedProcess {
   /// The node refuses its files, and waits until they are replaced.
   var awaitsDisk = false
   var isUnmounted: Bool = false
-  /// Counts the starts of its machine.
-  var boots: Int = 0
-  private var bootRecord: BootRecord { BootRecord(boot: "\(host)-\(boots)", mount: 0) }
   /// When it last said that it is busy, by its steady clock.
   var workedAt: Int64 = .min / 2
   /// The other instances, as its coordinator has announced them.
   var peers: [ServerAddress] = []
-  /// When the latest write of its promises or its boot record ends. They are done in order.
-  private var storesUntil: Int64 = .min
   var repairsItself: Bool { configuration.hasFellowMembers }
   var storedPromise: QuorumPromise? {
     guard let memberName, let bytes = disk.promise else { return nil }
@@ -136,7 +131,7 @@ package final class SimulatedNode: SimulatedProcess {
     pausedLinks = []
     pausedBytes = [:]
     deadlineTimer = nil
-    (isLogBusy, storesUntil) = (false, .min)
+    isLogBusy = false
     log = nil
     watched = QuorumWatch()
     var random = SplitMix64(seed: world.random.next())
@@ -164,7 +159,7 @@ package final class SimulatedNode: SimulatedProcess {
         quorum.busyTime.ownWorkAt = { [unowned self] in workedAt }
         quorum.plantedEpoch = ledBeforeCrash
         if let sealed = repair.sealed { core.noteSealed(sealed) }
-        core.startQuorum(try repair.promiseAtStart(on: bootRecord), as: repair.own, now: now)
+        core.startQuorum(try repair.promiseAtStart(), as: repair.own, now: now)
         core.plant(plants)
         if remembered, quorum.machine?.trust != .trusted {
           world.ledger.note("\(name) is not trusted, though its disk has everything that it acknowledged")
@@ -199,8 +194,7 @@ package final class SimulatedNode: SimulatedProcess {
 
   /// The machine has lost power, and with it everything that was not synced. Returns whether this has left garbage in a file.
   func losePower(leavesGarbage: Bool = false) -> Bool {
-    boots += 1
-    return disk.losePower(using: &world.random, leavesGarbage: leavesGarbage)
+    disk.losePower(using: &world.random, leavesGarbage: leavesGarbage)
   }
 
   /// From now on its disk fails now and then, until the spell is ended, or the process.
@@ -320,7 +314,7 @@ package final class SimulatedNode: SimulatedProcess {
     guard self.core === core else { return }
     if let log {
       if log.isRestartDue(now) { rewriteLog(anew: true) }
-      // A member writes before it acknowledges, unless its disk is slow.
+      // A member writes at once, unless its disk is slow.
       while isMember, !acknowledgesDisk, world.now >= slowUntil, self.core === core, log.isFollowing(now), core.hasAOFBytes {
         log.follow(core, now: now)
         drain(core)
@@ -425,14 +419,8 @@ package final class SimulatedNode: SimulatedProcess {
         if failure != nil, node.isEnding { node.saveHasFailed = true }
         node.core?.saveFinished(job, keys: keys, failure: failure, now: node.now)
       }
-    case .storeBootRecord(let boots):
-      storeInOrder { node in
-        let configuration: Configuration = node.disk.placed(node.configuration)
-        if let boots { return node.bootRecord.write(boots: boots, node.disk.files, configuration) }
-        node.core?.bootRecordRemoved(succeeded: (try? BootRecord.remove(node.disk.files, configuration)) != nil, now: node.now)
-      }
     case .storeQuorumState(let bytes):
-      storeInOrder { node in
+      later { node in
         let fails = node.world.draws(node.world.faults.diskFailureShare)
         let failure = fails ? "No space left on device" : node.disk.store(promise: bytes)
         node.core?.quorumStateStored(failure: failure, now: node.now)
@@ -452,9 +440,8 @@ package final class SimulatedNode: SimulatedProcess {
     }
   }
 
-  /// Background work takes a while, and a crash ends it. Returns when it is due.
-  @discardableResult
-  func later(extra: Int64 = 0, _ body: @escaping (SimulatedNode) -> Void) -> Int64 {
+  /// Background work takes a while, and a crash ends it.
+  func later(extra: Int64 = 0, _ body: @escaping (SimulatedNode) -> Void) {
     let incarnation = self.incarnation
     let latency = world.now < slowUntil ? world.faults.slowDiskLatency : world.faults.diskLatency
     let delay: Int64 = extra + Int64.random(in: latency, using: &world.random)
@@ -463,10 +450,5 @@ package final class SimulatedNode: SimulatedProcess {
       body(self)
       settle()
     }
-    return world.now + delay
-  }
-
-  private func storeInOrder(_ body: @escaping (SimulatedNode) -> Void) {
-    storesUntil = later(extra: max(world.now, storesUntil) - world.now, body)
   }
 }

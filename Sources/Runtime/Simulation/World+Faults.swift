@@ -230,8 +230,6 @@ extension World {
     let rots = mayDecay && !losesPower && draws(faults.rotShare) && mayForget([host], wiped: [host])
     crash(host, losesPower: losesPower, leavesGarbage: leavesGarbage)
     count(losesPower ? .powerLoss : .crash)
-    // Nothing covers the end of a log that is not synced. So the files of a running machine are assumed to stay as they were written.
-    if rots { (processes[host] as? SimulatedNode)?.boots += 1 }
     if rots, draws(0.25), let node = processes[host] as? SimulatedNode, node.isMember,
       let other = nodes.filter({ $0.isMember && $0 !== node }).randomElement(using: &random)
     {

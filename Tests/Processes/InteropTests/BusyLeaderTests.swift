@@ -100,12 +100,9 @@ import Testing
     let (leader, followers) = try await Self.startCluster([])
     #expect(try await leader.ask("SET", "k", "v").text == "OK")
     var survivor = followers[0]
-    // A slow disk makes it give up its record for a while.
-    try await survivor.wait("a boot record", within: .seconds(60)) {
-      survivor.signal(SIGSTOP)
-      if FileManager.default.fileExists(atPath: survivor.directory.file("tern-quorum.boot")) { return nil }
-      survivor.signal(SIGCONT)
-      return "none"
+    try await survivor.wait("its trust on disk", within: .seconds(60)) {
+      let state = try String(contentsOfFile: survivor.directory.file("tern-quorum.state"), encoding: .utf8)
+      return state.contains("disk 1") && !state.contains("learner") ? nil : state
     }
     try await ServerProcess.kill([leader, survivor])
     survivor = try await survivor.restarted()

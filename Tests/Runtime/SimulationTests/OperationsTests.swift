@@ -96,31 +96,14 @@ import Testing
   }
 
   @Test(arguments: [true, false])
-  func `a crashed member is trusted only if its machine has kept running`(losesPower: Bool) throws {
-    let world: World = .discovering(3) { $0.syncsAlways = false }
+  func `a crashed member is trusted only if it has synced what it acknowledged`(syncsAlways: Bool) throws {
+    let world: World = .discovering(3) { $0.syncsAlways = syncsAlways }
     let (leader, others) = try world.settle()
     #expect(Terminal(world, to: leader)("SET k v") == "OK")
     world.crash(leader.host)
-    world.crash(others[0].host, losesPower: losesPower)
-    world.restart(others[0].host)
-    #expect(world.run(for: 5000) { $0.workingLeader != nil } == !losesPower)
-  }
-
-  @Test func `a member with a slow disk gives up its boot record rather than delay writes`() throws {
-    let world: World = .discovering(3) { $0.syncsAlways = false }
-    let (leader, others) = try world.settle()
-    world.faults.slowDiskLatency = 400...400
-    world.crash(others[1].host)
-    others[0].slowUntil = .max
-    world.run(for: 3000)
-    let client = Terminal(world, to: leader)
-    for _ in 0..<5 {
-      client.send(["INCR n"])
-      #expect(client.replies(1, within: 50).count == 1)
-    }
     world.crash(others[0].host)
     world.restart(others[0].host)
-    #expect(!others[0].remembers)
+    #expect(world.run(for: 5000) { $0.workingLeader != nil } == syncsAlways)
   }
 
   @Test(arguments: [true, false])

@@ -14,7 +14,6 @@ extension Plant {
     case .isReadyWhileWaiting: .deploy
     case .deposesBusyLeader: .longCommands
     case .ignoresDelays: .slowLinks
-    case .acknowledgesUnwritten: .crashes
     case .joinsUnnamed: .reusedAddress
     case .countsDefectiveVoters: .doctor
     default: nil
@@ -36,7 +35,7 @@ extension Plant {
     case .followsLower, .commitsBeforeMarker, .keepsProgress, .followsUnfenced, .continuesForked: nil
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: 30
     case .deposesBusyLeader, .ignoresDelays, .joinsUnnamed: 3
-    case .isReadyWhileWaiting, .acknowledgesUnwritten, .countsDefectiveVoters: 15
+    case .isReadyWhileWaiting, .countsDefectiveVoters: 15
     }
   }
 
@@ -167,7 +166,7 @@ extension Trial {
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
-    case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .acknowledgesUnwritten, .joinsUnnamed, .countsDefectiveVoters: break
+    case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .joinsUnnamed, .countsDefectiveVoters: break
     }
   }
 }

@@ -13,10 +13,7 @@ extension QuorumMachine {
   }
 
   /// The part of the log that this member may acknowledge.
-  private var acknowledgedEnd: Int64 {
-    if configuration.acknowledgesDisk { return plants.has(.acknowledgesUnsynced) ? logEnd : syncedEnd }
-    return awaitsFile ? min(disk.boot.writtenEnd ?? 0, logEnd) : logEnd
-  }
+  private var acknowledgedEnd: Int64 { configuration.acknowledgesDisk && !plants.has(.acknowledgesUnsynced) ? syncedEnd : logEnd }
 
   /// Leader: a member has acknowledged the log up to `offset`.
   package mutating func acknowledged(_ member: MemberName, _ offset: Int64, now: Int64) -> [QuorumAction] {

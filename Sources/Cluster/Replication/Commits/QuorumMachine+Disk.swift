@@ -16,7 +16,6 @@ extension QuorumMachine {
     var preparedEpoch: UInt64 = 0
     /// When the log is synced up to here, this member owes nothing.
     var settlesAt: Int64?
-    var boot: BootRecording = BootRecording()
   }
 
   mutating func persist(_ then: Awaiting) -> [QuorumAction] {

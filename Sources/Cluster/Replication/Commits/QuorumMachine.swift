@@ -103,15 +103,12 @@ package struct QuorumMachine {
     let endedCleanly = stored?.cleanEnd?.holds(replid, position.offset) ?? false
     // Everything that was acknowledged before is on disk, and the loaded data are those on disk.
     let isOnDisk: Bool = stored?.acknowledgesDisk == true && configuration.acknowledgesDisk
-    let remembersAll: Bool = isOnDisk || stored?.isInKernel == true && stored?.owed == nil
     hasPast = stored != nil
-    trust = endedCleanly || remembersAll ? .trusted : .untrusted(until: nil)
+    trust = endedCleanly || isOnDisk ? .trusted : .untrusted(until: nil)
     if configuration.keepsData, let clean = stored?.cleanEnd, clean.offset > position.offset {
       trust = .untrusted(until: nil)
       promise.owe(QuorumPosition(historyEpoch: promise.epoch, offset: clean.offset))
     }
-    disk.boot = BootRecording(isPresent: stored?.hasBootRecord == true, writtenEnd: position.offset)
-    (promise.hasBootRecord, promise.isInKernel) = (false, false)
     promise.boots &+= 1
     promise.cleanEnd = nil
     // Not while data may be missing: the next start would trust this one, although an earlier one has forgotten something.
@@ -137,7 +134,7 @@ package struct QuorumMachine {
   /// lease of a leader that has not been upgraded yet.
   package mutating func started(now: Int64? = nil) -> [QuorumAction] {
     if let now, promise.epoch > 0 { grant.until = now + Self.withMargin(configuration.leaseMilliseconds + configuration.graceMilliseconds) }
-    return (trust == .trusted ? [] : removeBootRecord()) + persist(.nothing)
+    return persist(.nothing)
   }
 
   /// Handles one event. Test builds check the invariants afterwards.
@@ -340,7 +337,6 @@ package struct QuorumMachine {
     historyEpoch = position.historyEpoch
     logEnd = position.offset
     syncedEnd = 0
-    disk.boot.writtenEnd = nil
     regainTrust()
   }
 
@@ -387,7 +383,7 @@ package struct QuorumMachine {
     delayedAnswers.removeAll { $0.at <= now }
     for answer in due { actions += reply(toFence: answer.request, answer.epoch) }
     if disk.unpersisted, !disk.isPersisting { actions += persist(.nothing) }
-    return actions + reviewBootRecord(now: now)
+    return actions
   }
 
   /// `tick` must be called by then; nil: no timer is running.

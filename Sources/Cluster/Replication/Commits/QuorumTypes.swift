@@ -56,13 +56,9 @@ package struct QuorumPromise: Hashable, Sendable {
   package var owed: QuorumPosition?
   /// With discovery: the members that count while the data have none, such as the founders (rule 13).
   package var roster: QuorumMembership?
-  /// Not stored, but found at the start: there is a boot record for this boot of the system.
-  package var hasBootRecord: Bool = false
-  /// And nothing suggests that the files have changed, so they have everything that was acknowledged.
-  package var isInKernel: Bool = false
 
   /// The files may lack something that was acknowledged, although the process has ended as if they had everything.
-  package mutating func distrustFiles() { (acknowledgesDisk, isInKernel) = (false, false) }
+  package mutating func distrustFiles() { acknowledgesDisk = false }
 
   /// Records that the files may have had data up to `position`.
   package mutating func owe(_ position: QuorumPosition) {
@@ -97,8 +93,6 @@ package enum QuorumAction: Hashable, Sendable {
   case log(LogLevel, String)
   /// Write and sync; answer with `persisted` or `persistFailed`.
   case persist(QuorumPromise)
-  /// Write the boot record for this start, after all earlier writes. nil: remove it, and answer with `bootRecordRemoved`.
-  case storeBootRecord(boots: UInt64?)
   /// Stop leading or following, and refuse writes. Close the links to the primary and to all replicas.
   case standDown(reason: String)
   /// Answer held requests with this error, since their outcome is unknown.

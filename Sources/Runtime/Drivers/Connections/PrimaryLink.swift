@@ -90,7 +90,7 @@ final class PrimaryLink: @unchecked Sendable {
       host.mainLoop.execute { self.continueInput() }
       break
     }
-    // A member acknowledges what it has written, and another thread would take longer to wake.
+    // A member has acknowledged these bytes, so they should outlive its process. Another thread would take longer to wake.
     if awaited > .min { host.writeLog(upTo: awaited) } else if isLogged { host.persistence?.logAdvanced() }
   }
 

@@ -105,7 +105,6 @@ package final class EffectRunner: @unchecked Sendable {
     case .transfer(let transfer): start(transfer)
     case .measure(let group, let job): measure(group: group, job)
     case .storeQuorumState(let bytes): host.storeQuorumState(bytes)
-    case .storeBootRecord(let boots): host.storeBootRecord(boots: boots)
     case .rewriteConfiguration(let session): host.rewriteConfiguration(for: session)
     case .configurationChanged(let names): adoptConfiguration(names)
     case .listen(let relisten): host.listeners.relisten(relisten)

@@ -60,19 +60,6 @@ extension NodeHost {
     withCore { $0.quorumStateStored(failure: "the node is stopping", now: now) }
   }
 
-  /// Runs on the main loop.
-  ///
-  /// - Parameter boots: nil removes the record
-  func storeBootRecord(boots: UInt64?) {
-    let configuration: Configuration = withCore { $0.configuration }
-    _ = effects.quorumStore.run { [self] in
-      if let boots { return Self.presentBoot(configuration)?.write(boots: boots, fileSystem, configuration) ?? () }
-      let succeeded: Bool = (try? BootRecord.remove(fileSystem, configuration)) != nil
-      let now: Int64 = clock.wallMilliseconds()
-      withCore { $0.bootRecordRemoved(succeeded: succeeded, now: now) }
-    }
-  }
-
   /// nil if the system does not identify its boots.
   private static func presentBoot(_ configuration: Configuration) -> BootRecord? {
     Machine.bootID.map { BootRecord(boot: $0, mount: SystemFile.mountID(of: configuration.dataDirectory)) }

@@ -83,10 +83,7 @@ final class AOFAppender {
     files.isUnsynced = true
     files.isUnreported = true
     files.solvedIfHealthy()
-    if files.settings.reportsWrites, let offset = files.store?.writtenOffset {
-      let now: Int64 = core.now()
-      core { $0.aofWritten(upTo: offset, now: now) }
-    }
+    if files.settings.reportsWrites, let offset = files.store?.writtenOffset { core { $0.aofWritten(upTo: offset) } }
     return true
   }
 

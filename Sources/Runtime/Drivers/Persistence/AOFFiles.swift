@@ -13,7 +13,7 @@ final class AOFFiles {
     var spareDiskOnRewrite = false
     var usesPreamble = true
     var keepsHistory = false
-    /// A member's acknowledgements may wait for each write.
+    /// A member watches for a disk that hangs, also if it does not sync.
     var reportsWrites: Bool = false
   }
 

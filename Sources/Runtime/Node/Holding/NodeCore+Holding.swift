@@ -104,7 +104,7 @@ extension NodeCore {
       // Only leaders hold replies, and those of an earlier leadership have failed.
       holding.releasedOffset = .max
       if isMixed { relay?.follower.failReads() }
-      if quorum.machine?.awaitsFile == true { acknowledgeFile() }
+      if quorum.configuration.acknowledgesDisk { acknowledgeFile() }
     }
   }
 

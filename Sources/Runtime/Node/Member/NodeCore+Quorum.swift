@@ -54,28 +54,6 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// The outcome of `storeBootRecord(boots: nil)`.
-  package func bootRecordRemoved(succeeded: Bool, now: Int64) {
-    setTime(now)
-    stepQuorum { $0.bootRecordRemoved(succeeded: succeeded) }
-    acknowledgeFile()
-    afterEvent()
-  }
-
-  /// The append-only file has the log up to `offset`, though perhaps not on disk.
-  package func aofWritten(upTo offset: Int64, now: Int64) {
-    setTime(now)
-    aof.written(upTo: offset)
-    noteWritten()
-    if quorum?.machine?.awaitsFile == true, !configuration.acknowledgesDisk { acknowledgeFile() }
-    afterEvent()
-  }
-
-  private func noteWritten() {
-    let end: Int64? = aof.isCurrent && quorum?.following.awaitsDisk == false ? aof.writtenOffset : nil
-    stepQuorum { $0.logWritten(to: end) }
-  }
-
   /// The process is about to exit, and the files are synced. Returns the state that makes the next start trusted; nil if it cannot be.
   package func quorumEnd(now: Int64) -> [UInt8]? {
     setTime(now)
@@ -124,7 +102,6 @@ extension NodeCore {
     case .persist(let promise):
       quorum.requests.persisting = promise
       effects.append(.storeQuorumState(QuorumState.encode(promise, member: quorum.configuration.own)))
-    case .storeBootRecord(let boots): effects.append(.storeBootRecord(boots: boots))
     case .standDown(let reason):
       log(.warning, "This member neither leads nor follows now: \(reason)")
       quorum.noteUnacknowledged(holding.unansweredCount, atEnd: reason)
@@ -224,7 +201,6 @@ extension NodeCore {
 
   /// Reports the synced offset of the append-only file, if it has the current data.
   func noteSynced() {
-    noteWritten()
     guard let quorum, configuration.appendonly, aof.isOn, aof.files != .outdated, !quorum.following.awaitsDisk else { return }
     stepQuorum { $0.logSynced(to: aof.syncedOffset) }
   }

@@ -30,7 +30,7 @@ extension NodeCore {
     perform(upstream.admitted(link: link, now: steadyTime))
   }
 
-  /// More of the log is in the append-only file, or acknowledgements no longer wait for it.
+  /// More of the log is on disk.
   func acknowledgeFile() {
     guard upstream.isConnected, !isMixed, case .following? = quorum?.machine?.role else { return }
     perform(upstream.acknowledgeNow(now: steadyTime))

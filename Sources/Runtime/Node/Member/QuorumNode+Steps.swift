@@ -175,8 +175,7 @@ extension QuorumNode {
     invariant(offset <= engine.log.endOffset, "a follower acknowledges only what is in its log")
     // Until the disk has finished, applying more data changes nothing.
     let last = following.lastAcknowledgement
-    let hasSynced: Bool = !configuration.acknowledgesDisk && synced.map { (link, min($0, offset)) != following.lastSynced } == true
-    if machine?.awaitsFile == true, offset == last.offset, clock - last.at < 300, !hasSynced { return }
+    if configuration.acknowledgesDisk, offset == last.offset, clock - last.at < 300 { return }
     following.lastAcknowledgement = (offset, clock)
     // For WAITAOF. Most acknowledgements have no news about the disk.
     guard let onDisk: Int64 = synced.map({ min($0, offset) }), (link, onDisk) != following.lastSynced else {

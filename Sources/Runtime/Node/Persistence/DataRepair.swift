@@ -152,21 +152,17 @@ package struct DataRepair {
   ///
   /// - Parameter present: describes the system now; nil if it cannot
   package mutating func promiseAtStart(on present: BootRecord? = nil) throws(AOFError) -> QuorumPromise? {
-    guard var promise: QuorumPromise = try promiseUnlessCopied() else { return nil }
-    guard let own, let present, let record = BootRecord(fileSystem, configuration, boots: promise.boots), record.boot == present.boot else {
-      return promise
-    }
-    if record.mount == present.mount {
-      (promise.hasBootRecord, promise.isInKernel) = (true, configuration.appendonly)
-      // So that another crash finds it, too.
-      present.write(boots: promise.boots + 1, fileSystem, configuration)
-    } else if promise.cleanEnd == nil, member != nil, record.mount != 0, present.mount != 0 {
+    var promise: QuorumPromise? = try promiseUnlessCopied()
+    let isMountedAgain: Bool = BootRecord(fileSystem, configuration).flatMap { present?.showsNewMount(since: $0) } ?? false
+    if isMountedAgain, let member, var distrusted: QuorumPromise = promise, distrusted.cleanEnd == nil {
       let event: String = "This member's volume has been mounted again after a crash, and may be an older snapshot."
       notices.append(.warning("\(event) It is not trusted until it has caught up with a leader."))
-      promise.distrustFiles()
-      // If this fails, the node's own first write of its promise records it.
-      try? store(promise, own)
+      distrusted.distrustFiles()
+      promise = distrusted
+      // The old record stays until the doubt is on disk.
+      guard (try? store(distrusted, member)) != nil else { return promise }
     }
+    present?.write(fileSystem, configuration)
     return promise
   }
 
@@ -198,7 +194,6 @@ package struct DataRepair {
 
   /// Records that the files are in doubt.
   private func store(_ promise: QuorumPromise, _ member: MemberName) throws(FileSystemError) {
-    try BootRecord.remove(fileSystem, configuration)
     let path: String = configuration.quorumStatePath
     if let error = try fileSystem.replaceContents(of: path, with: QuorumState.encode(promise, member: member), temporary: path + ".tmp") {
       throw error

@@ -82,6 +82,9 @@ extension NodeCore {
     return makeJob(isAOFBase: true, isForked: false)
   }
 
+  /// The append-only file has the log up to `offset`, though perhaps not on disk.
+  package func aofWritten(upTo offset: Int64) { aof.written(upTo: offset) }
+
   package func aofSyncBegan() { aof.pendingSyncs = 1 }
 
   /// An fsync has taken more than two seconds.

@@ -53,9 +53,9 @@ extension Operations {
     try conclude(voters: size)
   }
 
-  /// With `appendfsync everysec`. One machine may be lost besides, or the disks may be slow just before.
+  /// One machine may be lost besides, or the disks may be slow just before.
   func crashProcesses() throws(Failure) {
-    try found(instances: Int(draw(3...4)), syncsAlways: false)
+    try found(instances: Int(draw(3...4)), syncsAlways: true)
     startWorkload()
     let order: [SimulatedNode] = shuffled(voters)
     let isMachineLost: Bool = world.draws(0.5)

@@ -36,7 +36,7 @@ struct Operations {
       world.workingLeader != nil && world.voters.count == count && world.voters.allSatisfy { $0?.remembers == true }
         && running.allSatisfy { isReady($0, strictly: true) }
     }
-    // A member assumes a lease after its start, and writes its boot record at a tick.
+    // A member assumes a lease after its start.
     world.run(for: 700)
     guard let leader = world.presentLeader?.node else { throw Failure(kind: .election, text: "the leader is gone without a fault") }
     return leader
