@@ -75,7 +75,7 @@ extension NodeCore {
   private func runPeriodicTasks() {
     updateSource()
     let roundTrip: Int64 = quorum?.machine?.configuration.roundTrip ?? 0
-    relay?.tick(committed: isMixed ? nil : leads ? quorum?.machine?.committed ?? -1 : quorum?.following.knownCommit, roundTrip: roundTrip)
+    relay?.tick(progress: Heartbeats(self)?.progress, roundTrip: roundTrip)
     clientLimit.refuseUnidentified(roundTrip: roundTrip)
     coordination?.observer.examine(self)
     housekeeping.noteIndexes(of: status)

@@ -16,6 +16,12 @@ struct ProgressWatch {
   mutating func look(at world: World) {
     defer { (faults, committed) = (world.faultLog.count, world.ledger.committedEnd) }
     guard world.ledger.committedEnd == committed, world.faultLog.count == faults, world.hasTalkingMajority else { return since = nil }
+    if let leader = world.presentLeader?.node, let machine = leader.core?.quorum?.machine, machine.committed == machine.logEnd,
+      machine.holdsLease(now: leader.steadyTime)
+    {
+      // There is nothing to commit.
+      return since = nil
+    }
     let stalled: Int64 = world.now - (since ?? world.now)
     since = since ?? world.now
     guard stalled > bound, violation == nil else { return }

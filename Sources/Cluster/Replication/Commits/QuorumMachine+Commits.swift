@@ -52,6 +52,18 @@ extension QuorumMachine {
 
   // MARK: leases
 
+  /// A member whose disk is further behind renews no lease. So a leader that cannot commit stops taking its program's writes.
+  private static let diskLagMillisecondsMax: Int64 = 1000
+
+  /// Leader: a member has answered the heartbeat that was sent when the log ended at `end`.
+  package mutating func heartbeatAnswered(by member: MemberName, sentAt: Int64, logEnd end: Int64, now: Int64) {
+    guard isLeading, sentAt <= now, var state: Progress = leadership.progress[member] else { return }
+    state.heardAt = now
+    if state.acknowledged >= end { state.confirmedAt = max(state.confirmedAt, sentAt) }
+    if state.confirmedAt > .min { state.grantedAt = max(state.grantedAt, min(sentAt, state.confirmedAt + Self.diskLagMillisecondsMax)) }
+    leadership.progress[member] = state
+  }
+
   mutating func note(_ end: Int64, at now: Int64) {
     // A sixteenth of the lease is precise enough.
     if let last = leadership.timeline.last, now - last.at < max(1, configuration.leaseMilliseconds / 16) { return }
@@ -61,7 +73,9 @@ extension QuorumMachine {
 
   /// Before this time no other leader can exist, since a quorum (including this node) has recently confirmed that it follows.
   package func leaseEnd() -> Int64 {
-    let times = membership.names.filter { $0 != configuration.own }.map { leadership.progress[$0]?.confirmedAt ?? .min }.sorted(by: >)
+    let times = membership.names.filter { $0 != configuration.own }.map { name in
+      leadership.progress[name].map { max($0.confirmedAt, $0.grantedAt) } ?? .min
+    }.sorted(by: >)
     let needed = membership.copies - 1
     guard needed > 0 else { return .max }
     guard times.count >= needed, times[needed - 1] != .min else { return .min }

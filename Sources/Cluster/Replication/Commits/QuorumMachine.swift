@@ -70,7 +70,10 @@ package struct QuorumMachine {
 
   struct Progress {
     var acknowledged: Int64 = 0
+    /// It has acknowledged the log as it was at this time.
     var confirmedAt: Int64 = .min
+    /// Its latest lease counts from this time, or from `confirmedAt` if that is later.
+    var grantedAt: Int64 = .min
     /// When it has last acknowledged anything. A slow disk does not delay this.
     var heardAt: Int64 = .min / 2
   }
@@ -377,7 +380,7 @@ package struct QuorumMachine {
     var actions: [QuorumAction] = []
     if isLeading, leadership.lastPingAt.map({ now - $0 >= pingPeriod }) ?? true {
       leadership.lastPingAt = now
-      actions.append(.appendPing)
+      actions.append(.sendHeartbeats)
     }
     let due = delayedAnswers.filter { $0.at <= now }
     delayedAnswers.removeAll { $0.at <= now }

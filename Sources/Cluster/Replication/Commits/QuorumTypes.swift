@@ -103,8 +103,8 @@ package enum QuorumAction: Hashable, Sendable {
   case follow(host: String, port: Int)
   /// Send the replies that depend on the log up to here.
   case release(upTo: Int64)
-  /// Append a PING to the log. Acknowledging it renews the lease.
-  case appendPing
+  /// Ask the members to renew the lease.
+  case sendHeartbeats
   case answer(QuorumRequest, FenceAnswer)
   case accept(QuorumRequest)
   case refuse(QuorumRequest, String)

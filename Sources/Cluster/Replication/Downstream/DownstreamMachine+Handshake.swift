@@ -30,6 +30,7 @@ extension DownstreamMachine {
         case Self.fieldExpiryCapability, Self.redis8Capability: candidate.fieldExpiries = .redis
         case Self.emptyCapability: candidate.holdsNothing = true
         case Self.returningCapability: candidate.isReturning = true
+        case Self.heartbeatCapability: candidate.takesHeartbeats = true
         case Self.reclaimCapability: candidate.reclaims = true
         case let name where name.hasPrefix(Self.moduleCapability) && candidate.modules.count < 64:
           candidate.modules.append(String(name.dropFirst(Self.moduleCapability.count).prefix(64)))

@@ -54,7 +54,7 @@ extension DownstreamMachine {
     guard now - last >= configuration.pingPeriodMilliseconds else { return [] }
     pingedAt = now
     // In the log, so that every replica counts the same bytes; a replica's replicas get the pings of its primary.
-    var actions: [DownstreamAction] = source == .none ? [.append(Self.ping)] : []
+    var actions: [DownstreamAction] = source == .none && replicas.contains(where: \.needsPings) ? [.append(Self.ping)] : []
     for replica in replicas {
       switch replica.phase {
       // Nothing of the RDB is on the wire yet, so an empty line cannot be taken for a part of it.

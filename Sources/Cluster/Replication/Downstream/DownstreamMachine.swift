@@ -76,6 +76,7 @@ package struct DownstreamMachine {
     var holdsNothing = false
     var isReturning: Bool = false
     var reclaims: Bool = false
+    var takesHeartbeats: Bool = false
     /// The optional modules of a Tern replica, in lower case.
     var modules: [String] = []
     var rdbOnly = false
@@ -107,6 +108,9 @@ package struct DownstreamMachine {
     let isPrePSYNC: Bool
     /// The time since which its lag has exceeded the soft limit.
     var overSoftLimitSince: Int64?
+    var isHeartbeatDue: Bool = false
+    /// Only pings in the log keep its link alive.
+    var needsPings: Bool = true
 
     package enum Phase: Hashable, Sendable {
       case waiting

@@ -118,7 +118,8 @@ extension UpstreamMachine {
       ["eof", "psync2", DownstreamMachine.fieldExpiryCapability] + (configuration.understandsLZ4 ? ["lz4"] : [])
       + (holdsNothing ? [DownstreamMachine.emptyCapability] : []) + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
       + (hasFollowedPrimary && !configuration.isMember ? [DownstreamMachine.returningCapability] : [])
-    bytes += Self.command(["REPLCONF"] + (capabilities + modules).flatMap { ["capa", $0] })
+    let ofMember: [String] = configuration.isMember ? [DownstreamMachine.heartbeatCapability] : []
+    bytes += Self.command(["REPLCONF"] + (capabilities + ofMember + modules).flatMap { ["capa", $0] })
     handshake.expected.append(.capabilities)
     state = .handshake(handshake)
     actions.append(.send(link: link, bytes))

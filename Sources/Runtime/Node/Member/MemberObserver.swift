@@ -8,7 +8,7 @@ struct MemberObserver {
   private static let diskMillisecondsMax: Int64 = 5000
 
   /// The stream at the last step.
-  private var seen: (movedAt: Int64?, commit: Int64) = (nil, -1)
+  private var seen: (movedAt: Int64?, progress: Int64) = (nil, 0)
   /// The end of the log at some time, until the disk has it.
   private var diskTarget: (offset: Int64, at: Int64) = (0, 0)
   private var defect: (text: String, refusesWrites: Bool)?
@@ -73,7 +73,7 @@ struct MemberObserver {
     var local: LocalState = LocalState(state)
     local.following = node.upstream.primary
     local.stream = node.upstream.isConnected ? .up : node.upstream.awaitsData ? .syncing : .down
-    noteStream(of: node, in: &local, commit: quorum.following.knownCommit)
+    noteStream(of: node, in: &local, progress: quorum.following.progress)
     (local.close, local.level) = machine.followers(now: clock)
     local.isDrained = machine.committed == node.engine.log.endOffset
     local.mayChangeMembers = machine.mayChangeMembers
@@ -81,13 +81,13 @@ struct MemberObserver {
   }
 
   /// Bytes alone are not enough: a leader that does not get the acknowledgements goes on sending.
-  private mutating func noteStream(of node: NodeCore, in local: inout LocalState, commit: Int64) {
+  private mutating func noteStream(of node: NodeCore, in local: inout LocalState, progress: Int64) {
     let movedAt: Int64? = node.upstream.lastIO ?? node.upstream.transferProgress?.movedAt
     local.hasStreamMoved = movedAt != nil && movedAt != seen.movedAt
     // The next beat comes after a long command, or after this node's own pause.
     let isBusy: Bool = local.hasStreamMoved && (node.upstream.isSyncing || !node.stream.pending.isEmpty || !node.stream.unlogged.isEmpty)
     let isHeldUp: Bool = node.upstream.isLoading || !node.stream.held.pieces.isEmpty
-    local.hasHeardLeader = isBusy || isHeldUp || node.upstream.isConnected && commit > seen.commit
-    seen = (movedAt, commit)
+    local.hasHeardLeader = isBusy || isHeldUp || node.upstream.isConnected && progress > seen.progress
+    seen = (movedAt, progress)
   }
 }

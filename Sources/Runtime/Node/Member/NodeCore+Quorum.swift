@@ -116,7 +116,7 @@ extension NodeCore {
     case .release(let offset):
       quorum.ancestry.committed = max(quorum.ancestry.committed, offset)
       release(upTo: offset)
-    case .appendPing: if coordination?.isDraining != true { appendBeat() }
+    case .sendHeartbeats: if coordination?.isDraining != true { Heartbeats(self)?.send() }
     case .answer(let request, let partial):
       let answer: FenceAnswer = quorum.completed(partial)
       switch quorum.requests.close(request) {

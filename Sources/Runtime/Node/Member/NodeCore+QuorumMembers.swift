@@ -147,7 +147,7 @@ extension NodeCore {
     guard let quorum else { return }
     if channel.elementsEqual(QuorumNode.beatChannel.utf8) {
       guard let committed = Decimal.parse(message) else { return }
-      if session.gates.contains(.primaryLink) { quorum.following.knownCommit = committed }
+      if session.gates.contains(.primaryLink) { quorum.following.note(committed: committed) }
       quorum.ancestry.committed = max(quorum.ancestry.committed, committed)
       return
     }

@@ -85,6 +85,7 @@ extension QuorumNode {
     engine.log.append(RESPCommand.encode("PUBLISH", Self.beatChannel, "\(committed)"))
     leadership.beats =
       (leadership.beats.upperBound == start ? leadership.beats.lowerBound : start)..<engine.log.endOffset
+    leadership.loggedCommit = committed
     leadership.needsBarrier = false
   }
 

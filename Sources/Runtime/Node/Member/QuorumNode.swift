@@ -78,6 +78,8 @@ struct Leadership {
   var members: [Int: MemberName] = [:]
   /// The part at the end of the log that only has the leader's own beats, which no reply depends on.
   var beats: Range<Int64> = -1 ..< -1
+  /// The commit offset in the latest beat.
+  var loggedCommit: Int64 = -1
   /// As of the last acknowledgement.
   var leaseEnd: Int64 = .min
   /// The time of the latest beat for reads without a lease. One per millisecond is enough.
@@ -96,6 +98,17 @@ struct Following {
   var awaitsDisk = false
   /// The leader that `notLeaderText` contains; nil before the text is created.
   var namedLeader: (leader: ServerAddress?, epoch: UInt64)?
+  /// Counts the reports which show that a quorum has answered the leader since the report before.
+  private(set) var progress: Int64 = 0
+  /// By the leader's clock.
+  private var leaseEnd: Int64 = -1
+
+  /// - Parameter new: only heartbeats have it
+  mutating func note(committed: Int64, leaseEnd new: Int64? = nil) {
+    if committed > knownCommit || committed >= 0 && new ?? leaseEnd != leaseEnd { progress += 1 }
+    knownCommit = committed
+    leaseEnd = new ?? leaseEnd
+  }
 }
 
 /// Why this node does not lead or follow, and what was not acknowledged.

@@ -70,8 +70,8 @@ package final class Relay: NodePart {
   private(set) var isSettling: Bool = false
   /// The follower gives up a link after this many silent ticks, and the leader after three quarters of them.
   private var silentTicksMax: Int = 0
-  /// The commit offset at the last tick, and the number of ticks since it has changed.
-  private var progress: (committed: Int64, stillTicks: Int) = (-1, 0)
+  /// `Heartbeats.progress` at the last tick, and the number of ticks since it has changed.
+  private var progress: (value: Int64, stillTicks: Int) = (-1, 0)
 
   init(_ node: NodeCore) {
     (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding, node.clientLimit))
@@ -115,12 +115,12 @@ package final class Relay: NodePart {
   }
 
   /// - Parameters:
-  ///   - committed: the commit offset as this member knows it, which a working leader's beats keep moving; nil in mixed company
+  ///   - value: `Heartbeats.progress`
   ///   - roundTrip: to the other members, in milliseconds
-  func tick(committed: Int64?, roundTrip: Int64) {
+  func tick(progress value: Int64?, roundTrip: Int64) {
     let delayTicks: Int = Int(2 * roundTrip / Self.tickMilliseconds)
-    let hasMoved: Bool = committed != progress.committed
-    progress = (committed ?? -1, hasMoved ? 0 : progress.stillTicks + 1)
+    let hasMoved: Bool = value != progress.value
+    progress = (value ?? -1, hasMoved ? 0 : progress.stillTicks + 1)
     follower.tick(hasStreamMoved: hasMoved, silentTicksMax: silentTicksMax + delayTicks)
     leader.tick(silentTicksMax: silentTicksMax * 3 / 4)
     guard progress.stillTicks >= silentTicksMax else { return }

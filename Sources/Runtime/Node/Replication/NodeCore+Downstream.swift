@@ -160,9 +160,11 @@ extension NodeCore {
     afterEvent()
   }
 
-  /// Returns at most `limit` bytes of the log for a replica, and the offset after them; nil if there are none.
+  /// Returns at most `limit` bytes of the log for a replica, or a heartbeat, and the offset after them; nil if there are none.
   package func takeStream(for session: Session, limit: Int) -> (bytes: [UInt8], upTo: Int64)? {
-    guard let range = downstream.takeRange(for: Int(session.id), bytesMax: limit) else { return nil }
+    guard let range = downstream.takeRange(for: Int(session.id), bytesMax: limit) else {
+      return Heartbeats(self)?.take(for: Int(session.id))
+    }
     guard let bytes = engine.log.bytes(from: range.lowerBound, limit: Int(range.upperBound - range.lowerBound)) else {
       // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a stream with a gap.
       log(.warning, "Replica \(session.address): the log no longer has offset \(range.lowerBound); the connection is closed")
@@ -183,7 +185,9 @@ extension NodeCore {
   /// Like `takeStream`, for drivers that can read the append-only file.
   package func nextStream(for session: Session, limit: Int) -> StreamPart? {
     let id = Int(session.id)
-    guard let position = inPlace(&downstream, { $0.nextPosition(for: id) }) else { return nil }
+    guard let position = inPlace(&downstream, { $0.nextPosition(for: id) }) else {
+      return Heartbeats(self)?.take(for: id).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: downstream.isCompressed(id)) }
+    }
     if position < engine.log.startOffset, let onDisk = downstream.onDisk, onDisk.start <= position { return .disk(from: position) }
     let isCompressed = inPlace(&downstream) { $0.isCompressed(id) }
     return takeStream(for: session, limit: limit).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: isCompressed) }

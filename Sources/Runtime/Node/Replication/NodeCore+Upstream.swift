@@ -207,11 +207,13 @@ extension NodeCore {
       stream.unlogged.append(contentsOf: bytes[..<consumed])
       return consumed
     }
-    if !stream.unlogged.isEmpty {
-      engine.log.append(stream.unlogged)
-      stream.unlogged = []
+    if exchange(&stream.hasHeartbeats, with: false) {
+      stream.unlogged.append(contentsOf: bytes[..<whole])
+      exchange(&stream.unlogged, with: []).withUnsafeBytes { Heartbeats(self)?.log($0) }
+    } else {
+      if !stream.unlogged.isEmpty { engine.log.append(exchange(&stream.unlogged, with: [])) }
+      engine.log.append(UnsafeRawBufferPointer(rebasing: bytes[..<whole]))
     }
-    engine.log.append(UnsafeRawBufferPointer(rebasing: bytes[..<whole]))
     if whole < consumed { stream.unlogged.append(contentsOf: bytes[whole..<consumed]) }
     engine.effects.setSelectedDatabase(session.databaseIndex)
     afterCommands()

@@ -10,6 +10,8 @@ struct PrimaryStream {
   var unlogged: [UInt8] = []
   /// A REPLCONF GETACK is answered after the batch that contains it.
   var needsAcknowledgement = false
+  /// The commands that are being executed include heartbeats, which must not be logged.
+  var hasHeartbeats: Bool = false
   /// Input during a pause.
   var held = HeldStream()
   var databaseIndex: Int { session.map { $0.missingDatabase ?? $0.databaseIndex } ?? 0 }

@@ -1,0 +1,25 @@
+// A leader's heartbeats, which travel in a member's stream without being part of the log.
+extension DownstreamMachine {
+  static let heartbeatCapability: String = "tern-heartbeats"
+
+  /// Whether this is a replica of an earlier release, which only knows the beats in the log.
+  package func needsLoggedBeats(_ id: Int) -> Bool { index(of: id).map { !replicas[$0].candidate.takesHeartbeats } ?? false }
+
+  package mutating func scheduleHeartbeat(for id: Int) -> [DownstreamAction] {
+    guard let index = index(of: id), replicas[index].streams, replicas[index].candidate.takesHeartbeats else { return [] }
+    replicas[index].isHeartbeatDue = true
+    return [.logAvailable(id)]
+  }
+
+  /// Whether to send one now. Only the end of the log is known to lie between two transactions.
+  package mutating func takeHeartbeat(for id: Int) -> Bool {
+    guard let index = index(of: id), replicas[index].isHeartbeatDue, replicas[index].handed == logEnd else { return false }
+    replicas[index].isHeartbeatDue = false
+    return true
+  }
+
+  /// - Parameter hasReplicas: the member passes the log on, and its own replicas would time out without pings
+  package mutating func heartbeatAnswered(by id: Int, hasReplicas: Bool) {
+    if let index = index(of: id) { replicas[index].needsPings = hasReplicas }
+  }
+}
