@@ -187,7 +187,7 @@ let testTargets: [Target] = [
   library("RouterClient", "Tests/Support/RouterClient", "Hummingbird NIOEmbedded HTTPTypes Logging NIOCore"),
   library("FuzzTargets", "Tests/Disk/Fuzz/Targets", "TernFormats TernDocuments TernQueryLanguage TernDataTypes TernEngine"),
   library("SimulationTrials", "Tests/Simulate/Trials", "TernSimulation TernEngine TernNode TernQuorum TernReplication"),
-  library("MirrorTrials", "Tests/Simulate/Mirror", "TernMirror TernSimulation TernEngine TernIndex TernNode TernSharding", hot),
+  library("MirrorTrials", "Tests/Simulate/Mirror", "TernMirror TernSimulation TernEngine TernFormats TernIndex TernNode TernSharding", hot),
   library("BackupTrials", "Tests/Simulate/Backup", "TernBackup TernWire"),
   library("ServiceTrials", "Tests/Simulate/Services", "TernServices TernTesting Tern TernEngine TernQuorum"),
   program("tern-fuzz", "Tests/Disk/Fuzz/Run", "FuzzTargets"),

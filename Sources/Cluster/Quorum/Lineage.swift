@@ -46,6 +46,19 @@ package struct Lineage: Hashable, Sendable {
     starts.contains { $0.historyEpoch > position.historyEpoch && $0.offset < position.offset }
   }
 
+  /// The end of the part that data with this lineage share with another log; nil if the two have no epoch in common.
+  package func fork(ofDataUpTo end: QuorumPosition, from other: Lineage) -> QuorumPosition? {
+    guard cluster == other.cluster, starts.last?.historyEpoch == end.historyEpoch,
+      let common: QuorumPosition = starts.last(where: other.starts.contains)
+    else { return nil }
+    let later: [Int64] = (starts + other.starts).filter { $0.historyEpoch > common.historyEpoch }.map(\.offset)
+    return QuorumPosition(historyEpoch: common.historyEpoch, offset: min(later.min() ?? .max, end.offset))
+  }
+
+  package var firstEpoch: UInt64 { starts.first?.historyEpoch ?? 0 }
+
+  package mutating func removeEpochs(after epoch: UInt64) { starts.removeAll { $0.historyEpoch > epoch } }
+
   /// Whether this log certainly continues data of the same cluster that end at `position`.
   package func continues(_ position: QuorumPosition) -> Bool {
     starts.contains { $0.historyEpoch == position.historyEpoch } && !lacks(position)

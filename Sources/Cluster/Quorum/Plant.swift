@@ -53,6 +53,8 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case trustsRepaired
   /// Elects from members with empty or cut files as soon as all have answered.
   case ignoresLostDisks
+  /// A deposed leader cuts its log at its checkpoint, although more is committed.
+  case cutsCommitted
 
   // Those from here on need a cluster with discovery.
 

@@ -1,4 +1,5 @@
 package import TernEngine
+internal import TernFormats
 
 /// A key with its database.
 package struct MirrorKey: Hashable, Comparable, Sendable, CustomStringConvertible {

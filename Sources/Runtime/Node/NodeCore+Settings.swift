@@ -87,7 +87,7 @@ extension NodeCore {
     relay?.follower.updateDeferralRules()
     set(.noLease, offersQuorum && lacksLease(steadyTime - (quorum?.grace(at: steadyTime) ?? 0)))
     set(.emptyStart, safeStart.reason != nil && !isReplica && configuration.ternSafeStart || safeStart.reclaim != nil)
-    if hasMadeRoom { set(.loading, isReceivingSync) }
+    if hasMadeRoom { set(.loading, isReceivingSync || quorum?.isUnloaded == true) }
     // Without data there is nothing stale to serve. While new data arrive, clients get LOADING.
     let servesStale = hasMadeRoom ? isReceivingSync : configuration.replicaServeStaleData
     set(.stale, isReplica && !servesStale && !upstream.isConnected && !gates.contains(.notLeader))

@@ -91,6 +91,7 @@ extension NodeCore {
       rewriteAOFIfDue()
       advanceChecks()
     }
+    Rejoining(self)?.tick()
     trimLog()
     reviewSafeStart()
     updateGates()

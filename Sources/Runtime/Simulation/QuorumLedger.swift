@@ -87,6 +87,7 @@ extension World {
   /// After each event of a node.
   func watch(_ node: SimulatedNode, _ core: NodeCore) {
     guard let machine = core.quorum?.machine else { return }
+    watchLog(of: node, core)
     if node.watched.role != machine.role {
       node.watched.role = machine.role
       ambush(node)
@@ -136,7 +137,7 @@ extension World {
   /// Nodes at the same offset of the same history must have the same data; returns contradictions.
   package func digestConflicts() -> [String] {
     var conflicts: [String] = []
-    let candidates = nodes.compactMap { node in node.core.map { (node, $0) } }.filter { $0.1.engine.log.isActive }
+    let candidates = nodes.compactMap { node in node.core.map { (node, $0) } }.filter { $0.1.engine.log.isActive && $0.1.loading == nil }
     var digests: [Int: [UInt8]] = [:]
     func digest(_ i: Int) -> [UInt8] {
       if let known = digests[i] { return known }

@@ -41,7 +41,11 @@ final class SimulatedLog {
     if store.isEmpty {
       try createFirst(core, now)
     } else {
-      try replay(core, now)
+      let (scan, database): (AOFLogScan, Int) = try replay(core, upTo: .max, now)
+      if let id = scan.replicationID {
+        core.adoptLoggedHistory(epoch: scan.historyEpoch, id: id, start: scan.start, offset: scan.offset, streamDatabase: database)
+      }
+      core.finishLoading(now: now)
       store.historyEpoch = AOFLogScan.epoch(in: core.logID)
       try store.startAppending(logOffset: core.engine.log.endOffset)
     }
@@ -67,22 +71,53 @@ final class SimulatedLog {
     try base.seal()
   }
 
-  private func replay(_ core: NodeCore, _ now: Int64) throws {
+  func reload(_ core: NodeCore, upTo end: Int64, now: Int64) {
+    while core.engine.reclaim(steps: 10_000) {}
+    do {
+      let (scan, database): (AOFLogScan, Int) = try replay(core, upTo: end, now)
+      Rejoining(core)?.reloaded(upTo: scan.offset, database: database, failure: nil, now: now)
+    } catch {
+      Rejoining(core)?.reloaded(upTo: 0, database: 0, failure: "\(error)", now: now)
+    }
+  }
+
+  /// Reads the files to find out, whatever the node believes.
+  func canReload(upTo end: Int64) -> Bool {
+    guard failure == nil, restartAt == nil, rewrite == nil, let plan: AOFLoadPlan = try? store.loadPlan() else { return false }
+    var replay: AOFReplay = AOFReplay(files, plan, chunkByteCount: 16 << 10)
+    replay.isReadOnly = true
+    return (try? scan(&replay, upTo: end) { _, _ in })?.offset == end
+  }
+
+  private func scan(_ replay: inout AOFReplay, upTo limit: Int64, _ apply: (AOFReplay.Event, (file: String, offset: Int)) throws -> Void)
+    throws -> AOFLogScan
+  {
+    var scan: AOFLogScan = AOFLogScan()
+    while !scan.stops(at: limit, position: replay.position.offset), let event = try replay.next() {
+      let end = if case .endOfFile = event { replay.endOfFile } else { replay.position.offset }
+      scan.note(event, position: end, lineBytes: replay.annotationByteCount)
+      try apply(event, replay.position)
+    }
+    return scan
+  }
+
+  /// Also returns the selected database.
+  private func replay(_ core: NodeCore, upTo limit: Int64, _ now: Int64) throws -> (AOFLogScan, Int) {
     let plan = try store.loadPlan()
     core.beginLoading(totalBytes: Int64(plan.byteCount), now: now)
     var replay = AOFReplay(files, plan, chunkByteCount: 16 << 10)
-    var scan = AOFLogScan()
+    replay.isReadOnly = limit < .max
     let session = core.openLoader()
     var keys = core.engine.stageKeyspace()
     var database = 0
-    func execute(_ arguments: [[UInt8]]) throws {
-      guard let reason = core.load(arguments, session) else { return }
-      let position = replay.position
-      throw AOFError(.malformed, file: position.file, offset: position.offset, reason)
+    defer {
+      core.engine.discard(keys)
+      core.closeLoader(session)
     }
-    while let event = try replay.next() {
-      let end = if case .endOfFile = event { replay.endOfFile } else { replay.position.offset }
-      scan.note(event, position: end, lineBytes: replay.annotationByteCount)
+    let scan: AOFLogScan = try scan(&replay, upTo: limit) { event, position in
+      func execute(_ arguments: [[UInt8]]) throws {
+        if let reason = core.load(arguments, session) { throw AOFError(.malformed, file: position.file, offset: position.offset, reason) }
+      }
       if case .rdb(let event) = event { try keys.simulateDefinitions(event) }
       switch event {
       case .file: session.databaseIndex = 0
@@ -97,13 +132,7 @@ final class SimulatedLog {
       case .rdb, .keys, .fileRead, .timestamp, .annotation, .endOfFile: break
       }
     }
-    core.engine.discard(keys)
-    let index = session.databaseIndex
-    core.closeLoader(session)
-    if let id = scan.replicationID {
-      core.adoptLoggedHistory(epoch: scan.historyEpoch, id: id, offset: scan.offset, streamDatabase: index)
-    }
-    core.finishLoading(now: now)
+    return (scan, session.databaseIndex)
   }
 
   // MARK: appending
@@ -216,6 +245,7 @@ final class SimulatedLog {
   /// Starts new files from the data in memory, because the data was replaced or the files are in doubt. The old ones stay valid until the
   /// new ones are complete.
   func beginAnew(_ core: NodeCore, now: Int64) {
+    guard Rejoining(core)?.lacksData != true else { return }
     retryAt = nil
     cancelRewrite("it was restarted", core, now)
     // The call above may have scheduled the restart that happens now.

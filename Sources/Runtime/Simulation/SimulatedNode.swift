@@ -31,6 +31,11 @@ package final class SimulatedNode: SimulatedProcess {
   var intercept: ((NodeEffect) -> Bool)?
   /// Which committed data of this run of the node were checked.
   var watched = QuorumWatch()
+  var logWatch: LogWatch = LogWatch()
+  /// The memory of its machine; nil: no limit.
+  var memoryBytes: Int?
+  /// Otherwise it only believes in the limit.
+  var diesWithoutMemory: Bool = true
   private(set) var sessions: [Int: ServedConnection] = [:]
   private var links: [Int: Int] = [:]
   var peerLinks: [PeerLinkID: Int] = [:]
@@ -134,6 +139,7 @@ package final class SimulatedNode: SimulatedProcess {
     isLogBusy = false
     log = nil
     watched = QuorumWatch()
+    logWatch = LogWatch()
     var random = SplitMix64(seed: world.random.next())
     let world = self.world
     let runID = (0..<5).map { _ in String(random.next() & 0xffff_ffff | 0x1_0000_0000, radix: 16).dropFirst() }.joined()
@@ -142,6 +148,7 @@ package final class SimulatedNode: SimulatedProcess {
       configuration: configuration, identity: .init(runID: runID), modules: world.modules(self), random: random, now: now,
       monotonicNanoseconds: { clock.nanoseconds })
     self.core = core
+    core.process.memory.systemBytes = memoryBytes ?? 0
     world.onStart?(core)
     var repair: DataRepair = DataRepair(disk.files, disk.placed(core.configuration), now: now, plants: plants)
     memberName = repair.own
@@ -223,6 +230,7 @@ package final class SimulatedNode: SimulatedProcess {
 
   func timer(_ token: Int) {
     if token == 0 {
+      core?.process.memory.systemBytes = memoryBytes ?? 0
       core?.tick(now: now)
       for id in sessions.keys.sorted() { if let entry = sessions[id], entry.isWindowFull { pump(entry.session) } }
       world.startTimer(host, token: 0, after: 100)
@@ -387,12 +395,15 @@ package final class SimulatedNode: SimulatedProcess {
 
   private func carryOut(_ effect: NodeEffect, _ core: NodeCore) {
     switch effect {
-    case .log(let level, let text): if level >= .notice { world.note("\(name): \(text)") }
+    case .log(let level, let text):
+      if text.hasPrefix("Full resync from") { world.checkNeed(ofFullSyncOf: self, core) }
+      if level >= .notice { world.note("\(name): \(text)") }
     case .connectPrimary(let link, let host, let port):
       links[link] = world.connect(from: self.host, token: link, to: host, port: port)
     case .closePrimary(let link):
       if let connection = links.removeValue(forKey: link) { world.close(connection, byClient: true) }
     case .sendPrimary(let link, let bytes):
+      if bytes.starts(with: "*3\r\n$5\r\nPSYNC".utf8) { world.noteRequest(of: self, core) }
       if let connection = links[link] { world.send(bytes, on: connection, fromClient: true) }
     case .pausePrimary(let link): pausedLinks.insert(link)
     case .resumePrimary(let link):
@@ -427,7 +438,8 @@ package final class SimulatedNode: SimulatedProcess {
       }
     case .inspect(.digest(let id, let snapshot)): later { $0.core?.dataDigested(id: id, snapshot, digest: snapshot.digest(), now: $0.now) }
     case .inspect(.files): later { $0.core?.filesChecked(log: nil, snapshot: nil, failure: nil, now: $0.now) }
-    case .inspect(.setAside): break
+    case .inspect(.setAside), .inspect(.setAsideTail): break
+    case .reloadLog(let end): later(extra: 20) { $0.log?.reload(core, upTo: end, now: $0.now) }
     case .rewriteConfiguration(let session): core.completeHostWait(session, failure: nil, now: now)
     case .listen(let relisten): core.listened(relisten, succeeded: true, now: now)
     case .startAOF: rewriteLog(anew: true)

@@ -179,6 +179,7 @@ package struct Trial: Sendable {
     if draw(0...2) == 0, setup.storage == .always, setup.spares == 0 { faults.lostMajorityPeriod = 3_000 }
     setup.membersElect = draw(0...1) == 0 && setup.copies == 0
     (workload.usesAnyMember, setup.forwards) = (draw(0...1) == 0 && setup.observers == 0, draw(0...1) == 0)
+    setup.isShortOfMemory = draw(0...1) == 0 && setup.storage != .snapshots
   }
 
   /// - Parameter keepsTranscript: whether to write a transcript. Another run of the same seed produces the same one.

@@ -34,6 +34,8 @@ package struct QuorumSetup: Sendable {
   /// `tern-forward`
   package var forwards: Bool = false
   package var backlogBytes = 1 << 20
+  /// No full sync fits beside the data of a member.
+  package var isShortOfMemory: Bool = false
   /// Rules that all nodes and sentinels break.
   package var plants: QuorumPlants = []
 
@@ -77,6 +79,7 @@ extension World {
       }
       let node = SimulatedNode(self, host: processes.count, name: name, configuration: configuration)
       node.plants = setup.plants
+      if setup.isShortOfMemory { (node.memoryBytes, node.diesWithoutMemory) = (1, false) }
       processes.append(node)
     }
     for i in 0..<setup.members { start("node-\(i)", names) }

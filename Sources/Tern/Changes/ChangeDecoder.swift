@@ -1,6 +1,6 @@
 internal import TernEngine
+internal import TernFormats
 internal import TernNode
-internal import TernSharding
 
 /// Splits the log into changes. A unit of the log (a transaction, or a single command) is decoded as a whole, so that every position lies
 /// between two changes.

@@ -1,4 +1,5 @@
 import TernEngine
+import TernFormats
 import TernNode
 import TernSharding
 

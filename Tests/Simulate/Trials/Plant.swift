@@ -27,7 +27,7 @@ extension Plant {
     case .forgetsPromise, .answersBeforeDisk: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
     case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
-    case .choosesFromMinority, .servesWithoutLeading: 12
+    case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
     case .releasesAtTimeout, .answersReadsAtOnce, .forgetsDistrust, .trustsRepaired: 25
     case .keepsHeldReplies, .choosesByOffset, .countsObservers, .countsByOldMembership, .countsLeaseFromAnswer, .trustsAmnesiac,
       .trustsBlank, .choosesUntrusted, .raisesHistoryEarly, .regainsTrustEarly:
@@ -165,6 +165,7 @@ extension Trial {
       faults.restartDelay = 50...600
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
+    case .cutsCommitted: faults.partitionPeriod = 800
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
     case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .joinsUnnamed, .countsDefectiveVoters: break
     }

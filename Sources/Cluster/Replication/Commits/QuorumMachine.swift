@@ -198,6 +198,7 @@ package struct QuorumMachine {
       return refuse(request, "ERR promote \(epoch): this node is not a member (\(membership.names.joined(separator: " ")))")
     }
     guard !disk.isPersisting, !disk.unpersisted else { return refuse(request, "ERR promote \(epoch): the promise is not on disk") }
+    guard !isUnloaded else { return refuse(request, "ERR promote \(epoch): this member is loading its data") }
     guard boots == promise.boots || plants.has(.promotesRestarted) else {
       return refuse(request, "ERR promote \(epoch): this member has restarted since it answered")
     }
@@ -333,13 +334,14 @@ package struct QuorumMachine {
     return configuration.acknowledgesDisk && isLeading ? commit() : []
   }
 
-  /// A full sync has replaced a follower's data. They are not on disk yet.
+  /// A full sync or a cut has replaced a follower's data. They are not on disk yet.
   package mutating func dataReplaced(_ position: QuorumPosition, membership replaced: QuorumMembership? = nil) {
     membership = replaced ?? promise.roster ?? QuorumMembership(configuration)
     noteCounted()
     historyEpoch = position.historyEpoch
     logEnd = position.offset
     syncedEnd = 0
+    isUnloaded = false
     regainTrust()
   }
 
@@ -354,6 +356,14 @@ package struct QuorumMachine {
     historyEpoch = 0
     trust = .untrusted(until: nil)
     return standDown(reason)
+  }
+
+  /// The data are gone from memory, and no files have all of them.
+  package mutating func dataDropped(trustedAgainAt offset: Int64?) {
+    if configuration.keepsData { promise.owe(position) }
+    disk.unpersisted = true
+    historyEpoch = 0
+    trust = .untrusted(until: offset)
   }
 
   private mutating func regainTrust() {

@@ -81,6 +81,9 @@ extension UpstreamMachine {
     if case .handshake(let handshake) = state { handshake.expected == [.psync] || handshake.expected == [.admission] } else { isSyncing }
   }
 
+  /// The next PSYNC asks to continue from here.
+  package mutating func resume(at point: ResumePoint) { resume = point }
+
   /// The data are of no history that could be continued.
   package mutating func forgetResumePoint() { resume = nil }
 

@@ -32,7 +32,7 @@ package final class AOFLogIndex: Sendable {
     /// nil until the file is read, or is about to be removed.
     var file: (any OpenFile)?
     package var runs: [Run] = []
-    var logStart: Int64
+    package var logStart: Int64
     package var logEnd: Int64
     package var fileEnd: Int
     /// No manifest names it.

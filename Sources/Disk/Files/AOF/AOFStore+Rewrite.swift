@@ -162,6 +162,10 @@ extension AOFStore {
         try fileSystem.syncDirectory(configuration.appendDirectory)
       }
       notices.append(.notice("Successfully renamed the temporary AOF base file \(name) into \(base.name)"))
+      // After a cut, the old seal would take the new files for ones that have lost data.
+      if !tail.isListed, let old: LogSeal = sealing.latest, (historyEpoch, writtenOffset) < (old.historyEpoch, old.offset) {
+        try AOFStore.fs { () throws(FileSystemError) in try removeSeal() }
+      }
       var replaced = manifest
       replaced.supersede(with: base, upTo: tail.increment)
       let error = try persist(replaced)

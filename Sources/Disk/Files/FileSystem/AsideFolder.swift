@@ -30,6 +30,26 @@ package struct AsideFolder: Sendable {
     return [.warning("The present files are kept in \(folder): \(reason)")] + prune(older, room: bytesMax - byteCount(of: folder))
   }
 
+  /// Copies the end of a log to a file in `tails`, which keeps the latest ones. They never displace a folder with whole files.
+  package func keepTail(of log: AOFLogIndex, from start: Int64, now: Int64) throws(FileSystemError) -> [AOFNotice] {
+    guard let bounds = log.bounds, start < bounds.end else { return [] }
+    let folder: String = FilePaths.join(directory, "tails")
+    for created in [directory, folder] { try fileSystem.createDirectory(created) }
+    for old in paths(in: folder).dropLast(Self.tailsMax - 1) { try fileSystem.remove(old) }
+    let file: any OpenFile = try fileSystem.open(FilePaths.join(folder, Self.name(now) + ".aof"), for: .replace)
+    var offset: Int64 = max(start, bounds.start)
+    while let bytes: [UInt8] = try log.read(from: offset, limit: 1 << 20), !bytes.isEmpty {
+      try file.writeAll(bytes)
+      offset += Int64(bytes.count)
+    }
+    try file.sync()
+    try file.close()
+    for synced in [folder, directory, FilePaths.parent(of: directory)] { try fileSystem.syncDirectory(synced) }
+    return [.notice("The removed commands are kept in \(file.path)")]
+  }
+
+  private static let tailsMax: Int = 8
+
   private static func name(_ time: Int64) -> String { CivilTime(milliseconds: time).utcText.filter { $0 != ":" } }
 
   private func prune(_ names: [String], room: Int) -> [AOFNotice] {

@@ -88,6 +88,16 @@ package struct AOFLogScan: Sendable {
     }
   }
 
+  /// The offset at which the known increments begin.
+  package var start: Int64 { increments.first?.logStart ?? offset }
+
+  /// Ends the scan if the log has reached the offset `limit` at this position in the current file.
+  package mutating func stops(at limit: Int64, position: Int) -> Bool {
+    guard isAnnounced, offset + Int64(position - runStart) >= limit, current != nil else { return false }
+    endRun(at: position, next: position)
+    return true
+  }
+
   private mutating func forget() {
     increments = []
     replicationID = nil

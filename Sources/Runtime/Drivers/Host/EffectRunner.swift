@@ -122,7 +122,7 @@ package final class EffectRunner: @unchecked Sendable {
     case .save(let job):
       let now = host.clock.wallMilliseconds()
       host.withCore { $0.saveFinished(job, keys: 0, failure: "this node has no files", now: now) }
-    case .startAOF, .stopAOF, .rewriteAOF, .aofSettingsChanged:
+    case .startAOF, .stopAOF, .rewriteAOF, .reloadLog, .aofSettingsChanged:
       host.log(.warning, "This node has no append-only file.")
     case .inspect: break
     case .reload(let session, _):

@@ -116,6 +116,7 @@ final class AOFRewriter {
     let configuration = core.get(Configuration()) { $0.configuration }
     // It was switched off again meanwhile.
     guard configuration.appendonly else { return }
+    guard core.get(true, { Rejoining($0)?.lacksData != true }) else { return files.restartLater() }
     // Another server writes these files. The next attempt follows as with a full disk.
     guard locks(configuration) else {
       core { $0.aofStartFailed() }

@@ -13,6 +13,7 @@ extension PersistenceDriver {
       } else {
         threads?.saver.run { self.setAside(log: false, because: reason) }
       }
+    case .setAsideTail(let start): if let aof = threads?.aof { aof.post(.run { self.setAsideTail(from: start, aof.files) }) }
     case .files(let bytesPerSecond):
       guard !inspect({ self.checkFiles(bytesPerSecond: bytesPerSecond) }) else { return }
       core { $0.filesChecked(log: nil, snapshot: nil, failure: "there is no thread for it", now: core.now()) }

@@ -128,7 +128,10 @@ extension PersistenceDriver {
       throw StartError(error)
     }
     if let id = scan.log.replicationID {
-      core { $0.adoptLoggedHistory(epoch: scan.log.historyEpoch, id: id, offset: scan.log.offset, streamDatabase: scan.databaseIndex) }
+      core {
+        $0.adoptLoggedHistory(
+          epoch: scan.log.historyEpoch, id: id, start: scan.log.start, offset: scan.log.offset, streamDatabase: scan.databaseIndex)
+      }
     }
     return { [self, store, log = scan.log] () throws(StartError) in
       if log.replicationID != nil { aof?.files.index.adopt(log.increments) }
@@ -149,11 +152,15 @@ extension PersistenceDriver {
 
   /// Returns which part of which log was applied, and the database that it ends in.
   ///
-  /// - Parameter other: has files that are not the node's own, and that stay as they are
+  /// - Parameters:
+  ///   - other: has files that stay as they are
+  ///   - limit: the offset of the log at which to stop
   @discardableResult
-  func replay(_ plan: AOFLoadPlan, _ configuration: Configuration, from other: (any FileSystem)? = nil) throws(AOFError) -> (
-    log: AOFLogScan, databaseIndex: Int
-  ) {
+  func replay(_ plan: AOFLoadPlan, _ configuration: Configuration, from other: (any FileSystem)? = nil, upTo limit: Int64 = .max)
+    throws(AOFError) -> (
+      log: AOFLogScan, databaseIndex: Int
+    )
+  {
     var scan = AOFLogScan()
     let started = FileClock.monotonicNanoseconds()
     core { $0.beginLoading(totalBytes: Int64(plan.byteCount), now: core.now()) }
@@ -162,7 +169,7 @@ extension PersistenceDriver {
     let loading = LoadingCommands(core, byteCount: plan.byteCount)
     let progress = LoadingProgress(core, totalBytes: plan.byteCount)
     let empty = makeBatches()
-    let reading = LoadAhead<LogItem> { [replay] put in PersistenceDriver.read(replay, empty, put) }
+    let reading = LoadAhead<LogItem> { [replay] put in PersistenceDriver.read(replay, upTo: limit, empty, put) }
     guard let reading else {
       loading.close()
       throw AOFError(.misuse, file: "", "Fatal: cannot create the thread that reads the append-only file")
@@ -194,7 +201,7 @@ extension PersistenceDriver {
   }
 
   /// Runs on the thread that reads ahead.
-  private static func read(_ replay: AOFReplay, _ empty: LoadPipe<RDBBatch>, _ put: (LogItem) -> Bool) {
+  private static func read(_ replay: AOFReplay, upTo limit: Int64, _ empty: LoadPipe<RDBBatch>, _ put: (LogItem) -> Bool) {
     var replay = replay
     var items: [LoadingCommands.Item] = []
     var itemBytes = 0
@@ -226,7 +233,7 @@ extension PersistenceDriver {
       let position = replay.position
       let event: AOFReplay.Event?
       do throws(AOFError) {
-        event = try replay.next(batch)
+        event = scan.stops(at: limit, position: position.offset) ? nil : try replay.next(batch)
       } catch {
         if flush(position) { _ = put(.failed(error)) }
         return

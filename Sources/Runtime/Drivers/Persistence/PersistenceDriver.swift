@@ -135,6 +135,7 @@ package final class PersistenceDriver: @unchecked Sendable {
     case .startAOF: threads?.aof.post(.start)
     case .stopAOF: threads?.aof.post(.stop)
     case .rewriteAOF: threads?.aof.post(.rewrite)
+    case .reloadLog(let end): if let aof = threads?.aof { aof.post(.run { self.reloadLog(upTo: end, aof.files) }) }
     case .aofSettingsChanged: threads?.aof.post(.wake)
     case .inspect(let inspection): inspect(inspection, threads)
     case .save(let job):

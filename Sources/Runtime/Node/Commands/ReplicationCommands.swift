@@ -120,8 +120,11 @@ enum ReplicationCommands {
     }
     // After a promotion at the primary's request, the rest is an ordinary handshake.
     if call.count > 3, call.is(3, "FAILOVER"), !ask(arguments).contains(where: { if case .promote = $0 { true } else { false } }) { return }
-    let mayContinue: Bool = try admit(call, offset: max(0, Decimal.parse(call.bytes(2)) ?? 0) - 1)
-    _ = ask(mayContinue ? Array(arguments.prefix(2)) : [Array("?".utf8), Array("-1".utf8)])
+    let offset: Int64 = max(0, Decimal.parse(call.bytes(2)) ?? 0) - 1
+    let mayContinue: Bool = try admit(call, offset: offset)
+    // A member knows more former ids of its log than Redis's one.
+    let isFormerID: Bool = call.node.quorum?.ancestry.continues(ReplicationID(arguments[0]), upTo: offset) == true
+    _ = ask(mayContinue ? [isFormerID ? call.node.history.replid.utf8 : arguments[0], arguments[1]] : [Array("?".utf8), Array("-1".utf8)])
   }
 
   private static func admit(_ call: Call, offset: Int64) throws(CommandError) -> Bool {

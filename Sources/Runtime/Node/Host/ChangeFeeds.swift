@@ -29,8 +29,8 @@ package final class ChangeFeeds: NodePart {
   /// The log before this offset may be deleted.
   func retained(end: Int64) -> Int64? { isUsed ? max(0, end - retainedBytes) : nil }
 
-  func breakAll() {
-    for id in feeds.keys { feeds[id]?.isBroken = true }
+  func breakAll(after offset: Int64) {
+    for (id, feed) in feeds where feed.cursor > offset { feeds[id]?.isBroken = true }
     wakeAll()
   }
 

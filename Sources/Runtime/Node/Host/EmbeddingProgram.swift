@@ -24,9 +24,11 @@ package struct EmbeddingProgram {
   }
 
   /// The log no longer continues the one that feeds and subscriptions have followed.
-  func logWasReplaced() {
+  ///
+  /// - Parameter offset: it is the same up to here
+  func logWasReplaced(after offset: Int64 = -1) {
     snapshots.withdraw()
-    feeds.breakAll()
+    feeds.breakAll(after: offset)
     subscriptions.interrupt()
   }
 }

@@ -23,6 +23,7 @@ extension NodeCore {
   package func includes(_ position: HistoryPosition) -> Bool {
     guard position.offset <= engine.log.endOffset else { return false }
     if position.replid == "\(history.replid)" { return true }
+    if quorum?.ancestry.continues(ReplicationID(position.replid), upTo: position.offset) == true { return true }
     // `secondReplidOffset` is the number of the first byte that only the new history has.
     return !history.replid2.isNone && position.replid == "\(history.replid2)" && position.offset < history.secondReplidOffset
   }
@@ -64,8 +65,9 @@ extension NodeCore {
   func decision(on position: LogPosition) -> PartialResyncDecision? {
     guard engine.log.isActive, position.offset >= 0, position.offset < .max else { return nil }
     let bounds = LogBounds(start: engine.log.startOffset, end: engine.log.endOffset, diskStart: downstream.onDisk?.start)
+    let isIncluded: Bool = includes(HistoryPosition(replid: position.replid, offset: position.offset))
     return history.partialResyncDecision(
-      requestedID: Array(position.replid.utf8), requestedOffset: position.offset + 1, log: bounds)
+      requestedID: isIncluded ? history.replid.utf8 : Array(position.replid.utf8), requestedOffset: position.offset + 1, log: bounds)
   }
 
   /// Whether a position that `openFeed` has not found may still arrive. This node follows another one, which may be ahead, or may know the

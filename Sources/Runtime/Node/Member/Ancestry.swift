@@ -1,10 +1,13 @@
 internal import TernEngine
 import TernQuorum
+internal import TernReplication
 
 /// The origin of a member's data. It is in the log's markers and beats, and in RDB files.
 struct Ancestry {
   /// nil until a leader's marker has one.
-  var lineage: Lineage?
+  private(set) var lineage: Lineage?
+  /// The replication ids of its epochs, as far as they are known.
+  var replids: [UInt64: ReplicationID] = [:]
   /// The data are known to be committed up to here.
   var committed: Int64 = -1
   /// The lineage of the leader that has last welcomed this member.
@@ -13,12 +16,39 @@ struct Ancestry {
   var alarm: String?
 
   /// For an RDB file.
-  var text: String? { lineage.map { "\($0.text) \(committed)" } }
+  var text: String? {
+    lineage.map { "\($0.text) \(committed)" + replids.sorted { $0.key < $1.key }.map { " \($0.key)=\($0.value)" }.joined() }
+  }
 
   init(text: String = "") {
     let words: [Substring] = text.split(separator: " ")
     lineage = words.first.flatMap { Lineage($0) }
     committed = words.dropFirst().first.flatMap { Int64($0) } ?? -1
+    for parts in words.dropFirst(2).map({ $0.split(separator: "=") }) where parts.count == 2 {
+      if let epoch = UInt64(parts[0]) { replids[epoch] = ReplicationID(parts[1].utf8) }
+    }
+  }
+
+  mutating func noteMarker(of epoch: UInt64, _ replid: ReplicationID?, _ new: Lineage?) {
+    lineage = new
+    replids[epoch] = replid
+    replids = replids.filter { $0.key >= new?.firstEpoch ?? .max }
+  }
+
+  /// Whether the log had this id up to `offset`. The caller compares the offset with the end of the log.
+  func continues(_ replid: ReplicationID?, upTo offset: Int64) -> Bool {
+    replids.contains { $0.value == replid && lineage?.continues(QuorumPosition(historyEpoch: $0.key, offset: offset)) == true }
+  }
+
+  /// Where the data can be continued by `leader`. Nothing is cut that is known to be committed.
+  func fork(ofDataUpTo end: QuorumPosition) -> QuorumPosition? {
+    guard let leader, let fork: QuorumPosition = lineage?.fork(ofDataUpTo: end, from: leader) else { return nil }
+    return fork.offset >= max(committed, 0) && replids[fork.historyEpoch] != nil ? fork : nil
+  }
+
+  mutating func removeEpochs(after epoch: UInt64) {
+    lineage?.removeEpochs(after: epoch)
+    replids = replids.filter { $0.key <= epoch }
   }
 }
 

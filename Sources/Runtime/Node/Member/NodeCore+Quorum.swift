@@ -133,7 +133,7 @@ extension NodeCore {
       leaveMixedCompany()
       quorum.refusals.clear()
       quorum.following.lastAcknowledgement = (-1, .min)
-      perform(upstream.admitted(link: link, now: steadyTime))
+      Rejoining(self)?.begin(link: link)
       updateGates()
     case .refuse(let request, let text):
       quorum.refusals.latest = text
@@ -185,7 +185,7 @@ extension NodeCore {
     appendBeat()
   }
 
-  /// A full sync has replaced the data.
+  /// A full sync or a cut has replaced the data.
   func quorumDataReplaced(_ historyEpoch: UInt64, _ membership: QuorumMembership?) {
     guard let quorum else { return }
     quorum.following.awaitsDisk = true

@@ -25,6 +25,7 @@ extension NodeCore {
       quorum.refusals.latest = "\(name) should lead but does not support epochs (\(reply)): it is not followed"
       return perform(upstream.turnedAway(link: link, reason: quorum.refusals.latest ?? "", now: steadyTime))
     }
+    guard !quorum.isUnloaded else { return perform(upstream.turnedAway(link: link, reason: "this member is loading", now: steadyTime)) }
     followInMixedCompany("the primary \(name) does not support epochs (\(reply))")
     updateGates()
     perform(upstream.admitted(link: link, now: steadyTime))
@@ -171,7 +172,7 @@ extension NodeCore {
     guard channel.elementsEqual(QuorumNode.epochChannel.utf8) else { return }
     let words = String(decoding: message, as: UTF8.self).split(separator: " ").map(String.init)
     guard words.count >= 2, let epoch = UInt64(words[0]), epoch <= UInt64(Int64.max) else { return }
-    quorum.ancestry.lineage = words.count > 2 && !isMixed ? Lineage(words[2]) : nil
+    quorum.ancestry.noteMarker(of: epoch, ReplicationID(words[1]), words.count > 2 && !isMixed ? Lineage(words[2]) : nil)
     if session.gates.contains(.loader) {
       quorum.loaded.epoch = epoch
       quorum.loaded.replid = words[1]
@@ -186,8 +187,9 @@ extension NodeCore {
 
   package func noteQuorumField(_ name: String, _ value: [UInt8]) { quorum?.noteField(name, value) }
 
-  /// The append-only file was loaded and ends at `offset`.
-  package func adoptLoggedHistory(epoch: UInt64, id: String, offset: Int64, streamDatabase: Int) {
+  /// The append-only file was loaded. Its base is at `start`, and it ends at `offset`.
+  package func adoptLoggedHistory(epoch: UInt64, id: String, start: Int64, offset: Int64, streamDatabase: Int) {
+    aof.rewriting.baseOffset = start
     guard let quorum, quorum.machine == nil, offset >= 0 else {
       return adoptSavedHistory(id: id, offset: offset, streamDatabase: streamDatabase)
     }

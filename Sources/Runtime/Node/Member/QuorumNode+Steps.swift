@@ -49,7 +49,7 @@ extension QuorumNode {
 
   /// An auxiliary field of an RDB file that is being loaded.
   func noteField(_ name: String, _ value: [UInt8]) {
-    guard machine == nil else { return }
+    guard machine == nil || name == "tern-members" else { return }
     let text: String = String(decoding: value, as: UTF8.self)
     switch name {
     case "tern-history-epoch": loaded.epoch = UInt64(text) ?? loaded.epoch
@@ -72,7 +72,7 @@ extension QuorumNode {
     let lineage: Lineage? =
       epoch == 0 || isAlone
       ? nil : Lineage(continuing: ancestry.lineage, epoch: epoch, data: data, random: "\(ReplicationID.random(using: &random))")
-    ancestry.lineage = lineage
+    ancestry.noteMarker(of: epoch, replid, lineage)
     ancestry.alarm = nil
     return "\(epoch) \(replid)" + (lineage.map { " " + $0.text } ?? "")
   }

@@ -53,6 +53,7 @@ package final class QuorumNode: NodePart {
     let membership = machine?.membership ?? loaded.membership
     return membership.flatMap { $0.version > .configured ? $0.text : nil }
   }
+  package var isUnloaded: Bool { machine?.isUnloaded ?? false }
   package var historyEpoch: UInt64 { machine?.historyEpoch ?? loaded.epoch }
   package func historyEpoch(at offset: Int64) -> UInt64 { markers.epoch(at: offset, newest: historyEpoch) }
 
@@ -138,23 +139,18 @@ package struct Refusals {
   }
 }
 
-/// The position of the newest epoch marker in the log. A file that ends before the marker belongs to the previous epoch.
+/// The positions of the latest epoch markers in the log. A file that ends before a marker belongs to the previous epoch.
 struct EpochMarkers {
-  private var end: Int64 = -1
-  private var epochBefore: UInt64 = 0
-  private var isUnplaced = false
+  /// The oldest first. `end` is `.max` until the marker is in the log.
+  private var markers: [(end: Int64, epochBefore: UInt64)] = []
+  private static let countMax: Int = 64
 
   /// A marker was received, or is about to be appended. The next end of the log includes it.
   mutating func note(epochBefore epoch: UInt64) {
-    if !isUnplaced { (end, epochBefore) = (.max, epoch) }
-    isUnplaced = true
+    if markers.last?.end != .max { markers = markers.suffix(Self.countMax - 1) + [(.max, epoch)] }
   }
 
-  mutating func noteLogEnd(_ logEnd: Int64) {
-    guard isUnplaced else { return }
-    isUnplaced = false
-    end = logEnd
-  }
+  mutating func noteLogEnd(_ logEnd: Int64) { if markers.last?.end == .max { markers[markers.count - 1].end = logEnd } }
 
-  func epoch(at offset: Int64, newest: UInt64) -> UInt64 { offset >= end ? newest : epochBefore }
+  func epoch(at offset: Int64, newest: UInt64) -> UInt64 { markers.first { offset < $0.end }?.epochBefore ?? newest }
 }

@@ -103,6 +103,7 @@ package struct AOFState {
     files = .current
     moveCursor(to: end)
     (syncedOffset, writtenOffset) = (end, end)
+    rewriting.baseOffset = min(rewriting.baseOffset, end)
   }
 
   mutating func stopped() {
@@ -155,6 +156,8 @@ package struct AOFState {
     var progress: SaveProgress?
     /// The most memory that the last snapshot held for replaced data.
     var retiredBytes = 0
+    /// The files can be loaded up to any offset from here on.
+    var baseOffset: Int64 = .max
     var count: Int64 = 0
     var lastSucceeded = true
     var lastSeconds: Int64 = -1

@@ -14,6 +14,12 @@ enum LoggedCommand {
   /// the command was logged.
   static func isMisunderstood(error: String) -> Bool { misunderstandings.contains { error.hasPrefix($0) } }
 
+  /// Whether it publishes something else than a change of the members.
+  static func isOnlyMessage(_ arguments: [[UInt8]]) -> Bool {
+    arguments.count == 3 && ["PUBLISH", "SPUBLISH"].contains(String(decoding: arguments[0], as: UTF8.self).uppercased())
+      && !arguments[1].elementsEqual(QuorumNode.membersChannel.utf8)
+  }
+
   /// Executes a command of an AOF. Returns an error that must prevent the start. A command that now fails, but succeeded when it was
   /// logged, shows that the data differ. As in Redis, this is logged, and only prevents the start if `propagation-error-behavior` is
   /// `panic`.

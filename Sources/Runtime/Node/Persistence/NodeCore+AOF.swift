@@ -143,6 +143,7 @@ extension NodeCore {
       log(.notice, "Background AOF rewrite terminated with success")
       log(.notice, "Background AOF rewrite finished successfully")
       aof.rewriting.noteSuccess()
+      aof.rewriting.baseOffset = job.snapshot.logOffset
       aof.rewritten(upTo: syncedOffset)
       if aof.isOn, aof.files == .current { quorum?.following.awaitsDisk = false }
     }
@@ -183,6 +184,8 @@ extension NodeCore {
       if !persistence.isSavingInBackground { startAOFRewrite() }
       return
     }
+    // A member without a quorum may have to cut its log, which it cannot do within a base.
+    guard !offersQuorum || (leads ? !lacksLease(steadyTime) : isConnectedToPrimary) else { return }
     guard let growth = aof.growth(above: configuration.autoAofRewriteMinSize, now: now), configuration.autoAofRewritePercentage > 0,
       growth >= configuration.autoAofRewritePercentage
     else { return }

@@ -22,6 +22,7 @@ extension NodeCore {
   /// The data no longer match the log, so the AOF starts over.
   package func dataReplaced() {
     if !shutdown.isLastSave { persistence.supersedeSave() }
+    syncs.rejoining.checkpoints.removeAll(engine)
     backup.interrupt(isReplica: isReplica)
     guard aof.phase != .off else { return }
     // The new data may have lower offsets than were synced before. A replica's offsets belong to another history.
@@ -72,7 +73,8 @@ extension NodeCore {
 
   /// See `LoggedCommand.execute`.
   package func load(_ arguments: [[UInt8]], _ session: Session, file: String = "") -> String? {
-    LoggedCommand.execute(arguments, session, engine, effects, file: file, panics: configuration.propagationErrorBehavior == .panic)
+    if syncs.rejoining.isReplaying, LoggedCommand.isOnlyMessage(arguments) { return nil }
+    return LoggedCommand.execute(arguments, session, engine, effects, file: file, panics: configuration.propagationErrorBehavior == .panic)
   }
 
   /// A key in a loaded RDB has expired, and a primary skips it. Replicas that continue the saved history have it, so they need a DEL.

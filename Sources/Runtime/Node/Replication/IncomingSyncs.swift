@@ -7,6 +7,8 @@ package struct IncomingSyncs {
   package internal(set) var divergence: String?
   /// The data of the present one, until they are complete.
   var staged: StagedLoad?
+  /// How a member avoids them.
+  var rejoining: Rejoining.State = Rejoining.State()
   /// The present or last one.
   package private(set) var latest: ReceivedSync?
 

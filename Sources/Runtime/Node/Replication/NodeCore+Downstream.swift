@@ -54,7 +54,10 @@ extension NodeCore {
     if aof.phase == .off, !downstream.backlogIsActive, quorum == nil, !program.needsLog, !backup.isOn { engine.log.isActive = false }
   }
 
-  func renewHistory() { history.renew(newReplicationID()) }
+  func renewHistory() {
+    history.renew(newReplicationID())
+    quorum?.ancestry.replids = [:]
+  }
 
   func newReplicationID() -> ReplicationID {
     var random = SplitMix64(seed: engine.random.next())
@@ -254,7 +257,7 @@ extension NodeCore {
 
   /// Frees the part of the log that no cursor needs.
   package func trimLog() {
-    var keep = downstream.retainFrom
+    var keep = min(downstream.retainFrom, syncs.rejoining.checkpoints.start)
     if aof.isFollowing { keep = min(keep, aof.cursor) }
     if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
     if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset)) }

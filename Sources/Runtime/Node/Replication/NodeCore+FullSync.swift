@@ -19,7 +19,11 @@ extension NodeCore {
 
   func load(_ bytes: UnsafeRawBufferPointer) {
     guard let load = syncs.staged else { return }
-    let failure: String? = load.take(bytes)
+    var failure: String? = load.take(bytes)
+    // Data arrive faster than the driver reports the memory that is left.
+    if let quorum, failure == nil, process.memory.systemBytes > 0, engine.usedBytes > process.memory.systemBytes / 4 * 3 {
+      failure = Unloading(self, quorum).makeRoom(for: load)
+    }
     if hasMadeRoom { engine.reclaim(steps: 20_000) }
     // Gives up at once, as such an RDB may never end.
     if let failure { giveUpLoad(failure) }
@@ -27,7 +31,7 @@ extension NodeCore {
 
   private func giveUpLoad(_ reason: String) {
     abandonLoad()
-    let rest = hasMadeRoom ? "The previous data were removed" : "The previous data are kept"
+    let rest = hasMadeRoom && quorum?.isUnloaded != true ? "The previous data were removed" : "The previous data are kept"
     log(.warning, "Failed trying to load the MASTER synchronization DB: \(reason). \(rest).")
     perform(upstream.loadFailed(link: upstream.link, reason: reason, now: steadyTime))
   }
@@ -97,8 +101,11 @@ extension NodeCore {
     }
     let reserve = min(total / 32, 256 << 20)
     let left = available + engine.sparedBytes
+    if let quorum, !hasMadeRoom, left < max(reserve, min(total / 8, engine.usedBytes)) {
+      if let failure: String = Unloading(self, quorum).makeRoom(for: staged) { giveUpLoad(failure) }
+      if hasMadeRoom || !isReceivingSync { return afterEvent() }
+    }
     guard left < reserve else { return }
-    // An election may need the old data of a member.
     if !hasMadeRoom, quorum == nil, !holdsNothing {
       makeRoom()
     } else if left < reserve / 2, !engine.reclaim(steps: 1_000_000) {

@@ -253,7 +253,7 @@ extension NodeCore {
   }
 
   /// Changes when the data that a long read has seen may have been undone.
-  package var readEpoch: UInt64? { leadingEpoch ?? quorum.map { $0.historyEpoch | 1 << 63 } }
+  package var readEpoch: UInt64? { leadingEpoch ?? quorum.map { $0.historyEpoch ^ UInt64(syncs.rejoining.cuts) << 40 | 1 << 63 } }
 
   // MARK: neighbours
 

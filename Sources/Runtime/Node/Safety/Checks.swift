@@ -7,6 +7,8 @@ internal import TernReplication
 package enum Inspection: Sendable {
   /// Keep the present files in `tern-aside`, before they are replaced.
   case setAside(reason: String)
+  /// The same for the end of the log, from this offset on.
+  case setAsideTail(from: Int64)
   /// Verify the files, at most this fast (0: no limit), then call `filesChecked`.
   case files(bytesPerSecond: Int)
   /// Compute `Snapshot.digest`, then call `dataDigested`.

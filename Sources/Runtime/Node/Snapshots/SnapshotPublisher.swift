@@ -62,7 +62,7 @@ package final class SnapshotPublisher: NodePart {
   /// All questions so far, and those for which no further answer will come through the relay.
   @exclusivity(unchecked) private(set) var counts: (asked: Int64, answered: Int64) = (0, 0)
   /// Also counts the snapshots that only readers still have.
-  private var liveCount: Int = 0
+  private(set) var liveCount: Int = 0
   private var unreadCount: Int = SnapshotPublisher.unreadMax
   private var pauseEnd: Int64 = .min
   /// `SnapshotSource.longValueBytes` after the last `capture`.

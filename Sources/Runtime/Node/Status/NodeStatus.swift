@@ -39,6 +39,7 @@ package struct NodeStatus {
     }
     fields.append(("held_replies", "\(node.holding.queue.count)"))
     fields.append(("unacknowledged_replies", "\(quorum.refusals.unacknowledgedReplies)"))
+    fields += [("log_cuts", "\(node.syncs.rejoining.cuts)"), ("reloads", "\(node.syncs.rejoining.reloads)")]
     if let refusal = quorum.refusals.text { fields.append(("refusal", oneLine(refusal))) }
     if let cluster = quorum.ancestry.lineage?.cluster { fields.append(("cluster_id", cluster)) }
     if let owed = machine?.promise.owed { fields.append(("owed", "epoch=\(owed.historyEpoch),offset=\(owed.offset)")) }

@@ -1,0 +1,33 @@
+internal import TernEngine
+internal import TernFormats
+internal import TernNode
+
+/// The file work of `Rejoining`. It runs on the thread of the append-only file, so the files do not change meanwhile.
+extension PersistenceDriver {
+  func reloadLog(upTo end: Int64, _ files: AOFFiles) {
+    core.inSlices { $0.engine.reclaim(steps: 500) }
+    let configuration: Configuration = core.get(Configuration()) { $0.configuration }
+    var loaded: (log: AOFLogScan, databaseIndex: Int) = (AOFLogScan(), 0)
+    var failure: String?
+    do throws(AOFError) {
+      if let damage: LogAudit.Damage = try LogAudit(fileSystem, configuration.aofStore).damage {
+        failure = damage.description
+      } else if let plan: AOFLoadPlan = try files.store?.loadPlan() {
+        loaded = try replay(plan, configuration, from: fileSystem, upTo: end)
+      }
+    } catch {
+      failure = error.description
+    }
+    guard !isCancelled.isUp else { return }
+    core { Rejoining($0)?.reloaded(upTo: loaded.log.offset, database: loaded.databaseIndex, failure: failure, now: core.now()) }
+  }
+
+  func setAsideTail(from start: Int64, _ files: AOFFiles) {
+    let folder: AsideFolder = core.get(Configuration()) { $0.configuration }.aside(fileSystem)
+    do throws(FileSystemError) {
+      printNotices(try folder.keepTail(of: files.index, from: start, now: core.now()))
+    } catch {
+      core.log(.warning, "The removed end of the log cannot be set aside: \(error)")
+    }
+  }
+}

@@ -1,0 +1,58 @@
+internal import TernEngine
+internal import TernQuorum
+internal import TernReplication
+
+/// A snapshot that a member can return to, with the state that is needed to continue the log from there.
+struct Checkpoint {
+  let snapshot: Snapshot
+  /// The database that the log has selected.
+  let database: Int
+  /// nil while the configured members count.
+  let membership: QuorumMembership?
+}
+
+/// Keeps a recent committed snapshot of a member, and the next one until that is committed.
+///
+/// Writes must copy what a snapshot holds. So there is at most one for each tick, and none during compaction or after large copies.
+final class Checkpoints {
+  /// Bounds the log after a checkpoint, and the values that a `Rollback` copies under the lock.
+  static let bytesMax: Int = 16 << 20
+  /// Larger copies cause a pause that keeps them below this rate.
+  private static let copiedBytesPerMillisecond: Int = 10_000
+
+  /// The oldest first.
+  private var kept: [Checkpoint] = []
+  private var pauseEnd: Int64 = .min
+  /// At the last tick.
+  private var retiredBytes: Int = 0
+
+  /// The log is needed from here on.
+  var start: Int64 { kept.first?.snapshot.logOffset ?? .max }
+
+  func newest(upTo offset: Int64) -> Checkpoint? { kept.last { $0.snapshot.logOffset <= offset } }
+
+  func removeAll(_ engine: Engine) { for checkpoint in exchange(&kept, with: []) { engine.release(checkpoint.snapshot) } }
+
+  func tick(_ node: NodeCore, _ quorum: QuorumNode) {
+    let engine: Engine = node.engine
+    let source: SnapshotSource = SnapshotSource(engine)
+    guard source.isAtRest else { return }
+    let copied: Int = engine.retiredBytes - exchange(&retiredBytes, with: engine.retiredBytes)
+    if copied > Self.bytesMax, !kept.isEmpty { pauseEnd = node.steadyTime + Int64(min(copied / Self.copiedBytesPerMillisecond, 60_000)) }
+    guard quorum.ancestry.lineage != nil, node.loading == nil, node.steadyTime >= pauseEnd,
+      !source.isCompactionWaiting(for: kept.count + node.program.snapshots.liveCount)
+    else { return removeAll(engine) }
+
+    let end: Int64 = engine.log.endOffset
+    while kept.count > 1 && kept[1].snapshot.logOffset <= quorum.ancestry.committed || end - start > Self.bytesMax {
+      engine.release(kept.removeFirst().snapshot)
+    }
+    // A snapshot of the same data still holds the memory that was freed after it was taken.
+    guard kept.count < 2, start != end || engine.retiredBytes > 0 else { return }
+    let membership: QuorumMembership? = quorum.machine?.membership
+    kept.append(
+      Checkpoint(
+        snapshot: engine.takeSnapshot(), database: node.isReplica ? node.stream.databaseIndex : max(0, engine.effects.selectedDatabase),
+        membership: membership.flatMap { $0.version > .configured ? $0 : nil }))
+  }
+}

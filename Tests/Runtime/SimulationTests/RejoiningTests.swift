@@ -1,0 +1,128 @@
+import TernEngine
+import TernNode
+import TernQuorum
+import TernReplication
+import Testing
+
+@testable import TernSimulation
+
+/// Rule 17, and full syncs that do not fit into memory.
+@Suite struct RejoiningTests {
+  /// Lets the leader apply commands that nobody else gets, and returns its successor. The partition stays.
+  private func depose(_ world: World, after commands: [String]) throws -> SimulatedNode {
+    let old = try #require(world.workingLeader)
+    let client = Terminal(world, to: old)
+    world.partition([old.host], from: world.nodes.map(\.host).filter { $0 != old.host })
+    client.send(commands)
+    try #require(world.run(for: 10_000) { $0.workingLeader ?? old !== old })
+    return try #require(world.workingLeader)
+  }
+
+  private func expectAgreement(_ world: World, at place: SourceLocation = #_sourceLocation) throws {
+    let (leader, others) = try world.settle(at: place)
+    #expect(others.flatMap { $0.differences(from: leader) } == [], sourceLocation: place)
+    #expect(world.ledger.violations == [], sourceLocation: place)
+  }
+
+  private func count(_ text: String, in world: World) -> Int { world.transcript.count { $0.contains(text) } }
+
+  private static let data = ["SET s old EX 900", "RPUSH l a b", "HSET h f 1", "XADD x 1-1 f v", "SELECT 2", "ZADD z 1 a", "INCR n"]
+  private static let tail = ["SET s new", "LPOP l", "RENAME h g", "XADD x 2-1 f v", "SET fresh 1", "SELECT 2", "MOVE z 3", "INCR n"]
+
+  @Test(arguments: [(tail, false, 0), (tail, true, 1), (["FLUSHALL"], false, 1), (["SWAPDB 0 2"], false, 1)])
+  func `a deposed leader undoes its last writes, from memory or from its files`(tail: [String], restarts: Bool, reloads: Int) throws {
+    let world: World = .discovering(3)
+    let old = try world.settle().leader
+    let client = Terminal(world, to: old)
+    for command in Self.data { client(command) }
+    world.run(for: 500)
+    // This write is committed, but not in a checkpoint yet.
+    #expect(client("INCR n") == "2")
+    let fullSyncs = count("Full resync from", in: world)
+    let successor = try depose(world, after: tail)
+    #expect(Terminal(world, to: successor)("RPUSH l c") == "3")
+    if restarts {
+      world.crash(old.host)
+      world.restart(old.host)
+    }
+    world.heal()
+    try expectAgreement(world)
+    let info = Terminal(world, to: old)("INFO replication")
+    #expect(info.contains("tern_log_cuts:1") && info.contains("tern_reloads:\(reloads)"))
+    world.crash(old.host, losesPower: true)
+    world.restart(old.host)
+    #expect(old.remembers && old.differences(from: successor) == [])
+    try expectAgreement(world)
+    #expect(count("Full resync from", in: world) == fullSyncs)
+  }
+
+  @Test func `a feed continues after a cut, without the removed writes`() throws {
+    let world: World = .discovering(3)
+    let core = try #require(try world.settle().leader.core)
+    let feed = try #require(core.openFeed(from: nil, now: core.now)).id
+    let successor = try depose(world, after: ["SET k lost"])
+    let late = try #require(core.openFeed(from: nil, now: core.now)).id
+    let token = core.position
+    Terminal(world, to: successor)("SET k kept")
+    world.heal()
+    try expectAgreement(world)
+    guard case .bytes(let bytes, _, _) = core.readFeed(feed, limit: 9999), case .tooOld = core.readFeed(late, limit: 9999) else {
+      throw CommandError("only the feed that began after the fork must end")
+    }
+    let text = String(decoding: bytes, as: UTF8.self)
+    #expect(text.contains("kept") && !text.contains("lost") && core.hasCommitted(token) == nil)
+  }
+
+  @Test func `a member that has missed several handovers continues`() throws {
+    let world: World = .discovering(3)
+    let away = try world.settle().others[0]
+    world.crash(away.host)
+    for _ in 0..<3 {
+      #expect(Terminal(world, to: try #require(world.workingLeader)).pipeline("SET k v", "TERN HANDOVER") == ["OK", "OK"])
+      world.run(for: 1000)
+    }
+    world.restart(away.host)
+    try expectAgreement(world)
+    #expect(away.core?.syncs.latest == nil)
+  }
+
+  /// Fills three quarters of each member's memory, and lets one fall behind the backlog. Returns when its data are freed for a full sync.
+  private func beginFullSyncWithoutRoom(_ world: World, appends: Bool) throws -> (leader: SimulatedNode, late: SimulatedNode) {
+    for node in world.nodes { (node.configuration.appendonly, node.configuration.replBacklogSize) = (appends, 16384) }
+    for host in 0...2 { world.restart(host) }
+    let (leader, others) = try world.settle()
+    let client = Terminal(world, to: leader)
+    func write(_ keys: Range<Int>) {
+      for key in keys { client("SET k\(key) " + (0..<100).map { _ in "\(world.random.next())" }.joined()) }
+      world.run(for: 500)
+    }
+    write(0..<100)
+    for node in [leader] + others { node.memoryBytes = try #require(node.core).engine.usedBytes / 3 * 4 }
+    world.partition([others[0].host], from: [leader.host, others[1].host])
+    client("CLIENT KILL TYPE replica")
+    world.run(for: 3000)
+    write(0..<12)
+    world.heal()
+    world.faults.latency = 1...30
+    for _ in 0..<10_000 where others[0].core?.loading == nil { world.run(for: 1) }
+    try #require(count("Memory is short", in: world) == 1)
+    return (leader, others[0])
+  }
+
+  @Test(arguments: [true, false]) func `a full sync needs no second copy in memory`(appends: Bool) throws {
+    let world: World = .discovering(0)
+    _ = try beginFullSyncWithoutRoom(world, appends: appends)
+    try expectAgreement(world)
+  }
+
+  @Test func `a member without its data in memory still votes when its leader dies`() throws {
+    let world: World = .discovering(0)
+    let (leader, late) = try beginFullSyncWithoutRoom(world, appends: true)
+    try #require(late.core?.isReceivingSync == true)
+    world.partition([late.host], from: [leader.host])
+    world.crash(leader.host)
+    try #require(world.run(for: 20_000) { $0.workingLeader != nil })
+    #expect(count("loads its own files again", in: world) == 1 && late.contents().count == 100)
+    #expect(world.ledger.violations == [] && world.ledger.disasters == 0)
+  }
+}
