@@ -146,10 +146,10 @@ package struct MembershipTrial: Sendable {
     world.run(for: 3500)
     world.heal()
     world.wakeAll()
-    // An instance that has lost its disk does not return.
-    for node in world.nodes where !node.isUp && node.remembersWhenDown { start(node, world, size) }
     func wanted(_ world: World) -> Int { world.nodes.filter(\.isUp).map(\.configuration.membership.size).max() ?? size }
     let isComplete: Bool = world.run(for: 60_000) { world in
+      // An instance that has lost its disk does not return. Others may still be ending.
+      for node in world.nodes where !node.isUp && node.remembersWhenDown { start(node, world, size) }
       if world.nodes.count(where: \.isUp) < wanted(world), let free = world.nodes.first(where: { !$0.isUp }) { start(free, world, size) }
       return world.workingLeader != nil && world.voters.count == wanted(world) && world.voters.allSatisfy { $0?.remembers == true }
         && world.nodes.allSatisfy { !$0.isUp || $0.core?.status.unreadiness == nil }
