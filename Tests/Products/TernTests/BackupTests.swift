@@ -66,6 +66,21 @@ private final class MemoryStore: BackupStore {
     #expect(#expect(throws: TernError.self) { try restored("key", from: location, at: .distantPast) }?.code == .storage)
   }
 
+  @Test(arguments: ["real/new/", "./real//new", "real/../real/new/.", "link/new"])
+  func `a first start recognizes its own backup under another spelling`(spelling: String) throws {
+    let folder: TemporaryDirectory = try TemporaryDirectory()
+    try folder.write([], to: "real/other")
+    try FileManager.default.createSymbolicLink(atPath: folder.file("link"), withDestinationPath: "real")
+    func start(restoring name: String) throws {
+      try started {
+        $0.backup = .init(to: .folder(folder.file("real/new")))
+        $0.restore = .init(from: .folder(folder.file(name)))
+      }.stop()
+    }
+    #expect(code { try start(restoring: "real/old/") } == .storage)
+    try start(restoring: spelling)
+  }
+
   @Test(arguments: [Node.Configuration.Persistence.snapshots, .appendOnly(.always)])
   func `a restored node keeps the data, continues the backup, and is never overwritten`(_ persistence: Node.Configuration.Persistence)
     async throws

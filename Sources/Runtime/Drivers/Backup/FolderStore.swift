@@ -9,7 +9,7 @@ package struct FolderStore: ObjectStore {
 
   package init(_ fileSystem: any FileSystem, _ folder: String) {
     self.fileSystem = fileSystem
-    self.folder = folder
+    self.folder = folder.count > 1 && folder.hasSuffix("/") ? String(folder.dropLast()) : folder
   }
 
   /// Refuses what was probably not meant as a path. A backup in such a folder would be lost with the machine.

@@ -40,8 +40,18 @@ extension NodeHost {
       }
       return nil
     }
-    return Restoration(place: settings.restore, store: try store(at: settings.restore, for: "tern-restore")) { [self] in
-      livingMember(configuration)
+    let source: any ObjectStore = try store(at: settings.restore, for: "tern-restore")
+    let isOwnBackup: Bool = !settings.directory.isEmpty && canonical(settings.restore) == canonical(settings.directory)
+    return Restoration(place: settings.restore, store: source, isOwnBackup: isOwnBackup) { [self] in livingMember(configuration) }
+  }
+
+  /// The same text for all spellings of a place, which need not exist yet.
+  private func canonical(_ place: String) -> String {
+    guard companions.findStore(place) == nil else { return place.split(separator: "/").joined(separator: "/") }
+    let names: [Substring] = FilePaths.join(options.environment.currentDirectory, place).split(separator: "/").filter { $0 != "." }
+    return names.reduce("/") { parent, name in
+      let path: String = FilePaths.join(parent, String(name))
+      return (try? SystemFile.realPath(path)) ?? path
     }
   }
 

@@ -8,6 +8,8 @@ struct Restoration {
   /// As it was given.
   let place: String
   let store: any ObjectStore
+  /// The node writes its backup to the same place, which is empty at the first start.
+  let isOwnBackup: Bool
   /// Returns a member that has the cluster's data. Blocks.
   let livingMember: () -> String?
 }
@@ -95,7 +97,7 @@ extension PersistenceDriver {
           core.log(.notice, "Restored the data of \(path)")
           return BackupClaims()
         }
-        guard target.moment != nil || restoration.place != configuration.backup.directory else {
+        guard target.moment != nil || !restoration.isOwnBackup else {
           core.log(.warning, "There is no backup in \(restoration.place) yet. The node starts empty.")
           return nil
         }
@@ -115,7 +117,7 @@ extension PersistenceDriver {
     _ position: BackupClaims.Position, _ claims: BackupClaims, _ restoration: Restoration, _ configuration: Configuration
   ) throws(StartError) -> BackupClaims? {
     let settings: BackupSettings = configuration.backup
-    guard restoration.place == settings.directory, settings.restoreTo.isEmpty, settings.restoreTimeline.isEmpty, settings.replaces.isEmpty,
+    guard restoration.isOwnBackup, settings.restoreTo.isEmpty, settings.restoreTimeline.isEmpty, settings.replaces.isEmpty,
       configuration.ternDurability != .quorum, configuration.replicaof.address == nil, let source = claims.source,
       claims.haveWritten(position)
     else { return nil }

@@ -39,10 +39,24 @@ package final class RcloneStore: ObjectStore {
     let file: String = temporaryPath()
     defer { try? fileSystem.remove(file) }
     try FolderStore.fs { () throws(FileSystemError) in try fileSystem.open(file, for: .replace).writeAll(bytes) }
-    _ = try run("copyto", file, path(name), options: ["--no-check-dest"])
+    do throws(BackupError) {
+      // By default, rclone tries to create the bucket before each upload, which most keys may not do.
+      _ = try run("copyto", file, path(name), options: ["--no-check-dest", "--s3-no-check-bucket"])
+    } catch {
+      guard error.description.contains("NoSuchBucket") else { throw error }
+      try createBucket(byCopying: file, to: name)
+    }
   }
 
   package func remove(_ name: String) throws(BackupError) { _ = try run("deletefile", path(name)) }
+
+  private func createBucket(byCopying file: String, to name: String) throws(BackupError) {
+    do throws(BackupError) {
+      _ = try run("copyto", file, path(name), options: ["--no-check-dest"])
+    } catch {
+      throw BackupError("The bucket does not exist, and cannot be created: \(error)")
+    }
+  }
 
   private func path(_ name: String) -> String { remote.hasSuffix(":") || remote.hasSuffix("/") ? remote + name : remote + "/" + name }
 
@@ -67,8 +81,19 @@ package final class RcloneStore: ObjectStore {
         return Result<[UInt8], BackupError>.success(try file.bytes(at: 0, count: try file.byteCount()))
       }
       let text: String = String(decoding: try fileSystem.contents(of: errors, byteCountMax: 16 << 10) ?? [], as: UTF8.self)
-      return .failure(
-        BackupError("rclone \(command) failed: \(text.split(whereSeparator: \.isNewline).last?.prefix(400) ?? "status \(status)")"))
+      return .failure(BackupError("rclone \(command) failed: \(Self.lastMessage(in: text) ?? "status \(status)")"))
     }.get()
+  }
+
+  /// A message of rclone begins with the date and the time, and may have several lines. The cause is at either end of it.
+  private static func lastMessage(in text: String) -> String? {
+    var words: [Substring] = []
+    for line in text.split(whereSeparator: \.isNewline) {
+      let more: [Substring] = line.split(whereSeparator: \.isWhitespace)
+      let hasDate: Bool = line.prefix(10).split(separator: "/").count { Int($0) != nil } == 3
+      words = hasDate ? Array(more.dropFirst(2)) : words + more
+    }
+    let message: String = words.joined(separator: " ")
+    return message.isEmpty ? nil : message.count <= 800 ? message : "\(message.prefix(400)) ... \(message.suffix(400))"
   }
 }
