@@ -3,6 +3,8 @@
 package final class Companions: @unchecked Sendable {
   package let mirror: MirrorDriver = MirrorDriver()
   package let logFollower: LogFollower = LogFollower()
+  /// nil if the log repeats its lines, as that of Redis does.
+  let repeatedLines: RepeatedLines?
   /// For backups that are not in a folder. Set it before `load`.
   package var findStore: StoreFinder = { _ in nil }
 
@@ -11,6 +13,8 @@ package final class Companions: @unchecked Sendable {
   private var isStopped: Bool = false
   private var member: ClusterMember?
   private var backup: Backup?
+
+  init(limitsRepeatedLines: Bool) { repeatedLines = limitsRepeatedLines ? RepeatedLines() : nil }
 
   /// Clients may come: they are served, or told that the data are being loaded.
   var isOpen: Bool { lock.withLock { hasBegun && !isStopped } }

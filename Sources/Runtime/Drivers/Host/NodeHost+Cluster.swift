@@ -1,5 +1,10 @@
-internal import TernNode
+package import TernNode
 internal import TernQuorum
+
+extension Configuration {
+  /// Whether the node is part of a cluster, with or without a quorum.
+  package var isMember: Bool { ternDurability == .quorum || !ternCluster.isEmpty }
+}
 
 /// The sentinel in the node's process, if `tern-cluster` is set.
 extension NodeHost {
@@ -17,7 +22,7 @@ extension NodeHost {
 
   /// A list with one entry that stands for all instances would make each of them a store of its own. Blocks.
   func refuseSharedName(_ configuration: Configuration) throws(StartError) {
-    guard !configuration.discovers, configuration.ternDurability == .quorum || !configuration.ternCluster.isEmpty,
+    guard !configuration.discovers, configuration.isMember,
       configuration.ternMembers.names.count == 1, let own = configuration.ternMembers.names.first.flatMap(MemberNames.endpoint),
       let found = try? SocketAddress.resolve(own.host, port: 0)
     else { return }

@@ -65,7 +65,7 @@ package final class NodeHost: @unchecked Sendable {
   // These two refer back to the host. `init` creates them, before another thread can ask.
   package private(set) lazy var listeners: Listeners = Listeners(self)
   package private(set) lazy var effects: EffectRunner = EffectRunner(self)
-  package let companions: Companions = Companions()
+  package let companions: Companions
 
   /// Whether the embedding program may use the data; read without the lock.
   package let isServing = Atomic(false)
@@ -77,6 +77,7 @@ package final class NodeHost: @unchecked Sendable {
     var configuration = configuration
     let warning = configuration.announceMember()
     self.options = options
+    companions = Companions(limitsRepeatedLines: configuration.isMember || !options.isServerProcess)
     // The cores of a program that embeds a node are its own, and a sentinel has few clients.
     if options.isServerProcess, options.hasFiles, !configuration.givenDirectives.contains("io-threads") {
       configuration.ioThreads = ClientLoop.defaultCount(cores: ProcessorCount.current())
@@ -194,7 +195,10 @@ package final class NodeHost: @unchecked Sendable {
 
   package func log(_ level: LogLevel, _ text: String) {
     guard level >= limits.logLevel else { return }
-    options.log.log(level, logRole, text)
-    companions.logFollower.log(level, text)
+    let repeats: RepeatedLines? = limits.logLevel >= .notice ? companions.repeatedLines : nil
+    let line: String? = if let repeats { repeats.admit(text, now: clock.monotonicNanoseconds() / 1_000_000) } else { text }
+    guard let line else { return }
+    options.log.log(level, logRole, line)
+    companions.logFollower.log(level, line)
   }
 }
