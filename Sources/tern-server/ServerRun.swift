@@ -52,6 +52,7 @@ final class ServerRun: @unchecked Sendable {
     say(.notice, role, "Server initialized")
     let ignored: [String] = configuration.ignoredDirectivesSet + configuration.ignoredModuleSettings
     if !ignored.isEmpty { say(.notice, role, "Directives without effect here: \(ignored.joined(separator: " "))") }
+    for warning in UnreadVariables.warnings(for: configuration) { say(.warning, role, warning) }
     if let advice = ControlGroupMemory.current()?.advice(maxmemory: configuration.maxmemory) { say(.warning, role, advice) }
     progress?.begin { host.withCore { $0.loading?.progress } }
     // On another thread, because signals must be handled while the data is loading: a sender waits at most ten seconds.

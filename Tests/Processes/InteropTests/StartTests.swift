@@ -32,6 +32,13 @@ import Testing
     ]
   }
 
+  @Test func `the server names a variable that only a Swift program reads`() async throws {
+    let variables: [String] = ["TERN_CLUSTER_JOIN=127.0.0.1", "TERN_PERSISTENCE=no"]
+    let server: ServerProcess = try await ServerProcess.start(.tern, configuration: ["appendonly no"], environment: variables)
+    try await server.waitForLog("does not read the variable TERN_CLUSTER_JOIN: use the option --tern-join")
+    #expect(!server.log.contains("TERN_PERSISTENCE"))
+  }
+
   @Test(arguments: Mistake.all) func `a mistake in the configuration ends the start as redis-server's does`(mistake: Mistake) async throws {
     let directory = try TemporaryDirectory()
     try mistake.file.write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
