@@ -34,6 +34,7 @@ public final class Node: Service, Sendable {
   package var clock: TaskClock { TaskClock(host.clock) }
   private let phase = Mutex(Phase.idle)
   let ending: NodeEnding
+  private let log: ProgramLog?
   let closures: ClosureWatch
   let commands: CommandRegistry
   /// Set in a cluster with a quorum.
@@ -57,7 +58,8 @@ public final class Node: Service, Sendable {
 
   package init(configuration: Configuration, logger: Logger? = nil, clock: HostClock) throws(TernError) {
     let modules: NodeModules = NodeModules(of: configuration.modules)
-    let settings = try configuration.validated(with: modules)
+    let (settings, slips): (TernNode.Configuration, [SettingSlip]) = try configuration.reviewed(with: modules)
+    ProgramLog.report(slips, to: logger)
     let ended = Ended()
     var options = NodeHost.Options(identity: ProcessIdentity.make(configurationFile: ""))
     options.environment = ConfigurationFiles.environment(product: "Tern", modules: modules)
@@ -66,7 +68,8 @@ public final class Node: Service, Sendable {
     options.choosesTLSPort = configuration.port == 0 && configuration.servesTLS
     options.clock = clock
     options.tls = OpenSSLLibrary()
-    options.log = logger.map { LoggerSink($0) } ?? SilentLog()
+    log = logger.map { ProgramLog($0) }
+    if let log { options.log = log }
     options.onShutdown = { _ in ended.finish() }
     unwaited = settings.ternDurability == .quorum ? logger.map { UnwaitedWrites($0) } : nil
     closures = ClosureWatch(limit: configuration.longestClosure, slotCheck: configuration.slotCheck, logger: logger)
@@ -151,6 +154,7 @@ public final class Node: Service, Sendable {
     guard isStarted else { throw TernError(.notRunning, "the node was stopped while it was starting") }
     startMetrics(every: metrics.interval, label: metrics.label)
     startSyncSpans()
+    log?.follow(host)
     ProcessEnd.add(ending)
   }
 
@@ -274,22 +278,5 @@ public final class Node: Service, Sendable {
     var value: Value?
     try enterWriting(database, isUndoable: false, fileID, line) { value = body($0) }
     return try Node.result(value)
-  }
-}
-
-/// A node's log lines as swift-log messages.
-private struct LoggerSink: LogSink {
-  private let logger: Logger
-  init(_ logger: Logger) { self.logger = logger }
-
-  func log(_ level: LogLevel, _ role: LogLine.Role, _ text: String) {
-    let level: Logger.Level =
-      switch level {
-      case .debug: .trace
-      case .verbose: .debug
-      case .notice: .info
-      case .warning, .nothing: .warning
-      }
-    logger.log(level: level, "\(text)", metadata: ["tern.role": "\(role.rawValue)"])
   }
 }

@@ -147,6 +147,8 @@ extension Node {
     public var slotCheck = SlotCheck.off
     /// Lines of a redis.conf that override everything else.
     public var text = ""
+    /// Likely mistakes in the environment that these settings come from.
+    var slips: [SettingSlip] = []
 
     /// Takes the settings that most programs need. The others are properties with defaults.
     public init(

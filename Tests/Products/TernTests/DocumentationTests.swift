@@ -80,12 +80,7 @@ import Testing
 
   @Test func `the environment's names are those of the article`() throws {
     let page = try Repository.text("Sources/Tern/Tern.docc/Operating.md")
-    let code = try Repository.text("Sources/Tern/Node/NodeConfiguration+Sources.swift")
-    for part in code.components(separatedBy: "source.").dropFirst()
-    where part.hasPrefix("text([") || part.hasPrefix("number([") || part.hasPrefix("list([") {
-      let names = part.prefix { $0 != ")" }.split(separator: "\"").enumerated().filter { $0.offset % 2 == 1 }.map { String($0.element) }
-      #expect(page.contains("| `\(names.joined(separator: "."))` |"), "\(names)")
-    }
+    for key in SettingKey.allCases { #expect(page.contains("| `\(key.rawValue)` |"), "\(key)") }
   }
 
   @Test func `the snippets work as the articles describe`() async throws {

@@ -27,6 +27,6 @@ import Testing
 
     configuration.replicaOf = .init(host: "127.0.0.1", port: 1)
     #expect { try Node(configuration: configuration) } throws: { "\($0)".contains("'tls.authority' is missing") }
-    #expect { try Node.Configuration(environment: ["TERN_TLS_CERTIFICATE": "a"]) } throws: { "\($0)".contains("tls.key is missing") }
+    #expect { try Node.Configuration(environment: ["TERN_TLS_CERTIFICATE": "a"]) } throws: { "\($0)".contains("TERN_TLS_KEY is missing") }
   }
 }

@@ -1,5 +1,5 @@
 package import Tern
-internal import TernDrivers
+package import TernDrivers
 
 /// Virtual time for real nodes, with their threads, sockets and files.
 ///
@@ -22,10 +22,13 @@ package struct VirtualClock: Sendable {
 
   /// A running node that follows this clock, as its sentinel and its `Services` do.
   package func startNode(_ configuration: Node.Configuration = Node.Configuration()) throws -> Node {
-    let node: Node = try Node(configuration: configuration, clock: HostClock(time))
+    let node: Node = try Node(configuration: configuration, clock: host)
     try node.start()
     return node
   }
+
+  /// For a node that `startNode` cannot create.
+  package var host: HostClock { HostClock(time) }
 
   package func sleep(for duration: Duration) async throws { try await tasks.sleep(for: duration) }
 

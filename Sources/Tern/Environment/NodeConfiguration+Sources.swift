@@ -1,0 +1,115 @@
+internal import TernEngine
+
+#if Configuration
+  public import Configuration
+#endif
+
+extension Node.Configuration {
+  /// Reads the settings from the environment: `TERN_PORT`, `TERN_CLUSTER_MEMBERS` and so on, as listed in <doc:Operating>. Missing settings
+  /// keep their defaults. ``Node/init(configuration:logger:)`` reports misspelled names, and settings that contradict each other.
+  ///
+  /// - Parameter environment: the process's own is `ProcessInfo.processInfo.environment`.
+  /// - Throws: ``TernError/Code/configuration`` for a value that is not valid.
+  public init(environment: [String: String]) throws(TernError) {
+    self.init()
+    try take(EnvironmentSettings(variables: environment))
+  }
+
+  #if Configuration
+    /// Reads the settings from swift-configuration, with the providers of the program's reader. The keys are listed in <doc:Operating>;
+    /// with `reader.scoped(to: "tern")` they are below `tern`. Missing settings keep their defaults. Needs the package trait
+    /// `Configuration`.
+    ///
+    /// - Throws: ``TernError/Code/configuration`` for a value that means nothing.
+    public init(reader: ConfigReader) throws(TernError) {
+      self.init()
+      try take(ReaderSettings(reader: reader))
+    }
+  #endif
+
+  private mutating func take(_ source: any SettingsSource) throws(TernError) {
+    var values: SettingValues = SettingValues(source)
+    port = try values.port(.port)
+    addresses = values.list(.addresses)
+    unixSocket = try values.place(.unixSocket)
+    try takeStorage(&values)
+    replicaOf = try values.parsed(.replicaOf, as: "host:port") { ServerAddress(splitting: $0) }.map {
+      Endpoint(host: $0.host, port: $0.port)
+    }
+    password = values.secret(.password)
+    if password == "" { values.warn(.password, "is empty, so it does not protect the node") }
+    secondPassword = values.secret(.secondPassword)
+    file = values.text(.file)
+    tls = try TLS(&values)
+    leaderTimeout = try values.duration(.leaderTimeout) ?? leaderTimeout
+    metricsLabel = values.text(.metricsLabel)
+    text = values.text(.text) ?? text
+    cluster = try Cluster(&values)
+    if cluster != nil, replicaOf != nil { throw values.error(.replicaOf, "cannot be set in a cluster, which elects its leader") }
+    slips = values.slips
+  }
+
+  private mutating func takeStorage(_ values: inout SettingValues) throws(TernError) {
+    directory = try values.place(.directory)
+    if directory == "" { throw values.error(.directory, "is empty. Name a folder, or remove it to keep the data in memory only") }
+    let choices: KeyValuePairs<String, Persistence> = [
+      "none": .none, "snapshots": .snapshots, "always": .appendOnly(.always), "everysec": .appendOnly(.everySecond),
+      "no": .appendOnly(.never),
+    ]
+    let fileName: String = "the configuration file (\(values.source.name(of: .file)))"
+    if let chosen: Persistence = try values.choice(.persistence, choices) {
+      persistence = chosen
+      let finding: String =
+        "\(values.source.name(of: .persistence)) contradicts \(fileName), which decides: set 'appendonly', 'appendfsync' and 'save' there"
+      values.slips.append(SettingSlip(.refuse, finding, unless: .fileAgrees(chosen)))
+    } else if directory != nil {
+      let finding: String = "The node only writes snapshots, because \(fileName) does not say 'appendonly yes'"
+      values.slips.append(SettingSlip(.warn, finding, unless: .fileAgrees(nil)))
+    }
+    backup = try values.place(.backup).map { Backup(to: .folder($0)) }
+    if backup?.location.path == "" { values.warn(.backup, "is empty, so there is no backup") }
+    restore = try values.place(.restore).map { Restore(from: .folder($0)) }
+  }
+}
+
+extension Node.Configuration.TLS {
+  fileprivate init?(_ values: inout SettingValues) throws(TernError) {
+    guard let certificate: String = values.text(.certificate) else {
+      values.noteDependents(of: .certificate)
+      return nil
+    }
+    guard let key: String = values.text(.key) else { throw values.error(.key, "is missing: the file of the certificate's key") }
+    if certificate.isEmpty, !key.isEmpty { throw values.error(.certificate, "is empty, although there is a key") }
+    if certificate.isEmpty { values.warn(.certificate, "is empty, so the node's port is not encrypted") }
+    let clients: ClientCertificates? = try values.choice(
+      .clientCertificates, ["required": .required, "optional": .optional, "ignored": .ignored])
+    self.init(certificate: certificate, key: key, authority: values.text(.authority), clientCertificates: clients)
+    keyPassword = values.secret(.keyPassword)
+  }
+}
+
+extension Node.Configuration.Cluster {
+  fileprivate init?(_ values: inout SettingValues) throws(TernError) {
+    let (members, join): ([String]?, [String]?) = (values.list(.members), values.list(.join))
+    guard let names: [String] = join ?? members else {
+      values.noteDependents(of: .join)
+      return nil
+    }
+    if names.isEmpty { throw values.error(join == nil ? .members : .join, "is empty. Name the instances, or remove it to run alone") }
+    for key in [SettingKey.size, .replaceAfter] where join == nil && values.text(key) != nil {
+      values.warn(key, "has no effect on a fixed list of members")
+    }
+    self.init(
+      name: values.text(.name) ?? "mymaster", members: members ?? [], quorum: try values.number(.quorum), own: values.text(.own),
+      sentinelPort: try values.port(.sentinelPort))
+    discovery = join.map { .names($0) }
+    zone = values.text(.zone)
+    size = try values.number(.size) ?? size
+    replaceAfter = try values.duration(.replaceAfter) ?? replaceAfter
+    forwardsWrites = try values.choice(.forward, ["yes": true, "no": false, "true": true, "false": false]) ?? forwardsWrites
+    durability = try values.choice(.durability, ["async": Node.Durability.async, "quorum": .quorum])
+    downAfter = try values.duration(.downAfter) ?? downAfter
+    electionTimeout = try values.duration(.electionTimeout) ?? electionTimeout
+    failoverTimeout = try values.duration(.failoverTimeout) ?? failoverTimeout
+  }
+}
