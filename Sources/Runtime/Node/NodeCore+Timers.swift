@@ -75,7 +75,9 @@ extension NodeCore {
   private func runPeriodicTasks() {
     updateSource()
     let roundTrip: Int64 = quorum?.machine?.configuration.roundTrip ?? 0
-    relay?.tick(progress: Heartbeats(self)?.progress, roundTrip: roundTrip)
+    let arriving: Int = stream.unlogged.count + (stream.session?.neededBytes ?? 0)
+    let awaitsLargeWrite: Bool = offersQuorum && (leads || isConnectedToPrimary) && quorum?.noteBacklog(arriving: arriving) == true
+    relay?.tick(progress: Heartbeats(self)?.progress, awaitsLargeWrite: awaitsLargeWrite, roundTrip: roundTrip)
     clientLimit.refuseUnidentified(roundTrip: roundTrip)
     coordination?.observer.examine(self)
     housekeeping.noteIndexes(of: status)

@@ -29,6 +29,16 @@ import Testing
     #expect(world.nodes[3].core?.isConnectedToPrimary == true && world.nodes[3].core?.upstream.link == 1)
   }
 
+  @Test func `a large write gets more time than a small one, and causes no election`() throws {
+    let world: World = .discovering(3) { $0.timeout = 2000 }
+    let client = Terminal(world, to: try world.settle().leader)
+    world.faults.diskLatency = 2500...2500
+    client.send(bytes: RESPCommand.encode([Array("SET".utf8), [107], [UInt8](repeating: 1, count: 9 << 20)]))
+    #expect(client.replies(1) == ["OK"])
+    world.run(for: 6000)
+    #expect(client("SET k v").hasPrefix("-UNCERTAIN") && world.ledger.leaders.count == 1)
+  }
+
   @Test func `a slow sync does not end the lease, but a disk that hangs does`() throws {
     let world: World = .discovering(3)
     let leader = try world.settle().leader

@@ -1,9 +1,14 @@
-/// When this member or another voter was lately busy with a long command. Timeouts leave that time out, since nobody has failed.
+/// When this member or another voter was lately busy with a long command or a large write. Timeouts leave that time out, since nobody has
+/// failed.
 ///
 /// Times are milliseconds of the steady clock.
 package struct BusyTime {
   /// A busy member sends a sign of life at least this often.
   private static let signMilliseconds: Int64 = 300
+
+  /// A write of this size gets extra time, enough for a network and disks of this speed.
+  private static let largeBytes: Int64 = 8 << 20
+  private static let bytesPerMillisecond: Int64 = 10_000
 
   /// Returns when this node's own work was last seen to hold up its ticks. Another thread of the driver looks for that.
   package var ownWorkAt: () -> Int64 = { .min / 2 }
@@ -12,6 +17,8 @@ package struct BusyTime {
   /// Disjoint, and oldest first.
   private var spans: [Range<Int64>] = []
   private var tickedAt: Int64 = .max / 2
+  /// Since when a large part of the log has waited for its commit.
+  private var backlogSince: Int64?
 
   mutating func tick(now: Int64) {
     if let span = ownSpan(now: now) { add(span) }
@@ -23,6 +30,14 @@ package struct BusyTime {
   mutating func noteSign(now: Int64) {
     tick(now: now)
     add(now - Self.signMilliseconds..<now)
+  }
+
+  /// Called at each tick. Returns whether these bytes explain a delay.
+  mutating func note(uncommittedBytes bytes: Int64, now: Int64) -> Bool {
+    backlogSince = bytes < Self.largeBytes ? nil : backlogSince ?? now
+    guard let backlogSince, now - backlogSince < min(bytes / Self.bytesPerMillisecond, millisecondsMax) else { return false }
+    noteSign(now: now)
+    return true
   }
 
   /// The time since the last tick, as far as it went into work.

@@ -112,6 +112,14 @@ extension QuorumNode {
   /// How long a client waits for the quorum or the leader. The time in which a member was busy does not count.
   func timeout(at clock: Int64) -> Int64 { busyTime.stretch(configuration.timeoutMilliseconds, now: clock) }
 
+  /// Called at each tick of a leader or a connected follower. Returns whether a large write is on its way to the quorum.
+  ///
+  /// - Parameter arriving: the size of the incomplete command or transaction in the stream
+  func noteBacklog(arriving: Int) -> Bool {
+    let logged: Int64 = ancestry.committed < 0 ? 0 : engine.log.endOffset - ancestry.committed
+    return busyTime.note(uncommittedBytes: logged + Int64(arriving), now: steadyTime)
+  }
+
   /// How long after the end of the lease the program's writes are still accepted.
   func grace(at clock: Int64) -> Int64 { busyTime.stretch(configuration.graceMilliseconds, now: clock) }
 

@@ -117,10 +117,11 @@ package final class Relay: NodePart {
   /// - Parameters:
   ///   - value: `Heartbeats.progress`
   ///   - roundTrip: to the other members, in milliseconds
-  func tick(progress value: Int64?, roundTrip: Int64) {
+  func tick(progress value: Int64?, awaitsLargeWrite: Bool, roundTrip: Int64) {
     let delayTicks: Int = Int(2 * roundTrip / Self.tickMilliseconds)
     let hasMoved: Bool = value != progress.value
     progress = (value ?? -1, hasMoved ? 0 : progress.stillTicks + 1)
+    if awaitsLargeWrite { for link in follower.links { link.silence = RelayLink.Silence() } }
     follower.tick(hasStreamMoved: hasMoved, silentTicksMax: silentTicksMax + delayTicks)
     leader.tick(silentTicksMax: silentTicksMax * 3 / 4)
     guard progress.stillTicks >= silentTicksMax else { return }

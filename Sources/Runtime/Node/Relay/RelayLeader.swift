@@ -146,7 +146,8 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       if carrier.silentTicks >= silentTicksMax { carrier.session.gates.insert(.superseded) }
       if carrier.silentTicks == 0 { send(.beat, [], to: carrier) }
       // The follower has given it up long ago, unless its whole process has paused. Then it finds all replies in its socket.
-      if carrier.silentTicks >= silentTicksMax * 10, carrier.session.unsentBytes == 0 { disconnect(carrier.session) }
+      guard carrier.silentTicks >= silentTicksMax * 10, carrier.session.unsentBytes == 0 else { continue }
+      if carrier.proxies.values.allSatisfy({ $0.session.held == nil }) { disconnect(carrier.session) }
     }
     windDownSuperseded()
   }
