@@ -13,7 +13,7 @@ package enum LogRelevance {
     "Clients are sent to ", "Clients are served here again", "The TLS certificates have changed", "Handing over to ",
     "User requested shutdown", "No other member has taken over", "No sentinel has found a successor", "Evicting client",
     "writers wait for it", "fsync is taking too long", "append-only file takes too long", "A client wants TLS",
-    "Error accepting a client connection", "The leader does not relay",
+    "Error accepting a client connection", "The leader does not relay", "loads its own files again", "Memory is short",
   ]
 
   /// Warnings that need no action.

@@ -54,7 +54,7 @@ struct LeaderWatch: Sendable {
   }
 }
 
-/// Failure detection by the quorum's own signals: a leader works while its commit offset advances, or while a quorum answers it.
+/// Failure detection by the quorum's own signals: a leader works while its commit offset or its lease advances, or while a quorum answers it.
 ///
 /// A leader whose lock is held for long commits nothing, but says that it is busy. That counts for up to `busyMax`.
 extension Coordinator {
