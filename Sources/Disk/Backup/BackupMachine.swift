@@ -16,7 +16,8 @@ package final class BackupMachine {
   private let plants: BackupPlants
   private var writers: Writers?
   private var takeovers: Attempts = Attempts(pauseMax: 10_000)
-  private var isSurveying: Bool = false
+  /// A takeover waits for the store.
+  private var isAsking: Bool = false
   /// The turn for which the node seeks the place, since when, and with which rules.
   private var seeking: (turn: Int, since: Int64, rules: BackupRules)?
   /// The wall clock minus the steady one, at the last step.
@@ -78,8 +79,11 @@ package final class BackupMachine {
     if session.isActive, let turn, turn.number == session.turn.number {
       session.turn = turn
       session.turnSeenAt = calls.steady
+      writers.keeper.changeEnd = writers.shipper.changeEnd
       writers.keeper.step(isStopping: isStopping)
       if !isStopping {
+        // The log must reach a new snapshot. And if removals fail, no successor could remove a token.
+        if writers.keeper.isWritingSnapshot || writers.keeper.error != nil { session.wake(at: calls.steady) }
         writers.shipper.step()
       } else if !writers.keeper.isWritingSnapshot || session.hasSnapshot {
         writers.shipper.drain(upTo: turn.committed)
@@ -112,15 +116,16 @@ package final class BackupMachine {
     }
     if seeking?.rules != turn.rules { takeovers.hurry() }
     seeking = (turn.number, seeking?.since ?? calls.steady, turn.rules)
-    guard !isSurveying, turn.hasLease || isStopping, takeovers.isDue(at: calls.steady) else { return }
+    guard !isAsking, turn.hasLease || isStopping, takeovers.isDue(at: calls.steady) else { return }
     let askedAt: Int64 = calls.steady
-    isSurveying = true
+    isAsking = true
     place.survey { [self] answer in
-      isSurveying = false
+      isAsking = false
       guard let turn = node.turn(), turn.hasLease else { return hasStopped = isStopping }
       do throws(BackupError) {
         switch try takeover.decide(try answer.get(), turn, place, askedAt: askedAt) {
         case .wait: takeovers.note(nil, at: calls.steady, nextAfter: 500)
+        case .wake(let token, let advice): wakeWriter(token, advice: advice)
         case .refuse(let reason): throw BackupError(reason)
         case .begin(let session): begin(session)
         }
@@ -128,6 +133,15 @@ package final class BackupMachine {
         takeovers.note(error, at: calls.steady)
         hasStopped = isStopping
       }
+    }
+  }
+
+  private func wakeWriter(_ token: BackupObject, advice: String) {
+    isAsking = true
+    place.remove([token.name]) { [self] failure in
+      isAsking = false
+      takeovers.note(failure.map { BackupError("its idle writer cannot be woken: \($0). \(advice)", $0.kind) }, at: calls.steady)
+      if failure != nil { hasStopped = isStopping }
     }
   }
 

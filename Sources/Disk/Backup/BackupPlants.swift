@@ -20,6 +20,10 @@ package enum BackupPlant: String, CaseIterable, Sendable {
   case ignoresLag
   /// A writer looks at its store only when it tidies up.
   case doesNotWatch
+  /// A node takes a resting writer for dead without waking it.
+  case doesNotWake
+  /// An idle writer goes on uploading heartbeats.
+  case neverRests
 }
 
 package struct BackupPlants: ExpressibleByArrayLiteral, Sendable {

@@ -25,6 +25,8 @@ final class BackupJudge {
   /// How often a verification has passed since the backup has had a command that cannot be run.
   private var poisoned: (snapshot: BackupObject, verifications: Set<Int64>)?
   private(set) var restores = 0
+  /// When the backup was last seen resting.
+  private var restedAt: Int64 = .min
 
   init(_ world: BackupWorld) { self.world = world }
 
@@ -64,9 +66,12 @@ final class BackupJudge {
   func check(owner: ModelNode?) {
     let store = world.store.copy
     let catalog = store.catalog()
+    if catalog.newest?.tip?.isResting == true { restedAt = world.time }
     if let deletedAt {
+      // A resting writer only lists the store when it tidies up.
+      let pause = restedAt >= deletedAt - 5000 ? world.rules.keepMilliseconds / 4 : 0
       // For 20 seconds, a new object may just be listed late. The next listing comes 20 seconds later at most.
-      guard owner?.record.status.word == "ok", world.time - deletedAt > 42_000 else { return }
+      guard owner?.record.status.word == "ok", world.time - deletedAt > 42_000 + pause else { return }
       self.deletedAt = nil
     }
     checkLatest(store, owner, isExpected: !catalog.periodLines.isEmpty)
@@ -93,6 +98,7 @@ final class BackupJudge {
     let own = Self.numbers(in: owner.data.base + owner.data.log.prefix(Int(owner.committed)))
     let due = own.prefix { world.time - writes[$0].time > BackupMachine.lagMax + 1000 }
     if restored == nil || !latest.starts(with: due) { report("status: ok, but write \(due.last ?? 0) is not in the backup") }
+    checkPresent(store, owner, own)
     guard let restored, restored.log.contains(Restored.poison), let snapshot = restored.outcome?.plan.snapshot else {
       return poisoned = nil
     }
@@ -100,6 +106,15 @@ final class BackupJudge {
     if let verifiedAt = owner.record.status.verifiedAt { poisoned?.verifications.insert(verifiedAt) }
     // One has passed before, and one or two may have listed the store before.
     if poisoned?.verifications.count ?? 0 > 3 { report("status: verified, but the log cannot be applied") }
+  }
+
+  /// A resting backup gives the present state, or says that it may not.
+  private func checkPresent(_ store: ModelStore, _ owner: ModelNode, _ own: [Int]) {
+    guard restedAt == world.time, let timeline = store.catalog().newest, timeline.times?.upperBound ?? .max < owner.now else { return }
+    guard let restored = try? store.restore(RestoreTarget(moment: owner.now, timeline: timeline.name, now: owner.now)).get() else {
+      return report("rest: the present moment is refused")
+    }
+    if state(of: restored) != own, restored.outcome?.plan.unconfirmedAfter == nil { report("rest: writes are missing without a warning") }
   }
 
   private func checkMoment(in period: ClosedRange<Int64>, of timeline: String, _ store: ModelStore) {

@@ -141,7 +141,7 @@ extension BackupTrial {
     }
   }
 
-  private func restore(_ node: ModelNode, from store: ModelStore) -> BackupClaims? {
+  func restore(_ node: ModelNode, from store: ModelStore) -> BackupClaims? {
     guard let restored = try? store.restore(RestoreTarget(now: .max)).get(), let tip = restored.outcome?.tip else { return nil }
     world.note("\(node.name) is restored up to \(tip.name)")
     node.data = ModelNode.Data(base: restored.snapshot + restored.log, replid: world.newName())

@@ -22,10 +22,16 @@ package final class BackupTrial {
   var mountedAt: Int64 = 0
   var isIdle = false
   var poisonsNext = false
+  /// Whether an idle quorum's log grows, as with a Redis replica.
+  private let hasPings: Bool
+  /// Whether clients write only in short bursts, so that most faults meet a resting backup.
+  private let hasBursts: Bool
 
-  private init(seed: UInt64, plants: BackupPlants) {
+  init(seed: UInt64, plants: BackupPlants) {
     world = BackupWorld(seed: seed, plants: plants)
     judge = BackupJudge(world)
+    hasPings = seed.isMultiple(of: 4)
+    hasBursts = seed % 5 == 2 || seed % 5 == 4
     savesEverything = world.chance(50)
     owner = ModelNode("a", in: world)
     world.nodes = [owner] + (world.hasQuorum ? [ModelNode("b", in: world), ModelNode("c", in: world)] : [])
@@ -39,10 +45,7 @@ package final class BackupTrial {
 
   private func run() -> Report {
     var hasFaults = true
-    world.repeatedly(after: 1) { [self] in
-      world.tick()
-      return 100
-    }
+    world.startTicking()
     world.repeatedly(after: 5) { [self] in
       for node in [owner] + others where node.isLeading { write(to: node) }
       return world.number(60...900)
@@ -61,8 +64,20 @@ package final class BackupTrial {
     let faultsEnd = world.time + 80_000
     world.run(for: 800_000) { !judge.violations.isEmpty || world.time > faultsEnd && isSettled }
     if judge.violations.isEmpty, !isSettled { judge.report("progress: the status is \(owner.record.status)") }
+    if judge.violations.isEmpty { checkRest() }
     world.end()
     return Report(violations: judge.violations, transcript: world.transcript, restores: judge.restores)
+  }
+
+  /// A last snapshot and merged segments may still follow the last write.
+  private func checkRest() {
+    isIdle = true
+    for _ in 0..<15 {
+      let before = world.store.requests.uploads
+      world.run(for: 20_000) { false }
+      if world.store.requests.uploads == before, owner.record.status.word == "ok" { return }
+    }
+    judge.report("rest: an idle backup goes on uploading, or fails: \(owner.record.status)")
   }
 
   private var isSettled: Bool {
@@ -73,15 +88,20 @@ package final class BackupTrial {
   // MARK: writes
 
   private func write(to node: ModelNode) {
-    guard node.committed == node.logEnd, node.machine?.hasStopped == false, node.epoch > 0 || !isIdle else { return }
-    var bytes = Array(".;".utf8)
-    if !isIdle, world.chance(80) {
-      let parent = BackupJudge.numbers(in: node.data.base + node.data.log).last ?? 0
-      let number = judge.add(.init(parent: parent, wall: node.now, time: world.time, isStrangers: node.name.hasPrefix("stranger")))
-      let padding = [UInt8](repeating: 120, count: world.chance(3) ? Int(world.number(400...1500)) : 0)
-      bytes = Array("\(number)".utf8) + padding + (poisonsNext ? [Restored.poison] : []) + [UInt8(ascii: ";")]
-      poisonsNext = false
-    }
+    let isQuiet = isIdle || hasBursts && node === owner && world.time % 110_000 > 10_000
+    guard node.committed == node.logEnd, node.machine?.hasStopped == false, node.epoch > 0 && hasPings || !isQuiet else { return }
+    append(!isQuiet && world.chance(80) ? newTransaction(of: node) : Array(".;".utf8), to: node)
+  }
+
+  func newTransaction(of node: ModelNode) -> [UInt8] {
+    let parent = BackupJudge.numbers(in: node.data.base + node.data.log).last ?? 0
+    let number = judge.add(.init(parent: parent, wall: node.now, time: world.time, isStrangers: node.name.hasPrefix("stranger")))
+    let padding = [UInt8](repeating: 120, count: world.chance(3) ? Int(world.number(400...1500)) : 0)
+    defer { poisonsNext = false }
+    return Array("\(number)".utf8) + padding + (poisonsNext ? [Restored.poison] : []) + [UInt8(ascii: ";")]
+  }
+
+  func append(_ bytes: [UInt8], to node: ModelNode, isStamped: Bool = true) {
     let (start, wall, epoch) = (node.logEnd, node.now, node.epoch)
     node.data.log += bytes
     node.mark()
@@ -93,7 +113,7 @@ package final class BackupTrial {
         follower.data.log += bytes
         follower.committed = follower.logEnd
         follower.mark()
-        follower.record.noteStamp(start: start, time: wall)
+        if isStamped { follower.record.noteStamp(start: start, time: wall) }
         follower.mark()
       }
     }

@@ -71,7 +71,14 @@ final class BackupWorld {
 
   // MARK: the driver
 
-  func tick() {
+  func startTicking() {
+    repeatedly(after: 1) { [unowned self] in
+      tick()
+      return 100
+    }
+  }
+
+  private func tick() {
     for node in nodes {
       node.logStart = max(node.logStart, node.record.trim(logEnd: node.logEnd))
       step(node)

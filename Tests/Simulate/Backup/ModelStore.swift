@@ -6,11 +6,13 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   /// What listings still show of a name, and until when.
   private var stale: [String: (size: Int?, until: Int64)] = [:]
   var now: Int64 = 0
+  private(set) var requests = (uploads: 0, listings: 0)
   /// For the next change.
   var listingDelay: Int64 = 0
   var capacity: Int = .max
   /// The next write keeps this share of its bytes, and fails.
   var cut: Double?
+  package var refusesRemovals = false
 
   package init() {}
 
@@ -24,6 +26,7 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   }
 
   package func list() throws(BackupError) -> [String: Int] {
+    requests.listings += 1
     stale = stale.filter { $0.value.until > now }
     var listing = objects.mapValues(\.count)
     for (name, entry) in stale { listing[name] = entry.size }
@@ -36,13 +39,17 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   }
 
   package func write(_ name: String, _ bytes: [UInt8]) throws(BackupError) {
+    requests.uploads += 1
     guard capacity == .max || byteCount + bytes.count <= capacity else { throw BackupError("no space left") }
     let share = cut.take()
     change(name, to: share.map { Array(bytes.prefix(Int($0 * Double(bytes.count)))) } ?? bytes)
     if share != nil { throw BackupError("the upload was cut off") }
   }
 
-  package func remove(_ name: String) throws(BackupError) { change(name, to: nil) }
+  package func remove(_ name: String) throws(BackupError) {
+    if refusesRemovals { throw BackupError("access denied") }
+    change(name, to: nil)
+  }
 
   package func lacks(_ name: String) -> Bool { objects[name] == nil }
 

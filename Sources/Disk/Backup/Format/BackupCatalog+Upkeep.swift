@@ -43,7 +43,7 @@ extension BackupCatalog {
     }.sorted { $0.name < $1.name }
   }
 
-  /// Objects that no restore reads: earlier heartbeats, and the remains of uploads and snapshots that were never completed.
+  /// Objects that no restore reads: earlier heartbeats and tokens, and the remains of uploads and snapshots that were never completed.
   ///
   /// - Parameters:
   ///   - run: the caller's, which is not writing a snapshot
@@ -55,8 +55,9 @@ extension BackupCatalog {
       $0.kind == .part && !completed.contains([$0.run.generation, $0.firstTime]) && ($0.run == run || isOver($0.run))
     }
     let heartbeats: [BackupObject] = timelines.flatMap { timeline in timeline.heartbeats.dropLast().filter { $0 != timeline.tip } }
-    return ((parts + heartbeats).map(\.name) + temporaries.filter { isOver($0.run) }.map { $0.name + BackupObject.temporarySuffix })
-      .sorted()
+    let tokens: [BackupObject] = objects.keys.filter { $0.kind == .token && $0 != newest?.tip?.token }
+    let uploads: [String] = temporaries.filter { isOver($0.run) }.map { $0.name + BackupObject.temporarySuffix }
+    return ((parts + heartbeats + tokens).map(\.name) + uploads).sorted()
   }
 
   /// Segments that lie within another one of their run, by that one.

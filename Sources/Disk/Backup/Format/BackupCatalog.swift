@@ -93,7 +93,7 @@ package struct BackupCatalog: Sendable {
     guard moment >= times.lowerBound else { throw refusal("the backup does not cover \(Moment.text(moment))") }
     let last: String = "The last moment is \(Moment.text(times.upperBound))"
     guard moment <= target.now else { throw refusal("\(Moment.text(moment)) is in the future: check its time zone. \(last)") }
-    guard moment - times.upperBound <= Self.afterEndMilliseconds || tip.isRelease || !tip.hasRegularWriter else {
+    guard moment - times.upperBound <= Self.afterEndMilliseconds || tip.isRelease || tip.isResting || !tip.hasRegularWriter else {
       throw refusal("the backup ends before \(Moment.text(moment)). \(last)")
     }
     return latest

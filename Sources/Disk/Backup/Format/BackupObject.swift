@@ -40,6 +40,8 @@ package struct BackupObject: Hashable, Sendable {
     case early
     /// The writer was alive, and its log ended here. It also proves that the segments before it were complete.
     case heartbeat
+    /// Follows a resting heartbeat. Removing it wakes the writer; see `Rest`.
+    case token
   }
 
   /// The remainder of a segment's `part` by four. The quotient keeps a repeated upload from overwriting an earlier one.
@@ -108,6 +110,11 @@ package struct BackupObject: Hashable, Sendable {
   var isDemotion: Bool { kind == .heartbeat && part == Self.demoted }
   /// Writers of format 3 leave no sign of life while nothing changes.
   var hasRegularWriter: Bool { kind == .heartbeat || isLog && part >= 4 }
+
+  /// The last heartbeat before a `Rest` has two different times. Earlier releases would take any other `part` for a release.
+  package var isResting: Bool { kind == .heartbeat && firstTime < lastTime }
+  /// The token of a resting heartbeat.
+  var token: BackupObject { BackupObject(run, .token, offsets: (start, end), times: (firstTime, lastTime)) }
 
   /// All pieces of a snapshot, in order.
   package var pieces: some Sequence<BackupObject> {

@@ -16,7 +16,7 @@ package struct BackupTimeline: Sendable {
   package private(set) var spans: [Span] = []
   /// Oldest first.
   package private(set) var heartbeats: [BackupObject] = []
-  /// The object that reaches furthest. It changes at least every few seconds while somebody writes.
+  /// The object that reaches furthest. It changes at least every few seconds while somebody writes, unless it `isResting`.
   package private(set) var tip: BackupObject?
   /// Its first snapshot was never completed, so there is nothing to restore, and nothing has been lost.
   package let isUnfinished: Bool
@@ -36,7 +36,7 @@ package struct BackupTimeline: Sendable {
       case .snapshot: if object.pieces.allSatisfy(usable.contains) { snapshots.append(object) }
       case .log, .early: spans.append(Span(object: object, end: min(object.end, limit)))
       case .heartbeat: heartbeats.append(object)
-      case .part: break
+      case .part, .token: break
       }
     }
     isUnfinished = snapshots.isEmpty && heartbeats.isEmpty && !spans.contains { $0.object.kind == .log }

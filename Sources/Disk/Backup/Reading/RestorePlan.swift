@@ -21,6 +21,8 @@ package struct RestorePlan: Sendable {
   /// The end of the last segment that is needed.
   package let end: Int64
   package let moment: Int64
+  /// The beginning of the rest, if the backup ends with one before the moment. Its writer may since have lost the store and taken writes.
+  package let unconfirmedAfter: Int64?
 
   package init(_ catalog: BackupCatalog, _ target: RestoreTarget) throws(BackupError) {
     let timeline: BackupTimeline = try catalog.timeline(for: target)
@@ -45,6 +47,7 @@ package struct RestorePlan: Sendable {
     self.snapshot = snapshot
     end = needed.last?.end ?? snapshot.start
     moment = limit
+    unconfirmedAfter = timeline.tip.flatMap { $0.isResting && $0.lastTime < target.moment ?? .min ? $0.lastTime : nil }
   }
 
   /// The offset at which the timeline goes on after a gap at `end`.

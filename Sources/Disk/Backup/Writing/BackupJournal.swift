@@ -4,8 +4,8 @@ package struct BackupJournal: Sendable {
   /// The next segment.
   struct Cut {
     let end: Int64
-    let marks: [LogMark]
-    let times: (Int64, Int64)
+    var marks: [LogMark]
+    var times: (Int64, Int64)
     let form: BackupObject.Form
   }
 

@@ -23,6 +23,9 @@ final class BackupSession {
   var wroteAt: Int64?
   /// When the place was last known to be this run's; nil after a failure.
   var confirmedAt: Int64?
+  var rest: Rest?
+  /// When there was last a reason not to rest.
+  private(set) var wokeAt: Int64
   /// The node still leads.
   var isLeading: Bool = true
   /// Nothing more is written or removed.
@@ -39,13 +42,22 @@ final class BackupSession {
     turnSeenAt = steady
     cursor = run.fork
     beganAt = steady
+    wokeAt = steady
     confirmedAt = steady
   }
 
   var isActive: Bool { isLeading && !isOver }
 
+  /// Ends a rest, or postpones the next one.
+  func wake(at steady: Int64) {
+    wokeAt = steady
+    if rest.take() != nil { confirmedAt = nil }
+  }
+
   /// Ends the run unless the place is still its own. The next takeover then finds out why.
   func confirm(_ catalog: BackupCatalog, at steady: Int64) {
+    // Only a new heartbeat reveals that the last objects have been deleted.
+    if let rest, catalog.only(run.source).newest?.tip != rest.heartbeat { wake(at: steady) }
     if owns(catalog) { confirmedAt = steady } else { isOver = true }
   }
 

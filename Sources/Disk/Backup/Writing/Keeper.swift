@@ -17,9 +17,13 @@ final class Keeper {
   private var last: (rules: BackupRules, cursor: Int64)
   private(set) var byteCount: Int = 0
   private var watchDueAt: Int64
+  /// `Shipper.changeEnd`. The pings after it do not justify another snapshot.
+  var changeEnd: Int64 = 0
 
-  /// The store is listed at least this often.
+  /// The store is listed at least this often, unless the run is dormant.
   private static let watchPeriod: Int64 = 20_000
+  private static let roundPeriod: Int64 = 60_000
+  private static let dormantRoundPeriod: Int64 = 600_000
   /// A new snapshot is worthwhile after this much log, or eight times the last snapshot if that is more.
   private static let logBytesMax: Int64 = 256 << 20
 
@@ -36,10 +40,12 @@ final class Keeper {
   var error: BackupError? { (needsSnapshot ? snapshots.error : nil) ?? rounds.error }
   private var steady: Int64 { place.calls.steady }
   private var rules: BackupRules { session.turn.rules }
+  /// The run has rested long enough for its last uploads to be checked and merged.
+  private var isDormant: Bool { session.rest.map { steady - $0.beganAt > Self.roundPeriod } ?? false }
 
   /// - Parameter isStopping: only the run's first snapshot is still written
   func step(isStopping: Bool) {
-    if isStopping { cancel() } else if steady >= watchDueAt, !plants.has(.doesNotWatch) { watch() }
+    if isStopping { cancel() } else if steady >= watchDueAt, !isDormant, !plants.has(.doesNotWatch) { watch() }
     guard !isWritingSnapshot, !isTidying || isStopping && !session.hasSnapshot else { return }
     if rules != last.rules { snapshots.hurry() }
     let growth: Int64 = rules.bytesMax > 0 ? min(Self.logBytesMax, Int64(rules.bytesMax / 4)) : Self.logBytesMax
@@ -87,7 +93,7 @@ final class Keeper {
   }
 
   private func isSnapshotDue(_ catalog: BackupCatalog) -> Bool {
-    guard let newest = catalog.newest?.snapshots.last, session.cursor > newest.start else { return false }
+    guard let newest = catalog.newest?.snapshots.last, min(session.cursor, changeEnd) > newest.start else { return false }
     let size: Int = newest.pieces.reduce(0) { $0 &+ (catalog.objects[$1] ?? 0) }
     let age: Int64 = rules.keepMilliseconds > 0 ? min(86_400_000, rules.keepMilliseconds / 2) : 86_400_000
     return session.cursor - newest.start > max(Self.logBytesMax, 8 &* Int64(size)) || session.turn.now - newest.firstTime > age
@@ -122,7 +128,7 @@ final class Keeper {
   private func endRound(_ error: BackupError?) {
     isTidying = false
     let limits: [Int64] = [rules.keepMilliseconds / 4, rules.verifyMilliseconds].filter { $0 > 0 }
-    rounds.note(error, at: steady, nextAfter: max(1000, limits.reduce(60_000, min)))
+    rounds.note(error, at: steady, nextAfter: max(1000, limits.reduce(isDormant ? Self.dormantRoundPeriod : Self.roundPeriod, min)))
   }
 
   /// If the latest state cannot be restored, another snapshot is written.

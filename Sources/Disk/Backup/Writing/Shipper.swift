@@ -1,4 +1,4 @@
-/// Writes the committed log of one run, and a heartbeat whenever there is none.
+/// Writes the committed log of one run, and a heartbeat whenever there is none. If the data stop changing, it begins a `Rest`.
 final class Shipper {
   private let node: any BackupNode
   private let place: BackupPlace
@@ -12,15 +12,22 @@ final class Shipper {
   private var fullSyncs: Int
   /// The log up to here changes no data, and is written later.
   private(set) var idleEnd: Int64 = -1
+  /// The end of the last segment that may change data.
+  private(set) var changeEnd: Int64
+  /// The last moment of a rest at which the data were known to be unchanged, in milliseconds since 1970.
+  private var idleUntil: Int64 = .min
 
   private static let period: Int64 = 700
   private static let heartbeatPeriod: Int64 = 4000
+  /// A rest leaves out less than this of pings and messages. A successor needs them in its log to continue the timeline.
+  private static let idleBytesMax: Int64 = 64 << 10
 
   init(_ node: any BackupNode, _ place: BackupPlace, _ session: BackupSession, plants: BackupPlants) {
     self.node = node
     self.place = place
     self.session = session
     self.plants = plants
+    changeEnd = session.cursor
     fullSyncs = session.turn.fullSyncs
   }
 
@@ -28,7 +35,8 @@ final class Shipper {
 
   /// While the node leads.
   func step() {
-    guard !isBusy, attempts.isDue(at: steady) else { return }
+    if let rest = session.rest { continueOrEnd(rest) }
+    guard session.rest == nil, !isBusy, attempts.isDue(at: steady) else { return }
     let turn: BackupTurn = session.turn
     let isSilent: Bool = session.wroteAt.map { steady - $0 >= Self.heartbeatPeriod } ?? true
     let isUrgent: Bool = turn.committed - session.cursor >= turn.rules.segmentBytes || turn.fullSyncs != fullSyncs
@@ -38,9 +46,14 @@ final class Shipper {
     lookedAt = steady
     let hasSegment: Bool = ship(upTo: turn.committed, includesIdle: isUrgent || isSilent)
     if !hasSegment { fullSyncs = turn.fullSyncs }
-    guard !hasSegment, isSilent, session.hasSnapshot, turn.hasLease, session.cursor == turn.logEnd else { return }
+    guard !isBusy, !session.isOver, session.hasSnapshot, turn.hasLease else { return }
     // More writes may follow in this millisecond.
-    beat(at: turn.now - 1)
+    let time: Int64 = turn.now - 1
+    if isRestDue {
+      write(BackupObject(session.run, .heartbeat, offsets: (session.cursor, session.cursor), times: (time - 1, time)))
+    } else if isSilent, session.cursor == turn.logEnd {
+      beat(at: time)
+    }
   }
 
   /// After the node's turn, or at its stop: writes the rest. A primary without a quorum then tells its successor not to wait.
@@ -49,6 +62,8 @@ final class Shipper {
     guard attempts.error == nil || !hasDrained else { return session.isOver = true }
     hasDrained = true
     if ship(upTo: end, includesIdle: true) { return }
+    // Confirms the moments of a rest, in case no successor continues the timeline.
+    if session.turn.epoch > 0, idleUntil > session.lastTime { return beat(at: idleUntil) }
     guard session.turn.epoch == 0, session.hasSnapshot, !session.isOver else { return session.isOver = true }
     beat(at: session.turn.now, part: session.isLeading ? BackupObject.released : BackupObject.demoted)
   }
@@ -64,13 +79,47 @@ final class Shipper {
     }
   }
 
+  // MARK: resting
+
+  private var isRestDue: Bool {
+    let dueAt: Int64 = session.wokeAt + Rest.delay
+    guard steady >= dueAt, !plants.has(.neverRests) else { return false }
+    // With frequent pings, the uploads never reach the end of the log.
+    return session.cursor == session.turn.logEnd || idleEnd == session.turn.logEnd && session.wroteAt ?? .min >= dueAt
+  }
+
+  private func beginRest(after heartbeat: BackupObject) {
+    isBusy = true
+    place.write(heartbeat.token, packed: heartbeat.token.pack(Array("resting".utf8))) { [self] error in
+      isBusy = false
+      if let error { return noteFailure(error) }
+      if steady - session.wokeAt >= Rest.delay { session.rest = Rest(after: heartbeat, steady: steady) }
+    }
+  }
+
+  private func continueOrEnd(_ rest: Rest) {
+    let turn: BackupTurn = session.turn
+    guard !rest.hasLostToken, turn.fullSyncs == fullSyncs, isIdle(upTo: turn.committed) else { return session.wake(at: steady) }
+    idleEnd = turn.committed
+    if turn.hasLease, turn.committed == turn.logEnd { idleUntil = turn.now - 1 }
+    rest.readTokenIfDue(place.calls)
+  }
+
+  private func isIdle(upTo end: Int64) -> Bool {
+    let start: Int64 = max(session.cursor, idleEnd)
+    return end <= start || end - session.cursor < Self.idleBytesMax && node.log(start..<end).map(node.changesNothing) == true
+  }
+
+  // MARK: writing
+
   /// Returns false if there is no segment to write.
   private func ship(upTo end: Int64, includesIdle: Bool) -> Bool {
     let start: Int64 = session.cursor
-    guard let cut = node.journal({ $0.cut(after: start, upTo: end, limit: session.turn.rules.segmentBytes) }) ?? nil else { return false }
+    guard var cut = node.journal({ $0.cut(after: start, upTo: end, limit: session.turn.rules.segmentBytes) }) ?? nil else { return false }
     let bytes: [UInt8]? = node.log(start..<cut.end)
     // The data may have been replaced meanwhile.
     guard node.journal(\.era) == session.era else { return true }
+    if let bytes { redateIdleStart(of: &cut, bytes) }
     guard let bytes, hasPlausibleTimes(cut) else {
       let reason: String = bytes == nil ? "is no longer there" : "has the times of another clock"
       if session.isLeading {
@@ -81,7 +130,12 @@ final class Shipper {
       return true
     }
     let isIdle: Bool = cut.form != .open && node.changesNothing(bytes)
-    if isIdle { idleEnd = cut.end }
+    if isIdle {
+      idleEnd = max(idleEnd, cut.end)
+    } else {
+      changeEnd = cut.end
+      session.wake(at: steady)
+    }
     guard includesIdle || !isIdle else { return true }
     let object: BackupObject = BackupObject(
       session.run, session.hasSnapshot ? .log : .early, offsets: (start, cut.end), times: cut.times,
@@ -91,6 +145,15 @@ final class Shipper {
     if cut.end < end, cut.form != .plain || end - start > session.turn.rules.segmentBytes { lookedAt = .min / 2 }
     write(object, marks: cut.marks, bytes: bytes)
     return true
+  }
+
+  /// A follower gives beats the time of the last write. That may be long before the timeline's last heartbeat, although no clock is wrong.
+  private func redateIdleStart(of cut: inout BackupJournal.Cut, _ bytes: [UInt8]) {
+    let stale: ArraySlice<LogMark> = cut.marks.prefix { $0.time < session.lastTime - BackupCatalog.clockTolerance }
+    guard let last = stale.last, node.changesNothing(Array(bytes.prefix(Int(last.offset - session.cursor)))) else { return }
+    let time: Int64 = min(session.lastTime, cut.marks.dropFirst(stale.count).first?.time ?? session.turn.now)
+    for index in stale.indices { cut.marks[index].time = time }
+    cut.times = (time, max(time, cut.times.1))
   }
 
   /// The clock of an earlier leader may have been set while this node followed it.
@@ -113,11 +176,8 @@ final class Shipper {
     place.write(object, LogSegment(origin: session.turn.origin, marks: marks, bytes: bytes)) { [self] error in
       isBusy = false
       guard !session.isOver else { return }
-      attempts.note(error, at: steady)
-      guard error == nil else {
-        if error?.kind == .moved { place.anchor = nil }
-        return session.confirmedAt = nil
-      }
+      if let error { return noteFailure(error) }
+      attempts.note(nil, at: steady)
       if !plants.has(.ignoresMount) { place.anchor = object.name }
       session.cursor = object.end
       session.lastTime = max(session.lastTime, object.lastTime)
@@ -126,6 +186,14 @@ final class Shipper {
       session.confirmedAt = session.confirmedAt.map { max($0, beganAt) }
       session.isOver = object.isRelease
       node.journal { $0.reached(object.end, era: session.era) }
+      if object.isResting { beginRest(after: object) }
     }
+  }
+
+  private func noteFailure(_ error: BackupError) {
+    attempts.note(error, at: steady)
+    if error.kind == .moved { place.anchor = nil }
+    session.confirmedAt = nil
+    session.wake(at: steady)
   }
 }

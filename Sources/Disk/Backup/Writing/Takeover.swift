@@ -3,10 +3,12 @@ internal import TernWire
 /// Decides whether a node that leads may write to a place, and whether it continues the timeline there.
 ///
 /// The node must have every write that the backup has, and the last writer must have stopped. The leader of a quorum knows both. Any other
-/// node watches the place for a few seconds, since a writer leaves a heartbeat there.
+/// node watches the place for a few seconds, since a writer leaves a heartbeat there. A writer in a `Rest` must be woken first.
 final class Takeover {
   enum Verdict {
     case wait
+    /// Remove the token, and ask again. The advice is for the operator, if that fails.
+    case wake(token: BackupObject, advice: String)
     case refuse(String)
     case begin(BackupSession)
   }
@@ -19,6 +21,8 @@ final class Takeover {
     var changedAt: Int64
     /// The writer has gone on beside this node. So this node is not its successor, even if it stops later.
     var isRival: Bool = false
+    /// The last verdict was `wake`. The writer's time to answer begins after the removal.
+    var isWaking: Bool = false
   }
 
   private let node: any BackupNode
@@ -63,9 +67,8 @@ final class Takeover {
     let isOwn: Bool = ownRuns.contains(tip.run)
     let isPromoted: Bool = turn.epoch == 0 && node.journal(\.hasFollowed) == true
     let relation: BackupRelation = relation(to: tip, proof, usesClaims: !isFellow && !isPromoted)
-    let ways: String =
-      "Start with an empty directory and --restore, or choose another tern-backup-dir. "
-      + "To make this node's data the latest state instead: CONFIG SET tern-backup-replaces \(newest.name)"
+    let override: String = "To make this node's data the latest state instead: CONFIG SET tern-backup-replaces \(newest.name)"
+    let ways: String = "Start with an empty directory and --restore, or choose another tern-backup-dir. \(override)"
     let watch: Watch = observe(tip, turn, isPromoted: isPromoted, now: place.calls.steady)
     let isForeign: Bool = relation == .unrelated && claims.source != tip.run.source
     guard !isForeign else { return .refuse("its place has the backup of another node or cluster (\(tip.run.source)). \(ways)") }
@@ -80,7 +83,11 @@ final class Takeover {
     guard relation != .unrelated, relation != .behind || isPromoted || plants.has(.takesOverWhenBehind) else {
       return .refuse("it has writes that this node lacks. \(ways)")
     }
-    if mustWatch, !tip.isRelease, quiet < Self.silence { return .wait }
+    if mustWatch, tip.isResting, catalog.objects[tip.token] != nil, !plants.has(.doesNotWake) {
+      self.watch?.isWaking = true
+      return .wake(token: tip.token, advice: override)
+    }
+    if mustWatch, !tip.isRelease, quiet < (tip.isResting ? Rest.wakeTimeout : Self.silence) { return .wait }
     if isFellow, !isOwn, relation != .continues, quiet < Self.handover { return .wait }
     let hasPlausibleTime: Bool = (-BackupCatalog.clockTolerance...Self.pauseMax).contains(turn.now - tip.lastTime)
     let continues: Bool =
@@ -105,6 +112,7 @@ final class Takeover {
   private func observe(_ tip: BackupObject, _ turn: BackupTurn, isPromoted: Bool, now: Int64) -> Watch {
     var seen: Watch = Watch(turn: turn.number, began: (now, turn.now), tip: tip, changedAt: now)
     if let watch, watch.turn == turn.number { seen = watch }
+    if exchange(&seen.isWaking, with: false) { seen.changedAt = now }
     if seen.tip != tip {
       seen.tip = tip
       seen.changedAt = now

@@ -63,6 +63,9 @@ package final class BackupRunner: Sendable {
       say(.notice, "Reading the backup: \(WorkProgress(done: Int64(done), total: Int64(total), milliseconds: elapsed).text)")
     }
     for name in outcome.damaged { say(.warning, "The backup's object \(name) is damaged or cut, and was passed over") }
+    if let time = outcome.plan.unconfirmedAfter {
+      say(.warning, "The backup has been idle since \(Moment.text(time)). If its node could not reach it, later writes are missing.")
+    }
     return outcome
   }
 

@@ -1,0 +1,61 @@
+package import TernBackup
+
+/// A scripted trial with the default retention. It begins ten minutes after write 1.
+package final class IdleScene {
+  private let trial: BackupTrial
+  private var world: BackupWorld { trial.world }
+
+  package init(hasQuorum: Bool) {
+    trial = BackupTrial(seed: hasQuorum ? 2 : 1, plants: [])
+    world.rules.keepMilliseconds = 7 * 86_400_000
+    world.rules.verifyMilliseconds = 86_400_000
+    world.startTicking()
+    wait(seconds: 2)
+    write()
+    wait(seconds: 600)
+  }
+
+  deinit { world.end() }
+
+  package var store: ModelStore { world.store }
+  package var status: BackupStatus { trial.owner.record.status }
+  package var now: Int64 { trial.owner.now }
+  package var lag: Int64 { trial.owner.record.lag(now: now) }
+
+  /// Returns the requests of that time.
+  @discardableResult
+  package func wait(seconds: Int64) -> (uploads: Int, listings: Int) {
+    let before = store.requests
+    world.run(for: seconds * 1000) { false }
+    return (store.requests.uploads - before.uploads, store.requests.listings - before.listings)
+  }
+
+  /// The numbers of the writes; nil if the restore is refused.
+  package func restored(at moment: Int64? = nil) -> [Int]? {
+    try? store.copy.restore(RestoreTarget(moment: moment, now: now)).map(trial.judge.state).get()
+  }
+
+  package func write() { trial.append(trial.newTransaction(of: trial.owner), to: trial.owner) }
+
+  /// Logs an entry that changes nothing, and has no stamp.
+  package func ping() { trial.append(Array(".;".utf8), to: trial.owner, isStamped: false) }
+
+  package func stop() { trial.owner.machine?.stop() }
+  package func kill() { trial.owner.kill() }
+
+  package func electSuccessor() {
+    trial.owner = trial.members[1]
+    trial.owner.epoch = 2
+    trial.owner.becomes(leading: true)
+  }
+
+  /// Starts a node from the backup, and returns its status a minute later.
+  package func startCopy() -> BackupStatus {
+    let node = ModelNode("stranger", in: world)
+    node.isLeading = true
+    node.start(trial.restore(node, from: store) ?? BackupClaims())
+    world.nodes.append(node)
+    wait(seconds: 60)
+    return node.record.status
+  }
+}
