@@ -105,7 +105,8 @@ package struct BackupJournal: Sendable {
   package mutating func trim(logEnd end: Int64) -> Int64 {
     guard let cursor else {
       let oldest: Int64 = (marks.last?.time ?? 0) - Self.retainedMilliseconds
-      return max(marks.isEmpty ? end : marks[max(0, firstMark { $0.time > oldest } - 1)].offset, end - Self.retainedBytes)
+      let recent: Int64 = marks.isEmpty ? end : marks[max(0, firstMark { $0.time > oldest } - 1)].offset
+      return max(0, recent - Rest.idleBytesMax, end - Self.retainedBytes)
     }
     let old: Int = firstMark { $0.offset > cursor } - 1
     if old > marks.count / 8 { marks.removeFirst(old) }

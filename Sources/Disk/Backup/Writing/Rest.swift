@@ -18,6 +18,8 @@ final class Rest {
   static let delay: Int64 = 8000
   /// Time for a writer to miss its token, list the store, and upload a heartbeat.
   static let wakeTimeout: Int64 = 15_000
+  /// This many bytes of pings and messages end a rest. A successor needs them in its log to continue the timeline.
+  static let idleBytesMax: Int64 = 64 << 10
   private static let readPeriod: Int64 = 4000
 
   init(after heartbeat: BackupObject, steady: Int64) {

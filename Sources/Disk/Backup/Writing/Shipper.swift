@@ -19,8 +19,6 @@ final class Shipper {
 
   private static let period: Int64 = 700
   private static let heartbeatPeriod: Int64 = 4000
-  /// A rest leaves out less than this of pings and messages. A successor needs them in its log to continue the timeline.
-  private static let idleBytesMax: Int64 = 64 << 10
 
   init(_ node: any BackupNode, _ place: BackupPlace, _ session: BackupSession, plants: BackupPlants) {
     self.node = node
@@ -107,7 +105,7 @@ final class Shipper {
 
   private func isIdle(upTo end: Int64) -> Bool {
     let start: Int64 = max(session.cursor, idleEnd)
-    return end <= start || end - session.cursor < Self.idleBytesMax && node.log(start..<end).map(node.changesNothing) == true
+    return end <= start || end - session.cursor < Rest.idleBytesMax && node.log(start..<end).map(node.changesNothing) == true
   }
 
   // MARK: writing
