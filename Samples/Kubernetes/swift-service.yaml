@@ -46,12 +46,19 @@ spec:
             - {name: TERN_DIRECTORY, value: /data}
             - {name: TERN_CLUSTER_JOIN, value: counter-peers}
             - {name: TERN_CLUSTER_SIZE, value: "3"}
+            # Redis clients can use any instance.
+            - {name: TERN_CLUSTER_FORWARD, value: "yes"}
             - name: TERN_PASSWORD
               valueFrom:
                 secretKeyRef: {name: counter, key: password}
           ports:
             - {name: http, containerPort: 8080}
             - {name: redis, containerPort: 6379}
+          # A program may open its HTTP port only after it has loaded or restored its data. This allows 30 minutes for that.
+          startupProbe:
+            httpGet: {path: /alive, port: http}
+            periodSeconds: 2
+            failureThreshold: 900
           readinessProbe:
             httpGet: {path: /ready, port: http}
             periodSeconds: 2

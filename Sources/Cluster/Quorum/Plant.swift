@@ -80,6 +80,8 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case joinsUnnamed
   /// The doctor counts voters whose disks fail.
   case countsDefectiveVoters
+  /// An empty instance is ready beside a cluster that has lost its majority.
+  case isReadyWhileEmpty
 }
 
 /// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with `TERN_PLANTED_BUGS`.

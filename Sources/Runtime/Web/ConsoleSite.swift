@@ -90,7 +90,7 @@ package final class ConsoleSite: Sendable {
     case "api/sample": return try await sample(request)
     case "api/live": return try await live(request)
     case "metrics": return try await metrics(request)
-    case "health/live": return WebResponse(text: "live")
+    case "health/live": return host.effects.ticker.isAlive ? WebResponse(text: "live") : WebResponse(text: "unresponsive", status: 503)
     case "health/ready": return ready
     default:
       guard let response = page.response(to: request) else { throw .notFound }

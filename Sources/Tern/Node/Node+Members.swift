@@ -24,7 +24,8 @@ extension Node {
   public struct Health: Hashable, Sendable {
     /// How many more voters may fail before writes stop; nil if they have stopped, or if this instance cannot know.
     public let tolerance: Int?
-    /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other instances to start.
+    /// Whether this instance has caught up, for a readiness probe. It is also ready while it waits for the other instances to start,
+    /// unless it has started empty and knows of a cluster with data.
     public let isReady: Bool
     /// Whether a deploy may now stop another instance and discard its directory. Unlike ``isReady``, it needs a working cluster.
     public let isStrictlyReady: Bool
@@ -47,7 +48,7 @@ extension Node {
   }
 
   /// For a liveness probe: false if the node has been unresponsive for five seconds. It never waits, and does not depend on other instances.
-  public var isAlive: Bool { host.effects.ticker.silence < 5000 }
+  public var isAlive: Bool { host.effects.ticker.isAlive }
 }
 
 extension Node.Member {

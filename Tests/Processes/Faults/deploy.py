@@ -121,7 +121,8 @@ class Platform:
             return False
 
     def is_ready(self, number, is_strict=False):
-        return self.probe(number, "readinessProbe", is_strict)
+        has_started = "startupProbe" not in self.container() or self.probe(number, "startupProbe")
+        return has_started and self.probe(number, "readinessProbe", is_strict)
 
     def is_alive(self, number):
         return self.probe(number, "livenessProbe")

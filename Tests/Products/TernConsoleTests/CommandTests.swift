@@ -1,4 +1,6 @@
 import Tern
+import TernConsole
+import TernDrivers
 import Testing
 
 @testable import TernWeb
@@ -101,6 +103,24 @@ import Testing
     #expect(await site.get("", ["if-none-match": tag]).status == 304)
     #expect(await site.get("health/live").status == 200)
     #expect(await site.get("health/ready").status == 200)
+  }
+
+  @Test(.timeLimit(.minutes(1))) func `a node that no longer ticks is not live`() async throws {
+    let time = VirtualTime()
+    let node = try Node(configuration: .init(), clock: HostClock(time))
+    try node.start()
+    let site = Console(node, configuration: .init(port: nil)).site
+    let probe = WebRequest(method: "GET", path: "health/live", headers: [:], peer: "127.0.0.1:50000")
+    // Silence counts from the first tick.
+    while site.host.effects.ticker.silence == 0 {
+      try Task.checkCancellation()
+      time.advance()
+    }
+    node.stop()
+    _ = time.setAlarm(atNanoseconds: time.nanoseconds + 6_000_000_000) {}
+    for _ in 0..<100 { time.advance() }
+    #expect(await site.respond(to: probe).status == 503)
+    await site.end()
   }
 
   @Test func `after the node's end there are errors, and no hanging`() async throws {

@@ -8,11 +8,17 @@ import Testing
 
 /// What probes and the doctor say, and what a cluster does without an operator.
 @Suite struct OperationsTests {
-  /// In seed 121, writes wait for a handover that fails.
-  @Test(arguments: Array(1...16 as ClosedRange<UInt64>) + [121])
+  @Test(arguments: 1...UInt64(2 * OperationsTrial.Scenario.allCases.count))
   func `an ordinary day needs no operator`(seed: UInt64) {
     let report = OperationsTrial(seed: seed).run()
     #expect(report.violations.isEmpty, "tern-simulate --operations --seed \(seed): \(report.violations)")
+  }
+
+  /// The seed once made writes wait for a handover that failed.
+  @Test func `instances stop together and start in order`() {
+    var trial = OperationsTrial(seed: 121)
+    trial.scenario = .orderedStart
+    #expect(trial.run().violations.isEmpty)
   }
 
   @Test func `instances that were refused are not ready, and found nothing when the others are gone`() throws {

@@ -17,6 +17,7 @@ extension Plant {
     case .acknowledgesUnwritten: .crashes
     case .joinsUnnamed: .reusedAddress
     case .countsDefectiveVoters: .doctor
+    case .isReadyWhileEmpty: .deployWithoutVoter
     default: nil
     }
   }
@@ -25,7 +26,7 @@ extension Plant {
   /// find it less often, or never.
   package var seedsToFind: UInt64? {
     switch self {
-    case .forgetsPromise, .answersBeforeDisk: 2
+    case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
     case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
     case .choosesFromMinority, .servesWithoutLeading: 12
@@ -166,6 +167,7 @@ extension Trial {
       faults.restartDelay = 50...600
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
+    case .isReadyWhileEmpty: break
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
     case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .acknowledgesUnwritten, .joinsUnnamed, .countsDefectiveVoters: break
     }

@@ -8,6 +8,8 @@ struct CatchUp: Sendable {
   var levelAt: Int64 = .min / 2
   /// The strict probe has passed. A later failure of another voter must not make all instances look unhealthy.
   var hasSettled: Bool = false
+  /// When this instance last had no data; nil once a majority has answered its leader after that.
+  var emptyAt: Int64?
 
   /// Moves on to `latest` once the own log, which ends at `offset`, has reached the present target.
   mutating func advance(to offset: Int64, latest: (offset: Int64, at: Int64)) {
@@ -37,7 +39,18 @@ extension Coordinator {
     } else {
       catchUp.loseLeader()
     }
+    if state.isBlank {
+      catchUp.emptyAt = now
+    } else if let emptyAt = catchUp.emptyAt, hasMajorityAnswered(since: emptyAt) {
+      catchUp.emptyAt = nil
+    }
     if !catchUp.hasSettled { catchUp.hasSettled = unfitness == nil && unsettledness == nil }
+  }
+
+  /// A leader counts as working for a while after it has lost its majority, which is long enough for a small full sync.
+  private func hasMajorityAnswered(since time: Int64) -> Bool {
+    guard state.role != .leader else { return state.isWorking }
+    return leader.map { $0.status.state.isWorking && $0.askedAt - $0.status.state.silence >= time } ?? false
   }
 
   /// Why a deploy should not go on to the next instance; nil if it may.
@@ -48,9 +61,17 @@ extension Coordinator {
   package func unreadiness(isStrict: Bool, at time: Int64) -> String? {
     if state.isLeaving { return "this instance is stopping" }
     if state.role == .follower, clock.gap(until: time) > gapMax { return "this instance has been paused" }
+    if catchUp.emptyAt != nil, knowsCluster, !settings.plants.has(.isReadyWhileEmpty) {
+      return "this instance has started empty, and has not joined its cluster yet: \(unfitness ?? "it waits for a majority of the voters")"
+    }
     let mayWait: Bool = !isStrict || settings.plants.has(.isReadyWhileWaiting)
     if let unfitness { return mayWait && awaitsStarts ? nil : unfitness }
     return isStrict && !catchUp.hasSettled ? unsettledness : nil
+  }
+
+  /// There is a cluster with data, or there was one. If a newcomer were ready beside it, a deploy would go on to discard the last copy.
+  private var knowsCluster: Bool {
+    founding.existing != nil || state.promise > 0 && state.voters.isEmpty || state.report.owed?.offset ?? 0 > 0
   }
 
   /// Why this instance is not a working part of a cluster.
@@ -84,9 +105,7 @@ extension Coordinator {
 
   /// There is no leader because instances are missing, and nothing suggests that they are running.
   private var awaitsStarts: Bool {
-    guard wait != nil, leader == nil, table.discoveryProblem == nil, !isBlank || founding.existing == nil, rivals.isEmpty else {
-      return false
-    }
+    guard wait != nil, leader == nil, table.discoveryProblem == nil, rivals.isEmpty else { return false }
     let absent: [PeerLink] = namedLinks.filter { !isAlive($0) }
     // A voter that this instance has lost must have left discovery, as a deleted pod does.
     guard absent.allSatisfy({ !watch.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) }) else { return false }

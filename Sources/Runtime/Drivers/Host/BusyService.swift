@@ -94,6 +94,7 @@ final class BusyService {
   }
 
   private func look(_ host: NodeHost) {
+    host.effects.ticker.noteServiceBesideScript()
     let started = HostClock.system.monotonicNanoseconds()
     for loop in host.loops where loop.isWaitingForLock && !isHeld(loop) { takeOver(loop, host) }
     servingThread.store(HostThread.current, ordering: .relaxed)

@@ -10,6 +10,8 @@ package final class Ticker: @unchecked Sendable {
   private let purger: PagePurger = PagePurger()
   /// Monotonic nanoseconds; 0 before the first tick.
   private let tickedAt: Atomic<Int64> = Atomic(0)
+  /// When clients were last answered beside a long script, which stops the ticks.
+  private let servedAt: Atomic<Int64> = Atomic(.min / 2)
   // Used on the main loop.
   private(set) var isStopped: Bool = false
   private var timer: ReactorTimer?
@@ -28,6 +30,11 @@ package final class Ticker: @unchecked Sendable {
     let latest: Int64 = tickedAt.load(ordering: .relaxed)
     return latest == 0 ? 0 : (host.clock.monotonicNanoseconds() - latest) / 1_000_000
   }
+
+  /// For liveness probes, on any thread and without the lock: the node has ticked or answered clients within five seconds.
+  package var isAlive: Bool { min(silence, (host.clock.monotonicNanoseconds() - servedAt.load(ordering: .relaxed)) / 1_000_000) < 5000 }
+
+  func noteServiceBesideScript() { servedAt.store(host.clock.monotonicNanoseconds(), ordering: .relaxed) }
 
   /// Calls `body` under the lock now, and ten times a second until `removeHandler`. It must be quick, and call nothing of the host.
   package func addHandler(_ body: @escaping @Sendable (NodeCore) -> Void) -> Int {

@@ -25,13 +25,36 @@ extension Operations {
     for (old, new) in zip(shuffled(old), new) {
       world.restart(new)
       try require(.convergence, "a new instance is not ready", within: 60_000) { isReady(world.nodes[new], strictly: true) }
-      if isGraceful { world.stop(world.nodes[old]) }
-      _ = world.run(for: isGraceful ? 15_000 : 0) { !$0.nodes[old].isUp }
-      world.crash(old)
-      world.nodes[old].wipe()
+      discard(world.nodes[old], isGraceful: isGraceful)
     }
     world.run(for: max(0, healsAt - world.now))
     try conclude()
+  }
+
+  /// The deploy must stall at its first instance. Then the return of the absent voter is enough to repair the cluster.
+  func deployWithoutVoter() throws(Failure) {
+    try found(instances: 3, syncsAlways: true)
+    startWorkload()
+    let order: [SimulatedNode] = shuffled(running)
+    let (absent, replaced): (SimulatedNode, SimulatedNode) = (order[0], order[1])
+    let new: SimulatedNode = world.draws(0.5) ? replaced : world.nodes[3]
+    if world.draws(0.5) { world.discovery = { _ in [absent.host, order[2].host, new.host] } }
+    world.crash(absent.host)
+    world.run(for: draw(0...2000))
+    discard(replaced, isGraceful: world.draws(0.7))
+    world.restart(new.host)
+    if world.run(for: 5000, until: { _ in isReady(new, strictly: false) }) {
+      throw Failure(kind: .claim, text: "\(new.name) is ready, so the deploy would discard the last voter")
+    }
+    world.restart(absent.host)
+    try conclude()
+  }
+
+  private func discard(_ node: SimulatedNode, isGraceful: Bool) {
+    if isGraceful { world.stop(node) }
+    _ = world.run(for: isGraceful ? 15_000 : 0) { _ in !node.isUp }
+    world.crash(node.host)
+    node.wipe()
   }
 
   /// As a StatefulSet does after some or all of its pods were deleted: it starts the next only when all earlier ones are ready.

@@ -19,6 +19,8 @@ package struct OperationsTrial: Sendable {
     case reusedAddress
     /// The doctor's verdict is put to the test.
     case doctor
+    /// A platform that trusts the plain probe discards directories while a voter is down.
+    case deployWithoutVoter
   }
 
   package let seed: UInt64
@@ -53,6 +55,7 @@ package struct OperationsTrial: Sendable {
     case .scaleDown: try operations.scaleDown()
     case .reusedAddress: try operations.reuseAddress()
     case .doctor: try operations.askDoctor()
+    case .deployWithoutVoter: try operations.deployWithoutVoter()
     }
   }
 }
