@@ -52,7 +52,9 @@ package struct Coordinator: Sendable {
     own.state = local.state
     own.instance = settings.instance
     own.uptime = now
+    own.outlook = local.outlook
     findPeers()
+    tryLogins()
     watchLeader()
     reviewFounding()
     reviewCatchUp()

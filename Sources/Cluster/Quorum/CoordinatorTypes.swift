@@ -9,8 +9,6 @@ package struct CoordinatorSettings: Sendable {
   package var electionTimeout: Int64 = 1400
   /// An instance that says that it is busy counts as working for at most this long.
   package var busyMax: Int64 = 30_000
-  /// The instances that must be up for a write: `min-replicas-to-write` and the leader.
-  package var copiesMin: Int = 1
   /// `tern-replace-after`
   package var replaceAfter: Int64 = 10_000
   /// The words after AUTH for other instances.
@@ -23,6 +21,7 @@ package struct CoordinatorSettings: Sendable {
 /// The node's present state, for one step.
 package struct LocalState: Sendable {
   package var state: MemberState
+  package var outlook: Outlook = Outlook()
   /// The leader that the node is told to follow.
   package var following: ServerAddress?
   package var stream: Stream = .down

@@ -79,9 +79,10 @@ extension Configuration {
     instance.sentinelPort = cluster.map { $0.own.port + $0.portDistance } ?? 0
     (instance.size, instance.priority) = (discovers ? membership.size : 0, replicaPriority)
     instance.keepsData = keepsData
+    instance.copiesMin = minReplicasMaxLag > 0 ? minReplicasToWrite + 1 : 1
     var settings: CoordinatorSettings = CoordinatorSettings(instance)
     (settings.listed, settings.login) = (ternMembers.names, memberLogin)
-    (settings.busyMax, settings.copiesMin) = (Int64(busyMillisecondsMax), minReplicasMaxLag > 0 ? minReplicasToWrite + 1 : 1)
+    settings.busyMax = Int64(busyMillisecondsMax)
     (settings.electionTimeout, settings.replaceAfter) = (Int64(electionTimeout), Int64(membership.replaceAfter))
     return settings
   }

@@ -15,6 +15,7 @@ extension NodeCore {
     downstream.configuration = configuration.downstreamConfiguration
     upstream.configuration = replicaConfiguration
     quorum?.adopt(configuration)
+    coordination?.preflight.areSettingsStale = true
     updateGates()
     updateHolding()
   }
@@ -116,6 +117,7 @@ extension NodeCore {
     engine.access.onChange = { [unowned self] in
       effects.append(.configurationChanged(["user"]))
       relay?.follower.reportLimits()
+      coordination?.preflight.areSettingsStale = true
     }
   }
 

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "CTernSystem.h"
@@ -131,6 +132,18 @@ int tern_remove(const char *path) {
   int result = RESULT(unlink(path));
   // Linux answers EISDIR for a directory, other systems EPERM.
   return (result == -EISDIR || result == -EPERM) && rmdir(path) == 0 ? 0 : result;
+}
+
+int64_t tern_room(const char *path) {
+  struct statvfs volume;
+  int result = REPEATED(statvfs(path, &volume));
+  if (result < 0) return result;
+  // File systems without a fixed number of blocks or files report a total of zero.
+  if (volume.f_blocks == 0) return INT64_MAX;
+  if (volume.f_files > 0 && volume.f_ffree == 0) return 0;
+  // The blocks that are reserved for root do not count: root in a container may not get them.
+  int64_t bytes;
+  return __builtin_mul_overflow(volume.f_bavail, volume.f_frsize, &bytes) ? INT64_MAX : bytes;
 }
 
 int tern_access(const char *path, bool executes) { return RESULT(access(path, executes ? X_OK : W_OK)); }

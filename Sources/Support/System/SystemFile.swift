@@ -92,6 +92,9 @@ package enum SystemFile {
 
   package static func isWritable(_ path: String) -> Bool { tern_access(path, false) == 0 }
 
+  /// The bytes that this process can put into a new file in the directory; nil if that is unknown.
+  package static func room(in directory: String) -> Int64? { try? checked(tern_room(directory)) }
+
   /// Throws unless the process may run the file, or enter the directory.
   package static func checkExecutable(_ path: String) throws(SystemError) { try checked(tern_access(path, true)) }
 

@@ -16,6 +16,11 @@ import Testing
     (status.vote, status.barred) = (Vote(epoch: 7, candidate: "run", answer: answer), ["x", "y"])
     (status.state.defect, status.state.refusesWrites) = ("is out of memory", true)
     status.instance.keepsData = false
+    status.instance.copiesMin = 3
+    status.outlook.settings = "maxmemory=100 users=#ab"
+    status.outlook.exceedsLimit = true
+    status.outlook.caution = "uses much memory"
+    status.lockout = Lockout(runs: ["own", "other"], reason: "WRONGPASS invalid password")
     status.sightings = [Sighting(name: "a", run: "other", address: ServerAddress(host: "fe80::1", port: 7))]
     return status
   }
@@ -46,10 +51,12 @@ import Testing
       parts[Int.random(in: parts.indices, using: &random)] = pieces.randomElement(using: &random) ?? ""
       words[at] = parts[0] + "=" + parts.dropFirst().joined(separator: " ")
       if coordinator.received(words, from: "10.0.0.1", at: "10.0.0.2") == nil { accepted += 1 }
-      RESPCommand.encode(words: words).withUnsafeBytes { coordinator.linkReceived(link, $0) }
+      for id in link...max(link, coordinator.table.lastID) {
+        RESPCommand.encode(words: words).withUnsafeBytes { coordinator.linkReceived(id, $0) }
+      }
       for case .open(let opened, _) in coordinator.step(local, at: Int64(round) * 200) {
-        link = opened
-        coordinator.linkOpened(link)
+        if coordinator.table.trial(on: opened) == nil { link = opened }
+        coordinator.linkOpened(opened)
       }
       #expect(!coordinator.report.diagnosis.isEmpty)
     }

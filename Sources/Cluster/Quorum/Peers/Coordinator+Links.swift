@@ -6,6 +6,11 @@ extension Coordinator {
   private static let memoryMilliseconds: Int64 = 10_000
   /// Ends the status on a new connection to an address at which a member was. Whoever is there now may have nothing to do with it.
   private static let returningWord: String = "returning=1"
+  static let malformedStatus: String = "ERR this is not the status of a member"
+
+  static func meansBusy(_ error: String) -> Bool { ["LOADING", "BUSY", "ERR max number"].contains { error.hasPrefix($0) } }
+
+  var loginRequest: [UInt8]? { settings.login.map { RESPCommand.encode([Array("AUTH".utf8)] + $0) } }
 
   // MARK: events
 
@@ -15,18 +20,20 @@ extension Coordinator {
   }
 
   package mutating func linkOpened(_ link: Int) {
+    if let at = table.trial(on: link) { return trialOpened(at, link: link) }
     guard let at = table.index(of: link) else { return }
     table.links[at].connection?.isOpen = true
     table.links[at].connection?.movedAt = clock.now
-    guard let login = settings.login else { return }
+    guard let login = loginRequest else { return }
     table.links[at].connection?.awaitsLogin = true
-    actions.append(.send(link: link, RESPCommand.encode([Array("AUTH".utf8)] + login)))
+    actions.append(.send(link: link, login))
   }
 
   /// - Parameters:
   ///   - isRefused: nothing listens at the address
   ///   - rejection: why one side has not accepted the other's certificate
   package mutating func linkEnded(_ link: Int, isRefused: Bool, rejection: String? = nil) {
+    if let at = table.trial(on: link) { return endTrial(at, problem: rejection ?? (isRefused ? "the port is closed" : "it breaks off")) }
     guard let at = table.index(of: link) else { return }
     if let rejection, discovers { return drop(at, .stranger(rejection), retryIn: 1000, closes: false) }
     defer { table.links[at].isRefused = isRefused }
@@ -37,6 +44,7 @@ extension Coordinator {
   }
 
   package mutating func linkReceived(_ link: Int, _ bytes: UnsafeRawBufferPointer) {
+    if let at = table.trial(on: link) { return trialReceived(at, bytes) }
     guard let at = table.index(of: link) else { return }
     table.links[at].connection?.parser.append(bytes)
     do throws(RESPReplyParser.Malformed) {
@@ -66,7 +74,7 @@ extension Coordinator {
   ///   - host: where the connection comes from
   ///   - ownHost: where it has arrived
   package mutating func received(_ words: [String], from host: String, at ownHost: String) -> String? {
-    guard let status = PeerStatus(words: words) else { return "ERR this is not the status of a member" }
+    guard let status = PeerStatus(words: words) else { return Self.malformedStatus }
     guard status.instance.group == settings.instance.group else { return nil }
     let address: ServerAddress = ServerAddress(host: status.instance.host ?? host, port: status.instance.port)
     if let refusal = refusal(of: status, from: address, isReturning: words.last == Self.returningWord) { return refusal }
@@ -92,7 +100,7 @@ extension Coordinator {
   private mutating func take(_ reply: RESPValue, _ at: Int) {
     if reply.isError {
       let text: String = printable((reply.text ?? "").utf8, count: 120)
-      let isBusy: Bool = ["LOADING", "BUSY", "ERR max number"].contains { text.hasPrefix($0) }
+      let isBusy: Bool = Self.meansBusy(text)
       return drop(at, isBusy ? .busy : .stranger(text), retryIn: isBusy ? 50 : 1000)
     }
     if table.links[at].connection?.awaitsLogin == true {
@@ -157,9 +165,9 @@ extension Coordinator {
       let limit: Int64 = connection.isOpen ? max(timeout, 500) * (link.trouble == .silent ? 3 : 1) : max(timeout * 3 / 4, 1100)
       if !connection.isOpen || !connection.unanswered.isEmpty, now - connection.movedAt > limit { drop(at, .silent, retryIn: 0) }
     } else if now >= link.retryAt {
-      table.links[at].connection = PeerLink.Connection(id: table.nextID, movedAt: now)
-      actions.append(.open(link: table.nextID, link.address))
-      table.nextID += 1
+      let id: Int = table.takeID()
+      table.links[at].connection = PeerLink.Connection(id: id, movedAt: now)
+      actions.append(.open(link: id, link.address))
     }
   }
 

@@ -8,17 +8,20 @@ extension PeerStatus {
     let flags: [(String, Bool)] = [
       ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
       ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
-      ("refusing", state.refusesWrites), ("volatile", !instance.keepsData),
+      ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
     ]
     var words: [String] = [
       "run=\(run)", "sequence=\(sequence)", "uptime=\(uptime)", "group=\(instance.group)", "port=\(instance.port)",
       "sentinel=\(instance.sentinelPort)", "zone=\(instance.zone)", "size=\(instance.size)", "priority=\(instance.priority)",
       "name=\(state.name)", "role=\(state.role.rawValue)", "epoch=\(state.epoch)", "promise=\(state.promise)", "stored=\(state.stored)",
       "report=\(state.report.text)", "flags=" + flags.filter(\.1).map(\.0).joined(separator: ","), "view=\(view)",
-      "silence=\(state.silence)",
+      "silence=\(state.silence)", "settings=" + outlook.settings,
     ]
     if let host = instance.host { words.append("host=\(host)") }
     if let defect = state.defect { words.append("defect=\(defect)") }
+    if instance.copiesMin > 1 { words.append("copies=\(instance.copiesMin)") }
+    if let caution = outlook.caution { words.append("caution=\(caution)") }
+    if let lockout { words.append("lockout=\(lockout.runs.joined(separator: ",")) \(lockout.reason)") }
     if let campaign { words += ["campaign=\(campaign.epoch)", "founders=" + campaign.founders.joined(separator: ",")] }
     if let winner = campaign?.winner { words.append("winner=\(winner)") }
     if let vote { words += ["vote=\(vote.epoch)", "candidate=\(vote.candidate)"] }
@@ -79,6 +82,13 @@ extension PeerStatus {
     state.defect = text("defect").map { printable($0.utf8, count: 200) }
     state.refusesWrites = flags.contains("refusing")
     instance.keepsData = !flags.contains("volatile")
+    instance.copiesMin = integer("copies", 1...Int.max) ?? 1
+    outlook.settings = text("settings") ?? ""
+    outlook.exceedsLimit = flags.contains("exceeding")
+    outlook.caution = text("caution").map { printable($0.utf8, count: 200) }
+    if let parts = fields["lockout"]?.split(separator: " ", maxSplits: 1), parts.count == 2 {
+      lockout = Lockout(runs: Array(parts[0].parts(",").prefix(PeerTable.linksMax)), reason: printable(parts[1].utf8, count: 200))
+    }
     barred = Array((fields["barred"]?.parts(",") ?? []).prefix(PeerTable.linksMax))
     if let epoch = number("campaign") {
       let founders: [MemberName] = MemberNames.list(text("founders") ?? "")

@@ -16,6 +16,8 @@ package struct Instance: Hashable, Sendable {
   package var priority: Int = 100
   /// Without persistence, the cluster does not wait for instances that are gone.
   package var keepsData: Bool = true
+  /// The instances that must be up for a write while this one leads: `min-replicas-to-write` and itself.
+  package var copiesMin: Int = 1
 
   package init(port: Int) { self.port = port }
 }
@@ -57,6 +59,30 @@ package struct MemberState: Hashable, Sendable {
   var voters: [MemberName] { report.membership.names }
   /// It has never had the data of a leader.
   var isBlank: Bool { report.position.historyEpoch == 0 }
+}
+
+/// How an instance would do as the leader. Earlier releases do not say.
+package struct Outlook: Hashable, Sendable {
+  /// The settings that matter after a failover, as `name=value` with spaces between them. A value that begins with `#` is a digest.
+  package var settings: String = ""
+  /// It has more data than its `maxmemory` allows.
+  package var exceedsLimit: Bool = false
+  /// A finding that is not a defect yet, as a predicate.
+  package var caution: String?
+
+  package init() {}
+
+  var values: [String: String] {
+    let pairs: [[Substring]] = settings.split(separator: " ").prefix(64).map { $0.split(separator: "=", maxSplits: 1) }
+    return Dictionary(pairs.filter { $0.count == 2 }.map { (printable($0[0].utf8), printable($0[1].utf8)) }) { first, _ in first }
+  }
+}
+
+/// The voters that answer an instance on its open connections, but do not accept a new one.
+struct Lockout: Hashable, Sendable {
+  var runs: [String]
+  /// For the first of them.
+  var reason: String
 }
 
 /// A candidate's call for votes.
@@ -104,6 +130,8 @@ struct PeerStatus: Hashable, Sendable {
   /// Runs that an operator has removed. They do not become voters again by themselves.
   var barred: [String] = []
   var sightings: [Sighting] = []
+  var outlook: Outlook = Outlook()
+  var lockout: Lockout?
 
   /// Without the parts that change all the time. Other changes are sent at once.
   var news: PeerStatus {

@@ -94,7 +94,7 @@ struct PeerLink: Sendable {
     self.retryAt = retryAt
   }
 
-  private static var limits: RESPReplyParser.Limits {
+  static var limits: RESPReplyParser.Limits {
     var limits: RESPReplyParser.Limits = RESPReplyParser.Limits()
     limits.bulkBytesMax = 16 << 10
     limits.elementsMax = PeerStatus.wordsMax
@@ -108,7 +108,8 @@ struct PeerTable: Sendable {
   static let linksMax: Int = 128
 
   var links: [PeerLink] = []
-  var nextID: Int = 1
+  var trials: [LoginTrial] = []
+  private(set) var lastID: Int = 0
   /// The latest answer of discovery; nil before the first.
   var discovered: [ServerAddress]?
   var discoveryProblem: String?
@@ -150,5 +151,12 @@ struct PeerTable: Sendable {
     }
   }
 
+  /// The number of a new connection.
+  mutating func takeID() -> Int {
+    lastID += 1
+    return lastID
+  }
+
   func index(of link: Int) -> Int? { links.firstIndex { $0.connection?.id == link } }
+  func trial(on link: Int) -> Int? { trials.firstIndex { $0.attempt?.link == link } }
 }

@@ -32,8 +32,8 @@ package struct ClusterReport: Hashable, Sendable {
   /// `tern-size`; 0 with a fixed list.
   var size: Int = 0
   var verdict: Verdict = .up(tolerance: 0)
-  /// Discovery also leads to instances that are not part of the cluster.
-  var hasRivals: Bool = false
+  /// A risk other than a stop of writes.
+  var hazard: String?
   /// Other findings.
   var notes: [String] = []
 
@@ -62,8 +62,7 @@ package struct ClusterReport: Hashable, Sendable {
     case .up(let tolerance):
       let margin: String =
         tolerance == 0 ? "the next failure of a voter can stop them" : "it can lose \(tolerance) of \(voters.count) voters now"
-      let finding: String = hasRivals ? "there are instances under its name that are not part of it" : margin
-      lines = ["\(tolerance == 0 ? "AT RISK" : "SAFE"): the cluster takes writes, and \(finding)."]
+      lines = ["\(tolerance == 0 ? "AT RISK" : "SAFE"): the cluster takes writes, and \(hazard ?? margin)."]
       for voter in voters where !voter.isUp && voter.problem == nil {
         let remedy: String =
           size == 0 ? "Start it again." : standbys > 0 ? "A stand-by will replace it." : "Start it or a new instance, or lower tern-size."

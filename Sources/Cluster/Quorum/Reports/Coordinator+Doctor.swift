@@ -22,14 +22,19 @@ extension Coordinator {
     let (connected, cuts): (Int, [String]) = largestGroup(among: sound)
     let rivals: [String] = rivals
     if let leading, leading.state.isWorking {
-      let tolerance: Int = rivals.isEmpty ? max(0, connected - max(voters.count / 2 + 1, settings.copiesMin)) : 0
+      let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)
+      if !rivals.isEmpty {
+        report.hazard = "there are instances under its name that are not part of it"
+      } else if margin > 0, !evictingVoters.isEmpty {
+        report.hazard = "the next failover can evict keys"
+      }
+      let tolerance: Int = report.hazard == nil ? margin : 0
       report.verdict =
         leading.state.refusesWrites ? .down("the leader \(leading.state.defect ?? "refuses them")") : .up(tolerance: tolerance)
     } else {
       report.verdict = isCertainlyLeaderless ? .leaderless(wait ?? "no leader has a majority") : .unknown(wait ?? "it reaches no leader")
     }
-    report.hasRivals = !rivals.isEmpty
-    report.notes = cuts + rivals + notes
+    report.notes = cuts + rivals + failoverNotes + notes
     return report
   }
 
@@ -91,7 +96,6 @@ extension Coordinator {
     if !membersElect { notes.append("The sentinels hold the elections: a member is of an earlier release, or was redirected by hand.") }
     if Set(statuses.map(\.instance.size)).count > 1 { notes.append("The instances differ in tern-size. The largest counts.") }
     if !settings.instance.keepsData { notes.append("This instance has no persistence. A restart of most voters loses data.") }
-    if settings.copiesMin > newestMembership.names.count / 2 + 1 { notes.append("min-replicas-to-write needs more than a majority.") }
     if let problem = table.discoveryProblem { notes.append("Discovery fails: \(problem).") }
     let otherGroups: [PeerLink] = namedLinks.filter { isAlive($0) && $0.status?.instance.group != settings.instance.group }
     return notes + otherGroups.compactMap { link in link.status.flatMap(difference).map { "\(link.address) \($0). Check tern-join." } }

@@ -28,6 +28,7 @@ package final class PeerLinks: @unchecked Sendable {
     case .send(let link, let bytes): unsent = (link, bytes)
     case .close(let link): sockets.removeValue(forKey: link)??.close()
     case .discover: discover(host)
+    case .checkDirectory(let check): run(check, host)
     case .announce(let view):
       self.view = view
       host.companions.cluster?.announce(view)
@@ -87,6 +88,15 @@ package final class PeerLinks: @unchecked Sendable {
     let now: Int64 = host.clock.wallMilliseconds()
     let rejection: String? = error.map(\.description).flatMap { $0.contains("certificate") || $0.contains("unknown ca") ? $0 : nil }
     host.withCore { $0.peerEnded(link: link, isRefused: error == .refused, rejection: rejection, now: now) }
+  }
+
+  /// On the thread that would store a vote.
+  private func run(_ check: DirectoryCheck, _ host: NodeHost) {
+    _ = host.effects.quorumStore.run {
+      let problem: String? = check.run(
+        on: host.fileSystem, isWritable: SystemFile.isWritable(check.directory), room: SystemFile.room(in: check.directory))
+      host.withCore { check.finish(problem: problem, $0) }
+    }
   }
 
   // MARK: discovery

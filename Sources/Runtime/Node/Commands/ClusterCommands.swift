@@ -64,6 +64,7 @@ enum ClusterCommands {
     }
     let ownHost: String = ServerAddress(call.session.localAddress)?.host ?? "127.0.0.1"
     call.session.isAsynchronous = true
+    if call.count > 3, call.is(2, "TRY") { return try dryRun(call) }
     coordination.nextStep = .min
     if let run = BusySignal.run(in: call) {
       if coordination.coordinator.noteBusy(run: run) { call.node.quorum?.busyTime.noteSign(now: call.node.steadyTime) }
@@ -72,5 +73,19 @@ enum ClusterCommands {
     let words: [String] = (2..<call.count).map { call.text($0) }
     if let error = coordination.coordinator.received(words, from: call.session.peerHost, at: ownHost) { throw CommandError(error) }
     try QuorumCommands.enqueue(call, .status)
+  }
+
+  /// `REPLCONF TERN-PEER TRY command …`: whether the other member would be allowed that command.
+  private static func dryRun(_ call: Call) throws(CommandError) {
+    let count: Int = call.count - 3
+    guard let command = call.engine.table.find(call.arguments + 3, count) else {
+      throw CommandError("ERR unknown command '\(printable(call[3].buffer))'")
+    }
+    let arity: Int = command.pointee.arity
+    guard arity > 0 ? count == arity : count >= -arity else { throw .wrongArity(command.pointee.fullName) }
+    guard call.session.user?.denial(of: call.inner(command, from: 3)) == nil else {
+      throw CommandError("NOPERM this user may not run '\(command.pointee.fullName)'")
+    }
+    call.reply.ok()
   }
 }

@@ -7,7 +7,7 @@ package enum PeerLinkID: Hashable {
   case relay(Int)
 }
 
-/// An order about connections to other instances.
+/// An order about connections to other instances, or about what this one tells them.
 package enum PeerEffect {
   /// Connect, then call `peerOpened` or `peerEnded`.
   case open(link: PeerLinkID, ServerAddress)
@@ -17,6 +17,8 @@ package enum PeerEffect {
   case discover
   /// For the sentinel in this process.
   case announce(GroupView)
+  /// Run the check outside the lock, and finish it.
+  case checkDirectory(DirectoryCheck)
 }
 
 /// The `Coordinator` of a node whose members elect, and what it needs between steps.
@@ -28,6 +30,7 @@ final class Coordination {
   /// The log must not grow, so that a successor can catch up.
   var isDraining: Bool = false
   var observer: MemberObserver = MemberObserver()
+  var preflight: Preflight = Preflight()
   /// Clients of this node have taken it for the leader.
   var hasLed: Bool = false
   /// The files are being closed, so the node must not follow again.

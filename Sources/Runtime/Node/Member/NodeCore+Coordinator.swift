@@ -69,9 +69,11 @@ extension NodeCore {
   func coordinate() {
     guard let coordination, coordination.nextStep == .min, !coordination.isStepping, quorum?.isReady == true else { return }
     coordination.isStepping = true
+    coordination.preflight.advance(self)
     // An election in which nothing waits has fewer steps.
     for _ in 0..<8 {
-      guard let local = coordination.observer.state(of: self) else { break }
+      guard var local = coordination.observer.state(of: self) else { break }
+      coordination.preflight.addFindings(to: &local)
       let actions: [CoordinatorAction] = coordination.coordinator.step(local, at: steadyTime)
       for action in actions { perform(action, coordination) }
       if actions.isEmpty { break }

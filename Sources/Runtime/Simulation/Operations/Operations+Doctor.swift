@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernFormats
 internal import TernNode
 internal import TernQuorum
 
@@ -8,8 +9,10 @@ extension Operations {
     let size: Int = world.draws(0.6) ? 3 : 5
     try found(instances: size + Int(draw(0...1)), size: size)
     for _ in 0..<draw(0...2) { addDefect() }
+    // Only a write shows whether the log still fits on a full disk.
+    _ = takesWrites
     // Before a stand-by takes a seat, or after.
-    world.run(for: world.draws(0.7) ? draw(4000...7000) : 16_000)
+    world.run(for: world.draws(0.7) ? draw(6000...7000) : 16_000)
     let asked: [SimulatedNode] = running.filter { !world.isAsleep($0.host) }
     let verdicts: [(node: SimulatedNode, line: String)] = asked.map { ($0, $0.core?.status.diagnosis.first ?? "") }
     let tolerance: Int? = asked.compactMap { $0.core?.clusterReport?.tolerance }.max()
@@ -33,18 +36,38 @@ extension Operations {
 
   private func addDefect() {
     let nodes: [SimulatedNode] = shuffled(running)
-    switch draw(0...7) {
+    switch draw(0...9) {
     case 0, 1: world.fillDisk(of: nodes[0], true)
     case 2: world.partition([nodes[0].host], from: [nodes[1].host])
     case 3: world.cut(from: [nodes[0].host], to: [nodes[1].host])
     case 4: world.partition([nodes[0].host], from: nodes.map(\.host))
     case 5: world.putToSleep(nodes[0].host)
     case 6: world.crash(nodes[0].host)
+    case 7: world.deleteDirectory(of: nodes[0])
     default:
-      for node in nodes.prefix(world.draws(0.5) ? 1 : .max) where !world.isAsleep(node.host) {
-        world.noteFault("\(node.name) is out of memory")
-        node.take(["CONFIG", "SET", "maxmemory", "1"])
+      let mistake: [String] = shuffled(Self.mistakes)[0]
+      for node in nodes.prefix(Int(draw(1...Int64(nodes.count)))) where !world.isAsleep(node.host) {
+        world.noteFault("\(node.name) gets \(mistake.joined(separator: " "))")
+        node.take(mistake)
       }
     }
+  }
+
+  private static let mistakes: [[String]] = [
+    ["CONFIG", "SET", "maxmemory", "1"], ["CONFIG", "SET", "masterauth", "typo"], ["CONFIG", "SET", "min-replicas-to-write", "2"],
+    ["ACL", "SETUSER", "default", "-psync"],
+  ]
+}
+
+extension World {
+  /// As `rm -r` under a running node, whose open files go on working.
+  func deleteDirectory(of node: SimulatedNode) {
+    func remove(_ path: String) {
+      for name in (try? node.disk.files.base.entries(of: path)) ?? [] { remove(FilePaths.join(path, name)) }
+      try? node.disk.files.base.remove(path)
+    }
+    noteFault("the directory of \(node.name) is deleted")
+    remove(node.configuration.dataDirectory)
+    node.disk.isDamaged = true
   }
 }

@@ -65,6 +65,8 @@ int tern_hard_link(const char *path, const char *target);
 /// A file or an empty directory.
 int tern_remove(const char *path);
 int tern_access(const char *path, bool executes);
+/// The bytes that this process can put into a new file on the file system of the path.
+int64_t tern_room(const char *path);
 int tern_set_permissions(const char *path, uint32_t permissions);
 int tern_set_group(const char *path, uint32_t group);
 int64_t tern_group_id(const char *name);

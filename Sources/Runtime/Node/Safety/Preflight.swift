@@ -1,0 +1,86 @@
+internal import TernEngine
+import TernQuorum
+
+/// Checks once a second whether this member could vote and lead. The findings reach every doctor with the member's status.
+struct Preflight {
+  private static let periodMilliseconds: Int64 = 1000
+  /// A directory that has not answered for this many rounds is on a disk that hangs.
+  private static let silentRoundsMax: Int = 5
+  /// The share of its memory up to which a member survives a full sync, and the share at which the system may soon end it.
+  private static let safePercent: Int = 75
+  private static let fullPercent: Int = 90
+
+  /// The directives that change what clients get when another member leads.
+  private static let compared: [String] = [
+    "maxmemory", "maxmemory-policy", "maxclients", "min-replicas-to-write", "appendonly", "appendfsync", "databases", "proto-max-bulk-len",
+    "notify-keyspace-events", "tern-forward", "tern-quorum-timeout", "tern-election-timeout", "tern-script-time-limit",
+    "tern-script-memory-limit", "tern-script-undo-on-error", "tern-backup-keep",
+  ]
+  /// Only their presence is compared, since members may reach one place by different names, and a name may contain a secret.
+  private static let places: [String] = ["tern-backup-dir", "mirror-to"]
+
+  /// The configuration or the users have changed since they were last described.
+  var areSettingsStale: Bool = true
+  private var dueAt: Int64 = .min
+  private var outlook: Outlook = Outlook()
+  private var lacksMemory: Bool = false
+  /// The rounds since the driver was asked to check the directory; nil after its answer.
+  private var silentRounds: Int?
+  private var hasCheckFailed: Bool = false
+  private var directoryProblem: String?
+
+  mutating func advance(_ node: NodeCore) {
+    guard node.steadyTime >= dueAt else { return }
+    dueAt = node.steadyTime + Self.periodMilliseconds
+    if areSettingsStale { outlook.settings = Self.settings(of: node) }
+    areSettingsStale = false
+    measureMemory(of: node)
+    if silentRounds == nil { node.order(.peer(.checkDirectory(DirectoryCheck(node)))) }
+    silentRounds = silentRounds.map { $0 + 1 } ?? 0
+  }
+
+  /// A problem counts from the second time, since a check may overlap with an exchange of the files.
+  mutating func directoryChecked(problem: String?) {
+    directoryProblem = hasCheckFailed ? problem : nil
+    hasCheckFailed = problem != nil
+    silentRounds = nil
+  }
+
+  func addFindings(to local: inout LocalState) {
+    local.outlook = outlook
+    local.state.defect = local.state.defect ?? defect
+  }
+
+  private var defect: String? {
+    if let directoryProblem { return directoryProblem }
+    if silentRounds ?? 0 >= Self.silentRoundsMax { return "has a disk that does not answer" }
+    return lacksMemory ? "has too little memory for a full sync. Give it more, or delete keys" : nil
+  }
+
+  private mutating func measureMemory(of node: NodeCore) {
+    let memory: ProcessMemory = node.process.memory
+    let data: Int = node.engine.usedMemory - node.engine.uncountedMemory
+    let limit: Int = Int(clamping: node.configuration.maxmemory)
+    func percent(_ bytes: Int) -> Int { memory.systemBytes < 100 ? 0 : bytes / (memory.systemBytes / 100) }
+    outlook.exceedsLimit = limit > 0 && data > limit
+    lacksMemory = percent(data) > Self.safePercent || percent(memory.residentBytes) > Self.fullPercent
+    outlook.caution =
+      if percent(limit) > Self.safePercent {
+        "has a maxmemory above \(Self.safePercent) % of its \(InfoBuilder.human(memory.systemBytes)) of memory. Lower it, or add memory"
+      } else if percent(memory.residentBytes) > Self.safePercent, !lacksMemory {
+        "uses more than \(Self.safePercent) % of its \(InfoBuilder.human(memory.systemBytes)) of memory. Give it more soon"
+      } else {
+        nil
+      }
+  }
+
+  private static func settings(of node: NodeCore) -> String {
+    func value(_ name: String) -> String { printable(node.configuration.value(of: name) ?? []) }
+    // Without the passwords, which a digest would expose to guessing.
+    let users: [UInt8] = node.engine.access.sortedUsers.flatMap { $0.name + [0] + $0.limits + [0] }
+    var pairs: [(name: String, value: String)] = compared.map { ($0, value($0)) } + places.map { ($0, value($0).isEmpty ? "" : "set") }
+    pairs.append(("modules", node.modules.all.map(\.name).sorted().joined(separator: ",")))
+    pairs.append(("users", "#" + printable(PasswordHash.of(users), count: 12)))
+    return pairs.map { "\($0.name)=\($0.value.isEmpty ? "none" : $0.value)" }.joined(separator: " ")
+  }
+}

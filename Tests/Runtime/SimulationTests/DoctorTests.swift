@@ -1,0 +1,90 @@
+import TernEngine
+import TernNode
+import TernQuorum
+import Testing
+
+@testable import TernSimulation
+
+/// Mistakes on a follower that would only hurt after a failover. The leader's doctor must name them before.
+@Suite struct DoctorTests {
+  private let world: World = .discovering(3)
+  private let leader: SimulatedNode
+  private let follower: SimulatedNode
+
+  init() throws {
+    let settled = try world.settle()
+    leader = settled.leader
+    follower = settled.others[0]
+  }
+
+  private var diagnosis: String { leader.core?.status.diagnosis.joined(separator: "\n") ?? "" }
+
+  private func expect(_ verdict: String, _ finding: String = "", at place: SourceLocation = #_sourceLocation) {
+    var isSaid: Bool { diagnosis.hasPrefix(verdict) && (finding.isEmpty || diagnosis.contains(finding)) }
+    for _ in 0..<60 where !isSaid { world.run(for: 250) }
+    #expect(isSaid, "\(diagnosis)", sourceLocation: place)
+  }
+
+  @Test(arguments: [
+    ("CONFIG SET requirepass other", "NOAUTH", "ACL SETUSER default nopass"),
+    ("CONFIG SET masterauth typo", "without any password", "CONFIG SET masteruser default"),
+    ("ACL SETUSER default -psync", "may not run 'psync'", "ACL SETUSER default +@all"),
+    ("CONFIG SET min-replicas-to-write 2", "has min-replicas-to-write 2", "CONFIG SET min-replicas-to-write 1"),
+    ("CONFIG SET maxmemory-policy allkeys-lru maxmemory 1", "would evict keys", "CONFIG SET maxmemory 0"),
+  ])
+  func `a mistake is a risk until it is repaired`(mistake: String, finding: String, repair: String) {
+    let terminal = Terminal(world, to: follower)
+    #expect(terminal.pipeline("AUTH default any", mistake) == ["OK", "OK"])
+    expect("AT RISK", finding)
+    #expect(terminal(repair) == "OK")
+    expect("SAFE")
+  }
+
+  @Test func `a firewall that drops new connections is a risk`() {
+    follower.intercept = { if case .peer(.open) = $0 { true } else { false } }
+    expect("AT RISK", "there is no answer")
+  }
+
+  @Test func `a deleted directory is a risk`() {
+    world.deleteDirectory(of: follower)
+    expect("AT RISK", "has lost tern-quorum.state")
+  }
+
+  @Test func `a directory that does not answer is a risk`() {
+    follower.intercept = { if case .peer(.checkDirectory) = $0 { true } else { false } }
+    expect("AT RISK", "has a disk that does not answer")
+  }
+
+  @Test func `scarce memory is noted, and then a risk`() throws {
+    let core = try #require(follower.core)
+    core.process.memory.systemBytes = 1000 << 20
+    core.process.memory.residentBytes = 800 << 20
+    expect("SAFE", "uses more than 75 %")
+    core.process.memory.residentBytes = 0
+    core.process.memory.systemBytes = (core.engine.usedMemory - core.engine.uncountedMemory) * 10 / 8
+    expect("AT RISK", "has too little memory")
+  }
+
+  @Test func `settings and users that differ are named`() {
+    Terminal(world, to: follower)("CONFIG SET maxmemory 1gb")
+    expect("SAFE", "1073741824 on \(follower.memberName ?? "")")
+    Terminal(world, to: follower)("ACL SETUSER app on >secret +get")
+    expect("SAFE", "differ in users")
+  }
+
+  @Test func `a limit that all members share is not a finding`() {
+    for node in world.nodes { node.take(["CONFIG", "SET", "maxmemory-policy", "allkeys-lru", "maxmemory", "1"]) }
+    world.run(for: 2000)
+    #expect(!diagnosis.contains("evict") && !diagnosis.contains("differ"))
+  }
+
+  @Test func `the trials of a sound cluster find nothing, log nothing and leave no connection`() {
+    world.run(for: 1000)
+    let (lines, sessions) = (world.transcript.count, leader.sessions.count)
+    for _ in 0..<40 {
+      world.run(for: 250)
+      #expect(diagnosis.hasPrefix("SAFE") && diagnosis.split(separator: "\n").count == 4)
+    }
+    #expect(world.transcript.count == lines && leader.sessions.count <= sessions)
+  }
+}
