@@ -78,6 +78,7 @@ extension NodeCore {
     relay?.tick(committed: isMixed ? nil : leads ? quorum?.machine?.committed ?? -1 : quorum?.following.knownCommit, roundTrip: roundTrip)
     clientLimit.refuseUnidentified(roundTrip: roundTrip)
     coordination?.observer.examine(self)
+    process.vitals.note(historyEpoch: quorum?.machine?.historyEpoch ?? 0)
     housekeeping.noteIndexes(of: status)
     housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, now: now)
     checkDiskLag()

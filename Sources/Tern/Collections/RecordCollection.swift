@@ -41,6 +41,7 @@ public struct RecordCollection<Value: Record>: Sendable {
       do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return refusal.note(error) }
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
+      (engine.delegate as? NodeCore)?.process.vitals.countUnreadableRecords = NodeMetrics.unreadableRecords
       if schema.version > 1 {
         (engine.delegate as? NodeCore)?.program.versions.merge([schema.layout.name: schema.version], uniquingKeysWith: max)
       }

@@ -1,6 +1,7 @@
 internal import Synchronization
 internal import TernDrivers
 internal import TernEngine
+internal import TernIndex
 internal import TernNode
 
 #if Metrics
@@ -30,6 +31,12 @@ enum NodeMetrics {
     ("tern.check.problems", "tern_check_problems"), ("tern.backup.lag.seconds", "tern_backup_lag_seconds"),
     ("tern.backup.verified_age.seconds", "tern_backup_verified_age_seconds"), ("tern.backup.bytes", "tern_backup_bytes"),
     ("tern.cpu.user.seconds", "used_cpu_user"), ("tern.cpu.system.seconds", "used_cpu_sys"),
+    ("tern.cluster.has_leader", "tern_has_leader"), ("tern.cluster.is_leader", "tern_is_leader"), ("tern.cluster.voters", "tern_voters"),
+    ("tern.cluster.failure_tolerance", "tern_failure_tolerance"), ("tern.cluster.leader_changes", "tern_leader_changes"),
+    ("tern.commits.count", "tern_commit_count"), ("tern.commits.seconds", "tern_commit_seconds"), ("tern.commits.slow", "tern_commit_slow"),
+    ("tern.commits.uncertain", "tern_unacknowledged_replies"),
+    ("tern.syncs.count", "tern_sync_count"), ("tern.syncs.seconds", "tern_sync_seconds"), ("tern.syncs.slow", "tern_sync_slow"),
+    ("tern.transactions.conflicts", "tern_conflicts"), ("tern.records.unreadable", "tern_unreadable_records"),
   ]
 
   static let sections = ["server", "clients", "memory", "persistence", "stats", "replication", "cpu", "tern"]
@@ -44,6 +51,12 @@ enum NodeMetrics {
     let info: InfoText = InfoText(core.info(InfoSections(sections)))
     for (name, field) in list { figures[name] = info.number(field) }
     return figures
+  }
+
+  /// In all collections whose indexes are built.
+  static func unreadableRecords(in engine: Engine) -> Int {
+    let views: [IndexView] = engine.derived.followers.compactMap { follower in IndexView(engine) { $0 === follower } }
+    return views.reduce(0) { $0 + ($1.progress == nil ? $1.unreadableCount : 0) }
   }
 }
 

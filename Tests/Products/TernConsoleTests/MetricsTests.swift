@@ -1,3 +1,4 @@
+import Foundation
 import Tern
 import Testing
 
@@ -35,6 +36,28 @@ import Testing
       "redis_rejected_connections_total",
       "redis_rdb_last_bgsave_status", "redis_mem_fragmentation_ratio", "redis_latency_percentiles_usec",
     ] { #expect(types.contains { $0 == name }, "\(name)") }
+  }
+
+  @Test func `a synced write is in the histogram`() async throws {
+    let folder = FileManager.default.temporaryDirectory.appendingPathComponent("tern-metrics-\(UUID())")
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let site = try Site(.init(directory: folder.path, text: "appendonly yes\nappendfsync always"))
+    defer { site.node.stop() }
+    _ = try await site.run("SET", "a", "1")
+    let page = await site.get("metrics").text
+    #expect(page.contains(/\nredis_tern_sync_duration_seconds_bucket\{le="\+Inf"\} [1-9]/))
+    #expect(page.contains("\nredis_tern_commit_duration_seconds_count 1\n"))
+  }
+
+  @Test func `the sample alerts use only metrics that exist`() async throws {
+    let rules = URL(fileURLWithPath: #filePath + "/../../../../Samples/Prometheus/alerts.yaml").standardized
+    let site = try Site()
+    defer { site.node.stop() }
+    let page = await site.get("metrics").text
+    let known = Set(MetricNames.gauges.values).union(MetricNames.counters.values)
+    for name in try String(contentsOf: rules, encoding: .utf8).matches(of: /redis_([a-z_]+)/).map({ String($0.1) }) {
+      #expect(known.contains(name) || page.contains("\nredis_\(name){"), "\(name)")
+    }
   }
 
   @Test func `labels are escaped`() {

@@ -65,6 +65,24 @@ import VirtualClock
     for number in 0...2 { await fleet.stop(number) }
   }
 
+  @Test func `the leader counts the conflicts of transactions`() async throws {
+    let fleet: Fleet = try Fleet()
+    for number in 0...2 { try await fleet.start(number) }
+    try await fleet.settle()
+    func conflicts() throws -> Double { try fleet.all.reduce(0) { try $0 + ($1.figures["tern.transactions.conflicts"] ?? 0) } }
+    for node in fleet.all { _ = try await node.leader.incr("n") }
+    #expect(try conflicts() == 0 && fleet.all[0].figures["tern.cluster.failure_tolerance"] == 1)
+    for _ in 0..<200 where try conflicts() == 0 {
+      try await withThrowingDiscardingTaskGroup { group in
+        for node in fleet.all {
+          group.addTask { try await node.transaction { db in _ = try db.set("n", (db.get("n", as: Int.self) ?? 0) + 1) } }
+        }
+      }
+    }
+    #expect(try conflicts() > 0)
+    for number in 0...2 { await fleet.stop(number) }
+  }
+
   @Test func `one instance grows to three, and all are replaced by starting and stopping them`() async throws {
     let fleet: Fleet = try Fleet()
     #expect(try await fleet.start(0, size: 1).leader.incr("n") == 1)

@@ -29,6 +29,21 @@ import Testing
     #expect(figures["tern.persistence.log.bytes"] == nil, "there is no log")
   }
 
+  private struct Note: Record {
+    var id: Int
+    var text: String
+  }
+
+  @Test func `unreadable records are counted while they exist`() async throws {
+    let node = try started(.init())
+    defer { node.stop() }
+    _ = node.collection(Note.self)
+    try node.set("note:1", #"{"id":1}"#)
+    try await waitUntil("an unreadable record") { try node.figures["tern.records.unreadable"] == 1 }
+    try node.set("note:1", #"{"id":1,"text":"a"}"#)
+    #expect(try node.figures["tern.records.unreadable"] == 0)
+  }
+
   #if Metrics
     private static let metrics: TestMetrics = {
       let metrics = TestMetrics()

@@ -39,6 +39,13 @@ package struct ClusterReport: Hashable, Sendable {
 
   /// How many more voters may fail before writes stop; nil if they have, or if this instance cannot know.
   package var tolerance: Int? { if case .up(let tolerance) = verdict { tolerance } else { nil } }
+  /// This instance reaches a leader that has a majority.
+  package var hasLeader: Bool {
+    switch verdict {
+    case .up, .down: true
+    case .leaderless, .unknown: false
+    }
+  }
   /// The other instances may be working without this one.
   package var isUnknown: Bool { if case .unknown = verdict { true } else { false } }
 

@@ -87,13 +87,17 @@ final class AOFFiles {
   }
 
   /// Reports the files' progress to the node.
-  func report() {
+  ///
+  /// - Parameter syncStart: when the sync that has just ended began, by `FileClock`
+  func report(syncStart: Int64? = nil) {
     guard let store else { return }
+    let syncMicroseconds: Int64? = syncStart.map { (FileClock.monotonicNanoseconds() - $0) / 1000 }
     isUnreported = false
     let failure = recovery.failure
     let bounds = index.bounds
     core {
       noteIndex(bounds, $0)
+      if let syncMicroseconds { $0.process.vitals.syncs.note(microseconds: syncMicroseconds) }
       $0.aofMoved(
         syncedOffset: store.syncedOffset, currentBytes: store.currentByteCount, baseBytes: store.rewriteBaseByteCount,
         writeFailure: failure, now: core.now())

@@ -7,6 +7,7 @@ final class AOFSyncer {
   struct Sync {
     let sync: AOFSync
     let startedAt: Int64
+    let startNanoseconds: Int64 = FileClock.monotonicNanoseconds()
     let outcome: Outcome<Result<Void, FileSystemError>>
   }
 
@@ -82,19 +83,20 @@ final class AOFSyncer {
     } catch {
       return files.failed(error)
     }
-    files.report()
+    files.report(syncStart: sync.startNanoseconds)
   }
 
   /// Afterwards, everything in the file is on disk, or writes are refused.
   func syncNow() {
     awaitSync()
     lastSyncAt = core.steady()
+    let start: Int64? = files.isUnsynced ? FileClock.monotonicNanoseconds() : nil
     do throws(AOFError) {
       try files.store?.sync()
     } catch {
       return files.failed(error)
     }
     files.isUnsynced = false
-    files.report()
+    files.report(syncStart: start)
   }
 }

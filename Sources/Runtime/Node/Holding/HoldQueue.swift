@@ -36,6 +36,9 @@ struct HoldQueue {
     entries.append(Entry(item: item, offset: max(offset, entries.last?.offset ?? offset), since: since))
   }
 
+  /// When the entry that `next` would return began to wait.
+  func start(upTo offset: Int64) -> Int64? { first < entries.count && entries[first].offset <= offset ? entries[first].since : nil }
+
   /// The next entry that depends on nothing after `offset`.
   mutating func next(upTo offset: Int64) -> Item? {
     guard first < entries.count, entries[first].offset <= offset else { return nil }

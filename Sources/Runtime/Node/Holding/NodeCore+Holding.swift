@@ -56,6 +56,9 @@ extension NodeCore {
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
     if program.subscriptions.isWaiting { deliverMessages(stamps: false) }
     if leads { relay?.follower.held.release(upTo: offset) }
+    if let start = holding.queue.start(upTo: offset), offset != .max {
+      process.vitals.commits.note(microseconds: (steadyTime - start) * 1000)
+    }
     holding.release(upTo: offset)
   }
 

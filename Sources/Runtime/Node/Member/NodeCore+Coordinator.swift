@@ -70,6 +70,8 @@ extension NodeCore {
     guard let coordination, coordination.nextStep == .min, !coordination.isStepping, quorum?.isReady == true else { return }
     coordination.isStepping = true
     coordination.preflight.advance(self)
+    // Handovers can follow each other within one tick.
+    process.vitals.note(historyEpoch: quorum?.historyEpoch ?? 0)
     // An election in which nothing waits has fewer steps.
     for _ in 0..<8 {
       guard var local = coordination.observer.state(of: self) else { break }

@@ -11,6 +11,7 @@ package struct NodeProcess {
   package var environment = ConfigurationEnvironment()
   package var cpu = CPUUsage()
   package var memory = ProcessMemory()
+  package let vitals: Vitals = Vitals()
   /// Those that MIGRATE keeps for its next call.
   package var idleMigrationConnections = 0
 

@@ -31,6 +31,7 @@ extension NodeStatus {
         info.field("repl_backpressure_milliseconds", node.replicas.backpressure.milliseconds)
         info.field("repl_stream_errors", node.engine.statistics.unexpectedErrorReplies)
         node.housekeeping.capacity.tell(&info)
+        node.process.vitals.tell(of: node, &info)
       case "cpu":
         info.section("CPU")
         info.field("used_cpu_sys", Self.seconds(node.process.cpu.system))
@@ -74,7 +75,7 @@ extension NodeStatus {
   }
 
   /// With six decimals.
-  private static func seconds(_ value: Double) -> String {
+  static func seconds(_ value: Double) -> String {
     let microseconds = Int64((value * 1_000_000).rounded())
     let fraction = String(microseconds % 1_000_000)
     return "\(microseconds / 1_000_000)." + String(repeating: "0", count: 6 - fraction.count) + fraction

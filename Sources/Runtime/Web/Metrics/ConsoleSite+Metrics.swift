@@ -56,6 +56,7 @@ extension MetricsPage {
         }
       }
     }
+    for name in ["tern_commit", "tern_sync"] { addHistogram(name, info) }
     if let uptime = info.number("uptime_in_seconds") { gauge("start_time_seconds", Double(now / 1000) - uptime) }
   }
 
@@ -128,6 +129,17 @@ extension MetricsPage {
     }
     add("latency_percentiles_usec", "summary", Self.number(statistics["usec"]) ?? 0, [("cmd", command)], suffix: "_sum")
     add("latency_percentiles_usec", "summary", Self.number(statistics["calls"]) ?? 0, [("cmd", command)], suffix: "_count")
+  }
+
+  private mutating func addHistogram(_ name: String, _ info: InfoText) {
+    guard let buckets = info[name + "_buckets"].map(InfoText.parts), let count = info.number(name + "_count") else { return }
+    let family: String = name + "_duration_seconds"
+    for (bound, count) in buckets.sorted(by: { Double($0.key) ?? 0 < Double($1.key) ?? 0 }) {
+      add(family, "histogram", Double(count) ?? 0, [("le", bound)], suffix: "_bucket")
+    }
+    add(family, "histogram", count, [("le", "+Inf")], suffix: "_bucket")
+    add(family, "histogram", info.number(name + "_seconds") ?? 0, [], suffix: "_sum")
+    add(family, "histogram", count, [], suffix: "_count")
   }
 
   private mutating func addDatabase(_ field: InfoText.Field) {

@@ -66,7 +66,8 @@ enum MetricNames {
     "tern_check_status": "tern_check_status", "tern_check_time": "tern_check_timestamp_seconds",
     "tern_check_problems": "tern_check_problems", "tern_backup_status": "tern_backup_status",
     "tern_backup_lag_seconds": "tern_backup_lag_seconds", "tern_backup_verified_age_seconds": "tern_backup_verified_age_seconds",
-    "tern_backup_bytes": "tern_backup_bytes",
+    "tern_backup_bytes": "tern_backup_bytes", "tern_has_leader": "tern_has_leader", "tern_is_leader": "tern_is_leader",
+    "tern_voters": "tern_voters", "tern_failure_tolerance": "tern_failure_tolerance", "tern_unreadable_records": "tern_unreadable_records",
 
     "sentinel_masters": "sentinel_masters", "sentinel_tilt": "sentinel_tilt", "sentinel_running_scripts": "sentinel_running_scripts",
     "sentinel_scripts_queue_length": "sentinel_scripts_queue_length",
@@ -96,5 +97,7 @@ enum MetricNames {
     "reply_buffer_shrinks": "reply_buffer_shrinks_total", "reply_buffer_expands": "reply_buffer_expands_total",
     "acl_access_denied_auth": "acl_access_denied_auth_total", "acl_access_denied_cmd": "acl_access_denied_cmd_total",
     "acl_access_denied_key": "acl_access_denied_key_total", "acl_access_denied_channel": "acl_access_denied_channel_total",
+    "tern_leader_changes": "tern_leader_changes_total", "tern_conflicts": "tern_conflicts_total",
+    "tern_unacknowledged_replies": "tern_uncertain_replies_total",
   ]
 }

@@ -118,6 +118,7 @@ final class Referee {
     } else {
       // Nobody has written during a pause, so the entry can take effect at its start. Otherwise steady expiry could starve it.
       conflict = Rehearsal.replay(in: core.engine, at: turns.pauser?.since ?? .max) { entry.footprint.conflict(in: db, journal) }
+      if conflict != nil { core.process.vitals.conflicts += 1 }
       if !turns.isEmpty { written = entry.commands.withUnsafeBytes(changedKeys) }
     }
     if let conflict, entry.claim.level == .nothing {

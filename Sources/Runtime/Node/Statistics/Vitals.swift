@@ -1,0 +1,40 @@
+package import TernEngine
+internal import TernQuorum
+internal import TernReplication
+
+/// The figures that people alert on. `INFO tern` shows them, and the metrics are made of that.
+package final class Vitals {
+  /// For each commit, how long its oldest reply has waited.
+  @exclusivity(unchecked) var commits: DurationHistogram = DurationHistogram()
+  /// The syncs of the append-only file.
+  @exclusivity(unchecked) package var syncs: DurationHistogram = DurationHistogram()
+  /// The attempts at a transaction that this node has rejected as the leader, because their reads were outdated.
+  package var conflicts: Int = 0
+  /// Set by a program with collections.
+  package var countUnreadableRecords: ((Engine) -> Int)?
+  private var leaderChanges: Int = 0
+  private var epoch: UInt64 = 0
+
+  /// Takes the epoch of the newest marker in the log.
+  func note(historyEpoch: UInt64) {
+    guard historyEpoch > epoch else { return }
+    if epoch > 0 { leaderChanges += 1 }
+    epoch = historyEpoch
+  }
+
+  func tell(of node: NodeCore, _ info: inout InfoBuilder) {
+    if let quorum = node.quorum {
+      let report: ClusterReport? = node.membersElect ? node.clusterReport : nil
+      info.field("tern_has_leader", report?.hasLeader ?? (node.isReplica ? node.upstream.isConnected : !node.lacksLease(node.steadyTime)))
+      info.field("tern_is_leader", node.leads)
+      info.field("tern_leader_changes", leaderChanges)
+      info.field("tern_voters", quorum.machine?.membership.names.count ?? 0)
+      // A gauge keeps its last value, so the field must not vanish with the leader.
+      if let report { info.field("tern_failure_tolerance", report.tolerance ?? 0) }
+    }
+    commits.tell(as: "tern_commit", &info)
+    syncs.tell(as: "tern_sync", &info)
+    info.field("tern_conflicts", conflicts)
+    info.field("tern_unreadable_records", countUnreadableRecords?(node.engine) ?? 0)
+  }
+}
