@@ -80,6 +80,7 @@ extension NodeCore {
     relay?.tick(progress: Heartbeats(self)?.progress, awaitsLargeWrite: awaitsLargeWrite, roundTrip: roundTrip)
     clientLimit.refuseUnidentified(roundTrip: roundTrip)
     coordination?.observer.examine(self)
+    process.vitals.note(historyEpoch: quorum?.machine?.historyEpoch ?? 0)
     housekeeping.noteIndexes(of: status)
     housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, now: now)
     checkDiskLag()
