@@ -22,7 +22,7 @@ import Testing
     try await primary.kill()
   }
 
-  private static func startCluster(_ lines: [String]) async throws -> (leader: ServerProcess, followers: [ServerProcess]) {
+  static func startCluster(_ lines: [String]) async throws -> (leader: ServerProcess, followers: [ServerProcess]) {
     let first = try FreePorts.consecutive(3)
     let join = "tern-join " + (0..<3).map { "127.0.0.1:\(first + $0)" }.joined(separator: " ")
     var nodes: [ServerProcess] = []
@@ -100,10 +100,7 @@ import Testing
     let (leader, followers) = try await Self.startCluster([])
     #expect(try await leader.ask("SET", "k", "v").text == "OK")
     var survivor = followers[0]
-    try await survivor.wait("its trust on disk", within: .seconds(60)) {
-      let state = try String(contentsOfFile: survivor.directory.file("tern-quorum.state"), encoding: .utf8)
-      return state.contains("disk 1") && !state.contains("learner") ? nil : state
-    }
+    try await survivor.waitForTrustOnDisk()
     try await ServerProcess.kill([leader, survivor])
     survivor = try await survivor.restarted()
     try await survivor.wait("the value", within: .seconds(60)) { (try? await survivor.ask("GET", "k").text) == "v" ? nil : "no leader" }
