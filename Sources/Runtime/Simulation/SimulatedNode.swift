@@ -230,7 +230,7 @@ package final class SimulatedNode: SimulatedProcess {
 
   func timer(_ token: Int) {
     if token == 0 {
-      core?.process.memory.systemBytes = memoryBytes ?? 0
+      if let memoryBytes { core?.process.memory.systemBytes = memoryBytes }
       core?.tick(now: now)
       for id in sessions.keys.sorted() { if let entry = sessions[id], entry.isWindowFull { pump(entry.session) } }
       world.startTimer(host, token: 0, after: 100)

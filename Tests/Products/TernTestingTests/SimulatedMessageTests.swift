@@ -57,7 +57,9 @@ import Testing
     #expect(cluster.run(for: .seconds(60), untilSettled: true))
     try await cluster.publish(3, to: numbers)
     cluster.advance(by: .seconds(1))
-    for (name, values) in try await received(subscriptions, in: cluster) { #expect(values == [1, name == leader ? nil : 2, 3], "\(name)") }
+    for (name, values) in try await received(subscriptions, in: cluster) {
+      #expect(values == (name == leader ? [1, nil, 2, 3] : [1, 2, 3]), "\(name)")
+    }
   }
 
   @Test(arguments: [true, false]) func `a follower delivers a message when the quorum has it, without waiting for a beat`(

@@ -37,7 +37,7 @@ final class QuorumCluster {
         if text.hasPrefix("ALARM") { node.watched.isAlarmed = true }
       case .storeQuorumState(let bytes) where holdsState: heldStates.append(bytes)
       case .readOnSnapshot(let read): reads.append(read)
-      case .inspect(.setAside): setAsideCount += 1
+      case .inspect(.setAside), .inspect(.setAsideTail): setAsideCount += 1
       // A save never ends.
       case .save: break
       // Like a leader without a relay. `RelayTests` has the others.

@@ -141,9 +141,8 @@ import Testing
     cluster.follow(0, 2, leader)
     #expect(cluster.command(leader, "SET", "a", "two") == "+OK\r\n")
     cluster.pass(3000)
-    // The old leader's data was replaced, and its feed reports that.
-    #expect(read(0) == nil)
-    for i in 1..<3 {
+    // The old leader has cut its log, and its feed goes on.
+    for i in 0..<3 {
       let text = read(i)
       #expect(text?.contains("two") == true && text?.contains("lost") == false, "\(i): \(text ?? "too old")")
     }

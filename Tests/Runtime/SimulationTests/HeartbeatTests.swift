@@ -32,6 +32,8 @@ import Testing
   @Test func `a large write gets more time than a small one, and causes no election`() throws {
     let world: World = .discovering(3) { $0.timeout = 2000 }
     let client = Terminal(world, to: try world.settle().leader)
+    #expect(client("SET k v") == "OK")
+    world.run(for: 500)
     world.faults.diskLatency = 2500...2500
     client.send(bytes: RESPCommand.encode([Array("SET".utf8), [107], [UInt8](repeating: 1, count: 9 << 20)]))
     #expect(client.replies(1) == ["OK"])

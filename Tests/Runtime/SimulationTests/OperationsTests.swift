@@ -48,9 +48,9 @@ import Testing
 
   @Test func `a follower whose stream lags is not ready`() throws {
     let world: World = .discovering(3)
-    let follower = try world.settle().others[0]
-    let probe = Terminal(world, to: follower)
-    #expect(probe("CLIENT PAUSE 4000 WRITE") == "OK")
+    let (leader, others) = try world.settle()
+    let probe = Terminal(world, to: others[0])
+    #expect(probe("CLIENT PAUSE 4000 WRITE") == "OK" && Terminal(world, to: leader)("SET k v") == "OK")
     world.run(for: 3000)
     #expect(probe("TERN READY") == "-NOTREADY this instance has not caught up with the leader")
     world.run(for: 1500)

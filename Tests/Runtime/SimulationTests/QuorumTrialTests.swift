@@ -48,7 +48,7 @@ import Testing
   }
 
   /// The bugs that nearly every seed finds. `Tests/Scripts/planted-bugs.sh` looks for all of them.
-  @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: Plant.allCases.filter { $0.seedsToFind == 2 })
+  @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: Plant.allCases.filter { $0.seedsToFind == 2 && !$0.needsDiscovery })
   func `a planted bug is found`(_ plant: Plant) throws {
     let seed = try #require(
       (1...20 as ClosedRange<UInt64>).first { Trial(seed: $0, plant: plant).run().violations.contains { $0.kind != .convergence } })

@@ -20,7 +20,7 @@ import Testing
 
   private func expectAgreement(_ world: World, at place: SourceLocation = #_sourceLocation) throws {
     let (leader, others) = try world.settle(at: place)
-    #expect(others.flatMap { $0.differences(from: leader) } == [], sourceLocation: place)
+    #expect(others.allSatisfy { $0.digest == leader.digest }, "\(others.flatMap { $0.differences(from: leader) })", sourceLocation: place)
     #expect(world.ledger.violations == [], sourceLocation: place)
   }
 
@@ -51,7 +51,7 @@ import Testing
     #expect(info.contains("tern_log_cuts:1") && info.contains("tern_reloads:\(reloads)"))
     world.crash(old.host, losesPower: true)
     world.restart(old.host)
-    #expect(old.remembers && old.differences(from: successor) == [])
+    #expect(old.remembers && old.digest == successor.digest)
     try expectAgreement(world)
     #expect(count("Full resync from", in: world) == fullSyncs)
   }
@@ -86,7 +86,7 @@ import Testing
     #expect(away.core?.syncs.latest == nil)
   }
 
-  /// Fills three quarters of each member's memory, and lets one fall behind the backlog. Returns when its data are freed for a full sync.
+  /// Fills three quarters of each member's memory, and cuts one off until it needs a full sync. Returns when its data are freed.
   private func beginFullSyncWithoutRoom(_ world: World, appends: Bool) throws -> (leader: SimulatedNode, late: SimulatedNode) {
     for node in world.nodes { (node.configuration.appendonly, node.configuration.replBacklogSize) = (appends, 16384) }
     for host in 0...2 { world.restart(host) }

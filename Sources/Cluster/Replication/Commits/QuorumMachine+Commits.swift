@@ -20,6 +20,7 @@ extension QuorumMachine {
     guard isLeading, member != configuration.own, offset <= logEnd, leadership.progress[member] != nil || membership.names.contains(member)
     else { return [] }
     var state = leadership.progress[member] ?? Progress()
+    if offset > state.acknowledged { state.advancedAt = now }
     (state.acknowledged, state.heardAt) = (max(state.acknowledged, offset), now)
     if let confirmation = leadership.timeline.last(where: { $0.offset <= offset }) {
       state.confirmedAt = max(state.confirmedAt, confirmation.at)
@@ -52,15 +53,15 @@ extension QuorumMachine {
 
   // MARK: leases
 
-  /// A member whose disk is further behind renews no lease. So a leader that cannot commit stops taking its program's writes.
-  private static let diskLagMillisecondsMax: Int64 = 1000
+  /// A member whose sync takes longer renews no lease. So a leader that cannot commit stops taking its program's writes.
+  private static let syncMillisecondsMax: Int64 = 1000
 
   /// Leader: a member has answered the heartbeat that was sent when the log ended at `end`.
   package mutating func heartbeatAnswered(by member: MemberName, sentAt: Int64, logEnd end: Int64, now: Int64) {
     guard isLeading, sentAt <= now, var state: Progress = leadership.progress[member] else { return }
     state.heardAt = now
     if state.acknowledged >= end { state.confirmedAt = max(state.confirmedAt, sentAt) }
-    if state.confirmedAt > .min { state.grantedAt = max(state.grantedAt, min(sentAt, state.confirmedAt + Self.diskLagMillisecondsMax)) }
+    if sentAt <= max(state.confirmedAt, state.advancedAt) + Self.syncMillisecondsMax { state.grantedAt = max(state.grantedAt, sentAt) }
     leadership.progress[member] = state
   }
 

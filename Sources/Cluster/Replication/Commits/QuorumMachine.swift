@@ -74,6 +74,8 @@ package struct QuorumMachine {
     var confirmedAt: Int64 = .min
     /// Its latest lease counts from this time, or from `confirmedAt` if that is later.
     var grantedAt: Int64 = .min
+    /// When `acknowledged` has last grown.
+    var advancedAt: Int64 = .min / 2
     /// When it has last acknowledged anything. A slow disk does not delay this.
     var heardAt: Int64 = .min / 2
   }

@@ -39,7 +39,7 @@ final class Checkpoints {
     guard source.isAtRest else { return }
     let copied: Int = engine.retiredBytes - exchange(&retiredBytes, with: engine.retiredBytes)
     if copied > Self.bytesMax, !kept.isEmpty { pauseEnd = node.steadyTime + Int64(min(copied / Self.copiedBytesPerMillisecond, 60_000)) }
-    guard quorum.ancestry.lineage != nil, node.loading == nil, node.steadyTime >= pauseEnd,
+    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, node.loading == nil, node.steadyTime >= pauseEnd,
       !source.isCompactionWaiting(for: kept.count + node.program.snapshots.liveCount)
     else { return removeAll(engine) }
 
