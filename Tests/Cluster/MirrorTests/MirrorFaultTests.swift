@@ -58,6 +58,15 @@ import Testing
     #expect(scene.settledValue == "2" && scene.switchOver())
   }
 
+  @Test func `a switch removes a function that an earlier mirror has left`() {
+    scene.restartMirror()
+    scene.time.run(for: 3000)
+    let code = "#!lua name=l\nredis.register_function('f', function() end)"
+    #expect(shard.call([words("FUNCTION LOAD") + [Array(code.utf8)]]).first?.text == "l")
+    #expect(scene.switchOver())
+    #expect(shard.call([words("FUNCTION LIST")]).first?.elements?.isEmpty == true)
+  }
+
   @Test func `an abandoned return does not end the pause of a later one`() {
     #expect(scene.switchOver())
     scene.time.run(for: 7000)

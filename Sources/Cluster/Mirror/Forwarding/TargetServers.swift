@@ -268,12 +268,18 @@ final class TargetServers: @unchecked Sendable {
 
   func functionsChanged() { functionsVersion += 1 }
 
+  /// A switch compares only keys, so it sends the rest again.
+  func doubtFunctions() { if functionsVersion > 0 { functionsChanged() } }
+
+  var mayBeDeposed: Bool { context.withCore { !$0.engine.gates.isDisjoint(with: [.noLease, .notLeader]) } }
+
   /// Every server gets all functions, also one without keys.
   func spreadFunctions() { for pipeline in connectAll() { sendFunctions(pipeline) } }
 
   /// Replaces the server's libraries of functions and its indexes, if they have changed.
   private func sendFunctions(_ pipeline: Pipeline) {
-    guard pipeline.functions.version != functionsVersion else { return }
+    // Unlike keys, they are sent before their commit. A deposed leader must not replace those of its successor.
+    guard pipeline.functions.version != functionsVersion, !mayBeDeposed else { return }
     pipeline.functions = (functionsVersion, nil)
     let libraries: [[UInt8]] = context.withCore { $0.functions }.sorted { $0.lexicographicallyPrecedes($1) }
     for command in [[Array("FLUSH".utf8)]] + libraries.map({ [Array("LOAD".utf8), Array("REPLACE".utf8), $0] }) {

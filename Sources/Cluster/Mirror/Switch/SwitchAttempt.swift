@@ -48,6 +48,7 @@ final class SwitchAttempt: @unchecked Sendable {
     self.completion = completion
     forwarder.servers.refresh { [self] in
       stage = .approaching(0, since: 0)
+      forwarder.servers.doubtFunctions()
       forwarder.schedulePump()
     }
   }
@@ -75,6 +76,7 @@ final class SwitchAttempt: @unchecked Sendable {
       context.status.phase = .switching
       forwarder.schedulePump()
     case .draining(let end):
+      guard !servers.mayBeDeposed else { return }
       if offset >= end { servers.spreadFunctions() }
       guard offset >= end, ledger.openCount == 0 else { return servers.confirm(isUrgent: true) }
       guard let audit: Audit = forwarder.audit, audit.path.isComplete else { return }
