@@ -43,7 +43,7 @@ package enum SettingKey: String, CaseIterable {
     case .backup: ["BACKUP_DIR", "BACKUP_PATH", "BACKUP_TO"]
     case .restore: ["RESTORE_DIR", "RESTORE_PATH", "RESTORE_FROM"]
     case .replicaOf: ["SLAVEOF"]
-    case .password: ["REQUIREPASS", "MASTERAUTH", "PASSWORD_FILE", "CLUSTER_PASSWORD"]
+    case .password: ["AUTH", "REQUIREPASS", "MASTERAUTH", "PASSWORD_FILE", "CLUSTER_PASSWORD"]
     case .file: ["CONF", "CONFIG", "CONFIG_FILE"]
     case .certificate: ["CERT", "CERT_FILE", "TLS_CERT", "TLS_CERT_FILE", "TLS_CERT_PATH"]
     case .key: ["TLS_KEY_FILE"]

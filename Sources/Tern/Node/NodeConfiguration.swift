@@ -180,7 +180,7 @@ extension Node {
 extension Node.Configuration {
   func validated(with modules: NodeModules = NodeModules()) throws(TernError) -> TernNode.Configuration {
     if persistence != .none, directory == nil, file == nil {
-      throw TernError(.configuration, "persistence needs a directory")
+      throw TernError(.configuration, "persistence needs a directory: set `directory`, or TERN_DIRECTORY")
     }
     if secondPassword?.isEmpty == false, password == nil { throw TernError(.configuration, "secondPassword needs a password") }
     if let directory { try DirectoryCreation.create(directory) }

@@ -152,7 +152,7 @@ extension QuorumNode {
     guard count > 0, let machine else { return }
     let text =
       "\(count) replies were not acknowledged by \(machine.membership.copies) of \(machine.membership.names.count) members within "
-      + "\(configuration.timeoutMilliseconds) ms: the log ends at \(machine.logEnd), committed up to \(machine.committed ?? -1), "
+      + "\(configuration.timeoutMilliseconds) ms: the log ends at \(machine.logEnd), committed up to \(max(ancestry.committed, 0)), "
       + "the others have \(machine.progressText)"
     refusals.latest = text
     refusals.unacknowledgedReplies += count
