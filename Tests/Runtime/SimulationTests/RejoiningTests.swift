@@ -115,6 +115,23 @@ import Testing
     try expectAgreement(world)
   }
 
+  @Test func `writers wait while a full sync would overfill the leader's memory`() throws {
+    let world: World = .discovering(3) { $0.syncsAlways = false }
+    let leader = try world.settle().leader
+    let core = try #require(leader.core)
+    let client = Terminal(world, to: leader)
+    #expect(client("SETRANGE k 99999 x") == "100000")
+    (core.process.memory.systemBytes, core.process.memory.residentBytes) = (1_000_000, 950_000)
+    (world.faults.slowDiskLatency, leader.slowUntil) = (3000...3000, .max)
+    world.restart(3)
+    try #require(world.run(for: 5000) { _ in core.persistence.writesRDB })
+    #expect(client("SET k short") == "OK")
+    world.run(for: 300)
+    client.send(["INCR n"])
+    #expect(client.replies(1, within: 1000) == [])
+    #expect(client.replies(1) == ["1"] && !core.persistence.writesRDB)
+  }
+
   @Test func `a member without its data in memory still votes when its leader dies`() throws {
     let world: World = .discovering(0)
     let (leader, late) = try beginFullSyncWithoutRoom(world, appends: true)

@@ -47,7 +47,7 @@ extension QuorumMachine {
   /// How far each other member has acknowledged, for log messages.
   package var progressText: String {
     membership.names.filter { $0 != configuration.own }.map { name in
-      "\(name) \(leadership.progress[name].map { "\($0.acknowledged)" } ?? "is not connected")"
+      "\(name) \(leadership.progress[name].map { "\($0.acknowledged)" } ?? "(not connected)")"
     }.joined(separator: ", ")
   }
 

@@ -36,6 +36,8 @@ struct MemberObserver {
         ("has fewer followers than min-replicas-to-write", true)
       } else if engine.gates.contains(.paused), engine.pause.isOn(.client) {
         ("is held by CLIENT PAUSE", true)
+      } else if SyncPressure(node: node).isHigh {
+        ("has no memory for writes until a full sync has ended. Give it more", true)
       } else if node.quorum?.machine?.hasDiskFailed == true {
         ("cannot store its promises. Its log says why", false)
       } else if node.steadyTime - diskTarget.at > Self.diskMillisecondsMax {

@@ -226,6 +226,9 @@ extension NodeCore {
     let size = Int64(clamping: configuration.ternReplDiskBacklogSize)
     let isUsable = aof.isFollowing && size > 0
     downstream.onDisk = isUsable ? bounds.map { DiskLog(start: $0.start, listedStart: $0.listedStart, end: $0.end) } : nil
+    if process.memory.systemBytes > 0 {
+      downstream.configuration.memoryLagBytesMax = min(downstream.configuration.memoryLagBytesMax, Int64(process.memory.systemBytes / 128))
+    }
     return (size, downstream.lowestCursor)
   }
 

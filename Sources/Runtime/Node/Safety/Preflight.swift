@@ -54,7 +54,7 @@ struct Preflight {
   private var defect: String? {
     if let directoryProblem { return directoryProblem }
     if silentRounds ?? 0 >= Self.silentRoundsMax { return "has a disk that does not answer" }
-    return lacksMemory ? "has too little memory for a full sync. Give it more, or delete keys" : nil
+    return lacksMemory ? "has too little memory to spare. Give it more, or delete keys" : nil
   }
 
   private mutating func measureMemory(of node: NodeCore) {
