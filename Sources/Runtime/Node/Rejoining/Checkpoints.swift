@@ -13,18 +13,22 @@ struct Checkpoint {
 
 /// Keeps a recent committed snapshot of a member, and the next one until that is committed.
 ///
-/// Writes must copy what a snapshot holds. So there is at most one for each tick, and none during compaction or after large copies.
+/// Writes must copy what a snapshot holds. So a busy member takes few, and has none during compaction or after large copies.
 final class Checkpoints {
   /// Bounds the log after a checkpoint, and the values that a `Rollback` copies under the lock.
   static let bytesMax: Int = 16 << 20
+  /// While writes go on, the next one is due after this time or this much log.
+  private static let interval: (milliseconds: Int64, bytes: Int64) = (1000, 4 << 20)
   /// Larger copies cause a pause that keeps them below this rate.
   private static let copiedBytesPerMillisecond: Int = 10_000
 
   /// The oldest first.
   private var kept: [Checkpoint] = []
   private var pauseEnd: Int64 = .min
-  /// At the last tick.
+  private var takenAt: Int64 = .min / 2
+  /// Both as of the last tick.
   private var retiredBytes: Int = 0
+  private var logEnd: Int64 = 0
 
   /// The log is needed from here on.
   var start: Int64 { kept.first?.snapshot.logOffset ?? .max }
@@ -47,8 +51,13 @@ final class Checkpoints {
     while kept.count > 1 && kept[1].snapshot.logOffset <= quorum.ancestry.committed || end - start > Self.bytesMax {
       engine.release(kept.removeFirst().snapshot)
     }
+    let isQuiet: Bool = exchange(&logEnd, with: end) == end
+    guard kept.isEmpty || isQuiet || node.steadyTime - takenAt >= Self.interval.milliseconds || end - start >= Self.interval.bytes else {
+      return
+    }
     // A snapshot of the same data still holds the memory that was freed after it was taken.
     guard kept.count < 2, start != end || engine.retiredBytes > 0 else { return }
+    takenAt = node.steadyTime
     let membership: QuorumMembership? = quorum.machine?.membership
     kept.append(
       Checkpoint(
