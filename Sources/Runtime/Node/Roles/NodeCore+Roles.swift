@@ -240,6 +240,8 @@ extension NodeCore {
   /// Leaves all epochs, as a replica at first. This is logged once, and INFO shows it.
   private func joinMixedCompany(_ reason: String) {
     stepQuorum { $0.leaveHistory(reason) }
+    // No marker will say where the last epoch has ended.
+    quorum?.ancestry.replids = [:]
     enter(.mixed(reason: reason, isReplica: true))
     log(
       .warning,
