@@ -5,6 +5,15 @@ import TestSupport
 import Testing
 
 @Suite struct BootRecordTests {
+  @Test func `a log without checksums is not trusted after a crash`() throws {
+    let disk = MemoryFileSystem()
+    try disk.open("/tern-quorum.state", for: .replace).writeAll(
+      TemporaryDirectory(dataFiles: "929bcfcd/crashed-0").read("tern-quorum.state"))
+    var repair = DataRepair(
+      disk, try .parse("dir /\nappendonly yes\ntern-join a\ntern-aof-checksums no".utf8, environment: .init()), now: 0)
+    #expect(try repair.promiseAtStart()?.acknowledgesDisk == false)
+  }
+
   @Test(arguments: [true, false]) func `a record of 929bcfcd shows a new mount, and is replaced`(isMountedAgain: Bool) throws {
     let folder = try TemporaryDirectory(dataFiles: "929bcfcd/crashed-0")
     let disk = MemoryFileSystem()

@@ -153,6 +153,8 @@ package struct DataRepair {
   /// - Parameter present: describes the system now; nil if it cannot
   package mutating func promiseAtStart(on present: BootRecord? = nil) throws(AOFError) -> QuorumPromise? {
     var promise: QuorumPromise? = try promiseUnlessCopied()
+    // Without a seal, nothing shows that the log has become shorter.
+    if member != nil, !configuration.ternAofChecksums { promise?.distrustFiles() }
     let isMountedAgain: Bool = BootRecord(fileSystem, configuration).flatMap { present?.showsNewMount(since: $0) } ?? false
     if isMountedAgain, let member, var distrusted: QuorumPromise = promise, distrusted.cleanEnd == nil {
       let event: String = "This member's volume has been mounted again after a crash, and may be an older snapshot."
