@@ -12,7 +12,7 @@ private struct Booking: Record {
 private struct Missing: Error {}
 
 /// Tasks on all instances keep rules that only hold if their transactions are serializable, while leaders crash and change. They share the
-/// main actor, so a seed decides their order.
+/// main actor, but a seed does not decide the order in which they resume.
 @MainActor private final class Hotel {
   static let slots = 6
   let cluster: SimulatedCluster
@@ -65,6 +65,24 @@ private struct Missing: Error {}
     if !(2...4).contains(bookings.count) || bookings.reduce(0, { $0 + $1.seats }) > 12 { violations.append("\(bookings)") }
   }
 
+  /// A race that random steps seldom reach: a follower that lags misses a change within the range of its query.
+  func raceLaggingFollower() async throws {
+    let leader = try #require(cluster.instances.first { $0.isLeader })
+    let follower = try #require(cluster.instances.first { !$0.isLeader })
+    let inRoom = Booking.where(\.room == 2)
+    try await follower.transaction { db in
+      for id in [20, 21] { try db.insert(Booking(id: id, room: 2, seats: 1)) }
+    }
+    try cluster.setLag(.milliseconds(200), of: follower.name)
+    for (id, instance) in [(21, leader), (20, follower)] {
+      try await instance.transaction { db in
+        if try db.sum(\.seats, of: inRoom) == 2 { try db.update(Booking.self, id: id) { $0.seats = 11 } }
+      }
+    }
+    if try cluster.read({ try $0.sum(\.seats, of: inRoom) }) != 12 { violations.append("the free seats were booked twice") }
+    try cluster.setLag(.zero, of: follower.name)
+  }
+
   func disturb() {
     cluster.restartAll()
     switch draw(40) {
@@ -79,6 +97,7 @@ private struct Missing: Error {}
     try await cluster.transaction { db in
       for id in [0, 1, Self.slots, Self.slots + 1] { try db.insert(Booking(id: id, room: id / Self.slots, seats: 3)) }
     }
+    try await raceLaggingFollower()
     let tasks = (0..<6).map { task in
       Task {
         for _ in 0..<steps where violations.isEmpty && writes.violations.isEmpty {
@@ -113,7 +132,8 @@ private struct Missing: Error {}
     arguments: TransactionPlants.Plant.allCases.filter { $0 != .skipsUnreadable })
   func `the test finds a planted bug`(plant: TransactionPlants.Plant) async throws {
     let bookings = [.ignoresPhantoms, .ignoresRemovals, .trustsErrors].contains(plant) ? 100 : 0
-    for seed: UInt64 in 1...20 {
+    // The rarest bugs show in about one run of five.
+    for seed: UInt64 in 1...100 {
       let hotel = try await Hotel(seed: seed)
       try await TransactionPlants.$planted.withValue(plant) { try await hotel.run(steps: 30, bookings: bookings) }
       if !hotel.violations.isEmpty { return }
