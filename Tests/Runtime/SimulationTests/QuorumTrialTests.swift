@@ -47,6 +47,10 @@ import Testing
     #expect(first.transcript.count > 50)
   }
 
+  @Test func `the errors of a deposed leader do not overtake a read from its time as a follower`() {
+    #expect(Trial(seed: 1_715_839_799).run().violations.map(\.description) == [])
+  }
+
   /// The bugs that nearly every seed finds. `Tests/Scripts/planted-bugs.sh` looks for all of them.
   @Test(.enabled(if: QuorumPlants.areCompiledIn), arguments: Plant.allCases.filter { $0.seedsToFind == 2 && !$0.needsDiscovery })
   func `a planted bug is found`(_ plant: Plant) throws {

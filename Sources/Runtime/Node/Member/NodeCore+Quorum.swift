@@ -105,6 +105,8 @@ extension NodeCore {
     case .standDown(let reason):
       log(.warning, "This member neither leads nor follows now: \(reason)")
       quorum.noteUnacknowledged(holding.unansweredCount, atEnd: reason)
+      // Reads from its time as a follower come first on their connections.
+      if leads { relay?.follower.failReads() }
       holding.failAll("UNCERTAIN this node is no longer the leader (\(reason)); the write may or may not survive")
       becomeIdle()
     case .failHeld(let line): holding.failAll(line)
@@ -219,6 +221,8 @@ extension NodeCore {
     quorum.busyTime.tick(now: clock)
     stepQuorum { $0.tick(now: clock) }
     if quorum.leadership.needsBarrier { askForBarrier(clock) }
-    quorum.noteUnacknowledged(holding.expire(since: clock - quorum.timeout(at: clock), plants: quorum.plants))
+    let overdue: Int64 = clock - quorum.timeout(at: clock)
+    if leads { relay?.follower.held.expire(since: overdue) }
+    quorum.noteUnacknowledged(holding.expire(since: overdue, plants: quorum.plants))
   }
 }
