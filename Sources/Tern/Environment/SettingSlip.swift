@@ -11,7 +11,7 @@ struct SettingSlip: Sendable {
   enum Excuse {
     case isSet(SettingKey)
     case hasDirective(String)
-    /// There is no configuration file, or it has this persistence; nil: it chooses any.
+    /// There is no configuration file, or the file sets this persistence. With nil, any persistence counts.
     case fileAgrees(Node.Configuration.Persistence?)
   }
 

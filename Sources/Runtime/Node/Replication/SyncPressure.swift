@@ -18,7 +18,7 @@ struct SyncPressure {
   func relieve() -> Bool {
     guard isHigh else { return false }
     for replica in node.downstream.replicas where replica.group != nil && node.quorum?.leadership.members[replica.id] == nil {
-      node.log(.warning, "The full sync of replica \(replica.name) is given up: there is no memory for the values that change meanwhile")
+      node.log(.warning, "Cancelled the full sync of replica \(replica.name): not enough memory for its snapshot")
       node.perform(node.downstream.drop(replica.id, now: node.steadyTime))
     }
     return isHigh
