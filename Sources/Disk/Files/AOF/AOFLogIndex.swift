@@ -137,6 +137,29 @@ package final class AOFLogIndex: Sendable {
     }
   }
 
+  /// The run with the log's byte at `offset`, if that is in this increment.
+  func run(at offset: Int64, in name: String) -> Run? {
+    state.withLock { $0.increments.last { $0.name == name && offset < $0.logEnd }?.runs.last { $0.logStart <= offset } }
+  }
+
+  /// The last increment now ends at `offset`. Its whole blocks end at `blocksEnd`, and `looseCount` bytes of the log follow them.
+  func truncate(to offset: Int64, blocksEnd: Int, fileEnd: Int, looseCount: Int) {
+    state.withLock { state in
+      guard var last: Increment = state.increments.popLast() else { return }
+      last.logEnd = offset - Int64(looseCount)
+      last.runs.removeAll { $0.fileStart >= blocksEnd }
+      if var run: Run = last.runs.popLast() {
+        run.count = Int(last.logEnd - run.logStart)
+        run.fileCount = min(run.fileCount, blocksEnd - run.fileStart)
+        last.runs.append(run)
+      }
+      if looseCount > 0 { last.add(looseCount, at: fileEnd - looseCount, fileCount: looseCount, after: nil) }
+      last.fileEnd = fileEnd
+      state.increments.append(last)
+      state.verified = []
+    }
+  }
+
   /// A rewrite has made all increments before `name` superfluous; they are about to be removed.
   func superseded(before name: String) {
     state.withLock { state in
@@ -171,6 +194,13 @@ package final class AOFLogIndex: Sendable {
   }
 
   // MARK: readers
+
+  /// The log from `offset` on, as far as it can be read.
+  package func readToEnd(from offset: Int64) -> [UInt8] {
+    var log: [UInt8] = []
+    while let bytes: [UInt8] = try? read(from: offset + Int64(log.count), limit: 1 << 20), !bytes.isEmpty { log += bytes }
+    return log
+  }
 
   /// Up to `limit` bytes of the log from `offset` on. Nil if the files have lost the offset, or are damaged there. Empty at their end and
   /// after it: bytes can leave the node's memory while the writer is still appending them.

@@ -127,7 +127,7 @@ extension AOFStore {
     return rewrite
   }
 
-  private mutating func list(_ increment: AOFManifest.File) throws(AOFError) {
+  mutating func list(_ increment: AOFManifest.File) throws(AOFError) {
     var extended = manifest
     extended.append(increment)
     if let error = try persist(extended) {

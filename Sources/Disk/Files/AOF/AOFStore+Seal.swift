@@ -71,6 +71,14 @@ extension AOFStore {
     sealing.byteCount += bytes.count
   }
 
+  /// Unlike `record`, this is durable, so `seal` may describe less than the previous one.
+  mutating func replaceSeal(by seal: LogSeal) throws(FileSystemError) {
+    let path: String = configuration.sealPath
+    (sealing.file, sealing.byteCount) = (nil, 0)
+    if let error = try fileSystem.replaceContents(of: path, with: seal.line, temporary: path + ".tmp") { throw error }
+    sealing.latest = seal
+  }
+
   /// The files no longer are what the seal says, and that is accepted.
   package mutating func removeSeal() throws(FileSystemError) {
     (sealing.file, sealing.byteCount) = (nil, 0)

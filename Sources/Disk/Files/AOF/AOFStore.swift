@@ -118,6 +118,7 @@ package struct AOFStore: Sendable {
   package var isRewriting: Bool { rewrite != nil }
   /// True when there is neither a base nor an increment: begin with `beginRewrite`.
   package var isEmpty: Bool { manifest.isEmpty }
+  package var isIncrementEmpty: Bool { tail?.byteCount == 0 }
   /// The name of the increment that is being written.
   package var currentFileName: String? { tail?.increment.name }
 }

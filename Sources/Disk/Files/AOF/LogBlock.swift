@@ -70,6 +70,15 @@ package struct LogBlock: Hashable, Sendable {
     return number
   }
 
+  /// The block with which these bytes begin; nil if it is damaged.
+  static func first(in blocks: ArraySlice<UInt8>, after previous: UInt32) -> (block: LogBlock, contents: ArraySlice<UInt8>)? {
+    guard let end = blocks.prefix(lineBytesMax).firstIndex(of: 10), let block = LogBlock(line: blocks[..<end].dropLast()) else {
+      return nil
+    }
+    let bytes: ArraySlice<UInt8> = blocks[(end + 1)...].prefix(block.byteCount)
+    return bytes.withUnsafeBytes { LogBlock($0, isCounted: block.isCounted, after: previous) } == block ? (block, bytes) : nil
+  }
+
   /// The contents of consecutive blocks; nil if one of them is damaged.
   static func contents(of blocks: [UInt8], after previous: UInt32) -> [UInt8]? {
     var contents: [UInt8] = []
@@ -77,9 +86,7 @@ package struct LogBlock: Hashable, Sendable {
     var sum: UInt32 = previous
     var rest: ArraySlice<UInt8> = blocks[...]
     while !rest.isEmpty {
-      guard let end = rest.prefix(lineBytesMax).firstIndex(of: 10), let block = LogBlock(line: rest[..<end].dropLast()) else { return nil }
-      let bytes: ArraySlice<UInt8> = rest[(end + 1)...].prefix(block.byteCount)
-      guard bytes.withUnsafeBytes({ LogBlock($0, isCounted: block.isCounted, after: sum) }) == block else { return nil }
+      guard let (block, bytes) = first(in: rest, after: sum) else { return nil }
       contents += bytes
       sum = block.sum
       rest = rest[bytes.endIndex...]
@@ -100,6 +107,14 @@ struct FileDigest: Sendable {
   private(set) var hasLoose: Bool = false
 
   var value: UInt32 { loose.value ^ sum }
+
+  /// The digest of the first blocks of a file that has nothing but blocks.
+  func shortened(to count: Int, sum last: UInt32) -> FileDigest {
+    var digest: FileDigest = count == 0 ? FileDigest() : self
+    digest.byteCount = count
+    digest.sum = last
+    return digest
+  }
 
   mutating func add(loose bytes: UnsafeRawBufferPointer) {
     loose.update(bytes)
