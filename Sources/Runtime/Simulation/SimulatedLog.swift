@@ -1,6 +1,7 @@
 internal import TernEngine
 internal import TernFormats
 internal import TernNode
+internal import TernQuorum
 internal import TernReplication
 
 /// The append-only file of a simulated node: the real `AOFStore`, used in steps as in Sources/Runtime/Drivers. It handles disk errors in the same
@@ -38,16 +39,20 @@ final class SimulatedLog {
     core.startLogging()
     version = core.process.identity.compatibleVersion
     store = opened
+    store.index = AOFLogIndex(files)
     if store.isEmpty {
       try createFirst(core, now)
     } else {
       let (scan, database): (AOFLogScan, Int) = try replay(core, upTo: .max, now)
       if let id = scan.replicationID {
         core.adoptLoggedHistory(epoch: scan.historyEpoch, id: id, start: scan.start, offset: scan.offset, streamDatabase: database)
+        store.index?.adopt(scan.increments)
+        LoadedCheckpoints(core)?.adopt(scan, log: store.index?.readToEnd(from: scan.marks.first ?? scan.offset) ?? [])
       }
       core.finishLoading(now: now)
       store.historyEpoch = AOFLogScan.epoch(in: core.logID)
       try store.startAppending(logOffset: core.engine.log.endOffset)
+      if store.isIncrementEmpty { owedSelect = AOFLogScan.select(database) }
     }
     _ = store.takeNotices()
     logID = core.logID
@@ -86,17 +91,20 @@ final class SimulatedLog {
     guard failure == nil, restartAt == nil, rewrite == nil, let plan: AOFLoadPlan = try? store.loadPlan() else { return false }
     var replay: AOFReplay = AOFReplay(files, plan, chunkByteCount: 16 << 10)
     replay.isReadOnly = true
-    return (try? scan(&replay, upTo: end) { _, _ in })?.offset == end
+    return (try? scan(&replay, AOFLogScan(), upTo: end) { _, _, _ in })?.offset == end
   }
 
-  private func scan(_ replay: inout AOFReplay, upTo limit: Int64, _ apply: (AOFReplay.Event, (file: String, offset: Int)) throws -> Void)
+  private func scan(
+    _ replay: inout AOFReplay, _ scan: AOFLogScan, upTo limit: Int64,
+    _ apply: (AOFReplay.Event, (file: String, offset: Int), _ mark: Int64?) throws -> Void
+  )
     throws -> AOFLogScan
   {
-    var scan: AOFLogScan = AOFLogScan()
+    var scan: AOFLogScan = scan
     while !scan.stops(at: limit, position: replay.position.offset), let event = try replay.next() {
       let end = if case .endOfFile = event { replay.endOfFile } else { replay.position.offset }
       scan.note(event, position: end, lineBytes: replay.annotationByteCount)
-      try apply(event, replay.position)
+      try apply(event, replay.position, scan.mark(position: replay.position.offset))
     }
     return scan
   }
@@ -114,13 +122,14 @@ final class SimulatedLog {
       core.engine.discard(keys)
       core.closeLoader(session)
     }
-    let scan: AOFLogScan = try scan(&replay, upTo: limit) { event, position in
+    let checkpoints: LoadedCheckpoints? = LoadedCheckpoints(core)
+    let scan: AOFLogScan = try scan(&replay, checkpoints?.scan(for: plan) ?? AOFLogScan(), upTo: limit) { event, position, mark in
       func execute(_ arguments: [[UInt8]]) throws {
         if let reason = core.load(arguments, session) { throw AOFError(.malformed, file: position.file, offset: position.offset, reason) }
       }
       if case .rdb(let event) = event { try keys.simulateDefinitions(event) }
       switch event {
-      case .file: session.databaseIndex = 0
+      case .file(let file): if file.byteCount > 0 { session.databaseIndex = 0 }
       case .rdb(.selectDB(let index)): database = index
       case .rdb(.key(let key)): if case .corrupt(let reason) = keys.insert(key, into: database) { throw CommandError(reason) }
       case .rdb(.aux(let name, let value)): core.noteQuorumField(String(decoding: name, as: UTF8.self), value)
@@ -131,6 +140,7 @@ final class SimulatedLog {
       case .transaction(let commands): for arguments in commands { try execute(arguments) }
       case .rdb, .keys, .fileRead, .timestamp, .annotation, .endOfFile: break
       }
+      if let mark { checkpoints?.take(at: mark, loader: session) }
     }
     return (scan, session.databaseIndex)
   }
@@ -245,7 +255,7 @@ final class SimulatedLog {
   /// Starts new files from the data in memory, because the data was replaced or the files are in doubt. The old ones stay valid until the
   /// new ones are complete.
   func beginAnew(_ core: NodeCore, now: Int64) {
-    guard Rejoining(core)?.lacksData != true else { return }
+    guard !truncateIfRequested(core, now), Rejoining(core)?.lacksData != true else { return }
     retryAt = nil
     cancelRewrite("it was restarted", core, now)
     // The call above may have scheduled the restart that happens now.
@@ -259,8 +269,21 @@ final class SimulatedLog {
     beginRewrite(core, now, mayGoOn: false)
   }
 
+  private func truncateIfRequested(_ core: NodeCore, _ now: Int64) -> Bool {
+    guard let cut: Truncation = core.aof.truncation, (try? store.truncate(to: cut.end.offset, historyEpoch: cut.end.historyEpoch)) == true,
+      cut.finish(in: core, now: now)
+    else { return false }
+    owedSelect = AOFLogScan.select(cut.database)
+    backlog = nil
+    pending = []
+    isUnsynced = false
+    report(core, now)
+    return true
+  }
+
   /// BGREWRITEAOF or an automatic rewrite.
   func beginRewriting(_ core: NodeCore, now: Int64) {
+    if core.aof.truncation != nil { beginAnew(core, now: now) }
     guard rewrite == nil, restartAt == nil else { return }
     follow(core, now: now)
     guard restartAt == nil else { return }
@@ -278,7 +301,7 @@ final class SimulatedLog {
       let base = try store.beginRewrite(format: .rdb, snapshotOffset: job.snapshot.logOffset)
       rewrite = (job, base)
       isUnsynced = false
-      owedSelect = job.streamDatabase == 0 ? nil : RESPCommand.encode("SELECT", String(job.streamDatabase))
+      owedSelect = AOFLogScan.select(job.streamDatabase)
       try announce()
     } catch {
       if rewrite != nil { cancelRewrite(error.message, core, now) } else { rewriteOver(job, error.message, core, now) }
@@ -288,6 +311,7 @@ final class SimulatedLog {
   /// The base is written, and takes its place.
   func finishRewriting(_ base: AOFRewrite, _ core: NodeCore, now: Int64) {
     guard let rewrite, rewrite.base === base else { return }
+    if let reason: String = Rejoining(core)?.objection(toBaseAt: rewrite.job.snapshot.logOffset) { return cancelRewrite(reason, core, now) }
     do {
       try write(rewrite.job, to: base)
       try store.finishRewrite(base)
@@ -327,7 +351,7 @@ final class SimulatedLog {
 
   /// The node ends: everything that was logged is written and synced, if the disk takes it.
   func close(_ core: NodeCore, now: Int64) {
-    if restartAt != nil { beginAnew(core, now: now) }
+    if restartAt != nil || core.aof.truncation != nil { beginAnew(core, now: now) }
     if let rewrite { finishRewriting(rewrite.base, core, now: now) }
     retryAt = nil
     follow(core, now: now)

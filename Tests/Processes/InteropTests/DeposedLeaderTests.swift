@@ -26,6 +26,8 @@ import Testing
       #expect(try await server.ask("HGET", "h", "f").text == "1")
     }
     #expect(try await old.info()["tern_log_cuts"] == "1")
+    if restarts { #expect(try await old.info()["tern_reloads"] == "0") }
+    try await old.waitForLog("Truncated the AOF")
     for other in others { #expect(try await other.info("stats")["sync_full"] == "0") }
     try await old.waitForLog("The removed commands are kept")
     let folder = old.directory.file("tern-aside/tails")

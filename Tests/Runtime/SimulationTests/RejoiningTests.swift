@@ -2,6 +2,7 @@ import TernEngine
 import TernNode
 import TernQuorum
 import TernReplication
+import TestSupport
 import Testing
 
 @testable import TernSimulation
@@ -29,7 +30,7 @@ import Testing
   private static let data = ["SET s old EX 900", "RPUSH l a b", "HSET h f 1", "XADD x 1-1 f v", "SELECT 2", "ZADD z 1 a", "INCR n"]
   private static let tail = ["SET s new", "LPOP l", "RENAME h g", "XADD x 2-1 f v", "SET fresh 1", "SELECT 2", "MOVE z 3", "INCR n"]
 
-  @Test(arguments: [(tail, false, 0), (tail, true, 1), (["FLUSHALL"], false, 1), (["SWAPDB 0 2"], false, 1)])
+  @Test(arguments: [(tail, false, 0), (tail, true, 0), (["FLUSHALL"], false, 1), (["FLUSHALL"], true, 1), (["SWAPDB 0 2"], false, 1)])
   func `a deposed leader undoes its last writes, from memory or from its files`(tail: [String], restarts: Bool, reloads: Int) throws {
     let world: World = .discovering(3)
     let old = try world.settle().leader
@@ -49,11 +50,59 @@ import Testing
     try expectAgreement(world)
     let info = Terminal(world, to: old)("INFO replication")
     #expect(info.contains("tern_log_cuts:1") && info.contains("tern_reloads:\(reloads)"))
+    #expect(old.core?.aof.rewrites == 0)
     world.crash(old.host, losesPower: true)
     world.restart(old.host)
     #expect(old.remembers && old.digest == successor.digest)
     try expectAgreement(world)
     #expect(count("Full resync from", in: world) == fullSyncs)
+  }
+
+  @Test func `an automatic rewrite does not put an uncommitted write into the base`() throws {
+    let world: World = .discovering(3)
+    let old = try world.settle().leader
+    let fullSyncs = count("Full resync from", in: world)
+    (world.faults.slowDiskLatency, old.slowUntil) = (2000...2000, .max)
+    let successor = try depose(
+      world, after: ["CLIENT DURABILITY async", "SET k lost", "CONFIG SET auto-aof-rewrite-min-size 1 auto-aof-rewrite-percentage 1"])
+    world.run(for: 3000)
+    #expect(count("may not be committed", in: world) == 1)
+    old.slowUntil = .min
+    world.crash(old.host)
+    world.restart(old.host)
+    world.heal()
+    try expectAgreement(world)
+    #expect(count("Full resync from", in: world) == fullSyncs && successor.contents().isEmpty)
+  }
+
+  @Test(arguments: testSeeds(1...2)) func `at three quarters of its memory, a cluster survives any fault without a full sync`(seed: UInt64)
+    throws
+  {
+    let world: World = .discovering(3)
+    var random = SplitMix64(seed: seed)
+    func write(_ key: Int) -> String { "SET k\(key) " + String(repeating: "\(random.next() % 10)", count: 2000) }
+    let (first, others) = try world.settle()
+    let client = Terminal(world, to: first)
+    for key in 0..<200 { client(write(key)) }
+    for node in [first] + others { node.memoryBytes = try #require(node.core).engine.usedBytes / 3 * 4 }
+    let fullSyncs = count("Full resync from", in: world)
+    for _ in 0..<8 {
+      let leader = try #require(world.workingLeader)
+      let client = Terminal(world, to: leader)
+      let writes = (0...random.next() % 3).map { _ in write(Int(random.next() % 200)) }
+      let fault = random.next() % 4
+      if fault > 0 { world.cut(from: [leader.host], to: ([first] + others).map(\.host).filter { _ in random.next() % 4 > 0 }) }
+      client.send(writes + (fault == 0 ? ["TERN HANDOVER"] : []))
+      world.run(for: Int64(random.next() % 30))
+      if fault == 1 { world.putToSleep(leader.host) } else if fault > 1 { world.crash(leader.host, losesPower: fault == 3) }
+      world.run(for: 4000)
+      world.wakeAll()
+      world.heal()
+      if fault > 1 { world.restart(leader.host) }
+      world.run(for: 1000)
+      try expectAgreement(world)
+    }
+    #expect(count("Full resync from", in: world) == fullSyncs && count("loads its own files", in: world) == 0)
   }
 
   @Test func `a feed continues after a cut, without the removed writes`() throws {

@@ -28,10 +28,21 @@ package struct AOFLogScan: Sendable {
   /// The checksum of the last complete block.
   private var sum: UInt32 = 0
 
-  package init() {}
+  /// The offsets that `mark` has returned, as far as they belong to the log that the files end with.
+  package private(set) var marks: [Int64] = []
+  /// The places that are still to be marked.
+  private var markPositions: [Int]
+  /// The place of the current file among all files.
+  private var span: Range<Int> = 0..<0
+
+  /// - Parameter markPositions: places for `mark`, counted over all files, in ascending order
+  package init(markPositions: [Int] = []) { self.markPositions = markPositions }
 
   /// `name` is the replication id, with `:` and the history epoch if there is one.
   package static func line(_ name: String, _ offset: Int64) -> [UInt8] { Array("#TERN:\(name):\(offset)\r\n".utf8) }
+
+  /// The command that an increment must begin with, since each file is read from database 0 on.
+  package static func select(_ database: Int) -> [UInt8]? { database == 0 ? nil : RESPCommand.encode("SELECT", String(database)) }
 
   /// The history epoch in such a name.
   package static func epoch(in name: String) -> UInt64 { name.split(separator: ":").dropFirst().first.flatMap { UInt64($0) } ?? 0 }
@@ -51,6 +62,7 @@ package struct AOFLogScan: Sendable {
     switch event {
     case .file(let file):
       current = file.isBase ? nil : file
+      span = span.upperBound..<span.upperBound + file.byteCount
       isAnnounced = false
       (runStart, block, sum) = (0, nil, 0)
       base = (nil, 0, nil)
@@ -98,7 +110,17 @@ package struct AOFLogScan: Sendable {
     return true
   }
 
+  /// Call this between two events. Returns the log's offset if another of the `markPositions` has been passed.
+  package mutating func mark(position: Int) -> Int64? {
+    let place: Int = span.lowerBound + position
+    guard place >= markPositions.first ?? .max, isAnnounced, current != nil else { return nil }
+    markPositions.removeAll { $0 <= place }
+    marks.append(offset + Int64(position - runStart))
+    return marks.last
+  }
+
   private mutating func forget() {
+    marks = []
     increments = []
     replicationID = nil
     historyEpoch = 0

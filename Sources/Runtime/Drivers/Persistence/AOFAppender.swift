@@ -1,6 +1,7 @@
 internal import TernEngine
 internal import TernFormats
 internal import TernNode
+internal import TernQuorum
 
 /// Copies new bytes of the log under the node's lock, at most a megabyte at a time, and appends them to the file.
 final class AOFAppender {
@@ -84,6 +85,25 @@ final class AOFAppender {
     files.isUnreported = true
     files.solvedIfHealthy()
     if files.settings.reportsWrites, let offset = files.store?.writtenOffset { core { $0.aofWritten(upTo: offset) } }
+    return true
+  }
+
+  /// Continues at the fork, if the node has cut its log. Returns false if new files are needed instead.
+  func truncateIfRequested() -> Bool {
+    guard let cut: Truncation = core.get(nil, { $0.aof.truncation }) else { return false }
+    syncer.awaitSync()
+    do throws(AOFError) {
+      guard try files.store?.truncate(to: cut.end.offset, historyEpoch: cut.end.historyEpoch) == true else { return false }
+    } catch {
+      core.log(.warning, "\(error.message). The append-only file is rewritten instead.")
+      return false
+    }
+    files.pending = []
+    files.isUnsynced = false
+    pendingSelect = AOFLogScan.select(cut.database)
+    lastTimestamp = 0
+    guard core.get(false, { cut.finish(in: $0, now: core.now()) }) else { return false }
+    files.report()
     return true
   }
 

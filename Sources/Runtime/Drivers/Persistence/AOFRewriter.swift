@@ -54,7 +54,7 @@ final class AOFRewriter {
   }
 
   /// Called when the node starts. It is loading, so its log does not grow.
-  func adopted(_ loaded: AOFStore, isEmpty: Bool) -> AOFError? {
+  func adopted(_ loaded: AOFStore, database: Int) -> AOFError? {
     files.store = loaded
     var offset: Int64 = 0
     core {
@@ -65,10 +65,11 @@ final class AOFRewriter {
     }
     files.store?.historyEpoch = AOFLogScan.epoch(in: files.logID)
     do throws(AOFError) {
-      if isEmpty {
+      if loaded.isEmpty {
         try createFirstFiles(offset)
       } else {
         try files.store?.startAppending(logOffset: offset)
+        if files.store?.isIncrementEmpty == true { appender.pendingSelect = AOFLogScan.select(database) }
       }
     } catch {
       files.printNotices()
@@ -236,7 +237,7 @@ final class AOFRewriter {
       start(job, base, version, isFresh: isFresh)
       // Each file is read from database 0 on, but a replica's stream may have selected another one. If the disk does not accept this entry
       // now, the rewrite is cancelled, and the increment stays, as nothing may precede the entry.
-      appender.pendingSelect = job.streamDatabase == 0 ? nil : RESPCommand.encode("SELECT", String(job.streamDatabase))
+      appender.pendingSelect = AOFLogScan.select(job.streamDatabase)
       try appender.announce()
     } catch {
       files.printNotices()
@@ -264,6 +265,9 @@ final class AOFRewriter {
       files.store?.abortRewrite()
       self.rewrite = nil
       return rewriteOver(rewrite.job, failure, isDetached: rewrite.isDetached)
+    }
+    if let reason: String = core.get(nil, { Rejoining($0)?.objection(toBaseAt: rewrite.job.snapshot.logOffset) }) {
+      return cancelRewrite(reason, isUnwanted: true)
     }
     changeFiles { finish(rewrite) }
   }

@@ -17,7 +17,7 @@ final class AOFWriter: @unchecked Sendable {
     case rewrite
     /// Write everything that was logged so far. The result is whether this succeeded.
     case flush(Outcome<Bool>)
-    case adopt(AOFStore, isEmpty: Bool, Outcome<AOFError?>)
+    case adopt(AOFStore, database: Int, Outcome<AOFError?>)
     /// Work that must not overlap with a change of the files.
     case run(@Sendable () -> Void)
     case end
@@ -69,9 +69,11 @@ final class AOFWriter: @unchecked Sendable {
   }
 
   /// Continues the files that were loaded, or creates them with an empty base. Returns when appending can begin.
-  func adopt(_ store: AOFStore, isEmpty: Bool) throws(AOFError) {
+  ///
+  /// - Parameter database: the one that the loaded log has selected at its end
+  func adopt(_ store: AOFStore, database: Int) throws(AOFError) {
     let outcome = Outcome<AOFError?>()
-    order(.adopt(store, isEmpty: isEmpty, outcome))
+    order(.adopt(store, database: database, outcome))
     if let error = outcome.wait() { throw error }
   }
 
@@ -124,14 +126,14 @@ final class AOFWriter: @unchecked Sendable {
     switch message {
     case .wake: break
     case .run(let body): body()
-    case .start: rewriter.begin()
+    case .start: if !appender.truncateIfRequested() { rewriter.begin() }
     case .stop: rewriter.stop()
     case .rewrite: if files.store != nil { rewriter.request = .ordered } else { rewriter.rewriteDetached() }
     case .flush(let outcome):
       appender.drain()
       syncer.syncNow()
       outcome.set(files.store?.isAppending == true && files.pending.isEmpty && files.recovery.failure == nil && rewriter.rewrite == nil)
-    case .adopt(let store, let isEmpty, let outcome): outcome.set(rewriter.adopted(store, isEmpty: isEmpty))
+    case .adopt(let store, let database, let outcome): outcome.set(rewriter.adopted(store, database: database))
     case .end:
       isEnding = true
       rewriter.completeFreshFiles()

@@ -31,6 +31,8 @@ final class LoadingCommands {
 
   var databaseIndex: Int { core.get(0) { _ in session?.session.databaseIndex ?? 0 } }
 
+  func takeCheckpoint(at offset: Int64) { if let session { core { LoadedCheckpoints($0)?.take(at: offset, loader: session.session) } } }
+
   func close() {
     keys?.discard()
     keys = nil
@@ -60,7 +62,8 @@ final class LoadingCommands {
       case .file(let file):
         isBase = file.isBase
         fileStarted = FileClock.monotonicNanoseconds()
-        if let session { core { _ in session.session.databaseIndex = 0 } }
+        // A crash may have come before the SELECT of a new increment.
+        if let session, file.byteCount > 0 { core { _ in session.session.databaseIndex = 0 } }
         i += 1
       case .endOfFile(let name):
         core.log(.notice, "DB loaded from \(isBase ? "base" : "incr") file \(name): \(FileClock.seconds(since: fileStarted)) seconds")

@@ -133,10 +133,13 @@ extension PersistenceDriver {
           epoch: scan.log.historyEpoch, id: id, start: scan.log.start, offset: scan.log.offset, streamDatabase: scan.databaseIndex)
       }
     }
-    return { [self, store, log = scan.log] () throws(StartError) in
+    return { [self, store, log = scan.log, database = scan.databaseIndex] () throws(StartError) in
       if log.replicationID != nil { aof?.files.index.adopt(log.increments) }
+      if let start: Int64 = log.marks.first, let bytes: [UInt8] = aof?.files.index.readToEnd(from: start) {
+        core { LoadedCheckpoints($0)?.adopt(log, log: bytes) }
+      }
       // The writer continues from the end of the log, and nothing can be logged while the node is loading.
-      do throws(AOFError) { try aof?.adopt(store, isEmpty: store.isEmpty) } catch { throw StartError(error) }
+      do throws(AOFError) { try aof?.adopt(store, database: log.replicationID == nil ? 0 : database) } catch { throw StartError(error) }
     }
   }
 
@@ -145,6 +148,7 @@ extension PersistenceDriver {
     case events([LoadingCommands.Item], bytesRead: Int)
     /// Everything before this must be applied before reading continues.
     case barrier(LoadSemaphore)
+    case checkpoint(offset: Int64)
     case notices([AOFNotice])
     case scan(AOFLogScan)
     case failed(AOFError)
@@ -161,7 +165,7 @@ extension PersistenceDriver {
       log: AOFLogScan, databaseIndex: Int
     )
   {
-    var scan = AOFLogScan()
+    var scan: AOFLogScan = core.get(nil) { other == nil ? LoadedCheckpoints($0)?.scan(for: plan) : nil } ?? AOFLogScan()
     let started = FileClock.monotonicNanoseconds()
     core { $0.beginLoading(totalBytes: Int64(plan.byteCount), now: core.now()) }
     var replay = AOFReplay(other ?? fileSystem, plan, loadsTruncated: configuration.aofLoadTruncated, rdbOptions: configuration.rdbReader)
@@ -169,7 +173,7 @@ extension PersistenceDriver {
     let loading = LoadingCommands(core, byteCount: plan.byteCount)
     let progress = LoadingProgress(core, totalBytes: plan.byteCount)
     let empty = makeBatches()
-    let reading = LoadAhead<LogItem> { [replay] put in PersistenceDriver.read(replay, upTo: limit, empty, put) }
+    let reading = LoadAhead<LogItem> { [replay, scan] put in PersistenceDriver.read(replay, scan, upTo: limit, empty, put) }
     guard let reading else {
       loading.close()
       throw AOFError(.misuse, file: "", "Fatal: cannot create the thread that reads the append-only file")
@@ -183,6 +187,7 @@ extension PersistenceDriver {
       switch item {
       case .failed(let error): throw error
       case .notices(let notices): printNotices(notices)
+      case .checkpoint(let offset): loading.takeCheckpoint(at: offset)
       case .scan(let whole): scan = whole
       case .barrier(let passed): passed.signal()
       case .keys(let batch, let position):
@@ -201,11 +206,13 @@ extension PersistenceDriver {
   }
 
   /// Runs on the thread that reads ahead.
-  private static func read(_ replay: AOFReplay, upTo limit: Int64, _ empty: LoadPipe<RDBBatch>, _ put: (LogItem) -> Bool) {
+  private static func read(
+    _ replay: AOFReplay, _ scan: AOFLogScan, upTo limit: Int64, _ empty: LoadPipe<RDBBatch>, _ put: (LogItem) -> Bool
+  ) {
     var replay = replay
     var items: [LoadingCommands.Item] = []
     var itemBytes = 0
-    var scan = AOFLogScan()
+    var scan: AOFLogScan = scan
     guard var batch = empty.take() else { return }
     batch.removeAll()
 
@@ -231,6 +238,7 @@ extension PersistenceDriver {
 
     while true {
       let position = replay.position
+      if let offset: Int64 = scan.mark(position: position.offset), !flush(position) || !put(.checkpoint(offset: offset)) { return }
       let event: AOFReplay.Event?
       do throws(AOFError) {
         event = scan.stops(at: limit, position: position.offset) ? nil : try replay.next(batch)

@@ -1,4 +1,5 @@
 internal import TernEngine
+internal import TernQuorum
 
 /// The node's view of its append-only files. A thread of the driver writes them and reports its progress.
 ///
@@ -24,7 +25,7 @@ package struct AOFState {
   }
 
   package private(set) var phase = Phase.off
-  package private(set) var files = Files.current
+  package private(set) var files: Files = .current { didSet { rewriting.truncation = nil } }
   /// The log is needed from this offset on.
   package var cursor: Int64 = 0
   /// Some offsets after the cursor at which a transaction ends, in order. A block of the file ends at one of them.
@@ -50,6 +51,8 @@ package struct AOFState {
   var isCurrent: Bool { isOn && files == .current && writeFailure == nil }
   /// New log entries are appended.
   var isFollowing: Bool { phase != .off && files != .outdated }
+  /// The part of the log that is still to be appended.
+  var neededFrom: Int64 { isFollowing ? cursor : rewriting.truncation?.end.offset ?? .max }
   package var lastWriteSucceeded: Bool { writeFailure == nil }
   /// The files on disk contain the log up to here; nil without files.
   var durableOffset: Int64? { isOn ? syncedOffset : nil }
@@ -158,6 +161,10 @@ package struct AOFState {
     var retiredBytes = 0
     /// The files can be loaded up to any offset from here on.
     var baseOffset: Int64 = .max
+    /// Cutting the outdated files would do instead of a rewrite.
+    var truncation: Truncation?
+    /// Nobody has asked for the present rewrite.
+    var isAutomatic: Bool = false
     var count: Int64 = 0
     var lastSucceeded = true
     var lastSeconds: Int64 = -1
@@ -173,6 +180,7 @@ package struct AOFState {
 
     mutating func end(now: Int64) {
       isRunning = false
+      isAutomatic = false
       progress = nil
       lastSeconds = (now - (startedAt ?? now)) / 1000
       startedAt = nil
@@ -193,6 +201,7 @@ package struct AOFState {
     }
   }
 
+  package var truncation: Truncation? { rewriting.truncation }
   package var isRewriting: Bool { rewriting.isRunning }
   package var rewrites: Int64 { rewriting.count }
   package var rewriteFailures: Int { rewriting.failuresInARow }

@@ -185,11 +185,12 @@ extension NodeCore {
       return
     }
     // A member without a quorum may have to cut its log, which it cannot do within a base.
-    guard !offersQuorum || (leads ? !lacksLease(steadyTime) : isConnectedToPrimary) else { return }
+    guard Rejoining(self)?.lacksQuorum != true else { return }
     guard let growth = aof.growth(above: configuration.autoAofRewriteMinSize, now: now), configuration.autoAofRewritePercentage > 0,
       growth >= configuration.autoAofRewritePercentage
     else { return }
     log(.notice, "Starting automatic rewriting of AOF on \(growth)% growth")
+    aof.rewriting.isAutomatic = true
     startAOFRewrite()
   }
 

@@ -7,6 +7,7 @@ extension NodeCore {
   package func beginLoading(totalBytes: Int64, now: Int64) {
     setTime(now)
     loading = LoadingState(startedAt: now, totalBytes: totalBytes)
+    syncs.rejoining.checkpoints.removeLoaded(engine)
     engine.gates.insert(.loading)
     // Logged commands must see keys that have expired since, and the log also contains their DEL.
     engine.settings.lazyExpireEnabled = false
@@ -74,6 +75,7 @@ extension NodeCore {
   /// See `LoggedCommand.execute`.
   package func load(_ arguments: [[UInt8]], _ session: Session, file: String = "") -> String? {
     if syncs.rejoining.isReplaying, LoggedCommand.isOnlyMessage(arguments) { return nil }
+    syncs.rejoining.checkpoints.limitLoaded(engine)
     return LoggedCommand.execute(arguments, session, engine, effects, file: file, panics: configuration.propagationErrorBehavior == .panic)
   }
 

@@ -5,6 +5,7 @@ internal import TernReplication
 /// A snapshot that a member can return to, with the state that is needed to continue the log from there.
 struct Checkpoint {
   let snapshot: Snapshot
+  let offset: Int64
   /// The database that the log has selected.
   let database: Int
   /// nil while the configured members count.
@@ -24,6 +25,8 @@ final class Checkpoints {
 
   /// The oldest first.
   private var kept: [Checkpoint] = []
+  /// Those of `LoadedCheckpoints`, until the log after them is in memory.
+  var loaded: [Checkpoint] = []
   private var pauseEnd: Int64 = .min
   private var takenAt: Int64 = .min / 2
   /// Both as of the last tick.
@@ -31,14 +34,35 @@ final class Checkpoints {
   private var logEnd: Int64 = 0
 
   /// The log is needed from here on.
-  var start: Int64 { kept.first?.snapshot.logOffset ?? .max }
+  var start: Int64 { kept.first?.offset ?? .max }
 
-  func newest(upTo offset: Int64) -> Checkpoint? { kept.last { $0.snapshot.logOffset <= offset } }
+  func newest(upTo offset: Int64) -> Checkpoint? { kept.last { $0.offset <= offset } }
 
-  func removeAll(_ engine: Engine) { for checkpoint in exchange(&kept, with: []) { engine.release(checkpoint.snapshot) } }
+  func removeAll(_ engine: Engine) {
+    for checkpoint in exchange(&kept, with: []) { engine.release(checkpoint.snapshot) }
+    removeLoaded(engine)
+  }
+
+  func removeLoaded(_ engine: Engine) { for checkpoint in exchange(&loaded, with: []) { engine.release(checkpoint.snapshot) } }
+
+  func keepLoaded(last count: Int) {
+    kept = loaded.suffix(count)
+    loaded.removeLast(kept.count)
+  }
+
+  /// Call this for each loaded command, since a short log can change many large values.
+  func limitLoaded(_ engine: Engine) {
+    if loaded.isEmpty {
+      retiredBytes = engine.retiredBytes
+    } else if engine.retiredBytes - retiredBytes > Self.bytesMax {
+      removeLoaded(engine)
+    }
+  }
 
   func tick(_ node: NodeCore, _ quorum: QuorumNode) {
+    guard quorum.machine != nil else { return }
     let engine: Engine = node.engine
+    removeLoaded(engine)
     let source: SnapshotSource = SnapshotSource(engine)
     guard source.isAtRest else { return }
     let copied: Int = engine.retiredBytes - exchange(&retiredBytes, with: engine.retiredBytes)
@@ -48,7 +72,7 @@ final class Checkpoints {
     else { return removeAll(engine) }
 
     let end: Int64 = engine.log.endOffset
-    while kept.count > 1 && kept[1].snapshot.logOffset <= quorum.ancestry.committed || end - start > Self.bytesMax {
+    while kept.count > 1 && kept[1].offset <= quorum.ancestry.committed || end - start > Self.bytesMax {
       engine.release(kept.removeFirst().snapshot)
     }
     let isQuiet: Bool = exchange(&logEnd, with: end) == end
@@ -61,7 +85,8 @@ final class Checkpoints {
     let membership: QuorumMembership? = quorum.machine?.membership
     kept.append(
       Checkpoint(
-        snapshot: engine.takeSnapshot(), database: node.isReplica ? node.stream.databaseIndex : max(0, engine.effects.selectedDatabase),
+        snapshot: engine.takeSnapshot(), offset: end,
+        database: node.isReplica ? node.stream.databaseIndex : max(0, engine.effects.selectedDatabase),
         membership: membership.flatMap { $0.version > .configured ? $0 : nil }))
   }
 }

@@ -8,7 +8,7 @@ internal import TernReplication
 ///     a checkpoint before the fork ─▶ Rollback ─────┼─▶ PSYNC from the fork
 ///     files that reach the fork ────▶ reload ───────┘
 ///
-/// As after a full sync, new files are then written from memory, and the old ones stay until those are complete.
+/// The append-only file is then cut at the same offset (`Truncation`).
 package struct Rejoining {
   struct State {
     let checkpoints: Checkpoints = Checkpoints()
@@ -42,6 +42,15 @@ package struct Rejoining {
 
   /// No file may be written from memory now.
   package var lacksData: Bool { quorum.isUnloaded || node.hasMadeRoom }
+
+  /// Another member may be leading already.
+  var lacksQuorum: Bool { node.offersQuorum && (node.leads ? node.lacksLease(node.steadyTime) : !node.isConnectedToPrimary) }
+
+  /// Why a rewrite's base at this offset must not replace the present files. A log cannot be cut within its base.
+  package func objection(toBaseAt offset: Int64) -> String? {
+    guard node.aof.rewriting.isAutomatic, node.aof.isCurrent, lacksQuorum, offset > quorum.ancestry.committed else { return nil }
+    return "it includes writes that may not be committed"
+  }
 
   /// The promise for the leader on this link is on disk.
   func begin(link: Int) {
@@ -79,7 +88,7 @@ package struct Rejoining {
   private func rollBack(to fork: QuorumPosition) -> Bool {
     guard let checkpoint: Checkpoint = state.checkpoints.newest(upTo: fork.offset) else { return false }
     var fork: QuorumPosition = fork
-    if quorum.plants.has(.cutsCommitted) { fork.offset = checkpoint.snapshot.logOffset }
+    if quorum.plants.has(.cutsCommitted) { fork.offset = checkpoint.offset }
     guard let rollback = Rollback(to: fork.offset, from: checkpoint, in: engine) else { return false }
     beginReplay(membership: checkpoint.membership)
     let session: Session = node.openLoader()
@@ -158,7 +167,9 @@ package struct Rejoining {
     quorum.ancestry.removeEpochs(after: fork.historyEpoch)
     node.history.adoptFullResync(quorum.ancestry.replids[fork.historyEpoch] ?? node.newReplicationID())
     if node.upstream.isReplica { node.upstream.resume(at: .init(replid: node.history.replid, offset: fork.offset)) }
+    let canTruncate: Bool = node.configuration.appendonly && node.aof.isCurrent && !node.aof.isRewriting
     node.dataReplaced()
+    if canTruncate { node.aof.rewriting.truncation = Truncation(end: fork, database: database) }
     node.quorumDataReplaced(fork.historyEpoch, quorum.loaded.membership)
     if node.configuration.keepsData, !node.configuration.appendonly { node.persistence.isScheduled = true }
   }

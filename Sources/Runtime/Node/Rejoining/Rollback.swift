@@ -15,7 +15,7 @@ struct Rollback {
 
   /// nil if the values are too large, or if whole databases, functions or definitions have changed.
   init?(to offset: Int64, from checkpoint: Checkpoint, in engine: Engine) {
-    let start: Int64 = checkpoint.snapshot.logOffset
+    let start: Int64 = checkpoint.offset
     var database: Int = checkpoint.database
     guard engine.log.endOffset - start <= Checkpoints.bytesMax,
       let kept: [[[UInt8]]] = Self.commands(in: start..<offset, of: engine.log),

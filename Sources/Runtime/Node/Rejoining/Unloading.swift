@@ -21,6 +21,7 @@ struct Unloading {
 
   var files: Files {
     let aof: AOFState = node.aof
+    if aof.truncation != nil { return .busy }
     guard node.configuration.appendonly, aof.isOn, aof.isFollowing, aof.lastWriteSucceeded else { return .unusable }
     let stored: Int64 = node.configuration.appendfsync == .no ? aof.writtenOffset : aof.syncedOffset
     return aof.isCurrent && !aof.isRewriting && stored >= node.engine.log.endOffset ? .complete : .busy

@@ -261,7 +261,7 @@ extension NodeCore {
   /// Frees the part of the log that no cursor needs.
   package func trimLog() {
     var keep = min(downstream.retainFrom, syncs.rejoining.checkpoints.start)
-    if aof.isFollowing { keep = min(keep, aof.cursor) }
+    keep = min(keep, aof.neededFrom)
     if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
     if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset)) }
     program.willTrimLog?(keep)
