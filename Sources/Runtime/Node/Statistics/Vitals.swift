@@ -26,7 +26,7 @@ package final class Vitals {
     if let quorum = node.quorum {
       let report: ClusterReport? = node.membersElect ? node.clusterReport : nil
       info.field("tern_has_leader", report?.hasLeader ?? (node.isReplica ? node.upstream.isConnected : !node.lacksLease(node.steadyTime)))
-      info.field("tern_is_leader", node.leads)
+      info.field("tern_is_leader", node.leads && !node.lacksLease(node.steadyTime))
       info.field("tern_leader_changes", leaderChanges)
       info.field("tern_voters", quorum.machine?.membership.names.count ?? 0)
       // A gauge keeps its last value, so the field must not vanish with the leader.
