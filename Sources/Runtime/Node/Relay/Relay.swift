@@ -51,6 +51,7 @@ package final class Relay: NodePart {
     static let isAsynchronous: UInt8 = UInt8(ascii: "a")
     static let hasWatches: UInt8 = UInt8(ascii: "w")
     static let isNoTouch: UInt8 = UInt8(ascii: "t")
+    static let forcesRecords: UInt8 = UInt8(ascii: "f")
     static let isNoLoop: UInt8 = UInt8(ascii: "n")
     /// It runs with the rights of the link's own user.
     static let isProgram: UInt8 = UInt8(ascii: "p")

@@ -215,6 +215,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     session.isAsynchronous = run.flags.contains(Relay.Flag.isAsynchronous)
     session.reply.isRESP3 = run.flags.first == UInt8(ascii: "3")
     if run.flags.contains(Relay.Flag.isNoTouch) { session.gates.insert(.noTouch) } else { session.gates.remove(.noTouch) }
+    if run.flags.contains(Relay.Flag.forcesRecords) { session.gates.insert(.forcesRecords) } else { session.gates.remove(.forcesRecords) }
     if run.flags.contains(Relay.Flag.isNoLoop) != (session.signature != nil) {
       session.signature = session.signature == nil ? carrier.signature(of: run.client) : nil
     }

@@ -92,6 +92,7 @@ final class RelayLink {
     if session.gates.contains(.program) { flags.append(Relay.Flag.isProgram) }
     if deferral.needsDisk { flags.append(Relay.Flag.needsDisk) }
     if deferral.watchesAtLeader { flags.append(Relay.Flag.hasWatches) }
+    if session.gates.contains(.forcesRecords) { flags.append(Relay.Flag.forcesRecords) }
     if session.gates.contains(.noTouch) { flags.append(Relay.Flag.isNoTouch) }
     if session.gates.contains(.tracking), session.tracking?.isNoLoop == true { flags.append(Relay.Flag.isNoLoop) }
     let isNew: Bool = clients[session.id] == nil

@@ -62,7 +62,7 @@ extension AccessControl {
     return own
   }
 
-  private func allows(_ user: User, _ command: String) -> Bool {
+  func allows(_ user: User, _ command: String) -> Bool {
     guard let id: Int = table.find(named: Array(command.utf8))?.pointee.id else { return false }
     return user.rights.all.contains { $0.commands.contains(id) }
   }

@@ -135,8 +135,9 @@ extension Database {
       if isLonger || old != new { changes += 1 }
       body(operation.kind == .set ? old : new)
     }
-    // The string may have grown for an operation that then failed. Replicas need the same length.
+    // The string may have grown for an operation that then failed. Replicas and indexes need the same length.
     if changes > 0 || isLonger, effects.isRecording { record(key, writes) }
+    if changes == 0, isLonger, index == 0 { engine.derived.follow(key) }
     guard changes > 0 else { return }
     hot.pointee.dirty &+= changes - 1
     changed(key, .string, "setbit")

@@ -36,6 +36,7 @@ extension Database {
         effects.argument(entriesRead)
       }
     }
+    if position == nil, index == 0 { engine.derived.follow(key) }
     streamChanged(key, "xgroup-create")
   }
 

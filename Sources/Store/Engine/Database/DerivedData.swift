@@ -57,6 +57,8 @@ package struct DerivedPlace {
 
   package var writes: IndexedWrites { database.engine.derived.writes }
 
+  package var checks: RecordChecks { database.engine.derived.checks }
+
   /// The follower has left work for `build`.
   package func requestBuilding() { database.engine.derived.isIncomplete = true }
 
@@ -86,6 +88,7 @@ package final class DerivedData {
   /// Counts how often all keys were replaced.
   package private(set) var generation: Int = 0
   let writes: IndexedWrites = IndexedWrites()
+  package let checks: RecordChecks = RecordChecks()
   package var keeper: (any MemoryKeeper)?
 
   init(_ databases: Databases) { self.databases = databases }
@@ -147,6 +150,13 @@ package final class DerivedData {
     writes.change = .expiry
     follow(key)
     writes.change = .any
+  }
+
+  /// Visits the guards that follow this key.
+  func forEachGuard(of key: UnsafeRawBufferPointer, _ body: (any RecordGuard, DerivedPlace) -> Void) {
+    for i in prefixes.indices where prefixes[i].contains(where: { key.starts(with: $0) }) {
+      if let follower: any RecordGuard = followers[i] as? any RecordGuard { body(follower, place(of: i)) }
+    }
   }
 
   /// Whether a follower protects this key of database 0 from eviction.

@@ -3,7 +3,7 @@ internal import Synchronization
 /// A command at run time: its declaration, a compact copy of the fields for dispatch, and its statistics.
 package struct CommandRecord {
   package let spec: CommandSpec
-  package let handler: CommandSpec.Handler
+  package internal(set) var handler: CommandSpec.Handler
   package let flags: CommandFlags
   package let arity: Int
   package let id: Int
@@ -16,6 +16,8 @@ package struct CommandRecord {
   let changedKey: ChangedKey?
   /// Set for commands that the embedding program has defined.
   package var custom: CustomCommandSpec? = nil
+  /// The declared handler, once `RecordChecks` has replaced it.
+  var uncheckedHandler: CommandSpec.Handler? = nil
   var touchesKeys: Bool { !spec.keys.isEmpty || custom != nil }
   package var calls: Int64 = 0
   package var nanoseconds: Int64 = 0

@@ -7,6 +7,7 @@ extension Scripts {
     if let refusal = try takeArguments(&lua, a) ?? execute(a.count) {
       return try giveError(&lua, a, refusal.bytes ?? Array(refusal.line.utf8), raises: raises)
     }
+    if hot.pointee.followedKeys != 0 { try stopAfterRefusedRecord() }
     try pauseBehindCommand()
     if session.reply.isCutOff { throw .outOfMemory }
     let reply = session.reply.bytes
@@ -15,6 +16,14 @@ extension Scripts {
     }
     var reader = ScriptReplyReader(reply)
     return lua.give(a, try reader.value(&lua))
+  }
+
+  /// The refused value is still stored. Only a rollback of the whole script removes it, so the script must not catch the error.
+  @inline(never)
+  private func stopAfterRefusedRecord() throws(LuaError) {
+    guard let refusal: CommandError = engine.derived.checks.scriptRefusal.take() else { return }
+    stopReason = refusal.line + ". All writes are undone in"
+    throw .stopped
   }
 
   /// An error is a table with the field `err`. Another field marks it as counted in INFO.

@@ -67,7 +67,9 @@ extension Engine {
     session.isAsynchronous = false
     // The capabilities of the client stay.
     session.referral.readsHere = false
-    session.gates.subtract([.subscribed, .hearsMessages, .replyOff, .replySkipped, .replySkipArmed, .noTouch, .noEvict, .expectsDebugger])
+    session.gates.subtract([
+      .subscribed, .hearsMessages, .replyOff, .replySkipped, .replySkipArmed, .noTouch, .noEvict, .expectsDebugger, .forcesRecords,
+    ])
     session.reply.isMuted = false
   }
 

@@ -59,6 +59,8 @@ package final class Session {
     package static let program: Self = Self(rawValue: 1 << 28)
     /// A replica has closed its connection during a long script, after which the session will end.
     package static let hungUp: Self = Self(rawValue: 1 << 29)
+    /// CLIENT FORCE-RECORDS is on: see `RecordChecks`.
+    package static let forcesRecords: Self = Self(rawValue: 1 << 30)
     /// The commands of such sessions need `Tracking.beginSpecial`.
     static let special: Self = [.tracking, .noTouch, .signsWrites]
   }

@@ -74,6 +74,12 @@ package struct DocumentLayout: Sendable {
   /// The number of the tree that has an index's entries. The ids are in tree 0.
   package static func tree(ofIndex number: Int) -> Int { IndexRoot.firstIndex + number }
 
+  /// Whatever begins like a JSON object or array may be a document of another version, or a damaged one.
+  package static func isForeign(_ value: RawBytes) -> Bool {
+    let first: UInt8? = value.prefix(1024).first { $0 > UInt8(ascii: " ") }
+    return first != UInt8(ascii: "{") && first != UInt8(ascii: "[")
+  }
+
   package var hasUniqueIndex: Bool { indexes.contains(where: \.isUnique) }
 
   @inline(__always)

@@ -34,6 +34,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   /// Begins to index the documents, unless the engine does that already.
   package static func declare(_ schema: any DocumentSchema, in engine: Engine) {
     if IndexView(engine, where: { $0.schema === schema }) == nil {
+      engine.derived.checks.install(in: engine)
       engine.derived.add(IndexSet(schema, clock: engine.monotonicNanoseconds))
     }
   }
@@ -72,10 +73,13 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
   package func follow(_ key: RawBytes, at place: DerivedPlace) {
     guard let block: ValueBlock = place.root, let id: RawBytes = reader.id(of: key) else { return }
     switch IndexRoot(block).phase {
-    case .complete, .catchingUp: update(id, place.entry(key), at: place)
+    case .complete, .catchingUp: return update(id, place.entry(key), at: place)
     case .scanning(let position) where place.reader.hash.of(key) >= position: break
     case .scanning, .sorting: editableRoot(place)?.changed.insert(id, place.heap)
     }
+    // The build reads the key later, which is too late to refuse it.
+    guard place.checks.isChecking, let entry: Entry = place.entry(key) else { return }
+    do throws(DocumentError) { _ = try reader.postings(of: entry, id: id) } catch { _ = refuses(entry, error, at: place) }
   }
 
   /// Makes the trees agree with a document.
@@ -97,6 +101,7 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
       if place.root.map(IndexRoot.init)?.hasRejections == true { noteRejection(of: id, in: nil, at: place) }
       return postings
     } catch {
+      if let entry, refuses(entry, error, at: place) { return RawPostings() }
       let consequence: String = error.isForeign ? "leave it out" : "fail"
       keyWarnings.log("'\(printable(layout.key(of: id)))' \(error.reason). Queries of '\(layout.name)' \(consequence).", at: place)
       if !error.isForeign { watches.noteAll() }

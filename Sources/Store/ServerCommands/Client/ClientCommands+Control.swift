@@ -125,6 +125,7 @@ extension ClientCommands {
       [
         ("CACHING (YES|NO)", ["Decides whether the next command's keys are tracked."]),
         ("CAPA <capability> [<capability> ...]", ["What the client can do. REDIRECT: a replica may send it to the primary."]),
+        ("FORCE-RECORDS (ON|OFF)", ["Whether this connection may write records that the program cannot read."]),
         ("GETNAME", ["The connection's name."]),
         ("GETREDIR", ["The client that gets this one's invalidations."]),
         ("ID", ["The connection's id."]),

@@ -19,6 +19,7 @@ enum ClientCommands {
           handler: caching),
         capaSpec,
         durabilitySpec,
+        forceRecordsSpec,
         CommandSpec(
           "GETNAME", arity: 2, flags: [.noScript, .loading, .stale, .sentinel], categories: [.connection],
           group: .connection, since: "2.6.9", summary: "Answers the connection's name.",

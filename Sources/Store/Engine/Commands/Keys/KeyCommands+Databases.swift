@@ -36,6 +36,9 @@ extension KeyCommands {
     let second = try number(call, 2, "second")
     let range = 0..<call.engine.databaseCount
     guard range.contains(first), range.contains(second) else { throw .databaseOutOfRange }
+    if first != second, min(first, second) == 0 {
+      try call.engine.derived.checks.checkSwap(bringing: call.engine.database(max(first, second)), by: call)
+    }
     call.engine.swap(first, second, from: call.database)
     call.reply.ok()
   }
