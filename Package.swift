@@ -61,7 +61,7 @@ server.linkerSettings = [.unsafeFlags(["-static-stdlib"], .when(platforms: [.lin
 let sources: [Target] = [
   module(
     "Tern",
-    "TernDrivers TernIndex TernTLS TernBackup TernEngine TernFormats TernMirror TernNode TernQuorum TernSharding TernWire "
+    "TernDrivers TernIndex TernTLS TernBackup TernEngine TernFormats TernMirror TernNode TernQuorum TernSharding TernSystem TernWire "
       + "Logging Metrics Tracing Configuration ServiceLifecycle", hot + plants),
   module("TernServices", "Tern TernSharding TernWire Logging Metrics ServiceLifecycle", hot),
   module("TernHummingbird", "Tern TernServices Hummingbird Logging HTTPTypes"),
@@ -140,7 +140,8 @@ let testTargets: [Target] = [
       + "VirtualClock Metrics MetricsTestKit Tracing InMemoryTracing Configuration Instrumentation Logging ServiceLifecycle TestSupport"),
   tests(
     "Products/CollectionTests",
-    "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernQuorum TernWire VirtualClock Logging TestSupport TernServices TernSimulation"
+    "TernTesting Tern TernDrivers TernEngine TernIndex TernNode TernQuorum TernSharding TernWire VirtualClock "
+      + "Logging TestSupport TernServices TernSimulation"
   ),
   tests("Products/TernServicesTests", "Tern TernServices TernTesting ServiceTrials VirtualClock Logging ServiceLifecycle TestSupport"),
   tests("Products/TernHummingbirdTests", "TernHummingbird TernTesting Tern TernServices RouterClient HTTPTypes Hummingbird"),

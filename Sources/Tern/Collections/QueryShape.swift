@@ -1,5 +1,6 @@
 internal import Synchronization
 internal import TernIndex
+internal import TernSharding
 
 /// The part of a query's plan that depends neither on its values nor on the data.
 final class QueryShape: Sendable {
@@ -10,6 +11,8 @@ final class QueryShape: Sendable {
   let sortFields: [SortField]
   /// Identifies the order, so that a cursor of another one is noticed.
   let signature: (UInt8, UInt8)
+  /// See `CursorSeal`. It is nil for the order of the ids, which no deploy changes.
+  let meaning: UInt32?
 
   init<Value>(_ filters: [Filter], _ steps: [Step], _ schema: RecordSchema<Value>) {
     if steps.isEmpty {
@@ -25,11 +28,15 @@ final class QueryShape: Sendable {
       order = varying.map(\.field) + [nil]
     }
     var hash: UInt32 = 2_166_136_261
+    var meaning: UInt32 = hash
     for (field, sortField) in zip(order, sortFields) {
-      let name: String = sortField.field >= 0 ? schema.layout.fields[sortField.field].name : field?.name ?? ""
-      for byte in name.utf8 { hash = (hash ^ UInt32(byte)) &* 16_777_619 }
+      let identity: FieldIdentity? = field.map(FieldIdentity.of)
+      for byte in (identity?.order ?? "").utf8 { meaning = (meaning ^ UInt32(byte)) &* 16_777_619 }
+      meaning = (meaning ^ UInt32(truncatingIfNeeded: identity?.isDerived == true ? schema.version : 0)) &* 16_777_619
+      for byte in (identity?.stored.name ?? "").utf8 { hash = (hash ^ UInt32(byte)) &* 16_777_619 }
       hash = (hash ^ (sortField.isDescending ? 1 : 0)) &* 16_777_619
     }
+    self.meaning = order.count > 1 ? meaning : nil
     signature = (UInt8(hash >> 24), UInt8(truncatingIfNeeded: hash >> 8))
   }
 }

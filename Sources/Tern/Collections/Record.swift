@@ -108,14 +108,7 @@ struct RecordField: @unchecked Sendable {
   /// Appends its values, and does not end the field. `Value` must be the root of the path.
   func encode<Value>(_ record: Value, _ encoder: inout IndexEncoder) { withUnsafePointer(to: record) { reader.encode($0, &encoder) } }
 
-  /// The name of its type, and the cases of an enum, whose places may be in the index.
-  var typeDescription: String {
-    func cases(of type: (some CaseIterable).Type) -> String { "\(Array(type.allCases).map { "\($0)" })" }
-    let type: Any.Type = Swift.type(of: path).valueType
-    return "\(type)" + ((type as? any CaseIterable.Type).map { cases(of: $0) } ?? "")
-  }
-
-  /// `owner`, `address.city`. A computed property has an address in the place of its name, which differs between runs.
+  /// `owner`, `address.city`; it ends with `<computed>` at a computed or wrapped property, which only `FieldIdentity` can name.
   var name: String {
     let names: [Substring] = path.debugDescription.drop { $0 != "." }.split(separator: "<", maxSplits: 1, omittingEmptySubsequences: false)
     return (names.first?.dropFirst() ?? "") + (names.count > 1 ? "<computed>" : "")

@@ -56,9 +56,9 @@ public struct RecordPage<Value: Record>: RandomAccessCollection, Sendable {
 
 /// The end of a page, as the values of its last record. So the next page neither repeats nor skips a record whose sorted fields stay the
 /// same, whatever else changes. It is valid on every instance, and does not expire. Its ``description`` can be part of a URL; it is not
-/// encrypted.
+/// encrypted. After a deploy has changed the sorted fields, a query with it throws ``TernError/Code/invalidQuery``.
 public struct RecordCursor: Hashable, Sendable, Codable, LosslessStringConvertible {
-  /// Two bytes that identify the order, and the sort key.
+  /// Two bytes that identify the order, the sort key, and a `CursorSeal`.
   let bytes: [UInt8]
 
   init(bytes: [UInt8]) { self.bytes = bytes }

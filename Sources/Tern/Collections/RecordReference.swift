@@ -2,21 +2,31 @@ internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 
+#if canImport(FoundationEssentials)
+  internal import FoundationEssentials
+#else
+  internal import Foundation
+#endif
+
 /// What the removal of a record does to those that refer to it.
 public struct RecordRemovalRule: Hashable, Sendable {
-  let cascades: Bool
+  enum Action { case restrict, cascade, setNull }
+
+  let action: Action
 
   /// The removal fails with ``TernError/Code/reference``.
-  public static let restrict: RecordRemovalRule = RecordRemovalRule(cascades: false)
+  public static let restrict: RecordRemovalRule = RecordRemovalRule(action: .restrict)
   /// They are removed with it.
-  public static let cascade: RecordRemovalRule = RecordRemovalRule(cascades: true)
+  public static let cascade: RecordRemovalRule = RecordRemovalRule(action: .cascade)
+  /// They stay, and their field becomes nil. It must be an optional `var`, or the collection's calls throw ``TernError/Code/configuration``.
+  public static let setNull: RecordRemovalRule = RecordRemovalRule(action: .setNull)
 }
 
 extension Record {
   /// An index on a field that holds the id of another record, which must exist: `reference(\.project, to: Project.self)`.
   ///
-  /// The rule holds for writes from Swift, on instances that have declared this type's collection. It does not apply to a record that
-  /// expires, or that a Redis client changes.
+  /// The rule holds for writes from Swift, if the writing instance or the leader has declared this type's collection. It does not apply to
+  /// a record that expires, or that a Redis client changes.
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {
@@ -27,7 +37,9 @@ extension Record {
   public static func reference<Target: Record>(
     _ field: KeyPath<Self, Target.ID?>, to target: Target.Type, onDelete rule: RecordRemovalRule = .restrict
   ) -> RecordIndex<Self> {
-    RecordIndex(Reference(RecordField(field), to: target, rule) { $0[keyPath: field] })
+    var reference = Reference<Self>(RecordField(field), to: target, rule) { $0[keyPath: field] }
+    if let writable = field as? WritableKeyPath<Self, Target.ID?> { reference.clear = { $0[keyPath: writable] = nil } }
+    return RecordIndex(reference)
   }
 }
 
@@ -39,6 +51,12 @@ struct Reference<Value: Record>: @unchecked Sendable {
   let target: String
   /// The key that a record refers to.
   let key: (Value) throws -> Bytes?
+  /// The keys of the other collection.
+  fileprivate let targetLayout: () -> DocumentLayout
+  /// Sets the field to nil, if that is possible.
+  fileprivate(set) var clear: ((inout Value) -> Void)?
+
+  var name: String { FieldIdentity.of(field).name }
 
   /// It must not ask for the schema of `Target` yet, which may be the one that is being made.
   fileprivate init<Target: Record>(
@@ -48,6 +66,7 @@ struct Reference<Value: Record>: @unchecked Sendable {
     self.rule = rule
     target = Target.collectionName
     key = { try id($0).map { try RecordSchema<Target>.shared.key($0).name } }
+    targetLayout = { RecordSchema<Target>.shared.layout }
     referredNames.withLock { _ = $0.insert(Target.collectionName) }
   }
 
@@ -70,19 +89,67 @@ struct RecordAddress {
   let key: Bytes
 }
 
+/// A record that refers to one that is being removed.
+struct Referrer {
+  let record: RecordAddress
+  let rule: RecordRemovalRule
+  /// Sets the record's references to any of these keys to nil.
+  let clear: (Set<Bytes>, borrowing Writer) throws -> Void
+}
+
 extension RecordSchema {
+  var hasReferences: Bool { !references.isEmpty }
   var isReferredTo: Bool { referredNames.withLock { $0.contains(layout.name) } }
 
   func address(_ id: Value.ID) throws(TernError) -> RecordAddress { RecordAddress(collection: layout.name, id: id, key: try key(id).name) }
 
-  func referrers(to target: RecordAddress, in db: borrowing Reader) throws -> [(record: RecordAddress, rule: RecordRemovalRule)] {
-    var found: [(record: RecordAddress, rule: RecordRemovalRule)] = []
+  func target(at key: RawBytes) -> RecordAddress? {
+    for reference in references where key.starts(with: reference.target.utf8) {
+      let layout: DocumentLayout = reference.targetLayout()
+      guard layout.id(of: key) != nil else { continue }
+      // A wrapper has the same index entries as the id that it wraps.
+      let name = String(decoding: key.dropFirst(layout.prefix.count), as: UTF8.self)
+      let id: (any RecordID)? =
+        switch layout.ids {
+        case .integer: Int64(name)
+        case .uuid: UUID(uuidString: name)
+        case .text: name
+        }
+      if let id { return RecordAddress(collection: layout.name, id: id, key: Bytes(keyspaceBytes: key)) }
+    }
+    return nil
+  }
+
+  func referrers(to target: RecordAddress, skipsUnreadable: Bool, in db: borrowing Reader) throws -> [Referrer] {
+    var found: [Referrer] = []
     for reference in references where reference.target == target.collection {
-      for record in try db.all(Value.where(reference.condition(for: target.id))) where try reference.key(record) == target.key {
-        found.append((try address(record.id), reference.rule))
+      var query: RecordQuery<Value> = Value.where(reference.condition(for: target.id))
+      query.skipsUnreadable = skipsUnreadable
+      for record in try db.all(query) where try reference.key(record) == target.key {
+        let id: Value.ID = record.id
+        found.append(Referrer(record: try address(id), rule: reference.rule) { try self.clearReferences(of: id, to: $0, in: $1) })
       }
     }
     return found
+  }
+
+  private func clearReferences(of id: Value.ID, to keys: Set<Bytes>, in db: borrowing Writer) throws {
+    try db.update(Value.self, id: id) { record in
+      for reference in references where try reference.key(record).map(keys.contains) == true { reference.clear?(&record) }
+    }
+  }
+
+  func checkReferences(of json: RawBytes, at key: RawBytes, in database: TernEngine.Database) throws {
+    guard let id: [UInt8] = layout.id(of: key) else { return }
+    func exists(_ target: Bytes) -> Bool { database.peek(target) != nil }
+    // Only the sender can check a record that this version cannot read.
+    guard targets(in: json, id: id).contains(where: { $0.map(exists) == false }), let record: Value = try? decode(inPlace: json, id: id)
+    else { return }
+    var old: Value?
+    if let entry: Entry = database.peek(database.key(key)), entry.type == .string {
+      old = entry.withStringBytes { try? decode(inPlace: $0, id: id) }
+    }
+    if let error: TernError = try brokenReferences(of: record, old: old, exists: exists).first { throw error }
   }
 
   /// An error for each reference of the record to a key that does not exist.
@@ -92,26 +159,30 @@ extension RecordSchema {
     let own: Bytes = try key(record.id).name
     return try references.compactMap { reference in
       guard let key: Bytes = try reference.key(record), key != own, try old.flatMap(reference.key) != key, !exists(key) else { return nil }
-      return TernError(line: "REFERENCE '\(own)' refers to '\(key)' by its \(reference.field.name), but there is no such record")
+      return TernError(line: "REFERENCE '\(own)' refers to '\(key)' by its \(reference.name), but there is no such record")
     }
   }
 }
 
 extension Writer {
-  /// Removes records with all that cascade from them, or nothing.
-  borrowing func delete(withReferrers records: [RecordAddress]) throws {
+  /// Removes records and applies the rules of all that refer to them, or does nothing.
+  ///
+  /// - Parameter checked: the prefixes of collections that another instance has searched, so that their unreadable records are no obstacle
+  borrowing func delete(withReferrers records: [RecordAddress], checked: [Bytes] = []) throws {
     let schemas: [any NamedSchema] = database.engine.derived.followers.compactMap { ($0 as? IndexSet)?.schema as? any NamedSchema }
     var doomed: [RecordAddress] = records
     var keys: Set<Bytes> = Set(records.map(\.key))
     var obstacles: [(referrer: Bytes, target: Bytes)] = []
+    var cleared: [Referrer] = []
     var next: Int = 0
     while next < doomed.count {
-      for schema in schemas {
-        for (record, rule) in try schema.referrers(to: doomed[next], in: reader) {
-          if !rule.cascades {
-            obstacles.append((record.key, doomed[next].key))
-          } else if keys.insert(record.key).inserted {
-            doomed.append(record)
+      for schema in schemas where schema.hasReferences {
+        let isChecked: Bool = checked.contains { $0.array == schema.layout.prefix }
+        for referrer in try schema.referrers(to: doomed[next], skipsUnreadable: isChecked, in: reader) {
+          switch referrer.rule.action {
+          case .restrict: obstacles.append((referrer.record.key, doomed[next].key))
+          case .cascade: if keys.insert(referrer.record.key).inserted { doomed.append(referrer.record) }
+          case .setNull: cleared.append(referrer)
           }
         }
       }
@@ -119,6 +190,11 @@ extension Writer {
     }
     if let (referrer, target) = obstacles.first(where: { !keys.contains($0.referrer) }) {
       throw TernError(line: "REFERENCE '\(target)' cannot be removed, because '\(referrer)' refers to it")
+    }
+    cleared.removeAll { keys.contains($0.record.key) }
+    if !cleared.isEmpty {
+      // A type may refuse nil. The earlier updates must not stay then, even if the closure catches the error.
+      try database.engine.runCustom("the removal of a record", for: nil) { for referrer in cleared { try referrer.clear(keys, self) } }
     }
     for record in doomed { delete(record.key) }
   }

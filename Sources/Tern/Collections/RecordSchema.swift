@@ -11,8 +11,14 @@ protocol NamedSchema: PlacedSchema {
   var fingerprint: Int64 { get }
   var uniqueIndexes: String { get }
 
+  var hasReferences: Bool { get }
+
   /// Its records that refer to one of any collection.
-  func referrers(to target: RecordAddress, in db: borrowing Reader) throws -> [(record: RecordAddress, rule: RecordRemovalRule)]
+  func referrers(to target: RecordAddress, skipsUnreadable: Bool, in db: borrowing Reader) throws -> [Referrer]
+  /// The record at this key, if it is of a collection that this type refers to.
+  func target(at key: RawBytes) -> RecordAddress?
+  /// Throws if the value would give one of its records a new reference to a missing record.
+  func checkReferences(of json: RawBytes, at key: RawBytes, in database: TernEngine.Database) throws
 }
 
 /// What a ``Record`` type declares, in the form that the indexes need, and the conversions between its values and keys.
@@ -35,7 +41,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   /// The text and vector fields, if the type has any.
   let search: (any RecordSearchFields)? = (Value.self as? any _SearchedRecord.Type)?._searchFields as? any RecordSearchFields
   let shapes: QueryShapes = QueryShapes()
-  private let idPaths: IDPaths = IDPaths()
+  private let recent: RecentRecords = RecentRecords()
 
   /// The one for this type.
   static var shared: RecordSchema {
@@ -68,14 +74,16 @@ final class RecordSchema<Value: Record>: NamedSchema {
     if let key: RecordField = partitionKeys.first, !fields.contains(where: { $0.path == key.path }) { fields.append(key) }
     self.fields = fields
     references = declared.compactMap { $0.reference as? Reference<Value> }
+    let identities: [FieldIdentity] = fields.map(FieldIdentity.of)
     layout = DocumentLayout(
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
-      fields: fields.map { DocumentLayout.Field($0.name, isArray: $0.isArray) }, indexes: indexes, isEvictable: Value.isEvictable)
-    let types: [String] = fields.map { "\($0.name): \($0.typeDescription)" }
+      fields: zip(identities, fields).map { DocumentLayout.Field($0.name, isArray: $1.isArray) }, indexes: indexes,
+      isEvictable: Value.isEvictable)
+    let types: [String] = identities.map(\.stored.entries)
     let declaration: String = "\(name) \(Value.ID.self) \(version) \(types) \(indexes.map(\.fields))"
     fingerprint = declaration.withKeyspaceBytes { Int64(truncatingIfNeeded: XXH3.hash($0)) }
     clusterLayout = ClusterLayout(
-      layout, types: fields.map(\.typeDescription), version: version,
+      layout, fields: identities.map(\.stored), version: version,
       partitionField: fields.firstIndex { $0.path == partitionKeys.first?.path })
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
     counterKey = layout.counterKey
@@ -84,6 +92,9 @@ final class RecordSchema<Value: Record>: NamedSchema {
     if declared.count > DocumentLayout.indexesMax { reason = "more than \(DocumentLayout.indexesMax) indexes" }
     if Set(partitionKeys.map(\.path)).count > 1 { reason = "more than one partition key" }
     if !partitionKeys.isEmpty, Bytes(name).hashTag != nil { reason = "both a partition key and a hash tag in its collectionName" }
+    if let reference: Reference<Value> = references.first(where: { $0.rule == .setNull && $0.clear == nil }) {
+      reason = "`onDelete: .setNull` for its \(reference.name), which is not an optional `var`"
+    }
     problem = (reason ?? search?.problem).map { TernError(.configuration, "\(Value.self) has \($0)") }
   }
 
@@ -158,24 +169,49 @@ final class RecordSchema<Value: Record>: NamedSchema {
     values = encoder.values
   }
 
-  /// The JSON of a record that the indexes will accept.
+  /// The JSON of a record that its type can read back, and that the indexes will accept.
   ///
   /// - Parameter old: the stored value, whose unknown fields are kept
   func encode(_ record: Value, at key: Key, replacing old: Bytes? = nil) throws(TernError) -> Bytes {
     do throws(DocumentError) {
-      _ = try key.id.withKeyspaceBytes { (id) throws(DocumentError) in try Postings(values(of: record), id: id, expiry: 0, layout) }
       if let reason: String = search?.problem(of: record) { throw DocumentError(reason) }
       let json: [UInt8]
       do {
         json = try old?.withKeyspaceBytes { try RecordJSON.encode(record, replacing: $0) } ?? RecordJSON.encode(record)
       } catch {
+        try checkEntries(values(of: record), id: key.id)
         throw DocumentError("cannot be encoded: \(RecordJSON.explain(error))")
       }
-      try json.withKeyspaceBytes { (json) throws(DocumentError) in try Self.checkSize(json) }
+      try checkEntries(try readBack(json, id: key.id).fields, id: key.id)
       return Bytes(json)
     } catch {
       throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
     }
+  }
+
+  private func checkEntries(_ fields: FieldValues, id: [UInt8]) throws(DocumentError) {
+    _ = try id.withKeyspaceBytes { (id) throws(DocumentError) in try Postings(fields, id: id, expiry: 0, layout) }
+  }
+
+  /// Decodes a record that is about to be stored, and keeps the result for the index.
+  private func readBack(_ json: [UInt8], id: [UInt8]) throws(DocumentError) -> RecentRecords.Entry {
+    try json.withKeyspaceBytes { (json) throws(DocumentError) in try Self.checkSize(json) }
+    let record: Value
+    do { record = try json.withUnsafeBytes { try RecordJSON.decode(Value.self, from: $0) } } catch {
+      throw DocumentError("cannot be read back as \(Value.self): \(RecordJSON.explain(error))")
+    }
+    guard id.withUnsafeBytes({ Self.isEncoding($0, of: record.id) }) else {
+      throw DocumentError("is read back with another id: \(Value.self) must decode its id, which a `let` with an initial value prevents")
+    }
+    let targets: [Bytes?] = hasReferences ? references.map { try? $0.key(record) } : []
+    let entry = RecentRecords.Entry(id: id, json: json, fields: values(of: record), targets: targets)
+    recent.add(entry)
+    return entry
+  }
+
+  /// The keys that a record which is about to be stored refers to; none if it cannot be read.
+  func targets(in json: RawBytes, id: [UInt8]) -> [Bytes?] {
+    (id.withUnsafeBytes { recent.find(json, id: $0) } ?? (try? readBack(Array(json), id: id)))?.targets ?? []
   }
 
   /// Decodes, changes and encodes a record.
@@ -194,23 +230,18 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   private static func checkSize(_ value: RawBytes) throws(DocumentError) {
     guard value.count > DocumentLayout.documentBytesMax else { return }
-    throw DocumentError("is longer than \(DocumentLayout.documentBytesMax) bytes", isForeign: isForeign(value))
-  }
-
-  /// Whatever begins like a JSON object or array may be a record of another version, or a damaged one.
-  private static func isForeign(_ value: RawBytes) -> Bool {
-    let first: UInt8? = value.prefix(1024).first { $0 > UInt8(ascii: " ") }
-    return first != UInt8(ascii: "{") && first != UInt8(ascii: "[")
+    throw DocumentError("is longer than \(DocumentLayout.documentBytesMax) bytes", isForeign: DocumentLayout.isForeign(value))
   }
 
   /// Also checks that the record is at its own key.
   func read(_ value: RawBytes, id: RawBytes) throws(DocumentError) -> Value {
     let record: Value
     do { record = try RecordJSON.decode(Value.self, from: value) } catch {
-      throw DocumentError("cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error, isForeign: Self.isForeign(value))
+      throw DocumentError(
+        "cannot be read as \(Value.self): \(RecordJSON.explain(error))", cause: error, isForeign: DocumentLayout.isForeign(value))
     }
     guard Self.isEncoding(id, of: record.id) else {
-      throw DocumentError("holds the record with the id \(printable("\(record.id)".utf8))", isForeign: true)
+      throw DocumentError("holds the record with the id \(printable("\(record.id)".utf8))")
     }
     return record
   }
@@ -228,6 +259,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError) {
+    if let known: RecentRecords.Entry = recent.find(value, id: id) { return values.fill(from: known.fields) }
     try Self.checkSize(value)
     var record: Value = try read(value, id: id)
     withUnsafePointer(to: &record) { appendFields(at: $0, to: &values) }
@@ -289,6 +321,8 @@ extension DocumentLayout {
 
 private let schemas: Mutex<[ObjectIdentifier: any DocumentSchema]> = Mutex([:])
 
+private let idPaths: IDPaths = IDPaths()
+
 /// Finds out which key paths lead to `id`. That of the protocol's requirement does not equal `\Ticket.id`, so only the name tells, which
 /// takes microseconds to get.
 private final class IDPaths: @unchecked Sendable {
@@ -300,7 +334,7 @@ private final class IDPaths: @unchecked Sendable {
       if let isID: Bool = known[Path(path: field.path)] { return isID }
       let isID: Bool = field.name == "id"
       // Paths with subscripts can be made without end.
-      if known.count < 256 { known[Path(path: field.path)] = isID }
+      if known.count < 4096 { known[Path(path: field.path)] = isID }
       return isID
     }
   }

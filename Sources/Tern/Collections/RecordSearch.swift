@@ -170,11 +170,15 @@ final class RecordSearch<Value: Record>: Sendable {
 
   // MARK: pages
 
-  private func makeCursor(_ sortKey: RawBytes, inverting: Bool = false) -> RecordCursor {
+  private func makeCursor(_ sortKey: RawBytes, idLength: Int, inverting: Bool = false) -> RecordCursor {
     var bytes: [UInt8] = []
-    bytes.reserveCapacity(2 + sortKey.count)
+    bytes.reserveCapacity(2 + sortKey.count + CursorSeal.byteCount)
     withUnsafeBytes(of: shape.signature) { bytes += $0 }
     for byte in sortKey { bytes.append(inverting ? ~byte : byte) }
+    if let meaning: UInt32 = shape.meaning {
+      CursorSeal(meaning: meaning, version: UInt8(truncatingIfNeeded: schema.version), idLength: UInt8(clamping: idLength)).append(
+        to: &bytes)
+    }
     return RecordCursor(bytes: bytes)
   }
 
@@ -187,12 +191,42 @@ final class RecordSearch<Value: Record>: Sendable {
         "the cursor belongs to another order than this query of '\(schema.layout.name)'. If instances declare different indexes, name an order"
       )
     }
-    return (size == .max ? size : size + 1, cursor.map { Array($0.bytes.dropFirst(2)) })
+    if let seal: CursorSeal = cursor.flatMap(seal(of:)), seal.meaning != shape.meaning { throw outdatedCursor }
+    return (size == .max ? size : size + 1, cursor.map(sortKey(in:)))
+  }
+
+  private func seal(of cursor: RecordCursor) -> CursorSeal? { shape.meaning == nil ? nil : CursorSeal(of: cursor) }
+
+  private func sortKey(in cursor: RecordCursor) -> [UInt8] {
+    Array(cursor.bytes.dropFirst(2).dropLast(seal(of: cursor) == nil ? 0 : CursorSeal.byteCount))
+  }
+
+  private var outdatedCursor: TernError {
+    TernError(
+      .invalidQuery,
+      "the cursor belongs to another order of '\(schema.layout.name)', or a deploy has changed the sorted fields: begin at the first page")
+  }
+
+  /// The id of the cursor's record, if another version of the type has made the cursor. That record shows whether a migration has changed
+  /// the sorted values, as from euros to cents.
+  func witness(of cursor: RecordCursor?) -> [UInt8]? {
+    guard let cursor, let seal: CursorSeal = seal(of: cursor), seal.version != UInt8(truncatingIfNeeded: schema.version) else { return nil }
+    let end: ArraySlice<UInt8> = sortKey(in: cursor).suffix(Int(seal.idLength))
+    let id: [UInt8] = shape.sortFields.last?.isDescending == true ? end.map(~) : Array(end)
+    // A cursor comes from outside, and may have any bytes.
+    return id.withUnsafeBytes(schema.layout.key).withUnsafeBytes(schema.layout.id)
+  }
+
+  /// Throws if the cursor's record has other values than the cursor.
+  func check(_ cursor: RecordCursor?, witness id: [UInt8], json: [UInt8]?) throws(TernError) {
+    guard let cursor, let json, let record: Value = try? schema.decode(json, id: id) else { return }
+    if id.withUnsafeBytes({ sortKey(of: record, id: $0) }) != sortKey(in: cursor) { throw outdatedCursor }
   }
 
   /// - Parameter size: `.max` for all records
   func find(_ size: Int, after cursor: RecordCursor?, budget: inout Int, in view: IndexView) throws(TernError) -> FoundRows? {
     let (limit, after): (Int, [UInt8]?) = try start(size, after: cursor)
+    if let id: [UInt8] = witness(of: cursor) { try check(cursor, witness: id, json: id.withUnsafeBytes(view.value)) }
     let plan: Plan = plan(limit: limit, in: view)
     review(plan, limit: limit, in: view)
     let rows: [RecordRow]? = rows(plan, limit: limit, after: after, budget: &budget, in: view)
@@ -210,7 +244,9 @@ final class RecordSearch<Value: Record>: Sendable {
   /// Decodes the records where they are stored, without rows. nil unless one range of an index has exactly the result, in its order.
   private func pageInPlace(_ size: Int, after cursor: RecordCursor?, in view: IndexView) throws(TernError) -> RecordPage<Value>? {
     let start: (limit: Int, after: [UInt8]?) = try start(size, after: cursor)
-    guard var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: shape.sortFields) else { return nil }
+    guard witness(of: cursor) == nil, var source: Plan.Source = Planner(schema.layout).onlySource(filters, order: shape.sortFields) else {
+      return nil
+    }
     if let after: [UInt8] = start.after { source = source.part(.after, after) }
     var next: RecordCursor?
     var hasMore: Bool = false
@@ -230,7 +266,7 @@ final class RecordSearch<Value: Record>: Sendable {
           return false
         }
         count += 1
-        if count == size { next = makeCursor(key, inverting: isDescending) }
+        if count == size { next = makeCursor(key, idLength: hit.id.count, inverting: isDescending) }
         return true
       }
     }
@@ -243,7 +279,9 @@ final class RecordSearch<Value: Record>: Sendable {
     var records: [Value] = []
     records.reserveCapacity(min(size, found.rows.count))
     for row in found.rows.prefix(size) { records.append(try record(in: row)) }
-    let next: RecordCursor? = found.rows.count > size ? found.rows[size - 1].sortKey.withUnsafeBytes { makeCursor($0) } : nil
+    let next: RecordCursor? =
+      found.rows.count > size
+      ? found.rows[size - 1].sortKey.withUnsafeBytes { makeCursor($0, idLength: found.rows[size - 1].id.count) } : nil
     return RecordPage(records: records, next: next, unreadableCount: found.unreadableCount)
   }
 

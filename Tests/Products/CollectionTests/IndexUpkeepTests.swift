@@ -31,20 +31,23 @@ private struct CountTickets: CustomCommand {
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
     try node.fill(tickets: 6)
     let client: TestClient = try TestClient(port: try #require(node.port))
+    try client.expectOK("CLIENT", "FORCE-RECORDS", "ON")
     try client.expectOK("SET", "ticket:1", "one")
     _ = try client.values(
       [["DEL", "ticket:2"], ["HSET", "ticket:2", "a", "b"], ["RENAME", "ticket:3", "ticket:30"]].map { $0.map { Array($0.utf8) } })
     #expect(await failure { _ = try tickets.get(1) }.hasPrefix("notConvertible: 'ticket:1' cannot be read as Ticket: "))
     #expect(await failure { try await tickets.update(2) { _ in } }.hasPrefix("notConvertible: 'ticket:2' is not a string"))
-    let page: RecordPage<Ticket> = try tickets.where(\.state == .open).page(10)
+    #expect(await failure { _ = try tickets.sum(\.cost) }.hasSuffix("'ticket:30', which holds the record with the id 3"))
+    let page: RecordPage<Ticket> = try tickets.where(\.state == .open).skippingUnreadable().page(10)
     #expect(page.map(\.id) == [4, 5, 6] && page.unreadableCount == 3)
     #expect(
-      try tickets.problems().dropFirst().map(\.message) == [
+      try tickets.problems().map(\.message).sorted().dropFirst() == [
         "'ticket:2' holds a hash.", "'ticket:30' holds the record with the id 3.",
       ])
-    try await waitUntil("the warnings") { log.containing("Queries of 'ticket' leave it out").count == 3 }
-    for id in [1, 2] { try await tickets.upsert(Ticket(id: id)) }
+    try await waitUntil("the warnings") { log.containing("Queries of 'ticket' leave it out").count == 2 }
     try await tickets.delete(30)
+    #expect(try tickets.count() == 3)
+    for id in [1, 2] { try await tickets.upsert(Ticket(id: id)) }
     #expect(try tickets.problems().isEmpty && tickets.count() == 5)
   }
 

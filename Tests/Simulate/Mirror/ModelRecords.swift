@@ -15,7 +15,10 @@ final class ModelRecords: PlacedSchema {
     layout = DocumentLayout(
       name, prefix: Array("\(name):".utf8), ids: .integer, fields: ["owner", "mail"].map { DocumentLayout.Field($0, isArray: false) },
       indexes: [DocumentLayout.Index([0], isUnique: false), DocumentLayout.Index([1], isUnique: true)], isEvictable: false)
-    clusterLayout = ClusterLayout(layout, types: ["String", "String"], version: 1, partitionField: partitionField)
+    let fields: [ClusterLayout.Field] = layout.fields.map {
+      .init(name: $0.name, entries: "\($0.name): String", claims: "\($0.name): String")
+    }
+    clusterLayout = ClusterLayout(layout, fields: fields, version: 1, partitionField: partitionField)
   }
 
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError) {

@@ -9,9 +9,11 @@ package final class VirtualTrio: Sendable {
   private let folders: [TemporaryDirectory]
   /// Three for the nodes, and three for their sentinels.
   private let firstPort: Int
+  private let forwardsWrites: Bool
   private let nodes: Mutex<[Node?]> = Mutex([nil, nil, nil])
 
-  package init() async throws {
+  package init(forwardsWrites: Bool = false) async throws {
+    self.forwardsWrites = forwardsWrites
     folders = try (0..<3).map { _ in try TemporaryDirectory() }
     firstPort = try FreePorts.consecutive(6)
     for number in 0..<3 { try await start(number) }
@@ -24,8 +26,9 @@ package final class VirtualTrio: Sendable {
 
   /// Starts a member from its files.
   package func start(_ number: Int) async throws {
-    let cluster: Node.Configuration.Cluster = Node.Configuration.Cluster(
+    var cluster: Node.Configuration.Cluster = Node.Configuration.Cluster(
       name: "trio", members: (0..<3).map { "127.0.0.1:\(firstPort + $0)" }, sentinelPort: firstPort + 3 + number)
+    cluster.forwardsWrites = forwardsWrites
     let configuration: Node.Configuration = Node.Configuration(
       port: firstPort + number, directory: folders[number].path, persistence: .appendOnly(.everySecond), cluster: cluster)
     let node: Node = try await Self.onThread { [clock] in Result { try clock.startNode(configuration) } }.get()

@@ -8,6 +8,22 @@ package protocol PlacedSchema: DocumentSchema {
 
 /// What a Redis Cluster stores about the declarations of a collection.
 package struct ClusterLayout: Sendable {
+  /// How a field is described. The texts or their hashes are stored, so they must not change between releases.
+  package struct Field: Sendable {
+    /// For the layout key, if it is the partition key.
+    package let name: String
+    /// Differs whenever the field's index entries may differ.
+    package let entries: String
+    /// The same, but it only differs if they are known to: two versions do not see each other's unique values then.
+    let claims: String
+
+    package init(name: String, entries: String, claims: String) {
+      self.name = name
+      self.entries = entries
+      self.claims = claims
+    }
+  }
+
   /// Begins the index entries of this version of the declarations.
   package let version: [UInt8]
   /// The position of the partition key among the fields.
@@ -16,19 +32,25 @@ package struct ClusterLayout: Sendable {
   /// By the number of the index. A unique index keeps its signature while other declarations change.
   let uniqueSignatures: [Int: [UInt8]]
 
-  /// - Parameter types: the names of the fields' types
-  package init(_ layout: DocumentLayout, types: [String], version: Int, partitionField: Int?) {
+  package init(_ layout: DocumentLayout, fields: [Field], version: Int, partitionField: Int?) {
     func hash(_ text: String) -> [UInt8] {
       withUnsafeBytes(of: Array(text.utf8).withUnsafeBytes { XXH3.hash($0) }.littleEndian) { Array($0.prefix(4)) }
     }
     let indexes: [String] = layout.indexes.map { index in
-      index.fields.map { "\(layout.fields[$0].name): \(types[$0])" }.joined(separator: ", ") + (index.isUnique ? "!" : "")
+      index.fields.map { fields[$0].entries }.joined(separator: ", ") + (index.isUnique ? "!" : "")
     }
     self.version = Array("i".utf8) + hash("\(version) " + indexes.joined(separator: "; "))
     self.partitionField = partitionField
-    partitionName = partitionField.map { layout.fields[$0].name }
-    let unique: [Int] = indexes.indices.filter { layout.indexes[$0].isUnique }
-    uniqueSignatures = Dictionary(unique.map { ($0, Array(Hex.text(hash(indexes[$0])).utf8)) }) { first, _ in first }
+    partitionName = partitionField.map { fields[$0].name }
+    var signatures: [Int: [UInt8]] = [:]
+    var taken: Set<String> = []
+    for (number, index) in layout.indexes.enumerated() where index.isUnique {
+      var text: String = index.fields.map { fields[$0].claims }.joined(separator: ", ") + "!"
+      // Indexes on fields without names must not share their values.
+      while !taken.insert(text).inserted { text += "!" }
+      signatures[number] = Array(Hex.text(hash(text)).utf8)
+    }
+    uniqueSignatures = signatures
   }
 }
 

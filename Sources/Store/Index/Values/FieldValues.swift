@@ -75,6 +75,15 @@ package struct FieldValues: Sendable {
     fieldWithNaN = nil
   }
 
+  /// As an assignment to empty values, but their memory is reused.
+  package mutating func fill(from other: FieldValues) {
+    bytes.append(contentsOf: other.bytes)
+    values.append(contentsOf: other.values)
+    field = other.field
+    hasOneValueEach = other.hasOneValueEach
+    fieldWithNaN = other.fieldWithNaN
+  }
+
   // MARK: parts of a value
 
   package mutating func appendNull() {

@@ -230,6 +230,13 @@ int tern_child_status(int process, bool blocks);
 int tern_ended_child(void);
 void tern_kill(int process);
 
+// MARK: the program's code
+
+/// Writes the demangled symbol of a Swift function without a terminator, and returns its length; 0 if it has none, or several.
+size_t tern_function_name(uintptr_t address, void *name, size_t capacity);
+/// A hash of the build, and of the function's place in it.
+uint64_t tern_function_identity(uintptr_t address);
+
 // MARK: signals of a server process
 
 enum { TERN_SIGNAL_OTHER, TERN_SIGNAL_INTERRUPT, TERN_SIGNAL_TERMINATE };

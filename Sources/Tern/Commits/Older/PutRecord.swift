@@ -57,6 +57,9 @@ struct PutRecord: CustomCommand {
 
   func run(_ db: borrowing Writer) throws -> Bool {
     guard isAllowed(in: db) else { return false }
+    var references = LeaderReferences()
+    if db.database.index == 0 { references.update(from: db.database.engine) }
+    try value.withKeyspaceBytes { json in try key.withKeyspaceBytes { try references.check(json, at: $0, in: db.database) } }
     var missing: [Substring] = uniqueIndexes.split(separator: "; ")
     if let view: IndexView = IndexView(db.database.engine, where: { $0.layout.name == collection && $0.layout.hasUniqueIndex }),
       db.database.index == 0, let id: [UInt8] = key.withKeyspaceBytes(view.set.layout.id)

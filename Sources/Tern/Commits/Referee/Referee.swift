@@ -16,6 +16,7 @@ final class Referee {
   /// For the entries of the leader's own program.
   let session: Session = NestedCommands.programSession()
   @exclusivity(unchecked) private var scan: CommandScan = CommandScan()
+  @exclusivity(unchecked) private var references: LeaderReferences = LeaderReferences()
   private(set) var isJudging: Bool = false
 
   private init(_ core: NodeCore) {
@@ -56,6 +57,7 @@ final class Referee {
     let commands = NestedCommands(core.engine, session)
     let changes: Int64 = core.engine.dirty
     isJudging = true
+    references.update(from: core.engine)
     journal.beginTransaction()
     var verdicts: [Verdict] = []
     verdicts.reserveCapacity(batch.entries.count)
@@ -94,8 +96,10 @@ final class Referee {
     }
     if let verdict: Verdict = obstacle(to: entry, as: name, in: db.reader) { return verdict }
     turns.leave(name)
-    guard case .effects = entry.work else { return .applied(try run(entry, commands)) }
-    let reply: [UInt8] = try Rehearsal.replay(in: core.engine, at: entry.footprint.rehearsal?.time ?? .max) { try apply(entry, commands) }
+    guard case .effects = entry.work else { return .applied(try run(entry, commands, in: db)) }
+    let reply: [UInt8] = try Rehearsal.replay(in: core.engine, at: entry.footprint.rehearsal?.time ?? .max) {
+      try apply(entry, commands, in: db)
+    }
     for use in entry.ids { sequences.keep(use, in: db) }
     return .applied(reply)
   }
@@ -154,7 +158,7 @@ final class Referee {
   }
 
   /// As with EXEC, no command runs if one is refused.
-  private func run(_ entry: CommitEntry, _ commands: NestedCommands) throws -> [UInt8] {
+  private func run(_ entry: CommitEntry, _ commands: NestedCommands, in db: borrowing Writer) throws -> [UInt8] {
     try entry.commands.withUnsafeBytes { bytes in
       var records: ArraySlice<UnsafeMutablePointer<CommandRecord>> = []
       try forEach(bytes) { records.append(try commands.check(scan.arguments, isEffect: false)) }
@@ -162,6 +166,14 @@ final class Referee {
       var replies: [UInt8] = []
       if let work: (Engine) throws -> Void = entry.localWork {
         try core.engine.runCustom(CommitCommand.name, for: nil) { try work(core.engine) }
+      } else if records.count == 1, let record = records.first,
+        case let deleted = references.targets(deletedBy: scan.arguments, in: db.database), !deleted.isEmpty
+      {
+        // An instance that knows of no reference deletes a record in this way.
+        try core.engine.runCustom(CommitCommand.name, for: commands.session) {
+          commands.run(record, scan.arguments, into: &replies)
+          try references.enforce(afterDeleting: deleted, by: entry, in: db)
+        }
       } else {
         try forEach(bytes) { if let record = records.popFirst() { commands.run(record, scan.arguments, into: &replies) } }
       }
@@ -169,25 +181,32 @@ final class Referee {
     }
   }
 
-  private func apply(_ entry: CommitEntry, _ commands: NestedCommands) throws -> [UInt8] {
+  private func apply(_ entry: CommitEntry, _ commands: NestedCommands, in db: borrowing Writer) throws -> [UInt8] {
     try entry.commands.withUnsafeBytes { bytes in
       let growth: GrowthGuard? = GrowthGuard(core.engine)
       var reply: [UInt8] = []
-      func applyAll() throws {
+      func applyAll(in db: borrowing Writer) throws {
+        var deleted: [RecordAddress] = []
         try forEach(bytes) {
           let record: UnsafeMutablePointer<CommandRecord> = try commands.check(scan.arguments, isEffect: true)
-          if commands.session.databaseIndex == 0, record.pointee.fullName == "set" { try checkUnique(scan.arguments, for: entry) }
+          if commands.session.databaseIndex == 0, record.pointee.fullName == "set" {
+            try references.check(set: scan.arguments, in: db.database)
+            try checkUnique(scan.arguments, for: entry)
+          } else {
+            deleted += references.targets(deletedBy: scan.arguments, in: db.database)
+          }
           reply.removeAll(keepingCapacity: true)
           commands.run(record, scan.arguments, into: &reply)
           if reply.first == UInt8(ascii: "-") { throw CommandError(String(decoding: reply.dropFirst().dropLast(2), as: UTF8.self)) }
         }
+        if !deleted.isEmpty { try references.enforce(afterDeleting: deleted, by: entry, in: db) }
         try growth?.check()
       }
       // A single command needs no savepoint.
-      if growth == nil, scan.read(bytes, at: 0) == bytes.count {
-        try applyAll()
+      if growth == nil, scan.read(bytes, at: 0) == bytes.count, references.targets(deletedBy: scan.arguments, in: db.database).isEmpty {
+        try applyAll(in: db)
       } else {
-        try core.engine.runCustom(CommitCommand.name, for: commands.session, applyAll)
+        try core.engine.runCustom(CommitCommand.name, for: commands.session) { try applyAll(in: db) }
       }
       return entry.footprint.rehearsal == nil && reply.first == UInt8(ascii: "_") ? reply : []
     }

@@ -33,6 +33,10 @@ struct ClusterSearch<Value: Record>: Sendable {
   /// As `RecordSearch.find`.
   func find(_ size: Int, after cursor: RecordCursor?) async throws -> FoundRows {
     let (limit, after): (Int, [UInt8]?) = try search.start(size, after: cursor)
+    if let id: [UInt8] = search.witness(of: cursor) {
+      let key: [UInt8] = id.withUnsafeBytes(search.schema.layout.key)
+      try search.check(cursor, witness: id, json: try await records.find(key, until: records.cluster.deadline())?.value)
+    }
     let found: Found = try await rows(limit: limit, after: after, in: buckets)
     return FoundRows(rows: found.rows, unreadableCount: found.unreadableCount)
   }

@@ -1,0 +1,130 @@
+// Names and identifies functions of the running program. `dladdr` is not enough for ELF, where it only knows exported symbols.
+#define _GNU_SOURCE
+#include <stdlib.h>
+#include <string.h>
+
+#include "CTernSystem.h"
+
+static uint64_t mix(uint64_t hash, const void *bytes, size_t count) {
+  for (size_t i = 0; i < count; i++) hash = (hash ^ ((const uint8_t *)bytes)[i]) * 0x100000001b3;
+  return hash;
+}
+
+#ifdef __APPLE__
+#include <dlfcn.h>
+#include <mach-o/dyld.h>
+#include <mach-o/loader.h>
+
+// Swift's own description of a key path has all names that can be found here.
+size_t tern_function_name(uintptr_t address, void *name, size_t capacity) { return 0; }
+
+static uint64_t mix_build(uint64_t hash, const struct mach_header_64 *header) {
+  const struct load_command *command = (const void *)(header + 1);
+  for (uint32_t i = 0; i < header->ncmds; i++, command = (const void *)((const char *)command + command->cmdsize)) {
+    if (command->cmd == LC_UUID) return mix(hash, command, command->cmdsize);
+  }
+  return hash;
+}
+
+uint64_t tern_function_identity(uintptr_t address) {
+  Dl_info info;
+  uint64_t hash = dladdr((const void *)address, &info) ? mix_build(address - (uintptr_t)info.dli_fbase, info.dli_fbase) : 0;
+  return mix_build(hash, (const void *)_dyld_get_image_header(0));
+}
+
+#else
+#include <fcntl.h>
+#include <link.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+// Part of the Swift runtime. Without a buffer, it allocates the result.
+extern char *swift_demangle(const char *name, size_t length, char *buffer, size_t *capacity, uint32_t flags);
+
+typedef struct {
+  uintptr_t address;
+  struct dl_phdr_info program;
+  // The program or the library that contains the address.
+  struct dl_phdr_info owner;
+} search;
+
+static int find_owner(struct dl_phdr_info *object, size_t size, void *context) {
+  search *found = context;
+  if (!found->program.dlpi_phdr) found->program = *object;
+  for (int i = 0; i < object->dlpi_phnum; i++) {
+    const ElfW(Phdr) *segment = &object->dlpi_phdr[i];
+    if (segment->p_type != PT_LOAD || found->address - object->dlpi_addr - segment->p_vaddr >= segment->p_memsz) continue;
+    found->owner = *object;
+    return 1;
+  }
+  return 0;
+}
+
+static int fits(size_t offset, size_t count, size_t size) { return offset <= size && count <= size - offset; }
+
+// The only symbol of the function at this address of the file. A linker that merges equal functions leaves several.
+static const char *find_symbol(const char *file, size_t size, uintptr_t address) {
+  const ElfW(Ehdr) *header = (const void *)file;
+  if (size < sizeof *header || memcmp(file, ELFMAG, SELFMAG) != 0) return NULL;
+  if (!fits(header->e_shoff, header->e_shnum * sizeof(ElfW(Shdr)), size)) return NULL;
+  const ElfW(Shdr) *sections = (const void *)(file + header->e_shoff);
+  const char *found = NULL;
+  for (const ElfW(Shdr) *table = sections; table < sections + header->e_shnum; table++) {
+    if (table->sh_type != SHT_SYMTAB || table->sh_link >= header->e_shnum) continue;
+    const ElfW(Shdr) *names = &sections[table->sh_link];
+    if (!fits(table->sh_offset, table->sh_size, size) || !fits(names->sh_offset, names->sh_size, size)) return NULL;
+    const ElfW(Sym) *symbols = (const void *)(file + table->sh_offset);
+    for (const ElfW(Sym) *symbol = symbols; symbol < symbols + table->sh_size / sizeof *symbol; symbol++) {
+      if (symbol->st_value != address || ELF64_ST_TYPE(symbol->st_info) != STT_FUNC) continue;
+      if (found || symbol->st_name >= names->sh_size) return NULL;
+      found = file + names->sh_offset + symbol->st_name;
+      if (!memchr(found, 0, names->sh_size - symbol->st_name)) return NULL;
+    }
+  }
+  return found;
+}
+
+size_t tern_function_name(uintptr_t address, void *name, size_t capacity) {
+  search found = {.address = address};
+  if (!dl_iterate_phdr(find_owner, &found)) return 0;
+  int descriptor = open(found.owner.dlpi_phdr == found.program.dlpi_phdr ? "/proc/self/exe" : found.owner.dlpi_name, O_RDONLY | O_CLOEXEC);
+  if (descriptor < 0) return 0;
+  struct stat status;
+  void *file = fstat(descriptor, &status) == 0 ? mmap(NULL, status.st_size, PROT_READ, MAP_PRIVATE, descriptor, 0) : MAP_FAILED;
+  close(descriptor);
+  if (file == MAP_FAILED) return 0;
+  const char *symbol = find_symbol(file, status.st_size, address - found.owner.dlpi_addr);
+  // The compiler may append a suffix such as `.1` to a local symbol.
+  char *text = symbol ? swift_demangle(symbol, strcspn(symbol, "."), NULL, NULL, 0) : NULL;
+  munmap(file, status.st_size);
+  if (!text) return 0;
+  size_t count = strnlen(text, capacity);
+  memcpy(name, text, count);
+  free(text);
+  return count;
+}
+
+// Adds the linker's build id, or the code itself if there is none.
+static uint64_t mix_build(uint64_t hash, const struct dl_phdr_info *object) {
+  const ElfW(Phdr) *end = object->dlpi_phdr + object->dlpi_phnum;
+  const struct { uint32_t type; char owner[4]; } mark = {NT_GNU_BUILD_ID, "GNU"};
+  for (const ElfW(Phdr) *segment = object->dlpi_phdr; segment < end; segment++) {
+    const void *start = (const void *)(object->dlpi_addr + segment->p_vaddr);
+    if (segment->p_type == PT_NOTE && memmem(start, segment->p_filesz, &mark, sizeof mark)) return mix(hash, start, segment->p_filesz);
+  }
+  for (const ElfW(Phdr) *segment = object->dlpi_phdr; segment < end; segment++) {
+    if (segment->p_type != PT_LOAD || segment->p_flags != (PF_R | PF_X)) continue;
+    hash = mix(hash, (const void *)(object->dlpi_addr + segment->p_vaddr), segment->p_filesz);
+  }
+  return hash;
+}
+
+uint64_t tern_function_identity(uintptr_t address) {
+  search found = {.address = address};
+  if (!dl_iterate_phdr(find_owner, &found)) return address;
+  uint64_t hash = mix_build(address - found.owner.dlpi_addr, &found.owner);
+  // The program passes the arguments of a library's function.
+  return found.owner.dlpi_phdr == found.program.dlpi_phdr ? hash : mix_build(hash, &found.program);
+}
+#endif
