@@ -69,6 +69,8 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let duplicate = Code(rawValue: "duplicate")
     /// A record refers to one that does not exist, or another refers to the one that was to be removed. Nothing was applied.
     public static let reference = Code(rawValue: "reference")
+    /// The record that was to be updated does not exist. Nothing was applied.
+    public static let notFound = Code(rawValue: "notFound")
     /// The call needs the indexes of a collection, which this node does not declare, or which a Redis Cluster does not have.
     public static let noIndex = Code(rawValue: "noIndex")
     /// A query compares with NaN, asks for an empty page, or has a cursor of another query.
@@ -131,7 +133,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
 
   /// Whether a failed write may have been applied. False: nothing was applied. True: it may have been applied, and may or may not survive.
   /// That is the case for ``Code/outcomeUnknown``, and for other errors after a command has written: its reply was missing or could not be
-  /// converted (``KeyspaceCommand/map(_:)``), or a script failed after it had written.
+  /// converted (``KeyspaceCommand/map(_:)``), a script failed after it had written, or earlier batches of a change have committed.
   public var isOutcomeUnknown: Bool { code == .outcomeUnknown || followsWrite }
 
   /// The node's disk fails or replicas are missing, which may pass: a call that is repeated anyway waits for it.

@@ -27,10 +27,7 @@ extension RecordQuery {
     let search: RecordSearch<Value> = try search(by: field, .ascending, skipsNil: true)
     let field: Path<Value, Field> = Path(path: field)
     @Sendable func result(_ sum: Field.Sum?, _ count: Int) throws(TernError) -> Result {
-      guard let sum else {
-        throw TernError(.notConvertible, "the sum of '\(RecordField(field.path).name)' in '\(search.schema.layout.name)' is out of range")
-      }
-      return finish(sum, count)
+      finish(try Self.checked(sum, of: field.path), count)
     }
     return RecordAggregate { view, budget in
       var (sum, count): (Field.Sum?, Int) = (.zero, 0)
@@ -46,6 +43,36 @@ extension RecordQuery {
         count += 1
       }
       return try result(sum, count)
+    }
+  }
+
+  private static func checked<Field: Summable>(_ sum: Field.Sum?, of field: KeyPath<Value, Field>) throws(TernError) -> Field.Sum {
+    if let sum { return sum }
+    throw TernError(.notConvertible, "the sum of '\(RecordField(field).name)' in '\(Value.collectionName)' is out of range")
+  }
+
+  func sums<Field: Summable, Group: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>
+  ) throws(TernError) -> RecordAggregate<Value, [Group: Field.Sum]> {
+    let search: RecordSearch<Value> = try RecordSearch(unordered, .shared)
+    let field: Path<Value, Field> = Path(path: field)
+    let group: Path<Value, Group> = Path(path: group)
+    // A sum is nil after an overflow.
+    @Sendable func add(_ record: Value, to sums: inout [Group: Field.Sum?]) {
+      let key: Group = record[keyPath: group.path]
+      sums.updateValue(sums[key, default: .zero].flatMap(record[keyPath: field.path].added), forKey: key)
+    }
+    return RecordAggregate { view, budget in
+      var sums: [Group: Field.Sum?] = [:]
+      let isComplete: Bool = try search.forEachRecord(budget: &budget, in: view) { record in
+        add(record, to: &sums)
+        return true
+      }
+      return isComplete ? try sums.mapValues { try Self.checked($0, of: field.path) } : nil
+    } gather: { records in
+      var sums: [Group: Field.Sum?] = [:]
+      try await ClusterSearch(search, records).forEach { add($0, to: &sums) }
+      return try sums.mapValues { try Self.checked($0, of: field.path) }
     }
   }
 
@@ -80,7 +107,7 @@ extension RecordQuery {
   private func search<Field: Indexable>(
     by field: KeyPath<Value, Field>, _ direction: RecordOrder, skipsNil: Bool
   ) throws(TernError) -> RecordSearch<Value> {
-    var query: RecordQuery = RecordQuery(condition: condition, skipsUnreadable: skipsUnreadable).order(by: field, direction)
+    var query: RecordQuery = unordered.order(by: field, direction)
     if skipsNil, let null: Field = Optional<Any>.none as? Field { query = query.where(field != null) }
     return try RecordSearch(query, .shared)
   }

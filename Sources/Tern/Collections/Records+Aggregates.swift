@@ -21,6 +21,21 @@ extension RecordSelecting {
     try await aggregate(consistency) { try $0.sum(field) }
   }
 
+  /// The sum of a field for each value of another. A group whose values are all nil has the sum 0. Costs and errors are those of
+  /// ``sum(_:)``.
+  public func sum<Field: Summable, Group: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>
+  ) throws -> [Group: Field.Sum] {
+    try aggregate { try $0.sums(field, by: group) }
+  }
+
+  /// The same, as fresh as asked for.
+  public func sum<Field: Summable, Group: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, _ consistency: ReadConsistency
+  ) async throws -> [Group: Field.Sum] {
+    try await aggregate(consistency) { try $0.sums(field, by: group) }
+  }
+
   /// The average of a field's values that are not nil; nil if there are none. Costs and errors are those of ``sum(_:)``.
   public func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Average? { try aggregate { try $0.average(field) } }
 
@@ -132,6 +147,13 @@ extension RecordAggregating where Self: ~Copyable {
   /// See ``RecordSelecting/sum(_:)``.
   public borrowing func sum<Value, Field: Summable>(_ field: KeyPath<Value, Field>, of query: RecordQuery<Value>) throws -> Field.Sum {
     try aggregate(try query.sum(field))
+  }
+
+  /// See ``RecordSelecting/sum(_:by:)``.
+  public borrowing func sum<Value, Field: Summable, Group: Indexable & Hashable>(
+    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>, of query: RecordQuery<Value>
+  ) throws -> [Group: Field.Sum] {
+    try aggregate(try query.sums(field, by: group))
   }
 
   /// See ``RecordSelecting/average(_:)``.

@@ -41,6 +41,21 @@ extension Reader {
     return try search(query.schema) { try query.count(budget: &$1, in: $0) }
   }
 
+  /// Whether any record matches. It stops at the first one.
+  ///
+  /// - Throws: as ``page(_:size:after:)``.
+  public borrowing func exists<Value>(_ query: RecordQuery<Value>) throws -> Bool {
+    let query: RecordSearch<Value> = try RecordSearch(query.unordered, try schema())
+    return try search(query.schema) { view, budget in
+      var isFound: Bool = false
+      _ = try query.forEachRecord(budget: &budget, in: view) { _ in
+        isFound = true
+        return false
+      }
+      return isFound
+    }
+  }
+
   borrowing func schema<Value>() throws(TernError) -> RecordSchema<Value> {
     guard database.index == 0 else { throw .collectionOutsideDatabase0 }
     return .shared
@@ -90,6 +105,9 @@ extension Writer {
 
   /// See ``Reader/count(of:)``.
   public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int { try reader.count(of: query) }
+
+  /// Whether any record matches. It stops at the first one, and throws as ``Reader/page(_:size:after:)``.
+  public borrowing func exists<Value>(_ query: RecordQuery<Value>) throws -> Bool { try reader.exists(query) }
 
   /// See ``RecordCollection/insert(_:expiresIn:)``. A type with a unique index needs its collection, as queries do.
   public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
@@ -166,6 +184,18 @@ extension Writer {
     try replace(key.name, try checked(json, at: key, schema))
     return record
   }
+
+  /// Stores a changed record. Unlike `upsert`, it keeps the lifetime and the fields that this type does not know, and never adds a record.
+  ///
+  /// - Throws: ``TernError/Code/notFound`` if no record has its id; as ``RecordCollection/update(_:_:)``.
+  public borrowing func update<Value: Record>(_ record: Value) throws {
+    guard try update(Value.self, id: record.id, { $0 = record }) == nil else { return }
+    throw TernError(.notFound, "'\(try RecordSchema<Value>.shared.key(record.id).name)' cannot be updated, because it does not exist")
+  }
+
+  /// Removes the record with this one's id, and returns whether there was one. See ``RecordCollection/delete(_:)``.
+  @discardableResult @_disfavoredOverload
+  public borrowing func delete<Value: Record>(_ record: Value) throws -> Bool { try delete(Value.self, id: record.id) }
 
   /// See ``RecordCollection/delete(_:)``.
   @discardableResult

@@ -40,6 +40,10 @@ private struct Sale: Record {
       #expect(try query.average(\.discount) == (discounts.isEmpty ? nil : Double(discounts.reduce(0, +)) / Double(discounts.count)))
       #expect(try query.minimum(\.discount).map(Int.init) == discounts.min() && query.maximum(\.price) == found.map(\.price).max())
       #expect(try query.count(by: \.discount) == Dictionary(grouping: found, by: \.discount).mapValues(\.count), "\(number)")
+      let sums: [Int: Int] = found.reduce(into: [:]) { $0[$1.shop, default: 0] += Int($1.discount ?? 0) }
+      #expect(try query.sum(\.discount, by: \.shop) == sums, "\(number)")
+      #expect(try node.read { try $0.sum(\.discount, by: \.shop, of: query.query) } == sums, "\(number)")
+      #expect(try node.read { try $0.exists(query.query) } == !found.isEmpty, "\(number)")
       #expect(try query.count(by: \.shop) == Dictionary(grouping: found, by: \.shop).mapValues(\.count), "\(number)")
     }
   }
@@ -50,6 +54,8 @@ private struct Sale: Record {
     let sales = node.collection(Sale.self)
     for id in 1...2 { try await sales.insert(Sale(id: id, shop: 0, count: .max, discount: nil, price: 1, tags: [], weight: 0)) }
     #expect(await failure { _ = try sales.sum(\.count) } == "notConvertible: the sum of 'count' in 'sale' is out of range")
+    #expect(await failure { _ = try sales.sum(\.count, by: \.shop) }.hasSuffix("is out of range"))
+
     try node.set("sale:3", "{}")
     #expect(await failure { _ = try sales.average(\.price) }.contains("'sale:3'"))
     #expect(try sales.skippingUnreadable().sum(\.price) == 2)
