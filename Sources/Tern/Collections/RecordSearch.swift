@@ -69,6 +69,11 @@ final class RecordSearch<Value: Record>: Sendable {
     Planner(schema.layout).plan(filters, order: isOrdered ? shape.sortFields : [], limit: limit, in: view)
   }
 
+  /// Its ordered sources have the order of the ids, whatever the query's is.
+  func planByID(in view: IndexView) -> Plan {
+    Planner(schema.layout).plan(filters, order: [SortField(SortField.id, isDescending: false)], limit: .max, in: view)
+  }
+
   /// Logs a plan whose cost grows with the collection, and not with the result.
   func review(_ plan: Plan, limit: Int, in view: IndexView) {
     let sortsMany: Bool = !plan.isOrdered && limit < Self.lockedBudget && plan.entryCount(in: view) > Self.lockedBudget

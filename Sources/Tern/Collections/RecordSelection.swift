@@ -86,7 +86,8 @@ public struct RecordSelection<Value: Record>: Sendable {
   }
 
   /// Removes the matching records in one transaction, and returns their number. It holds this node's lock while it reads them. On a
-  /// Redis Cluster, each record has its own transaction.
+  /// Redis Cluster, each record has its own transaction. For many records, use
+  /// ``RecordSelecting/deleteInBatches(migration:progress:fileID:line:)``.
   ///
   /// - Throws: as ``page(_:after:)`` and ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``;
   ///   ``TernError/Code/reference``.
@@ -103,7 +104,8 @@ public struct RecordSelection<Value: Record>: Sendable {
   }
 
   /// Changes the matching records in one transaction, and returns their number. It holds this node's lock meanwhile. On a Redis
-  /// Cluster, each record has its own transaction.
+  /// Cluster, each record has its own transaction. For many records, use
+  /// ``RecordSelecting/updateInBatches(migration:progress:fileID:line:_:)``.
   ///
   /// - Parameter change: may be called several times for a record, so it must have no side effects.
   /// - Throws: as ``delete(fileID:line:)`` and ``RecordCollection/update(_:_:)``.

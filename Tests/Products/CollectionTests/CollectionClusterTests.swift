@@ -102,6 +102,13 @@ private struct NextAccount: Record {
     ] {
       #expect(text.hasPrefix("noIndex") && text.contains("queries need a ReadConsistency"))
     }
+    #expect(try await tickets.sum(\.id, by: \.owner, .leader) == ["ada": 10, "bob": 2])
+    #expect(await failure { try await tickets.deleteInBatches(migration: "new") }.hasPrefix("severalSlots"))
+    #expect(await failure { try await tickets.insertInBatches([Ticket(id: 9)]) }.hasPrefix("severalSlots"))
+    #expect(await failure { for try await _ in tickets.where(.all) {} }.hasPrefix("severalSlots"))
+    try await store.set("__tern:once:migration:old", #"{"operation":"delete ticket","completed":7,"position":[],"isFinished":true}"#)
+    #expect(try await tickets.deleteInBatches(migration: "old") == 7)
+    for isFirst in [true, false] { #expect(try await store.migrate("{a}") { try $0.increment("{a}:runs") } == isFirst) }
     withExtendedLifetime(cluster) {}
   }
 }

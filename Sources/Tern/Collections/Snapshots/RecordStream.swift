@@ -1,0 +1,89 @@
+internal import TernEngine
+
+/// The records of a query in its order, as they were when the loop asked for the first one. See <doc:Recipes#Export-records>.
+///
+/// Each loop reads its own ``Snapshot`` in small pages, so it delays nobody, and later writes, expiry and failovers do not affect it. Until
+/// the loop ends, the node keeps the old version of everything that is overwritten. Unless an index has the query's condition and order,
+/// the loop may also hold the ids and sorted values of all matches.
+public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
+  fileprivate let selection: RecordSelection<Value>
+  fileprivate let consistency: ReadConsistency
+
+  /// Reads nothing yet.
+  public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(state: .unopened(self)) }
+
+  fileprivate enum State: Sendable {
+    case unopened(RecordStream)
+    case reading(SnapshotPager<Value>)
+    case ended
+  }
+
+  /// Holds the snapshot until its last record or an error.
+  public struct AsyncIterator: AsyncIteratorProtocol, Sendable {
+    fileprivate var state: State
+    fileprivate var page: ArraySlice<Value> = []
+
+    /// The next record; nil after the last one.
+    ///
+    /// - Throws: as ``RecordSelection/page(_:after:_:)``; ``TernError/Code/severalSlots`` on a Redis Cluster; `CancellationError`, so that
+    ///   a cancelled export does not look complete.
+    public mutating func next() async throws -> Value? {
+      while page.isEmpty {
+        switch exchange(&state, with: .ended) {
+        case .unopened(let stream): self = try await stream.begin()
+        case .reading(var pager):
+          await Task.yield()
+          try Task.checkCancellation()
+          page = try pager.nextPage()[...]
+          if !page.isEmpty { state = .reading(pager) }
+        case .ended: return nil
+        }
+      }
+      return page.popFirst()
+    }
+  }
+
+  private func begin() async throws -> AsyncIterator {
+    let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
+    return try await selection.collection.backend.route { _ in
+      guard let snapshot: Snapshot = try await snapshot() else {
+        return AsyncIterator(state: .ended, page: try await selection.all(consistency)[...])
+      }
+      return AsyncIterator(state: .reading(try SnapshotPager(search, snapshot)))
+    } there: { _ in
+      throw TernError.noCommonMoment
+    }
+  }
+
+  /// Waits for complete indexes. nil in a simulation, which has no snapshots.
+  private func snapshot() async throws -> Snapshot? {
+    let collection: RecordCollection<Value> = selection.collection
+    let host: any RecordHost = try collection.host
+    while true {
+      let snapshot: Snapshot? = try await host.read(consistency) { db in
+        db.direct.watch?.note(obstacle: TernError.noCommonMoment.message)
+        guard try collection.indexes(in: db) != nil else { return nil }
+        return host.snapshot(of: db.database.engine)
+      }
+      if snapshot != nil || !host.takesSnapshots { return snapshot }
+      _ = try await collection.search(consistency) { _, _ in true }
+    }
+  }
+}
+
+extension RecordSelecting {
+  /// The matching records of one moment, as fresh as asked for, without holding them all in memory.
+  public func stream(_ consistency: ReadConsistency) -> RecordStream<Value> {
+    RecordStream(selection: self.where(.all), consistency: consistency)
+  }
+}
+
+extension RecordSelection: AsyncSequence {
+  /// The matching records of this instance's data at one moment: see ``RecordStream``.
+  public func makeAsyncIterator() -> RecordStream<Value>.AsyncIterator { stream(.local).makeAsyncIterator() }
+}
+
+extension TernError {
+  fileprivate static let noCommonMoment: TernError = TernError(
+    .severalSlots, "a Redis Cluster cannot read a collection at one moment: use page(_:after:_:) instead of a loop over the query")
+}

@@ -1,0 +1,77 @@
+import Foundation
+import Tern
+import TernTesting
+import Testing
+
+/// The Swift code of the recipes and of large changes, line by line.
+@Suite struct RecipeDocumentationSnippets {
+  struct Invoice: Record {
+    var id: Int, customer: String, cents: Int
+    var currency: String?
+    static let indexes = [index(\.customer), index(\.currency)]
+  }
+
+  @Test func `records are imported, backfilled, exported and removed as the articles describe`() async throws {
+    let node: Node = try runningNode()
+    defer { node.stop() }
+    let invoices = node.collection(Invoice.self)
+    let rows: [(customer: String, cents: Int)] = [("bob", 200)]
+    for _ in 0..<2 {
+      let (lines, input) = AsyncStream<String>.makeStream()
+      input.yield(#"{"id":7,"customer":"ada","cents":100}"#)
+      input.finish()
+      let records = lines.map { try JSONDecoder().decode(Invoice.self, from: Data($0.utf8)) }
+      try await invoices.insertInBatches(records, migration: "import-invoices") { progress in
+        print(progress.completed, "imported")
+      }
+      try await invoices.insertInBatches(rows, migration: "import-orders") { id, row in
+        Invoice(id: id, customer: row.customer, cents: row.cents)
+      }
+      try await invoices.where(\.currency == nil).updateInBatches(migration: "invoice-currency") { invoice in
+        invoice.currency = "EUR"
+      }
+      try await invoices.updateInBatches(migration: "add-fee") { $0.cents += 50 }
+      try await node.migrate("announce-fee") { db in try db.set("fee", 50) }
+    }
+    #expect(try invoices.sum(\.cents, by: \.currency) == ["EUR": 400] && node.get("fee") == 50)
+    let pipe = Pipe()
+    let file: FileHandle = pipe.fileHandleForWriting
+    for try await invoice in invoices.where(\.customer == "ada") {
+      try file.write(contentsOf: JSONEncoder().encode(invoice) + Data("\n".utf8))
+    }
+    try file.close()
+    #expect(try JSONDecoder().decode(Invoice.self, from: pipe.fileHandleForReading.availableData).cents == 150)
+    let removed = try await invoices.where(\.customer == "ada").deleteInBatches { progress in
+      print(progress.completed, "of", progress.total as Any)
+    }
+    #expect(try removed == 1 && invoices.all().map(\.id) == [8])
+  }
+
+  @Test func `a repeated request bills once`() async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    let node: SimulatedInstance = try #require(cluster.instances.first { !$0.isLeader })
+    func bill(_ customer: String, cents: Int, request: String, attempts: Int = 3) async throws -> Invoice {
+      do {
+        return try await node.transaction(once: "bill:\(request)") { db in
+          try db.insert(Invoice.self) { id in Invoice(id: id, customer: customer, cents: cents) }
+        }
+      } catch let error as TernError where attempts > 1 && [.outcomeUnknown, .unavailable, .conflict].contains(error.code) {
+        return try await bill(customer, cents: cents, request: request, attempts: attempts - 1)
+      }
+    }
+    cluster.crashBeforeNextAcknowledgement()
+    for _ in 0..<2 { #expect(try await bill("ada", cents: 5, request: "a").id == 1) }
+  }
+
+  @Test func `a damaged record is repaired`() async throws {
+    let node: Node = try runningNode()
+    defer { node.stop() }
+    try node.set("invoice:999", "{}")
+    let invoices = node.collection(Invoice.self)
+    #expect(throws: TernError.self) { try invoices.count() }
+    for problem in try invoices.problems() { print(problem) }
+    let text = try await node.leader.get(invoices.key(of: 999), as: String.self)
+    try await invoices.upsert(Invoice(id: 999, customer: "ada", cents: 1200))
+    #expect(try text == "{}" && invoices.count() == 1)
+  }
+}
