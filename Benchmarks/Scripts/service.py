@@ -88,10 +88,10 @@ Samples = dict[tuple[str, str], list[Sample]]
 Sizes = dict[str, list[float]]
 
 
-def p99_ms(histograms: Iterable[dict[str, int]]) -> float:
+def percentile_ms(histograms: Iterable[dict[str, int]], share: float) -> float:
     counts = sorted((int(time), count) for histogram in histograms for time, count in histogram.items())
     sums = list(itertools.accumulate(count for _, count in counts))
-    return next((time / 1000 for (time, _), done in zip(counts, sums, strict=True) if done >= sums[-1] * 0.99), math.nan)
+    return next((time / 1000 for (time, _), done in zip(counts, sums, strict=True) if done >= sums[-1] * share), math.nan)
 
 
 class Side(NamedTuple):
@@ -113,12 +113,15 @@ class Side(NamedTuple):
     def order(self, instances: slice, *words: object) -> list[dict[str, Any]]:
         for instance in self.instances[instances]:
             print(*words, file=instance.stdin)
+        return self.answers(instances, words[0])
+
+    def answers(self, instances: slice, order: object) -> list[dict[str, Any]]:
         answers = []
         for instance in self.instances[instances]:
             assert instance.stdout
             answers.append(json.loads(instance.stdout.readline() or sys.exit(f"{self.name}: an instance has ended")))
             if "error" in answers[-1]:
-                sys.exit(f"{self.name}, {words[0]}: {answers[-1]['error']}")
+                sys.exit(f"{self.name}, {order}: {answers[-1]['error']}")
         return answers
 
     def processor_seconds(self) -> float:
@@ -134,7 +137,7 @@ class Side(NamedTuple):
         answers = self.order(row.instances, row.mix, each, seconds, int(is_linearizable))
         processor_us = (self.processor_seconds() - before) * 1e6 / sum(answer["operations"] for answer in answers)
         rates = [sum(answer["all"].values()) / seconds for answer in answers]
-        overall, hottest = (p99_ms(answer[kind] for answer in answers) for kind in ("all", "hottest"))
+        overall, hottest = (percentile_ms((answer[kind] for answer in answers), 0.99) for kind in ("all", "hottest"))
         return Sample(sum(rates), rates, overall, hottest, processor_us)
 
 
@@ -162,13 +165,13 @@ def running_on_postgres(service: str, workload: Workload, tasks: int) -> Iterato
 
 
 @contextlib.contextmanager
-def running(name: str, service: str, workload: Workload, valkey: str | None = None) -> Iterator[Side]:
+def running(name: str, service: str, workload: Workload, valkey: str | None = None, port: int | None = None) -> Iterator[Side]:
     """Starts a side and loads its records. Audits them after the block."""
     with contextlib.ExitStack() as stack:
         # A rewrite would fall into one of the short runs, and not into the others.
         cluster = lab.Cluster(
             valkey or service, "redis" if valkey else "swift", member=None if valkey else service,
-            down_after=5000, failover_timeout=10000, lines=["auto-aof-rewrite-percentage 0"])
+            down_after=5000, failover_timeout=10000, base=port, lines=["auto-aof-rewrite-percentage 0"])
         cluster.prefix = workload.prefix
         stack.enter_context(cluster)
         primary = cluster.leader()

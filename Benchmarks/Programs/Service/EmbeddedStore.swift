@@ -2,6 +2,8 @@ import Tern
 import TernServices
 
 protocol IndexedTicket: ServiceTicket, Record where ID == Int {
+  var opened: Int { get set }
+
   /// Each type has its own, since a query needs key paths to stored properties.
   static func newest(of owner: String, in tickets: RecordCollection<Self>) -> RecordSelection<Self>
 }
@@ -34,7 +36,7 @@ struct PaymentNotice: Job {
 
 final class EmbeddedStore<Item: IndexedTicket>: TicketStore {
   private let node: Node
-  private let tickets: RecordCollection<Item>
+  let tickets: RecordCollection<Item>
   private let wallets: RecordCollection<Wallet>
   private let ledger: RecordCollection<LedgerRow>
   private let notices: JobQueue<PaymentNotice>

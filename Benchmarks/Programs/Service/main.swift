@@ -3,7 +3,7 @@ import Tern
 import TernDrivers
 import TernServices
 
-// One instance of a service, for Benchmarks/Scripts/service.py. Shared/Orders.swift describes its input.
+// One instance of a service, for Benchmarks/Scripts/service.py and backfill.py. Shared/Orders.swift and Backfill.swift describe its input.
 //
 //   tern-service REDIS_CONF | --valkey PORT
 
@@ -21,7 +21,12 @@ func serveEmbedded<Item: IndexedTicket>(_ type: Item.Type, file: String?) throws
   let local: EmbeddedStore<Item> = EmbeddedStore(node: node, services: services, isLinearizable: false)
   try node.start()
   defer { node.stop() }
-  try serve { _, isLinearizable in isLinearizable ? linearizable : local }
+  try serve { _, isLinearizable in
+    isLinearizable ? linearizable : local
+  } ownOrders: { order, tally in
+    let store = CheckedStore(store: linearizable, tally: tally, isLinearizable: true)
+    return try await Backfill(tickets: linearizable.tickets, store: store).answer(order)
+  }
 }
 
 let arguments: [String] = Array(CommandLine.arguments.dropFirst())

@@ -29,13 +29,13 @@ enum Mix: String {
   private static func id(ofRank rank: Int) -> Int { 1 + rank * 7919 % recordCount }
 
   /// Zipf's distribution with the exponent 0.99, by the inverse of its integral.
-  private static func id(using random: inout some RandomNumberGenerator) -> Int {
+  static func id(using random: inout some RandomNumberGenerator) -> Int {
     let (low, high): (Double, Double) = (pow(0.5, 0.01), pow(Double(recordCount) + 0.5, 0.01))
     return id(ofRank: Int(pow(Double.random(in: low..<high, using: &random), 100) + 0.5))
   }
 
   /// The standard generator makes a system call for each number.
-  private struct Generator: RandomNumberGenerator {
+  struct Generator: RandomNumberGenerator {
     var state: UInt64 = .random(in: 1...UInt64.max)
 
     mutating func next() -> UInt64 {

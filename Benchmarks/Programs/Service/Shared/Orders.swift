@@ -13,6 +13,8 @@ struct Answer: Encodable {
   var operations: Int = 0
   /// How many operations took so many microseconds, rounded up by less than 7 %.
   var all: [Int: Int] = [:], hottest: [Int: Int] = [:]
+  /// The same by kind, and the number of batches, for a backfill.
+  var gets: [Int: Int] = [:], updates: [Int: Int] = [:], batches: Int = 0
   var error: String?
 
   mutating func add(_ timings: Mix.Timings) {
@@ -21,7 +23,7 @@ struct Answer: Encodable {
     for time in timings.hottestUpdates { hottest[Self.bucket(of: time), default: 0] += 1 }
   }
 
-  private static func bucket(of time: Duration) -> Int {
+  static func bucket(of time: Duration) -> Int {
     let microseconds: Int = Int(time / .microseconds(1))
     return (microseconds | (1 << max(0, 59 - microseconds.leadingZeroBitCount) - 1)) + 1
   }
@@ -73,14 +75,18 @@ func answer<Store: TicketStore>(_ order: [Substring], tally: Tally, store: Store
 /// Answers the orders on standard input. Send an order only after the previous answer.
 ///
 /// It is synchronous, so that an idle instance blocks no thread of the pool. Besides, valgrind crashes in an asynchronous main.
-func serve<Store: TicketStore>(store: @escaping StoreProvider<Store>) throws {
+///
+/// - Parameter ownOrders: answers the orders that only this store knows, and returns nil for the others
+func serve<Store: TicketStore>(
+  store: @escaping StoreProvider<Store>, ownOrders: @escaping @Sendable ([Substring], Tally) async throws -> Answer? = { _, _ in nil }
+) throws {
   guard let path: String = readLine() else { return }
   let tally: Tally = try Tally(path: path)
   while let order: [Substring] = readLine()?.split(separator: " ") {
     Task {
       let reply: Answer
       do {
-        reply = try await answer(order, tally: tally, store: store)
+        reply = if let own: Answer = try await ownOrders(order, tally) { own } else { try await answer(order, tally: tally, store: store) }
       } catch {
         reply = Answer(error: (error as? Failure)?.reason ?? "\(error)")
       }

@@ -11,7 +11,7 @@ struct Tally: @unchecked Sendable {
     /// By wallet.
     case balanceChange
     /// Totals, in row 0.
-    case inserts, transfers
+    case inserts, transfers, backfills
   }
 
   private static let rowCount: Int = max(Mix.recordCount, Wallet.count) + 1
