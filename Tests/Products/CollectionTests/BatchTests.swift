@@ -1,3 +1,4 @@
+import Synchronization
 import Tern
 import TernTesting
 import TestSupport
@@ -9,6 +10,15 @@ private struct Row: Record, Equatable {
 }
 
 private struct Stop: Error {}
+
+private final class Barrier: Sendable {
+  private let arrivals: Atomic<Int> = Atomic(0)
+
+  func wait(for count: Int) async throws {
+    arrivals.add(1, ordering: .relaxed)
+    try await waitUntil("the other tasks") { arrivals.load(ordering: .relaxed) == count }
+  }
+}
 
 @Suite(.timeLimit(.minutes(5))) struct BatchTests {
   private func rows(_ count: Int, on node: Node) throws -> RecordCollection<Row> {
@@ -64,10 +74,19 @@ private struct Stop: Error {}
   @Test func `three instances apply the same migrations once`() async throws {
     let cluster = SimulatedCluster(seed: 2, instances: 3)
     let all: [RecordCollection<Row>] = cluster.instances.map { $0.collection(Row.self) }
+    let barrier = Barrier()
     try await withThrowingDiscardingTaskGroup { group in
       for (instance, rows) in zip(cluster.instances, all) {
         group.addTask {
-          #expect(try await rows.insertInBatches(1...600, migration: "a") { Row(id: $0, rank: $1) } == 600)
+          let (numbers, feed) = AsyncStream<Int>.makeStream()
+          for number in 1...600 { feed.yield(number) }
+          feed.finish()
+          // All three have found no mark before any of them commits.
+          let input = numbers.map { number in
+            if number == 1 { try await barrier.wait(for: 3) }
+            return number
+          }
+          #expect(try await rows.insertInBatches(input, migration: "a") { Row(id: $0, rank: $1) } == 600)
           #expect(try await rows.updateInBatches(migration: "b") { $0.changes += 1 } == 600)
           try await instance.migrate("c") { db in try db.increment("sum", by: db.sum(\.changes, of: Row.where(.all))) }
         }
