@@ -65,6 +65,8 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let severalSlots = Code(rawValue: "severalSlots")
     /// A newer version of the program has written the value (``Versioned``), so this one must neither read nor update it.
     public static let newerVersion = Code(rawValue: "newerVersion")
+    /// A ``Reversible`` type is still stored in an old form, and the call needs the new one. The value was not written.
+    public static let notFinal = Code(rawValue: "notFinal")
     /// A record with this id exists, or another has the same values in a unique index. Nothing was applied.
     public static let duplicate = Code(rawValue: "duplicate")
     /// A record refers to one that does not exist, or another refers to the one that was to be removed. Nothing was applied.
@@ -79,7 +81,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let other = Code(rawValue: "other")
 
     /// The first word of the reply for an error that Tern has raised inside a command of the program.
-    var serverCode: String { self == .newerVersion ? "NEWERVERSION" : self == .notConvertible ? "NOTCONVERTIBLE" : "ERR" }
+    var serverCode: String { [.newerVersion, .notConvertible, .notFinal].contains(self) ? rawValue.uppercased() : "ERR" }
   }
 
   /// One word, so that errors do not make the results of calls larger.
@@ -162,6 +164,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
       case "NOINDEX": .noIndex
       case "NEWERVERSION": .newerVersion
       case "NOTCONVERTIBLE": .notConvertible
+      case "NOTFINAL": .notFinal
       case "MOVED": .moved
       case "CROSSSLOT": .severalSlots
       case "NOQUORUM": .unavailable

@@ -19,6 +19,26 @@ public struct SimulatedInstance: KeyspaceTransacting {
   /// Whether it takes itself for the leader at the moment.
   public var isLeader: Bool { cluster.turn.withLock { (try? cluster.running(name))?.core?.leaderPlace == .here } }
 
+  /// The doctor's diagnosis and the readiness of this instance. See `Node.health`.
+  ///
+  /// - Throws: `notRunning`.
+  public var health: Node.Health {
+    get throws {
+      try cluster.turn.withLock {
+        guard let core: NodeCore = try cluster.running(name).core else { throw TernError(.notRunning, "\(name) is down") }
+        return Node.Health(of: core)
+      }
+    }
+  }
+
+  /// Whether its version of the program has this record type. During a deploy, use it to choose the code that runs on the instance.
+  public func declares(_ record: any Record.Type) -> Bool {
+    cluster.turn.withLock {
+      let own: SimulatedProgram? = cluster.deployments.byNode[name]
+      return own?.declares(record) == true || cluster.deployments.common.overridden(by: own).declares(record)
+    }
+  }
+
   /// Sends commands to the leader that this instance knows, as soon as it can reach it.
   public func leader(database: Int = 0, within limit: Duration? = nil, durability: Node.Durability? = nil) -> SimulatedLeader {
     SimulatedLeader(cluster: cluster, database: database, limit: limit, durability: durability, instance: name, sender: name)

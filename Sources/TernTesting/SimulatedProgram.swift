@@ -7,12 +7,20 @@ internal import TernSimulation
 /// What one version of your program registers on its node. ``SimulatedCluster/deploy(_:to:within:)`` gives nodes different versions.
 public struct SimulatedProgram: Sendable {
   private(set) var commands: [any CustomCommand.Type] = []
+  /// The types whose collections a deploy declares.
+  private(set) var records: [any Record.Type] = []
   /// Each declares the indexes of a record type.
   private var collections: [Declaration] = []
-  typealias Declaration = (type: ObjectIdentifier, declare: @Sendable (Engine) -> Void)
+  typealias Declaration = (type: any Record.Type, declare: @Sendable (Engine) -> Void)
 
   /// A version with these commands. Different versions may have different types for one name.
   public init(_ commands: any CustomCommand.Type...) { self.commands = commands }
+
+  /// A version with these record types and commands. Different versions may have different types for one `collectionName`.
+  public init(records: [any Record.Type], commands: [any CustomCommand.Type] = []) {
+    self.records = records
+    self.commands = commands
+  }
 
   init(commands: [any CustomCommand.Type], collections: [Declaration] = []) { (self.commands, self.collections) = (commands, collections) }
 
@@ -27,6 +35,14 @@ public struct SimulatedProgram: Sendable {
   }
 
   func has(_ command: any CustomCommand.Type) -> Bool { commands.contains { $0 == command } }
+
+  func declares(_ record: any Record.Type) -> Bool { collections.contains { $0.type == record } }
+
+  /// Without the collections for which a node's deployed version has a type of its own.
+  func overridden(by own: SimulatedProgram?) -> SimulatedProgram {
+    let names: [String] = own?.records.map { $0.collectionName } ?? []
+    return SimulatedProgram(commands: commands, collections: collections.filter { !names.contains($0.type.collectionName) })
+  }
 
   /// Registers everything on a node, which has just been created or is running. Names that are taken keep their meaning.
   func install(in core: NodeCore, for cluster: SimulatedCluster) {
@@ -65,7 +81,11 @@ extension SimulatedCluster {
   /// The node keeps this version through later restarts, along with the commands of ``register(_:)``. A call of a command reaches the
   /// leader's version of it by name and arguments, as between real instances.
   ///
-  /// - Throws: `unavailable` if that takes longer than `limit`; `other` if there is no node with that name; `reentrant`.
+  /// The version's record types replace the node's earlier ones, and the deploy waits until the node is ready. To roll back, deploy the
+  /// earlier version again.
+  ///
+  /// - Throws: `unavailable` if that takes longer than `limit`, or if the node is not ready because it cannot read its records; `other` if
+  ///   there is no node with that name; `reentrant`.
   public func deploy(_ program: SimulatedProgram, to name: String, within limit: Duration = .seconds(120)) throws(TernError) {
     turn.lock()
     defer { turn.unlock() }
@@ -77,7 +97,10 @@ extension SimulatedCluster {
         throw TernError(.unavailable, "the deploy to \(name) did not finish within \(limit): it waited until \(what)")
       }
     }
-    if leadingNode === node, world.nodes.count(where: \.isUp) > 1 { failover(within: limit / 2) }
+    // Without sentinels, the stop hands over. After an earlier handover, a node with newer records would take the role back.
+    if leadingNode === node, !world.sentinels.isEmpty || node.core?.program.versions.isEmpty == true, world.nodes.count(where: \.isUp) > 1 {
+      failover(within: limit / 2)
+    }
     deployments.byNode[name] = program
     deployments.deployed.add(program)
     prepare(program)
@@ -86,8 +109,20 @@ extension SimulatedCluster {
       world.stop(node)
       try wait(until: "the node stopped") { _ in !node.isUp || node.core !== core }
     }
+    for record in program.records { declare(record, on: name) }
     world.restart(node.host)
     try wait(until: "the cluster settled") { $0.settledPrimary != nil }
+    guard !program.records.isEmpty else { return }
+    try wait(until: "the node was ready") { _ in node.core.map { $0.status.unreadiness == $0.status.recordUnreadiness } ?? false }
+    world.run(for: Self.gossipMilliseconds)
+    if let reason: String = node.core?.status.recordUnreadiness { throw TernError(.unavailable, "\(name) is not ready: \(reason)") }
+  }
+
+  /// The time in which the members learn each other's record types.
+  private static let gossipMilliseconds: Int64 = 300
+
+  private func declare(_ record: (some Record).Type, on name: String) {
+    _ = SimulatedInstance(cluster: self, name: name).collection(record)
   }
 
   /// Deploys a version to all nodes, one after the other, and last to the one that leads at the start. See ``deploy(_:to:within:)``.
@@ -124,7 +159,9 @@ extension SimulatedCluster {
       if let name { deployments.byNode[name, default: SimulatedProgram()].add(parts) } else { deployments.common.add(parts) }
     if name != nil { deployments.deployed.add(parts) }
     prepare(added)
-    for node in world.nodes where name == nil || node.name == name { node.core.map { added.install(in: $0, for: self) } }
+    for node in world.nodes where name == nil || node.name == name {
+      node.core.map { added.overridden(by: name == nil ? deployments.byNode[node.name] : nil).install(in: $0, for: self) }
+    }
   }
 
   /// Lets the test's client know the commands, and nodes install their program when they start.
@@ -132,8 +169,9 @@ extension SimulatedCluster {
     for definition in program.definitions(for: self) { _ = try? commands.add(definition) }
     world.onStart = { [weak self] core in
       guard let self else { return }
-      if let node = world.nodes.first(where: { $0.core === core }) { deployments.byNode[node.name]?.install(in: core, for: self) }
-      deployments.common.install(in: core, for: self)
+      let own: SimulatedProgram? = world.nodes.first { $0.core === core }.flatMap { deployments.byNode[$0.name] }
+      own?.install(in: core, for: self)
+      deployments.common.overridden(by: own).install(in: core, for: self)
     }
   }
 }

@@ -24,8 +24,8 @@ struct SimulatedRecordHost: RecordHost {
   /// nil: the one that leads at the moment.
   let name: String?
 
-  func declare(_ id: ObjectIdentifier, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
-    cluster.add(SimulatedProgram(commands: commands, collections: [(id, declare)]), to: name)
+  func declare(_ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
+    cluster.add(SimulatedProgram(commands: commands, collections: [(type, declare)]), to: name)
   }
 
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value {

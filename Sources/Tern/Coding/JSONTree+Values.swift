@@ -25,9 +25,7 @@ extension JSONTree {
     let kind: CodingKind = CodingKind(of: Value.self)
     switch kind {
     case .custom, .defaulted: try value.encode(to: JSONWriter(tree: self, index: index))
-    case .versioned:
-      try value.encode(to: JSONWriter(tree: self, index: index))
-      try addVersion(of: Value.self, to: index)
+    case .versioned: try setVersioned(index, to: value)
     case .set, .dictionary:
       // A dictionary whose keys are not strings or integers is an array of keys and values in turns.
       nodes[index].entryLength = kind == .set ? 1 : 2

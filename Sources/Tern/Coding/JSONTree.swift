@@ -28,6 +28,7 @@ final class JSONTree: PooledCoder {
 
   // Checks for exclusive access would take a quarter of the time. No access lasts while the program's code runs.
   @exclusivity(unchecked) var dates: JSONDate.Format = .iso8601
+  @exclusivity(unchecked) var reversal: Reversal = .ifLossless
   @exclusivity(unchecked) var text: JSONBuffer = JSONBuffer()
   @exclusivity(unchecked) private var nodeMemory: ScratchMemory<Node> = ScratchMemory(capacity: 16)
   @exclusivity(unchecked) private var count: Int = 1

@@ -47,11 +47,14 @@ package enum RecordJSON {
     }
   }
 
-  static func encode<Value: Encodable>(_ value: Value, dates: JSONDate.Format) throws -> [UInt8] {
+  static func encode<Value: Encodable>(_ value: Value, dates: JSONDate.Format = .iso8601, reversal: Reversal = .ifLossless) throws
+    -> [UInt8]
+  {
     let loan: CoderPool<JSONTree>.Loan = JSONTree.pool.lend()
     defer { loan.end() }
     return try loan.withCoder { tree in
       tree.dates = dates
+      tree.reversal = reversal
       return try DeepStack.run {
         try tree.set(0, to: value)
         return try tree.rendered()

@@ -8,6 +8,8 @@ struct UnknownFields {
   private let old: JSONDocument
   private let new: JSONDocument
   private var output: [UInt8] = []
+  /// An object with unknown fields would get an older version.
+  private var revertsUnknownFields: Bool = false
 
   /// - Throws: ``TernError/Code/newerVersion``.
   static func copy(from old: UnsafeRawBufferPointer, into bytes: [UInt8], of type: (some Decodable).Type) throws -> [UInt8] {
@@ -22,14 +24,23 @@ struct UnknownFields {
     else { return bytes }
     var merge: UnknownFields = UnknownFields(old: old, new: new)
     DeepStack.run { merge.write(0, keeping: 0) }
+    guard !merge.revertsUnknownFields else {
+      throw TernError(.newerVersion, "it has fields that this program does not know, and that its old form cannot keep")
+    }
     return merge.output
   }
 
   private mutating func write(_ value: Int, keeping partner: Int?) {
-    guard let partner, old.tokens[partner].kind == new.tokens[value].kind, old.hasUnknownFields(in: partner),
-      // Fields have other meanings after a migration.
-      !old.tokens[partner].isVersionChecked || (try? old.version(at: partner)) == (try? new.version(at: value))
-    else { return output += new.text(at: value) }
+    guard let partner, old.tokens[partner].kind == new.tokens[value].kind, old.hasUnknownFields(in: partner) else {
+      return output += new.text(at: value)
+    }
+    // Fields have other meanings after a migration.
+    if old.tokens[partner].isVersionChecked, let before = try? old.version(at: partner), let after = try? new.version(at: value),
+      before != after
+    {
+      if after < before { revertsUnknownFields = true }
+      return output += new.text(at: value)
+    }
     let brackets: UnsafeBufferPointer<UInt8> = new.text(at: value)
     output += brackets.prefix(1)
     if new.tokens[value].kind == .object {

@@ -3,20 +3,24 @@
 /// Keep the old declaration under another name, and convert it:
 ///
 /// ```swift
-/// struct CustomerV1: Codable { var name: String }
+/// struct CustomerV1: Record {
+///   static let collectionName = "customer"
+///   var id: Int, name: String
+/// }
 ///
-/// struct Customer: Codable { var names: [String] }
+/// struct Customer: Record { var id: Int, names: [String] }
 ///
 /// extension Customer: Versioned {
 ///   static let version = 2
-///   init(migrating old: CustomerV1) { names = old.name.split(separator: " ").map(String.init) }
+///   init(migrating old: CustomerV1) { self.init(id: old.id, names: old.name.split(separator: " ").map(String.init)) }
 /// }
 /// ```
 ///
 /// Older data are migrated whenever they are read, and stored in the new form by their next write. Reading or updating data of a newer
-/// version throws ``TernError/Code/newerVersion``. A type without this protocol has version 1. See <doc:Evolving>.
+/// version throws ``TernError/Code/newerVersion``. A type without this protocol has version 1. To keep old instances working, and to
+/// allow a rollback, also conform to ``Reversible``. See <doc:Evolving>.
 ///
-/// The version is stored in the value: `{"names":["Ada"],"tern:version":2}`. Older code can still replace it with `upsert` or `set`.
+/// The version is stored in the value: `{"id":7,"names":["Ada"],"tern:version":2}`. Older code can still replace it with `upsert` or `set`.
 public protocol Versioned: Codable {
   /// The type of the version before. If it is `Versioned` too, migrations run one after the other. Otherwise it reads only `version - 1`.
   associatedtype Previous: Decodable
@@ -35,8 +39,16 @@ enum VersionField {
 }
 
 extension JSONTree {
-  func addVersion(of type: Any.Type, to index: Int) throws {
-    guard let version = (type as? any Versioned.Type)?.version, version != 1 else { return }
+  @inline(never)
+  func setVersioned<Value: Encodable>(_ index: Int, to value: Value) throws {
+    let writer = JSONWriter(tree: self, index: index)
+    if Value.self is any Reversible.Type, let value = value as? any Reversible { return try value.form(for: reversal).encode(to: writer) }
+    try value.encode(to: writer)
+    try addVersion((Value.self as? any Versioned.Type)?.version ?? 1, of: Value.self, to: index)
+  }
+
+  func addVersion(_ version: Int, of type: Any.Type, to index: Int) throws {
+    guard version != 1 else { return }
     guard version > 1 else { throw invalid(version, at: index, "the version of \(type) must be positive") }
     guard nodes[index].kind == .object || nodes[index].kind == .unset else {
       throw invalid(version, at: index, "\(type) is Versioned, so it must be encoded as an object with fields")

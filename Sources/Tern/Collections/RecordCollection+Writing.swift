@@ -30,12 +30,12 @@ extension RecordCollection {
     guard schema.clusterLayout.partitionField == nil else {
       return try await transaction(at: CallSite(#fileID, #line)) { try $0.insert(Value.self, expiresIn: lifetime, make) }
     }
-    return try await writing { host in
+    return try await writing { host, final in
       var made: Value?
       try await host.commitChange(of: .newID(counter: schema.counterKey), plain: plain(host)) { _, id in
         let record: Value = try Self.made(by: make, id: id)
         made = record
-        return try change(to: record, at: try schema.key(record.id), isNew: true, lifetime, on: host)
+        return try change(to: record, at: try schema.key(record.id), isNew: true, lifetime, final: final, on: host)
       }
       return try Node.result(made)
     } there: {
@@ -66,19 +66,19 @@ extension RecordCollection {
   @discardableResult
   public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
     let key: Key = try schema.key(id)
-    return try await writing { host in
+    return try await writing { host, final in
       var result: Value?
       do {
         try await host.commitChange(of: .value(of: key.name), plain: plain(host)) { stored, _ in
           result = nil
           guard let stored else { return KeyChange(key: key.name, action: .nothing) }
           var old: Value?
-          let (record, json): (Value, Bytes) = try schema.update(stored, at: key) { record in
+          let (record, json): (Value, Bytes) = try schema.update(stored, at: key, final: final) { record in
             if !schema.references.isEmpty { old = record }
             try change(&record)
           }
           result = record
-          return try self.change(to: record, json, at: key, old: old, on: host)
+          return try self.change(to: record, json, at: key, old: old, final: final, on: host)
         }
       } catch {
         throw RecordSchema<Value>.named(error, key)
@@ -96,8 +96,8 @@ extension RecordCollection {
   public func delete(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bool {
     guard !schema.isReferredTo else { return try await transaction(at: CallSite(fileID, line)) { try $0.delete(Value.self, id: id) } }
     let key: Key = try schema.key(id)
-    return try await writing {
-      try await $0.runWithToken(.command("DEL", key.name)).value.integer == 1
+    return try await writing { host, _ in
+      try await host.runWithToken(.command("DEL", key.name)).value.integer == 1
     } there: {
       try await delete(key, from: $0)
     }
@@ -113,7 +113,7 @@ extension RecordCollection {
   @discardableResult
   public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
     let key: Bytes = try schema.key(id).name
-    return try await writing { host in
+    return try await writing { host, _ in
       try await host.runWithToken(lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)).value.integer
         == 1
     } there: {
@@ -125,9 +125,13 @@ extension RecordCollection {
   /// unless an old instance still writes. It updates one record after the other, so it can run in a task beside the service, and again after
   /// an error.
   ///
-  /// - Throws: as ``RecordSelection/page(_:after:_:)`` and ``update(_:_:)``; `CancellationError`.
+  /// - Throws: as ``RecordSelection/page(_:after:_:)`` and ``update(_:_:)``; `CancellationError`; ``TernError/Code/notFinal`` while
+  ///   a ``Reversible`` type is stored in an old form.
   @discardableResult
   public func rewriteOldRecords() async throws -> Int {
+    guard try await storedVersion() == schema.version else {
+      throw TernError(.notFinal, "'\(schema.layout.name)' is still stored in an old form: call finalizeVersion() first")
+    }
     let everything: RecordSearch<Value> = try RecordSearch(Value.where(.all), schema)
     var cursor: RecordCursor?
     var count: Int = 0
@@ -137,7 +141,8 @@ extension RecordCollection {
       let page: RecordPage<Value> = try everything.page(200, of: found)
       for (record, row) in zip(page, found.rows) {
         let stored: Bytes = Bytes(row.json)
-        guard try schema.encode(record, at: try schema.key(record.id), replacing: stored) != stored else { continue }
+        try schema.versions.checkFieldsAreFinal(in: record)
+        guard try schema.encode(record, at: try schema.key(record.id), final: schema.version, replacing: stored) != stored else { continue }
         if try await update(record.id, { _ in }) != nil { count += 1 }
       }
       cursor = page.next
@@ -148,11 +153,15 @@ extension RecordCollection {
   // MARK: entries
 
   private nonisolated(nonsending) func writing<Result>(
-    _ here: nonisolated(nonsending) (any NodeLeading) async throws -> Result,
+    _ here: nonisolated(nonsending) (any NodeLeading, _ final: Int) async throws -> Result,
     there: nonisolated(nonsending) (ClusterRecords) async throws -> Result
   ) async throws -> Result {
     _ = try hostIfAny
-    return try await backend.route(here) { try await there(try await $0.records(schema)) }
+    return try await backend.route { host in
+      schema.versions.isReversible ? try await schema.versions.withFinal(on: host, here) : try await here(host, schema.version)
+    } there: {
+      try await there(try await $0.records(schema))
+    }
   }
 
   private nonisolated(nonsending) func transaction<Result>(at site: CallSite, _ body: (borrowing Writer) throws -> Result) async throws
@@ -175,10 +184,10 @@ extension RecordCollection {
 
   /// Returns false if the id of a new record is taken.
   private func put(_ record: Value, isNew: Bool, _ lifetime: Duration?) async throws -> Bool {
-    try await writing { host in
+    try await writing { host, final in
       try await host.commitChange(of: .nothing, plain: plain(host)) { _, _ in
         let key: Key = try schema.key(record.id)
-        var change: KeyChange = try change(to: record, at: key, isNew: isNew, lifetime, on: host)
+        var change: KeyChange = try change(to: record, at: key, isNew: isNew, lifetime, final: final, on: host)
         if let use: IDUse = schema.idUse(of: key) { change.ids = [use] }
         return change
       }
@@ -187,9 +196,12 @@ extension RecordCollection {
     }
   }
 
-  private func change(to record: Value, at key: Key, isNew: Bool, _ lifetime: Duration?, on host: any NodeLeading) throws -> KeyChange {
+  private func change(to record: Value, at key: Key, isNew: Bool, _ lifetime: Duration?, final: Int, on host: any NodeLeading) throws
+    -> KeyChange
+  {
     try Self.check(lifetime)
-    var change: KeyChange = try change(to: record, try schema.encode(record, at: key), at: key, old: nil, on: host)
+    var change: KeyChange = try change(
+      to: record, try schema.encode(record, at: key, final: final), at: key, old: nil, final: final, on: host)
     change.condition = isNew ? .new : .any
     change.milliseconds = lifetime?.wholeMilliseconds ?? 0
     // A rehearsal compares the partition keys, and shows `slotCheck` an id with a hash tag.
@@ -199,10 +211,10 @@ extension RecordCollection {
     return change
   }
 
-  private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, on host: any NodeLeading) throws -> KeyChange {
+  private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, final: Int, on host: any NodeLeading) throws -> KeyChange {
     var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
-    guard schema.hasRules || host.checksSlots else { return change }
-    change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) }
+    if schema.hasRules || host.checksSlots { change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) } }
+    if schema.versions.isReversible { schema.versions.require(final: final, for: &change) }
     guard !schema.references.isEmpty else { return change }
     change.needsRehearsal = host.checksSlots
     _ = try schema.brokenReferences(of: record, old: old) { target in

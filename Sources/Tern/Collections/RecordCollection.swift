@@ -2,6 +2,7 @@ internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 internal import TernNode
+internal import TernQuorum
 internal import TernSharding
 
 extension KeyspaceTransacting {
@@ -37,11 +38,11 @@ public struct RecordCollection<Value: Record>: Sendable {
     state = CollectionState(backend)
     let host: (any RecordHost)? = state.instance
     let checksName: Bool = host?.mixesVersions == false
-    host?.declare(ObjectIdentifier(Value.self), commands: [PutRecord.self]) { [schema, refusal = state.refusal] engine in
+    host?.declare(Value.self, commands: [PutRecord.self]) { [schema, refusal = state.refusal] engine in
       do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return refusal.note(error) }
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
-      (engine.delegate as? NodeCore)?.process.vitals.countUnreadableRecords = NodeMetrics.unreadableRecords
+      (engine.delegate as? NodeCore)?.program.describeCollections = CollectionStatus.all
       if schema.version > 1 {
         (engine.delegate as? NodeCore)?.program.versions.merge([schema.layout.name: schema.version], uniquingKeysWith: max)
       }

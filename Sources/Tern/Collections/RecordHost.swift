@@ -7,7 +7,7 @@ internal import TernNode
 /// The instance that has a collection's indexes: a ``Node``, or a node of a simulated cluster.
 package protocol RecordHost: Sendable {
   /// Runs `declare` for the engine, and for every later one, and registers `commands`.
-  func declare(_ id: ObjectIdentifier, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void)
+  func declare(_ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void)
 
   /// The instance's own data.
   func read<Value>(_ body: (borrowing Reader) throws -> Value) throws -> Value
@@ -50,8 +50,8 @@ extension RecordHost {
 struct NodeRecordHost: RecordHost {
   let node: Node
 
-  func declare(_ id: ObjectIdentifier, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
-    guard !node.host.isInUse(by: HostThread.current) else { return node.host.elsewhere { self.declare(id, commands: commands, declare) } }
+  func declare(_ type: any Record.Type, commands: [any CustomCommand.Type], _ declare: @escaping @Sendable (Engine) -> Void) {
+    guard !node.host.isInUse(by: HostThread.current) else { return node.host.elsewhere { self.declare(type, commands: commands, declare) } }
     for command in commands { node.register(command) }
     node.host.withCore { declare($0.engine) }
   }

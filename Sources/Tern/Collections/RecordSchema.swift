@@ -10,6 +10,7 @@ protocol NamedSchema: PlacedSchema {
   /// The same on two instances if their indexes have the same entries, as far as declarations tell.
   var fingerprint: Int64 { get }
   var uniqueIndexes: String { get }
+  var versions: RecordVersions { get }
 
   var hasReferences: Bool { get }
 
@@ -27,7 +28,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
   let layout: DocumentLayout
   let clusterLayout: ClusterLayout
   let fingerprint: Int64
-  let version: Int = (Value.self as? any Versioned.Type)?.version ?? 1
+  let versions: RecordVersions = RecordVersions(Value.self)
+  var version: Int { versions.current }
   let fields: [RecordField]
   let references: [Reference<Value>]
   /// `(email); (owner, title)`, by which instances compare them.
@@ -58,6 +60,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   private init() {
     let (name, declared): (String, [RecordIndex<Value>]) = (Value.collectionName, Value.indexes)
+    let version: Int = versions.current
     var fields: [RecordField] = []
     var indexes: [DocumentLayout.Index] = []
     for index in declared.prefix(DocumentLayout.indexesMax) {
@@ -171,21 +174,26 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   /// The JSON of a record that its type can read back, and that the indexes will accept.
   ///
-  /// - Parameter old: the stored value, whose unknown fields are kept
-  func encode(_ record: Value, at key: Key, replacing old: Bytes? = nil) throws(TernError) -> Bytes {
+  /// - Parameters:
+  ///   - final: the collection's final version: see `RecordVersions`
+  ///   - old: the stored value, whose unknown fields are kept
+  func encode(_ record: Value, at key: Key, final: Int, replacing old: Bytes? = nil, hasUnknownFields: Bool = true) throws(TernError)
+    -> Bytes
+  {
     do throws(DocumentError) {
       if let reason: String = search?.problem(of: record) { throw DocumentError(reason) }
       let json: [UInt8]
       do {
-        json = try old?.withKeyspaceBytes { try RecordJSON.encode(record, replacing: $0) } ?? RecordJSON.encode(record)
+        json = try versions.json(of: record, final: final, replacing: old, hasUnknownFields: hasUnknownFields)
       } catch {
         try checkEntries(values(of: record), id: key.id)
-        throw DocumentError("cannot be encoded: \(RecordJSON.explain(error))")
+        throw DocumentError("cannot be encoded: \(RecordJSON.explain(error))", cause: error)
       }
       try checkEntries(try readBack(json, id: key.id).fields, id: key.id)
       return Bytes(json)
     } catch {
-      throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
+      throw TernError(
+        (error.cause as? TernError)?.code == .notFinal ? .notFinal : .notEncodable, "the record for '\(key.name)' \(error.reason)")
     }
   }
 
@@ -215,7 +223,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   /// Decodes, changes and encodes a record.
-  func update(_ old: Bytes, at key: Key, _ change: (inout Value) throws -> Void) throws -> (record: Value, json: Bytes) {
+  func update(_ old: Bytes, at key: Key, final: Int, _ change: (inout Value) throws -> Void) throws -> (record: Value, json: Bytes) {
     var hasUnknownFields: Bool = true
     let stored: Value? = old.array.withUnsafeBytes { try? RecordJSON.decode(Value.self, from: $0, hasUnknownFields: &hasUnknownFields) }
     // `decode` explains the problem.
@@ -225,7 +233,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     try change(&record)
     guard self.partition(of: record) == partition else { throw TernError.partitionChanges(key.name) }
     guard record.id == id else { throw TernError(.notEncodable, "an update cannot change the id of '\(key.name)'") }
-    return (record, try encode(record, at: key, replacing: hasUnknownFields ? old : nil))
+    return (record, try encode(record, at: key, final: final, replacing: old, hasUnknownFields: hasUnknownFields))
   }
 
   private static func checkSize(_ value: RawBytes) throws(DocumentError) {

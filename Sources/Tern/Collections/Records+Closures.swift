@@ -149,7 +149,7 @@ extension Writer {
   private borrowing func put<Value>(_ record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws -> RecordSchema<Value>.Key
   {
     let key: RecordSchema<Value>.Key = try reader.key(record.id, schema)
-    let json: Bytes = try schema.encode(record, at: key)
+    let json: Bytes = try schema.encode(record, at: key, final: schema.versions.final(for: self))
     try check(record, json, at: key, old: nil, schema)
     try set(key.name, json, expiresIn: lifetime)
     return key
@@ -176,7 +176,7 @@ extension Writer {
     let key: RecordSchema<Value>.Key = try reader.key(id, schema)
     guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
     var before: Value?
-    let (record, json): (Value, Bytes) = try schema.update(old, at: key) { record in
+    let (record, json): (Value, Bytes) = try schema.update(old, at: key, final: schema.versions.final(for: self)) { record in
       if !schema.references.isEmpty { before = record }
       try change(&record)
     }

@@ -1,6 +1,6 @@
 internal import TernDrivers
 internal import TernEngine
-internal import TernNode
+package import TernNode
 internal import TernQuorum
 
 extension Node {
@@ -62,7 +62,7 @@ extension Node.Member {
 }
 
 extension Node.Health {
-  fileprivate init(of core: NodeCore) {
+  package init(of core: NodeCore) {
     self.init(
       tolerance: core.clusterReport?.tolerance, isReady: core.status.unreadiness == nil,
       isStrictlyReady: core.status.unreadiness(isStrict: true) == nil, lines: core.status.diagnosis)

@@ -1,7 +1,6 @@
 internal import Synchronization
 internal import TernDrivers
 internal import TernEngine
-internal import TernIndex
 internal import TernNode
 
 #if Metrics
@@ -51,12 +50,6 @@ enum NodeMetrics {
     let info: InfoText = InfoText(core.info(InfoSections(sections)))
     for (name, field) in list { figures[name] = info.number(field) }
     return figures
-  }
-
-  /// In all collections whose indexes are built.
-  static func unreadableRecords(in engine: Engine) -> Int {
-    let views: [IndexView] = engine.derived.followers.compactMap { follower in IndexView(engine) { $0 === follower } }
-    return views.reduce(0) { $0 + ($1.progress == nil ? $1.unreadableCount : 0) }
   }
 }
 

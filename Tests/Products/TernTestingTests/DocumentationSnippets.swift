@@ -169,13 +169,20 @@ struct Contact: Codable {
   enum CodingKeys: String, CodingKey { case address = "email" }
 }
 
-struct CustomerV1: Codable { var name: String }
+struct CustomerV1: Record {
+  static let collectionName = "customer"
+  var id: Int, name: String
+}
 
-struct Customer: Codable { var names: [String] }
+struct Customer: Record { var id: Int, names: [String] }
 
 extension Customer: Versioned {
   static let version = 2
-  init(migrating old: CustomerV1) { names = old.name.split(separator: " ").map(String.init) }
+  init(migrating old: CustomerV1) { self.init(id: old.id, names: old.name.split(separator: " ").map(String.init)) }
+}
+
+extension Customer: Reversible {
+  func reverted() -> CustomerV1 { CustomerV1(id: id, name: names.joined(separator: " ")) }
 }
 
 @Suite struct EvolvingSnippets {
@@ -198,6 +205,26 @@ extension Customer: Versioned {
 
   @Test func `a renamed field keeps its stored name`() throws {
     #expect(try JSONValueCoder().encode(Contact(address: "ada")) == Array(#"{"email":"ada"}"#.utf8))
+  }
+
+  @Test func `records survive a deploy and its rollback`() async throws {
+    let cluster = SimulatedCluster(seed: 3, instances: 3)
+    let old = SimulatedProgram(records: [CustomerV1.self])
+    let new = SimulatedProgram(records: [Customer.self])
+    try cluster.deploy(old)
+    for program in [new, old, new] {
+      try await cluster.deploy(program) { _ in
+        for instance in cluster.instances {
+          if instance.declares(Customer.self) {
+            try await instance.collection(Customer.self).insert { Customer(id: $0, names: ["Ada", "King"]) }
+          } else {
+            #expect(try instance.collection(CustomerV1.self).all().allSatisfy { $0.name == "Ada King" })
+          }
+        }
+      }
+    }
+    try await cluster.instances[0].collection(Customer.self).finalizeVersion()
+    #expect(try await cluster.collection(Customer.self).rewriteOldRecords() == 15)
   }
 
   @Test func `callers of both versions work throughout a deploy`() throws {

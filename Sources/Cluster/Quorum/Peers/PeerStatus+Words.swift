@@ -21,6 +21,7 @@ extension PeerStatus {
     if let defect = state.defect { words.append("defect=\(defect)") }
     if instance.copiesMin > 1 { words.append("copies=\(instance.copiesMin)") }
     if let caution = outlook.caution { words.append("caution=\(caution)") }
+    if let collections = outlook.collections { words.append("collections=" + collections) }
     if let lockout { words.append("lockout=\(lockout.runs.joined(separator: ",")) \(lockout.reason)") }
     if let campaign { words += ["campaign=\(campaign.epoch)", "founders=" + campaign.founders.joined(separator: ",")] }
     if let winner = campaign?.winner { words.append("winner=\(winner)") }
@@ -84,6 +85,7 @@ extension PeerStatus {
     instance.keepsData = !flags.contains("volatile")
     instance.copiesMin = integer("copies", 1...Int.max) ?? 1
     outlook.settings = text("settings") ?? ""
+    outlook.collections = text("collections")
     outlook.exceedsLimit = flags.contains("exceeding")
     outlook.caution = text("caution").map { printable($0.utf8, count: 200) }
     if let parts = fields["lockout"]?.split(separator: " ", maxSplits: 1), parts.count == 2 {

@@ -69,6 +69,8 @@ package struct Outlook: Hashable, Sendable {
   package var exceedsLimit: Bool = false
   /// A finding that is not a defect yet, as a predicate.
   package var caution: String?
+  /// As `CollectionStatus.text` returns them; nil if it does not say.
+  package var collections: String?
 
   package init() {}
 

@@ -15,7 +15,11 @@ package struct ClusterReport: Hashable, Sendable {
     var problem: String?
 
     var votes: Bool { role == .leader || role == .voter }
-    var title: String { address.map { "\($0)" == name ? name : "\(name) (\($0))" } ?? name }
+    var title: String { Self.title(name, address) }
+
+    static func title(_ name: MemberName, _ address: ServerAddress?) -> String {
+      address.map { "\($0)" == name ? name : "\(name) (\($0))" } ?? name
+    }
   }
 
   enum Verdict: Hashable, Sendable {

@@ -1,4 +1,5 @@
 package import TernEngine
+package import TernQuorum
 
 /// Requests of the embedding program that outlive its transactions.
 package struct EmbeddingProgram {
@@ -11,6 +12,8 @@ package struct EmbeddingProgram {
   package var willTrimLog: ((Int64) -> Void)?
   /// The versions of its collections, except for those with version 1.
   package var versions: [String: Int] = [:]
+  /// Set by a program with collections.
+  package var describeCollections: ((Engine) -> [CollectionStatus])?
   /// Called after a mirror has sent the clients to its target.
   package var onSwitch: (@Sendable (Engine) -> Void)?
 

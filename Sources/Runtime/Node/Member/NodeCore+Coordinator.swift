@@ -202,5 +202,5 @@ extension NodeCore {
   }
 
   /// nil unless the members elect.
-  package var clusterReport: ClusterReport? { coordination?.coordinator.report }
+  package var clusterReport: ClusterReport? { coordination?.coordinator.report(own: status.collections) }
 }

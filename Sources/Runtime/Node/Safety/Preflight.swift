@@ -23,6 +23,8 @@ struct Preflight {
   var areSettingsStale: Bool = true
   private var dueAt: Int64 = .min
   private var outlook: Outlook = Outlook()
+  /// The number of key followers. A new collection is reported at once, since it may keep a version from becoming final.
+  private var followerCount: Int = 0
   private var lacksMemory: Bool = false
   /// The rounds since the driver was asked to check the directory; nil after its answer.
   private var silentRounds: Int?
@@ -30,6 +32,10 @@ struct Preflight {
   private var directoryProblem: String?
 
   mutating func advance(_ node: NodeCore) {
+    if node.steadyTime >= dueAt || followerCount != node.engine.derived.followers.count {
+      followerCount = node.engine.derived.followers.count
+      outlook.collections = CollectionStatus.text(of: node.status.collections)
+    }
     guard node.steadyTime >= dueAt else { return }
     dueAt = node.steadyTime + Self.periodMilliseconds
     if areSettingsStale { outlook.settings = Self.settings(of: node) }

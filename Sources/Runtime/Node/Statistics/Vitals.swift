@@ -1,4 +1,4 @@
-package import TernEngine
+internal import TernEngine
 internal import TernQuorum
 internal import TernReplication
 
@@ -10,8 +10,6 @@ package final class Vitals {
   @exclusivity(unchecked) package var syncs: DurationHistogram = DurationHistogram()
   /// The attempts at a transaction that this node has rejected as the leader, because their reads were outdated.
   package var conflicts: Int = 0
-  /// Set by a program with collections.
-  package var countUnreadableRecords: ((Engine) -> Int)?
   private var leaderChanges: Int = 0
   private var epoch: UInt64 = 0
 
@@ -35,6 +33,6 @@ package final class Vitals {
     commits.tell(as: "tern_commit", &info)
     syncs.tell(as: "tern_sync", &info)
     info.field("tern_conflicts", conflicts)
-    info.field("tern_unreadable_records", countUnreadableRecords?(node.engine) ?? 0)
+    info.field("tern_unreadable_records", node.status.collections.reduce(0) { $0 + $1.unreadableCount })
   }
 }

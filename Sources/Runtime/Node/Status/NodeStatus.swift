@@ -66,6 +66,10 @@ package struct NodeStatus {
     let alarms: [String] = [node.quorum?.alarm, node.mixedCompany].compactMap { $0.map { "This member: \($0)." } }
     if let report = node.clusterReport { return report.diagnosis + alarms }
     guard node.loading == nil, node.quorum == nil || node.quorum?.machine != nil else { return ["DOWN: this node is loading its data."] }
+    return diagnosisWithoutCoordinator(alarms: alarms) + recordReport.notes
+  }
+
+  private func diagnosisWithoutCoordinator(alarms: [String]) -> [String] {
     guard let machine = node.quorum?.machine, !node.isMixed else {
       let advice: String = "For automatic failover without loss, run three instances with tern-join."
       return ["AT RISK: this node has no quorum, so a failover can lose acknowledged writes.", advice] + alarms
@@ -105,7 +109,7 @@ package struct NodeStatus {
     }
     if node.configuration.appendonly, node.quorum?.following.awaitsDisk == true { return "this node is writing its data to its files" }
     guard node.housekeeping.hasBuiltIndexes else { return "this node is building its indexes" }
-    return isServing && !node.engine.derived.needsBuilding ? node.engine.derived.unreadiness() : nil
+    return recordUnreadiness
   }
 
   /// It is empty because it has not received its cluster's data yet.

@@ -25,6 +25,8 @@ struct KeyChange {
   var milliseconds: Int64 = 0
   /// Keys that must exist.
   var references: [Bytes] = []
+  /// Another key that must have this value.
+  var dependency: (key: Bytes, value: Bytes?)?
   var uniqueIndexes: String = ""
   var ids: [IDUse] = []
   /// Makes the same checks on this instance's data, for a leader that cannot, and to explain a missing reference.
@@ -64,6 +66,7 @@ struct KeyChange {
       entry.footprint.keys = [(key, old.map { .string($0, expiry: nil) } ?? .absent)]
     }
     for reference in references { entry.footprint.keys.append((reference, .present)) }
+    if let (key, value) = dependency { entry.footprint.keys.append((key, value.map { .string($0, expiry: nil) } ?? .absent)) }
     entry.uniqueIndexes = uniqueIndexes
     entry.ids = ids
     if case .set(let value) = action { entry.newValue = value }

@@ -219,7 +219,7 @@ final class Referee {
     guard view != nil || !entry.uniqueIndexes.isEmpty else { return }
     guard let view, let id: [UInt8] = view.set.layout.id(of: key) else { throw Unchecked() }
     if set.count > 3, set[3].buffer.elementsEqual("NX".utf8), view.exists(key) { return }
-    if !entry.uniqueIndexes.isEmpty, (view.set.schema as? any NamedSchema)?.uniqueIndexes != entry.uniqueIndexes { throw Unchecked() }
+    if !entry.uniqueIndexes.isEmpty, (view.set.schema as? any NamedSchema)?.enforces(entry.uniqueIndexes) != true { throw Unchecked() }
     do { try view.checkUnique(Bytes(keyspaceBytes: set[2].buffer), id: id) } catch is DocumentError {
       // Only the sender can check a record that this version cannot read.
       guard entry.uniqueIndexes.isEmpty else { throw Unchecked() }

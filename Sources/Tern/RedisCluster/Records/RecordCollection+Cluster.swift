@@ -31,7 +31,8 @@ extension RecordCollection {
       }
     }
     try Self.check(lifetime)
-    let json: [UInt8] = try schema.encode(record, at: key).array
+    let final: Int = schema.versions.isReversible ? try await schema.versions.final(on: records.cluster) : schema.version
+    let json: [UInt8] = try schema.encode(record, at: key, final: final).array
     let placed: PlacedRecord = json.withUnsafeBytes { records.placement.place(key.name.array, $0) }
     let expiry: RecordWrite.Expiry = lifetime.map { .after(milliseconds: $0.wholeMilliseconds) } ?? .never
     if try await records.write(RecordWrite(placed, isNew ? .new : .put, json, expiry: expiry)) != nil { return true }

@@ -90,6 +90,12 @@ struct ClusterTransaction {
     for record in watch.records.values where collections[ObjectIdentifier(record.schema)] == nil {
       let records: ClusterRecords = try await cluster.records(record.schema)
       collections[ObjectIdentifier(record.schema)] = records
+      if let versions: RecordVersions = (record.schema as? any NamedSchema)?.versions, versions.isReversible,
+        case let final = try await versions.final(on: cluster), final > 1
+      {
+        copies[Place(versions.key.array)] = SlotCommit.State(bytes: Array("s\(final)".utf8), expiry: -1)
+        lacked = true
+      }
       guard let (key, number) = records.lastSharedID else { continue }
       copies[Place(key)] = SlotCommit.State(bytes: Array("s\(number)".utf8), expiry: -1)
       lacked = true

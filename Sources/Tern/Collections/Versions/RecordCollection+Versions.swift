@@ -1,0 +1,92 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+
+extension RecordCollection where Value: Versioned {
+  /// Declares that the deploy of a ``Reversible`` type will not be rolled back. From then on, all instances store its records in the new
+  /// form. Call it once, on any instance; repeating it does no harm. See <doc:Evolving>.
+  ///
+  /// - Parameters:
+  ///   - version: the type's own, or an earlier one of its chain. The final version never decreases.
+  ///   - force: skips the check of the other instances. It is needed where Tern does not know them: with sentinels, with plain replicas,
+  ///     and on a Redis Cluster.
+  /// - Throws: ``TernError/Code/refused`` with the instance's name if one cannot read the version, does not answer, or does not report
+  ///   its versions; ``TernError/Code/configuration`` if the type has no such version; the errors of `transaction`.
+  public func finalizeVersion(_ version: Int = Value.version, force: Bool = false) async throws {
+    let name: String = schema.layout.name
+    let key: Bytes = schema.versions.key
+    guard version >= 1, version <= Value.version else { throw TernError(.configuration, "\(Value.self) has no version \(version)") }
+    guard try await finalVersion() < version else { return }
+    func refusal(_ reason: String) -> TernError { TernError(.refused, "version \(version) of '\(name)' cannot become final: \(reason)") }
+    try await backend.route { leader in
+      let obstacle: String? = try await host.read(.leader) { db in
+        guard let core = db.database.engine.delegate as? NodeCore else { throw Node.notRunning }
+        return core.status.obstacle(toVersion: version, of: name)
+      }
+      if let obstacle, !force { throw refusal(obstacle) }
+      try await leader.commitChange(of: .value(of: key), plain: PlainLeader(leader: leader)) { stored, _ in
+        KeyChange(key: key, action: RecordVersions.final(in: stored) < version ? .set(Bytes(version)) : .nothing)
+      }
+    } there: { cluster in
+      guard force else { throw refusal("a Redis Cluster does not know your instances. Check them yourself, and pass force: true") }
+      try await ClusterTransaction.perform(on: cluster) { db in
+        if RecordVersions.final(in: try db.get(key, as: Bytes.self)) < version { try db.set(key, version) }
+      }
+    }
+  }
+}
+
+extension RecordCollection {
+  /// The version in which this instance stores new records. It is that of the type, unless the type is ``Reversible`` and its version is
+  /// not final yet. Use it to enable features that need the new form.
+  ///
+  /// - Throws: the errors of `Leader.run`.
+  public func storedVersion() async throws -> Int {
+    schema.versions.isReversible ? schema.versions.stored(final: try await finalVersion()) : schema.version
+  }
+
+  private func finalVersion() async throws -> Int {
+    _ = try hostIfAny
+    return try await backend.route({ try await schema.versions.final(on: $0) }, there: { try await schema.versions.final(on: $0) })
+  }
+}
+
+/// The writes of single records, which are encoded outside of the node's lock.
+extension RecordVersions {
+  /// The leader has another final version than the one for which a record was encoded.
+  private struct Outdated: Error { let final: Int }
+
+  /// Runs a write with the final version of this instance's data, and again if the leader has another.
+  nonisolated(nonsending) func withFinal<Result>(
+    on leader: any NodeLeading, _ write: nonisolated(nonsending) (any NodeLeading, _ final: Int) async throws -> Result
+  ) async throws -> Result {
+    var assumed: Int = await localFinal(of: leader)
+    while true {
+      do { return try await write(leader, assumed) } catch let outdated as Outdated {
+        assumed = outdated.final
+      } catch let error as TernError where error.code == .notFinal {
+        let actual: Int = try await final(on: leader)
+        guard actual > assumed else { throw error }
+        assumed = actual
+      }
+    }
+  }
+
+  private nonisolated(nonsending) func localFinal(of leader: any NodeLeading) async -> Int {
+    guard let snapshot: RecordSnapshot = leader.newestSnapshot else {
+      return (try? await leader.recordHost.readWhenUnlocked { final(in: $0.database.engine) }) ?? 1
+    }
+    defer { withExtendedLifetime(snapshot) {} }
+    return Self.final(in: key.array.withUnsafeBytes { snapshot.published.data.reader(of: 0).entry($0) })
+  }
+
+  /// Makes a change depend on the final version. If that differs, the change is rehearsed, and its check returns to `withFinal`.
+  func require(final assumed: Int, for change: inout KeyChange) {
+    change.dependency = (key, assumed > 1 ? Bytes(assumed) : nil)
+    if assumed < current, !change.uniqueIndexes.isEmpty { change.uniqueIndexes = qualified(change.uniqueIndexes) }
+    change.check = { [self, check = change.check] db in
+      if case let actual = final(for: db), actual != assumed { throw Outdated(final: actual) }
+      try check?(db)
+    }
+  }
+}

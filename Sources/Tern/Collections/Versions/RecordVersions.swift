@@ -1,0 +1,79 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernQuorum
+
+/// The versions in which a record type can be stored.
+///
+/// The *final* version chooses among them. It is an ordinary key, so replicas, backups and mirrors get it in order with the records. Each
+/// write of a ``Reversible`` type depends on that key, and the leader checks it like any other condition.
+final class RecordVersions: Sendable {
+  /// The version of the type.
+  let current: Int
+  /// The versions to which the type can convert, the newest first.
+  private let older: [Int]
+  let isReversible: Bool
+  /// Holds the final version.
+  let key: Bytes
+
+  init(_ type: (some Record).Type) {
+    current = (type as? any Versioned.Type)?.version ?? 1
+    older = (type as? any Reversible.Type)?.olderVersions ?? []
+    isReversible = !older.isEmpty
+    key = Bytes("tern:version:" + type.collectionName)
+  }
+
+  /// The version in which new records are stored.
+  func stored(final: Int) -> Int { final >= current ? current : older.first { $0 <= final } ?? older.last ?? current }
+
+  /// Anything but a number counts as 1. That can refuse a write, but never stores a record that an instance cannot read.
+  static func final(in value: Bytes?) -> Int { max(1, value?.as(Int.self) ?? 1) }
+
+  static func final(in entry: Entry?) -> Int {
+    guard let entry, entry.type == .string else { return 1 }
+    return final(in: entry.withStringBytes { $0.count <= 20 ? Bytes(keyspaceBytes: $0) : nil })
+  }
+
+  /// The final version in a node's data.
+  func final(in engine: Engine) -> Int { Self.final(in: engine.database(0).peek(key)) }
+
+  /// The final version for a closure that writes a record; `current` if it does not matter. The key does not count as one of the closure's
+  /// own, which would put it into a second slot.
+  @inline(__always)
+  func final(for db: borrowing Writer) -> Int {
+    guard isReversible else { return current }
+    if let watch: KeyWatch = db.reader.direct.watch, !watch.dependencies.contains(key) { watch.dependencies.append(key) }
+    return final(in: db.database.engine)
+  }
+
+  /// The final version on the leader, or on a Redis Cluster.
+  func final(on leader: any KeyspaceLeading) async throws -> Int {
+    Self.final(in: try await leader.run(.command("MGET", key))[0].bytes)
+  }
+
+  /// Names unique indexes so that only a leader with the same version checks them for the sender. An older leader can read a record in
+  /// the old form, but its indexes of the same names may have other values.
+  func qualified(_ uniqueIndexes: String) -> String { "\(uniqueIndexes) of version \(current)" }
+}
+
+extension NamedSchema {
+  /// Whether a leader with this schema can check the unique indexes that an entry names.
+  func enforces(_ indexes: String) -> Bool { indexes == uniqueIndexes || indexes == versions.qualified(uniqueIndexes) }
+}
+
+extension CollectionStatus {
+  /// The collections that are declared in an engine. It decodes at most one record of each.
+  static func all(in engine: Engine) -> [CollectionStatus] {
+    engine.derived.followers.compactMap { follower in
+      guard let view = IndexView(engine, where: { $0 === follower }), let versions = (view.set.schema as? any NamedSchema)?.versions else {
+        return nil
+      }
+      let final: Int = versions.final(in: engine)
+      var status = CollectionStatus(
+        name: view.set.layout.name, version: versions.current, storedVersion: versions.stored(final: final), finalVersion: final)
+      guard view.progress == nil else { return status }
+      status.unreadableCount = view.unreadableCount
+      status.failsQueries = view.missed() != nil
+      return status
+    }
+  }
+}
