@@ -211,19 +211,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: as ``RecordSelection/count()``.
   public func problems() throws -> [TernError] {
-    let everything: RecordSearch<Value> = try RecordSearch(Value.where(.all), schema)
-    return try search(isDiagnostic: true) { [schema] view, budget in
-      guard budget == .max else { return nil }
-      var found: [TernError] = view.problems(limit: 1000).map { TernError($0.error?.code ?? .duplicate, $0.message) }
-      for source in everything.plan(limit: .max, in: view).sources where !schema.references.isEmpty {
-        view.walk(source, batch: .max) { hit in
-          guard let record: Value = everything.match(hit.value) else { return true }
-          found += (try? schema.brokenReferences(of: record) { $0.withKeyspaceBytes(view.exists) }) ?? []
-          return found.count < 1000
-        }
-      }
-      return Array(found.prefix(1000))
-    }
+    try search(isDiagnostic: true) { [schema] view, budget in budget == .max ? try schema.problems(in: view).map(\.error) : nil }
   }
 }
 

@@ -108,7 +108,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   func position(of field: RecordField) -> Int {
     // Equal literals are usually one object.
     for i in fields.indices where fields[i].path === field.path && layout.fields[i].name != "id" { return i }
-    if type(of: field.path).valueType == Value.ID.self, idPaths.contains(field) { return SortField.id }
+    if type(of: field.path).valueType == Value.ID.self, idPaths.contains(field, requirement: \Value.id) { return SortField.id }
     return fields.firstIndex { $0.path == field.path } ?? SortField.unindexed
   }
 
@@ -337,10 +337,10 @@ private final class IDPaths: @unchecked Sendable {
   private struct Path: Hashable, @unchecked Sendable { let path: AnyKeyPath }
   private let known: Mutex<[Path: Bool]> = Mutex([:])
 
-  func contains(_ field: RecordField) -> Bool {
+  func contains(_ field: RecordField, requirement: @autoclosure () -> AnyKeyPath) -> Bool {
     known.withLock { known in
       if let isID: Bool = known[Path(path: field.path)] { return isID }
-      let isID: Bool = field.name == "id"
+      let isID: Bool = field.name == "id" || field.path == requirement()
       // Paths with subscripts can be made without end.
       if known.count < 4096 { known[Path(path: field.path)] = isID }
       return isID

@@ -15,9 +15,9 @@ public struct NodeModule: Sendable {
 }
 
 extension NodeModules {
-  /// A module that is named twice counts once.
+  /// The commands that a program's node adds: those of its modules, and RECORDS. A module that is named twice counts once.
   package init(of modules: [NodeModule]) {
     var names: Set<String> = []
-    self.init(modules.filter { names.insert($0.name).inserted }.map(\.commands))
+    self.init(modules.filter { names.insert($0.name).inserted }.map(\.commands) + [{ RecordCommands.all }])
   }
 }

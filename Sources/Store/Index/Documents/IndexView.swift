@@ -183,13 +183,13 @@ package struct IndexView {
   }
 
   /// Keys whose values are not documents, and documents that violate a unique index. Takes time in proportion to the documents.
-  package func problems(limit: Int) -> [(message: String, error: DocumentError?)] {
-    var found: [(message: String, error: DocumentError?)] = []
+  package func problems(limit: Int) -> [(key: [UInt8], message: String, error: DocumentError?)] {
+    var found: [(key: [UInt8], message: String, error: DocumentError?)] = []
     for number in [IndexRoot.unreadable, IndexRoot.foreign] {
       tree(number).walk(.all) { key in
         let id: RawBytes = key.id(inTree: number)
         guard let error: DocumentError = entry(of: id).map({ rejection(of: $0, id: id) }) else { return true }
-        found.append(("'\(printable(set.layout.key(of: id)))' \(error.reason).", error))
+        found.append((set.layout.key(of: id), "'\(printable(set.layout.key(of: id)))' \(error.reason).", error))
         return found.count < limit
       }
     }
@@ -200,7 +200,7 @@ package struct IndexView {
       postings.bytes = Array(key)
       postings.forEach { posting in
         guard set.isUnique(posting), let clash: String = clash(of: posting, id: id), entry(of: id) != nil else { return }
-        found.append((clash, nil))
+        found.append((set.layout.key(of: id), clash, nil))
       }
       return found.count < limit
     }

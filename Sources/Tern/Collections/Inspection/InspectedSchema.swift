@@ -1,0 +1,117 @@
+internal import TernEngine
+internal import TernIndex
+
+/// The replies of RECORDS for a `RecordSchema` of any type. As in `RecordSearch`, a method returns nil if its budget is not enough.
+protocol InspectedSchema: DocumentSchema {
+  var version: Int { get }
+  var noIndexes: TernError { get }
+  var lockedBudget: Int { get }
+  var referredCollections: [String] { get }
+  /// The id, and the indexed fields.
+  var inspectedFields: [InspectedField] { get }
+
+  func summary(budget: inout Int, in view: IndexView) throws -> RESPValue?
+  func page(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue?
+  func count(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue?
+  func problems(in view: IndexView) throws(TernError) -> [RecordProblem]
+}
+
+extension RecordSchema: InspectedSchema {
+  /// A page ends with the record that reaches this size, so that the console can show any page in full.
+  private static var pageBytesMax: Int { 1 << 20 }
+
+  var lockedBudget: Int { RecordSearch<Value>.lockedBudget }
+  var referredCollections: [String] { references.map(\.target) }
+
+  /// The names of `fields`. A getter whose name is unknown gets one that can be typed: `computed1`.
+  private var fieldNames: [String] {
+    var unnamed: Int = 0
+    return zip(layout.fields.map(\.name), fields).map { name, field in
+      let known: Substring = name.prefix { $0 != "<" }
+      if known == name { return name }
+      let isOnlyGetter: Bool = layout.fields.count { $0.name.hasPrefix(known) } == 1
+      if !known.isEmpty, isOnlyGetter, type(of: field.path).valueType == FoldedText.self { return known + "folded" }
+      unnamed += 1
+      return "\(known)computed\(unnamed)"
+    }
+  }
+
+  var inspectedFields: [InspectedField] {
+    let indexed: [InspectedField] = zip(fieldNames, fields).map { name, field in
+      InspectedField(name: name, field: field, target: references.first { $0.field.path == field.path }?.target)
+    }
+    let id = InspectedField(name: "id", field: RecordField(\Value.id), target: references.first { $0.field.name == "id" }?.target)
+    return [id] + indexed.filter { $0.name != id.name }
+  }
+
+  func summary(budget: inout Int, in view: IndexView) throws -> RESPValue? {
+    var (records, unreadable): (RESPValue, RESPValue) = (.null, .null)
+    if view.progress == nil {
+      guard let count: Int = try RecordSearch(Value.where(.all).skippingUnreadable(), self).count(budget: &budget, in: view) else {
+        return nil
+      }
+      records = .integer(Int64(count))
+      unreadable = .integer(Int64(view.unreadableCount))
+    }
+    let names: [String] = fieldNames
+    let indexes: [RESPValue] = layout.indexes.map { index in
+      .words((index.isUnique ? "unique (" : "(") + index.fields.map { names[$0] }.joined(separator: ", ") + ")")
+    }
+    return .named([
+      "name": .words(layout.name), "records": records, "unreadable": unreadable, "version": .integer(Int64(version)),
+      "indexes": .array(indexes),
+    ])
+  }
+
+  func count(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue? {
+    try prepare(query, in: view).count(budget: &budget, in: view).map { .integer(Int64($0)) }
+  }
+
+  func page(of query: WrittenQuery, budget: inout Int, in view: IndexView) throws -> RESPValue? {
+    let search: RecordSearch<Value> = try prepare(query, in: view)
+    guard let found: FoundRows = try search.find(query.limit, after: query.cursor, budget: &budget, in: view) else { return nil }
+    var bytes: Int = 0
+    let rows: ArraySlice<RecordRow> = found.rows.prefix(query.limit).prefix { row in
+      defer { bytes += row.json.count }
+      return bytes < Self.pageBytesMax
+    }
+    let page: RecordPage<Value> = try search.page(max(1, rows.count), of: found)
+    let records: [RESPValue.KeyValue] = rows.map { .init(key: .bulkString($0.id.withUnsafeBytes(layout.key)), value: .bulkString($0.json)) }
+    return .named([
+      "records": .map(records), "references": query.wantsReferences ? .array(referredKeys(of: page.records)) : nil,
+      "unreadable": query.skipsUnreadable ? .integer(Int64(page.unreadableCount)) : nil,
+      "next": page.next.map { RESPValue.words($0.description) } ?? RESPValue.null,
+    ])
+  }
+
+  private func prepare(_ query: WrittenQuery, in view: IndexView) throws(TernError) -> RecordSearch<Value> {
+    guard isUsable else { throw TernError(.configuration, "the declaration of \(Value.self) is not valid; its queries in Swift say why") }
+    _ = try view.complete()
+    do throws(TernError) { if !query.skipsUnreadable { try view.checkReadable() } } catch {
+      throw TernError(error.code, "\(error.message) (see RECORDS PROBLEMS, or add SKIPUNREADABLE)")
+    }
+    let condition = RecordCondition<Value>(node: .joining(query.conditions, all: true), compared: query.compared)
+    return try RecordSearch(RecordQuery(condition: condition, order: query.order, skipsUnreadable: query.skipsUnreadable), self)
+  }
+
+  /// For each record, a map from its fields to the keys that they refer to. The JSON may have other names, or wrap the ids.
+  private func referredKeys(of records: [Value]) -> [RESPValue] {
+    let known: [InspectedField] = inspectedFields
+    let names: [String] = references.map { reference in known.first { $0.field.path == reference.field.path }?.name ?? "id" }
+    return records.map { record in
+      .map(
+        zip(names, references).compactMap { name, reference in
+          (try? reference.key(record)).map { RESPValue.KeyValue(key: .words(name), value: .bulkString($0.array)) }
+        })
+    }
+  }
+}
+
+extension RESPValue {
+  static func words(_ text: String) -> RESPValue { .bulkString(Array(text.utf8)) }
+
+  /// A map without the values that are nil.
+  static func named(_ pairs: KeyValuePairs<String, RESPValue?>) -> RESPValue {
+    .map(pairs.compactMap { name, value in value.map { KeyValue(key: .words(name), value: $0) } })
+  }
+}

@@ -1,0 +1,31 @@
+internal import TernEngine
+internal import TernIndex
+
+/// A finding of ``RecordCollection/problems()`` and of RECORDS PROBLEMS.
+struct RecordProblem: Sendable {
+  static let countMax: Int = 1000
+
+  let key: [UInt8]
+  let error: TernError
+
+  var reply: RESPValue { .named(["key": .bulkString(key), "code": .words(error.code.rawValue), "message": .words(error.message)]) }
+}
+
+extension RecordSchema {
+  /// Takes time in proportion to the records, so it needs a snapshot.
+  func problems(in view: IndexView) throws(TernError) -> [RecordProblem] {
+    let everything: RecordSearch<Value> = try RecordSearch(Value.where(.all), self)
+    var found: [RecordProblem] = view.problems(limit: RecordProblem.countMax).map {
+      RecordProblem(key: $0.key, error: TernError($0.error?.code ?? .duplicate, $0.message))
+    }
+    for source in everything.plan(limit: .max, in: view).sources where !references.isEmpty {
+      view.walk(source, batch: .max) { hit in
+        guard let record: Value = everything.match(hit.value) else { return true }
+        let broken: [TernError] = (try? brokenReferences(of: record) { $0.withKeyspaceBytes(view.exists) }) ?? []
+        found += broken.map { RecordProblem(key: layout.key(of: hit.id), error: $0) }
+        return found.count < RecordProblem.countMax
+      }
+    }
+    return Array(found.prefix(RecordProblem.countMax))
+  }
+}
