@@ -147,7 +147,7 @@ let testTargets: [Target] = [
   tests("Products/TernHummingbirdTests", "TernHummingbird TernTesting Tern TernServices RouterClient HTTPTypes Hummingbird"),
   tests(
     "Products/TernConsoleTests",
-    "TernConsole Tern TernDrivers TernEngine TernNode TernServices TernWeb "
+    "TernConsole Tern TernDrivers TernEngine TernNode TernQuorum TernServices TernWeb "
       + "RouterClient NIOCore NIOPosix Logging ServiceLifecycle HTTPTypes Hummingbird"),
   tests("Products/TernSearchTests", "TernJSON TernSearch TernTesting Tern TestSupport"),
   tests(
@@ -176,7 +176,7 @@ let testTargets: [Target] = [
     "TernDrivers TernBackup TernEngine TernFormats TernNode TernQuorum TernReplication TernSentinel "
       + "CRaces TestSupport NIOConcurrencyHelpers"),
   tests("Runtime/TLSTests", "TernTLS TernDrivers TernEngine TernNode TestSupport"),
-  tests("Processes/InteropTests", "TernServices Tern TernEngine TernWire SampleSupport TestSupport NIOCore NIOPosix"),
+  tests("Processes/InteropTests", "TernServices Tern TernEngine TernWeb TernWire SampleSupport TestSupport NIOCore NIOPosix"),
   tests("Support/ArchitectureTests", "TestSupport"),
   // Compiled as somebody else's program: it sees only what is public.
   tests("Compatibility/APITests", "Tern TernJSON TernSearch TernServices TernTesting", packageAccess: false),

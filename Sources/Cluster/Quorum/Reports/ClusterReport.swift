@@ -12,7 +12,9 @@ package struct ClusterReport: Hashable, Sendable {
     /// It answers, and leads or follows.
     package var isUp: Bool
     /// Why the cluster cannot count on it, as a predicate such as "is stopping".
-    var problem: String?
+    package var problem: String?
+    /// The end of its log in its latest status; nil if it does not answer.
+    package var offset: Int64?
 
     var votes: Bool { role == .leader || role == .voter }
     var title: String { Self.title(name, address) }

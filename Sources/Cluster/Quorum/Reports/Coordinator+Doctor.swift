@@ -16,6 +16,7 @@ extension Coordinator {
       var member: ClusterReport.Member = .init(
         name: name, address: place?.address, zone: place?.status?.instance.zone ?? "", role: role, isUp: isUp)
       member.problem = other.map(problem) ?? (isSighted(name) ? "cannot be reached from this instance. Check the network" : nil)
+      member.offset = other?.state.report.position.offset
       report.members.append(member)
       if let other, isUp, member.votes, member.problem == nil { sound.append(other) }
     }

@@ -68,8 +68,7 @@ extension Cluster {
   /// - Parameters:
   ///   - own: the node's address
   ///   - greetings: the latest message of each sentinel
-  ///   - instances: known if the members elect. They may have ids, so INFO lacks their addresses.
-  init(node info: InfoText, own: String, greetings: [Greeting], instances: [ClusterReport.Member]? = nil, now: Int64) {
+  init(node info: InfoText, own: String, greetings: [Greeting], now: Int64) {
     let isPrimary = info["role"] == "master"
     var ownNode = Node(address: own, role: isPrimary ? .primary : .replica, isSelf: true, epoch: info.integer("tern_epoch"))
     ownNode.offset = info.integer(isPrimary ? "master_repl_offset" : "slave_repl_offset")
@@ -96,11 +95,7 @@ extension Cluster {
     }
     let ownName: String? = info["tern_member"]
     let listed: [String] = info["tern_members"]?.split(separator: ",").map(String.init).filter { $0 != ownName } ?? []
-    let known: [Node]? = instances?.filter { $0.name != ownName }.map { instance in
-      let role: Role = instance.role == .leader ? .unknown : .replica
-      return Node(address: instance.address?.description ?? instance.name, role: role, condition: instance.isUp ? .up : .down)
-    }
-    for other in known ?? listed.map({ Node(address: $0, condition: isPrimary ? .down : .up) }) {
+    for other in listed.map({ Node(address: $0, condition: isPrimary ? .down : .up) }) {
       if !nodes.contains(where: { $0.address == other.address }) { nodes.append(other) }
     }
     for greeting in greetings {
@@ -133,6 +128,38 @@ extension Cluster.Node {
     offset = fields["offset"].flatMap { Int64($0) }
     if condition == .up { lag = Self.lag(offset, of: primaryOffset) }
     delay = fields["lag"].flatMap { Double($0) }
+  }
+}
+
+// MARK: what the members tell each other
+
+extension Cluster {
+  /// Replaces the nodes with the instances of a cluster whose members elect. A follower's INFO names only its leader.
+  ///
+  /// - Parameter ownName: the id of this member
+  mutating func show(_ members: [ClusterReport.Member], ownName: String?) {
+    let end: Int64? = members.first { $0.role == .leader }?.offset
+    let leads: Bool = members.contains { $0.role == .leader && $0.name == ownName }
+    nodes = members.map { member in
+      let isSelf: Bool = member.name == ownName
+      let address: String = member.address?.bracketed ?? member.name
+      let known: Node? = nodes.first { isSelf ? $0.isSelf : !$0.isSelf && [address, member.address?.description].contains($0.address) }
+      var node: Node = known ?? Node(address: address, isSelf: isSelf)
+      node.address = address
+      node.role = member.role == .leader ? .primary : .replica
+      node.waiting = node.waiting ?? member.problem.map { "It \($0)." }
+      if member.offset == nil {
+        node.condition = .down
+      } else if node.condition != .syncing, node.condition != .loading {
+        node.condition = member.isUp ? .up : .connecting
+      }
+      // The leader's own figures are more recent than the statuses.
+      guard !leads || node.offset == nil else { return node }
+      // The leader's status may be older than those of its followers.
+      node.offset = node.role == .primary ? members.filter(\.isUp).compactMap(\.offset).max() ?? end : member.offset
+      node.lag = node.role == .replica && node.condition == .up ? Node.lag(member.offset, of: end) : nil
+      return node
+    }
   }
 }
 

@@ -101,8 +101,12 @@ final class FeedSources: Sendable {
         greetings = greetings.filter { now - $0.value.time < 600_000 }
         return greetings.values.sorted { $0.address < $1.address }
       }
-      let instances: [ClusterReport.Member]? = host.withCore { $0.clusterReport?.members }
-      look.clusters = [Cluster(node: look.info, own: host.shownAddress, greetings: greetings, instances: instances, now: now)]
+      look.clusters = [Cluster(node: look.info, own: host.shownAddress, greetings: greetings, now: now)]
+    }
+    if let members: [ClusterReport.Member] = host.withCore({ $0.membersElect ? $0.clusterReport?.members : nil }),
+      let own: Int = look.clusters.firstIndex(where: { $0.nodes.contains(where: \.isSelf) || look.clusters.count == 1 })
+    {
+      look.clusters[own].show(members, ownName: look.info["tern_member"])
     }
     look.warnings = Warning.all(host, look.info, look.clusters)
     if let queues { look.jobs = await JobsProbe.look(queues(), now: now) { await self.ask(self.host, $0) } }

@@ -99,7 +99,7 @@ function condition(node) {
     case "down":
       if (node.isGone) return `Does not answer, last seen ${ago(live.lostAt)}`;
       return node.delay ? `Down, last seen ${duration(node.delay * 1000)} ago` : "Down";
-    case "connecting": return "Connecting to the leader";
+    case "connecting": return node.role === "primary" ? "Waiting for a majority" : "Connecting to the leader";
     case "syncing": return "Receiving a copy of the data";
     case "loading": return "Loading its data from the disk";
     default:
