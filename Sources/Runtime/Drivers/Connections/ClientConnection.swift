@@ -89,7 +89,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
       address: address.remote, localAddress: address.local, isUnixSocket: address.isUnixSocket, isLoopback: address.isLoopback,
       certificate: cipher?.peerNames, now: now)
     if case .success(let session) = outcome {
-      if let user = address.user, !core.admit(session, user) {
+      if let user = address.user, !core.admit(session, user, waitsForQuorum: address.waitsForQuorum) {
         core.closeSession(session, now: now)
         return .failure(CommandError("WRONGPASS invalid username-password pair or user is disabled."))
       }

@@ -8,6 +8,8 @@ struct ConnectionAddress {
   var isLoopback = false
   /// Set if it was opened inside the process.
   var user: InProcessUser?
+  /// See `NodeHost.connectInProcess`.
+  var waitsForQuorum: Bool = true
 
   /// - Parameter path: the path of the unix socket
   init(path: String) {

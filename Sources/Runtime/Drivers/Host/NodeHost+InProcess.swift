@@ -16,11 +16,15 @@ extension NodeHost {
   /// Opens a connection, and returns the descriptor of the caller's end, which does not block. A user who may not log in gets an error as
   /// the first reply, and the connection is closed.
   ///
-  /// - Parameter address: shown by CLIENT LIST
-  package func connectInProcess(from address: String, as user: InProcessUser) throws(SystemError) -> Int32 {
+  /// - Parameters:
+  ///   - address: shown by CLIENT LIST
+  ///   - waitsForQuorum: as other clients do. Otherwise a follower answers from its own data, also without a leader.
+  package func connectInProcess(from address: String, as user: InProcessUser, waitsForQuorum: Bool) throws(SystemError) -> Int32 {
     guard companions.isOpen else { throw .closed }
     let (own, other): (Int32, Int32) = try Sockets.pair()
-    mainLoop.execute { [self] in listeners.admissions.admitClient(own, ConnectionAddress(inProcess: address, user)) }
+    var origin = ConnectionAddress(inProcess: address, user)
+    origin.waitsForQuorum = waitsForQuorum
+    mainLoop.execute { [self, origin] in listeners.admissions.admitClient(own, origin) }
     return other
   }
 
@@ -62,10 +66,10 @@ extension AccessControl {
 
 extension NodeCore {
   /// Returns false if the user may not log in (any more).
-  func admit(_ session: Session, _ user: InProcessUser) -> Bool {
+  func admit(_ session: Session, _ user: InProcessUser, waitsForQuorum: Bool) -> Bool {
     session.libraryName = Array("tern-console".utf8)
     // A follower shows its own data, although a failover may revert them. The page says that it follows.
-    session.isAsynchronous = isReplica
+    session.isAsynchronous = isReplica && !waitsForQuorum
     switch user {
     case .newcomer: return true
     case .server:

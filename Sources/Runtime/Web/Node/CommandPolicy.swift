@@ -24,8 +24,7 @@ struct CommandPolicy: Sendable {
     "sentinel|masters", "sentinel|myid", "sentinel|pending-scripts", "sentinel|primaries", "sentinel|primary", "sentinel|replicas",
     "sentinel|sentinels", "sentinel|slaves", "slowlog|get", "slowlog|help", "slowlog|len", "tern|doctor", "tern|help", "tern|nodes",
     "tern|ready", "tern|members", "tern|status",
-    "time",
-    "unwatch", "watch",
+    "records|help", "time", "unwatch", "watch",
   ]
 
   /// Why the command is not passed on; nil if it is.
@@ -42,6 +41,12 @@ struct CommandPolicy: Sendable {
       return "\(shown) may change something, and this console only reads. It can write if the server is started with --console-writes yes."
     }
     return nil
+  }
+
+  /// Its reply must wait for the quorum, or a failover could undo what the page has reported as saved.
+  func mayChangeKeys(_ arguments: [[UInt8]]) -> Bool {
+    guard let flags: CommandFlags = find(arguments)?.pointee.flags else { return false }
+    return flags.contains(.write) || flags.contains(.runsScript) && !flags.contains(.readonly)
   }
 
   private func waits(_ name: String, _ arguments: [[UInt8]]) -> Bool {

@@ -37,7 +37,8 @@ extension ConsoleSite {
     let began = ContinuousClock.now
     let replies: ReplyTranslator
     if elements.contains(where: \.isReply) {
-      replies = try await exchange(bytes, ReplyTranslator(elements), viewer, node, isPaced: isPaced)
+      let waits: Bool = body["isFresh"] == .bool(true) || commands.contains(where: policy.mayChangeKeys)
+      replies = try await exchange(bytes, ReplyTranslator(elements), viewer, node, isPaced: isPaced, waitsForQuorum: waits)
     } else {
       // Every command was refused.
       replies = ReplyTranslator(Array(elements.dropFirst(preparations)))
@@ -65,11 +66,12 @@ extension ConsoleSite {
 
   /// Each request has a connection of its own, so that it cannot disturb another one. Opening it takes less than a tenth of a millisecond.
   private func exchange<Reader: ReplyReader>(
-    _ request: [UInt8], _ reader: Reader, _ viewer: Viewer, _ node: NodeHost, isPaced: Bool
+    _ request: [UInt8], _ reader: Reader, _ viewer: Viewer, _ node: NodeHost, isPaced: Bool, waitsForQuorum: Bool
   ) async throws(WebError) -> Reader {
     let group = group
     let run: @Sendable () async throws -> Reader = {
-      let connection = try await NodeConnection.open(to: node, from: viewer.address, as: viewer.user, on: group)
+      let connection = try await NodeConnection.open(
+        to: node, from: viewer.address, as: viewer.user, waitsForQuorum: waitsForQuorum, on: group)
       defer { connection.close() }
       return try await connection.exchange(request, reader)
     }

@@ -35,10 +35,12 @@ final class NodeConnection: Sendable {
 
   /// - Parameter address: for CLIENT LIST
   static func open(
-    to host: NodeHost, from address: String, as user: InProcessUser, on group: any EventLoopGroup
+    to host: NodeHost, from address: String, as user: InProcessUser, waitsForQuorum: Bool = false, on group: any EventLoopGroup
   ) async throws -> NodeConnection {
     let descriptor: Int32
-    do throws(SystemError) { descriptor = try host.connectInProcess(from: address, as: user) } catch { throw NodeConnectionError.closed }
+    do throws(SystemError) { descriptor = try host.connectInProcess(from: address, as: user, waitsForQuorum: waitsForQuorum) } catch {
+      throw NodeConnectionError.closed
+    }
     return try await ClientBootstrap(group: group).withConnectedSocket(descriptor) { channel in
       channel.eventLoop.makeCompletedFuture {
         let handler = NodeHandler()

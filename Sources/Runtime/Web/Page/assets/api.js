@@ -55,6 +55,11 @@ export async function run(db, ...args) {
   return checked((await request("api/command", { db, args })).reply);
 }
 
+/// The same in database 0, where a follower's reply includes all acknowledged writes.
+export async function runFresh(...args) {
+  return checked((await request("api/command", { args, isFresh: true })).reply);
+}
+
 export async function askSentinel(...args) {
   return checked((await request("api/command", { db: 0, args, ...(session.hasSentinel && { to: "sentinel" }) })).reply);
 }
