@@ -112,7 +112,7 @@ extension ConsoleSite {
       "user": JSON(viewer?.name), "needsLogin": .bool(viewer == nil), "canLogOut": .bool(canLogOut), "canWrite": .bool(settings.mayWrite),
       "csrf": JSON(viewer?.csrfToken),
       "version": .string(TernVersion.current), "kind": .string(isSentinel ? "sentinel" : "server"), "address": .string(ownAddress),
-      "hasSentinel": .bool(host.sentinelInProcess != nil),
+      "hasSentinel": .bool(host.sentinelInProcess != nil), "hasRecords": .bool(host.commandTable.find("records") != nil),
       "summaries": .object(modules.flatMap(\.types).map { JSON.Member(name: "\($0.name)", value: .string($0.summaryCommand)) }),
       "modules": .array(modules.map { .string($0.name) }),
     ]

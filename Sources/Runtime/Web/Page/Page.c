@@ -48,6 +48,12 @@ static const unsigned char live_js[] = {
 static const unsigned char overview_js[] = {
 #embed "assets/overview.js"
 };
+static const unsigned char record_js[] = {
+#embed "assets/record.js"
+};
+static const unsigned char records_js[] = {
+#embed "assets/records.js"
+};
 static const unsigned char search_js[] = {
 #embed "assets/search.js"
 };
@@ -91,6 +97,8 @@ static const TernPageFile files[] = {
   {"assets/keys.js", JS, keys_js, sizeof keys_js},
   {"assets/live.js", JS, live_js, sizeof live_js},
   {"assets/overview.js", JS, overview_js, sizeof overview_js},
+  {"assets/record.js", JS, record_js, sizeof record_js},
+  {"assets/records.js", JS, records_js, sizeof records_js},
   {"assets/search.js", JS, search_js, sizeof search_js},
   {"assets/slow.js", JS, slow_js, sizeof slow_js},
   {"assets/style.css", "text/css; charset=utf-8", style_css, sizeof style_css},

@@ -10,11 +10,13 @@ import { jobsView } from "./jobs.js";
 import { keysView } from "./keys.js";
 import { connect, follow, live, pageOf } from "./live.js";
 import { overviewView } from "./overview.js";
+import { recordsView } from "./records.js";
 import { searchView } from "./search.js";
 import { slowView } from "./slow.js";
 
 const views = {
-  cluster: clusterView, overview: overviewView, keys: keysView, search: searchView, slow: slowView, jobs: jobsView, console: consoleView,
+  cluster: clusterView, overview: overviewView, keys: keysView, records: recordsView, search: searchView, slow: slowView, jobs: jobsView,
+  console: consoleView,
 };
 const forSentinels = ["cluster", "overview", "console"];
 const main = document.getElementById("main");
@@ -58,6 +60,7 @@ function draw() {
 
 function isOffered(view) {
   if (view === "jobs") return Boolean(live.state?.jobs);
+  if (view === "records") return Boolean(session.hasRecords);
   if (view === "search") return Boolean(session.modules?.includes("search"));
   return view in views && (session.kind !== "sentinel" || forSentinels.includes(view));
 }

@@ -48,17 +48,31 @@ function meaning(text) {
   return [Math.abs(value) >= 10_000 && number(value), date && `perhaps ${date}`].filter(Boolean).join(", ") || null;
 }
 
-/// Indents JSON without changing its parts: JSON.parse would round long numbers. Returns null for anything else.
-function json(text) {
+/// Splits JSON without changing its parts: JSON.parse would round long numbers. Returns null for anything else.
+export function tokensOf(text) {
   try {
     JSON.parse(text);
   } catch {
     return null;
   }
+  return text.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g);
+}
+
+/// Text that is not JSON stays as it is.
+export const indented = (text) => layOut(text, (token) => token)?.join("") ?? text;
+
+function json(text) {
+  const parts = layOut(text, (token, kind) => h("span", { class: kind }, token));
+  return parts && h("code", null, parts);
+}
+
+/// - show: makes the part for a name, a string or a number
+function layOut(text, show) {
+  const tokens = tokensOf(text);
+  if (!tokens) return null;
   const shown = [];
   let depth = 0;
   const newLine = () => `\n${"  ".repeat(depth)}`;
-  const tokens = text.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g) ?? [];
   tokens.forEach((token, index) => {
     if (token === "{" || token === "[") {
       const isEmpty = /[}\]]/.test(tokens[index + 1][0]);
@@ -73,10 +87,10 @@ function json(text) {
       shown.push(": ");
     } else {
       const kind = token[0] !== '"' ? "number" : tokens[index + 1] === ":" ? "name" : "string";
-      shown.push(h("span", { class: kind }, token));
+      shown.push(show(token, kind));
     }
   });
-  return h("code", null, shown);
+  return shown;
 }
 
 function dump(bytes) {
