@@ -107,19 +107,3 @@ private struct EnumCases {
     return encoder.values.bytes
   }
 }
-
-private protocol FieldContainer {
-  static var containedType: Any.Type { get }
-}
-
-extension Optional: FieldContainer {
-  fileprivate static var containedType: Any.Type { Wrapped.self }
-}
-
-extension Array: FieldContainer {
-  fileprivate static var containedType: Any.Type { Element.self }
-}
-
-extension Set: FieldContainer {
-  fileprivate static var containedType: Any.Type { Element.self }
-}

@@ -34,6 +34,18 @@ import Testing
     #expect(try doctor(0).hasPrefix("AT RISK") && doctor(0).contains("cannot read version 2 of 'patron', which is final"))
   }
 
+  @Test func `a Redis client cannot store the new form before it is final`() async throws {
+    declare(Patron2.self, Patron2.self, Patron2.self)
+    let patrons = cluster.instances[0].collection(Patron2.self)
+    try await patrons.finalizeVersion()
+    try await patrons.upsert(.irreversible(1))
+    let json = try #require(try cluster.read { try $0.get("patron:1", as: String.self) })
+    let leader = try cluster.running(try #require(cluster.instances.first { $0.isLeader }).name)
+    let write = RESPCommand.encode("SET", "patron:1", json)
+    let replies = try #require(leader.ask(write + RESPCommand.encode("DEL", "tern:version:patron") + write, replies: 3))
+    #expect(replies.map(\.isError) == [false, false, true] && "\(replies[2])".contains("which is not final"))
+  }
+
   @Test(arguments: [false, true]) func `a follower that lags writes by the leader's final version`(inTransaction: Bool) async throws {
     declare(Patron2.self, Patron2.self, Patron2.self)
     let follower = try #require(cluster.instances.last { !$0.isLeader })

@@ -1,11 +1,17 @@
+package import TernEngine
+
 /// Reads the indexed fields of documents, which are the keys with one prefix.
 package protocol DocumentSchema: AnyObject, Sendable {
   var layout: DocumentLayout { get }
   /// Appends the values of all of `layout.fields`, in their order, to empty `values`. Called under the node's lock, with any bytes.
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError)
+  /// Why a client must not store this entry, even if this node can read it.
+  func objection(toStoring entry: Entry, at place: DerivedPlace) -> String?
 }
 
 extension DocumentSchema {
+  package func objection(toStoring entry: Entry, at place: DerivedPlace) -> String? { nil }
+
   package func fields(of value: RawBytes, id: RawBytes) throws(DocumentError) -> FieldValues {
     var values = FieldValues(capacity: layout.fields.count + 2)
     try readFields(of: value, id: id, into: &values)

@@ -72,6 +72,9 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
 
   package func follow(_ key: RawBytes, at place: DerivedPlace) {
     guard let block: ValueBlock = place.root, let id: RawBytes = reader.id(of: key) else { return }
+    if place.checks.isChecking, let reason: String = place.entry(key).flatMap({ schema.objection(toStoring: $0, at: place) }) {
+      place.checks.refuse(key, reason)
+    }
     switch IndexRoot(block).phase {
     case .complete, .catchingUp: return update(id, place.entry(key), at: place)
     case .scanning(let position) where place.reader.hash.of(key) >= position: break

@@ -51,7 +51,7 @@ package struct IndexView {
     }
   }
 
-  var keys: KeyReader {
+  package var keys: KeyReader {
     switch origin {
     case .engine(let place, _): place.reader
     case .snapshot(let keys, _): keys

@@ -20,7 +20,7 @@ struct InspectedField {
     self.target = target
     var type: Any.Type = Swift.type(of: field.path).valueType
     var values = FieldValues()
-    while let container = type as? any ValueContainer.Type {
+    while let container = type as? any FieldContainer.Type {
       if type is any ExpressibleByNilLiteral.Type { values.appendPresence() }
       type = container.containedType
     }
@@ -89,20 +89,4 @@ struct InspectedField {
     value.encode(forIndex: &encoder)
     return presence + encoder.values.bytes
   }
-}
-
-private protocol ValueContainer {
-  static var containedType: Any.Type { get }
-}
-
-extension Optional: ValueContainer {
-  fileprivate static var containedType: Any.Type { Wrapped.self }
-}
-
-extension Array: ValueContainer {
-  fileprivate static var containedType: Any.Type { Element.self }
-}
-
-extension Set: ValueContainer {
-  fileprivate static var containedType: Any.Type { Element.self }
 }

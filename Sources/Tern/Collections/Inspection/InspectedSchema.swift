@@ -53,13 +53,14 @@ extension RecordSchema: InspectedSchema {
       records = .integer(Int64(count))
       unreadable = .integer(Int64(view.unreadableCount))
     }
+    let stored: Int = versions.stored(final: RecordVersions.final(in: versions.key.array.withUnsafeBytes(view.keys.entry)))
     let names: [String] = fieldNames
     let indexes: [RESPValue] = layout.indexes.map { index in
       .words((index.isUnique ? "unique (" : "(") + index.fields.map { names[$0] }.joined(separator: ", ") + ")")
     }
     return .named([
       "name": .words(layout.name), "records": records, "unreadable": unreadable, "version": .integer(Int64(version)),
-      "indexes": .array(indexes),
+      "stored": stored < version ? .integer(Int64(stored)) : nil, "indexes": .array(indexes),
     ])
   }
 

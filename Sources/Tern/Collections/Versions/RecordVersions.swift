@@ -60,6 +60,18 @@ extension NamedSchema {
   func enforces(_ indexes: String) -> Bool { indexes == uniqueIndexes || indexes == versions.qualified(uniqueIndexes) }
 }
 
+extension RecordSchema {
+  /// A record in the new form would stop the queries of old instances, now or after a rollback.
+  func objection(toStoring entry: Entry, at place: DerivedPlace) -> String? {
+    guard versions.isReversible, entry.type == .string, entry.stringCount <= DocumentLayout.documentBytesMax else { return nil }
+    let stored: Int = versions.stored(final: RecordVersions.final(in: versions.key.array.withUnsafeBytes(place.entry)))
+    guard stored < version, let written: Int = entry.withStringBytes({ try? JSONDocument($0).version(at: 0) }), written > stored else {
+      return nil
+    }
+    return "has tern:version \(written), which is not final"
+  }
+}
+
 extension CollectionStatus {
   /// The collections that are declared in an engine. It decodes at most one record of each.
   static func all(in engine: Engine) -> [CollectionStatus] {

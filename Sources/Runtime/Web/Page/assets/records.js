@@ -121,9 +121,9 @@ function edit(key) {
 // MARK: drawing
 
 function facts() {
-  const { version, indexes } = page.collection;
+  const { version, stored, indexes } = page.collection;
   return h("div", { class: "about" },
-    h("span", null, `Version ${plain(version)}`),
+    h("span", null, `Version ${plain(version)}${stored === undefined ? "" : `, stored as ${plain(stored)} until it is final`}`),
     h("span", { class: "tools" }, indexes.length > 0 ? "Indexes" : "No indexes", indexes.map((index) => h("span", { class: "chip" }, index))),
     h("button", { class: "link check", onclick: check }, "Check for problems"));
 }
