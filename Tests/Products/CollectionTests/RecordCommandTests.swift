@@ -100,8 +100,7 @@ extension RESPValue {
   @Test func `numbers, UUIDs, and folded, wrapped and computed fields can be named`() async throws {
     let inspector = try await Inspector()
     let names: [String] = try inspector.ask("RECORDS FIELDS parcel").elements?.compactMap { $0["name"]?.text } ?? []
-    // The names of the last three depend on the program's symbols.
-    try #require(names.dropLast(3).joined(separator: " ") == "id email.folded size code price weight limit isPaid depot")
+    try #require(names.joined(separator: " ") == "id email.folded size code price weight limit isPaid depot attempts priority isHeavy")
     let code = UUID()
     try inspector.node.write { db in
       try db.insert(Depot(id: "köln"))
@@ -113,8 +112,8 @@ extension RESPValue {
     }
     let queries: [String] = [
       "email = EMILE@X", "email.folded prefix ÉM", "size = large", "size = 1", "size > small", "code = \(code.uuidString.lowercased())",
-      "price = 19.50", "weight = 1.1", "limit = 18446744073709551615 limit 5", "isPaid = true", "\(names[9]) = 3", "\(names[10]) = 5",
-      "\(names[11]) = true",
+      "price = 19.50", "weight = 1.1", "limit = 18446744073709551615 limit 5", "isPaid = true", "attempts = 3", "priority = 5",
+      "isHeavy = true",
     ]
     for query in queries { #expect(try inspector.find("parcel " + query) == "2", "\(query)") }
     #expect(try inspector.find("depot id = köln") == "köln")

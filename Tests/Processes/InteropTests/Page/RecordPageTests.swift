@@ -69,11 +69,10 @@ extension PageTests {
     try await browser.shows("owner", in: ".problems td")
     try await browser.click(".problems button")
     // The node's refusal appears in the editor.
-    try client.command("CONFIG", "SET", "min-replicas-to-write", "1")
-    try await enter(Browser.quote(#"{"id": 99, "owner": "bob", "title": "", "team": \#(large)}"#), in: ".editor textarea")
+    try await enter(Browser.quote(#"{"id": 99, "owner": "bob"}"#), in: ".editor textarea")
     try await browser.click(".editor .save:enabled")
-    try await browser.shows("NOREPLICAS", in: ".editor [role=alert]")
-    try client.command("CONFIG", "SET", "min-replicas-to-write", "0")
+    try await browser.shows("the write is refused", in: ".editor [role=alert]")
+    try await enter(Browser.quote(#"{"id": 99, "owner": "bob", "title": "", "team": \#(large)}"#), in: ".editor textarea")
     try await browser.click(".editor .save:enabled")
     try await browser.shows("0 problems", in: ".problems h2")
 
