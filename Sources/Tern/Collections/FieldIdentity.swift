@@ -24,7 +24,9 @@ struct FieldIdentity: Sendable {
   /// Differs if a cursor's values mean something else. New cases of an enum that is sorted by its raw values do not change it.
   let order: String
   /// A read-only getter of the program gives its values, so a new version of the type may compute others.
-  let isDerived: Bool
+  var isDerived: Bool { !code.isEmpty }
+  /// Identifies such getters and their build. Another build may compute other values under the same name.
+  let code: String
 
   /// The first call for a getter reads the program's file.
   static func of(_ field: RecordField) -> FieldIdentity {
@@ -51,7 +53,8 @@ struct FieldIdentity: Sendable {
       name: field.name, entries: "\(keepsName ? field.name : name): \(typeName)",
       claims: "\(keepsName ? field.name : claimName): \(typeName)")
     order = "\(name): \(type)\(cases?.encodings ?? "")"
-    isDerived = !keepsName && !"\(Swift.type(of: field.path))".prefix { $0 != "<" }.contains("Writable")
+    let isDerived: Bool = !keepsName && !"\(Swift.type(of: field.path))".prefix { $0 != "<" }.contains("Writable")
+    code = isDerived ? Self.replacingGetters(in: description) { "\(ProgramCode.identity(ofFunctionAt: $0))" } : ""
   }
 
   /// Replaces each `<computed 0x55d0 (Int)>` in the description of a key path.

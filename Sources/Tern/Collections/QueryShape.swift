@@ -13,6 +13,7 @@ final class QueryShape: Sendable {
   let signature: (UInt8, UInt8)
   /// See `CursorSeal`. It is nil for the order of the ids, which no deploy changes.
   let meaning: UInt32?
+  let origin: UInt32
 
   init<Value>(_ filters: [Filter], _ steps: [Step], _ schema: RecordSchema<Value>) {
     if steps.isEmpty {
@@ -29,13 +30,16 @@ final class QueryShape: Sendable {
     }
     var hash: UInt32 = 2_166_136_261
     var meaning: UInt32 = hash
+    var origin: UInt32 = UInt32(truncatingIfNeeded: schema.version)
     for (field, sortField) in zip(order, sortFields) {
       let identity: FieldIdentity? = field.map(FieldIdentity.of)
       for byte in (identity?.order ?? "").utf8 { meaning = (meaning ^ UInt32(byte)) &* 16_777_619 }
       meaning = (meaning ^ UInt32(truncatingIfNeeded: identity?.isDerived == true ? schema.version : 0)) &* 16_777_619
+      for byte in (identity?.code ?? "").utf8 { origin = (origin ^ UInt32(byte)) &* 16_777_619 }
       for byte in (identity?.stored.name ?? "").utf8 { hash = (hash ^ UInt32(byte)) &* 16_777_619 }
       hash = (hash ^ (sortField.isDescending ? 1 : 0)) &* 16_777_619
     }
+    self.origin = origin
     self.meaning = order.count > 1 ? meaning : nil
     signature = (UInt8(hash >> 24), UInt8(truncatingIfNeeded: hash >> 8))
   }

@@ -82,7 +82,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
       fields: zip(identities, fields).map { DocumentLayout.Field($0.name, isArray: $1.isArray) }, indexes: indexes,
       isEvictable: Value.isEvictable)
-    let types: [String] = identities.map(\.stored.entries)
+    let types: [String] = identities.map { $0.stored.entries + $0.code }
     let declaration: String = "\(name) \(Value.ID.self) \(version) \(types) \(indexes.map(\.fields))"
     fingerprint = declaration.withKeyspaceBytes { Int64(truncatingIfNeeded: XXH3.hash($0)) }
     clusterLayout = ClusterLayout(

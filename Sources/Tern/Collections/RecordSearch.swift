@@ -181,8 +181,7 @@ final class RecordSearch<Value: Record>: Sendable {
     withUnsafeBytes(of: shape.signature) { bytes += $0 }
     for byte in sortKey { bytes.append(inverting ? ~byte : byte) }
     if let meaning: UInt32 = shape.meaning {
-      CursorSeal(meaning: meaning, version: UInt8(truncatingIfNeeded: schema.version), idLength: UInt8(clamping: idLength)).append(
-        to: &bytes)
+      CursorSeal(meaning: meaning, origin: shape.origin, idLength: UInt8(clamping: idLength)).append(to: &bytes)
     }
     return RecordCursor(bytes: bytes)
   }
@@ -212,19 +211,19 @@ final class RecordSearch<Value: Record>: Sendable {
       "the cursor belongs to another order of '\(schema.layout.name)', or a deploy has changed the sorted fields: begin at the first page")
   }
 
-  /// The id of the cursor's record, if another version of the type has made the cursor. That record shows whether a migration has changed
-  /// the sorted values, as from euros to cents.
+  /// The id of the cursor's record, if other code has made the cursor. That record shows whether a migration or a getter has changed the
+  /// sorted values, as from euros to cents.
   func witness(of cursor: RecordCursor?) -> [UInt8]? {
-    guard let cursor, let seal: CursorSeal = seal(of: cursor), seal.version != UInt8(truncatingIfNeeded: schema.version) else { return nil }
+    guard let cursor, let seal: CursorSeal = seal(of: cursor), seal.origin != shape.origin else { return nil }
     let end: ArraySlice<UInt8> = sortKey(in: cursor).suffix(Int(seal.idLength))
     let id: [UInt8] = shape.sortFields.last?.isDescending == true ? end.map(~) : Array(end)
     // A cursor comes from outside, and may have any bytes.
     return id.withUnsafeBytes(schema.layout.key).withUnsafeBytes(schema.layout.id)
   }
 
-  /// Throws if the cursor's record has other values than the cursor.
+  /// Throws if the cursor's record has other values than the cursor, or is gone and so cannot show that it has the same.
   func check(_ cursor: RecordCursor?, witness id: [UInt8], json: [UInt8]?) throws(TernError) {
-    guard let cursor, let json, let record: Value = try? schema.decode(json, id: id) else { return }
+    guard let cursor, let json, let record: Value = try? schema.decode(json, id: id) else { throw outdatedCursor }
     if id.withUnsafeBytes({ sortKey(of: record, id: $0) }) != sortKey(in: cursor) { throw outdatedCursor }
   }
 

@@ -20,6 +20,7 @@ private enum Old {
     @Default var likes = 1
     @Default var views = 5
     var key: String { name }
+    var score: Int { likes }
     static let collectionName = "post"
     static let indexes = [index(\.level), index(\.maybe), index(\.key), index(\.likes), index(\.price)]
   }
@@ -34,6 +35,7 @@ private enum New {
     @Default var views = 0
     @Default var likes = 0
     var key: String { name }
+    var score: Int { likes + views }
     var lowerKey: String { name.lowercased() }
     static let collectionName = "post"
     static let indexes = [index(\.level), index(\.maybe), index(\.lowerKey), index(\.views)]
@@ -68,6 +70,7 @@ private enum New {
     #expect(try rest(\.maybe, \New.Post.maybe) == nil)
     #expect(try rest(\.key, \New.Post.lowerKey) == nil)
     #expect(try rest(\.likes, \New.Post.views) == nil)
+    #expect(try rest(\.score, \New.Post.score) == nil)
     #expect(try rest(\.rank, \New.Post.rank) == nil)
     #expect(try rest(\.price, \New.PostInCents.price) == nil)
     #expect(try rest(\.key, \New.PostInCents.key) == nil)
