@@ -154,7 +154,9 @@ private struct BlockingStore: ObjectStore {
   func list() throws(BackupError) -> [String: Int] { try wait("list the backup") { try await store.list() } }
   func read(_ name: String) throws(BackupError) -> [UInt8] { try wait("read \(name)") { try await store.read(name) } }
   func write(_ name: String, _ bytes: [UInt8]) throws(BackupError) { try wait("write \(name)") { try await store.write(name, bytes) } }
-  func remove(_ name: String) throws(BackupError) { try wait("remove \(name)") { try await store.remove(name) } }
+  func remove(_ name: String) throws(BackupError) {
+    try removeIfPresent(name) { () throws(BackupError) in try wait("remove \(name)") { try await store.remove(name) } }
+  }
 
   private func wait<Value: Sendable>(_ action: String, _ body: @escaping @Sendable () async throws -> Value) throws(BackupError) -> Value {
     let result: Result<Value, BackupError>? = WaitingExecutor.wait(milliseconds: 300_000) {

@@ -51,7 +51,9 @@ package struct FolderStore: ObjectStore {
   }
 
   package func remove(_ name: String) throws(BackupError) {
-    try Self.fs { () throws(FileSystemError) in try fileSystem.remove(FilePaths.join(folder, name)) }
+    try removeIfPresent(name) { () throws(BackupError) in
+      try Self.fs { () throws(FileSystemError) in try fileSystem.remove(FilePaths.join(folder, name)) }
+    }
   }
 
   package func lacks(_ name: String) -> Bool {

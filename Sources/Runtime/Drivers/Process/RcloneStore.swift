@@ -48,7 +48,9 @@ package final class RcloneStore: ObjectStore {
     }
   }
 
-  package func remove(_ name: String) throws(BackupError) { _ = try run("deletefile", path(name)) }
+  package func remove(_ name: String) throws(BackupError) {
+    try removeIfPresent(name) { () throws(BackupError) in _ = try run("deletefile", path(name)) }
+  }
 
   private func createBucket(byCopying file: String, to name: String) throws(BackupError) {
     do throws(BackupError) {
