@@ -85,6 +85,30 @@ static const char *find_symbol(const char *file, size_t size, uintptr_t address)
   return found;
 }
 
+// The target of a function that only forwards to another one; 0 for any other function. In a whole-module build, a key path reaches a
+// getter in another file through such a thunk, which has no symbol. No byte is read after the first one that does not match.
+static uintptr_t forwarded(uintptr_t address) {
+#if defined(__x86_64__)
+  const uint8_t *code = (const uint8_t *)address;
+  // push %rbp; mov %rsp, %rbp; and perhaps pop %rbp
+  if (code[0] == 0x55 && code[1] == 0x48 && code[2] == 0x89 && code[3] == 0xe5) code += code[4] == 0x5d ? 5 : 4;
+  // jmp, or call; pop %rbp; ret
+  if (code[0] != 0xe9 && !(code[0] == 0xe8 && code[5] == 0x5d && code[6] == 0xc3)) return 0;
+  int32_t distance;
+  memcpy(&distance, code + 1, sizeof distance);
+  return (uintptr_t)(code + 5) + (intptr_t)distance;
+#elif defined(__aarch64__)
+  const uint32_t *code = (const uint32_t *)address;
+  // stp x29, x30, [sp, #-16]!; mov x29, sp; and perhaps ldp x29, x30, [sp], #16
+  if (code[0] == 0xa9bf7bfd && code[1] == 0x910003fd) code += code[2] == 0xa8c17bfd ? 3 : 2;
+  // b, or bl; ldp; ret
+  if (code[0] >> 26 != 0x05 && !(code[0] >> 26 == 0x25 && code[1] == 0xa8c17bfd && code[2] == 0xd65f03c0)) return 0;
+  return (uintptr_t)code + (intptr_t)((int32_t)(code[0] << 6) / 16);
+#else
+  return 0;
+#endif
+}
+
 size_t tern_function_name(uintptr_t address, void *name, size_t capacity) {
   search found = {.address = address};
   if (!dl_iterate_phdr(find_owner, &found)) return 0;
@@ -95,6 +119,7 @@ size_t tern_function_name(uintptr_t address, void *name, size_t capacity) {
   close(descriptor);
   if (file == MAP_FAILED) return 0;
   const char *symbol = find_symbol(file, status.st_size, address - found.owner.dlpi_addr);
+  if (!symbol && forwarded(address)) symbol = find_symbol(file, status.st_size, forwarded(address) - found.owner.dlpi_addr);
   // The compiler may append a suffix such as `.1` to a local symbol.
   char *text = symbol ? swift_demangle(symbol, strcspn(symbol, "."), NULL, NULL, 0) : NULL;
   munmap(file, status.st_size);
@@ -123,6 +148,7 @@ static uint64_t mix_build(uint64_t hash, const struct dl_phdr_info *object) {
 uint64_t tern_function_identity(uintptr_t address) {
   search found = {.address = address};
   if (!dl_iterate_phdr(find_owner, &found)) return address;
+  for (int hops = 0; hops < 4 && forwarded(address); hops++) address = forwarded(address);
   uint64_t hash = mix_build(address - found.owner.dlpi_addr, &found.owner);
   // The program passes the arguments of a library's function.
   return found.owner.dlpi_phdr == found.program.dlpi_phdr ? hash : mix_build(hash, &found.program);

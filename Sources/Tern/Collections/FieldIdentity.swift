@@ -43,15 +43,13 @@ struct FieldIdentity: Sendable {
     let name: String = Self.replacingGetters(in: description, by: Self.name(ofGetter:))
     // These names of earlier releases are unambiguous, so their stored entries stay valid.
     let keepsName: Bool = name == field.name || type == FoldedText.self && name == field.name.replacing("<computed>", with: "folded")
-    let claimName: String = Self.replacingGetters(in: description) { address in
-      Self.name(ofGetter: address).hasPrefix("<") ? "<computed>" : Self.name(ofGetter: address)
-    }
     let cases = EnumCases(in: type)
     let typeName: String = "\(type)" + (cases?.storedText ?? "")
     self.name = name
+    // Claims must not depend on symbols, or a stripped build would not see the unique values of the previous one.
     stored = ClusterLayout.Field(
       name: field.name, entries: "\(keepsName ? field.name : name): \(typeName)",
-      claims: "\(keepsName ? field.name : claimName): \(typeName)")
+      claims: "\(field.name): \(typeName)")
     order = "\(name): \(type)\(cases?.encodings ?? "")"
     let isDerived: Bool = !keepsName && !"\(Swift.type(of: field.path))".prefix { $0 != "<" }.contains("Writable")
     code = isDerived ? Self.replacingGetters(in: description) { "\(ProgramCode.identity(ofFunctionAt: $0))" } : ""
