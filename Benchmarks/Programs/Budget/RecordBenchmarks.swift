@@ -42,7 +42,10 @@ enum RecordBenchmarks {
       guard let running = try? RunningNode([], [], []), (try? running.node.collection(Ticket.self).count()) == 0 else {
         return MicroRun(run: { 0 })
       }
-      let records: [(key: String, json: [UInt8])] = LoneLeader.ids.map { ("ticket:\($0)", (try? RecordJSON.encode(Ticket(id: $0))) ?? []) }
+      // Other ids than those of `LoneLeader`, whose recent writes the index would not have to decode.
+      let records: [(key: String, json: [UInt8])] = LoneLeader.ids.map { $0 + 1000 }.map {
+        ("ticket:\($0)", (try? RecordJSON.encode(Ticket(id: $0))) ?? [])
+      }
       func setAll() -> Int { records.count { (try? running.node.set($0.key, $0.json)) != nil } }
       _ = setAll()
       return MicroRun(run: setAll)

@@ -43,7 +43,7 @@ import Testing
     let leader = try cluster.running(try #require(cluster.instances.first { $0.isLeader }).name)
     let write = RESPCommand.encode("SET", "patron:1", json)
     let replies = try #require(leader.ask(write + RESPCommand.encode("DEL", "tern:version:patron") + write, replies: 3))
-    #expect(replies.map(\.isError) == [false, false, true] && "\(replies[2])".contains("which is not final"))
+    #expect(replies.map(\.isError) == [false, false, true] && replies[2].text?.contains("which is not final") == true)
   }
 
   @Test(arguments: [false, true]) func `a follower that lags writes by the leader's final version`(inTransaction: Bool) async throws {

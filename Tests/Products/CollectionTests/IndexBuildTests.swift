@@ -33,6 +33,8 @@ private final class Keyspace: EngineDelegate {
   init(seed: UInt64) {
     engine = Engine(databases: 2, commands: EngineCommands.all, random: SplitMix64(seed: seed), now: 1000) { 0 }
     session = engine.openSession(address: "", localAddress: "")
+    // A client's SWAPDB would be refused, since some documents are unreadable.
+    session.gates.insert(.program)
     engine.delegate = self
   }
 
