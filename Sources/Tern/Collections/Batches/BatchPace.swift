@@ -6,8 +6,8 @@
 struct BatchPace {
   /// Bounds the memory of an import, and a batch in virtual time.
   static let recordsMax: Int = 256
-  private static let sliceRange: ClosedRange<Duration> = .microseconds(500) ... .milliseconds(4)
-  private static let slicesPerCommit: Int = 8
+  private static let sliceRange: ClosedRange<Duration> = .milliseconds(1) ... .milliseconds(4)
+  private static let slicesPerCommit: Int = 5
   /// A pause is this many times as long as the work before it.
   private static let pauseFactor: Int = 2
   private static let pauseMax: Duration = .milliseconds(500)
