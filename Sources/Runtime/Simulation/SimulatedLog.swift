@@ -311,7 +311,11 @@ final class SimulatedLog {
   /// The base is written, and takes its place.
   func finishRewriting(_ base: AOFRewrite, _ core: NodeCore, now: Int64) {
     guard let rewrite, rewrite.base === base else { return }
-    if let reason: String = Rejoining(core)?.objection(toBaseAt: rewrite.job.snapshot.logOffset) { return cancelRewrite(reason, core, now) }
+    switch Rejoining(core)?.verdict(onBaseAt: rewrite.job.snapshot.logOffset) ?? .install {
+    case .install: break
+    case .awaitCommit: return
+    case .discard(let reason, _): return cancelRewrite(reason, core, now)
+    }
     do {
       try write(rewrite.job, to: base)
       try store.finishRewrite(base)

@@ -377,10 +377,14 @@ package final class SimulatedNode: SimulatedProcess {
   private func rewriteLog(anew: Bool) {
     guard let core, let log else { return }
     if anew { log.beginAnew(core, now: now) } else { log.beginRewriting(core, now: now) }
-    guard let base = log.rewrite?.base else { return }
+    if let base: AOFRewrite = log.rewrite?.base { finishLater(base) }
+  }
+
+  private func finishLater(_ base: AOFRewrite) {
     later(extra: 20) { node in
       guard let core = node.core else { return }
       node.log?.finishRewriting(base, core, now: node.now)
+      if node.log?.rewrite?.base === base { node.finishLater(base) }
     }
   }
 

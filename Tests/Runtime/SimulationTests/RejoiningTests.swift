@@ -58,16 +58,15 @@ import Testing
     #expect(count("Full resync from", in: world) == fullSyncs)
   }
 
-  @Test func `an automatic rewrite does not put an uncommitted write into the base`() throws {
+  @Test(arguments: ["BGREWRITEAOF", "CONFIG SET auto-aof-rewrite-min-size 1 auto-aof-rewrite-percentage 1"])
+  func `a rewrite does not put an uncommitted write into the base`(order: String) throws {
     let world: World = .discovering(3)
     let old = try world.settle().leader
     let fullSyncs = count("Full resync from", in: world)
-    (world.faults.slowDiskLatency, old.slowUntil) = (2000...2000, .max)
     let successor = try depose(
-      world, after: ["CLIENT DURABILITY async", "SET k lost", "CONFIG SET auto-aof-rewrite-min-size 1 auto-aof-rewrite-percentage 1"])
+      world, after: ["CLIENT DURABILITY async", "SET k lost", order])
     world.run(for: 3000)
     #expect(count("may not be committed", in: world) == 1)
-    old.slowUntil = .min
     world.crash(old.host)
     world.restart(old.host)
     world.heal()

@@ -266,10 +266,11 @@ final class AOFRewriter {
       self.rewrite = nil
       return rewriteOver(rewrite.job, failure, isDetached: rewrite.isDetached)
     }
-    if let reason: String = core.get(nil, { Rejoining($0)?.objection(toBaseAt: rewrite.job.snapshot.logOffset) }) {
-      return cancelRewrite(reason, isUnwanted: true)
+    switch core.get(nil, { Rejoining($0)?.verdict(onBaseAt: rewrite.job.snapshot.logOffset) }) ?? .install {
+    case .install: changeFiles { finish(rewrite) }
+    case .awaitCommit: break
+    case .discard(let reason, let isUnwanted): cancelRewrite(reason, isUnwanted: isUnwanted)
     }
-    changeFiles { finish(rewrite) }
   }
 
   private func finish(_ rewrite: Rewrite) {

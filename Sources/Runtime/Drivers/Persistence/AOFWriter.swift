@@ -159,6 +159,8 @@ final class AOFWriter: @unchecked Sendable {
     var until: Int64?
     func atLatest(_ time: Int64) { until = min(until ?? time, time) }
     if let restartAt = files.recovery.restartAt { atLatest(restartAt) }
+    // A written base may wait for a commit, which does not wake this thread.
+    if rewriter.rewrite?.outcome.poll != nil { atLatest(core.steady() + 20) }
     if let retryAt = files.recovery.retryAt {
       atLatest(retryAt)
     } else if files.store?.isAppending == true {

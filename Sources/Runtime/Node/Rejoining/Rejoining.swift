@@ -46,10 +46,20 @@ package struct Rejoining {
   /// Another member may be leading already.
   var lacksQuorum: Bool { node.offersQuorum && (node.leads ? node.lacksLease(node.steadyTime) : !node.isConnectedToPrimary) }
 
-  /// Why a rewrite's base at this offset must not replace the present files. A log cannot be cut within its base.
-  package func objection(toBaseAt offset: Int64) -> String? {
-    guard node.aof.rewriting.isAutomatic, node.aof.isCurrent, lacksQuorum, offset > quorum.ancestry.committed else { return nil }
-    return "it includes writes that may not be committed"
+  package enum BaseVerdict {
+    case install
+    case awaitCommit
+    case discard(reason: String, isUnwanted: Bool)
+  }
+
+  /// Whether a rewrite's base at this offset may replace the present files. A log cannot be cut within its base.
+  package func verdict(onBaseAt offset: Int64) -> BaseVerdict {
+    guard node.offersQuorum, quorum.ancestry.lineage != nil, node.aof.isCurrent,
+      offset > max(quorum.ancestry.committed, quorum.machine?.committed ?? -1)
+    else { return .install }
+    guard lacksQuorum else { return .awaitCommit }
+    return .discard(
+      reason: "this member has no quorum, and its last writes may not be committed", isUnwanted: node.aof.rewriting.isAutomatic)
   }
 
   /// The promise for the leader on this link is on disk.
