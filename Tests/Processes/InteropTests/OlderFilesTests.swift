@@ -53,11 +53,6 @@ import Testing
     let directory = try TemporaryDirectory(dataFiles: "\(version)/quorum")
     // The test plays the sentinel.
     let server = try await ServerProcess.start(.tern, configuration: ["dir \(directory.path)", "tern-elections sentinels"], in: directory)
-    // A member takes part in elections only when its start is on disk, which is after it has begun to answer reads.
-    try await server.wait("its start to be stored", within: .seconds(60)) {
-      let answer = try await server.ask("TERN", "FENCE", "5").text
-      return answer?.hasPrefix("LOADING") == true ? answer : nil
-    }
     let status = try await server.info()
     #expect(status["tern_promise"] == "5" && status["tern_history_epoch"] == "5", "\(status.text)")
     #expect(status["tern_trusted"] == "1" && status["tern_state"] == "idle", "\(status.text)")
