@@ -148,7 +148,7 @@ let testTargets: [Target] = [
   tests(
     "Products/TernConsoleTests",
     "TernConsole Tern TernDrivers TernEngine TernNode TernQuorum TernServices TernWeb "
-      + "RouterClient NIOCore NIOPosix Logging ServiceLifecycle HTTPTypes Hummingbird"),
+      + "RouterClient VirtualClock NIOCore NIOPosix Logging ServiceLifecycle HTTPTypes Hummingbird"),
   tests("Products/TernSearchTests", "TernJSON TernSearch TernTesting Tern TestSupport"),
   tests(
     "Products/TernTestingTests", "TernTesting TernQueryEngine Tern TernDocuments TernNode TernQuorum TernSimulation TernWire TestSupport"),

@@ -26,6 +26,11 @@ final class Site: Sendable {
     console = Console(node, configuration: settings, services: services?(node))
   }
 
+  init(of node: Node) {
+    self.node = node
+    console = Console(node, configuration: Console.Configuration(port: nil, allowsWrites: true))
+  }
+
   deinit {
     let site = site
     site.stop()

@@ -79,7 +79,9 @@ extension ConsoleSite {
       return isPaced ? try await scans.run(run) : try await run()
     } catch let refusal as ReplyTranslator.Refusal {
       let mustLogIn = refusal.text.hasPrefix("NOAUTH") || refusal.text.hasPrefix("WRONGPASS")
-      if refusal.text.hasPrefix("ERR max number of clients") { throw WebError(status: 503, text: refusal.text) }
+      // Without a quorum, all replies that were held together become errors, also that of HELLO.
+      let isTemporary: Bool = ["ERR max number of clients", "UNCERTAIN", "NOLEADER"].contains { refusal.text.hasPrefix($0) }
+      if isTemporary { throw WebError(status: 503, text: refusal.text) }
       throw mustLogIn ? .mustLogIn : .badRequest(refusal.text)
     } catch {
       throw WebError(status: 503, text: "\(error)")
