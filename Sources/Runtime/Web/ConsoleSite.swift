@@ -33,6 +33,7 @@ package final class ConsoleSite: Sendable {
   let settings: Settings
   /// The console's own thread.
   let group: MultiThreadedEventLoopGroup
+  let tasks: ConsoleTasks = ConsoleTasks()
   let logins = Logins()
   /// Takes the place of a login's CSRF token where no login is needed.
   let csrfToken = Logins.secret()
@@ -45,7 +46,7 @@ package final class ConsoleSite: Sendable {
     self.host = host
     self.settings = settings
     group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    feed = Feed(host, group, settings)
+    feed = Feed(host, group, tasks, settings)
   }
 
   /// Begins to keep the history of the last hour.
@@ -55,7 +56,10 @@ package final class ConsoleSite: Sendable {
   package func stop() { feed.stop() }
 
   /// After `stop`: ends the console's thread and all connections.
-  package func end() async { try? await group.shutdownGracefully() }
+  package func end() async {
+    await tasks.drain()
+    try? await group.shutdownGracefully()
+  }
 
   var isSentinel: Bool { host.isSentinel }
   var ownAddress: String { feed.ownAddress }

@@ -69,7 +69,7 @@ final class WebConnection: ChannelInboundHandler {
       body = []
       let client = Client(isHead: head.method == .HEAD, keepsAlive: head.isKeepAlive)
       let channel = context.channel
-      answer = Task { [site, isTooLong] in
+      answer = site.tasks.start { [site, isTooLong] in
         let response = isTooLong ? WebError(status: 413, text: "The request is too long.").response : await site.respond(to: request)
         await WebConnection.send(response, to: client, channel)
       }

@@ -29,6 +29,7 @@ final class Feed: Sendable {
   }
 
   private let host: NodeHost
+  private let tasks: ConsoleTasks
   private let viewersMax: Int
   private let state = Mutex(State())
   private let journal = Mutex(Journal())
@@ -36,7 +37,8 @@ final class Feed: Sendable {
   let sources: FeedSources
   let ownAddress: String
 
-  init(_ host: NodeHost, _ group: MultiThreadedEventLoopGroup, _ settings: ConsoleSite.Settings) {
+  init(_ host: NodeHost, _ group: MultiThreadedEventLoopGroup, _ tasks: ConsoleTasks, _ settings: ConsoleSite.Settings) {
+    self.tasks = tasks
     self.host = host
     viewersMax = settings.viewersMax
     ownAddress = host.shownAddress
@@ -57,7 +59,7 @@ final class Feed: Sendable {
       guard level >= .notice else { return }
       self?.note(.init(time: clock.wallMilliseconds(), kind: .log, isWarning: level >= .warning, text: text))
     }
-    let task = Task { [self] in
+    let task: Task<Void, Never> = tasks.start { [self] in
       await withTaskGroup(of: Void.self) { tasks in
         tasks.addTask { await self.run() }
         tasks.addTask { await self.sources.listen { self.heard($0) } }
