@@ -65,6 +65,18 @@ import VirtualClock
     for number in 0...2 { await fleet.stop(number) }
   }
 
+  @Test func `a member that restarts with a wrong password names it as the reason for its wait`() async throws {
+    let fleet: Fleet = try Fleet()
+    for number in 0...2 { try await fleet.start(number) }
+    try await fleet.settle()
+    await fleet.stop(2)
+    let node = try await fleet.start(2, password: "typo")
+    try await fleet.clock.wait(for: "the reason") {
+      try node.health.lines.contains { $0.contains("not reachable") && $0.contains("WRONGPASS") }
+    }
+    for number in 0...2 { await fleet.stop(number) }
+  }
+
   @Test func `the leader counts the conflicts of transactions`() async throws {
     let fleet: Fleet = try Fleet()
     for number in 0...2 { try await fleet.start(number) }

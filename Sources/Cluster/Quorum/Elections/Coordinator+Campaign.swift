@@ -61,7 +61,7 @@ extension Coordinator {
     if let objection = objection(to: membership, among: voters) {
       candidacy.dueSince = nil
       // The others usually follow within moments.
-      if now - watch.contactAt > min(timeout, 500) || !watch.hasHadLeader && table.isSettled { wait = objection }
+      if now - watch.contactAt > min(timeout, 500) || !watch.hasHadLeader && table.isSettled { wait = objection + refusalNote }
       return
     }
     let order: [PeerStatus] = voters.filter { !$0.state.isImpaired } + voters.filter(\.state.isImpaired)
@@ -77,6 +77,12 @@ extension Coordinator {
     candidacy.dueSince = since
     let rest: Int64 = turnMilliseconds << min(max(candidacy.failures - 1, 0), 3)
     return now >= max(since, candidacy.rivalSeenAt + turnMilliseconds, candidacy.endedAt + rest) + Int64(turn) * rest
+  }
+
+  /// A member that refuses the password seems unreachable, which alone would suggest a fault of the network.
+  private var refusalNote: String {
+    for link in namedLinks { if case .stranger(let reason)? = link.trouble { return "; \(link.address) refuses this instance: \(reason)" } }
+    return ""
   }
 
   /// Why an election among these voters would fail, judging by their statuses.
