@@ -146,7 +146,8 @@ private struct ArrayReader: UnkeyedDecodingContainer {
 
 extension DecodingError {
   fileprivate static func missingField(_ key: some CodingKey, at path: [any CodingKey]) -> DecodingError {
-    let advice: String = "the field is missing. If it is new, make it optional or write `@Default var \(key.stringValue) = …`"
+    let remedy: String = ". If it is new, make it optional or write `@Default var \(key.stringValue) = …`"
+    let advice: String = "the field is missing" + (path.isEmpty && key.stringValue == "id" ? "" : remedy)
     return .keyNotFound(key, Context(codingPath: path, debugDescription: advice))
   }
 }

@@ -108,6 +108,8 @@ private struct UserV3: Versioned, Equatable {
     #expect(
       problem([Plain].self, json: "[{}]")
         == "[0].priority: the field is missing. If it is new, make it optional or write `@Default var priority = …`")
+    struct Identified: Codable { var id: Int }
+    #expect(problem(Identified.self, json: "{}") == "id: the field is missing")
     #expect(problem(Random.self, json: "{}")?.contains("not a constant") == true)
     #expect(problem(Bare.self, json: #"{"b":1}"#)?.contains("Give each @Default an initial value") == true)
   }
