@@ -35,7 +35,9 @@ enum CommandDocument {
     var entry: String {
       let version = since.split(separator: ".").compactMap { Int($0) }
       guard version.count > 1, (version[0], version[1]) > (7, 2) else { return title }
-      return "\(title) (\(version[0] >= 9 ? "Valkey" : "Redis") \(version[0]).\(version[1]))"
+      // Redis has no release 8.1.
+      let isValkey: Bool = version[0] >= 9 || version.starts(with: [8, 1])
+      return "\(title) (\(isValkey ? "Valkey" : "Redis") \(version[0]).\(version[1]))"
     }
   }
 

@@ -2,13 +2,14 @@
 ///
 /// ```swift
 /// struct Member: Record {
-///   var id: Int, name: String, email: String
-///   static let indexes = [index(\.name.folded), unique(\.email.folded)]
+///   var id: Int, name: String, login: String
+///   static let indexes = [index(\.name.folded), unique(\.login.folded)]
 /// }
 /// ```
 ///
 /// "Émile", "emile" and "EMILE" are equal, as are "Straße" and "STRASSE", and "Łódź" and "lodz". Only Latin and Greek letters lose their
-/// accents. The order is that of the remaining Unicode scalars, not that of a language.
+/// accents. The order is that of the remaining Unicode scalars, not that of a language. Do not fold email addresses or host names:
+/// müller.de and muller.de are different domains.
 public struct FoldedText: Indexable, Hashable, Comparable, ExpressibleByStringLiteral, CustomStringConvertible {
   /// Unicode does not compose these of a letter and a mark.
   private static let unstroked: [Unicode.Scalar: Unicode.Scalar] = ["ø": "o", "ł": "l", "đ": "d", "ħ": "h"]

@@ -18,8 +18,8 @@ import Testing
   }
 
   struct Member: Record {
-    var id: Int, name: String, email: String
-    static let indexes = [index(\.name.folded), unique(\.email.folded)]
+    var id: Int, name: String, login: String
+    static let indexes = [index(\.name.folded), unique(\.login.folded)]
   }
 
   struct Note: Record {
@@ -100,7 +100,7 @@ import Testing
     defer { node.stop() }
     let members = node.collection(Member.self)
     let names = ["zoe", "Émile", "STRASSE", "e\u{301}mile", "Straße", "Adam", "İzmir", "ΟΔΌΣ"]
-    for name in names { try await members.insert { Member(id: $0, name: name, email: "Zoë\($0)@x") } }
+    for name in names { try await members.insert { Member(id: $0, name: name, login: "Zoë\($0)") } }
     #expect(try members.order(by: \.name.folded).all().map(\.id) == [6, 2, 4, 7, 3, 5, 1, 8])
     for (text, ids) in [("EMILE", [2, 4]), ("straße", [3, 5]), ("izmir", [7]), ("οδος", [8])] {
       let found = members.where(\.name.folded == text.folded)
@@ -108,7 +108,7 @@ import Testing
     }
     #expect("Łódź Øre".folded == "lodz ore" && "й".folded != "и")
     #expect(try members.where(.hasPrefix(\.name.folded, "ÈM")).count() == 2)
-    #expect(await failure { try await members.insert(Member(id: 99, name: "", email: "zoe1@X")) }.hasPrefix("duplicate"))
+    #expect(await failure { try await members.insert(Member(id: 99, name: "", login: "ZOE1")) }.hasPrefix("duplicate"))
   }
 
   @Test func `the calls of Getting started work`() async throws {
