@@ -82,6 +82,8 @@ package enum Plant: UInt64, CaseIterable, Sendable {
   case countsDefectiveVoters
   /// An empty instance is ready beside a cluster that has lost its majority.
   case isReadyWhileEmpty
+  /// A member that is cut off serves asynchronous reads to all users that it knows.
+  case trustsStaleUsers
 }
 
 /// The planted bugs of a member, a coordinator or a sentinel. They have an effect only in builds with `TERN_PLANTED_BUGS`.

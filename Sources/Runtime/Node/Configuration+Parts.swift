@@ -98,6 +98,7 @@ extension Configuration {
   var downstreamConfiguration: DownstreamConfiguration {
     var machine = DownstreamConfiguration()
     machine.disklessSync = replDisklessSync
+    machine.sharesUsers = discovers
     machine.disklessSyncDelayMilliseconds = Int64(replDisklessSyncDelay) * 1000
     machine.disklessSyncReplicasMax = replDisklessSyncMaxReplicas
     machine.concurrentFullSyncsMax = ternReplFullSyncsMax

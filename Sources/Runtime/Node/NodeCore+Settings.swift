@@ -24,6 +24,7 @@ extension NodeCore {
     var machine = configuration.upstreamConfiguration(port: process.ports.link(configuration))
     machine.modules = modules.all.map(\.name)
     machine.isMember = quorum != nil
+    machine.usersDigest = users?.digest
     machine.acknowledgesAtOnce = quorum != nil
     return machine
   }
@@ -155,10 +156,10 @@ extension NodeCore {
     engine.accessHasChanged()
   }
 
-  /// Replaces all users by those of the file. If the file has an error, nothing changes.
-  package func adoptUsers(file contents: [UInt8], caller: Session?, now: Int64) throws(AccessFileError) {
+  /// Replaces all users by those of the file, at the start. If the file has an error, nothing changes.
+  package func adoptUsers(file contents: [UInt8], now: Int64) throws(AccessFileError) {
     setTime(now)
-    engine.adopt(try AccessFile(contents, name: configuration.aclfile, engine.access), caller: caller)
+    engine.adopt(try AccessFile(contents, name: configuration.aclfile, engine.access))
   }
 
   /// The configuration with the present users, for CONFIG REWRITE.

@@ -95,6 +95,7 @@ extension NodeCore {
       advanceChecks()
     }
     Rejoining(self)?.tick()
+    users?.tick()
     trimLog()
     reviewSafeStart()
     updateGates()

@@ -41,6 +41,7 @@ package final class NodeCore {
   @exclusivity(unchecked) package internal(set) var quorum: QuorumNode?
   var coordination: Coordination? { quorum?.coordination }
   package var relay: Relay? { quorum?.relay }
+  var users: SharedUsers? { engine.access.authority.map { unsafeDowncast($0, to: SharedUsers.self) } }
   package var snapshotEvents: SnapshotEvents { SnapshotEvents(node: self) }
 
   /// Nil: there is no mirror.

@@ -132,6 +132,8 @@ package struct RDBJob: Sendable {
   package var membership: String?
   /// `Ancestry.text`
   var ancestry: String?
+  /// The users that the cluster shares. Only files and members get them.
+  var users: UserTable?
   /// Set when the file is no longer needed. Its writer then stops with an error.
   package let isCancelled = Flag()
 }

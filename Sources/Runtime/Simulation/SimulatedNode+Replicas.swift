@@ -19,12 +19,12 @@ extension SimulatedNode {
     case nil: return nil
     case .bytes(let bytes, let end, _): return (bytes, end)
     case .disk(let start):
-      guard let bytes: [UInt8] = log?.backlog?.read(from: start, limit: 4 << 10) else {
+      guard var bytes: [UInt8] = log?.backlog?.read(from: start, limit: 4 << 10) else {
         core.diskReadFailed(session, from: start, "it no longer exists", now: now)
         return nil
       }
       let end: Int64 = start + Int64(bytes.count)
-      return core.tookFromDisk(session, start..<end) == nil ? nil : (bytes, end)
+      return core.tookFromDisk(session, &bytes, from: start) == nil ? nil : (bytes, end)
     }
   }
 

@@ -67,7 +67,7 @@ extension Engine {
     if record.pointee.flags.contains(.protected), !settings.debugCommand.isAllowed(to: session) {
       return reject(session, record, .debugNotAllowed)
     }
-    if gates.contains(.notLeader), routing.defers(call) { return }
+    if gates.contains(.notLeader), UserRouting(engine: self).defers(call) || routing.defers(call) { return }
     // While a script runs, nothing is postponed, since it would be executed in the middle of the script.
     let isPaused = gates.contains(.paused) && !gates.contains(.busy)
     let awaitsSuccessor = isPaused && pause.isOn(.failover) && belongsToPrimary(call, flags(of: call).any)

@@ -18,7 +18,7 @@ extension Engine {
     if session.gates.contains(.unauthenticated), !flags.contains(.noAuth) { return CommandError("NOAUTH Authentication required.") }
     let isDenied = session.gates.contains(.inMulti) && flags.contains(.noMulti)
     if isDenied { return CommandError("ERR Command not allowed inside a transaction") }
-    if let refusal = accessRefusal(call) { return refusal }
+    if let refusal = accessRefusal(call) ?? UserRouting(engine: self).refusal(call) { return refusal }
     if session.gates.contains(.forwarded), let refusal = routing.refusal(ofForwarded: call) { return refusal }
     if belongsToPrimary(call, flags), let primary = settings.primary { return CommandError("REDIRECT \(primary)") }
     if gates.contains(.moved), let error = movedError(call, flags) { return error }

@@ -116,6 +116,7 @@ import Testing
       case .introduceMember: "introduce"
       case .welcomed(_, let epoch, let end, let lease, let isLearner, _): "welcomed(\(epoch),\(end),\(lease)\(isLearner ? ",learner" : ""))"
       case .metStranger: "stranger"
+      case .primarySharesUsers: "users"
       case .acknowledge(_, let offset): "ack\(offset)"
       }
     }.joined(separator: " ")

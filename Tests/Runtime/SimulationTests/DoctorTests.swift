@@ -26,9 +26,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("CONFIG SET requirepass other", "NOAUTH", "ACL SETUSER default nopass"),
     ("CONFIG SET masterauth typo", "without any password", "CONFIG SET masteruser default"),
-    ("ACL SETUSER default -psync", "may not run 'psync'", "ACL SETUSER default +@all"),
     ("CONFIG SET min-replicas-to-write 2", "has min-replicas-to-write 2", "CONFIG SET min-replicas-to-write 1"),
     ("CONFIG SET maxmemory-policy allkeys-lru maxmemory 1", "would evict keys", "CONFIG SET maxmemory 0"),
   ])
@@ -38,6 +36,13 @@ import Testing
     expect("AT RISK", finding)
     #expect(terminal(repair) == "OK")
     expect("SAFE")
+  }
+
+  /// No command can make these mistakes.
+  @Test(arguments: [("default on >other ~* &* +@all", "NOAUTH"), ("default on nopass ~* &* +@all -psync", "may not run 'psync'")])
+  func `a configured user that locks out the other members is a risk`(line: String, finding: String) {
+    #expect(follower.core?.engine.access.adopt(lines: [line.split(separator: " ").map { Array($0.utf8) }]) == nil)
+    expect("AT RISK", finding)
   }
 
   @Test func `a firewall that drops new connections is a risk`() {
@@ -68,7 +73,7 @@ import Testing
   @Test func `settings and users that differ are named`() {
     Terminal(world, to: follower)("CONFIG SET maxmemory 1gb")
     expect("SAFE", "1073741824 on \(follower.memberName ?? "")")
-    Terminal(world, to: follower)("ACL SETUSER app on >secret +get")
+    Terminal(world, to: follower)("ACL SETUSER default -flushall")
     expect("SAFE", "differ in users")
   }
 

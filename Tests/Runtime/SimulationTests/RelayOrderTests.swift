@@ -137,18 +137,17 @@ import Testing
   }
 
   @Test func `a forwarded script needs the rights of its user on the follower too`() {
-    cluster.everywhere("ACL", "SETUSER", "shop", "on", ">secret", "~*", "+@all")
     let admin = cluster.connect(to: cluster.follower)
     let script = "EVAL return(redis.call('INCR','other')) 0"
-    #expect(client.pipeline("AUTH shop secret", script) == ["OK", "1"])
-    #expect(admin("ACL SETUSER shop resetkeys ~shop:* (%R~other +get)") == "OK")
+    #expect(client(script) == "1")
+    #expect(admin("ACL SETUSER default resetkeys ~shop:* (%R~other +get)") == "OK")
     #expect(client(script).contains("ACL failure in script"))
     #expect(client("EVAL return(redis.call('GET','other')) 0") == "1")
     #expect(client("SORT shop:list BY secret:*").contains("denied"))
-    #expect(admin("ACL SETUSER shop allkeys") == "OK" && client(script) == "2")
+    #expect(admin("ACL SETUSER default allkeys") == "OK" && client(script) == "2")
     client.send(["BLPOP jobs 0"])
     world.run(for: 50)
-    #expect(admin("ACL SETUSER shop -blpop") == "OK")
+    #expect(admin("ACL SETUSER default -blpop") == "OK")
     world.run(for: 50)
     #expect(direct.pipeline("RPUSH jobs a", "LLEN jobs") == ["1", "1"] && client.replies(1).first?.hasPrefix("-NOPERM") == true)
   }

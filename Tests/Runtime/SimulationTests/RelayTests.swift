@@ -105,11 +105,11 @@ import Testing
     #expect(client("AUTH shop secret") == "OK")
     #expect(client.pipeline("SET shop:a 1", "SET other 1", "SET shop:b 1").map { $0.prefix(7) } == ["OK", "-NOPERM", "OK"])
     #expect(client("EVAL return(redis.call('SET','other',1)) 0").contains("ACL failure in script"))
-    #expect(client.pipeline("MULTI", "SET shop:a 2", "ACL SETUSER shop allkeys", "EXEC").last?.hasPrefix("-EXECABORT") == true)
+    #expect(client.pipeline("MULTI", "SET shop:a 2", "ACL SETUSER default allkeys", "EXEC").last?.hasPrefix("-EXECABORT") == true)
     #expect(direct("ACL SETUSER shop -set") == "OK" && client("SET shop:a 2").hasPrefix("-NOPERM"))
     #expect(direct("ACL DELUSER shop") == "1")
     world.run(for: 50)
-    #expect(client("INCR shop:n").hasPrefix("-NOAUTH"))
+    #expect(client.isClosed)
     #expect(direct.pipeline("GET shop:a", "EXISTS other shop:n") == ["1", "0"])
   }
 

@@ -35,6 +35,8 @@ package struct DownstreamConfiguration: Hashable, Sendable {
   package var lagHardBytesMax: Int64 = 256 << 20
   package var lagSoftBytesMax: Int64 = 64 << 20
   package var lagSoftSeconds: Int64 = 60
+  /// `tern-join`: the log has the changes of users.
+  package var sharesUsers: Bool = false
 
   package init() {}
 }
@@ -51,6 +53,8 @@ package enum SnapshotFraming: Hashable, Sendable {
 package struct SnapshotFilter: Hashable, Sendable {
   package var excludesData = false
   package var excludesFunctions = false
+  /// Only for members, as the users have the hashes of passwords.
+  package var includesUsers: Bool = false
   /// The RDB goes out in an LZ4 envelope (`capa lz4`).
   package var isCompressed = false
   package var fieldExpiries = FieldExpiryForm.redis

@@ -32,6 +32,8 @@ extension DownstreamMachine {
         case Self.returningCapability: candidate.isReturning = true
         case Self.heartbeatCapability: candidate.takesHeartbeats = true
         case Self.reclaimCapability: candidate.reclaims = true
+        case let name where name.hasPrefix(Self.usersCapability) && configuration.sharesUsers:
+          candidate.users.digest = UInt64(name.dropFirst(Self.usersCapability.count))
         case let name where name.hasPrefix(Self.moduleCapability) && candidate.modules.count < 64:
           candidate.modules.append(String(name.dropFirst(Self.moduleCapability.count).prefix(64)))
         default: break
@@ -64,7 +66,7 @@ extension DownstreamMachine {
         return [.send(id, Self.error("Unrecognized REPLCONF option: \(printable(arguments[pair]))"))]
       }
     }
-    return [.send(id, Array("+OK\r\n".utf8))]
+    return [.send(id, Array("\(candidate.users.digest == nil ? "+OK" : Self.usersReply)\r\n".utf8))]
   }
 
   /// After PSYNC only `ACK offset [FACK offset]` is allowed, as any reply would end up in the middle of the stream.
@@ -181,6 +183,7 @@ extension DownstreamMachine {
     }
     candidates[id] = nil
     replica.filter = candidate.filter
+    replica.filter.includesUsers = candidate.users.isEntitled
     // `redis-cli --rdb` wants the file as a save would write it.
     replica.filter.fieldExpiries = candidate.rdbOnly ? .redis : fieldExpiries(for: replica, now: now)
     replica.isCompressed = configuration.compressesLinks && candidate.understandsLZ4 && !candidate.rdbOnly && !request.isEmpty

@@ -77,6 +77,7 @@ package struct DownstreamMachine {
     var isReturning: Bool = false
     var reclaims: Bool = false
     var takesHeartbeats: Bool = false
+    var users: UserExchange = UserExchange()
     /// The optional modules of a Tern replica, in lower case.
     var modules: [String] = []
     var rdbOnly = false

@@ -25,6 +25,8 @@ package struct UpstreamConfiguration: Hashable, Sendable {
   /// This node's acknowledgements count for a quorum. It introduces itself to its primary (`introduceMember`), and the owner decides what
   /// to acknowledge (`acknowledge`).
   package var isMember = false
+  /// That of the users which this member shares with its cluster; nil if it shares none.
+  package var usersDigest: UInt64?
   /// Whether the RDB goes through a file first; for the log line only.
   package var loadsFromDisk = false
   /// Bytes that may arrive after the RDB while it is still being loaded. A driver that honours `pauseReading` stays far below.
@@ -42,6 +44,8 @@ package enum UpstreamAction: Hashable, Sendable {
   /// Close it; no `disconnected` is needed.
   case close(link: Int)
   case send(link: Int, [UInt8])
+  /// The answer to `usersDigest`; false for a Redis or an earlier release.
+  case primarySharesUsers(Bool)
   /// An RDB begins. Load it next to the current data. `expectedBytes` is nil if the RDB ends with a mark; `replid` is nil if the primary
   /// only supports the old SYNC: then this node starts a new history at `offset`.
   case beginLoad(link: Int, expectedBytes: Int64?, replid: ReplicationID?, offset: Int64)

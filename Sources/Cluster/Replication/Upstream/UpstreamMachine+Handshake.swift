@@ -80,6 +80,7 @@ extension UpstreamMachine {
       actions.append(.log(.notice, "(Non critical) Master does not understand REPLCONF ip-address: \(text)"))
     case .capabilities where isError:
       actions.append(.log(.notice, "(Non critical) Master does not understand REPLCONF capa: \(text)"))
+    case .capabilities where configuration.usersDigest != nil: actions.append(.primarySharesUsers(text == DownstreamMachine.usersReply))
     default: break
     }
     guard handshake.expected.isEmpty else {
@@ -119,7 +120,8 @@ extension UpstreamMachine {
       + (holdsNothing ? [DownstreamMachine.emptyCapability] : []) + (reclaims ? [DownstreamMachine.reclaimCapability] : [])
       + (hasFollowedPrimary && !configuration.isMember ? [DownstreamMachine.returningCapability] : [])
     let ofMember: [String] = configuration.isMember ? [DownstreamMachine.heartbeatCapability] : []
-    bytes += Self.command(["REPLCONF"] + (capabilities + ofMember + modules).flatMap { ["capa", $0] })
+    let users: [String] = configuration.usersDigest.map { [DownstreamMachine.usersCapability + String($0)] } ?? []
+    bytes += Self.command(["REPLCONF"] + [capabilities, ofMember, modules, users].joined().flatMap { ["capa", $0] })
     handshake.expected.append(.capabilities)
     state = .handshake(handshake)
     actions.append(.send(link: link, bytes))

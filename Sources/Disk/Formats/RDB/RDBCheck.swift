@@ -78,6 +78,7 @@ package struct RDBCheck {
   /// An RDB's event, which ends at `offset`.
   package mutating func take(_ event: RDBEvent, at offset: Int) {
     switch event {
+    case .aux(Array("tern-users".utf8), _): say("[offset \(offset)] AUX FIELD tern-users = (redacted)")
     case .aux(let name, let value): say("[offset \(offset)] AUX FIELD \(printable(name)) = '\(printable(value))'")
     case .selectDB(let index): say("[offset \(offset)] Selecting DB ID \(index)")
     case .resizeDB: break

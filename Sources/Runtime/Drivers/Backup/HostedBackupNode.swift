@@ -43,7 +43,7 @@ final class HostedBackupNode: BackupNode {
     parser.append(log)
     while let event = try? parser.next() {
       guard case .command(let words) = event, let name = words.first.map({ String(decoding: $0, as: UTF8.self).uppercased() }),
-        ["PUBLISH", "PING", "SELECT", "REPLCONF"].contains(name)
+        ["PUBLISH", "PING", "SELECT", "REPLCONF"].contains(name), words.dropFirst().first != Array(UserChange.channel.utf8)
       else { return false }
     }
     return parser.validByteCount == log.count

@@ -97,7 +97,7 @@ extension ClientConnection {
   private func diskRead(_ bytes: [UInt8]?, from position: Int64, _ reason: String) {
     stream.isReading = false
     guard let session, isOpen else { return }
-    guard let bytes else {
+    guard var bytes else {
       let now = host.clock.wallMilliseconds()
       // The bytes are in memory again only if the replica's cursor has moved, and nothing else moves it.
       return host.withCore { $0.diskReadFailed(session, from: position, reason, now: now) }
@@ -108,7 +108,7 @@ extension ClientConnection {
     }
     let end = position + Int64(bytes.count)
     // As in `pump`.
-    guard let isCompressed = host.lock.withLock({ host.core.tookFromDisk(session, position..<end) }) else { return }
+    guard let isCompressed = host.lock.withLock({ host.core.tookFromDisk(session, &bytes, from: position) }) else { return }
     write(bytes, upTo: end, isCompressed: isCompressed, session)
     pump()
   }

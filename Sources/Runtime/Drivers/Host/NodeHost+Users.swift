@@ -11,18 +11,30 @@ extension NodeHost {
   package func loadUsers() throws(StartError) {
     guard withCore({ !$0.configuration.aclfile.isEmpty }) else { return }
     withCore { $0.engine.access.onFileCommand = { [unowned self] call, command in run(command, call) } }
-    if let failure = readUsers(for: nil) { throw StartError("Aborting Redis startup because of ACL errors: \(failure)") }
+    let now: Int64 = clock.wallMilliseconds()
+    let failure: String? = readUsers { try $0.adoptUsers(file: $1, now: now) }
+    if let failure { throw StartError("Aborting Redis startup because of ACL errors: \(failure)") }
   }
 
   /// ACL SAVE and LOAD, called under the lock. As with CONFIG REWRITE, a command within MULTI does not wait, and a failure is logged.
   private func run(_ command: AccessControl.FileCommand, _ call: Call) {
-    if call.engine.isExecutingTransaction { call.reply.ok() } else { call.engine.block(call.session, .host("acl file")) }
+    let waits: Bool = !call.engine.isExecutingTransaction
+    if waits { call.engine.block(call.session, .host("acl file")) } else { call.reply.ok() }
     let reference = UncheckedTransfer(call.session)
     inBackground { [self] in
-      let failure = command == .save ? writeUsers() : readUsers(for: reference.value)
+      let failure: String? = command == .save ? writeUsers() : readUsers { load($1, into: $0, for: reference.value, waits: waits) }
       if let failure { log(.warning, "ACL \(command == .save ? "SAVE" : "LOAD") failed: \(failure)") }
+      guard waits, command == .save || failure != nil else { return }
       let now = clock.wallMilliseconds()
       withCore { $0.completeHostWait(reference.value, failure: failure.map { "ERR \($0)" }, now: now) }
+    }
+  }
+
+  /// Answers the caller, in a cluster after the commit.
+  private func load(_ contents: [UInt8], into core: NodeCore, for caller: TernEngine.Session, waits: Bool) {
+    UserFileLoad(core).begin(contents, caller: caller, now: clock.wallMilliseconds()) { [unowned core] failure in
+      if let failure { core.order(.log(.warning, "ACL LOAD failed: \(failure.trimmingPrefix("ERR "))")) }
+      if waits, case .host? = caller.blocked { core.engine.unblock(caller) { if let failure { $0.error(failure) } else { $0.ok() } } }
     }
   }
 
@@ -30,26 +42,19 @@ extension NodeHost {
     withCore { FilePaths.join($0.configuration.dir.path, $0.configuration.aclfile) }
   }
 
-  /// Returns an error, or nil. After an error, nothing has changed.
-  private func readUsers(for caller: TernEngine.Session?) -> String? {
+  /// Passes the file's contents to `adopt`, under the lock. Returns an error, or nil.
+  private func readUsers(_ adopt: (NodeCore, [UInt8]) throws -> Void) -> String? {
     let name = withCore { $0.configuration.aclfile }
-    let contents: [UInt8]
     do throws(FileSystemError) {
-      guard let found = try fileSystem.contents(of: usersPath, byteCountMax: Self.usersBytesMax) else {
+      guard let contents = try fileSystem.contents(of: usersPath, byteCountMax: Self.usersBytesMax) else {
         return "Error loading ACLs, opening file '\(name)': No such file or directory"
       }
-      contents = found
+      return withCore { core in
+        do { try adopt(core, contents) } catch { return "\(error)" }
+        return nil
+      }
     } catch {
       return "Error loading ACLs, opening file '\(name)': \(error.reason)"
-    }
-    let now = clock.wallMilliseconds()
-    return withCore { core in
-      do throws(AccessFileError) {
-        try core.adoptUsers(file: contents, caller: caller, now: now)
-        return nil
-      } catch {
-        return error.description
-      }
     }
   }
 

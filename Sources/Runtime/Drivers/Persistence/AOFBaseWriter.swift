@@ -49,6 +49,7 @@ enum AOFBaseWriter {
     var form = CommandForm()
     if let timestamp { form.bytes += Array("#TS:\(timestamp)\r\n".utf8) }
     for library in job.functions { RESPCommand.encode([Array("FUNCTION".utf8), Array("LOAD".utf8), library], into: &form.bytes) }
+    form.bytes += job.usersCommand
     // A file begins in database 0.
     for command in job.modules.definitions(of: job.snapshot.derived.followers) { RESPCommand.encode(command, into: &form.bytes) }
     var failure: Failure?

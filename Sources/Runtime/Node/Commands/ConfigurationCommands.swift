@@ -60,6 +60,11 @@ enum ConfigurationCommands {
         let name = change.changes("appendonly") ? "appendonly" : "appendfsync"
         throw ConfigurationSetError.failed(name, "this member's acknowledgements mean 'on disk' until it is started without")
       }
+      if node.users != nil, change.changes("requirepass"),
+        let problem: String = LockoutCheck(node: node).problem(withPasswordOf: change.configuration)
+      {
+        throw ConfigurationSetError.failed("requirepass", problem)
+      }
       let waits = change.changed.contains { Directive.concernsListeners($0.name) } && !call.engine.isExecutingTransaction
       node.adopt(change.configuration, changed: change.changed.map(\.name), for: waits ? call.session : nil)
       if waits { return call.engine.block(call.session, .host("config set")) }

@@ -90,6 +90,7 @@ enum ReplicationCommands {
     let id = Int(call.session.id)
     let isOwnOption: Bool = node.quorum != nil && call.count > 1 && call[1].count > 5 && !call.session.gates.contains(.replica)
     if isOwnOption, try node.relay?.leader.take(call) == true { return }
+    if isOwnOption, call.count == 3, call.is(1, "TERN-USERS"), let users = node.users { return try UserFileLoad.take(call, users) }
     let isStatus: Bool = isOwnOption && call.is(1, "TERN-PEER")
     let isLease: Bool = isOwnOption && call.is(1, "TERN-LEASE")
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
@@ -121,7 +122,7 @@ enum ReplicationCommands {
     // After a promotion at the primary's request, the rest is an ordinary handshake.
     if call.count > 3, call.is(3, "FAILOVER"), !ask(arguments).contains(where: { if case .promote = $0 { true } else { false } }) { return }
     let offset: Int64 = max(0, Decimal.parse(call.bytes(2)) ?? 0) - 1
-    let mayContinue: Bool = try admit(call, offset: offset)
+    let mayContinue: Bool = try admit(call, offset: offset) && call.node.users?.mayContinue(Int(call.session.id), from: offset) != false
     // A member knows more former ids of its log than Redis's one.
     let isFormerID: Bool = call.node.quorum?.ancestry.continues(ReplicationID(arguments[0]), upTo: offset) == true
     _ = ask(mayContinue ? [isFormerID ? call.node.history.replid.utf8 : arguments[0], arguments[1]] : [Array("?".utf8), Array("-1".utf8)])
@@ -157,6 +158,7 @@ enum ReplicationCommands {
       if node.leads { node.quorum?.noteReplica(id, replica) }
     }
     node.perform(actions)
+    if let replica = node.downstream.replica(id) { node.users?.noteReplica(id, continues: replica.isOnline) }
     return actions
   }
 

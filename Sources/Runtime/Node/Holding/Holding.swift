@@ -68,8 +68,10 @@ final class Holding: NodePart {
     for i in 0..<(inputs?.count ?? 0) {
       guard let session = inputs?[i].session else { break }
       if session.isAsynchronous, session.mayHaveWritten { unawaitedEnd = written }
+      // After a suspension, commands may run before any gate shows that the lease is over.
       let mustWait =
-        (isPending || lacksLease) && session.hasTouchedData && !session.isAsynchronous
+        (isPending || lacksLease) && session.hasTouchedData
+        && (!session.isAsynchronous || lacksLease && engine.access.mayBeOutdated(for: session))
         && !(skipsReads && session.reply.bytes.first == UInt8(ascii: "*"))
       if hold(session, if: mustWait, offset: offset, isPush: false, clock), lacksLease { asksForBarrier = true }
       if !session.gates.contains(.blocked) { session.forgetCommands() }

@@ -10,6 +10,7 @@ extension NodeCore {
   func beginQuorum() {
     guard let quorum else { return }
     quorum.relay = Relay(self)
+    if configuration.discovers { engine.access.authority = SharedUsers(self) }
     enter(.idle)
   }
 
@@ -27,6 +28,8 @@ extension NodeCore {
     }
     startLogging()
     if !downstream.backlogIsActive { downstream.activateBacklog(now: steadyTime) }
+    users?.endReplay(isComplete: true)
+    users?.logWasReplaced()
     quorum.start(stored, replid: history.replid)
     if let warning = configuration.leaseWarning { log(.warning, warning) }
     beginCoordination()
@@ -194,6 +197,7 @@ extension NodeCore {
     quorum.following.knownCommit = -1
     relay?.dataReplaced(hasFollowed: quorum.historyEpoch > 0 && !isMixed)
     quorum.markers = EpochMarkers()
+    users?.logWasReplaced()
     let epoch = isMixed ? 0 : historyEpoch
     stepQuorum {
       $0.dataReplaced(.init(historyEpoch: epoch, offset: engine.log.endOffset), membership: membership)

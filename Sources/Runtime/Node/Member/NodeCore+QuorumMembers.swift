@@ -101,6 +101,7 @@ extension NodeCore {
       switch hello {
       case .welcome(let epoch, let end, let lease, let isLearner):
         quorum.leadership.members[Int(session.id)] = name
+        if users != nil { downstream.entitleToUsers(Int(session.id)) }
         let lineage: String = quorum.ancestry.lineage.map { " lineage=\($0.text)" } ?? ""
         engine.unblock(session) { $0.simple("TERN \(epoch) \(end) \(lease)" + (isLearner ? " learner" : "") + lineage) }
       case .refused(let text):
@@ -153,6 +154,7 @@ extension NodeCore {
       return
     }
     if channel.elementsEqual(Relay.writerChannel.utf8) { return relay?.follower.noteWriter(message) ?? () }
+    if channel.elementsEqual(UserChange.channel.utf8) { return users?.noteEntry(message, from: session) ?? () }
     if channel.elementsEqual(Self.timeChannel.utf8) {
       if !configuration.backup.directory.isEmpty { BackupView(self).noteStamp(message) }
       return
@@ -185,7 +187,9 @@ extension NodeCore {
     }
   }
 
-  package func noteQuorumField(_ name: String, _ value: [UInt8]) { quorum?.noteField(name, value) }
+  package func noteQuorumField(_ name: String, _ value: [UInt8]) {
+    if name == UserTable.fieldName { users?.noteStored(value) } else { quorum?.noteField(name, value) }
+  }
 
   /// The append-only file was loaded. Its base is at `start`, and it ends at `offset`.
   package func adoptLoggedHistory(epoch: UInt64, id: String, start: Int64, offset: Int64, streamDatabase: Int) {

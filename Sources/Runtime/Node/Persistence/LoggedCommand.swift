@@ -14,10 +14,10 @@ enum LoggedCommand {
   /// the command was logged.
   static func isMisunderstood(error: String) -> Bool { misunderstandings.contains { error.hasPrefix($0) } }
 
-  /// Whether it publishes something else than a change of the members.
+  /// Whether it publishes something else than a change of the members or the users.
   static func isOnlyMessage(_ arguments: [[UInt8]]) -> Bool {
     arguments.count == 3 && ["PUBLISH", "SPUBLISH"].contains(String(decoding: arguments[0], as: UTF8.self).uppercased())
-      && !arguments[1].elementsEqual(QuorumNode.membersChannel.utf8)
+      && !arguments[1].elementsEqual(QuorumNode.membersChannel.utf8) && !arguments[1].elementsEqual(UserChange.channel.utf8)
   }
 
   /// Executes a command of an AOF. Returns an error that must prevent the start. A command that now fails, but succeeded when it was

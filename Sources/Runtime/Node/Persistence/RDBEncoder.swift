@@ -53,6 +53,7 @@ package struct RDBEncoder {
     if job.historyEpoch > 0 { writer.aux("tern-history-epoch", String(job.historyEpoch)) }
     if let members = job.membership { writer.aux("tern-members", members) }
     if let ancestry = job.ancestry { writer.aux("tern-lineage", ancestry) }
+    if let users = job.users { writer.aux(Array(UserTable.fieldName.utf8), UserChange.encode(users.changes)) }
     for library in job.functions { writer.function(library) }
     if !job.excludesData { definers = writer.definitions(job.snapshot.derived.followers, of: job.modules) }
   }

@@ -10,6 +10,7 @@ struct Checkpoint {
   let database: Int
   /// nil while the configured members count.
   let membership: QuorumMembership?
+  let users: UserTable?
 }
 
 /// Keeps a recent committed snapshot of a member, and the next one until that is committed.
@@ -87,6 +88,6 @@ final class Checkpoints {
       Checkpoint(
         snapshot: engine.takeSnapshot(), offset: end,
         database: node.isReplica ? node.stream.databaseIndex : max(0, engine.effects.selectedDatabase),
-        membership: membership.flatMap { $0.version > .configured ? $0 : nil }))
+        membership: membership.flatMap { $0.version > .configured ? $0 : nil }, users: node.users?.snapshot))
   }
 }

@@ -24,7 +24,8 @@ package struct LoadedCheckpoints {
   package func take(at offset: Int64, loader: Session) {
     checkpoints.loaded.append(
       Checkpoint(
-        snapshot: node.engine.takeSnapshot(), offset: offset, database: loader.databaseIndex, membership: node.quorum?.loaded.membership))
+        snapshot: node.engine.takeSnapshot(), offset: offset, database: loader.databaseIndex, membership: node.quorum?.loaded.membership,
+        users: node.users?.snapshot))
   }
 
   /// Puts the end of the log back into memory, which makes the checkpoints usable.

@@ -101,12 +101,14 @@ package struct Rejoining {
     if quorum.plants.has(.cutsCommitted) { fork.offset = checkpoint.offset }
     guard let rollback = Rollback(to: fork.offset, from: checkpoint, in: engine) else { return false }
     beginReplay(membership: checkpoint.membership)
+    node.users?.beginReplay(from: checkpoint.users)
     let session: Session = node.openLoader()
     var failure: String?
     for command in rollback.commands where failure == nil { failure = node.load(command, session) }
     let database: Int = session.databaseIndex
     node.closeLoader(session)
     endReplay()
+    node.users?.endReplay(isComplete: failure == nil)
     if let failure { giveUp(failure) } else { cut(at: fork, database: database, mayHaveWrites: rollback.undoesWrites) }
     return true
   }
@@ -115,6 +117,7 @@ package struct Rejoining {
     node.log(.notice, "This member loads its own files again, up to offset \(end.offset)")
     Unloading(node, quorum).leaveDataToFiles()
     beginReplay(membership: nil)
+    node.users?.beginReplay(from: nil)
     state.reloadEnd = end
     state.reloads += 1
     node.beginLoading(totalBytes: 0, now: node.now)
@@ -128,6 +131,7 @@ package struct Rejoining {
     guard let end: QuorumPosition = state.reloadEnd else { return }
     state.reloadEnd = nil
     endReplay()
+    node.users?.endReplay(isComplete: failure == nil && offset == end.offset)
     quorum.machine?.isUnloaded = false
     node.finishLoading(now: now)
     if failure != nil || offset != end.offset {

@@ -75,6 +75,7 @@ extension NodeCore {
     }
     var job = makeJob(isAOFBase: false, excludesData: filter.excludesData)
     job.isCompressed = filter.isCompressed
+    if !filter.includesUsers { job.users = nil }
     job.fieldExpiries = .init(filter.fieldExpiries)
     persistence.snapshots.open(group, job)
     perform(
@@ -97,7 +98,7 @@ extension NodeCore {
       isAOFBase: isAOFBase, checksum: configuration.rdbchecksum, compression: configuration.rdbcompression.compressesStrings,
       excludesData: excludesData,
       functions: functions, modules: modules.all, access: KeyAccessForm(configuration), historyEpoch: quorum?.historyEpoch ?? 0,
-      membership: quorum?.membershipText, ancestry: quorum?.ancestry.text)
+      membership: quorum?.membershipText, ancestry: quorum?.ancestry.text, users: users?.snapshot)
   }
 
   private func release(_ snapshot: Snapshot?) { if let snapshot { engine.release(snapshot) } }
@@ -168,12 +169,13 @@ extension NodeCore {
     guard let range = downstream.takeRange(for: Int(session.id), bytesMax: limit) else {
       return Heartbeats(self)?.take(for: Int(session.id))
     }
-    guard let bytes = engine.log.bytes(from: range.lowerBound, limit: Int(range.upperBound - range.lowerBound)) else {
+    guard var bytes = engine.log.bytes(from: range.lowerBound, limit: Int(range.upperBound - range.lowerBound)) else {
       // The log keeps everything that replicas need. If bytes are missing nevertheless, the replica must not get a stream with a gap.
       log(.warning, "Replica \(session.address): the log no longer has offset \(range.lowerBound); the connection is closed")
       replicas.disconnect(session)
       return nil
     }
+    users?.conceal(&bytes, from: range.lowerBound, for: Int(session.id))
     return (bytes, range.upperBound)
   }
 
@@ -196,10 +198,11 @@ extension NodeCore {
     return takeStream(for: session, limit: limit).map { .bytes($0.bytes, upTo: $0.upTo, isCompressed: isCompressed) }
   }
 
-  /// Reports that bytes of the log were read for this replica. Returns nil if they must not be sent, and otherwise whether the link is
-  /// compressed.
-  package func tookFromDisk(_ session: Session, _ range: Range<Int64>) -> Bool? {
-    guard downstream.tookFromDisk(Int(session.id), range) else { return nil }
+  /// Reports that bytes of the log were read for this replica, and blanks those that it may not see. Returns nil if they must not be sent,
+  /// and otherwise whether the link is compressed.
+  package func tookFromDisk(_ session: Session, _ bytes: inout [UInt8], from start: Int64) -> Bool? {
+    guard downstream.tookFromDisk(Int(session.id), start..<start + Int64(bytes.count)) else { return nil }
+    users?.conceal(&bytes, from: start, for: Int(session.id))
     return downstream.isCompressed(Int(session.id))
   }
 
@@ -265,6 +268,7 @@ extension NodeCore {
     if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
     if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset)) }
     program.willTrimLog?(keep)
+    users?.willTrimLog()
     engine.log.trim(to: keep)
   }
 

@@ -54,6 +54,8 @@ extension NodeCore {
     syncs.divergence = nil
     roomIsFilled()
     keepFunctions(load.functions)
+    // A leader of an earlier release sends none.
+    if let table: UserTable = load.users { users?.replaceTable(by: table) }
     if let replid = load.replid { history.adoptFullResync(replid) } else { renewHistory() }
     engine.log.reset(to: load.offset)
     engine.log.isActive = true

@@ -95,6 +95,7 @@ extension NodeCore {
       perform(downstream.disconnectAll(now: steadyTime))
     case .stream(let range): apply(UnsafeRawBufferPointer(rebasing: bytes[range]))
     case .streamBytes(let bytes): bytes.withUnsafeBytes { apply($0) }
+    case .primarySharesUsers(let isSharing): users?.isLeaderSharing = isSharing
     case .introduceMember(let link): quorum?.introduce(on: link)
     case .welcomed(let link, let epoch, let end, let lease, let isLearner, let lineage):
       welcomed(link, epoch, end, lease, isLearner: isLearner, Lineage(lineage))

@@ -85,6 +85,7 @@ extension NodeCore {
     takeWrites(as: .leader(epoch: epoch))
     quorum.refusals.clear()
     quorum.leadership = Leadership()
+    users?.electedAt = steadyTime
     // Replies wait until a quorum has the marker.
     holding.releasedOffset = -1
     appendMarker(epoch)

@@ -83,7 +83,7 @@ struct Preflight {
   private static func settings(of node: NodeCore) -> String {
     func value(_ name: String) -> String { printable(node.configuration.value(of: name) ?? []) }
     // Without the passwords, which a digest would expose to guessing.
-    let users: [UInt8] = node.engine.access.sortedUsers.flatMap { $0.name + [0] + $0.limits + [0] }
+    let users: [UInt8] = node.engine.access.sortedUsers.flatMap { $0.name + [0] + $0.limits + [$0.rights.isOn ? 0 : 1] }
     var pairs: [(name: String, value: String)] = compared.map { ($0, value($0)) } + places.map { ($0, value($0).isEmpty ? "" : "set") }
     pairs.append(("modules", node.modules.all.map(\.name).sorted().joined(separator: ",")))
     pairs.append(("users", "#" + printable(PasswordHash.of(users), count: 12)))

@@ -1,7 +1,7 @@
 /// The users of a server.
 package final class AccessControl {
   let table: CommandTable
-  private(set) var users: [[UInt8]: User]
+  package private(set) var users: [[UInt8]: User]
   /// The user of every connection before AUTH.
   package let defaultUser: User
   /// `acl-pubsub-default`: whether a new user may use all channels.
@@ -13,6 +13,8 @@ package final class AccessControl {
   /// Called after a user was added, changed or removed while the server runs.
   package var onChange: (() -> Void)?
   package var group: GroupAccess = GroupAccess()
+  /// Only in a cluster with discovery.
+  @exclusivity(unchecked) package var authority: (any UserAuthority)?
 
   package enum FileCommand: Sendable {
     case save, load
@@ -44,11 +46,7 @@ package final class AccessControl {
   package var requiresLogin: Bool { !defaultUser.rights.needsNoPassword || !defaultUser.rights.isOn }
 
   /// `requirepass`. nil or an empty password removes the requirement.
-  package func setDefaultPassword(_ password: [UInt8]?) {
-    defaultUser.rights.passwords = []
-    defaultUser.rights.needsNoPassword = password?.isEmpty ?? true
-    if let password, !password.isEmpty { defaultUser.rights.add(password: PasswordHash.of(password)) }
-  }
+  package func setDefaultPassword(_ password: [UInt8]?) { defaultUser.rights.setOnly(password: password) }
 
   /// Returns a user's rights after the rules. After an error, none of them counts.
   package func rights(of name: [UInt8], after rules: [[UInt8]]) throws(AccessRuleProblem) -> UserRights {

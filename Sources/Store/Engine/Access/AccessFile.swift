@@ -1,6 +1,6 @@
 /// The file with the users (`aclfile`), which has a line `user NAME RULE…` for each.
 package struct AccessFile {
-  let users: [[UInt8]: UserRights]
+  package let users: [[UInt8]: UserRights]
 
   /// Parses a whole file. Any error makes it invalid. The message has the number of each wrong line, in Redis's words.
   ///
@@ -41,6 +41,11 @@ package struct AccessFile {
     }
     if !errors.isEmpty { throw AccessFileError(errors) }
     self.users = users
+  }
+
+  /// The default user exists even if the file does not describe it.
+  package func rights(of name: [UInt8], _ access: AccessControl) -> UserRights? {
+    users[name] ?? (name == AccessControl.defaultName ? .unlimited(access.table) : nil)
   }
 }
 

@@ -9,7 +9,7 @@ extension Engine {
       session.gates.remove(.restricted)
       session.hot.pointee.rights = nil
     }
-    if session.hasLoggedIn || session.user == nil || !access.requiresLogin {
+    if session.user?.isDeleted != true, session.hasLoggedIn || session.user == nil || !access.requiresLogin {
       session.gates.remove(.unauthenticated)
     } else {
       session.gates.insert(.unauthenticated)
@@ -18,12 +18,15 @@ extension Engine {
 
   /// Applies changed rights of one user, or of all, to existing sessions. Clients that listen to a forbidden channel are disconnected, and
   /// so are those of removed users.
-  package func accessHasChanged(for changed: User? = nil, caller: Session? = nil) {
+  ///
+  /// - Parameter spared: sessions of removed users that stay open for a last reply
+  package func accessHasChanged(for changed: User? = nil, caller: Session? = nil, sparing spared: [Session] = []) {
     access.onChange?()
     for session in sessions.inOrder {
       guard let user = session.user, changed == nil || user === changed else { continue }
       updateAccess(of: session)
-      if user.isDeleted || user.isRestricted && !mayListenOn(session, user) { kill(session, caller: caller) }
+      guard !spared.contains(where: { $0 === session }) else { continue }
+      if user.isDeleted || session.hasRevokedLogin || user.isRestricted && !mayListenOn(session, user) { kill(session, caller: caller) }
     }
   }
 
@@ -40,6 +43,7 @@ extension Engine {
   func resetUser(of session: Session) {
     session.user = access.defaultUser
     session.hasLoggedIn = !access.requiresLogin
+    session.unconfirmedLogin = nil
     updateAccess(of: session)
   }
 
@@ -84,10 +88,15 @@ extension Engine {
       access.log.add(
         .auth, call.session.gates.contains(.inMulti) || isInTransaction ? .multi : .toplevel, object: call.bytes(0), user: name,
         client: call.describe(call.session), now: now)
+      // Clients give up after WRONGPASS.
+      if let authority = access.authority, authority.isSharing, authority.isStarting, !access.isPerMember(name) {
+        throw CommandError("LOADING this member does not have the cluster's users yet, or the password is wrong")
+      }
       throw CommandError("WRONGPASS invalid username-password pair or user is disabled.")
     }
     call.session.user = user
     call.session.hasLoggedIn = true
+    UserRouting(engine: self).noteLogin(of: call.session, hash: hash)
     updateAccess(of: call.session)
   }
 
@@ -96,6 +105,7 @@ extension Engine {
     guard let user = names.lazy.compactMap({ self.access.users[$0] }).first(where: \.rights.isOn) else { return }
     session.user = user
     session.hasLoggedIn = true
+    UserRouting(engine: self).noteLogin(of: session, hash: [])
     updateAccess(of: session)
   }
 

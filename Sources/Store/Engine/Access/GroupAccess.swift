@@ -62,8 +62,10 @@ extension AccessControl {
     return own
   }
 
-  func allows(_ user: User, _ command: String) -> Bool {
+  func allows(_ user: User, _ command: String) -> Bool { allows(user.rights, command) }
+
+  func allows(_ rights: UserRights, _ command: String) -> Bool {
     guard let id: Int = table.find(named: Array(command.utf8))?.pointee.id else { return false }
-    return user.rights.all.contains { $0.commands.contains(id) }
+    return rights.all.contains { $0.commands.contains(id) }
   }
 }

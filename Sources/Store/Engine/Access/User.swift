@@ -1,6 +1,7 @@
 /// A user of the server. Sessions refer to this object, so changed rights apply immediately.
 package final class User {
   package let name: [UInt8]
+  let isDefault: Bool
   package internal(set) var isDeleted = false
   package var rights: UserRights {
     didSet {
@@ -18,6 +19,7 @@ package final class User {
 
   init(name: [UInt8], rights: UserRights, _ table: CommandTable) {
     self.name = name
+    isDefault = name == AccessControl.defaultName
     self.rights = rights
     self.table = table
     isRestricted = !rights.own.allowsEverything

@@ -1,6 +1,6 @@
 /// Everything about a user except the name: login, passwords and permissions.
 package struct UserRights {
-  var isOn = false
+  package internal(set) var isOn = false
   var needsNoPassword = false
   /// The SHA-256 hashes, in hexadecimal digits.
   package var passwords: [[UInt8]] = []
@@ -53,6 +53,13 @@ package struct UserRights {
       default: try own.apply(rule, table)
       }
     }
+  }
+
+  /// nil or an empty password removes the requirement.
+  package mutating func setOnly(password: [UInt8]?) {
+    passwords = []
+    needsNoPassword = true
+    if let password, !password.isEmpty { add(password: PasswordHash.of(password)) }
   }
 
   mutating func add(password hash: [UInt8]) {

@@ -57,7 +57,9 @@ package final class Scripting {
   @inline(__always)
   func flags(of call: Call) -> CommandFlags {
     let flags = call.command.pointee.flags
-    return flags.contains(.runsScript) ? scriptFlags(of: call).commandFlags(flags) : flags
+    guard !flags.isDisjoint(with: [.runsScript, .admin]) else { return flags }
+    if flags.contains(.runsScript) { return scriptFlags(of: call).commandFlags(flags) }
+    return call.changesSharedUsers ? flags.union(.mayReplicate).subtracting(.loading) : flags
   }
 
   /// `unmarked` for a script that cannot run, as the call then fails with the script's own error.

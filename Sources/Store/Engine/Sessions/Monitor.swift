@@ -24,6 +24,8 @@ extension Call {
       return index == auth + 1 || index == auth + 2
     case "config|set": return index > 2 && index % 2 == 1 && engine.settings.secretDirectives.contains(text(index - 1).lowercased())
     case "acl|setuser": return index > 1
+    case "publish": return index == 2 && self[1].buffer.elementsEqual(UserChange.channel.utf8)
+    case "replconf": return index > 1 && self.is(1, "TERN-USERS") || index > 6 && self.is(1, "TERN-RUN")
     case "migrate":
       // MIGRATE host port key db timeout … AUTH password, or AUTH2 name password
       guard index > 6 else { return false }

@@ -37,7 +37,7 @@ extension Engine {
 
   /// The answer to a command about data that are elsewhere; nil if it is about something else.
   func movedError(_ call: Call, _ flags: CommandFlags) -> CommandError? {
-    guard let relocation, !flags.isDisjoint(with: [.touchesData, .mayReplicate]) else { return nil }
+    guard let relocation, !flags.isDisjoint(with: [.touchesData, .mayReplicate]), !call.changesSharedUsers else { return nil }
     let key = KeyReference.find(call.command.pointee.spec, call.arguments, call.count).first
     return relocation.error(slot: key.map { HashSlot.of(call[$0.index].buffer) } ?? 0)
   }

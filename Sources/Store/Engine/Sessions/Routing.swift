@@ -127,7 +127,8 @@ package struct Routing {
   package func encodedTransaction(of session: Session) -> [UInt8] {
     var bytes: [UInt8] = RESPCommand.encode("MULTI")
     for item in session.transaction.queued {
-      RESPCommand.encode(item.arguments.map { Array(item.bytes[$0.offset..<$0.offset + $0.count]) }, into: &bytes)
+      let words: [[UInt8]] = item.arguments.map { Array(item.bytes[$0.offset..<$0.offset + $0.count]) }
+      RESPCommand.encode(UserRouting.hashingPasswords(words, of: item.command), into: &bytes)
     }
     return bytes + RESPCommand.encode("EXEC")
   }
@@ -181,7 +182,7 @@ package struct Routing {
   /// A member vouches for the names of its clients' users. That must not give it the leader's administration.
   func refusal(ofForwarded call: Call) -> CommandError? {
     // A program's calls run as the member's own user.
-    guard !call.session.gates.contains(.program) else { return nil }
+    guard !call.session.gates.contains(.program), !call.changesSharedUsers else { return nil }
     let flags: CommandFlags = call.command.pointee.flags
     if Self.joinsRun(flags.subtracting(.blocking)) {
       return rules.writes ? nil : CommandError("READONLY The leader does not have 'tern-forward yes'.")

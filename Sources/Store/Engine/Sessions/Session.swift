@@ -112,6 +112,8 @@ package final class Session {
   @exclusivity(unchecked) var secondUser: User?
   /// By AUTH, or because no login was required when the client connected.
   var hasLoggedIn = false
+  /// The hash of the password, if the member may have had outdated users at the login: see `UserRouting`.
+  @exclusivity(unchecked) var unconfirmedLogin: [UInt8]?
   @exclusivity(unchecked) package var referral = ReplicaReferral()
   /// `ip:port`, or the path of a unix socket.
   package var address: String

@@ -53,20 +53,42 @@ extension AccessCommands {
     if let unmatched {
       throw CommandError("ERR Unmatched parenthesis in acl selector starting at '\(String(decoding: unmatched, as: UTF8.self))'.")
     }
+    if call.changesSharedUsers, call.count == 4, call.is(3, "TERN-CONFIGURED") {
+      try engine.access.authority?.commit([.revert(name)], caller: call.session)
+      return call.reply.ok()
+    }
+    let rights: UserRights
     do throws(AccessRuleProblem) {
-      engine.access.set(name, to: try engine.access.rights(of: name, after: rules))
+      rights = try engine.access.rights(of: name, after: rules)
     } catch {
       let rule = String(decoding: error.rule, as: UTF8.self)
       throw CommandError("ERR Error in ACL SETUSER modifier '\(rule)': \(error.error.text)")
     }
-    engine.accessHasChanged(for: engine.access.user(call[2].buffer), caller: call.session)
+    if call.changesSharedUsers {
+      try engine.access.authority?.commit([.define(name, rules: rights.definition)], caller: call.session)
+    } else {
+      try engine.access.authority?.willChangeLocally(name, to: rights)
+      engine.access.set(name, to: rights)
+      engine.accessHasChanged(for: engine.access.users[name], caller: call.session)
+    }
     call.reply.ok()
   }
 
   static func aclDeluser(_ call: Call) throws(CommandError) {
     let names = (2..<call.count).map { call.bytes($0) }
     guard !names.contains(AccessControl.defaultName) else { throw CommandError("ERR The 'default' user cannot be removed") }
-    let removed = names.compactMap { call.engine.access.remove($0) }
+    let access: AccessControl = call.engine.access
+    guard access.authority == nil || !names.contains(where: access.isPerMember) else {
+      throw CommandError("ERR The user in masteruser cannot be removed, since members log in to each other with it")
+    }
+    if call.changesSharedUsers {
+      // Another member may have a user that this one lacks.
+      let count: Int = Set(names).count { access.users[$0] != nil }
+      try access.authority?.commit(names.map { .delete($0) }, caller: call.session)
+      return call.reply.integer(count)
+    }
+    for name in names { try access.authority?.willChangeLocally(name, to: nil) }
+    let removed = names.compactMap { access.remove($0) }
     for user in removed { call.engine.accessHasChanged(for: user, caller: call.session) }
     call.reply.integer(removed.count)
   }

@@ -1,0 +1,45 @@
+internal import TernEngine
+
+/// Refuses changes of users that would keep other members from following this one. Their open connections would hide the mistake until the
+/// next failover.
+struct LockoutCheck {
+  private static let commands: [String] = ["psync", "replconf"]
+
+  let node: NodeCore
+
+  private var access: AccessControl { node.engine.access }
+
+  /// For a change on this member alone. The others are taken to log in as this one does.
+  func problem(withLocal name: [UInt8], _ new: UserRights?, _ configuration: Configuration) -> String? {
+    let login: [[UInt8]]? = configuration.memberLogin
+    let user: [UInt8]? = login?.count == 2 ? login?.first : AccessControl.defaultName
+    guard configuration.hasFellowMembers, name == user, let old: UserRights = access.users[name]?.rights else { return nil }
+    guard let new else { return Self.text(name, "cannot be removed") }
+    if old.accepts(login: login), !new.accepts(login: login) {
+      return Self.text(name, "must accept the password in masterauth. Change masterauth first")
+    }
+    return access.loss(from: old, to: new, commands: Self.commands).map { Self.text(name, $0) }
+  }
+
+  /// For a shared user, as which a follower may be logged in while `masteruser` is being changed.
+  func problem(withShared change: UserChange) -> String? {
+    guard let name: [UInt8] = change.name, let user: User = access.users[name],
+      node.quorum?.leadership.members.keys.contains(where: { node.replicas[$0]?.user === user }) == true
+    else { return nil }
+    guard case .define(_, let rules) = change else { return Self.text(name, "cannot be removed") }
+    let new: UserRights = access.rights(definedBy: rules)
+    guard new.keepsPasswords(of: user.rights) else { return Self.text(name, "must keep its passwords") }
+    return access.loss(from: user.rights, to: new, commands: Self.commands + ["tern|member"]).map { Self.text(name, $0) }
+  }
+
+  /// For CONFIG SET requirepass.
+  func problem(withPasswordOf configuration: Configuration) -> String? {
+    var rights: UserRights = access.defaultUser.rights
+    rights.setOnly(password: configuration.requirepass)
+    return problem(withLocal: AccessControl.defaultName, rights, configuration)
+  }
+
+  private static func text(_ name: [UInt8], _ need: String) -> String {
+    "members log in to each other as '\(printable(name))', so that user \(need)"
+  }
+}

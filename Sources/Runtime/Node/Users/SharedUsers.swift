@@ -1,0 +1,156 @@
+internal import TernEngine
+import TernQuorum
+internal import TernReplication
+
+/// The users of a cluster with discovery.
+///
+/// A change is a message in the log, with the user's whole new definition. So it is committed, stored, backed up and cut off like a write,
+/// while no command about keys can reach it, and Redis and earlier releases skip it. Snapshots have the `UserTable` in an auxiliary field.
+///
+/// An earlier release drops that field when it rewrites its files. Each member therefore names the digest of its table in the handshake, and
+/// a leader with another one logs its whole table.
+final class SharedUsers: NodePart {
+  /// How long a member without news from the cluster goes on serving asynchronous reads to shared users.
+  private static let staleMillisecondsMax: Int64 = 1000
+  /// After this long without an answer, logins stop waiting for the leader.
+  private static let silenceMillisecondsMax: Int64 = 500
+
+  private unowned(unsafe) let node: NodeCore
+  let overrides: UserOverrides
+  /// The one that is in effect.
+  private var table: UserTable = UserTable() { didSet { node.upstream.configuration.usersDigest = table.digest } }
+  /// Built while the log is loaded or repeated. Its earlier states must not take effect.
+  private var replayed: UserTable? = UserTable()
+  private var secrets: SecretRanges = SecretRanges()
+  /// A member has another table than this leader.
+  private var owesTable: Bool = false
+  /// When this node last began to lead, by the steady clock.
+  var electedAt: Int64 = .min
+  /// As of the latest handshake.
+  var isLeaderSharing: Bool = true
+
+  init(_ node: NodeCore) {
+    self.node = node
+    overrides = UserOverrides(node.engine, node.effects)
+    super.init(node.engine, node.effects)
+  }
+
+  var digest: UInt64 { table.digest }
+  /// The table that belongs to the present data; nil if users have never been changed.
+  var snapshot: UserTable? { (replayed ?? table).isUsed ? replayed ?? table : nil }
+
+  func tick() {
+    overrides.closeLeaving()
+    logTableIfOwed()
+  }
+
+  // MARK: the log
+
+  /// A message on `UserChange.channel`, in the leader's stream or in a file.
+  func noteEntry(_ message: UnsafeRawBufferPointer, from session: Session) {
+    guard !session.gates.contains(.loader) else { return noteStored(Array(message)) }
+    secrets.expectEntry(in: engine.log)
+    guard let changes: [UserChange] = UserChange.decode(Array(message)) else { return }
+    apply(changes, caller: nil)
+  }
+
+  /// Changes in a file. DEBUG RELOAD and DEBUG LOADAOF leave the users alone.
+  func noteStored(_ bytes: [UInt8]) { replayed?.apply(UserChange.decode(bytes) ?? []) }
+
+  func beginReplay(from start: UserTable?) { replayed = start ?? UserTable() }
+
+  func endReplay(isComplete: Bool) { if let new: UserTable = replayed.take(), isComplete { replaceTable(by: new) } }
+
+  func replaceTable(by new: UserTable) {
+    let names: [[UInt8]] = Set(table.entries.keys).union(new.entries.keys).filter { table.entries[$0] != new.entries[$0] }
+    table = new
+    overrides.apply(table, to: names.sorted { $0.lexicographicallyPrecedes($1) }, skipsSteps: true)
+  }
+
+  private func apply(_ changes: [UserChange], caller: Session?) {
+    engine.dirty += 1
+    guard !changes.contains(.revertAll) else { return replaceTable(by: UserTable(changes)) }
+    table.apply(changes)
+    overrides.apply(table, to: changes.compactMap(\.name), skipsSteps: false, caller: caller)
+  }
+
+  private func append(_ changes: [UserChange], caller: Session?) {
+    secrets.expectEntry(in: engine.log)
+    engine.effects.begin(engine.effects.selectedDatabase, 3, "PUBLISH")
+    engine.effects.argument(Array(UserChange.channel.utf8))
+    engine.effects.argument(UserChange.encode(changes))
+    apply(changes, caller: caller)
+  }
+
+  /// Whether the log may grow by an entry that has not passed the gates of a command.
+  var mayAppend: Bool { engine.gates.isDisjoint(with: [.paused, .busy, .loading]) && !node.shutdown.isUnderWay }
+
+  // MARK: replicas
+
+  /// A connection has become a replica.
+  func noteReplica(_ id: Int, continues: Bool) {
+    // The snapshot of a full sync has a table that is in use.
+    guard let theirs: UInt64 = node.downstream.usersDigest(of: id), theirs != digest, continues || !table.isUsed else { return }
+    owesTable = true
+    logTableIfOwed()
+  }
+
+  private func logTableIfOwed() {
+    guard owesTable, mayAppend else { return }
+    owesTable = false
+    if node.leads { append(table.changes, caller: nil) }
+  }
+
+  /// The log was loaded, cut or replaced.
+  func logWasReplaced() { secrets = SecretRanges(start: table.isUsed ? engine.log.endOffset : 0) }
+
+  func willTrimLog() { if table.isUsed { secrets.willTrim(engine.log, cursor: node.downstream.lowestCursor) } }
+
+  func mayContinue(_ id: Int, from offset: Int64) -> Bool { max(offset, 0) >= secrets.start || node.downstream.getsUsers(id) }
+
+  /// Prepares a part of the log for a replica.
+  func conceal(_ bytes: inout [UInt8], from offset: Int64, for id: Int) {
+    if table.isUsed, !node.downstream.getsUsers(id) { secrets.blank(&bytes, from: offset, of: engine.log) }
+  }
+}
+
+extension SharedUsers: UserAuthority {
+  var isSharing: Bool { !node.isMixed && (isLeaderSharing || !node.isConnectedToPrimary) }
+  var isStarting: Bool { node.quorum?.machine?.historyEpoch ?? 0 == 0 }
+  var holdsLease: Bool { node.leads && !node.lacksLease(steadyTime) }
+
+  var hasResponsiveLeader: Bool {
+    // CLIENT PAUSE holds back the stream.
+    guard let link: RelayLink = node.relay?.follower.current, link.phase == .ready, node.isConnectedToPrimary,
+      !engine.gates.contains(.paused)
+    else { return false }
+    let waited: Int64 = (link.catchingUp.first?.askedAt ?? link.question?.at).map { steadyTime - $0 } ?? 0
+    return max(waited, Int64(link.silence.ticks) * Relay.tickMilliseconds) < Self.silenceMillisecondsMax
+  }
+
+  func isCurrent(for session: Session) -> Bool {
+    guard let quorum: QuorumNode = node.quorum, !quorum.plants.has(.trustsStaleUsers) else { return true }
+    let confirmedAt: Int64 = node.leads ? max(quorum.leadership.leaseEnd, electedAt) : node.relay?.follower.program.freshAt ?? .min
+    return confirmedAt > steadyTime - Self.staleMillisecondsMax || quorum.leadership.members[Int(session.id)] != nil
+  }
+
+  func commit(_ changes: [UserChange], caller: Session) throws(CommandError) {
+    guard node.leads else { throw CommandError("NOLEADER only the leader can change users; nothing was applied") }
+    if let problem: String = changes.lazy.compactMap(LockoutCheck(node: node).problem(withShared:)).first {
+      throw CommandError("ERR \(problem)")
+    }
+    append(changes, caller: caller)
+    caller.noteLoggedChange()
+    for (id, name) in node.quorum?.leadership.members.sorted(by: { $0.key < $1.key }) ?? [] where node.downstream.usersDigest(of: id) == nil
+    {
+      log(.warning, "The member \(name) does not share the cluster's users. Upgrade it, or repeat the change of users there.")
+    }
+  }
+
+  func willChangeLocally(_ name: [UInt8], to rights: UserRights?) throws(CommandError) {
+    if let problem: String = LockoutCheck(node: node).problem(withLocal: name, rights, node.configuration) {
+      throw CommandError("ERR \(problem)")
+    }
+    overrides.noteOwn(name, rights)
+  }
+}
