@@ -38,6 +38,8 @@ package struct Trial: Sendable {
     case claim
     /// An instance has the data of another cluster.
     case merge
+    /// A removed user has access, or an existing one has none.
+    case access
     /// An `invariant` of a machine does not hold. Only builds with `TERN_PLANTED_BUGS` check them.
     case invariant
   }

@@ -17,6 +17,7 @@ extension Plant {
     case .joinsUnnamed: .reusedAddress
     case .countsDefectiveVoters: .doctor
     case .isReadyWhileEmpty: .deployWithoutVoter
+    case .trustsStaleUsers: .removedUsers
     default: nil
     }
   }
@@ -25,7 +26,7 @@ extension Plant {
   /// find it less often, or never.
   package var seedsToFind: UInt64? {
     switch self {
-    case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty: 2
+    case .forgetsPromise, .answersBeforeDisk, .isReadyWhileEmpty, .trustsStaleUsers: 2
     case .resumesLeadership, .skipsFence, .servesWithoutLease, .promotesRestarted, .acknowledgesUnsynced: 4
     case .acknowledgesBeforeQuorum, .answersWithinLease, .claimsRelease, .ignoresLostDisks: 6
     case .choosesFromMinority, .servesWithoutLeading, .cutsCommitted: 12
@@ -167,7 +168,7 @@ extension Trial {
       faults.slowLinkPeriod = 400
       faults.strayOrderPeriod = 100
     case .cutsCommitted: faults.partitionPeriod = 800
-    case .isReadyWhileEmpty: break
+    case .isReadyWhileEmpty, .trustsStaleUsers: break
     case .foundsInMinority, .keepsSilentLeader, .keepsAbsentVoters, .readsBehindLeader, .showsUncommitted, .repeatsForwarded: break
     case .isReadyWhileWaiting, .deposesBusyLeader, .ignoresDelays, .joinsUnnamed, .countsDefectiveVoters: break
     }

@@ -21,6 +21,8 @@ package struct OperationsTrial: Sendable {
     case doctor
     /// A platform that trusts the plain probe discards directories while a voter is down.
     case deployWithoutVoter
+    /// Users are removed while a member is away.
+    case removedUsers
   }
 
   package let seed: UInt64
@@ -56,6 +58,7 @@ package struct OperationsTrial: Sendable {
     case .reusedAddress: try operations.reuseAddress()
     case .doctor: try operations.askDoctor()
     case .deployWithoutVoter: try operations.deployWithoutVoter()
+    case .removedUsers: try operations.removeUsers()
     }
   }
 }
