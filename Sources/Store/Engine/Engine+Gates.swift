@@ -30,10 +30,11 @@ extension Engine {
     if gates.contains(.tooFewReplicas), !gates.contains(.readOnlyReplica), writes {
       return CommandError("NOREPLICAS Not enough good replicas to write.")
     }
-    if gates.contains(.notLeader), deferring.writes, writes || session.gates.contains(.undeferred) && routing.needsLeader(call) {
+    let isBarred: Bool = gates.contains(.notLeader) && deferring.writes && routing.isBarred(call)
+    if gates.contains(.notLeader), deferring.writes, !isBarred, writes || session.gates.contains(.undeferred) && routing.needsLeader(call) {
       return CommandError(settings.notLeaderText)
     }
-    if gates.contains(.readOnlyReplica), writes { return CommandError("READONLY You can't write against a read only replica.") }
+    if gates.contains(.readOnlyReplica), writes, !isBarred { return CommandError("READONLY You can't write against a read only replica.") }
     if session.gates.contains(.superseded), !flags.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
       return CommandError(Origin.refusal + "; nothing was applied")
     }
@@ -45,7 +46,7 @@ extension Engine {
     if gates.contains(.stale), !commonFlags.contains(.stale) {
       return .primaryIsDown
     }
-    if let refusal: CommandError = dataRefusal(flags, session) { return refusal }
+    if !isBarred, let refusal: CommandError = dataRefusal(flags, session) { return refusal }
     if gates.contains(.emptyStart), call.command.pointee.fullName == "ping", !settings.emptyStartPings.include(session) {
       return CommandError(settings.emptyStartText)
     }

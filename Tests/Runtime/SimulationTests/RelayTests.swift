@@ -105,7 +105,7 @@ import Testing
     #expect(client("AUTH shop secret") == "OK")
     #expect(client.pipeline("SET shop:a 1", "SET other 1", "SET shop:b 1").map { $0.prefix(7) } == ["OK", "-NOPERM", "OK"])
     #expect(client("EVAL return(redis.call('SET','other',1)) 0").contains("ACL failure in script"))
-    #expect(client.pipeline("MULTI", "SET shop:a 2", "ACL SETUSER default allkeys", "EXEC").last?.hasPrefix("-EXECABORT") == true)
+    #expect(client.pipeline("MULTI", "SET shop:a 2", "AUTH default any", "EXEC").last?.hasPrefix("-EXECABORT") == true)
     #expect(direct("ACL SETUSER shop -set") == "OK" && client("SET shop:a 2").hasPrefix("-NOPERM"))
     #expect(direct("ACL DELUSER shop") == "1")
     world.run(for: 50)
@@ -115,7 +115,7 @@ import Testing
 
   @Test(arguments: [
     "TERN-RELAY", "TERN-READ", "TERN-COMMITTED", "TERN-RUN 1 0 2 default here FLUSHALL", "TERN-PEER run=1", "TERN-FROM run 1",
-    "TERN-LISTEN 1 0 news 1",
+    "TERN-LISTEN 1 0 news 1", "TERN-SCRIPTS 0", "TERN-SCRIPT 1 sha text",
   ])
   func `only a member may relay or take part`(option: String) {
     #expect(direct.pipeline("ACL SETUSER copy on >secret +replconf +psync", "AUTH copy secret") == ["OK", "OK"])

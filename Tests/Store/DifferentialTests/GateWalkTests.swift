@@ -8,7 +8,7 @@ import Testing
 /// Sends every command of the table through every route, behind every gate that keeps data from clients.
 ///
 /// Two nodes get the same calls. One has data and the other has none, so a reply that differs has shown data, whatever the flags of its
-/// command say.
+/// command say. `FollowerWalk` takes the table through a forwarding follower.
 struct GateWalkTests {
   enum Gate: CaseIterable, Sendable {
     case notLeader, emptyStart, stale, loading, moved
@@ -46,7 +46,7 @@ struct GateWalkTests {
   ]
 
   /// Calls that find the indexes and documents of `nodes`. Other commands of modules get random arguments.
-  private static let moduleCalls: [String: String] = [
+  static let moduleCalls: [String: String] = [
     "ft.search": "FT.SEARCH i @t:{x}", "ft.aggregate": "FT.AGGREGATE j * GROUPBY 1 @t", "ft.tagvals": "FT.TAGVALS alias t",
     "ft.info": "FT.INFO j", "ft.explain": "FT.EXPLAIN i x", "ft.explaincli": "FT.EXPLAINCLI i x", "ft.create": "FT.CREATE k SCHEMA t TAG",
     "ft.alter": "FT.ALTER i SCHEMA ADD n NUMERIC", "ft.dropindex": "FT.DROPINDEX i DD", "ft.drop": "FT.DROP j",

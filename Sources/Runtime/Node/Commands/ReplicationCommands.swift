@@ -173,7 +173,7 @@ enum ReplicationCommands {
       )
     }
     let replicas = Int(try call.integer(1, or: .notInteger))
-    wait(call, local: nil, replicas: replicas, deadline: try call.deadline(milliseconds: 2))
+    try wait(call, local: nil, replicas: replicas, deadline: try call.deadline(milliseconds: 2))
   }
 
   static func waitAOF(_ call: Call) throws(CommandError) {
@@ -189,11 +189,14 @@ enum ReplicationCommands {
       )
     }
     if local > 0, !call.node.configuration.appendonly { throw CommandError(ClientWaits.waitsWithoutFile) }
-    wait(call, local: Int(local), replicas: replicas, deadline: deadline)
+    try wait(call, local: Int(local), replicas: replicas, deadline: deadline)
   }
 
-  private static func wait(_ call: Call, local: Int?, replicas: Int, deadline: Int64?) {
+  private static func wait(_ call: Call, local: Int?, replicas: Int, deadline: Int64?) throws(CommandError) {
     let node = call.node
+    if let epoch = node.leadingEpoch, call.session.deferral?.ties.hasLostWrites(in: epoch, node.quorum?.ancestry.lineage) == true {
+      return try call.closeForLostState()
+    }
     // Within EXEC, all effects stay one unit.
     if !call.engine.isExecutingTransaction { call.engine.effects.commit() }
     // Ignores a GETACK that an earlier call has appended, so that the answer to that call stays true.

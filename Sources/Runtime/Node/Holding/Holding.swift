@@ -67,7 +67,7 @@ final class Holding: NodePart {
     var asksForBarrier = false
     for i in 0..<(inputs?.count ?? 0) {
       guard let session = inputs?[i].session else { break }
-      if session.isAsynchronous, session.mayHaveWritten { unawaitedEnd = written }
+      if session.isAsynchronous, session.mayHaveWritten { noteUnawaited(by: session, upTo: written) }
       // After a suspension, commands may run before any gate shows that the lease is over.
       let mustWait =
         (isPending || lacksLease) && session.hasTouchedData
@@ -81,7 +81,7 @@ final class Holding: NodePart {
         // Output without a request: the end of a wait (BLPOP, KEYS), a message, or an invalidation.
         let wasWaiting = session.hasTouchedData
         // `CommitCommand` knows whether the call of another instance has written.
-        if session.isAsynchronous, session.mayHaveWritten, !session.gates.contains(.program) { unawaitedEnd = written }
+        if session.isAsynchronous, session.mayHaveWritten, !session.gates.contains(.program) { noteUnawaited(by: session, upTo: written) }
         let mustWait = isPending && (wasWaiting || listens(session)) || lacksLease && wasWaiting
         let isHeld = hold(
           session, if: mustWait && !session.isAsynchronous, offset: wasWaiting ? offset : written, isPush: !wasWaiting, clock)
@@ -90,6 +90,11 @@ final class Holding: NodePart {
       }
     }
     return asksForBarrier
+  }
+
+  private func noteUnawaited(by session: Session, upTo offset: Int64) {
+    unawaitedEnd = offset
+    if let epoch: UInt64 = engine.deferring.leadingEpoch { session.deferral?.ties.noteUnawaitedWrite(epoch: epoch, offset: offset) }
   }
 
   /// Holds the messages that writes after the offset `committed` have caused.

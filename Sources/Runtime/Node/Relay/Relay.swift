@@ -2,7 +2,7 @@ internal import TernEngine
 
 /// Lets a follower answer every client (rule 14). It has one connection to its leader besides the stream, for all of its clients:
 ///
-///     REPLCONF TERN-FROM run number                      ◀─ +OK commits: see `Origin`
+///     REPLCONF TERN-FROM run number                      ◀─ +OK scripts digest: see `Origin` and `ScriptSharing`
 ///     REPLCONF TERN-RELAY                                ◀─ +OK programs
 ///     REPLCONF TERN-READ                                 ◀─ [position, epoch, end of the data, end of the log, time] or [noPosition]
 ///     REPLCONF TERN-COMMITTED                            ◀─ [committed, epoch, commit offset, required offset, time], or [committed]
@@ -13,6 +13,8 @@ internal import TernEngine
 ///     REPLCONF TERN-LIMITS client rules                  the rights of its user on the follower
 ///     REPLCONF TERN-LISTEN client kind name 0|1          a subscription ends or begins
 ///     REPLCONF TERN-VERSIONS member (collection version)…  see `Takeover`
+///     REPLCONF TERN-SCRIPT kind sha1 text…               a script that the leader may lack
+///     REPLCONF TERN-SCRIPTS digest                       ◀─ [script, kind, sha1, text] …, for all scripts and each later change
 ///     REPLCONF TERN-PING number time                     ◀─ [pong, number, that time, the leader's time]
 ///                                                        ◀─ [beat] or [superseded, runs], unasked
 ///
@@ -22,7 +24,7 @@ internal import TernEngine
 /// Both ends send a sign of life at every tick, and count the ticks without one. The leader stops serving a silent link before the follower
 /// gives it up, so a client that has got UNCERTAIN for BLPOP takes no later element. A pause of a process does not count as silence.
 ///
-/// Releases that answer TERN-FROM with a plain OK do not know TERN-COMMITTED.
+/// Releases that answer TERN-FROM with `OK commits` neither share scripts nor track keys. With a plain OK, they lack TERN-COMMITTED, too.
 /// Earlier ones answer TERN-RELAY with a plain OK, and know neither programs nor TERN-VERSIONS. The first ones also refuse TERN-FROM, and
 /// know neither the last four requests nor signs of life.
 package final class Relay: NodePart {
@@ -30,6 +32,7 @@ package final class Relay: NodePart {
     case position = 1
     /// The follower needs a new link.
     case noPosition
+    /// For an asynchronous client, the end of the log precedes the bytes. Pushes among the replies are invalidations.
     case output
     /// Nothing was executed.
     case retry
@@ -44,6 +47,8 @@ package final class Relay: NodePart {
     case refused
     /// It has no further fields if the leader lacks its lease.
     case committed
+    /// A `ScriptChange`.
+    case script
   }
 
   /// The letters in the flags of TERN-RUN, after the version of the protocol.
@@ -53,13 +58,16 @@ package final class Relay: NodePart {
     static let isNoTouch: UInt8 = UInt8(ascii: "t")
     static let forcesRecords: UInt8 = UInt8(ascii: "f")
     static let isNoLoop: UInt8 = UInt8(ascii: "n")
+    /// The leader tracks the keys that these commands read.
+    static let tracksKeys: UInt8 = UInt8(ascii: "k")
     /// It runs with the rights of the link's own user.
     static let isProgram: UInt8 = UInt8(ascii: "p")
     static let needsDisk: UInt8 = UInt8(ascii: "d")
   }
 
   static let greeting: String = "OK programs"
-  static let originReply: String = "OK commits"
+  /// The digest follows.
+  static let originReply: String = "OK scripts "
   static let commitQuestion: [UInt8] = RESPCommand.encode("REPLCONF", "TERN-COMMITTED")
   static let endlessWait: String = "relay-blocking"
   /// The message on this channel is `run client`: see `Session.signature`.
@@ -68,6 +76,7 @@ package final class Relay: NodePart {
 
   let follower: RelayFollower<NodeCore>
   let leader: RelayLeader<NodeCore>
+  let scripts: ScriptSharing
   private(set) var isSettling: Bool = false
   /// The follower gives up a link after this many silent ticks, and the leader after three quarters of them.
   private var silentTicksMax: Int = 0
@@ -75,7 +84,8 @@ package final class Relay: NodePart {
   private var progress: (value: Int64, stillTicks: Int) = (-1, 0)
 
   init(_ node: NodeCore) {
-    (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding, node.clientLimit))
+    scripts = ScriptSharing(node.engine, node.effects)
+    (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding, node.clientLimit, scripts))
     super.init(node.engine, node.effects)
   }
 
@@ -103,10 +113,12 @@ package final class Relay: NodePart {
   /// - Parameter holdOutput: holds the replies that wait for a commit
   func settle(holdOutput: () -> Void) {
     guard !isSettling else { return }
+    scripts.publish()
     let isFollowerBusy: Bool = follower.isBusy
     guard isFollowerBusy || leader.isBusy else { return }
     isSettling = true
     defer { isSettling = false }
+    if follower.forwardsWrites, let link: RelayLink = follower.links.last { scripts.begin(on: link) }
     if isFollowerBusy { follower.serveDeferred() }
     leader.serveRequests()
     follower.holdReads()

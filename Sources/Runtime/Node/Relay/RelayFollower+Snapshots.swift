@@ -3,7 +3,7 @@ internal import TernEngine
 /// Asks the leader which snapshot the program may read. Unlike TERN-READ, that does not wait for the writes that are under way.
 extension RelayFollower {
   var snapshots: SnapshotPublisher { member.program.snapshots }
-  var canAskForSnapshot: Bool { current.map { $0.phase == .ready && $0.release == .namingCommits } ?? false }
+  var canAskForSnapshot: Bool { current.map { $0.phase == .ready && $0.namesCommits } ?? false }
 
   func askForSnapshot(_ completion: @escaping SnapshotPublisher.Completion) {
     guard canAskForSnapshot, snapshots.isPublishing, let link: RelayLink = current else { return completion(nil) }

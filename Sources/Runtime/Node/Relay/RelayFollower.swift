@@ -7,6 +7,7 @@ protocol FollowerContext: AnyObject {
   var now: Int64 { get }
   var runID: String { get }
   var leads: Bool { get }
+  var leadingEpoch: UInt64? { get }
   var isMixed: Bool { get }
   var quorum: QuorumNode? { get }
   var primaryEndpoint: (host: String, port: Int)? { get }
@@ -79,6 +80,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   func plants(_ plant: Plant) -> Bool { member.quorum?.plants.has(plant) ?? false }
 
   func updateDeferralRules() {
+    engine.deferring.leadingEpoch = member.leadingEpoch
+    if !member.leads { engine.scripting.known.wasFlushed = false }
     let isRefused: Bool = streams.refused == member.streamLink
     engine.deferring.writes = forwardsWrites && (!isRefused || member.leads)
     engine.deferring.reads = !isRefused && (engine.deferring.writes || member.isConnectedToPrimary)
@@ -143,7 +146,8 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       return waiting.append(session)
     }
     if isProgram { reportVersions(on: link) }
-    link.forward(session, deferral, engine)
+    guard keepsTies(session, deferral, on: link) else { return disconnect(session) }
+    link.forward(session, deferral, engine, epoch: followedEpoch)
     counts.forwards += deferral.count
   }
 
@@ -248,13 +252,6 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     if excess < 0 || excess > uncertainty, !member.leads { engine.leaderClockOffset = least }
   }
 
-  /// A message on `Relay.writerChannel`.
-  func noteWriter(_ message: UnsafeRawBufferPointer) {
-    let prefix: String = member.runID + " "
-    guard message.starts(with: prefix.utf8), let id: Int64 = Decimal.parse(Array(message.dropFirst(prefix.utf8.count))) else { return }
-    if engine.sessions[id]?.tracking != nil { engine.tracking.writer = id }
-  }
-
   // MARK: the link
 
   private func openLink() {
@@ -316,10 +313,6 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     linkEnded(link.id)
   }
 
-  private func loseWatches(of session: Session) {
-    if session.deferral?.watchesAtLeader == true { session.gates.insert(.watchBroken) }
-  }
-
   func flush() {
     if let link = current, link.phase == .ready { askPosition(link) }
     // A retired link still reports clients that have gone.
@@ -376,7 +369,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       }
       link.release = .first
     }
-    if reply.text == Relay.originReply { link.release = .namingCommits }
+    if left == 1, !reply.isError { link.release = RelayLink.Release(reply: reply.text ?? "") }
     link.silence = RelayLink.Silence()
     link.phase = left > 0 ? .greeting(left) : .ready
     guard left == 0 else { return }
@@ -396,7 +389,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       return value
     }
     // These also come from a leader that cannot hear this member.
-    if kind != .superseded, kind != .retry { link.silence = RelayLink.Silence() }
+    if kind != .superseded, kind != .retry, kind != .script { link.silence = RelayLink.Silence() }
     switch kind {
     case .position:
       if fields.count > 4, let question = link.question { takeLeaderTime(try number(4), askedAt: question.at) }
@@ -408,7 +401,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       subscribers.release(upTo: try number(1), committed: committed)
     case .beat: break
     case .noPosition: retire(link)
-    case .output: takeOutput(fields.last?.bytes ?? [], of: try number(1), database: Int(try number(2)), link)
+    case .script: try scripts?.take(fields, from: link, leads: member.leads)
+    case .output:
+      let offset: Int64? = fields.count > 4 ? try number(3) : nil
+      takeOutput(fields.last?.bytes ?? [], of: try number(1), database: Int(try number(2)), offset: offset, link)
     case .lost: if fields.count > 2 { refuse(try number(1), on: link) } else { lose(try number(1), on: link) }
     case .refused:
       if let session = link.runs[try number(1)]?.session { endCall(of: session, failure: .refused(fields.last?.text ?? "")) }
@@ -431,25 +427,19 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     waiting.append(session)
   }
 
-  private func takeOutput(_ bytes: [UInt8], of client: Int64, database: Int, _ link: RelayLink) {
-    guard var run = link.runs[client], let deferral = run.session.deferral else { return }
-    bytes.withUnsafeBytes { bytes in
-      var at: Int = 0
-      while run.missing > 0, let end = ReplyScan.end(of: bytes, from: at) {
-        if run.skips == 0, !deferral.isMuted { run.session.reply.raw(UnsafeRawBufferPointer(rebasing: bytes[at..<end])) }
-        if run.skips > 0 { run.skips -= 1 } else { run.missing -= 1 }
-        at = end
-      }
-    }
+  private func takeOutput(_ bytes: [UInt8], of client: Int64, database: Int, offset: Int64? = nil, _ link: RelayLink) {
+    guard var run = link.runs[client], let deferral = run.session.deferral else { return takeInvalidations(bytes[...], of: client) }
+    let last: Range<Int>? = bytes.withUnsafeBytes { run.take($0, isMuted: deferral.isMuted, engine) }
     if !run.session.gates.contains(.program) { engine.sessions.touch(run.session) }
-    guard run.missing == 0 else { return link.runs[client] = run }
-    link.runs[client] = nil
+    link.runs[client] = last == nil ? run : nil
+    if let last, let transaction = run.transaction { bytes[last].withUnsafeBytes { transaction.finish($0, for: run.session, engine) } }
+    noteTies(after: run, deferral, offset: offset)
+    guard let last else { return }
+    if last.upperBound < bytes.count { takeInvalidations(bytes[last.upperBound...], of: client) }
     // The transaction may have had a SELECT.
     if database < engine.databaseCount { run.session.databaseIndex = database }
-    if deferral.kind == .forward, deferral.watches, bytes.first == UInt8(ascii: "+") {
-      deferral.watchesAtLeader = true
-      if link.phase == .retired { loseWatches(of: run.session) }
-    }
+    if deferral.kind == .forward, deferral.watches, bytes[last.lowerBound] == UInt8(ascii: "+") { deferral.ties.watchesKeys = true }
+    if link.phase == .retired { loseWatches(of: run.session) }
     endRun(of: run.session, deferral)
   }
 
@@ -459,6 +449,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     guard let run = link.runs.removeValue(forKey: client), let deferral = run.session.deferral else { return }
     guard deferral.writes || run.missing < deferral.count, !plants(.repeatsForwarded) else { return waiting.append(run.session) }
     if run.session.gates.contains(.program) { return endCall(of: run.session, failure: .lost("the leader did not answer")) }
+    if deferral.hasScripts { keepScripts(of: run.session, isNews: true) }
     for _ in 0..<run.missing where !deferral.isMuted {
       run.session.reply.error("UNCERTAIN the leader did not answer; the command may or may not have been applied")
       engine.statistics.noteError("UNCERTAIN")

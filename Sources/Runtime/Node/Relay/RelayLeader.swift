@@ -23,6 +23,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
   private unowned(unsafe) let member: Member
   private let holding: Holding
   private let clientLimit: ClientLimit
+  private let scripts: ScriptSharing
   /// They run after the batch in which they have arrived.
   private var requests: [(carrier: Carrier, request: RelayRequest)] = []
   /// Both by the ids of their sessions.
@@ -31,9 +32,10 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
   /// Those whose turn has ended before their commands.
   private var postponed: [Proxy] = []
 
-  init(_ member: Member, _ holding: Holding, _ clientLimit: ClientLimit) {
+  init(_ member: Member, _ holding: Holding, _ clientLimit: ClientLimit, _ scripts: ScriptSharing) {
     (self.member, self.holding) = (member, holding)
     self.clientLimit = clientLimit
+    self.scripts = scripts
     super.init(holding.engine, holding.effects)
   }
 
@@ -50,7 +52,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     case .from(let origin):
       clientLimit.noteMember(session)
       engine.sessions.introduce(session, as: origin)
-      call.reply.simple(Relay.originReply)
+      call.reply.simple(Relay.originReply + scripts.digest)
     case .position:
       let position: HistoryPosition = member.position
       call.reply.array(2)
@@ -102,6 +104,8 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       case .versions(let takeover):
         carrier.takeover = takeover
         offerLeadership(to: carrier)
+      case .script(let offer): if !carrier.isSuperseded { scripts.take(offer: offer, from: carrier.session) }
+      case .scripts(let digest): scripts.subscribe(carrier.session, digest: digest)
       case .ping(let number, let time):
         carrier.hasPinged = true
         send(.pong, [number, time, member.now], to: carrier)
@@ -176,6 +180,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
   /// A connection has closed.
   func forget(_ session: Session) {
     guard let carrier = carriers.removeValue(forKey: session.id) else { return }
+    scripts.forget(session)
     removeSubscribers(of: carrier)
     for (_, proxy) in carrier.proxies.sorted(by: { $0.key < $1.key }) { close(proxy) }
   }
@@ -218,6 +223,9 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     if run.flags.contains(Relay.Flag.forcesRecords) { session.gates.insert(.forcesRecords) } else { session.gates.remove(.forcesRecords) }
     if run.flags.contains(Relay.Flag.isNoLoop) != (session.signature != nil) {
       session.signature = session.signature == nil ? carrier.signature(of: run.client) : nil
+    }
+    if case let remembers = run.flags.contains(Relay.Flag.tracksKeys), remembers || session.gates.contains(.tracking) {
+      engine.tracking.prepare(forwarded: session, remembers: remembers, isNoLoop: run.flags.contains(Relay.Flag.isNoLoop))
     }
     if run.flags.contains(Relay.Flag.hasWatches) {
       if known == nil { session.gates.insert(.watchBroken) }
@@ -285,9 +293,15 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       for proxy in resumed { execute(proxy) }
       member.holdNewOutput()
     }
+    scripts.publish()
     for session in engine.sessions.touched where session.gates.contains(.forwarded) {
       guard let proxy = proxies[session.id], case let bytes = holding.takeOutput(of: session), !bytes.isEmpty else { continue }
-      send(.output, [proxy.client, Int64(session.databaseIndex)], bytes: bytes, to: proxy.carrier)
+      let database: Int64 = Int64(session.databaseIndex)
+      if session.isAsynchronous {
+        send(.output, [proxy.client, database, engine.log.endOffset], bytes: bytes, to: proxy.carrier)
+      } else {
+        send(.output, [proxy.client, database], bytes: bytes, to: proxy.carrier)
+      }
     }
     for proxy in engine.sessions.killed.compactMap({ proxies[$0.id] }) {
       send(.lost, [proxy.client], to: proxy.carrier)

@@ -10,6 +10,31 @@ final class RelayLink {
     /// Replies that the client does not expect: those to MULTI and the queued commands.
     var skips: Int
     var missing: Int
+    var transaction: ForwardedTransaction?
+    /// See `Relay.Flag.tracksKeys`.
+    let tracksKeys: Bool
+    /// The leader's epoch, if it may answer a write before the commit.
+    let unawaitedEpoch: UInt64?
+
+    /// Passes replies on to the client, except those of a transaction. Returns the place of the last one, once it has arrived.
+    mutating func take(_ bytes: UnsafeRawBufferPointer, isMuted: Bool, _ engine: Engine) -> Range<Int>? {
+      var start: Int = 0
+      while let end: Int = ReplyScan.end(of: bytes, from: start) {
+        let reply: UnsafeRawBufferPointer = UnsafeRawBufferPointer(rebasing: bytes[start..<end])
+        if bytes[start] == UInt8(ascii: ">"), !session.gates.contains(.program) {
+          engine.tracking.relay(reply, to: session)
+        } else if skips > 0 {
+          skips -= 1
+          transaction?.noteQueuing(reply)
+        } else {
+          if transaction == nil, !isMuted { session.reply.raw(reply) }
+          missing -= 1
+          if missing <= 0 { return start..<end }
+        }
+        start = end
+      }
+      return nil
+    }
   }
 
   enum Phase: Equatable {
@@ -22,12 +47,22 @@ final class RelayLink {
   }
 
   /// The leader's release, by its reply to TERN-FROM.
-  enum Release {
+  enum Release: Equatable {
     /// It refuses the request.
     case first
     case namingOrigins
     /// It also knows TERN-COMMITTED.
     case namingCommits
+    /// It also knows TERN-SCRIPTS, and had these.
+    case sharingScripts(digest: String)
+
+    init(reply: String) {
+      if reply.hasPrefix(Relay.originReply) {
+        self = .sharingScripts(digest: String(reply.dropFirst(Relay.originReply.count)))
+      } else {
+        self = reply == "OK commits" ? .namingCommits : .namingOrigins
+      }
+    }
   }
 
   /// Ticks since the leader has last shown that it hears this link.
@@ -62,7 +97,9 @@ final class RelayLink {
 
   init(id: Int, stream: Int) { (self.id, self.stream) = (id, stream) }
 
-  var isLegacy: Bool { release == .first }
+  var isLegacy: Bool { if case .first = release { true } else { false } }
+  var sharesScripts: Bool { if case .sharingScripts = release { true } else { false } }
+  var namesCommits: Bool { sharesScripts || release == .namingCommits }
 
   /// Below the lowest `proto-max-bulk-len`.
   private static let pieceBytes: Int = 512 << 10
@@ -84,17 +121,35 @@ final class RelayLink {
     RESPCommand.encode(["REPLCONF", "TERN-LIMITS", String(session.id)].map { Array($0.utf8) } + [limits], into: &output)
   }
 
-  func forward(_ session: Session, _ deferral: Deferral, _ engine: Engine) {
+  /// A leader of an earlier release gets SCRIPT LOAD, from a client that does not exist and whose reply is therefore dropped.
+  func offer(_ script: ScriptChange) {
+    func send(_ words: [String], _ bytes: [UInt8]) {
+      let pieces: [[UInt8]] = stride(from: 0, to: bytes.count, by: Self.pieceBytes).map { Array(bytes[$0...].prefix(Self.pieceBytes)) }
+      RESPCommand.encode((["REPLCONF"] + words).map { Array($0.utf8) } + pieces, into: &output)
+    }
+    guard !sharesScripts else {
+      return send(["TERN-SCRIPT", String(script.kind.rawValue), String(decoding: script.sha1, as: UTF8.self)], script.source)
+    }
+    let flags: String = "2" + String(UnicodeScalar(Relay.Flag.isProgram))
+    send(["TERN-RUN", "0", "0", flags, "", ""], RESPCommand.encode([Array("SCRIPT".utf8), Array("LOAD".utf8), script.source]))
+    runCount += 1
+  }
+
+  /// - Parameter epoch: the leader's
+  func forward(_ session: Session, _ deferral: Deferral, _ engine: Engine, epoch: @autoclosure () -> UInt64) {
     let isTransaction: Bool = deferral.kind == .transaction
-    let bytes: [UInt8] = isTransaction ? engine.routing.encodedTransaction(of: session) : deferral.run
+    var bytes: [UInt8] = isTransaction ? [] : deferral.run
+    let transaction: ForwardedTransaction? = isTransaction ? ForwardedTransaction(of: session, engine, into: &bytes) : nil
+    let tracksKeys: Bool = deferral.readsKeys && (session.tracking?.remembers == true || transaction?.changesTracking == true)
     var flags: [UInt8] = [session.reply.isRESP3 ? UInt8(ascii: "3") : UInt8(ascii: "2")]
     if session.isAsynchronous { flags.append(Relay.Flag.isAsynchronous) }
     if session.gates.contains(.program) { flags.append(Relay.Flag.isProgram) }
     if deferral.needsDisk { flags.append(Relay.Flag.needsDisk) }
-    if deferral.watchesAtLeader { flags.append(Relay.Flag.hasWatches) }
+    if deferral.ties.watchesKeys { flags.append(Relay.Flag.hasWatches) }
     if session.gates.contains(.forcesRecords) { flags.append(Relay.Flag.forcesRecords) }
     if session.gates.contains(.noTouch) { flags.append(Relay.Flag.isNoTouch) }
     if session.gates.contains(.tracking), session.tracking?.isNoLoop == true { flags.append(Relay.Flag.isNoLoop) }
+    if tracksKeys { flags.append(Relay.Flag.tracksKeys) }
     let isNew: Bool = clients[session.id] == nil
     reportLimits(of: session)
     let pieces: Int = (bytes.count + Self.pieceBytes - 1) / Self.pieceBytes
@@ -108,7 +163,10 @@ final class RelayLink {
       bytes[start...].prefix(Self.pieceBytes).withUnsafeBytes { RESPCommand.bulk($0, into: &output) }
     }
     runCount += 1
-    let skips: Int = isTransaction ? 1 + session.transaction.count : 0
-    runs[session.id] = Run(session: session, number: runCount, skips: skips, missing: deferral.count)
+    let isUnawaited: Bool = (session.isAsynchronous || isTransaction) && deferral.writes
+    runs[session.id] = Run(
+      session: session, number: runCount, skips: transaction?.skips ?? 0, missing: deferral.count, transaction: transaction,
+      tracksKeys: tracksKeys,
+      unawaitedEpoch: isUnawaited ? epoch() : nil)
   }
 }

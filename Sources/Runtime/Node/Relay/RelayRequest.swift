@@ -27,6 +27,8 @@ enum RelayRequest {
   case listen(client: Int64, SubscriptionKind, name: [UInt8], isSubscribed: Bool)
   case ping(number: Int64, time: Int64)
   case versions(Takeover)
+  case script(ScriptChange)
+  case scripts(digest: String)
 
   /// nil for other options of REPLCONF.
   init?(_ call: Call) throws(CommandError) {
@@ -58,6 +60,10 @@ enum RelayRequest {
       var versions: [String: Int] = [:]
       for index in stride(from: 3, to: call.count, by: 2) { versions[call.text(index)] = Int(try number(index + 1)) }
       self = .versions(Takeover(by: printable(call.bytes(2)), versions: versions))
+    case 3 where call.is(1, "TERN-SCRIPTS"): self = .scripts(digest: call.text(2))
+    case 4... where call.is(1, "TERN-SCRIPT"):
+      guard let kind = ScriptChange.Kind(rawValue: try number(2)), kind == .evaluated || kind == .loaded else { throw .syntax }
+      self = .script(ScriptChange(kind, sha1: call.bytes(3), source: (4..<call.count).flatMap { call.bytes($0) }))
     default: return nil
     }
   }

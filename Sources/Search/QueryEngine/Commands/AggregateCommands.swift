@@ -14,6 +14,7 @@ enum AggregateCommands {
         try request.parseOption(&reader)
       }
     }
+    if aggregation.cursor != nil, try !call.keepsCursor() { return }
     let user: [UInt8]? = call.session.user?.name
     let seed: UInt64 = aggregation.cursor == nil ? 0 : call.engine.random.next()
     // The engine of a snapshot has no delegate, and no memory of its own.
@@ -45,6 +46,7 @@ enum AggregateCommands {
     var reader: ArgumentReader = ArgumentReader(call, from: 4)
     let count: Int? = reader.take("COUNT") ? try reader.integer(for: "COUNT") : nil
     guard reader.isAtEnd else { throw .syntax }
+    guard try call.keepsCursor() else { return }
     try state.cursors.read(id, count: count, user: call.session.user?.name, now: call.engine.dataTime, reply: call.reply)
   }
 

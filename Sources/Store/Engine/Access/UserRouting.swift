@@ -30,6 +30,8 @@ struct UserRouting {
     var words: [[UInt8]] = (0..<call.count).map { call.bytes($0) }
     if kind == .forward {
       (deferral.writes, deferral.watches, deferral.blocks) = (true, false, false)
+      deferral.flags = call.command.pointee.flags
+      deferral.ties.areNeeded = false
       session.lastCommand = call.command
       words = Self.hashingPasswords(words, of: call.command)
     }

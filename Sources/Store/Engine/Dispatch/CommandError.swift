@@ -48,6 +48,7 @@ package struct CommandError: Error, Hashable, Sendable, CustomStringConvertible 
 
   package static let syntax = CommandError("ERR syntax error")
   package static let primaryIsDown = CommandError("MASTERDOWN Link with MASTER is down and replica-serve-stale-data is set to 'no'.")
+  static let noDebugger = CommandError("ERR The script was not run: SCRIPT DEBUG came before it, and this server has no debugger")
   package static let noScript = CommandError("NOSCRIPT No matching script. Please use EVAL.")
   package static let notInteger = CommandError("ERR value is not an integer or out of range")
   package static let notFloat = CommandError("ERR value is not a valid float")

@@ -4,7 +4,7 @@ internal import TernLua
 final class Script {
   /// In hexadecimal.
   let sha1: String
-  let source: [UInt8]
+  private(set) var source: [UInt8]
   let textHash: UInt64
   let function: LuaReference
   let flags: ScriptFlags
@@ -21,7 +21,15 @@ final class Script {
     self.isLoaded = isLoaded
   }
 
+  /// Takes over what was known before the compilation, and shares the memory of that text.
+  func inherit(from texts: ScriptTexts) {
+    guard let known: ScriptChange = Array(sha1.utf8).withUnsafeBytes({ texts[$0] })?.addition, known.source == source else { return }
+    source = known.source
+    if known.kind == .loaded { isLoaded = true }
+  }
+
   var code: ScriptCode { ScriptCode(function: function, flags: flags) }
+  var addition: ScriptChange { ScriptChange(isLoaded ? .loaded : .evaluated, sha1: Array(sha1.utf8), source: source) }
 }
 
 /// The data for running a script. Copies need no reference counting.
@@ -47,11 +55,10 @@ struct ScriptCache {
   private var recent = [Recent](repeating: Recent(), count: Self.recentCount)
   private var recentScripts = [Script?](repeating: nil, count: Self.recentCount)
   private static let recentCount = 16
-  private(set) var sourceBytes = 0
-  /// The text of all scripts, for snapshots. A copy costs nothing until the next script is added.
-  private(set) var sources: [SHA1Key: [UInt8]] = [:]
 
   var count: Int { bySHA1.count }
+
+  func contains(_ key: SHA1Key) -> Bool { bySHA1[key] != nil }
 
   mutating func find(text: UnsafeRawBufferPointer, hash: UInt64) -> Script? {
     guard let script = byText[hash], script.source.count == text.count, script.source.elementsEqual(text) else { return nil }
@@ -125,8 +132,6 @@ struct ScriptCache {
     script.lastUse = uses
     byText[script.textHash] = script
     bySHA1[key] = script
-    sources[key] = script.source
-    sourceBytes += script.source.count
     guard !script.isLoaded else { return [] }
     evaluated.append(script)
     noteRecentUses()
@@ -146,6 +151,11 @@ struct ScriptCache {
     evaluated.removeAll { $0 === script }
   }
 
+  mutating func discard(_ script: Script) {
+    evaluated.removeAll { $0 === script }
+    remove(script)
+  }
+
   mutating func removeAll() -> [Script] {
     let all = Array(bySHA1.values)
     self = ScriptCache()
@@ -156,18 +166,14 @@ struct ScriptCache {
     recent = [Recent](repeating: Recent(), count: Self.recentCount)
     recentScripts = [Script?](repeating: nil, count: Self.recentCount)
     if byText[script.textHash] === script { byText[script.textHash] = nil }
-    if let key = script.key {
-      bySHA1[key] = nil
-      sources[key] = nil
-    }
-    sourceBytes -= script.source.count
+    if let key = script.key { bySHA1[key] = nil }
   }
 }
 
 /// The 20 bytes of a SHA1.
 struct SHA1Key: Hashable {
-  private let head: UInt64
-  private let middle: UInt64
+  let head: UInt64
+  let middle: UInt64
   private let tail: UInt32
 
   /// nil unless `text` has 40 hexadecimal digits.

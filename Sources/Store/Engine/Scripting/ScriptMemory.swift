@@ -19,10 +19,10 @@ package struct ScriptMemory: Sendable, Equatable {
   init() {}
 
   init(_ scripting: Scripting) {
+    scriptCount = scripting.known.texts.count
+    scriptBytes = scripting.known.texts.bytes + scriptCount * Self.entryBytes
     if let scripts = scripting.scripts {
       interpreterBytes = scripts.lua.memoryInUse
-      scriptCount = scripts.cache.count
-      scriptBytes = scripts.cache.sourceBytes + scriptCount * Self.entryBytes
       functionCount = scripts.libraries.functionCount
     }
     guard scripting.hasLibraries else { return }

@@ -5,8 +5,7 @@ package final class Scripting {
   @exclusivity(unchecked) private var runner: Unmanaged<Scripts>?
   /// Function libraries from a file or a primary that were not needed yet.
   @exclusivity(unchecked) private var unread: [[UInt8]] = []
-  /// In a snapshot's engine: the scripts that the node had.
-  private var carriedSources: [SHA1Key: [UInt8]] = [:]
+  @exclusivity(unchecked) package var known: KnownScripts = KnownScripts()
   @exclusivity(unchecked) package var settings = ScriptSettings()
 
   /// Called after each command of a script.
@@ -66,31 +65,30 @@ package final class Scripting {
   @inline(never)
   private func scriptFlags(of call: Call) -> ScriptFlags {
     switch call.command.pointee.fullName {
-    case "evalsha", "evalsha_ro": return scripts?.cache.find(sha1: call[1].buffer)?.flags ?? .unmarked
-    case "eval", "eval_ro":
-      let text = call[1].buffer
-      return text.starts(with: "#!".utf8) ? (try? ScriptHeader(script: text).flags) ?? .unmarked : .unmarked
+    case "evalsha", "evalsha_ro":
+      if let script: Script = scripts?.cache.find(sha1: call[1].buffer) { return script.flags }
+      return known.texts[call[1].buffer]?.addition.source.withUnsafeBytes(Self.flags(ofText:)) ?? .unmarked
+    case "eval", "eval_ro": return Self.flags(ofText: call[1].buffer)
     default: return hasLibraries ? (try? open(call.engine).function(call[1].buffer)?.flags) ?? .unmarked : .unmarked
     }
+  }
+
+  private static func flags(ofText text: UnsafeRawBufferPointer) -> ScriptFlags {
+    text.starts(with: "#!".utf8) ? (try? ScriptHeader(script: text).flags) ?? .unmarked : .unmarked
   }
 
   /// The script for EVALSHA, with its interpreter.
   @inline(__always)
   func stored(_ sha1: UnsafeRawBufferPointer, _ engine: Engine) throws(CommandError) -> (Unmanaged<Scripts>, ScriptCode) {
     if let runner, let code = runner._withUnsafeGuaranteedRef({ $0.cache.code(sha1: sha1) }) { return (runner, code) }
-    let (scripts, code) = try carried(sha1, engine)
+    let (scripts, code) = try compile(sha1, engine)
     return (.passUnretained(scripts), code)
   }
 
-  /// In a snapshot's engine: compiles one of the scripts that the node had.
   @inline(never)
-  private func carried(_ sha1: UnsafeRawBufferPointer, _ engine: Engine) throws(CommandError) -> (Scripts, ScriptCode) {
-    guard let key = SHA1Key(sha1), let source = carriedSources[key] else { throw .noScript }
-    let scripts = try open(engine)
-    let script = source.withUnsafeBytes { text -> Result<Script, CommandError> in
-      do throws(CommandError) { return .success(try scripts.script(text: text)) } catch { return .failure(error) }
-    }
-    return (scripts, try script.get().code)
+  private func compile(_ sha1: UnsafeRawBufferPointer, _ engine: Engine) throws(CommandError) -> (Scripts, ScriptCode) {
+    let code: ScriptCode = try script(sha1: sha1, engine).code
+    return (try open(engine), code)
   }
 
   // MARK: snapshots
@@ -99,17 +97,17 @@ package final class Scripting {
   struct Carried: Sendable {
     let settings: ScriptSettings
     let libraries: [[UInt8]]
-    let sources: [SHA1Key: [UInt8]]
+    let texts: ScriptTexts
   }
 
   var carried: Carried {
-    Carried(settings: settings, libraries: hasLibraries ? librarySources : [], sources: scripts?.cache.sources ?? carriedSources)
+    Carried(settings: settings, libraries: hasLibraries ? librarySources : [], texts: known.texts)
   }
 
   func take(_ carried: Carried) {
     settings = carried.settings
     unread = carried.libraries
-    carriedSources = carried.sources
+    known.texts = carried.texts
   }
 
   // MARK: storing libraries

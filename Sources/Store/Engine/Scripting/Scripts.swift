@@ -87,7 +87,10 @@ final class Scripts {
   func script(text: UnsafeRawBufferPointer, isLoaded: Bool = false) throws(CommandError) -> Script {
     let hash = engine.hash(text.baseAddress ?? emptyBytes, text.count)
     if let known = cache.find(text: text, hash: hash) {
-      if isLoaded { cache.keep(known) }
+      if isLoaded, !known.isLoaded {
+        cache.keep(known)
+        engine.scripting.known.apply(known.addition)
+      }
       return known
     }
     let header = try ScriptHeader(script: text)
@@ -100,13 +103,18 @@ final class Scripts {
       throw ScriptHeader.error("ERR Error compiling script (new function): ", Array(reason.utf8))
     }
     let script = Script(source: Array(text), textHash: hash, function: function, flags: header.flags, isLoaded: isLoaded)
-    for dropped in cache.add(script) { forget(dropped) }
+    script.inherit(from: engine.scripting.known.texts)
+    engine.scripting.known.apply(script.addition)
+    for dropped in cache.add(script) {
+      lua.release(dropped.function)
+      engine.scripting.noteEviction(of: dropped)
+    }
     return script
   }
 
-  private func forget(_ script: Script) {
+  func discard(_ script: Script) {
+    cache.discard(script)
     lua.release(script.function)
-    engine.scripting.evictedScripts += 1
   }
 
   func flush() {
@@ -197,7 +205,7 @@ final class Scripts {
     let caller = call.session.hot
     if caller.pointee.gates.contains(.expectsDebugger) {
       caller.pointee.gates.remove(.expectsDebugger)
-      throw CommandError("ERR The script was not run: SCRIPT DEBUG came before it, and this server has no debugger")
+      throw .noDebugger
     }
     let mustNotWrite = call.command.pointee.flags.contains(.readonly)
     if mustNotWrite, flags.isDisjoint(with: [.noWrites, .unmarked]) {

@@ -6,6 +6,8 @@ package struct DeferralRules {
   package var writes: Bool = false
   /// The leader counts the subscribers of all members, so PUBSUB goes there with the writes.
   package var subscribers: Bool = false
+  /// The epoch that this node leads; nil if it does not.
+  package var leadingEpoch: UInt64?
   /// Sessions with a new `Deferral`. The node blocks them after their input.
   package var arrivals: [Session] = []
 }
@@ -43,6 +45,8 @@ package final class Deferral {
   package var writes: Bool = false
   /// `run` is one command that may wait for ever.
   package var blocks: Bool = false
+  /// The flags that any command of `run`, or of its transaction, has.
+  @exclusivity(unchecked) var flags: CommandFlags = []
   /// `run` is a WATCH.
   package var watches: Bool = false
   /// The first command follows CLIENT REPLY SKIP.
@@ -51,14 +55,17 @@ package final class Deferral {
   package var needsDisk: Bool = false
   /// Further commands may join `run`.
   var isOpen: Bool = false
-  /// The leader has this session's watches.
-  package var watchesAtLeader: Bool = false
+  @exclusivity(unchecked) package var ties: LeaderTies = LeaderTies()
   /// Where stretches of the reply buffer begin. Empty unless one of them shows this node's data.
   @exclusivity(unchecked) package var stretches: [(start: Int, replies: Replies)] = []
   /// When the first command began to wait, by the node's steady clock.
   package var since: Int64?
 
   package init() {}
+
+  package var hasScripts: Bool { !flags.isDisjoint(with: [.runsScript, .ofScripting]) }
+  /// A command may read keys that a client caches.
+  package var readsKeys: Bool { !flags.isDisjoint(with: [.readonly, .runsScript]) }
 
   /// The replies from `offset` on are of this kind.
   package func note(_ replies: Replies, from offset: Int) {

@@ -5,10 +5,12 @@ package struct Routing {
   private var rules: DeferralRules { engine.deferring }
 
   private static let neverDeferred: Session.Gates = [
-    .unauthenticated, .subscribed, .monitor, .replica, .primaryLink, .undeferred, .superseded,
+    .unauthenticated, .subscribed, .replica, .primaryLink, .undeferred, .superseded,
   ]
   /// Besides data commands and scripts, these need the leader's state.
-  private static let leadersCommands: Set<String> = ["watch", "wait", "waitaof", "script|load", "script|exists", "script|flush"]
+  private static let leadersCommands: Set<String> = [
+    "watch", "wait", "waitaof", "script|load", "script|exists", "script|flush", "script|show",
+  ]
   /// These may be part of a forwarded transaction.
   private static let harmlessCommands: Set<String> = ["multi", "exec", "unwatch", "select", "ping", "echo", "time"]
 
@@ -16,12 +18,15 @@ package struct Routing {
   func defers(_ call: Call) -> Bool {
     let session: Session = call.session
     guard let deferral = session.deferral, !engine.gates.contains(.busy) else { return false }
-    let kind: Deferral.Kind? = session.gates.isDisjoint(with: Self.neverDeferred) ? kind(of: call, deferral) : nil
+    let kind: Deferral.Kind? = session.gates.isDisjoint(with: Self.neverDeferred) && !isBarred(call) ? kind(of: call, deferral) : nil
     let flags: CommandFlags = call.command.pointee.flags
     let isQueued: Bool = session.gates.contains(.inMulti) && !flags.contains(.notQueued)
     if session.gates.contains(.confirmed) {
       let onlyReads: Bool = session.gates.contains(.inMulti) ? session.transaction.commonFlags.contains(.readonly) : !call.movesCursor
       deferral.note(kind != .read || isQueued ? .final : onlyReads ? .reads : .readsAndMore, from: session.reply.count)
+    }
+    if session.gates.contains(.undeferred), !isQueued {
+      if call.command.pointee.fullName == "exec" { forEachQueued(of: session, keepScript) } else { keepScript(of: call) }
     }
     guard let kind, !engine.belongsToPrimary(call, engine.flags(of: call).any), !engine.gates.contains(.moved) else { return false }
     guard !isQueued || !flags.contains(.noMulti),
@@ -32,18 +37,79 @@ package struct Routing {
       return true
     }
     guard kind != .read || !session.gates.contains(.confirmed) else { return false }
+    let expectsDebugger: Bool = session.gates.contains(.expectsDebugger)
+    if expectsDebugger, flags.contains(.runsScript) {
+      refuseDebugged(call)
+      return true
+    }
     (deferral.kind, deferral.count, deferral.isMuted) = (kind, 1, session.gates.contains(.replySkipped))
     if kind != .read {
       let name: String = call.command.pointee.fullName
       (deferral.watches, deferral.blocks) = (name == "watch", flags.contains(.blocking) || name.hasPrefix("wait"))
-      deferral.writes =
-        !deferral.watches && !call.countsSubscribers && (!flags.contains(.readonly) || flags.contains(.write) || call.movesCursor)
-      deferral.isOpen = kind == .forward && Self.joinsRun(flags) && !deferral.isMuted
+      describe(call, in: deferral)
+      deferral.isOpen = kind == .forward && Self.joinsRun(flags) && !deferral.isMuted && !expectsDebugger
     }
     Self.encode(call.arguments, call.count, into: &deferral.run)
     session.gates.insert(.deferring)
     engine.deferring.arrivals.append(session)
     return true
+  }
+
+  /// Notes what the leader is about to run: the call, or its transaction.
+  private func describe(_ call: Call, in deferral: Deferral) {
+    deferral.flags = []
+    deferral.writes = false
+    deferral.ties.areNeeded = false
+    guard deferral.kind == .transaction else { return Self.add(call.command, to: deferral) }
+    for item in call.session.transaction.queued { Self.add(item.command, to: deferral) }
+  }
+
+  private static func add(_ record: UnsafeMutablePointer<CommandRecord>, to deferral: Deferral) {
+    let flags: CommandFlags = record.pointee.flags
+    deferral.flags.formUnion(flags)
+    guard flags.isDisjoint(with: [.write, .mayReplicate, .admin]) else { return deferral.writes = true }
+    guard flags.contains(.prefersLeader) || !flags.contains(.readonly) else { return }
+    let name: String = record.pointee.fullName
+    if name == "ft.cursor|read" || name == "script|flush" { deferral.writes = true }
+    if name.hasPrefix("ft.") || name.hasPrefix("wait") { deferral.ties.areNeeded = true }
+  }
+
+  /// Whether the mode of the connection forbids the command on any member. That error must not be hidden by one about the leader.
+  func isBarred(_ call: Call) -> Bool {
+    let gates: Session.Gates = call.session.gates
+    return gates.contains(.subscribed)
+      || gates.contains(.monitor) && !engine.flags(of: call).any.isDisjoint(with: [.write, .readonly, .mayReplicate])
+  }
+
+  /// Answers the script after SCRIPT DEBUG. The leader has not seen that command, and would run it.
+  func refuseDebugged(_ call: Call) {
+    call.session.gates.remove(.expectsDebugger)
+    engine.fail(call, .noDebugger)
+  }
+
+  /// For a command that fails for lack of a leader.
+  private func keepScript(of call: Call) {
+    let session: Session = call.session
+    guard rules.writes, call.command.pointee.flags.contains(.runsScript), !session.gates.contains(.unauthenticated),
+      !session.gates.contains(.restricted) || engine.isAllowed(session, call.command, call.arguments, call.count)
+    else { return }
+    engine.scripting.learn(from: call, isNews: true)
+  }
+
+  /// For an EXEC whose watches have ended with their leader.
+  func keepScripts(ofOutdated session: Session) {
+    if session.deferral?.ties.watchesKeys == true || engine.gates.contains(.notLeader) { forEachQueued(of: session, keepScript) }
+  }
+
+  /// Whether a transaction without writes has a command that would go to the leader by itself.
+  private func queuePrefersLeader(of session: Session, _ deferral: Deferral) -> Bool {
+    guard session.transaction.flags.contains(.prefersLeader) || !session.transaction.commonFlags.contains(.readonly) else { return false }
+    var (prefers, isSeparable): (Bool, Bool) = (false, true)
+    forEachQueued(of: session) { call in
+      if kind(of: call, deferral) == .forward { prefers = true }
+      if ForwardedTransaction.isInseparable(call) { isSeparable = false }
+    }
+    return prefers && isSeparable
   }
 
   private func kind(of call: Call, _ deferral: Deferral) -> Deferral.Kind? {
@@ -66,11 +132,8 @@ package struct Routing {
     }
     guard record.pointee.fullName == "exec" else { return nil }
     let queued: CommandFlags = session.transaction.flags
-    // The leader would refuse some commands that a follower can run, and does not know which keys a client tracks.
-    let prefersLeader: Bool =
-      read != nil && queued.contains(.prefersLeader) && session.transaction.commonFlags.contains(.readonly)
-      && !session.gates.contains(.tracking) && session.transaction.watchCount == 0
-    if rules.writes, prefersLeader || deferral.watchesAtLeader || !queued.isDisjoint(with: [.write, .mayReplicate, .runsScript]) {
+    let mustForward: Bool = deferral.ties.watchesKeys || !queued.isDisjoint(with: [.write, .mayReplicate, .runsScript])
+    if rules.writes, mustForward || queuePrefersLeader(of: session, deferral) {
       // Watches from the time when this node led are unknown to the leader.
       if session.transaction.watchCount > 0 { session.gates.insert(.watchBroken) }
       if session.gates.isDisjoint(with: [.watchBroken, .execAborted]) { return .transaction }
@@ -84,8 +147,10 @@ package struct Routing {
   /// For a command that has waited in vain for a leader. This member's own answer would be partial, or an error that clients do not retry.
   func needsLeader(_ call: Call) -> Bool {
     let (session, flags): (Session, CommandFlags) = (call.session, call.command.pointee.flags)
-    guard let deferral = session.deferral, !session.gates.contains(.inMulti), !flags.contains(.admin) else { return false }
-    return !(session.isAsynchronous && flags.contains(.readonly)) && kind(of: call, deferral) == .forward
+    guard let deferral = session.deferral, !flags.contains(.admin) else { return false }
+    let isInMulti: Bool = session.gates.contains(.inMulti)
+    let onlyReads: Bool = (isInMulti ? session.transaction.commonFlags : flags).contains(.readonly)
+    return !(session.isAsynchronous && onlyReads) && kind(of: call, deferral) == (isInMulti ? .transaction : .forward)
   }
 
   private static func joinsRun(_ flags: CommandFlags) -> Bool {
@@ -97,14 +162,14 @@ package struct Routing {
   func setAside(_ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ arguments: UnsafePointer<ArgumentView>, _ count: Int)
   {
     guard let deferral = session.deferral else { return }
-    // The leader does not know which keys a client tracks.
+    // CLIENT CACHING applies to one command, and keys that are tracked here survive a change of the leader.
     if deferral.isOpen, let record, Self.joinsRun(record.pointee.flags), !record.pointee.hasSubcommands,
       record.pointee.flags.contains(.write) || !session.gates.contains(.tracking),
       record.pointee.arity > 0 ? count == record.pointee.arity : count >= 0 - record.pointee.arity,
       !session.gates.contains(.restricted) || engine.isAllowed(session, record, arguments, count)
     {
       deferral.count += 1
-      if !record.pointee.flags.contains(.readonly) || record.pointee.flags.contains(.write) { deferral.writes = true }
+      Self.add(record, to: deferral)
       return Self.encode(arguments, count, into: &deferral.run)
     }
     deferral.isOpen = false
@@ -123,17 +188,7 @@ package struct Routing {
     return false
   }
 
-  /// The session's transaction from MULTI to EXEC.
-  package func encodedTransaction(of session: Session) -> [UInt8] {
-    var bytes: [UInt8] = RESPCommand.encode("MULTI")
-    for item in session.transaction.queued {
-      let words: [[UInt8]] = item.arguments.map { Array(item.bytes[$0.offset..<$0.offset + $0.count]) }
-      RESPCommand.encode(UserRouting.hashingPasswords(words, of: item.command), into: &bytes)
-    }
-    return bytes + RESPCommand.encode("EXEC")
-  }
-
-  private static func encode(_ arguments: UnsafePointer<ArgumentView>, _ count: Int, into bytes: inout [UInt8]) {
+  static func encode(_ arguments: UnsafePointer<ArgumentView>, _ count: Int, into bytes: inout [UInt8]) {
     bytes.reserveCapacity(max(bytes.count, 112))
     RESPCommand.header("*", count, into: &bytes)
     for i in 0..<count { RESPCommand.bulk(arguments[i].buffer, into: &bytes) }
@@ -189,6 +244,7 @@ package struct Routing {
     }
     let name: String = call.command.pointee.fullName
     if call.isOrder || call.countsSubscribers || Self.leadersCommands.contains(name) || Self.harmlessCommands.contains(name) { return nil }
+    if ForwardedTransaction.setsMode(call) { return nil }
     return CommandError("ERR '\(name)' cannot be forwarded to the leader")
   }
 }
@@ -199,7 +255,10 @@ extension Call {
   }
 
   /// The server keeps this cursor, so a second attempt would skip rows.
-  fileprivate var movesCursor: Bool { command.pointee.flags.contains(.prefersLeader) && command.pointee.fullName == "ft.cursor|read" }
+  var movesCursor: Bool { command.pointee.flags.contains(.prefersLeader) && command.pointee.fullName == "ft.cursor|read" }
+
+  var opensCursor: Bool { command.pointee.fullName == "ft.aggregate" && prefersLeader }
+  package var awaitsCopies: Bool { command.pointee.fullName == "wait" || command.pointee.fullName == "waitaof" }
 
   /// FT.AGGREGATE opens a cursor only on request.
   fileprivate var prefersLeader: Bool {

@@ -5,6 +5,21 @@ package struct Transaction {
     let command: UnsafeMutablePointer<CommandRecord>
     let bytes: [UInt8]
     let arguments: [Place]
+
+    @inline(__always)
+    func withCall(of engine: Engine, _ session: Session, reply: ReplyBuffer? = nil, _ body: (Call) -> Void) {
+      bytes.withUnsafeBytes { bytes in
+        let base = bytes.baseAddress ?? emptyBytes
+        let views = arguments.map { ArgumentView(base + $0.offset, $0.count) }
+        views.withUnsafeBufferPointer { views in
+          guard let first = views.baseAddress else { return }
+          let hash = views.count > 1 ? engine.hash(views[1].bytes, views[1].count) : 0
+          let reply: ReplyBuffer = reply ?? session.reply
+          body(
+            Call(engine: engine, session: session, command: command, arguments: first, count: views.count, firstHash: hash, reply: reply))
+        }
+      }
+    }
   }
   var queued: [Queued] = []
   /// The flags that any of the queued commands has, and those that all of them have.
@@ -100,6 +115,7 @@ extension Engine {
       throw CommandError("EXECABORT Transaction discarded because of previous errors.")
     }
     if session.gates.contains(.watchBroken) || watches.hasExpired(for: session) {
+      routing.keepScripts(ofOutdated: session)
       abandonTransaction(session)
       // The reply reveals a write, which may not be committed.
       try call.showData()
@@ -109,20 +125,7 @@ extension Engine {
     abandonTransaction(session)
     call.reply.array(queued.count)
     hostTransaction.depth += 1
-    for item in queued {
-      item.bytes.withUnsafeBytes { bytes in
-        let base = bytes.baseAddress ?? emptyBytes
-        let views = item.arguments.map { ArgumentView(base + $0.offset, $0.count) }
-        views.withUnsafeBufferPointer { views in
-          guard let first = views.baseAddress else { return }
-          let hash = views.count > 1 ? self.hash(views[1].bytes, views[1].count) : 0
-          let queued = Call(
-            engine: self, session: session, command: item.command, arguments: first, count: views.count, firstHash: hash, reply: call.reply)
-          if session.gates.contains(.restricted), let refusal = refusalInExec(queued) { return reject(queued, refusal) }
-          perform(queued)
-        }
-      }
-    }
+    for item in queued { item.withCall(of: self, session, reply: call.reply) { performQueued($0) } }
     hostTransaction.depth -= 1
     session.lastCommand = call.command
   }
@@ -134,7 +137,8 @@ extension Engine {
     return denial.changedError
   }
 
-  private func reject(_ call: Call, _ error: CommandError) {
+  func performQueued(_ call: Call) {
+    guard call.session.gates.contains(.restricted), let error: CommandError = refusalInExec(call) else { return perform(call) }
     call.command.pointee.rejected &+= 1
     statistics.noteError(error.code)
     call.reply.error(error)

@@ -40,7 +40,7 @@ package final class Watches {
     session.transaction.watched = [:]
     session.transaction.watchedBytes = 0
     session.gates.remove(.watchBroken)
-    session.deferral?.watchesAtLeader = false
+    session.deferral?.ties.watchesKeys = false
   }
 
   func breakAll(of key: KeyView, in database: Int) {

@@ -19,7 +19,7 @@ package struct SessionTracking {
   package init() {}
 
   /// Whether to remember the keys that the next command reads.
-  var remembers: Bool { !isBroadcasting && !(isOptIn && !isCachingGiven) && !(isOptOut && isCachingGiven) }
+  package var remembers: Bool { !isBroadcasting && !(isOptIn && !isCachingGiven) && !(isOptOut && isCachingGiven) }
 }
 
 /// The keys that connections may have cached, and the prefixes that they track.

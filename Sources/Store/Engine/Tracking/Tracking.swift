@@ -162,7 +162,7 @@ package final class Tracking {
     return sessions[state.redirect]
   }
 
-  private func sendInvalidation(_ message: TrackingTable.Message, to session: Session) {
+  func sendInvalidation(_ message: TrackingTable.Message, to session: Session) {
     guard let state = session.tracking else { return }
     guard let receiver = receiver(of: session) else {
       session.tracking?.isRedirectBroken = true
@@ -177,8 +177,9 @@ package final class Tracking {
     receiver.push { reply in
       let before = reply.count
       defer { memory.noteInvalidation(reply.count - before, of: receiver) }
-      if reply.isRESP3 {
-        reply.push(2)
+      // A follower recognizes the push among the replies, and translates it for its client.
+      if reply.isRESP3 || receiver.gates.contains(.forwarded) {
+        reply.raw(">2\r\n")
         reply.bulk("invalidate")
       } else if state.redirect != 0, !receiver.subscriptions.isEmpty {
         reply.array(3)

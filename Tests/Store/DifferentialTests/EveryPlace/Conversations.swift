@@ -4,6 +4,46 @@ enum Conversations {
     [script, Script((1...3).map { Step($0, "HELLO", "3") } + script.steps)]
   }
 
+  /// Each connection has some state, and uses it under three leaders.
+  static let handovers = Script(
+    text: listening + """
+      EVAL "return 1" 0
+      2> SELECT 2
+      2> HELLO 3
+      2> CLIENT SETNAME ada
+      2> CLIENT TRACKING ON
+      2> MULTI
+      2> SCRIPT LOAD "return 2"
+      2> EXEC
+      3> SUBSCRIBE news
+      4> CLIENT REPLY OFF
+
+      """
+      + String(
+        repeating: """
+          2> GET cached
+          5> BLPOP jobs 0
+          6> CLIENT REPLY SKIP
+          MULTI
+          INCR debits
+          7> \(Transcript.handover)
+          EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0
+          EVALSHA 7f923f79fe76194c868d7e1d0820de36700eb649 0
+          EXEC
+          2> SCRIPT EXISTS e0e1f9fabfc9d4800c877a703b823ac0578ff8db 7f923f79fe76194c868d7e1d0820de36700eb649
+          2> ZINCRBY z 0.5 a
+          2> CLIENT GETNAME
+          4> INCR quiet
+          4> CLIENT REPLY ON
+          4> CLIENT REPLY OFF
+          6> INCR quiet
+          6> INCR quiet
+          INCR cached
+          PUBLISH news hello
+          RPUSH jobs a
+
+          """, count: 2))
+
   private static let listening = """
     CONFIG SET notify-keyspace-events AKEn
     9> PSUBSCRIBE __key*__:*
@@ -170,6 +210,54 @@ enum Conversations {
     CLIENT TRACKING ON BCAST PREFIX p NOLOOP
     SET p1 1
     2> SET p2 1
+    """,
+    """
+    MULTI
+    CLIENT SETNAME ada
+    INCR n
+    CLIENT GETNAME
+    HELLO 3
+    ZINCRBY z 0.5 a
+    EXEC
+    WATCH n
+    2> INCR n
+    MULTI
+    CLIENT SETNAME never
+    EXEC
+    MULTI
+    INCR n
+    CLIENT GETNAME
+    CLIENT REPLY SKIP
+    EXEC
+    INCR n
+    CLIENT GETNAME
+    SCRIPT DEBUG YES
+    INCR n
+    EVAL "return redis.call('DEL', 'n')" 0
+    MULTI
+    SCRIPT DEBUG SYNC
+    EVAL "return redis.call('DEL', 'n')" 0
+    EVAL "return redis.call('INCR', 'n')" 0
+    EXEC
+    """,
+    """
+    HELLO 3
+    CLIENT TRACKING ON
+    EVAL "return redis.call('GET', 'a')" 0
+    2> SET a 1
+    MULTI
+    SET b 1
+    GET b
+    EXEC
+    HSCAN h 0
+    2> SET b 2
+    2> HSET h f v
+    CLIENT TRACKING OFF
+    CLIENT TRACKING ON OPTIN
+    EVAL "return redis.call('GET', 'a')" 0
+    CLIENT CACHING YES
+    EVAL "return redis.call('GET', 'b')" 0
+    2> MSET a 3 b 3
     """,
     listening + """
       SET k v PX 1

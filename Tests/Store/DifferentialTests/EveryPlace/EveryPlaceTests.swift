@@ -20,9 +20,9 @@ struct EveryPlaceTests {
     differences = try MemberDifferences()
     members = try Members()
     node = try NodeUnderTest(seed: 1)
-    // A follower passes on neither administration nor the commands of Redis Cluster, so they would abort a transaction.
+    // A follower does not pass on administration that writes.
     targets = node.core.engine.table.records.compactMap(CommandWriter.Target.init(comparable:)).filter {
-      !$0.spec.flags.contains(.admin) && $0.group != .cluster && !$0.name.hasPrefix("tern")
+      !$0.spec.flags.contains(.admin) && !$0.name.hasPrefix("tern")
     }
   }
 
@@ -46,6 +46,27 @@ struct EveryPlaceTests {
 
   @Test func `transactions, waits, messages and protocol errors are as on one node`() throws {
     try compare(testSeeds(1...1).flatMap { seed in zip((100 * seed)..., Conversations.all).map { ($0, $1) } })
+  }
+
+  @Test func `connections keep their state through handovers, or are closed`() throws {
+    try compare([(1, Conversations.handovers)])
+    for line in ["FT.CREATE i SCHEMA t TAG", "HSET a t x", "HSET b t x"] {
+      try members.controls[0].command(line.components(separatedBy: " "))
+    }
+    let clients = try (0..<3).map(members.connect)
+    let cursors = try clients.map { client in
+      try #require(try client.command("FT.AGGREGATE", "i", "*", "LOAD", "*", "WITHCURSOR", "COUNT", "1").elements?.last?.integerValue)
+    }
+    for (client, cursor) in zip(clients, cursors) { #expect(try !client.command("FT.CURSOR", "READ", "i", "\(cursor)").isError) }
+    try members.handOver(to: 1)
+    for (client, cursor) in zip(clients, cursors) {
+      try client.send("FT.CURSOR", "READ", "i", "\(cursor)")
+      #expect(try client.receiveOrEnd() == nil)
+    }
+  }
+
+  @Test func `a follower answers each command of the table as its leader does, inside and outside MULTI`() throws {
+    #expect(try FollowerWalk(members, except: differences).mismatches() == [])
   }
 
   @Test func `a cursor finds everything if each page comes from another member`() throws {

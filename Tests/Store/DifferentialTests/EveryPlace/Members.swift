@@ -70,6 +70,16 @@ final class Members {
   /// Member 0 leads.
   func connect(to member: Int) throws -> TestClient { try TestClient(path: sockets[member]) }
 
+  /// Afterwards that member has the number 0, and the former leader has its number.
+  func handOver(to member: Int) throws {
+    let port = try controls[member].info("server").integer("tcp_port") ?? 0
+    try catchUp()
+    try blockUntil("a handover\n\(logs)") { try controls[0].command("TERN", "HANDOVER", "127.0.0.1:\(port)").text == "OK" }
+    sockets.swapAt(0, member)
+    controls.swapAt(0, member)
+    try catchUp()
+  }
+
   func blockedClients() throws -> [Int] { try controls.map { Int(try $0.info("clients").integer("blocked_clients") ?? -1) } }
 
   /// Returns when each member has all acknowledged writes, and has run the reads that were waiting for the leader.

@@ -32,7 +32,7 @@ final class Playback {
   private let digest: [UInt8]
   private let members: Members
   private let differences: MemberDifferences
-  private let memberOfClient: (Int) -> Int
+  private var memberOfClient: (Int) -> Int
   private var random: SplitMix64
   private var clients: [Int: TestClient] = [:]
   /// The replies that are due, by client.
@@ -66,11 +66,20 @@ final class Playback {
       }
       if entries[pipeline].contains(where: { $0.waiting != waiting }) { try awaitWaiting(last.waiting) }
       waiting = last.waiting
+      if last.isHandover { try handOver(waiting) }
     }
     try members.catchUp()
     for (member, control) in members.controls.enumerated() where try control.ask("DEBUG", "DIGEST") != digest {
       throw Difference(step: sent - 1, what: "member \(member) has other data in the end")
     }
+  }
+
+  /// The members take turns, so each client's member leads after one of three handovers.
+  private func handOver(_ waiting: [Int: String]) throws {
+    let successor = 2 - entries[..<sent].count(where: \.isHandover) % 2
+    try members.handOver(to: successor)
+    memberOfClient = { [before = memberOfClient] in before($0) == 0 ? successor : before($0) == successor ? 0 : before($0) }
+    try awaitWaiting(waiting)
   }
 
   private func connection(_ client: Int) throws -> TestClient {
@@ -84,7 +93,7 @@ final class Playback {
   private func nextPipeline() -> Range<Int> {
     let (client, depth) = (entries[sent].step.client, [1, 2, 5, 20, 1000][chance(5)])
     var end = sent + 1
-    while end < min(entries.count, sent + depth), entries[end].step.client == client,
+    while end < min(entries.count, sent + depth), entries[end].step.client == client, !entries[end - 1].isHandover,
       entries[end - 1].replies.keys.allSatisfy({ $0 == client || $0 == Transcript.listener }),
       !entries[end - 1...end].contains(where: { differences.configuresOneMember($0.step) })
     { end += 1 }

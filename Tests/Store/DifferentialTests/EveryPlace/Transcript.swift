@@ -15,12 +15,16 @@ struct Transcript {
     /// The clients that wait afterwards, and the names of their commands.
     let waiting: [Int: String]
     let closesConnection: Bool
+
+    var isHandover: Bool { step.name == "echo" && step.word(1) == "handover" }
   }
 
   /// The client that listens to keyspace events.
   static let listener = 9
   /// The name of a step whose argument is sent as it is.
   static let rawBytes = "(bytes)"
+  /// A step after which a cluster gets a new leader.
+  static let handover = "ECHO handover"
 
   private(set) var entries: [Entry] = []
   /// DEBUG DIGEST at the end.

@@ -56,21 +56,18 @@ extension ScriptingCommands {
 
   static func scriptExists(_ call: Call) throws(CommandError) {
     call.reply.array(call.count - 2)
-    let scripts = call.engine.scripting.scripts
-    for i in 2..<call.count { call.reply.integer(scripts?.cache.find(sha1: call[i].buffer) == nil ? 0 : 1) }
+    for i in 2..<call.count { call.reply.integer((try? call.engine.scripting.script(sha1: call[i].buffer, call.engine)) == nil ? 0 : 1) }
   }
 
   /// SCRIPT SHOW of Valkey returns the text of a script.
   static func scriptShow(_ call: Call) throws(CommandError) {
-    guard let script = call.engine.scripting.scripts?.cache.find(sha1: call[2].buffer) else {
-      throw .noScript
-    }
-    call.reply.bulk(script.source)
+    call.reply.bulk(try call.engine.scripting.script(sha1: call[2].buffer, call.engine).source)
   }
 
   static func scriptFlush(_ call: Call) throws(CommandError) {
     try checkFlushMode(call, or: CommandError("ERR SCRIPT FLUSH only support SYNC|ASYNC option"))
-    call.engine.scripting.scripts?.flush()
+    call.engine.scripting.apply(ScriptChange(.flushed), isNews: true)
+    call.engine.scripting.known.wasFlushed = call.engine.deferring.leadingEpoch != nil
     call.reply.ok()
   }
 
