@@ -23,7 +23,7 @@ extension Engine {
     if belongsToPrimary(call, flags), let primary = settings.primary { return CommandError("REDIRECT \(primary)") }
     if gates.contains(.moved), let error = movedError(call, flags) { return error }
     let writes = flags.contains(.write)
-    if isOutOfMemory(), flags.contains(.denyOOM) && call.command.pointee.custom == nil || growsQueue(call) { return .outOfMemory }
+    if isOutOfMemory(), flags.contains(.denyOOM) && call.command.pointee.custom == nil || growsLongQueue(call) { return .outOfMemory }
     if gates.contains(.diskError), !gates.contains(.readOnlyReplica), writes || call.command.pointee.fullName == "ping" {
       return CommandError(diskErrorText)
     }

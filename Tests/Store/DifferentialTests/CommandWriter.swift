@@ -203,7 +203,7 @@ struct CommandWriter {
     case "index", "start", "stop", "end", "rank", "offset": .index
     case "db", "destination-db", "index1", "index2": .database
     case "weight": .score
-    case "cursor": Pool(["0", "0", "0"], border: ["abc", "-1", "", "18446744073709551615", "18446744073709551616", "7"])
+    case "cursor": Pool(["0", "0", "0"], border: ["abc", "+1", "", "18446744073709551615", "18446744073709551616", "7"])
     case "min-idle-time": .minIdle
     case "increment", "decrement": .delta
     default: .index

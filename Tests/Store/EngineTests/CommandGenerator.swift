@@ -74,6 +74,8 @@ struct CommandGenerator {
       arguments[Int.random(in: 2..<arguments.count, using: &random)] = text(pick(Self.integers))
     default: break
     }
+    // Redis before 7.4 takes negative cursors.
+    if command.name == "SCAN", arguments.count > 1 { arguments[1].trimPrefix("-".utf8) }
     return arguments
   }
 

@@ -83,11 +83,11 @@ struct CountingTests {
     #expect(test.effects() == ["UNLINK k"])
   }
 
-  @Test func `INFO keyspace shows the number of hashes with expiring fields, if there are any`() {
+  @Test func `INFO keyspace shows the number of hashes with expiring fields`() {
     let test = TestEngine()
     func line() -> String { info(test.engine)["db0"] ?? "" }
     test.ask("HSET h a 1 b 2")
-    #expect(line() == "keys=1,expires=0,avg_ttl=0")
+    #expect(line() == "keys=1,expires=0,avg_ttl=0,subexpiry=0")
     test.ask("HPEXPIRE h 1000 FIELDS 1 a")
     #expect(line() == "keys=1,expires=0,avg_ttl=0,subexpiry=1")
     test.ask("COPY h other")
@@ -99,12 +99,12 @@ struct CountingTests {
     test.ask("EXPIRE h 100")
     #expect(line().hasSuffix("subexpiry=1"))
     test.ask("SET h x")
-    #expect(line() == "keys=1,expires=0,avg_ttl=0")
+    #expect(line() == "keys=1,expires=0,avg_ttl=0,subexpiry=0")
     test.ask("HSET h2 a 1")
     test.ask("HPEXPIRE h2 1000 FIELDS 1 a")
     test.ask("FLUSHALL")
     test.ask("SET k v")
-    #expect(line() == "keys=1,expires=0,avg_ttl=0")
+    #expect(line() == "keys=1,expires=0,avg_ttl=0,subexpiry=0")
   }
 
   @Test func `CLIENT LIST shows the total memory of a connection`() throws {

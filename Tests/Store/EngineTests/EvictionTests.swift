@@ -27,8 +27,14 @@ struct EvictionTests {
     #expect(client.send("SET", "a", "1") == refusal)
     #expect(client.send("GET", "k1") == bulk(value))
     #expect(client.send("MULTI") == okReply)
-    #expect(client.send("GET", "a") == refusal)
+    #expect(client.send("SET", "a", "1") == refusal)
     #expect(client.text("EXEC").hasPrefix("EXECABORT"))
+    #expect(client.send("MULTI") == okReply && client.text("DEL", "k0") == "QUEUED")
+    #expect(client.text("EVAL", "return redis.call('SET', 'a', 1)", "0") == "QUEUED")
+    let replies: [RESPValue] = client.send("EXEC").elements ?? []
+    #expect(replies.first == .integer(1) && replies.last?.text?.hasPrefix("OOM") == true)
+    #expect(client.send("MULTI") == okReply && client.text("ECHO", String(repeating: "x", count: 16 << 20)) == "QUEUED")
+    #expect(client.send("GET", "a") == refusal && client.send("DISCARD") == okReply)
     for i in 0..<50 { client.send("DEL", "k\(i)") }
     #expect(client.send("SET", "a", "1") == okReply)
   }

@@ -89,6 +89,8 @@ import Testing
     #expect(test.ask("RANDOMKEY") == "k")
   }
 
+  @Test func `a negative cursor is refused`() { #expect(TestEngine().send("SCAN", "-1").text == "ERR invalid cursor") }
+
   @Test func `a whole SCAN gives every key that stays once or more, and takes out the expired ones it passes`() throws {
     let test = TestEngine()
     for i in 0..<2000 { test.ask("SET key:\(i) v") }

@@ -43,7 +43,8 @@ struct ServerInfoTests {
     let newer: Set = [
       "total_blocking_keys", "total_blocking_keys_on_nokey", "pubsub_clients", "watching_clients", "total_watched_keys", "expired_subkeys",
       "client_query_buffer_limit_disconnections", "client_output_buffer_limit_disconnections", "acl_access_denied_auth",
-      "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel", "evicted_scripts",
+      "acl_access_denied_cmd", "acl_access_denied_key", "acl_access_denied_channel", "evicted_scripts", "allocator_muzzy",
+      "mem_overhead_db_hashtable_rehashing",
     ]
     var whole = InfoBuilder()
     for (name, fill) in sections {
@@ -59,7 +60,7 @@ struct ServerInfoTests {
     EngineInfo.modules(engine, into: &two)
     EngineInfo.cluster(into: &two)
     #expect(two.text == parts)
-    #expect(whole.text.contains("db0:keys=1,expires=0,avg_ttl=0\r\n"))
+    #expect(whole.text.contains("db0:keys=1,expires=0,avg_ttl=0,subexpiry=0\r\n"))
   }
 
   @Test func `commandstats and errorstats count calls, refusals and failures, and can be reset`() {

@@ -37,12 +37,12 @@ enum ReplicationCommands {
       "ROLE", arity: 1, flags: [.noScript, .loading, .stale, .fast, .sentinel], categories: [.admin, .dangerous], group: .server,
       since: "2.8.12", summary: "Returns the node's replication role and its counterparts.", complexity: "O(1)", handler: role),
     CommandSpec(
-      "WAIT", arity: 3, flags: [], categories: [.connection], group: .generic, since: "3.0.0",
+      "WAIT", arity: 3, flags: [.blocking], categories: [.connection], group: .generic, since: "3.0.0",
       summary: "Waits until replicas hold the writes made so far.", complexity: "O(1)",
       tips: ["request_policy:all_shards", "response_policy:agg_min"],
       arguments: [CommandArgument("numreplicas", .integer), CommandArgument("timeout", .integer)], handler: wait),
     CommandSpec(
-      "WAITAOF", arity: 4, flags: [], categories: [.connection], group: .generic, since: "7.2.0",
+      "WAITAOF", arity: 4, flags: [.blocking], categories: [.connection], group: .generic, since: "7.2.0",
       summary: "Waits until the append-only files of this node and of replicas hold the writes made so far on disk.", complexity: "O(1)",
       tips: ["request_policy:all_shards", "response_policy:agg_min"],
       arguments: [

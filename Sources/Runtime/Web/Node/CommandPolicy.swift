@@ -34,7 +34,7 @@ struct CommandPolicy: Sendable {
     let name = record.pointee.fullName
     let shown = name.uppercased().split(separator: "|").joined(separator: " ")
     if Self.connectionCommands.contains(name) { return "\(shown) would take over the console's connection. Use redis-cli for it." }
-    if record.pointee.flags.contains(.blocking) || name == "wait" || name == "waitaof", waits(name, arguments) {
+    if record.pointee.flags.contains(.blocking), waits(name, arguments) {
       return "\(shown) may wait. Use redis-cli for it."
     }
     if !mayWrite, changes(record, arguments) {

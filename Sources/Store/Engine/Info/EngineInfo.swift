@@ -62,6 +62,7 @@ package enum EngineInfo {
     info.field("allocator_allocated", used)
     info.field("allocator_active", used + engine.sparedBytes)
     info.field("allocator_resident", process.residentBytes)
+    info.field("allocator_muzzy", 0)
     info.bytes("total_system_memory", process.systemBytes)
     scripts(engine, into: &info)
     info.bytes("maxmemory", process.maxMemory)
@@ -84,6 +85,7 @@ package enum EngineInfo {
     info.field("mem_cluster_links", 0)
     info.field("mem_aof_buffer", process.aofBufferBytes)
     info.field("mem_allocator", "tern-slabs")
+    info.field("mem_overhead_db_hashtable_rehashing", 0)
     info.field("active_defrag_running", engine.compactor.isMoving ? 1 : 0)
     info.field("lazyfree_pending_objects", engine.reclaimer.pendingCount)
     info.field("lazyfreed_objects", engine.reclaimer.freedCount)
@@ -114,11 +116,8 @@ package enum EngineInfo {
   package static func keyspace(_ engine: Engine, _ counts: [KeyCounts], into info: inout InfoBuilder) {
     info.section("Keyspace")
     for count in counts {
-      var line =
-        "keys=\(count.keys),expires=\(count.expiring),avg_ttl=\(count.expiring > 0 ? engine.database(count.database).averageTTL() : 0)"
-      // A field of Redis 7.4. It is omitted while it is 0, as some parsers expect exactly three fields.
-      if count.timedHashes > 0 { line += ",subexpiry=\(count.timedHashes)" }
-      info.field("db\(count.database)", line)
+      let ttl: String = "\(count.expiring > 0 ? engine.database(count.database).averageTTL() : 0)"
+      info.field("db\(count.database)", "keys=\(count.keys),expires=\(count.expiring),avg_ttl=\(ttl),subexpiry=\(count.timedHashes)")
     }
   }
 }

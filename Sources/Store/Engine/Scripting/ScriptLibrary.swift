@@ -115,7 +115,7 @@ extension Scripts {
   private func log(_ lua: inout LuaInterpreter, _ a: LuaArguments) throws(LuaError) -> Int {
     guard a.count >= 2 else { throw try raise(&lua, "redis.log() requires two arguments or more.") }
     guard let level = lua.number(a[0]) else { throw try raise(&lua, "First argument must be a number (log level).") }
-    guard let level = Int(exactly: level.rounded(.towardZero)), 0...3 ~= level else { throw try raise(&lua, "Invalid debug level.") }
+    guard let level = Int(exactly: level.rounded(.towardZero)), 0...3 ~= level else { throw try raise(&lua, "Invalid log level.") }
     var text: [UInt8] = []
     for i in 1..<a.count where a[i].type == .string || a[i].type == .number {
       if !text.isEmpty { text.append(UInt8(ascii: " ")) }

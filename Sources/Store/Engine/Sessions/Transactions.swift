@@ -93,8 +93,9 @@ extension Engine {
     return (flags.union(call.session.transaction.flags), flags.intersection(call.session.transaction.commonFlags))
   }
 
-  /// Nothing is queued while memory is short, as a queue can grow without limit.
-  func growsQueue(_ call: Call) -> Bool {
+  /// While memory is short, a transaction can still read and delete, as in Redis 7.4. But its queue must not grow without limit.
+  func growsLongQueue(_ call: Call) -> Bool {
+    guard call.session.transaction.queuedBytes >= 16 << 20 else { return false }
     let name = call.command.pointee.fullName
     return call.session.gates.contains(.inMulti) && !["exec", "discard", "quit", "reset"].contains(name)
   }

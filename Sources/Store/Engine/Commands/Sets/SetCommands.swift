@@ -68,7 +68,7 @@ package enum SetCommands {
 
   static let sinterstoreSpec = CommandSpec(
     "SINTERSTORE", arity: -3, flags: [.write, .denyOOM],
-    keys: [.one([.readWrite, .update]), .rest([.readOnly, .access], from: 2)],
+    keys: [.one([.overwrite, .update]), .rest([.readOnly, .access], from: 2)],
     categories: [.set], group: .set, since: "1.0.0",
     summary: "Keeps the members that all sets have.", complexity: "O(N*M): N members of the smallest set, M sets",
     arguments: [

@@ -21,13 +21,12 @@ extension Call {
     reply.bulk(String(engine.settings.offersQuorum && cursor != 0 ? cursor & ~Self.cursorTagBits | cursorTag : cursor))
   }
 
-  /// Parses like strtoul, as Redis does: a sign is allowed, -1 is the greatest number, and an empty text is 0.
+  /// Parses like strtoul, as Redis does, but refuses negative numbers: a plus sign is allowed, and an empty text is 0.
   private static func parseCursor(_ text: UnsafeRawBufferPointer) throws(CommandError) -> UInt64 {
     // strtoul stops at a zero byte.
     let text = UnsafeRawBufferPointer(rebasing: text.prefix { $0 != 0 })
     var digits = text[...]
-    let isNegative = digits.first == UInt8(ascii: "-")
-    if isNegative || digits.first == UInt8(ascii: "+") { digits = digits.dropFirst() }
+    if digits.first == UInt8(ascii: "+") { digits = digits.dropFirst() }
     // strtoul does not accept a sign without digits.
     if digits.isEmpty, !text.isEmpty { throw CommandError("ERR invalid cursor") }
     var value: UInt64 = 0
@@ -37,6 +36,6 @@ extension Call {
       guard byte &- 48 <= 9, !overflow, !carry else { throw CommandError("ERR invalid cursor") }
       value = sum
     }
-    return isNegative ? 0 &- value : value
+    return value
   }
 }
