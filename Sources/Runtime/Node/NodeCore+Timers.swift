@@ -77,6 +77,7 @@ extension NodeCore {
     let roundTrip: Int64 = quorum?.machine?.configuration.roundTrip ?? 0
     let arriving: Int = stream.unlogged.count + (stream.session?.neededBytes ?? 0)
     let awaitsLargeWrite: Bool = offersQuorum && (leads || isConnectedToPrimary) && quorum?.noteBacklog(arriving: arriving) == true
+    holding.failedTransactions.tick()
     relay?.tick(progress: Heartbeats(self)?.progress, awaitsLargeWrite: awaitsLargeWrite, roundTrip: roundTrip)
     clientLimit.refuseUnidentified(roundTrip: roundTrip)
     coordination?.observer.examine(self)

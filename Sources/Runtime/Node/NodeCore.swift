@@ -195,6 +195,7 @@ package final class NodeCore {
     clientLimit.forget(session)
     relay?.follower.forget(session)
     relay?.leader.forget(session)
+    relay?.hangUps.forget(session)
     quorum?.leadership.members[Int(session.id)] = nil
     engine.closeSession(session)
     afterEvent()

@@ -34,6 +34,7 @@ extension ClientConnection {
   }
 
   func flush() {
+    if hasInputEnded, !isOpen { taken.removeAll() }
     if taken.count > 0 {
       if taken.count &+ unsentBytes > host.limits.outputBytes, isOverLimit() { return }
       send(taken)
@@ -41,6 +42,7 @@ extension ClientConnection {
     }
     if hasInputEnded { closeIfAnswered() }
     guard isClosing else { return }
+    guard isOpen else { return closeSession() }
     // The last reply is sent first.
     if unsentBytes == 0 { end(nil) } else { watchInput() }
   }

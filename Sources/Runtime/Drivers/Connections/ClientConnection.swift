@@ -113,10 +113,25 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     outputTask = nil
     agingTask?.cancel()
     agingTask = nil
+    if let error, let session { host.log(.verbose, "Reading from client: \(error) (\(session.address))") }
+    guard error != nil, hasRequestsForLeader else { return closeSession() }
+    hasInputEnded = true
+    isOutputFull = false
+    reactor.execute { self.takeNextTurn() }
+  }
+
+  /// One server runs a pipeline before it notices that the client has gone. A follower needs several round trips for it, and the first reply
+  /// resets the connection. So the session outlives its socket, as if only the sending side were closed, and the replies are dropped.
+  private var hasRequestsForLeader: Bool {
+    guard !isClosing, isBlocked || hasPending, !stream.isPrepared, let session else { return false }
+    return host.lock.withLock { session.deferral != nil && session.origin == nil && host.core.engine.gates.contains(.notLeader) }
+  }
+
+  /// Call this after the socket has closed.
+  func closeSession() {
     isClosing = true
     guard let session else { return }
     self.session = nil
-    if let error { host.log(.verbose, "Reading from client: \(error) (\(session.address))") }
     let now = host.clock.wallMilliseconds()
     host.withCore { core in
       session.driver = nil
@@ -147,7 +162,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   /// After the end of the input: closes the connection unless a reply is still to come.
   func closeIfAnswered() {
-    guard isOpen, !isClosing, !isReceiving, !isConsuming, !isYielding, let session else { return }
+    guard !isClosing, !isReceiving, !isConsuming, !isYielding, let session else { return }
     let (wait, isHeld, isLagPause, scriptMilliseconds): (BlockedState?, Bool, Bool, Int) = host.lock.withLock {
       let engine: Engine = host.core.engine
       return (
@@ -156,7 +171,8 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
     }
     // A client that has gone looks the same. So it waits for nothing that may take for ever, and takes no element out of a list.
     switch wait {
-    case .keys?, .wait(_, _, _, deadline: nil)?, .host(NodeCore.endlessRelay)?: isClosing = true
+    case .keys?, .wait(_, _, _, deadline: nil)?: isClosing = true
+    case .host(NodeCore.endlessRelay)?: host.withCore { $0.relay?.inputEnded(of: session) }
     case .paused?: isClosing = !isLagPause
     case .host("script")?, .host(PendingRead.waitName)?:
       reactor.schedule(inMilliseconds: Int64(scriptMilliseconds)) { [weak self] in if self?.isBlocked == true { self?.close() } }
@@ -236,7 +252,7 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   private func takeNextTurn() {
     isYielding = false
-    guard isOpen, let session else { return }
+    guard let session else { return }
     consumePending(session)
     flush()
     watchInput()

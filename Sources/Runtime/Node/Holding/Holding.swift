@@ -5,6 +5,7 @@ internal import TernReplication
 /// Output, and writes of the embedding program, that wait until the log is as durable as promised.
 final class Holding: NodePart {
   private let replicas: ReplicaConnections
+  let failedTransactions: FailedTransactions
   /// Replies that depend on log bytes after this offset are held. `.max` unless `appendfsync always` or a quorum is used.
   @exclusivity(unchecked) var releasedOffset: Int64 = .max
   /// The end of the latest write that was answered before its commit.
@@ -22,6 +23,7 @@ final class Holding: NodePart {
 
   init(_ replicas: ReplicaConnections) {
     self.replicas = replicas
+    failedTransactions = FailedTransactions(replicas.engine, replicas.effects)
     super.init(replicas.engine, replicas.effects)
   }
 
@@ -122,6 +124,8 @@ final class Holding: NodePart {
     }
     let held: HeldOutput = heldOutput(of: session)
     let part = held.add(session.reply.bytes, offset: offset, isPush: isPush)
+    // The program of another instance words its own errors.
+    if session.hasOnlyRead, session.origin == nil { part.failure = Self.unconfirmedReadText }
     session.reply.removeAll()
     queue.append(.output(session, part), offset: offset, since: clock)
     keepOpenWhileHeld(session)
@@ -203,8 +207,13 @@ final class Holding: NodePart {
 
   /// Replaces one held reply by an error.
   func fail(_ part: HeldOutput.Part, of session: Session, _ line: String) {
+    noteFailure(of: part, session)
     session.held?.fail(part, line)
     release(session, upTo: .min)
+  }
+
+  private func noteFailure(of part: HeldOutput.Part, _ session: Session) {
+    if !part.isPush, !part.bytes.isEmpty, session.lastCommand?.pointee.fullName == "exec" { failedTransactions.note(session) }
   }
 
   /// Nothing that waits will become durable here. Every held reply is replaced by an error. Messages are not delivered, and subscribers
@@ -215,6 +224,7 @@ final class Holding: NodePart {
       switch item {
       case .output(let session, let part):
         guard let held = session.held else { continue }
+        noteFailure(of: part, session)
         held.fail(part, line)
         _ = held.release(upTo: .min)
         engine.sessions.touch(session)
@@ -256,6 +266,8 @@ final class Holding: NodePart {
     return count
   }
 
+  /// Not NOLEADER, which promises that nothing has run: the replies may include that of a SELECT.
+  private static let unconfirmedReadText: String = "UNCERTAIN no quorum has confirmed the data that were read; try again"
   static let timeoutText = "UNCERTAIN the write was not acknowledged by a quorum in time; it may or may not survive"
 
   /// With `appendfsync always`, the disk has failed to store writes. Redis exits in this case, so that no client gets an acknowledgement.

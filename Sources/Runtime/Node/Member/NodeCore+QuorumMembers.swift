@@ -155,6 +155,7 @@ extension NodeCore {
     }
     if channel.elementsEqual(Relay.writerChannel.utf8) { return relay?.follower.noteWriter(message) ?? () }
     if channel.elementsEqual(UserChange.channel.utf8) { return users?.noteEntry(message, from: session) ?? () }
+    if channel.elementsEqual(WriteSignature.receiptChannel.utf8) { return relay?.lostReplies.noteReceipt(message) ?? () }
     if channel.elementsEqual(Self.timeChannel.utf8) {
       if !configuration.backup.directory.isEmpty { BackupView(self).noteStamp(message) }
       return

@@ -1,4 +1,4 @@
-internal import TernEngine
+package import TernEngine
 
 /// Lets a follower answer every client (rule 14). It has one connection to its leader besides the stream, for all of its clients:
 ///
@@ -10,6 +10,7 @@ internal import TernEngine
 ///                                                        ◀─ [output, client, database, bytes] …, [retry, client] or [lost, client]
 ///     REPLCONF TERN-POSITION                             ◀─ [history, offset]: within the bytes of a program's TERN-RUN
 ///     REPLCONF TERN-END client
+///     REPLCONF TERN-HANGUP client                        ◀─ [lost, client] if its command waits: see `HangUps`
 ///     REPLCONF TERN-LIMITS client rules                  the rights of its user on the follower
 ///     REPLCONF TERN-LISTEN client kind name 0|1          a subscription ends or begins
 ///     REPLCONF TERN-VERSIONS member (collection version)…  see `Takeover`
@@ -39,7 +40,8 @@ package final class Relay: NodePart {
     /// The leader has closed the client's session. With a further number, it has refused to open one because of `maxclients`.
     case lost
     case pong
-    /// The leader receives something on this link. Pings can be delayed by a long request.
+    /// The leader receives something on this link. Pings can be delayed by a long request. One with a further number follows the
+    /// greeting, if the leader writes receipts (`LostReplies`) and knows TERN-HANGUP.
     case beat
     /// The link takes no more commands. Only so many TERN-RUN have arrived, and later ones will never be executed.
     case superseded
@@ -77,6 +79,8 @@ package final class Relay: NodePart {
   let follower: RelayFollower<NodeCore>
   let leader: RelayLeader<NodeCore>
   let scripts: ScriptSharing
+  let lostReplies: LostReplies
+  let hangUps: HangUps
   private(set) var isSettling: Bool = false
   /// The follower gives up a link after this many silent ticks, and the leader after three quarters of them.
   private var silentTicksMax: Int = 0
@@ -86,6 +90,8 @@ package final class Relay: NodePart {
   init(_ node: NodeCore) {
     scripts = ScriptSharing(node.engine, node.effects)
     (follower, leader) = (RelayFollower(node, node.holding), RelayLeader(node, node.holding, node.clientLimit, scripts))
+    lostReplies = LostReplies(follower)
+    hangUps = HangUps(follower, lostReplies, node.holding)
     super.init(node.engine, node.effects)
   }
 
@@ -108,18 +114,21 @@ package final class Relay: NodePart {
 
   // MARK: events
 
+  /// The client of a session that waits in `endlessWait` has closed its sending side. The driver must take the node's effects afterwards.
+  package func inputEnded(of session: Session) { hangUps.note(session) }
+
   /// Called after each event.
   ///
   /// - Parameter holdOutput: holds the replies that wait for a commit
   func settle(holdOutput: () -> Void) {
     guard !isSettling else { return }
     scripts.publish()
-    let isFollowerBusy: Bool = follower.isBusy
+    let isFollowerBusy: Bool = follower.isBusy || !lostReplies.isEmpty
     guard isFollowerBusy || leader.isBusy else { return }
     isSettling = true
     defer { isSettling = false }
     if follower.forwardsWrites, let link: RelayLink = follower.links.last { scripts.begin(on: link) }
-    if isFollowerBusy { follower.serveDeferred() }
+    if isFollowerBusy { repeat { follower.serveDeferred() } while lostReplies.advance() }
     leader.serveRequests()
     follower.holdReads()
     holdOutput()
@@ -145,6 +154,7 @@ package final class Relay: NodePart {
   /// A full sync has replaced the log. Subscribers may have missed messages, and learn that as they would from one server.
   func dataReplaced(hasFollowed: Bool) {
     follower.failReads()
+    lostReplies.logWasReplaced()
     guard hasFollowed else { return }
     for session in engine.sessions.inOrder where !session.subscriptions.isEmpty {
       if !session.subscriptions.channels.contains(ProgramSubscriptions.sentinelChannel) { engine.kill(session) }

@@ -10,6 +10,8 @@ protocol FollowerContext: AnyObject {
   var leadingEpoch: UInt64? { get }
   var isMixed: Bool { get }
   var quorum: QuorumNode? { get }
+  var relay: Relay? { get }
+  var holding: Holding { get }
   var primaryEndpoint: (host: String, port: Int)? { get }
   var isConnectedToPrimary: Bool { get }
   /// `UpstreamMachine.link`
@@ -140,6 +142,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       return waiting.append(session)
     }
     guard isProgram ? carriesProgram : engine.deferring.reads, clock - since <= timeout(at: clock) else {
+      noteFailure(of: session)
       return replay(session, with: .undeferred)
     }
     guard deferral.kind != .read, let link = current, link.phase == .ready, isProgram || member.isConnectedToPrimary else {
@@ -336,7 +339,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     guard let link = links.first(where: { $0.id == id }) else { return }
     retire(link)
     links.removeAll { $0 === link }
-    for client in link.runs.keys.sorted() { lose(client, on: link) }
+    for client in link.runs.keys.sorted() { recover(client, on: link) }
   }
 
   func linkReceived(_ id: Int, _ bytes: UnsafeRawBufferPointer) {
@@ -399,12 +402,14 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
       guard link.phase == .ready else { return }
       takeLeaderTime(try number(3), askedAt: try number(2))
       subscribers.release(upTo: try number(1), committed: committed)
-    case .beat: break
+    case .beat: if fields.count > 1 { member.relay?.lostReplies.noteCapable(link) }
     case .noPosition: retire(link)
     case .script: try scripts?.take(fields, from: link, leads: member.leads)
     case .output:
+      let bytes: [UInt8] = fields.last?.bytes ?? []
+      if bytes.first == UInt8(ascii: "-"), member.relay?.lostReplies.adopt(try number(1), from: link, output: bytes) == true { return }
       let offset: Int64? = fields.count > 4 ? try number(3) : nil
-      takeOutput(fields.last?.bytes ?? [], of: try number(1), database: Int(try number(2)), offset: offset, link)
+      takeOutput(bytes, of: try number(1), database: Int(try number(2)), offset: offset, link)
     case .lost: if fields.count > 2 { refuse(try number(1), on: link) } else { lose(try number(1), on: link) }
     case .refused:
       if let session = link.runs[try number(1)]?.session { endCall(of: session, failure: .refused(fields.last?.text ?? "")) }
@@ -420,14 +425,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   // MARK: forwarded commands
 
-  /// The leader has not executed the client's commands, and never will.
-  private func retry(_ client: Int64, on link: RelayLink) {
-    guard let session = link.runs.removeValue(forKey: client)?.session else { return }
-    session.deferral?.since = nil
-    waiting.append(session)
-  }
-
-  private func takeOutput(_ bytes: [UInt8], of client: Int64, database: Int, offset: Int64? = nil, _ link: RelayLink) {
+  func takeOutput(_ bytes: [UInt8], of client: Int64, database: Int, offset: Int64? = nil, _ link: RelayLink) {
     guard var run = link.runs[client], let deferral = run.session.deferral else { return takeInvalidations(bytes[...], of: client) }
     let last: Range<Int>? = bytes.withUnsafeBytes { run.take($0, isMuted: deferral.isMuted, engine) }
     if !run.session.gates.contains(.program) { engine.sessions.touch(run.session) }
@@ -444,12 +442,14 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
   }
 
   /// The outcome of the client's commands will not become known. Writes are never sent again.
-  private func lose(_ client: Int64, on link: RelayLink) {
+  func lose(_ client: Int64, on link: RelayLink) {
+    guard !closesHungUp(client, on: link) else { return }
     if let session = engine.sessions[client] { loseWatches(of: session) }
     guard let run = link.runs.removeValue(forKey: client), let deferral = run.session.deferral else { return }
     guard deferral.writes || run.missing < deferral.count, !plants(.repeatsForwarded) else { return waiting.append(run.session) }
     if run.session.gates.contains(.program) { return endCall(of: run.session, failure: .lost("the leader did not answer")) }
     if deferral.hasScripts { keepScripts(of: run.session, isNews: true) }
+    noteFailure(of: run.session)
     for _ in 0..<run.missing where !deferral.isMuted {
       run.session.reply.error("UNCERTAIN the leader did not answer; the command may or may not have been applied")
       engine.statistics.noteError("UNCERTAIN")

@@ -68,6 +68,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
       session.isAsynchronous = true
       session.name = Array("tern-relay".utf8)
       call.reply.simple(Relay.greeting)
+      if !carrier.isLegacy { send(.beat, [1], to: carrier) }
       requests.append((carrier, request))
     default:
       guard let carrier = carriers[session.id] else { throw CommandError("ERR REPLCONF TERN-RELAY must come first") }
@@ -93,6 +94,7 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
         requests.removeAll { if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false } }
         carrier.users[client] = nil
         if let proxy = carrier.proxies[client] { close(proxy) }
+      case .hangUp(let client): hangUp(client, carrier)
       case .run(let run) where !member.leads || member.isStopping || carrier.isSuperseded: send(.retry, [run.client], to: carrier)
       case .run(let run) where mustWait(run, carrier): requests.append((carrier, request))
       case .run(let run): begin(run, carrier)
@@ -221,9 +223,9 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     session.reply.isRESP3 = run.flags.first == UInt8(ascii: "3")
     if run.flags.contains(Relay.Flag.isNoTouch) { session.gates.insert(.noTouch) } else { session.gates.remove(.noTouch) }
     if run.flags.contains(Relay.Flag.forcesRecords) { session.gates.insert(.forcesRecords) } else { session.gates.remove(.forcesRecords) }
-    if run.flags.contains(Relay.Flag.isNoLoop) != (session.signature != nil) {
-      session.signature = session.signature == nil ? carrier.signature(of: run.client) : nil
-    }
+    let prefix: [UInt8]? = run.flags.contains(Relay.Flag.isNoLoop) ? carrier.signature(of: run.client) : nil
+    let label: [UInt8]? = ExpectedReceipt.label(of: run, from: carrier.session)
+    session.signature = prefix == nil && label == nil ? nil : WriteSignature(prefix: prefix, receiptLabel: label)
     if case let remembers = run.flags.contains(Relay.Flag.tracksKeys), remembers || session.gates.contains(.tracking) {
       engine.tracking.prepare(forwarded: session, remembers: remembers, isNoLoop: run.flags.contains(Relay.Flag.isNoLoop))
     }
@@ -254,6 +256,18 @@ final class RelayLeader<Member: LeaderContext>: NodePart {
     proxies[session.id] = proxy
     carrier.proxies[run.client] = proxy
     return proxy
+  }
+
+  /// Ends the client's session if its command has done nothing so far, and may wait for ever.
+  private func hangUp(_ client: Int64, _ carrier: Carrier) {
+    let count: Int = requests.count
+    requests.removeAll { if case .run(let run) = $0.request { run.client == client && $0.carrier === carrier } else { false } }
+    switch carrier.proxies[client]?.session.blocked {
+    case .keys?, .paused?, .wait(_, _, _, deadline: nil)?: break
+    default: guard requests.count < count else { return }
+    }
+    send(.lost, [client], to: carrier)
+    if let proxy = carrier.proxies[client] { close(proxy) }
   }
 
   private func close(_ proxy: Proxy) {

@@ -10,6 +10,7 @@ final class RelayLink {
     /// Replies that the client does not expect: those to MULTI and the queued commands.
     var skips: Int
     var missing: Int
+    var receipt: ExpectedReceipt?
     var transaction: ForwardedTransaction?
     /// See `Relay.Flag.tracksKeys`.
     let tracksKeys: Bool
@@ -150,6 +151,8 @@ final class RelayLink {
     if session.gates.contains(.noTouch) { flags.append(Relay.Flag.isNoTouch) }
     if session.gates.contains(.tracking), session.tracking?.isNoLoop == true { flags.append(Relay.Flag.isNoLoop) }
     if tracksKeys { flags.append(Relay.Flag.tracksKeys) }
+    let receipt: ExpectedReceipt? = deferral.claimReceipt(for: session, engine.table) ? ExpectedReceipt(link: id, run: runCount + 1) : nil
+    if let receipt { flags += receipt.flags }
     let isNew: Bool = clients[session.id] == nil
     reportLimits(of: session)
     let pieces: Int = (bytes.count + Self.pieceBytes - 1) / Self.pieceBytes
@@ -165,8 +168,7 @@ final class RelayLink {
     runCount += 1
     let isUnawaited: Bool = (session.isAsynchronous || isTransaction) && deferral.writes
     runs[session.id] = Run(
-      session: session, number: runCount, skips: transaction?.skips ?? 0, missing: deferral.count, transaction: transaction,
-      tracksKeys: tracksKeys,
-      unawaitedEpoch: isUnawaited ? epoch() : nil)
+      session: session, number: runCount, skips: transaction?.skips ?? 0, missing: deferral.count, receipt: receipt,
+      transaction: transaction, tracksKeys: tracksKeys, unawaitedEpoch: isUnawaited ? epoch() : nil)
   }
 }

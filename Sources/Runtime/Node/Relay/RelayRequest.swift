@@ -23,6 +23,7 @@ enum RelayRequest {
   case position
   case run(Run)
   case end(client: Int64)
+  case hangUp(client: Int64)
   case limits(client: Int64, [UInt8])
   case listen(client: Int64, SubscriptionKind, name: [UInt8], isSubscribed: Bool)
   case ping(number: Int64, time: Int64)
@@ -49,6 +50,7 @@ enum RelayRequest {
     case 2 where call.is(1, "TERN-POSITION"): self = .position
     case 2 where call.is(1, "TERN-RELAY"): self = .begin
     case 3 where call.is(1, "TERN-END"): self = .end(client: try number(2))
+    case 3 where call.is(1, "TERN-HANGUP"): self = .hangUp(client: try number(2))
     case 4 where call.is(1, "TERN-PING"): self = .ping(number: try number(2), time: try number(3))
     case 4 where call.is(1, "TERN-FROM"): self = .from(Origin(name: call.bytes(2), number: try number(3)))
     case 4 where call.is(1, "TERN-LIMITS"): self = .limits(client: try number(2), call.bytes(3))

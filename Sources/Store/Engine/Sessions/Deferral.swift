@@ -51,6 +51,8 @@ package final class Deferral {
   package var watches: Bool = false
   /// The first command follows CLIENT REPLY SKIP.
   package var isMuted: Bool = false
+  /// So many further single commands may get a receipt.
+  @exclusivity(unchecked) var receiptsLeft: Int = 0
   /// `run` must not begin unless the leader can wait for its disk.
   package var needsDisk: Bool = false
   /// Further commands may join `run`.

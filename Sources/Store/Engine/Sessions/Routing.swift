@@ -45,7 +45,7 @@ package struct Routing {
     (deferral.kind, deferral.count, deferral.isMuted) = (kind, 1, session.gates.contains(.replySkipped))
     if kind != .read {
       let name: String = call.command.pointee.fullName
-      (deferral.watches, deferral.blocks) = (name == "watch", flags.contains(.blocking) || name.hasPrefix("wait"))
+      (deferral.watches, deferral.blocks) = (name == "watch", flags.contains(.blocking))
       describe(call, in: deferral)
       deferral.isOpen = kind == .forward && Self.joinsRun(flags) && !deferral.isMuted && !expectsDebugger
     }
@@ -207,6 +207,7 @@ package struct Routing {
       return true
     }
     arguments.withCall(of: engine, session, command) { Self.encode($0.arguments, $0.count, into: &deferral.run) }
+    if let deadline: Int64 = wait.deadline { deferral.changeTimeout { _ in deadline - engine.now } }
     engine.abandonWait(of: session)
     session.unfinished = nil
     session.onWake = nil

@@ -168,9 +168,8 @@ package final class Session {
   @exclusivity(unchecked) package var deferral: Deferral?
   /// Only for a connection that carries the commands of another member's clients, or of its program.
   package var origin: Origin?
-  /// For a forwarded client with CLIENT TRACKING NOLOOP: a message that precedes each of its writes in the log, so that its own member
-  /// recognizes them.
-  package var signature: [UInt8]? {
+  /// Only for a forwarded client whose own member must recognize its writes in the log.
+  package var signature: WriteSignature? {
     didSet { if signature == nil { gates.remove(.signsWrites) } else { gates.insert(.signsWrites) } }
   }
   /// Pushes that arrived while `isAnswering` was set.

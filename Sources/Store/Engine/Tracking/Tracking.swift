@@ -44,7 +44,7 @@ package final class Tracking {
   func beginSpecial(_ call: Call) {
     if call.session.gates.contains(.noTouch), call.command.pointee.fullName != "touch" { hot.pointee.accessMode = .untouched }
     if call.session.tracking != nil { tracker = call.session }
-    if call.session.gates.contains(.signsWrites) { hot.pointee.effects.sign(with: call.session.signature) }
+    if call.session.gates.contains(.signsWrites), !call.engine.isInTransaction { call.session.signature?.begin(call) }
   }
 
   /// - Parameter session: the reader, which differs from the call's session in a script
@@ -62,10 +62,7 @@ package final class Tracking {
   func endSpecial(_ call: Call, isInTransaction: Bool) {
     let session = call.session
     if hot.pointee.accessMode == .untouched { hot.pointee.resetAccessMode() }
-    if session.gates.contains(.signsWrites), !isInTransaction {
-      hot.pointee.effects.commit()
-      hot.pointee.effects.sign(with: nil)
-    }
+    if session.gates.contains(.signsWrites), !isInTransaction { session.signature?.end(call) }
     guard let state = session.tracking else { return }
     rememberKeys(of: call, for: session)
     guard !isInTransaction else { return }
