@@ -59,6 +59,12 @@ import Testing
     #expect(client("LRANGE jobs 0 -1") == "[c]")
   }
 
+  @Test func `a transaction that is answered from its receipt keeps its script`() {
+    crashLeader { client.send(["MULTI", "EVAL return(redis.call('INCR','n')) 0", "EXEC"]) }
+    #expect(client.replies(3).last == "[1]")
+    #expect(client("EVALSHA 82143c3bee4e7326885466df2c31469ba2cdd9fe 0") == "2")
+  }
+
   @Test func `the late receipt of an earlier command does not answer the next one`() {
     #expect(direct("RPUSH jobs a") == "1")
     for (id, served) in cluster.leader.sessions where served.session.gates.contains(.replica) {
