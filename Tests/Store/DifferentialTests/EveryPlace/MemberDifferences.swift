@@ -19,6 +19,6 @@ struct MemberDifferences {
 
   /// Whether it changes a setting that each member has for itself.
   func configuresOneMember(_ step: Step) -> Bool {
-    contains(step) && ["config set", "acl setuser"].contains(step.name + " " + step.word(1))
+    contains(step) && step.name == "config" && step.word(1) == "set"
   }
 }
