@@ -87,7 +87,15 @@ import Testing
     world.run(for: 5000)
     world.heal()
     let successor = try world.settle().leader
-    if leadsAgain { #expect(cluster.connect(to: successor)("TERN HANDOVER \(cluster.leader.address):6379") == "OK") }
+    if leadsAgain {
+      let order = cluster.connect(to: successor)
+      // A member that has just returned cannot be chosen at once.
+      for _ in 0..<60 where world.workingLeader !== cluster.leader {
+        order("TERN HANDOVER \(cluster.leader.address):6379")
+        world.run(for: 500)
+      }
+      try #require(world.workingLeader === cluster.leader)
+    }
     #expect(direct.pipeline("SET later 1", "GET lost") == ["OK", "nil"])
     direct.send(["WAIT 1 0"])
     #expect(direct.replies(1, within: 300) == [] && direct.isClosed)

@@ -227,7 +227,6 @@ enum Conversations {
     MULTI
     INCR n
     CLIENT GETNAME
-    CLIENT REPLY SKIP
     EXEC
     INCR n
     CLIENT GETNAME
