@@ -78,7 +78,7 @@ extension Leader {
     try node.enterCoreTyped(refuses: false) { (core) throws(TernError) in
       let engine: Engine = core.engine
       let keyspace: Database = try Reader(engine, database, coder: coder).database
-      let session: Session = engine.openSession(address: "in-process", localAddress: "")
+      let session: Session = engine.openOwnSession(address: "in-process")
       command.request.withViews { words in
         engine.block(
           session, on: words[command.keyRange].map { keyspace.key($0.buffer) }, in: database, for: command.type, wakesOnRemoval: true,

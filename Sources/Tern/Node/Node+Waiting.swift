@@ -188,9 +188,8 @@ extension NodeCore {
   fileprivate func performWaiting(
     _ request: KeyspaceRequest, now: Int64, started: (Session) -> Void, finished: @escaping (NodeCore, Session) -> Void
   ) {
-    let session = engine.openSession(address: "in-process", localAddress: "")
+    let session = engine.openOwnSession(address: "in-process")
     session.reply.isRESP3 = true
-    session.gates.remove(.unauthenticated)
     // Reads are local, like all others of the program, even on a member of a quorum that does not lead.
     session.isAsynchronous = true
     started(session)

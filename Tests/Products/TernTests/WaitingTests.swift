@@ -22,6 +22,15 @@ import Testing
     return lines.first { $0.hasPrefix("connected_clients:") }.flatMap { Int($0.dropFirst(18)) }
   }
 
+  @Test func `the rights of the default user do not apply to a wait of the program`() async throws {
+    let node = try started(.init(port: 0, text: "user default off"))
+    defer { node.stop() }
+    let waiting = Task { try await node.blpop(keys: ["jobs"], timeout: 0) }
+    try await waitForWaiters(1, of: node)
+    _ = try node.command("RPUSH", "jobs", "a")
+    #expect(await failure { _ = try await waiting.value } == nil)
+  }
+
   // MARK: the end of a wait
 
   @Test func `an element that is pushed while a node stops is not removed for a task that got an error`() async throws {

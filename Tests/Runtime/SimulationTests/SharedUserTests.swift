@@ -185,6 +185,13 @@ import Testing
     }
   }
 
+  @Test func `the rights of the default user do not apply to the leader's stream`() {
+    let terminals = cluster.members.map(ada)
+    for terminal in terminals { #expect(terminal("ACL SETUSER default resetkeys") == "OK") }
+    #expect(ada(on: cluster.leader).pipeline("MULTI", "INCR n", "INCR n", "EXEC").last == "[1 2]")
+    #expect(terminals.map { $0("GET n") } == ["2", "2", "2"])
+  }
+
   @Test func `the snapshot for SYNC has no users`() {
     var snapshot: [UInt8] = []
     cluster.follower.intercept = { effect in

@@ -99,7 +99,7 @@ extension NodeCore {
   package func execute(forMirror words: [[UInt8]], in database: Int = 0, now: Int64) throws(CommandError) -> [UInt8] {
     setTime(now)
     defer { afterEvent() }
-    let session = mirrorSession ?? engine.openSession(address: "mirror", localAddress: "")
+    let session = mirrorSession ?? engine.openOwnSession(address: "mirror")
     mirrorSession = session
     guard (0..<engine.databaseCount).contains(database) else { throw CommandError("ERR this node has no database \(database)") }
     session.databaseIndex = database

@@ -65,7 +65,7 @@ extension NodeCore {
 
   /// Returns a session that executes the commands of an AOF.
   package func openLoader() -> Session {
-    let session = engine.openSession(address: "loader", localAddress: "")
+    let session = engine.openOwnSession(address: "loader")
     session.gates = [.loader]
     return session
   }

@@ -110,7 +110,7 @@ extension NodeCore {
   func openStream() {
     guard stream.session == nil else { return }
     let source = configuration.replicaof.address.map { "\($0.host):\($0.port)" }
-    let session = engine.openSession(address: source ?? "master", localAddress: "")
+    let session = engine.openOwnSession(address: source ?? "master")
     session.gates = [.primaryLink]
     session.reply.isMuted = true
     stream.session = session

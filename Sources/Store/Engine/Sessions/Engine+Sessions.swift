@@ -6,6 +6,9 @@ extension Engine {
     return session
   }
 
+  /// For the primary's stream, a file or the program. It has no user, so that no later change of rights can make it skip commands.
+  package func openOwnSession(address: String) -> Session { sessions.open(address: address, localAddress: "", now: now) }
+
   package func closeSession(_ session: Session) {
     guard sessions.remove(session) else { return }
     if !scripting.longReads.isEmpty { scripting.stopLongReads(of: session) }
