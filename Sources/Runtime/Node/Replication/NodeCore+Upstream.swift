@@ -170,6 +170,8 @@ extension NodeCore {
       closeStream(because: divergence)
     } else if session.gates.contains(.closing) {
       let said = String(decoding: session.reply.bytes, as: UTF8.self).split(separator: "\r\n").last ?? "the stream's session was closed"
+      // The commands before the error have run without being logged. A member would rejoin at its log's end, and run them again.
+      if quorum != nil, said.contains("Protocol error") { diverge(because: "the primary's stream was malformed") }
       closeStream(because: String(said).replacing("-ERR ", with: "", maxReplacements: 1))
     }
   }
@@ -290,6 +292,10 @@ extension NodeCore {
     let reason: String =
       "the command '\(printable(name.utf8.prefix(64)))' of the primary could not be applied"
       + (command.isEmpty ? MissingModule.remark(onCommand: name) : "")
+    diverge(because: reason)
+  }
+
+  private func diverge(because reason: String) {
     syncs.divergence = reason
     log(.warning, "This replica has diverged: \(reason). It is not promoted before a full sync has replaced its data.")
     // Its files must not claim the primary's history: after a restart it would continue from them.
