@@ -192,6 +192,14 @@ import Testing
     #expect(terminals.map { $0("GET n") } == ["2", "2", "2"])
   }
 
+  @Test func `a user that is turned off keeps its connections under a new leader`() {
+    let terminal = ada(on: cluster.follower)
+    #expect(terminal("INCR n") == "1" && cluster.direct("ACL SETUSER ada off") == "OK")
+    cluster.handOver(to: cluster.other)
+    #expect(terminal("INCR n") == "2")
+    #expect(everywhere("AUTH ada secret").allSatisfy { $0.hasPrefix("-WRONGPASS") })
+  }
+
   @Test func `the snapshot for SYNC has no users`() {
     var snapshot: [UInt8] = []
     cluster.follower.intercept = { effect in

@@ -101,8 +101,8 @@ extension Engine {
   }
 
   /// Logs a new session in without a password, as the first of these users that exists and is enabled. Without one, it does nothing.
-  package func logIn(_ session: Session, asFirstOf names: [[UInt8]]) {
-    guard let user = names.lazy.compactMap({ self.access.users[$0] }).first(where: \.rights.isOn) else { return }
+  package func logIn(_ session: Session, asFirstOf names: [[UInt8]], evenIfOff: Bool = false) {
+    guard let user = names.lazy.compactMap({ self.access.users[$0] }).first(where: { evenIfOff || $0.rights.isOn }) else { return }
     session.user = user
     session.hasLoggedIn = true
     UserRouting(engine: self).noteLogin(of: session, hash: [])

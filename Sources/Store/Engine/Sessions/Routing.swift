@@ -227,10 +227,12 @@ package struct Routing {
     let isKnown: Bool = session.user?.name == name && session.gates.intersection([.forwarded, .unauthenticated]) == .forwarded
     if isKnown, foreign == nil, session.secondUser == nil { return }
     session.gates.insert(.forwarded)
-    if !isKnown { engine.logIn(session, asFirstOf: [name ?? AccessControl.defaultName]) }
+    // `off` only prevents new logins, and the client's member has checked that of a shared user by the same rules.
+    let isShared: Bool = engine.access.authority != nil && name.map(engine.access.isPerMember) == false
+    if !isKnown { engine.logIn(session, asFirstOf: [name ?? AccessControl.defaultName], evenIfOff: isShared) }
     session.secondUser = foreign?.limits == session.user?.limits ? nil : foreign
     engine.updateAccess(of: session)
-    if session.user?.name != name ?? AccessControl.defaultName || !isKnown && session.user?.rights.isOn != true {
+    if session.user?.name != name ?? AccessControl.defaultName || !isKnown && !isShared && session.user?.rights.isOn != true {
       session.gates.insert(.unauthenticated)
     }
   }
