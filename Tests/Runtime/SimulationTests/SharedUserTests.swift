@@ -160,6 +160,9 @@ import Testing
     let monitor = cluster.connect(to: cluster.other)
     monitor("MONITOR")
     #expect(cluster.client.pipeline(Self.create, "MULTI", Self.create, "EXEC").last == "[OK]")
+    for login in ["AUTH ada secret", "HELLO 2 AUTH ada secret"] {
+      #expect(cluster.client.pipeline("MULTI", "SET k v", login, "EXEC").last?.hasPrefix("-EXECABORT") == true)
+    }
     #expect(sent.contains(Self.hash) && !sent.contains(Array("secret".utf8)))
     let shown = (everywhere("SLOWLOG GET 128") + monitor.replies(100, within: 200)).joined()
     #expect(shown.contains("__tern:users") && !shown.utf8.contains(Self.hash.prefix(16)))

@@ -35,11 +35,21 @@ package struct ForwardedTransaction {
         if place == .here, ["client|tracking", "client|caching"].contains(call.command.pointee.fullName) { changesTracking = true }
         guard place == .leader || place == .both else { return }
         skips += 1
-        guard call.changesSharedUsers else { return Routing.encode(call.arguments, call.count, into: &bytes) }
-        RESPCommand.encode(UserRouting.hashingPasswords((0..<call.count).map { call.bytes($0) }, of: call.command), into: &bytes)
+        Self.encode(call, into: &bytes)
       }
     }
     bytes += RESPCommand.encode("EXEC")
+  }
+
+  /// Leaves out passwords. The leader refuses a login anyway.
+  private static func encode(_ call: Call, into bytes: inout [UInt8]) {
+    if call.changesSharedUsers {
+      RESPCommand.encode(UserRouting.hashingPasswords((0..<call.count).map { call.bytes($0) }, of: call.command), into: &bytes)
+    } else if call.command.pointee.flags.contains(.noAuth), isInseparable(call) {
+      bytes += RESPCommand.encode("AUTH", "(redacted)")
+    } else {
+      Routing.encode(call.arguments, call.count, into: &bytes)
+    }
   }
 
   private static func place(of call: Call, _ expectsDebugger: inout Bool) -> Place {
