@@ -203,6 +203,13 @@ import Testing
     #expect(everywhere("AUTH ada secret").allSatisfy { $0.hasPrefix("-WRONGPASS") })
   }
 
+  @Test func `under a leader of an earlier release, only users that are not shared can change`() {
+    world.run(for: 50)
+    cluster.follower.core?.users?.isLeaderSharing = false
+    for change in ["ACL DELUSER ada", "ACL SETUSER ada resetpass"] { #expect(cluster.client(change).contains("earlier release")) }
+    #expect(cluster.client.pipeline("ACL SETUSER bob on", "ACL USERS") == ["OK", "[ada bob default]"])
+  }
+
   @Test func `the snapshot for SYNC has no users`() {
     var snapshot: [UInt8] = []
     cluster.follower.intercept = { effect in

@@ -85,6 +85,15 @@ final class SharedUsers: NodePart {
   /// Whether the log may grow by an entry that has not passed the gates of a command.
   var mayAppend: Bool { engine.gates.isDisjoint(with: [.paused, .busy, .loading]) && !node.shutdown.isUnderWay }
 
+  /// Under a leader of an earlier release, users change on each member. The table would undo such a change at the next start.
+  func refusal(ofLocalChange names: [[UInt8]]) -> String? {
+    guard !node.isMixed, let name: [UInt8] = names.first(where: { table.entries[$0] != nil && !engine.access.isPerMember($0) }) else {
+      return nil
+    }
+    return
+      "ERR the cluster shares the user '\(printable(name))', but its leader is of an earlier release. Hand over to an upgraded member first"
+  }
+
   // MARK: replicas
 
   /// A connection has become a replica.
@@ -151,6 +160,7 @@ extension SharedUsers: UserAuthority {
     if let problem: String = LockoutCheck(node: node).problem(withLocal: name, rights, node.configuration) {
       throw CommandError("ERR \(problem)")
     }
+    if let refusal: String = refusal(ofLocalChange: [name]) { throw CommandError(refusal) }
     overrides.noteOwn(name, rights)
   }
 }

@@ -24,11 +24,12 @@ package struct UserFileLoad {
         return completion("ERR \(problem)")
       }
     }
+    let names: [[UInt8]] = Set(file.users.keys).union(access.users.keys).sorted { $0.lexicographicallyPrecedes($1) }
     guard let users: SharedUsers = node.users, users.isSharing else {
+      if let refusal: String = node.users?.refusal(ofLocalChange: names) { return completion(refusal) }
       node.engine.adopt(file, caller: caller)
       return completion(nil)
     }
-    let names: [[UInt8]] = Set(file.users.keys).union(access.users.keys).sorted { $0.lexicographicallyPrecedes($1) }
     let changes: [UserChange] = names.map { name in file.users[name].map { .define(name, rules: $0.definition) } ?? .delete(name) }
     submit(changes, users, caller: caller) { failure in
       if failure == nil { adoptOwn(file, names, users) }
