@@ -216,7 +216,8 @@ extension QuorumNode {
   /// Adds what the machine does not know.
   func completed(_ answer: FenceAnswer) -> FenceAnswer {
     var answer: FenceAnswer = answer
-    answer.keys = Int64(keyCount + engine.definitionCount)
+    let userCount: Int = (engine.access.authority as? SharedUsers)?.snapshot?.entries.count ?? 0
+    answer.keys = Int64(keyCount + engine.definitionCount + userCount)
     answer.cluster = answer.position.historyEpoch > 0 ? ancestry.lineage?.cluster : nil
     return answer
   }
