@@ -124,7 +124,10 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// resets the connection. So the session outlives its socket, as if only the sending side were closed, and the replies are dropped.
   private var hasRequestsForLeader: Bool {
     guard !isClosing, isBlocked || hasPending, !stream.isPrepared, let session else { return false }
-    return host.lock.withLock { session.deferral != nil && session.origin == nil && host.core.engine.gates.contains(.notLeader) }
+    return host.lock.withLock {
+      let engine: Engine = host.core.engine
+      return session.deferral != nil && session.origin == nil && (engine.gates.contains(.notLeader) || engine.pause.isForElection)
+    }
   }
 
   /// Call this after the socket has closed.
@@ -163,17 +166,18 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
   /// After the end of the input: closes the connection unless a reply is still to come.
   func closeIfAnswered() {
     guard !isClosing, !isReceiving, !isConsuming, !isYielding, let session else { return }
-    let (wait, isHeld, isLagPause, scriptMilliseconds): (BlockedState?, Bool, Bool, Int) = host.lock.withLock {
+    let (wait, isHeld, isShortPause, scriptMilliseconds): (BlockedState?, Bool, Bool, Int) = host.lock.withLock {
       let engine: Engine = host.core.engine
       return (
-        session.blocked, session.held != nil || session.reply.count > 0, engine.pause.isForLag, engine.scripting.settings.busyMilliseconds
+        session.blocked, session.held != nil || session.reply.count > 0, engine.pause.isForLag || engine.pause.isForElection,
+        engine.scripting.settings.busyMilliseconds
       )
     }
     // A client that has gone looks the same. So it waits for nothing that may take for ever, and takes no element out of a list.
     switch wait {
     case .keys?, .wait(_, _, _, deadline: nil)?: isClosing = true
     case .host(NodeCore.endlessRelay)?: host.withCore { $0.relay?.inputEnded(of: session) }
-    case .paused?: isClosing = !isLagPause
+    case .paused?: isClosing = !isShortPause
     case .host("script")?, .host(PendingRead.waitName)?:
       reactor.schedule(inMilliseconds: Int64(scriptMilliseconds)) { [weak self] in if self?.isBlocked == true { self?.close() } }
     case .host?, .wait?: break

@@ -49,6 +49,9 @@ package struct Pause {
     sum()
   }
 
+  /// It ends within moments, with a planned change of the leader.
+  package var isForElection: Bool { isOn(.election) && !isOn(.client) }
+
   package func isOn(_ purpose: Purpose) -> Bool { orders[purpose.rawValue] != nil }
 
   func overdue(at now: Int64) -> [Purpose] {
