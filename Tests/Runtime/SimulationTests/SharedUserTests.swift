@@ -210,6 +210,17 @@ import Testing
     #expect(cluster.client.pipeline("ACL SETUSER bob on", "ACL USERS") == ["OK", "[ada bob default]"])
   }
 
+  @Test func `a change of users does not log the leader's stream out`() {
+    cluster.everywhere("CONFIG", "SET", "masterauth", "pw", "requirepass", "pw")
+    #expect(ada(on: cluster.leader)("TERN HANDOVER \(cluster.other.address):6379") == "OK")
+    let terminal = ada(on: cluster.leader)
+    #expect(terminal.pipeline("ACL SETUSER bob on", "GET n") == ["OK", "nil"])
+    let link = cluster.leader.core?.upstream.link
+    // A connection without a login may send at most ten words.
+    #expect(terminal.pipeline("INCR n", "RPUSH list 1 2 3 4 5 6 7 8 9") == ["1", "9"])
+    #expect(terminal("GET n") == "1" && cluster.leader.core?.upstream.link == link)
+  }
+
   @Test func `the snapshot for SYNC has no users`() {
     var snapshot: [UInt8] = []
     cluster.follower.intercept = { effect in
