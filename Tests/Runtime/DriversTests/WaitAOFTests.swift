@@ -195,7 +195,7 @@ import Testing
   @Test func `it is in the table of commands`() throws {
     let node = try Self.node(nil, on: memoryDisk())
     let info = try #require(try Self.answer(node, "COMMAND", "INFO", "WAITAOF"))
-    let head = "$7\r\nwaitaof\r\n:4\r\n*0\r\n"
+    let head = "$7\r\nwaitaof\r\n:4\r\n*1\r\n+blocking\r\n"
     for part in [head, "+@connection", "+@slow", "request_policy:all_shards"] {
       #expect(info.contains(part), "\(part) in \(info)")
     }
