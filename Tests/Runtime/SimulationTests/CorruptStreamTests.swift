@@ -1,4 +1,5 @@
 import TernEngine
+import TernReplication
 import Testing
 
 @testable import TernNode
