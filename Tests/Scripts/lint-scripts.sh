@@ -15,6 +15,7 @@ shell=() python=()
 while IFS= read -r -d '' file; do
   [ -f "$file" ] || continue
   IFS= read -r -n 80 first <"$file" || true
+  [[ $first == '#!'* ]] || first=
   case $file:$first in
     *.py:* | *:'#!'*python*) grep -qxF "$file" "$exempt" || python+=("$file") ;;
     *.sh:* | *.bash:* | *:'#!'*sh*) grep -qxF "$file" "$exempt" || shell+=("$file") ;;
