@@ -2,9 +2,9 @@
 
   workers.py --tern PATH [--clients celery,rq,sidekiq,node-redis,phpredis] [--kills 2] [--busy] [--port FIRST]
 
-Each library gets a new cluster, and a worker on each follower, with its default settings. The leader is killed while the workers are idle, or with
---busy while they have jobs. Exits with 1 if a worker ends, an idle one sees an error, or a job does not run exactly once. phpredis also
-sends an EXEC that no majority can commit, and must not wait for its timeout. This script is not part of CI. It needs:
+Each library gets a new cluster, and a worker on each follower, with its default settings. The leader is killed while the workers are idle,
+or with --busy while they have jobs. Exits with 1 if a worker ends, an idle one sees an error, or a job does not run exactly once. phpredis
+also sends an EXEC that no majority can commit, and must not wait for its timeout. This script is not part of CI. It needs:
 
   pip install celery packaging rq redis
   apt-get install ruby-sidekiq node-redis php-cli php-redis
@@ -19,11 +19,11 @@ import subprocess
 import sys
 import time
 
-HERE = pathlib.Path(__file__).resolve().parent
-sys.path.append(str(HERE.parent / "Faults"))
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "Faults"))
 import lab  # Also puts Benchmarks on the import path.
 from servers import exit_on_sigterm, kill, spawn, wait_until
 
+HERE = pathlib.Path(__file__).resolve().parent
 # The command of a worker, and the one that adds the jobs whose numbers follow it. Each job appends its number to the file $DONE.
 PYTHON = [sys.executable, "-B"]
 CLIENTS = {
