@@ -249,8 +249,12 @@ import Testing
   func `without any of root's privileges a server serves clients, follows a primary, and watches it`() async throws {
     let primary = try await ServerProcess.start(.tern)
     _ = try await primary.ask("SET", "a", "1")
+    // The sentinel rewrites its file, so the directories must outlive the servers.
+    var directories: [TemporaryDirectory] = []
+    defer { withExtendedLifetime(directories) {} }
     func start(_ lines: [String], _ arguments: [String] = []) async throws -> (child: ChildProcess, connection: RedisConnection) {
       let directory = try TemporaryDirectory()
+      directories.append(directory)
       let port = try FreePorts.one()
       let text = (["port \(port)", "bind 127.0.0.1", "dir \(directory.path)"] + lines).joined(separator: "\n") + "\n"
       try text.write(toFile: directory.file("server.conf"), atomically: true, encoding: .utf8)
