@@ -53,7 +53,7 @@ public struct BackupLocation: Sendable {
     let catalog: BackupCatalog = try await withCheckedThrowingContinuation { continuation in
       let isRunning: Bool = BackgroundThread.run {
         do throws(BackupError) {
-          continuation.resume(returning: try BackupRunner(store ?? FolderStore(PosixFileSystem(), path)).survey())
+          continuation.resume(returning: try BackupRunner(store ?? FolderStore(PosixFileSystem(), path)).surveyPeriods())
         } catch {
           continuation.resume(throwing: TernError(.storage, error.description))
         }

@@ -50,6 +50,17 @@ import Testing
     }
   }
 
+  @Test func `a cut merged segment does not hide that one of its parts is lost`() throws {
+    try snapshot("A", at: 0, second: 10, run())
+    try log("ab", at: 0, second: 11, run())
+    try log("ef", at: 4, second: 15, run())
+    try log("g", at: 6, second: 17, run())
+    let merged = try log("abcdef", at: 0, second: 11, run(), part: BackupObject.Form.merged.rawValue)
+    #expect(store.catalog().newest?.periods == [10_000...17_000])
+    store.objects[merged.name]?.removeLast()
+    #expect(store.catalog().newest?.periods == [10_000...12_000])
+  }
+
   @Test func `each moment is the snapshot before it, and the log up to it`() throws {
     try snapshot("A", at: 0, second: 10, run())
     try log("abc", at: 0, second: 11, run())

@@ -72,7 +72,7 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
     }
   }
 
-  package func catalog() -> BackupCatalog { (try? run { $0.survey(then: $1) }.get()) ?? BackupCatalog([:]) }
+  package func catalog() -> BackupCatalog { (try? run { $0.survey(listsPeriods: true, then: $1) }.get()) ?? BackupCatalog([:]) }
 
   package func restore(_ target: RestoreTarget) -> Result<Restored, BackupError> {
     let sink = Restored()

@@ -76,6 +76,10 @@ extension BackupCatalog {
     return groups.filter { !$0.parts.isEmpty }
   }
 
+  /// Merged segments that still have some of their parts. The parts are removed once the merged segment has been read, so these may be cut
+  /// uploads, which would hide the loss of another part.
+  var unprovenMerges: [BackupObject] { covered.map(\.cover).filter { $0.form == .merged } }
+
   /// Groups of short, adjacent segments of one run. Each group should become one segment.
   package func mergeable(now: Int64) -> [[BackupObject]] {
     let superfluous: Set<BackupObject> = Set(covered.flatMap(\.parts))

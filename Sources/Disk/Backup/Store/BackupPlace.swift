@@ -24,7 +24,9 @@ package final class BackupPlace {
   package init(_ calls: BackupCalls) { self.calls = calls }
 
   /// Lists the store, and reads the `ends` of its timelines.
-  package func survey(then completion: @escaping BackupCalls.Completion<BackupCatalog>) {
+  ///
+  /// - Parameter listsPeriods: also reads the `unprovenMerges`, so that no period rests on a cut upload
+  package func survey(listsPeriods: Bool = false, then completion: @escaping BackupCalls.Completion<BackupCatalog>) {
     let askedAt: Int64 = calls.steady
     let movesBefore: Int = moves
     calls.ask(.list, bytes: 1_500_000) { [self] (answer: Result<[String: Int], BackupError>) in
@@ -37,19 +39,22 @@ package final class BackupPlace {
         }
         proofs = proofs.filter { listing[$0.key.name] != nil }
         // If the place has been replaced meanwhile, the listing has objects of the former one.
-        examine(listing) { [self] in if moves == movesBefore { completion($0) } else { survey(then: completion) } }
+        examine(listing, listsPeriods) { [self] in
+          if moves == movesBefore { completion($0) } else { survey(listsPeriods: listsPeriods, then: completion) }
+        }
       }
     }
   }
 
-  private func examine(_ listing: [String: Int], then completion: @escaping BackupCalls.Completion<BackupCatalog>) {
+  private func examine(_ listing: [String: Int], _ listsPeriods: Bool, then completion: @escaping BackupCalls.Completion<BackupCatalog>) {
     let catalog: BackupCatalog = BackupCatalog(listing, damaged: damaged)
-    let doubtful: Set<BackupObject> = Set(catalog.timelines.flatMap(\.ends).filter { proofs[$0] == nil })
+    let suspects: [BackupObject] = catalog.timelines.flatMap(\.ends) + (listsPeriods ? catalog.unprovenMerges : [])
+    let doubtful: Set<BackupObject> = Set(suspects.filter { proofs[$0] == nil })
     guard !doubtful.isEmpty else { return completion(.success(catalog)) }
     calls.forEach(doubtful.sorted { $0.name < $1.name }) { [self] object, done in
       prove(object, in: catalog) { done($0.failure?.kind == .damage ? nil : $0.failure) }
     } then: { [self] error in
-      if let error { completion(.failure(error)) } else { examine(listing, then: completion) }
+      if let error { completion(.failure(error)) } else { examine(listing, listsPeriods, then: completion) }
     }
   }
 

@@ -39,6 +39,9 @@ package final class BackupRunner: Sendable {
     try run(limit: limit) { $0.survey(then: $1) }
   }
 
+  /// The same, for showing the periods that can be restored.
+  package func surveyPeriods() throws(BackupError) -> BackupCatalog { try run(limit: nil) { $0.survey(listsPeriods: true, then: $1) } }
+
   /// Blocks.
   ///
   /// - Parameters:
