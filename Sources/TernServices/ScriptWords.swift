@@ -10,6 +10,9 @@ struct ScriptWords {
 
   private mutating func add(_ words: [any KeyspaceBytes]) { for word in words { all.append(Bytes(word).array) } }
 
+  /// The first line of a script whose commands are `RunsWhenMemoryIsFull`.
+  static let allowsFullMemory: String = "#!lua flags=allow-oom\n"
+
   /// Defines `word()`, `number()`, `text(number)` and `now`, the server's time in milliseconds.
   static let prelude: String = """
     local call, at = redis.call, 0

@@ -3,6 +3,8 @@ package import TernSharding
 
 /// The commands of jobs, for a Redis Cluster. They follow those in Swift step by step, and `ServiceScriptTests` compares both.
 private let script: ServerScript = ServerScript(ScriptWords.prelude + helpers + syncing + operations)
+/// For a worker's requests, since only they can empty the queue of a full server.
+private let workerScript: ServerScript = ServerScript(ScriptWords.allowsFullMemory + ScriptWords.prelude + helpers + syncing + operations)
 
 private let helpers: String = """
   local operation, prefix, queue = word(), word(), word()
@@ -13,6 +15,14 @@ private let helpers: String = """
   local data, priorities, delayed, workers, dead = key('data'), key('priorities'), key('delayed'), key('workers'), key('dead')
   local noted, unique, errors = key('notes'), key('unique'), key('errors')
 
+  -- Redis never undoes a script, so a missing right must show before the first write. Each command has the number of its arguments.
+  local function refusalOf(commands)
+    for name, count in string.gmatch(commands, '(%u+)(%d)') do
+      if not redis.acl_check_cmd(name, unpack({data, '0', '0'}, 1, tonumber(count))) then
+        return {err = 'NOPERM the user may not run ' .. name .. ', which jobs need, and nothing was applied'}
+      end
+    end
+  end
   local function notesOf(id)
     local attempts, priority, space, name = string.match(call('HGET', noted, id) or '', '^([^ ]*) ([^ ]*)( ?)(.*)$')
     return {attempts = tonumber(attempts or '') or 0, priority = tonumber(priority or '') and priority or '0', unique = space == ' ' and name}
@@ -158,6 +168,11 @@ private let syncing: String = """
   """
 
 private let operations: String = """
+  local needs = {
+    add = 'HSET3 RPUSH2 ZADD3', revive = 'HGET2 HSET3 RPUSH2 ZADD3', cancel = 'HGET2 HDEL2',
+    sync = 'HGET2 HSET3 HDEL2 HKEYS1 HLEN1 LPUSH2 RPUSH2 LPOP1 ZADD3 ZREM2 ZRANGE3 ZRANGEBYSCORE3 EXISTS1 DEL1'}
+  local refusal = refusalOf(needs[operation] or '')
+  if refusal then return refusal end
   if operation == 'sync' then return sync() end
   if operation == 'add' then
     local payload, delay, priority, first, step, name = word(), number(), word(), number(), number(), word()
@@ -215,7 +230,8 @@ private let operations: String = """
 
 private func call(_ operation: String, _ queue: Bytes, _ words: ScriptWords = ScriptWords()) -> ServerScript.Call {
   let keys: JobKeys = JobKeys(queue)
-  return ServerScript.Call(script, inSlotOf: keys.data.array, ScriptWords(operation, keys.prefix, queue).all + words.all)
+  let arguments: [[UInt8]] = ScriptWords(operation, keys.prefix, queue).all + words.all
+  return ServerScript.Call(["sync", "report"].contains(operation) ? workerScript : script, inSlotOf: keys.data.array, arguments)
 }
 
 extension AddJob: ScriptedCommand {

@@ -3,7 +3,7 @@ package import TernSharding
 
 /// The commands of locks, for a Redis Cluster.
 private let script: ServerScript = ServerScript(
-  ScriptWords.prelude + """
+  ScriptWords.allowsFullMemory + ScriptWords.prelude + """
     local operation, owner, rest = word(), word(), number()
     local token, beat, lease, holder = string.match(call('GET', KEYS[1]) or '', '^(%-?%d+) (%-?%d+) (%-?%d+) (.*)$')
     local function hold()
