@@ -13,11 +13,18 @@ package struct ServerScript: Sendable {
   /// As `redis.sha1hex` computes it.
   package static func fingerprint(_ bytes: [UInt8]) -> [UInt8] { Array(Hex.text(SHA1.digest(bytes)).utf8) }
 
+  static func text(_ number: some BinaryInteger) -> [UInt8] { Array(String(number).utf8) }
+
+  /// The words after their number.
+  static func counted(_ words: [[UInt8]]) -> [[UInt8]] { [text(words.count)] + words }
+
   /// One run of a script.
   package struct Call: Sendable {
     package let script: ServerScript
     package var keys: [[UInt8]]
     package var arguments: [[UInt8]]
+    /// Otherwise the caller gets the error `TRYAGAIN` while the slot moves.
+    package var waitsForMove: Bool = true
 
     package init(_ script: ServerScript, keys: [[UInt8]], _ arguments: [[UInt8]]) {
       self.script = script

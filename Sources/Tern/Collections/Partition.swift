@@ -70,9 +70,9 @@ extension Writer {
       let id: Int = try newID(from: counter, span: skip + 2 * Bucket.count) { last in
         max(last, shared).adding(skip).flatMap { Bucket.number(after: $0, in: bucket) }
       }
+      let key: Bytes = try schema.key(Value.ID(clamping: id)).name
       let isTaken: Bool =
-        try reader.direct.watch?.probing { exists(try reader.key(Value.ID(clamping: id), schema).name) }
-        ?? exists(try schema.key(Value.ID(clamping: id)).name)
+        try reader.direct.watch?.probing(key) { exists(try reader.key(Value.ID(clamping: id), schema).name) } ?? exists(key)
       if !isTaken { return try RecordCollection<Value>.made(by: make, id: id) }
       skip = KeyWrite.step(after: max(skip, Bucket.count / 4))
     }

@@ -3,6 +3,8 @@ internal import TernIndex
 /// A result that is computed from one field of a query's records.
 @_documentation(visibility: internal)
 public struct RecordAggregate<Value: Record, Result: Sendable>: Sendable {
+  let query: RecordSearch<Value>
+  let rows: RowsNeeded
   let search: RecordCollection<Value>.Search<Result>
   /// The same on a Redis Cluster.
   let gather: @Sendable (ClusterRecords) async throws -> Result
@@ -29,7 +31,7 @@ extension RecordQuery {
     @Sendable func result(_ sum: Field.Sum?, _ count: Int) throws(TernError) -> Result {
       finish(try Self.checked(sum, of: field.path), count)
     }
-    return RecordAggregate { view, budget in
+    return RecordAggregate(query: search, rows: .all) { view, budget in
       var (sum, count): (Field.Sum?, Int) = (.zero, 0)
       let isComplete: Bool = try search.forEachValue(of: field.path, budget: &budget, in: view) { value in
         sum = sum.flatMap(value.added)
@@ -62,7 +64,7 @@ extension RecordQuery {
       let key: Group = record[keyPath: group.path]
       sums.updateValue(sums[key, default: .zero].flatMap(record[keyPath: field.path].added), forKey: key)
     }
-    return RecordAggregate { view, budget in
+    return RecordAggregate(query: search, rows: .all) { view, budget in
       var sums: [Group: Field.Sum?] = [:]
       let isComplete: Bool = try search.forEachRecord(budget: &budget, in: view) { record in
         add(record, to: &sums)
@@ -79,7 +81,7 @@ extension RecordQuery {
   func counts<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>) throws(TernError) -> RecordAggregate<Value, [Field: Int]> {
     let search: RecordSearch<Value> = try search(by: field, .ascending, skipsNil: false)
     let field: Path<Value, Field> = Path(path: field)
-    return RecordAggregate { view, budget in
+    return RecordAggregate(query: search, rows: .all) { view, budget in
       var counts: [Field: Int] = [:]
       return try search.forEachValue(of: field.path, budget: &budget, in: view) { counts[$0, default: 0] += 1 } ? counts : nil
     } gather: { records in
@@ -95,7 +97,7 @@ extension RecordQuery {
   ) throws(TernError) -> RecordAggregate<Value, Field?> {
     let search: RecordSearch<Value> = try search(by: field, direction, skipsNil: true)
     let field: Path<Value, Field> = Path(path: field)
-    return RecordAggregate { view, budget in
+    return RecordAggregate(query: search, rows: .page(size: 1, after: nil)) { view, budget in
       guard let found: FoundRows = try search.find(1, after: nil, budget: &budget, in: view) else { return nil }
       return .some(try search.page(1, of: found).first?[keyPath: field.path])
     } gather: { records in

@@ -37,6 +37,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   init(_ backend: Backend) {
     state = CollectionState(backend)
     let host: (any RecordHost)? = state.instance
+    if case .cluster(let cluster) = backend { cluster.declare(schema) } else { state.successor?.cluster?.declare(schema) }
     let checksName: Bool = host?.mixesVersions == false
     host?.declare(Value.self, commands: [PutRecord.self]) { [schema, refusal = state.refusal] engine in
       do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return refusal.note(error) }

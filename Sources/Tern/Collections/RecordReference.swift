@@ -1,6 +1,7 @@
 internal import Synchronization
 internal import TernEngine
 internal import TernIndex
+internal import TernSharding
 
 #if canImport(FoundationEssentials)
   internal import FoundationEssentials
@@ -51,8 +52,7 @@ struct Reference<Value: Record>: @unchecked Sendable {
   let target: String
   /// The key that a record refers to.
   let key: (Value) throws -> Bytes?
-  /// The keys of the other collection.
-  fileprivate let targetLayout: () -> DocumentLayout
+  let targetSchema: () -> any PlacedSchema
   /// Sets the field to nil, if that is possible.
   fileprivate(set) var clear: ((inout Value) -> Void)?
 
@@ -66,7 +66,7 @@ struct Reference<Value: Record>: @unchecked Sendable {
     self.rule = rule
     target = Target.collectionName
     key = { try id($0).map { try RecordSchema<Target>.shared.key($0).name } }
-    targetLayout = { RecordSchema<Target>.shared.layout }
+    targetSchema = { RecordSchema<Target>.shared }
     referredNames.withLock { _ = $0.insert(Target.collectionName) }
   }
 
@@ -84,7 +84,7 @@ private let referredNames: Mutex<Set<String>> = Mutex([])
 
 /// A record of any type.
 struct RecordAddress {
-  let collection: String
+  let schema: any PlacedSchema
   let id: any RecordID
   let key: Bytes
 }
@@ -101,11 +101,12 @@ extension RecordSchema {
   var hasReferences: Bool { !references.isEmpty }
   var isReferredTo: Bool { referredNames.withLock { $0.contains(layout.name) } }
 
-  func address(_ id: Value.ID) throws(TernError) -> RecordAddress { RecordAddress(collection: layout.name, id: id, key: try key(id).name) }
+  func address(_ id: Value.ID) throws(TernError) -> RecordAddress { RecordAddress(schema: self, id: id, key: try key(id).name) }
 
   func target(at key: RawBytes) -> RecordAddress? {
     for reference in references where key.starts(with: reference.target.utf8) {
-      let layout: DocumentLayout = reference.targetLayout()
+      let schema: any PlacedSchema = reference.targetSchema()
+      let layout: DocumentLayout = schema.layout
       guard layout.id(of: key) != nil else { continue }
       // A wrapper has the same index entries as the id that it wraps.
       let name = String(decoding: key.dropFirst(layout.prefix.count), as: UTF8.self)
@@ -115,17 +116,20 @@ extension RecordSchema {
         case .uuid: UUID(uuidString: name)
         case .text: name
         }
-      if let id { return RecordAddress(collection: layout.name, id: id, key: Bytes(keyspaceBytes: key)) }
+      if let id { return RecordAddress(schema: schema, id: id, key: Bytes(keyspaceBytes: key)) }
     }
     return nil
   }
 
   func referrers(to target: RecordAddress, skipsUnreadable: Bool, in db: borrowing Reader) throws -> [Referrer] {
     var found: [Referrer] = []
-    for reference in references where reference.target == target.collection {
+    for reference in references where reference.target == target.schema.layout.name {
       var query: RecordQuery<Value> = Value.where(reference.condition(for: target.id))
       query.skipsUnreadable = skipsUnreadable
-      for record in try db.all(query) where try reference.key(record) == target.key {
+      let search: RecordSearch<Value> = try RecordSearch(query, self)
+      try db.cover(search, referringTo: target)
+      let rows: FoundRows = try db.search(self) { try search.find(.max, after: nil, budget: &$1, in: $0) }
+      for record in try search.page(.max, of: rows).records where try reference.key(record) == target.key {
         let id: Value.ID = record.id
         found.append(Referrer(record: try address(id), rule: reference.rule) { try self.clearReferences(of: id, to: $0, in: $1) })
       }
@@ -169,16 +173,26 @@ extension Writer {
   ///
   /// - Parameter checked: the prefixes of collections that another instance has searched, so that their unreadable records are no obstacle
   borrowing func delete(withReferrers records: [RecordAddress], checked: [Bytes] = []) throws {
-    let schemas: [any NamedSchema] = database.engine.derived.followers.compactMap { ($0 as? IndexSet)?.schema as? any NamedSchema }
+    let coverage: CopyCoverage? = reader.direct.watch?.coverage
+    let schemas: [any NamedSchema] =
+      coverage?.referring ?? database.engine.derived.followers.compactMap { ($0 as? IndexSet)?.schema as? any NamedSchema }
     var doomed: [RecordAddress] = records
     var keys: Set<Bytes> = Set(records.map(\.key))
     var obstacles: [(referrer: Bytes, target: Bytes)] = []
     var cleared: [Referrer] = []
     var next: Int = 0
+    var lack: (any Error)?
     while next < doomed.count {
+      reader.note(record: doomed[next].key, doomed[next].schema)
       for schema in schemas where schema.hasReferences {
         let isChecked: Bool = checked.contains { $0.array == schema.layout.prefix }
-        for referrer in try schema.referrers(to: doomed[next], skipsUnreadable: isChecked, in: reader) {
+        var referrers: [Referrer] = []
+        do { referrers = try schema.referrers(to: doomed[next], skipsUnreadable: isChecked, in: reader) } catch {
+          // A Redis Cluster gets one request for the referrers of all records so far.
+          guard coverage?.isIncomplete == true else { throw error }
+          lack = error
+        }
+        for referrer in referrers {
           switch referrer.rule.action {
           case .restrict: obstacles.append((referrer.record.key, doomed[next].key))
           case .cascade: if keys.insert(referrer.record.key).inserted { doomed.append(referrer.record) }
@@ -188,6 +202,7 @@ extension Writer {
       }
       next += 1
     }
+    if let lack { throw lack }
     if let (referrer, target) = obstacles.first(where: { !keys.contains($0.referrer) }) {
       throw TernError(line: "REFERENCE '\(target)' cannot be removed, because '\(referrer)' refers to it")
     }

@@ -131,7 +131,9 @@ extension Reader: RecordAggregating {
   /// Computes it in this database.
   @_documentation(visibility: internal)
   public borrowing func aggregate<Value, Result>(_ aggregate: RecordAggregate<Value, Result>) throws -> Result {
-    try search(try schema() as RecordSchema<Value>, aggregate.search)
+    let schema: RecordSchema<Value> = try schema()
+    try cover(aggregate.query, aggregate.rows)
+    return try search(schema, aggregate.search)
   }
 }
 

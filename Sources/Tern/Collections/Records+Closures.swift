@@ -20,6 +20,7 @@ extension Reader {
   ///   cannot be read.
   public borrowing func page<Value>(_ query: RecordQuery<Value>, size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema())
+    try cover(query, .page(size: size, after: cursor))
     return try query.page(size, of: try search(query.schema) { try query.find(size, after: cursor, budget: &$1, in: $0) })
   }
 
@@ -38,7 +39,9 @@ extension Reader {
   /// - Throws: as ``page(_:size:after:)``.
   public borrowing func count<Value>(of query: RecordQuery<Value>) throws -> Int {
     let query: RecordSearch<Value> = try RecordSearch(query, try schema())
-    return try search(query.schema) { try query.count(budget: &$1, in: $0) }
+    let uncopied: Int = try cover(query, .count)
+    let count: Int = try search(query.schema) { try query.count(budget: &$1, in: $0) }
+    return count &+ uncopied
   }
 
   /// Whether any record matches. It stops at the first one.
@@ -46,6 +49,7 @@ extension Reader {
   /// - Throws: as ``page(_:size:after:)``.
   public borrowing func exists<Value>(_ query: RecordQuery<Value>) throws -> Bool {
     let query: RecordSearch<Value> = try RecordSearch(query.unordered, try schema())
+    try cover(query, .page(size: 1, after: nil))
     return try search(query.schema) { view, budget in
       var isFound: Bool = false
       _ = try query.forEachRecord(budget: &budget, in: view) { _ in
@@ -64,7 +68,7 @@ extension Reader {
   /// Also tells the watch that the key is that of a record.
   borrowing func key<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws(TernError) -> RecordSchema<Value>.Key {
     let key: RecordSchema<Value>.Key = try schema.key(id)
-    direct.watch?.note(record: key.name, schema) { try? get(key.name, as: Bytes.self) }
+    note(record: key.name, schema)
     return key
   }
 
@@ -80,9 +84,6 @@ extension Reader {
   /// Runs a search without a limit.
   borrowing func search<Value, Result>(_ schema: RecordSchema<Value>, _ search: (IndexView, inout Int) throws -> Result?) throws -> Result {
     var budget: Int = .max
-    if direct.watch?.isExempt == false {
-      direct.watch?.note(obstacle: "a Redis Cluster cannot run a query of '\(schema.layout.name)' in a closure or a command")
-    }
     return try Node.result(try search(try schema.indexes(in: self).complete(), &budget))
   }
 }
@@ -162,7 +163,9 @@ extension Writer {
     throws
   {
     try checkReferences(of: record, old: old, schema)
-    if let partition: [UInt8] = schema.partition(of: record), let stored: Value = try? get(Value.self, id: record.id) {
+    if let partition: [UInt8] = schema.partition(of: record),
+      let stored: Value = try assuming({ () throws(TernError) -> Value? in try? get(Value.self, id: record.id) })
+    {
       guard schema.partition(of: stored) == partition else { throw TernError.partitionChanges(key.name) }
     }
     _ = try checked(json, at: key, schema)
@@ -201,7 +204,8 @@ extension Writer {
   @discardableResult
   public borrowing func delete<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Bool {
     let schema: RecordSchema<Value> = try reader.schema()
-    let record: RecordAddress = RecordAddress(collection: schema.layout.name, id: id, key: try reader.key(id, schema).name)
+    let record: RecordAddress = try schema.address(id)
+    try reader.require(record: record.key, schema)
     guard schema.isReferredTo, exists(record.key) else { return delete(record.key) }
     try requireIndexes(ofReferences: schema)
     try delete(withReferrers: [record])
@@ -229,20 +233,22 @@ extension Writer {
   /// See ``RecordCollection/expire(_:in:)``.
   @discardableResult
   public borrowing func expire<Value: Record>(_ type: Value.Type, id: Value.ID, in lifetime: Duration?) throws -> Bool {
-    let key: Bytes = try reader.key(id, try reader.schema() as RecordSchema<Value>).name
+    let schema: RecordSchema<Value> = try reader.schema()
+    let key: Bytes = try schema.key(id).name
+    try reader.require(record: key, schema)
     guard let lifetime else { return persist(key) }
     return expire(key, in: lifetime)
   }
 
-  /// Without indexes, as on a Redis Cluster, the removal of a record would not find those that refer to it.
+  /// Without indexes, the removal of a record would not find those that refer to it. A Redis Cluster has its own.
   private borrowing func requireIndexes<Value>(ofReferences schema: RecordSchema<Value>) throws {
-    reader.direct.watch?.note(obstacle: "a Redis Cluster cannot check the references of '\(schema.layout.name)'")
-    _ = try schema.indexes(in: reader)
+    if !runsOnCopies { _ = try schema.indexes(in: reader) }
   }
 
   private borrowing func checkReferences<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
     guard !schema.references.isEmpty else { return }
     try requireIndexes(ofReferences: schema)
+    try reader.coverTargets(of: record, old: old, schema)
     if let error: TernError = try schema.brokenReferences(of: record, old: old, exists: { isPresent($0) }).first { throw error }
   }
 

@@ -138,6 +138,23 @@ struct DirectAccess {
   @inline(never)
   private func tellWatch(_ key: UnsafeRawBufferPointer) { watching?._withUnsafeGuaranteedRef { $0.note(key) } }
 
+  /// For a key whose value decides about the result: see `KeyWatch.require`.
+  @inline(__always)
+  private func require(_ key: UnsafeRawBufferPointer) throws(TernError) { if watching != nil { try askWatch(key) } }
+
+  @inline(never)
+  private func askWatch(_ key: UnsafeRawBufferPointer) throws(TernError) { try watch?.require(Bytes(Array(key))) }
+
+  /// For a key whose former value no longer shows.
+  @inline(__always)
+  private func noteOverwritten(_ key: UnsafeRawBufferPointer) { if watching != nil { tellWatch(overwritten: key) } }
+
+  @inline(never)
+  private func tellWatch(overwritten key: UnsafeRawBufferPointer) {
+    watch?.note(key)
+    watch?.noteOverwritten(key)
+  }
+
   @inline(__always)
   private func run<Value>(_ body: () throws(CommandError) -> Value) throws(TernError) -> Value {
     do throws(CommandError) { return try body() } catch { throw TernError(error) }
@@ -148,25 +165,25 @@ struct DirectAccess {
   /// - Parameter take: returns whether it could convert the value.
   @usableFromInline
   func get(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in Search(try database.string(at: key), take) }
   }
 
   @usableFromInline
   func hget(_ key: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in Search(try database.hashField(key, field), take) }
   }
 
   @usableFromInline
   func zscore(_ key: UnsafeRawBufferPointer, _ member: UnsafeRawBufferPointer) throws(TernError) -> Double? {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in try database.score(key, member) }
   }
 
   @usableFromInline
   func contains(_ key: UnsafeRawBufferPointer, _ member: UnsafeRawBufferPointer) throws(TernError) -> Bool {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in try database.isMember(key, member) }
   }
 
@@ -190,29 +207,32 @@ struct DirectAccess {
 
   @usableFromInline
   func set(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer, _ lifetime: Duration?) throws(TernError) {
-    note(key)
-    guard let lifetime else { return try run { () throws(CommandError) in try database.set(key, value, expiry: nil) } }
+    guard let lifetime else {
+      noteOverwritten(key)
+      return try run { () throws(CommandError) in try database.set(key, value, expiry: nil) }
+    }
     let milliseconds = lifetime.wholeMilliseconds
     let (time, overflow) = database.now.addingReportingOverflow(milliseconds)
     guard milliseconds > 0, !overflow else { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
+    noteOverwritten(key)
     try run { () throws(CommandError) in try database.set(key, value, expiry: time) }
   }
 
   /// As `set`, but the key keeps its lifetime.
   func replace(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(TernError) {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in try database.setKeepingExpiry(key, value) }
   }
 
   @usableFromInline
   func increment(_ key: UnsafeRawBufferPointer, _ amount: Int) throws(TernError) -> Int {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in Int(try database.increment(key, by: Int64(amount))) }
   }
 
   @usableFromInline
   func append(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(TernError) -> Int {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in try database.append(database.key(key), value) }
   }
 
@@ -220,19 +240,19 @@ struct DirectAccess {
   func hset(
     _ key: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer
   ) throws(TernError) -> Bool {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in try database.setHashField(key, field, value) > 0 }
   }
 
   @usableFromInline
   func zadd(_ key: UnsafeRawBufferPointer, _ score: Double, _ member: UnsafeRawBufferPointer) throws(TernError) -> Bool {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in try database.setScore(key, member, score).added > 0 }
   }
 
   @usableFromInline
   func sadd(_ key: UnsafeRawBufferPointer, _ members: PackedElements) throws(TernError) -> Int {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in
       try members.use("sadd") { (count, member) throws(CommandError) in try database.addToSet(database.key(key), count, member) }
     }
@@ -251,7 +271,7 @@ struct DirectAccess {
   private func push(
     _ name: String, _ key: UnsafeRawBufferPointer, _ end: ListEnd, _ elements: PackedElements
   ) throws(TernError) -> Int {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in
       try elements.use(name) { (count, element) throws(CommandError) in
         try database.push(database.key(key), at: end, count: count, element)
@@ -266,7 +286,7 @@ struct DirectAccess {
   func popLast(_ key: UnsafeRawBufferPointer, _ take: (StoredValue) -> Bool) throws(TernError) -> Search { try pop(key, .right, take) }
 
   private func pop(_ key: UnsafeRawBufferPointer, _ end: ListEnd, _ take: (StoredValue) -> Bool) throws(TernError) -> Search {
-    note(key)
+    try require(key)
     return try run { () throws(CommandError) in
       // An element that cannot be converted must stay in the list, so it is checked before it is removed.
       let view = database.key(key)
@@ -279,7 +299,7 @@ struct DirectAccess {
 
   @usableFromInline
   func delete(_ key: UnsafeRawBufferPointer) -> Bool {
-    note(key)
+    noteOverwritten(key)
     return database.remove(database.key(key))
   }
 

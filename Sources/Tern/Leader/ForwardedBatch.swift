@@ -18,6 +18,8 @@ package struct ForwardedBatch: Sendable {
   var outlivesCancellation: Bool = false
   /// A slot of a cluster is being moved to the server, which takes commands for it only after `ASKING`.
   var isAsking = false
+  /// Otherwise the caller gets the error `TRYAGAIN` while a slot of a cluster moves.
+  var waitsForMove: Bool = true
   /// The leader is asked to report whether failed scripts have changed anything.
   let runsScripts: Bool
   package let invalid: TernError?

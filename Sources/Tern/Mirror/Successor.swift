@@ -71,6 +71,9 @@ final class Successor: Sendable {
       state.cluster = cluster
       return state.inboxes.values.map(\.inbox)
     }
+    node.host.withCore { core in
+      for case let set as IndexSet in core.engine.derived.followers { (set.schema as? any NamedSchema).map(cluster.declare) }
+    }
     knowsSwitch.store(node.host.withCore { $0.engine.relocation != nil }, ordering: .relaxed)
     isOpen.store(true, ordering: .releasing)
     watch(node)

@@ -248,13 +248,13 @@ extension Node {
 extension Reader: KeyspaceReading {
   /// Runs a command of this database.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    try request.run(database.engine, database: database.index, mayWrite: false, watch: direct.watch)
+    try request.run(database.engine, database: database.index, mayWrite: false, watch: direct.watch, inClosure: true)
   }
 }
 
 extension Writer: KeyspaceWriting {
   /// Runs a command of this database.
   public borrowing func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
-    try request.run(database.engine, database: database.index, mayWrite: true, watch: reader.direct.watch)
+    try request.run(database.engine, database: database.index, mayWrite: true, watch: reader.direct.watch, inClosure: true)
   }
 }

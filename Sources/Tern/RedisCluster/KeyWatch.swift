@@ -34,10 +34,17 @@ package final class KeyWatch {
   var ranges: RangeReads?
   /// Set during a rehearsal for a leader that takes batches.
   var ids: RehearsedIDs?
+  /// Set while the closure runs on copies.
+  private(set) var coverage: CopyCoverage?
 
   package init() { purpose = .footprint }
 
   init(_ purpose: Purpose) { self.purpose = purpose }
+
+  init(_ coverage: CopyCoverage) {
+    purpose = .copies
+    self.coverage = coverage
+  }
 
   func note(obstacle: @autoclosure () -> String) { if purpose == .slotCheck, self.obstacle == nil { self.obstacle = obstacle() } }
 
@@ -54,8 +61,9 @@ package final class KeyWatch {
     note(obstacle: "the id in '\(key)' has a hash tag, so a Redis Cluster cannot index it: use a partition key instead")
   }
 
-  /// Looks for a key. If it exists, the closure only skips it, and so does not need its slot.
-  func probing(_ exists: () throws -> Bool) rethrows -> Bool {
+  /// Looks for the key of a new id. If it exists, the closure only skips it, and so does not need its slot.
+  func probing(_ key: Bytes, _ exists: () throws -> Bool) rethrows -> Bool {
+    if coverage?.copies.taken.contains(key.array) == true { return true }
     let count: Int = keys.count
     guard try exists() else { return false }
     while purpose != .footprint, keys.count > count { known.remove(keys.removeLast()) }
@@ -67,9 +75,23 @@ package final class KeyWatch {
     records[key].map { RecordPlacement($0.schema, isRedisCluster: isRedisCluster).isIndexed(key.array) } ?? false
   }
 
-  func note(_ key: UnsafeRawBufferPointer) {
-    let key = Bytes(Array(key))
-    if known.insert(key).inserted { keys.append(key) }
+  func note(_ key: UnsafeRawBufferPointer) { note(Bytes(Array(key))) }
+
+  private func note(_ key: Bytes) { if known.insert(key).inserted { keys.append(key) } }
+
+  /// Notes a key whose value the closure will see. Throws if the copies lack it.
+  func require(_ key: Bytes) throws(TernError) {
+    note(key)
+    try coverage?.require(key, fields: fields[key], at: keys.count)
+  }
+
+  /// Notes a key that the closure has replaced or removed.
+  func noteOverwritten(_ key: UnsafeRawBufferPointer) { coverage?.overwritten.insert(Bytes(Array(key))) }
+
+  /// The closure uses keys that it does not name, which a Redis Cluster cannot copy.
+  func noteAllKeys() {
+    hasUnnamedKeys = true
+    note(obstacle: TernError.unnamedKeys.message)
   }
 
   fileprivate func note(_ names: [Bytes], of key: Bytes) {
@@ -79,9 +101,13 @@ package final class KeyWatch {
   }
 
   /// SORT finds further keys by patterns.
-  fileprivate func note(_ spec: CommandSpec, keyCount: Int) {
-    guard ranges != nil, !spec.flags.isDisjoint(with: [.readonly, .write]) else { return }
-    if keyCount == 0 || "\(spec.name)".hasPrefix("SORT") { hasUnnamedKeys = true }
+  fileprivate func note(_ spec: CommandSpec, keyCount: Int, inClosure: Bool, hasPattern: () -> Bool) {
+    guard ranges != nil || inClosure && purpose != .footprint, !spec.flags.isDisjoint(with: [.readonly, .write]) else { return }
+    let name: String = "\(spec.name)"
+    guard keyCount == 0 || name.hasPrefix("SORT") else { return }
+    if ranges != nil { hasUnnamedKeys = true }
+    // The commands of a script are noted one by one.
+    if inClosure, keyCount == 0 ? !name.hasPrefix("EVAL") && !name.hasPrefix("FCALL") : hasPattern() { noteAllKeys() }
   }
 
   /// Two keys that are in different slots of a Redis Cluster; nil if all are in one.
@@ -98,24 +124,45 @@ package final class KeyWatch {
 
 extension KeyspaceRequest {
   /// Runs within a transaction of the embedding program, and notes the keys, also those that a script uses without naming them.
-  func run(_ engine: Engine, database: Int, mayWrite: Bool, watch: KeyWatch?) throws(TernError) -> Reply {
+  ///
+  /// - Parameter inClosure: otherwise a Redis Cluster would get the command itself, and could ask all its servers
+  func run(_ engine: Engine, database: Int, mayWrite: Bool, watch: KeyWatch?, inClosure: Bool = false) throws(TernError) -> Reply {
     guard let watch else { return try run(engine, database: database, mayWrite: mayWrite) }
     let (names, spec): ([[UInt8]], CommandSpec?) = keys(in: engine.table)
+    var used: [Bytes] = names.map { Bytes($0) }
     for key in names { key.withUnsafeBytes { watch.note($0) } }
-    if let spec { watch.note(spec, keyCount: names.count) }
+    if let spec {
+      watch.note(spec, keyCount: names.count, inClosure: inClosure) { words.dropFirst(2).contains { $0.contains(UInt8(ascii: "*")) } }
+    }
     engine.scripting.onCommand = { call in
       let keys: [KeyReference] = KeyReference.find(call.command.pointee.spec, call.arguments, call.count)
       for key in keys { watch.note(call[key.index].buffer) }
-      watch.note(call.command.pointee.spec, keyCount: keys.count)
+      if watch.coverage != nil { used += keys.map { Bytes(Array(call[$0.index].buffer)) } }
+      watch.note(call.command.pointee.spec, keyCount: keys.count, inClosure: inClosure) {
+        (0..<call.count).dropFirst(2).contains { call[$0].buffer.contains(UInt8(ascii: "*")) }
+      }
     }
     defer { engine.scripting.onCommand = nil }
-    return try run(engine, database: database, mayWrite: mayWrite)
+    guard watch.coverage != nil else { return try run(engine, database: database, mayWrite: mayWrite) }
+    for key in used { try watch.require(key) }
+    let reply = Result { () throws(TernError) -> Reply in try run(engine, database: database, mayWrite: mayWrite) }
+    for key in used.dropFirst(names.count) { try watch.require(key) }
+    if watch.hasUnnamedKeys { throw .unnamedKeys }
+    return try reply.get()
   }
 }
 
 extension Writer {
   /// Whether the closure runs on copies of a Redis Cluster's keys.
   package var runsOnCopies: Bool { reader.direct.watch?.purpose == .copies }
+
+  /// Runs Tern's own reads, whose results the closure does not see. On copies they need no round trip, since the commit checks them.
+  borrowing func assuming<Value>(_ body: () throws(TernError) -> Value) throws(TernError) -> Value {
+    guard let coverage: CopyCoverage = reader.direct.watch?.coverage else { return try body() }
+    let wasAssuming: Bool = exchange(&coverage.isAssuming, with: true)
+    defer { coverage.isAssuming = wasAssuming }
+    return try body()
+  }
 
   /// Declares that the closure only reads these fields of a key, and otherwise only adds to it. This spares a Redis Cluster the copy of a
   /// large key, and a follower the conflicts with other fields.

@@ -7,12 +7,15 @@ package protocol ScriptedCommand: CustomCommand {
   func output(of reply: Reply) -> Output
 }
 
+/// One of Tern's own commands that may take a key without a copy for absent. That saves round trips, and the commit checks it.
+package protocol AssumingCommand: CustomCommand {}
+
 /// Commands of the program. The servers cannot run them, so this process does: see `ClusterTransaction`.
 extension RedisClusterKeyspace {
   /// Runs a command of the program. It need not be registered. All its keys must be in one slot.
   ///
-  /// The command runs in this process, perhaps several times, and also on guessed or outdated values: it must have no side effects. It
-  /// usually costs two round trips, and a copy of each value that it uses. For large or busy values, use a script.
+  /// The command runs in this process, perhaps several times, and also on outdated values: it must have no side effects. It costs a round
+  /// trip and a copy for each value that it reads, and a round trip for its writes. For large or busy values, use a script.
   ///
   /// - Throws: errors of the command, and of ``run(_:)-(KeyspaceCommand<Value>)``. ``TernError/Code/conflict`` if its keys changed during each
   ///   attempt within ``limit``.
@@ -26,7 +29,8 @@ extension RedisClusterKeyspace {
       return try Node.result(scripted.output(of: reply) as? Command.Output)
     }
     let answer = try await ClusterTransaction.perform(on: self, within: limit) { db in
-      try Self.converting { try CommandValue.encode(try command.run(db)) }
+      db.reader.direct.watch?.coverage?.isAssuming = command is any AssumingCommand
+      return try Self.converting { try CommandValue.encode(try command.run(db)) }
     }
     return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
   }
@@ -48,8 +52,8 @@ extension RedisClusterKeyspace {
           try Self.converting { try once.answer(in: db) { try CommandValue.encode(try command.run(db)) } }
         }
         return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
-      } catch let error as TernError where error.code == .outcomeUnknown && uptime < end && !Task.isCancelled {
-        // If it has run, the next attempt gets its answer.
+      } catch let error as TernError where error.code == .outcomeUnknown && !error.isPartial && uptime < end && !Task.isCancelled {
+        // The reply was lost. If the command has run, the next attempt gets its answer.
         doubt = error
       } catch let error as TernError where error.code == .unavailable {
         throw doubt ?? error

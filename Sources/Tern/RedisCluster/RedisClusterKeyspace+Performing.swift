@@ -68,7 +68,7 @@ extension RedisClusterKeyspace {
         case .ask(_, let address):
           target = .server(address)
           batch.isAsking = true
-        case .later: break
+        case .later(let line): if !batch.waitsForMove, line.hasPrefix("TRYAGAIN") { throw TernError(line: line) }
         case .elsewhere: await refresh()
         }
         if target != home, redirections < Self.redirectionsMax {

@@ -33,6 +33,7 @@ extension RedisClusterKeyspace {
     while true {
       var batch: ForwardedBatch = ForwardedBatch([KeyspaceRequest(words: call.words(withSource: withSource).map(Bytes.init))], table)
       batch.isRepeatable = isRepeatable
+      batch.waitsForMove = call.waitsForMove
       let slot: Int? = isRedisCluster ? call.keys.first.map(HashSlot.of) : nil
       switch try await perform(batch, at: slot.map { .slot($0, readsReplica: false) } ?? .anyone, until: end).first {
       case .success(let reply)?: return reply
@@ -50,6 +51,15 @@ extension RedisClusterKeyspace {
     clockOffset.store(reply.time - uptime.wholeMilliseconds, ordering: .relaxed)
     await release(reply.released.map { (Array($0.dropLast(ClaimToken.length)), ClaimToken($0.suffix(ClaimToken.length))) })
     return reply
+  }
+
+  /// The same for a call that may be repeated; nil while its slot moves.
+  func runUnlessMoving(_ call: ServerScript.Call) async throws -> BucketReply? {
+    var call: ServerScript.Call = call
+    call.waitsForMove = false
+    do { return try await runInBucket(call, until: deadline()) } catch let error as TernError where error.serverCode == "TRYAGAIN" {
+      return nil
+    }
   }
 
   /// A claim that stays only costs the next writer of its value a round trip.

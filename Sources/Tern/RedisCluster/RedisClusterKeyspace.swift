@@ -18,8 +18,8 @@ internal import TernTLS
 /// not answered throws ``TernError/Code/outcomeUnknown``.
 ///
 /// The keys of one command or one transaction must be in one slot: give them the same hash tag (``Namespace/tagged(_:)``). Unlike a cluster of
-/// Tern with a quorum, a cluster of Redis can lose an acknowledged write in a failover. Closures run only in a process that has the data, so
-/// there is no `write { db in … }` here: use a ``CustomCommand`` or a script. See <doc:Growing>.
+/// Tern with a quorum, a cluster of Redis can lose an acknowledged write in a failover. A transaction's closure runs in this process, on
+/// copies of its keys. See <doc:Growing>.
 public final class RedisClusterKeyspace: KeyspaceLeading {
   /// Where commands that only read are sent.
   public enum Reads: Hashable, Sendable {
@@ -44,11 +44,14 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   let cursors: RedisClusterCursors = RedisClusterCursors()
   let guesses: Guesses = Guesses()
   let collections: Mutex<[ObjectIdentifier: ClusterRecords.Facts]> = Mutex([:])
+  /// The types whose references apply when a record is removed.
+  private let referring: Mutex<[any NamedSchema]> = Mutex([])
+  let eviction: EvictionWatch
   /// The servers' time minus `uptime`, in milliseconds; `.min` until one has told it.
   let clockOffset: Atomic<Int64> = Atomic(.min)
   private let state: Mutex<(generator: SplitMix64, isClosed: Bool)>
 
-  /// Connects to a cluster, and finds out which server has which slots.
+  /// Connects to a cluster, and finds out which server has which slots. It logs a warning if a server may evict keys.
   ///
   /// - Parameters:
   ///   - addresses: `host:port` of some of the servers. The others are found.
@@ -83,10 +86,12 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     try await self.init(ServerClient(seeds, access), modules: NodeModules(of: modules), reads: reads, limit: limit, coder: coder)
   }
 
-  /// - Parameter seed: for pauses and tokens
+  /// - Parameters:
+  ///   - seed: for pauses and tokens
+  ///   - warn: by default, warnings go to swift-log
   package init(
     _ client: ServerClient, modules: NodeModules, reads: Reads = .primary, limit: Duration, coder: any ValueCoder,
-    seed: UInt64 = .random(in: 0 ... .max)
+    seed: UInt64 = .random(in: 0 ... .max), warn: (@Sendable (String) -> Void)? = nil
   ) async throws {
     self.client = client
     self.coder = coder
@@ -95,12 +100,16 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
     table = CommandTable(modules.nodeCommands)
     runner = ClosureRunner(coder: coder, modules: modules)
     state = Mutex((SplitMix64(seed: seed), false))
+    eviction = EvictionWatch(warn: warn)
+    isRedisCluster = try await Self.firstMap(of: client, within: limit).isRedisCluster
+    _ = await eviction.policy(of: self)
+  }
+
+  private static func firstMap(of client: ServerClient, within limit: Duration) async throws -> SlotMap {
     let end: Int64 = client.monotonicNanoseconds + limit.wholeNanoseconds
     while true {
       switch await Self.refresh(client) {
-      case .success(let map):
-        isRedisCluster = map.isRedisCluster
-        return
+      case .success(let map): return map
       case .failure(let failure):
         if failure.isFinal { throw TernError(.refused, failure.description) }
         guard client.monotonicNanoseconds < end else { throw TernError(.unavailable, "no server answers: \(failure)") }
@@ -108,6 +117,14 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
       }
     }
   }
+
+  /// Makes the references of a type apply to removals, as a node's `collection(_:)` does.
+  func declare(_ schema: any NamedSchema) {
+    guard schema.hasReferences else { return }
+    referring.withLock { if !$0.contains(where: { $0 === schema }) { $0.append(schema) } }
+  }
+
+  var referringSchemas: [any NamedSchema] { referring.withLock { $0 } }
 
   /// After a mirror has taken the clients back. Calls that have not been sent throw ``TernError/Code/moved``.
   func close() {

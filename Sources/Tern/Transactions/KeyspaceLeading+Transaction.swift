@@ -4,8 +4,8 @@ extension KeyspaceLeading {
   /// Runs a closure as one serializable transaction, with this leader's database, time limit and durability: see
   /// ``KeyspaceTransacting/transaction(database:within:durability:fileID:line:_:)``.
   ///
-  /// On a ``RedisClusterKeyspace`` it runs like a command of the program: on copies of its keys, which must be in one slot, and without
-  /// queries. After a lost reply it throws ``TernError/Code/outcomeUnknown`` there.
+  /// On a ``RedisClusterKeyspace`` it runs like a command of the program: on copies of its keys, which must be in one slot. Its queries
+  /// must name one ``Partition``. After a lost reply it throws ``TernError/Code/outcomeUnknown`` there.
   @discardableResult
   public nonisolated(nonsending) func transaction<Value>(
     fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value

@@ -107,7 +107,7 @@ public struct Reader: ~Copyable {
 
   /// The number of keys, including expired ones that have not been removed yet. O(1).
   public var count: Int {
-    direct.watch?.hasUnnamedKeys = true
+    direct.watch?.noteAllKeys()
     return database.count
   }
 }

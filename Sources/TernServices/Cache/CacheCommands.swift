@@ -36,7 +36,7 @@ extension KeyspaceReading where Self: ~Copyable {
 }
 
 /// Reads a value from the leader, and the versions of its tags before it is computed.
-package struct ReadCache: CustomCommand {
+package struct ReadCache: AssumingCommand {
   package static let name = "CACHE.READ"
   package var cache: Bytes
   package var key: Bytes
@@ -66,7 +66,7 @@ package struct ReadCache: CustomCommand {
 }
 
 /// Stores a computed value, unless its tags were invalidated or its lock was lost meanwhile. Returns whether it was stored.
-package struct FillCache: CustomCommand {
+package struct FillCache: AssumingCommand {
   package static let name = "CACHE.FILL"
   package var cache: Bytes
   package var key: Bytes
@@ -110,7 +110,7 @@ package struct FillCache: CustomCommand {
 }
 
 /// Removes a value, and invalidates one that is being computed.
-package struct EmptyCache: RunsWhenMemoryIsFull {
+package struct EmptyCache: AssumingCommand, RunsWhenMemoryIsFull {
   package static let name = "CACHE.REMOVE"
   package var cache: Bytes
   package var key: Bytes
@@ -130,7 +130,7 @@ package struct EmptyCache: RunsWhenMemoryIsFull {
 }
 
 /// Invalidates all values with a tag. O(1).
-package struct InvalidateTag: RunsWhenMemoryIsFull {
+package struct InvalidateTag: AssumingCommand, RunsWhenMemoryIsFull {
   package static let name = "CACHE.INVALIDATE"
   package var cache: Bytes
   /// As `ModuleKeys/inner(_:)` writes it.

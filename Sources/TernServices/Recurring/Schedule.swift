@@ -81,7 +81,7 @@ public enum MissedSlots: Hashable, Sendable {
 }
 
 /// Marks slots as run, and puts them into the task's queue, in one transaction.
-package struct TickSchedule: RunsWhenMemoryIsFull {
+package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
   package static let name = "SCHEDULE.TICK"
   package var task: Bytes
   /// The last slot that the caller knows to be handled.

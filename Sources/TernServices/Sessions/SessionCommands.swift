@@ -1,7 +1,7 @@
 package import Tern
 
 /// Reads a session, and renews its lifetime.
-package struct UseSession: CustomCommand {
+package struct UseSession: AssumingCommand {
   package static let name = "SESSION.USE"
   package var key: Bytes
   /// In milliseconds.
@@ -25,7 +25,7 @@ package struct UseSession: CustomCommand {
 }
 
 /// Writes a session, if it exists or is new. Returns whether it did.
-package struct WriteSession: CustomCommand {
+package struct WriteSession: AssumingCommand {
   package static let name = "SESSION.WRITE"
   package var key: Bytes
   package var value: Bytes
@@ -54,7 +54,7 @@ package struct WriteSession: CustomCommand {
 }
 
 /// Ends a session. Returns whether there was one.
-package struct EndSession: RunsWhenMemoryIsFull {
+package struct EndSession: AssumingCommand, RunsWhenMemoryIsFull {
   package static let name = "SESSION.END"
   package var key: Bytes
   package var keys: [Bytes] { [key] }

@@ -112,14 +112,29 @@ final class ModelWorld: TaskExecutor, @unchecked Sendable {
     try #require(result).get()
   }
 
-  func connect(limit: Duration = .seconds(15)) async throws -> (store: RedisClusterKeyspace, process: Process) {
+  func connect(limit: Duration = .seconds(15), warn: @escaping @Sendable (String) -> Void = { _ in }) async throws -> (
+    store: RedisClusterKeyspace, process: Process
+  ) {
     let process = Process(self)
     processes.append(process)
     let seeds = cluster.shards.flatMap { [$0.address, $0.replica].compactMap { $0 } }
     let client = ServerClient(process, seeds, execute: { [time] in time.after(0, $0) }, stop: {})
     return (
-      try await RedisClusterKeyspace(client, modules: NodeModules(of: []), limit: limit, coder: .json, seed: time.random.next()), process
+      try await RedisClusterKeyspace(
+        client, modules: NodeModules(of: []), limit: limit, coder: .json, seed: time.random.next(), warn: warn), process
     )
+  }
+
+  func everywhere(_ line: String) {
+    for shard in cluster.shards { #expect(shard.call([words(line)]).first?.isError == false, "\(line)") }
+  }
+
+  /// Runs `body` while the slot of a key has begun to move, and returns when it has moved.
+  func whileMoving(_ key: Bytes, _ body: () async throws -> Void) async throws {
+    let finish = cluster.beginMoving(HashSlot.of(key.array))
+    try await body()
+    finish()
+    while cluster.isResharding { await wait(milliseconds: 20) }
   }
 
   func wait(milliseconds: Int64) async { await withCheckedContinuation { done in time.after(milliseconds) { done.resume() } } }

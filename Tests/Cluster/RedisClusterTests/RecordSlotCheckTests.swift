@@ -65,8 +65,9 @@ import Testing
     try await carts.insert(Cart(id: "a", total: 0))
     #expect(await refusal { _ = try carts.page(1) }.hasSuffix("pass .local"))
     #expect(await refusal { _ = try carts.get("a") }.hasSuffix("pass .local"))
-    #expect(await refusal { _ = try await node.transaction { try $0.all(Cart.where(.all)) } }.hasSuffix("in a closure or a command"))
+    #expect(await refusal { _ = try await node.transaction { try $0.all(Cart.where(.all)) } }.hasSuffix("give its type a partition key"))
+    #expect(await refusal { _ = try await node.transaction { try $0.keys(pattern: "*") } }.hasSuffix("need all keys"))
     #expect(await refusal { try await carts.insert(Cart(id: "{u}a", total: 0)) }.hasSuffix("use a partition key instead"))
-    #expect(await refusal { try await node.collection(Line.self).insert(Line(id: 1, cart: "a")) }.hasSuffix("references of 'line'"))
+    #expect(await refusal { try await node.collection(Line.self).insert(Line(id: 1, cart: "a")) }.contains("from 'line' to 'cart'"))
   }
 }

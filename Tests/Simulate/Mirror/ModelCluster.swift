@@ -13,6 +13,7 @@ final class ModelCluster {
   /// Slots that have left their first owner.
   private var owners: [Int: Int] = [:]
   private var migration: (slot: Int, to: Int)?
+  var scripts: ModelScripts = ModelScripts()
 
   init(_ time: Timeline, shards count: Int, hasReplicas: Bool) {
     self.time = time
@@ -57,6 +58,12 @@ final class ModelCluster {
     return missing > 0 && Set(keys).count > 1 ? "TRYAGAIN Multiple keys request during rehashing of slot" : nil
   }
 
+  /// The command as the shard's engine must get it: see `ModelScripts`.
+  func refusing(_ command: [[UInt8]], at shard: ModelShard) -> [[UInt8]] {
+    let leaving: Int? = migration.flatMap { owner(of: $0.slot) === shard ? $0.slot : nil }
+    return scripts.refusing(command, isLeaving: { $0 == leaving }, isServed: { owner(of: $0) === shard })
+  }
+
   /// The reply to `CLUSTER SLOTS`.
   var slots: RESPValue {
     let firsts: [Int] = shards.indices.map { ($0 * HashSlot.count + shards.count - 1) / shards.count }
@@ -83,6 +90,15 @@ final class ModelCluster {
     time.note("slot \(slot) begins to move from \(owner(of: slot).address) to \(shards[to].address)")
     migration = (slot, to)
     moveNextKey(slot, to)
+  }
+
+  var isResharding: Bool { migration != nil }
+
+  /// Begins to move the slot to the next shard, and returns a closure that moves its keys.
+  func beginMoving(_ slot: Int) -> () -> Void {
+    let to: Int = ((shards.firstIndex { $0 === owner(of: slot) } ?? 0) + 1) % shards.count
+    migration = (slot, to)
+    return { [self] in moveNextKey(slot, to) }
   }
 
   private func moveNextKey(_ slot: Int, _ index: Int) {

@@ -158,7 +158,9 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
       } else if let answer = answer(name, command, end) {
         reply([answer])
       } else if end.session.gates.contains(.blocked)
-        || RESPCommand.encode(command).withUnsafeBytes({ end.shard.core?.receive(end.session, $0, now: time.now) }) == 0
+        || RESPCommand.encode(cluster.refusing(command, at: end.shard)).withUnsafeBytes({
+          end.shard.core?.receive(end.session, $0, now: time.now)
+        }) == 0
       {
         // Writes are paused.
         return wait(milliseconds: 10) {}

@@ -32,6 +32,10 @@ package enum Bucket {
   /// `{~84}`
   package static func tag(_ bucket: Int) -> [UInt8] { tags[bucket] }
 
+  /// A hash tag for any slot.
+  static func tag(inSlot slot: Int) -> [UInt8] { slotTags[slot] }
+  private static let slotTags: [[UInt8]] = firstTags(HashSlot.count) { $0 }
+
   /// nil for most slots.
   package static func inSlot(_ slot: Int) -> Int? {
     HashSlot.of(tags[slot * count / HashSlot.count]) == slot ? slot * count / HashSlot.count : nil

@@ -10,14 +10,17 @@
 /// e TIME                  when it expires
 /// ```
 ///
+/// The member `z` *seals* the index: every record of the bucket has a listing. An index that was evicted or deleted lacks the seal, even
+/// after later writes have created the key again. `y` and a token mark an index that a client is comparing with the bucket's keys.
+///
 /// A *listing* (`r`, the id, the heads with their lengths, the end of the key) names a record's entries, so that a write can remove them
-/// without the old value. It also has a head `p` with a hash of the partition key. A bucket is complete for a version if its tree 0 has
-/// as many entries as there are listings.
+/// without the old value. It also has a head `p` with a hash of the partition key. A bucket is complete for a version if it is sealed,
+/// and its tree 0 has as many entries as there are listings.
 ///
 /// A reply has a status, the server's time, the claims that records have given up, and what belongs to the status. `BucketCalls.swift`
-/// makes the arguments.
+/// and `SlotCommit.swift` make the arguments.
 package enum BucketScript {
-  package static let script: ServerScript = ServerScript(entries + reading + writing + operations)
+  package static let script: ServerScript = ServerScript(entries + reading + committing + operations)
 
   /// Makes a server keep the script, without the right to `SCRIPT LOAD`.
   package static var loading: [[UInt8]] { ServerScript.Call(script, keys: [], []).words(withSource: true) }
@@ -42,7 +45,8 @@ package enum BucketScript {
     end
     local function count(index, prefix) return call('ZLEXCOUNT', index, '[' .. prefix, '(' .. prefix .. '\255') end
     local function nameIn(member) return sub(member, -1 - byte(member, -1), -2) end
-    local function isComplete(index, version) return count(index, 'r') == count(index, version .. '\0') end
+    local function isSealed(index) return count(index, 'z') > 0 end
+    local function isComplete(index, version) return isSealed(index) and count(index, 'r') == count(index, version .. '\0') end
 
     local function listed(index, id)
       local listing, heads = members(index, 'r' .. id, 1)[1], {}
@@ -144,11 +148,21 @@ package enum BucketScript {
       return withValues(prefix, found)
     end
 
-    local function read()
+    -- While the slot moves, the records may be on another server than their index. The reply then has entries in place of records.
+    local function read(isMoving)
       local index, prefix, version, wanted, limit = word(), word(), word(), word(), word()
-      local expiry = purge(index, prefix, 200)
-      if expiry < 0 then return reply('busy') end
-      if not isComplete(index, version) then return reply('lacking', lacking(index, prefix, version)) end
+      local expiry
+      if isMoving then
+        if not isComplete(index, version) then return reply('moving') end
+        local first = members(index, 'e', 1)[1]
+        expiry = first and tonumber(sub(first, 2, 20)) or 0
+        if wanted == 'records' or first and expiry <= now then wanted = 'entries' end
+      else
+        if not isSealed(index) then return reply('unsealed') end
+        expiry = purge(index, prefix, 200)
+        if expiry < 0 then return reply('busy') end
+        if not isComplete(index, version) then return reply('lacking', lacking(index, prefix, version)) end
+      end
       local results = {}
       while at < #ARGV do
         local command, from, to = word(), word(), word()
@@ -156,118 +170,15 @@ package enum BucketScript {
         results[#results + 1] = wanted == 'records' and withValues(prefix, found) or found
       end
       local unreadable = count(index, version .. '\3')
-      return reply('done', results, expiry, unreadable, unreadable > 0 and withValues(prefix, members(index, version .. '\3', 1)) or {})
-    end
-
-    """#
-
-  private static let writing: String = #"""
-    local function stateOf(key, field)
-      if field then
-        local value = redis.pcall('HGET', key, field)
-        return type(value) == 'string' and 's' .. value or '', -1
-      end
-      local kind = call('TYPE', key).ok
-      return kind == 'none' and '' or kind == 'string' and 's' .. call('GET', key) or 'd' .. call('DUMP', key), call('PEXPIRETIME', key)
-    end
-
-    -- Returns the present states of the keys and fields that a closure has used, unless all are as it has seen them.
-    local function changes()
-      local states, isChanged = {}, false
-      for _ = 1, tonumber(word()) do
-        local place, fingerprint, seen = words(), word(), word()
-        local state, expiry = stateOf(place[1], place[2])
-        isChanged = isChanged or redis.sha1hex(state) ~= fingerprint or string.format('%.0f', expiry) ~= seen
-        states[#states + 1] = {state, expiry}
-      end
-      return isChanged and states
-    end
-
-    -- An instance of another version may still need its entries. Those of a third version replace them.
-    local function keepOtherVersion(record, old)
-      local versions = 0
-      for _, head in ipairs(old) do if #head == 6 and sub(head, 1, 1) == 'i' then versions = versions + 1 end end
-      for _, head in ipairs(old) do if versions < 2 or sub(head, 1, 1) ~= 'i' then record.heads[#record.heads + 1] = head end end
-    end
-
-    -- Completes the record's heads. Returns a reply if it cannot be written.
-    local function check(record, number, written, claims)
-      local index, mode, heads = record.index, record.mode, record.heads
-      local exists, old, isChecked = record.exists, record.old, mode == 'new' or mode == 'put'
-      if mode == 'new' and exists then return reply('taken', number) end
-      local rival = isChecked and not exists and record.rival ~= '' and call('GET', record.rival)
-      if rival then return reply('rival', number, rival) end
-      local held, missing = {}, {}
-      for _, head in ipairs(old) do
-        held[head] = true
-        if isChecked and sub(head, 1, 1) == 'p' and sub(heads[1], 1, 1) == 'p' and head ~= heads[1] then return reply('partition', number) end
-      end
-      for _, head in ipairs(isChecked and heads or {}) do
-        if sub(head, 1, 1) == 'u' and not held[head] then
-          if not isComplete(index, record.version) then return reply('incomplete', number) end
-          local other = holder(index, record.prefix, head, written)
-          if other then return reply('duplicate', number, head, other) end
-        end
-      end
-      for _, claim in ipairs(record.taken) do
-        if now > tonumber(sub(record.token, 4, 16)) or call('EXISTS', index .. ':' .. record.token) == 1 then return reply('revoked') end
-        heads[#heads + 1] = 'c' .. claim .. record.token
-      end
-      for _, claim in ipairs(record.wanted) do
-        if claims[claim] then heads[#heads + 1] = claims[claim] else missing[#missing + 1] = claim end
-      end
-      if #missing > 0 then return reply('claims', number, missing) end
-      for _, claim in ipairs(record.given) do heads[#heads + 1] = 'c' .. claim .. sub(record.token, 1, 3) .. string.rep('0', 24) end
-      if mode == 'index' then
-        record.isOutdated = redis.sha1hex(call('MGET', record.key)[1] or '') ~= record.value
-        if #heads > 0 then keepOtherVersion(record, old) end
-      end
-      for _, head in ipairs(heads) do stillHeld[head] = true end
-    end
-
-    local function commit()
-      local states = changes()
-      if states then return reply('changed', states) end
-      local records, written, claims, existed, done = {}, {}, {}, {}, 0
-      for i = 1, tonumber(word()) do
-        local record = {}
-        for _, part in ipairs({'index', 'prefix', 'version', 'id', 'name', 'mode', 'value', 'rival', 'token'}) do record[part] = word() end
-        for _, part in ipairs({'options', 'heads', 'taken', 'wanted', 'given'}) do record[part] = words() end
-        record.key = record.prefix .. record.name
-        record.exists = call('EXISTS', record.key) == 1
-        record.old = record.exists and listed(record.index, record.id) or {}
-        -- A claim may pass from one of these records to another.
-        for _, head in ipairs(record.old) do if sub(head, 1, 1) == 'c' then claims[sub(head, 2, -28)] = head end end
-        records[i], written[record.key] = record, true
-      end
-      for i, record in ipairs(records) do
-        local refusal = check(record, i - 1, written, claims)
-        if refusal then return refusal end
-        existed[i] = record.exists and 1 or 0
-      end
-      local isDone, problem = pcall(function()
-        while at < #ARGV do call(unpack(words())) done = done + 1 end
-        for _, record in ipairs(records) do
-          if record.mode == 'delete' then
-            call('DEL', record.key)
-          elseif record.mode ~= 'index' then
-            call('SET', record.key, record.value, unpack(record.options))
-          end
-          if record.mode ~= 'index' then done = done + 1 announce(record.index) end
-          if not record.isOutdated then setEntries(record.index, record.prefix, record.id, record.name, record.heads) end
-        end
-        for _, record in ipairs(records) do purge(record.index, record.prefix, 3) end
-      end)
-      if isDone then return reply('done', existed) end
-      problem = type(problem) == 'table' and problem.err or problem
-      return done == 0 and {err = problem} or reply('failed', problem)
+      local first = unreadable > 0 and members(index, version .. '\3', 1) or {}
+      return reply('done', results, expiry, unreadable, isMoving and first or withValues(prefix, first))
     end
 
     """#
 
   private static let operations: String = #"""
     local operation = word()
-    if operation == 'read' then return read() end
+    if operation == 'read' or operation == 'peek' then return read(operation == 'peek') end
     if operation == 'commit' then return commit() end
 
     if operation == 'claim' then
@@ -281,12 +192,37 @@ package enum BucketScript {
 
     local index, prefix = word(), word()
     if operation == 'revoke' then
-      local claim, token = word(), word()
+      local claim, token, needsSeal = word(), word(), word() == '1'
       local name = holder(index, prefix, 'c' .. claim, {})
       if name then return reply('held', name) end
+      if needsSeal and not isSealed(index) then return reply('unsealed') end
       -- The hour allows for a clock that is set back.
       local limit = (tonumber(sub(token, 4, 16)) or 0) + 3600000
       if limit > now then call('SET', index .. ':' .. token, '', 'PXAT', string.format('%.0f', limit)) end
+      return reply('done')
+    end
+
+    if operation == 'open' then
+      if isSealed(index) then return reply('sealed') end
+      call('ZADD', index, 0, 'y' .. word())
+      return reply('done')
+    end
+
+    if operation == 'unlisted' then
+      local found = {}
+      while at < #ARGV do
+        local id, name = word(), word()
+        if #members(index, 'r' .. id, 1) == 0 then found[#found + 1] = name .. char(#name) end
+      end
+      return reply('done', withValues(prefix, found))
+    end
+
+    -- Without its mark, the index was lost again during the comparison.
+    if operation == 'seal' then
+      if count(index, 'y' .. word()) > 0 then
+        call('ZADD', index, 0, 'z')
+        inParts('ZREM', index, members(index, 'y', -1))
+      end
       return reply('done')
     end
 

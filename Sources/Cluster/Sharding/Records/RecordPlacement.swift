@@ -75,7 +75,7 @@ package struct RecordPlacement: Sendable {
     isSpread = isRedisCluster && !Self.hasTag(schema.layout.prefix)
   }
 
-  private static func hasTag(_ name: [UInt8]) -> Bool { name.withUnsafeBytes { HashSlot.tag(of: $0).count < $0.count } }
+  static func hasTag(_ name: [UInt8]) -> Bool { name.withUnsafeBytes { HashSlot.tag(of: $0).count < $0.count } }
 
   package var layout: DocumentLayout { schema.layout }
   package var buckets: Range<Int> { 0..<(isSpread ? Bucket.count : 1) }

@@ -13,7 +13,8 @@ extension Writer {
       guard let id: Int = ids.newID(from: key, stored: try counter(key), span: span, next) else { throw .noMoreIDs(key) }
       return id
     }
-    return try (Referee.current(in: database.engine)?.sequences ?? Sequences(term: 0)).advance(key, in: self, to: next)
+    let sequences: Sequences = Referee.current(in: database.engine)?.sequences ?? Sequences(term: 0)
+    return try assuming { () throws(TernError) -> Int in try sequences.advance(key, in: self, to: next) }
   }
 
   /// Keeps the counter from giving an id that the program has chosen. An older leader and a Redis Cluster cannot do that without a conflict.

@@ -81,27 +81,72 @@ struct ClusterRecords: Sendable {
   func read(_ sources: [Plan.Source], _ wanted: RecordPlacement.Wanted, limit: Int?, in buckets: [Int]) async throws -> [Reading] {
     let ranges: [[UInt8]] = placement.ranges(sources, wanted, limit: limit)
     async let isIndexed: Void = UnindexedRecords(cluster: cluster, placement: placement).checkNone()
-    let readings: [Reading] = try await buckets.concurrentMap { try await read(ranges, in: $0) }
+    let readings: [Reading] = try await buckets.concurrentMap { try await read(ranges, wanted, in: $0) }
     try await isIndexed
     return readings
   }
 
-  private func read(_ ranges: [[UInt8]], in bucket: Int) async throws -> Reading {
+  private func read(_ ranges: [[UInt8]], _ wanted: RecordPlacement.Wanted, in bucket: Int) async throws -> Reading {
     var end: Duration = cluster.deadline()
+    var isMoving: Bool = false
     repeat {
-      let reply: BucketReply = try await cluster.runInBucket(placement.read(ranges, in: bucket), until: cluster.deadline())
-      guard reply.status != "done" else {
-        return Reading(
-          bucket: bucket, results: reply[0].elements ?? [], nextExpiry: reply[1].integer.flatMap { $0 > 0 ? Int64($0) : nil },
-          unreadableCount: reply[2].integer ?? 0, firstUnreadable: records(in: reply[3], of: bucket).first?.record)
+      let reply: BucketReply? = try await cluster.runUnlessMoving(placement.read(ranges, in: bucket))
+      isMoving = reply == nil
+      switch reply {
+      case nil:
+        if let reading: Reading = try await readMoving(ranges, wanted, in: bucket) { return reading }
+        try await cluster.pause(for: .milliseconds(20))
+      case let reply? where reply.status == "done": return reading(reply, of: bucket, reply[0].elements ?? [], unreadable: reply[3])
+      case let reply? where reply.status == "unsealed":
+        // The search takes as long as it needs, but an index that is lost again and again ends at the time limit.
+        let began: Duration = cluster.uptime
+        try await IndexRecovery(records: self).run(for: bucket)
+        end += max(.zero, cluster.uptime - began - .milliseconds(100))
+      case let reply?:
+        let count: Int = try await index(reply[0], in: bucket)
+        // A build takes as long as it needs. Only a race with instances of another version ends at the time limit.
+        if reply.status == "busy" || count >= Self.repairCount / 2 { end = cluster.deadline() }
       }
-      let lacking: [RecordWrite] = records(in: reply[0], of: bucket)
-      if !lacking.isEmpty { try await index(lacking, in: bucket) }
-      // A build takes as long as it needs. Only a race with instances of another version ends at the time limit.
-      if reply.status == "busy" || lacking.count >= Self.repairCount / 2 { end = cluster.deadline() }
     } while cluster.uptime < end
+    let name: String = placement.layout.name
+    if isMoving { throw TernError(.unavailable, "an index of '\(name)' is incomplete, and cannot be filled while its slot moves") }
     throw TernError(
-      line: "\(NotLeading.indexing) records of '\(placement.layout.name)' are written faster than this version can index them")
+      line: "\(NotLeading.indexing) the index of '\(name)' does not become complete: another version writes its records, or it is evicted")
+  }
+
+  /// Reads the index on the server that has it, and then each record on its own. Nobody writes to the bucket until the move is over.
+  /// Returns nil if the index is incomplete.
+  private func readMoving(_ ranges: [[UInt8]], _ wanted: RecordPlacement.Wanted, in bucket: Int) async throws -> Reading? {
+    let reply: BucketReply = try await cluster.runInBucket(placement.peek(ranges, in: bucket), until: cluster.deadline())
+    guard reply.status == "done" else { return nil }
+    var results: [Reply] = reply[0].elements ?? []
+    // A count has entries as well if some of their records may have expired.
+    for i in results.indices where wanted != .entries && results[i].elements != nil {
+      let found: Reply = try await withValues(results[i], in: bucket)
+      results[i] = wanted == .count ? .integer(found.pairs.count { $0.value != nil }) : found
+    }
+    return reading(reply, of: bucket, results, unreadable: try await withValues(reply[3], in: bucket))
+  }
+
+  /// Entries and values in turn.
+  private func withValues(_ entries: Reply, in bucket: Int) async throws -> Reply {
+    var rest: ArraySlice<Reply> = (entries.elements ?? [])[...]
+    var found: [Reply] = []
+    while !rest.isEmpty {
+      let pairs: [[Reply]] = try await Array(rest.prefix(Self.repairCount)).concurrentMap { entry in
+        let key = Bytes(placement.tag(bucket) + placement.key(inEntry: entry.bytes?.array ?? []))
+        return [entry, try await cluster.reply(to: KeyspaceRequest("MGET").value(key), until: cluster.deadline())[0]]
+      }
+      found += pairs.joined()
+      rest = rest.dropFirst(Self.repairCount)
+    }
+    return .array(found)
+  }
+
+  private func reading(_ reply: BucketReply, of bucket: Int, _ results: [Reply], unreadable: Reply) -> Reading {
+    Reading(
+      bucket: bucket, results: results, nextExpiry: reply[1].integer.flatMap { $0 > 0 ? Int64($0) : nil },
+      unreadableCount: reply[2].integer ?? 0, firstUnreadable: records(in: unreadable, of: bucket).first?.record)
   }
 
   /// - Parameter reply: entries and values in turn
@@ -113,18 +158,22 @@ struct ClusterRecords: Sendable {
     }
   }
 
-  /// Adds this version's entries for records that another has written.
-  private func index(_ writes: [RecordWrite], in bucket: Int) async throws {
-    let inBucket: [RecordWrite] = try writes.map { write in
+  /// Adds this version's entries for records that lack them, and returns the number of records.
+  ///
+  /// - Parameter reply: entries and values in turn
+  @discardableResult
+  func index(_ reply: Reply, in bucket: Int) async throws -> Int {
+    let inBucket: [RecordWrite] = try records(in: reply, of: bucket).map { write in
       var record: PlacedRecord = write.record
       guard record.error != nil || record.bucket == bucket else { throw placement.otherLayout("with another partition key") }
       record.bucket = bucket
       return RecordWrite(record, .index, write.value)
     }
     // Of two duplicates in one commit, each would revoke the other's claim.
-    for part in placement.hasClaimedIndex ? inBucket.map({ [$0] }) : [inBucket] {
+    for part in placement.hasClaimedIndex ? inBucket.map({ [$0] }) : [inBucket] where !part.isEmpty {
       _ = try await RecordCommit.perform(SlotCommit(records: part), on: cluster, until: cluster.deadline())
     }
+    return inBucket.count
   }
 
   /// Returns when all records of the buckets have this version's entries.
@@ -155,11 +204,15 @@ extension RedisClusterKeyspace {
     try await turns.begin(-1, within: .longest)
     defer { turns.end(-1) }
     if let facts = collections.withLock({ $0[id] }) { return ClusterRecords(cluster: self, placement: placement, facts: facts) }
-    try await RecordMigration(cluster: self, placement: placement).run()
+    if let named: any NamedSchema = schema as? any NamedSchema { declare(named) }
+    let isNew: Bool = try await RecordMigration(cluster: self, placement: placement).run()
     let counter: Bytes = placement.layout.counterKey
     let last: Int? = schema.clusterLayout.partitionField == nil ? nil : try await get(counter, as: Int.self)
     let facts: ClusterRecords.Facts = ClusterRecords.Facts(lastSharedID: last.map { (counter.array, $0) })
     collections.withLock { $0[id] = facts }
-    return ClusterRecords(cluster: self, placement: placement, facts: facts)
+    let records = ClusterRecords(cluster: self, placement: placement, facts: facts)
+    // A query would seal the indexes, too, but cannot while their slots move.
+    if isNew { try? await IndexRecovery(records: records).run(for: nil) }
+    return records
   }
 }

@@ -26,8 +26,7 @@ struct ClusterSearch<Value: Record>: Sendable {
   init(_ search: RecordSearch<Value>, _ records: ClusterRecords) {
     self.search = search
     self.records = records
-    let partitions: [[UInt8]]? = records.placement.isPartitioned ? search.partitions : nil
-    buckets = partitions.map { Set($0.map(Bucket.of)).sorted() } ?? Array(records.placement.buckets)
+    buckets = search.buckets(in: records.placement)
   }
 
   /// As `RecordSearch.find`.
@@ -43,10 +42,12 @@ struct ClusterSearch<Value: Record>: Sendable {
 
   func count() async throws -> Int {
     let plan: Plan = search.plan(limit: .max, isOrdered: false, in: nil)
-    if plan.isExact, !plan.mayRepeat {
+    // The entries of an evicted record stay, so only its value shows that it is gone.
+    let policy: EvictionWatch.Policy = await records.cluster.eviction.policy(of: records.cluster)
+    if plan.isExact, !plan.mayRepeat, policy != .evictsAny {
       let readings: [ClusterRecords.Reading] = try await read(plan.sources, .count, limit: nil, in: buckets)
       // The records that this version cannot read are among the ids.
-      if readings.allSatisfy({ $0.unreadableCount == 0 }) {
+      if readings.allSatisfy({ $0.unreadableCount == 0 && (policy == .keepsKeys || $0.nextExpiry == nil) }) {
         try search.checkOrder()
         return readings.flatMap(\.results).reduce(0) { $0 &+ ($1.integer ?? 0) }
       }
@@ -125,7 +126,7 @@ struct ClusterSearch<Value: Record>: Sendable {
       for reading in window.overview {
         for (source, entries) in zip(sources, reading.results) {
           for entry in entries.elements ?? [] {
-            guard let key: [UInt8] = sortKey(of: entry.bytes?.array ?? [], in: source) else { return nil }
+            guard let key: [UInt8] = records.placement.sortKey(ofEntry: entry.bytes?.array ?? [], in: source) else { return nil }
             firsts.append((key, reading.bucket))
           }
         }
@@ -140,18 +141,12 @@ struct ClusterSearch<Value: Record>: Sendable {
     for reading in window.readings {
       for (source, result) in zip(sources, reading.results) {
         guard let elements: [Reply] = result.elements, elements.count / 2 >= batch else { continue }
-        guard let last: [UInt8] = sortKey(of: elements[elements.count - 2].bytes?.array ?? [], in: source) else { return nil }
+        let entry: [UInt8] = elements[elements.count - 2].bytes?.array ?? []
+        guard let last: [UInt8] = records.placement.sortKey(ofEntry: entry, in: source) else { return nil }
         if window.end?.precedes(last) != true { window.end = last }
       }
     }
     return window
-  }
-
-  /// As `RecordRow.sortKey`; nil if the entry's values may have been cut.
-  private func sortKey(of entry: [UInt8], in source: Plan.Source) -> [UInt8]? {
-    let values: ArraySlice<UInt8> = records.placement.values(inEntry: entry)
-    guard values.count <= DocumentLayout.entryBytesMax else { return nil }
-    return values.dropFirst(source.sortKeyStart ?? 0).map { source.isDescending ? ~$0 : $0 }
   }
 
   // MARK: reading
@@ -192,6 +187,13 @@ struct ClusterSearch<Value: Record>: Sendable {
       guard let value, let id: [UInt8] = records.placement.id(of: records.placement.key(inEntry: entry)) else { return nil }
       return id.withUnsafeBytes { id in value.withUnsafeBytes { search.row(id: id, json: $0) } }
     }
+  }
+}
+
+extension RecordSearch {
+  /// Those that can have matches.
+  func buckets(in placement: RecordPlacement) -> [Int] {
+    (placement.isPartitioned ? partitions : nil).map { Set($0.map(Bucket.of)).sorted() } ?? Array(placement.buckets)
   }
 }
 

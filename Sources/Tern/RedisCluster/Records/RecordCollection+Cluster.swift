@@ -22,10 +22,9 @@ extension RecordCollection {
   /// Returns false if the id of a new record is taken.
   func put(_ record: Value, isNew: Bool, _ lifetime: Duration?, in records: ClusterRecords) async throws -> Bool {
     let key: RecordSchema<Value>.Key = try schema.key(record.id)
-    guard schema.references.isEmpty else { throw schema.noIndexes }
-    guard records.placement.isIndexed(key.name.array) else {
+    guard records.placement.isIndexed(key.name.array), schema.references.isEmpty else {
       return try await ClusterTransaction.perform(on: records.cluster) { db in
-        if isNew, db.exists(key.name) { return false }
+        if isNew, db.exists(try db.reader.key(record.id, schema).name) { return false }
         try db.upsert(record, expiresIn: lifetime)
         return true
       }

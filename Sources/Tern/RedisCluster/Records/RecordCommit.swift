@@ -11,8 +11,7 @@ struct RecordCommit {
   enum Outcome {
     /// For each record, whether it existed.
     case applied(existed: [Bool])
-    /// What the places hold that the commit has seen, and the server's time.
-    case changed([SlotCommit.State], time: Int64)
+    case changed(SlotReading)
     /// A record with this key exists.
     case taken([UInt8])
   }
@@ -75,18 +74,21 @@ struct RecordCommit {
 
   /// nil if another attempt is needed.
   private mutating func attempt() async throws -> Outcome? {
-    for i in commit.records.indices { try await takeClaims(for: i) }
-    let writes: Bool = !commit.effects.isEmpty || commit.records.contains { $0.mode != .index }
+    try await takeClaims()
+    let writes: Bool = commit.hasCommands || commit.records.contains { $0.mode != .index }
     let reply: BucketReply = try await cluster.runInBucket(commit.call, isRepeatable: !writes, until: end)
     switch reply.status {
     case "done": return .applied(existed: reply[0].elements?.map { $0.integer == 1 } ?? [])
-    case "changed":
-      let states: [Reply] = reply[0].elements ?? []
-      return .changed(
-        states.map { SlotCommit.State(bytes: $0[0].bytes?.array ?? [], expiry: Int64($0[1].integer ?? -2)) }, time: reply.time)
+    case "changed": return .changed(try SlotReading(reply, to: commit))
     case "revoked": return nil
-    // For instance, the user lacks a permission.
-    case "failed": throw TernError(.outcomeUnknown, "UNCERTAIN a part of the effects was refused: \(reply[0].string ?? "")")
+    case "claims":
+      missing.formUnion(reply[0].elements?.compactMap { $0.bytes?.array } ?? [])
+      return nil
+    case "unready" where commit.ranges.indices.contains(reply[0].integer ?? -1):
+      let range: RangeRead = commit.ranges[reply[0].integer ?? 0].range
+      try await cluster.records(range.placement.schema).complete([range.bucket])
+      return nil
+    case "failed": throw TernError.partial(reply[0].string ?? "")
     default: break
     }
     guard let number: Int = reply[0].integer, commit.records.indices.contains(number) else {
@@ -100,7 +102,6 @@ struct RecordCommit {
     let placement: RecordPlacement = record.placement
     let detail: [UInt8] = reply[1].bytes?.array ?? []
     switch reply.status {
-    case "claims": missing.formUnion(reply[1].elements?.compactMap { $0.bytes?.array } ?? [])
     case "incomplete": try await cluster.records(placement.schema).complete([record.bucket])
     case "partition": throw TernError.partitionChanges(Bytes(record.key))
     case "duplicate":
@@ -121,20 +122,28 @@ struct RecordCommit {
     case held([UInt8], bucket: Int?)
   }
 
-  private mutating func takeClaims(for number: Int) async throws {
-    let write: RecordWrite = commit.records[number]
-    let record: PlacedRecord = write.record
-    let wanted: [Claim] = record.claims.filter { missing.contains($0.key) && !write.given.contains($0) }
-    guard !wanted.isEmpty else { return }
-    if write.mode != .index, wanted.contains(where: { $0.index != nil }) {
-      try await cluster.records(record.placement.schema).completeClaims()
+  /// Takes the missing claims of all records at the same time.
+  private mutating func takeClaims() async throws {
+    var requests: [(number: Int, claim: Claim)] = []
+    for (number, write) in commit.records.enumerated() {
+      let record: PlacedRecord = write.record
+      let wanted: [Claim] = record.claims.filter { missing.contains($0.key) && !write.given.contains($0) }
+      guard !wanted.isEmpty else { continue }
+      if write.mode != .index {
+        if await cluster.eviction.policy(of: cluster) == .evictsAny { throw TernError.evictsClaims(of: record) }
+        if wanted.contains(where: { $0.index != nil }) { try await cluster.records(record.placement.schema).completeClaims() }
+      }
+      let deadline: Int64 = try await cluster.serverTime(until: end) + Self.tokenMilliseconds
+      commit.records[number].token = ClaimToken(bucket: record.bucket, deadline: deadline, random: cluster.random())
+      commit.records[number].taken = wanted
+      requests += wanted.map { (number, $0) }
     }
-    let deadline: Int64 = try await cluster.serverTime(until: end) + Self.tokenMilliseconds
-    let token: ClaimToken = ClaimToken(bucket: record.bucket, deadline: deadline, random: cluster.random())
-    commit.records[number].token = token
-    commit.records[number].taken = wanted
-    let results: [Claiming] = try await wanted.concurrentMap { [self] in try await take($0, with: token, for: record) }
-    for case (let claim, .held(let other, let bucket)) in zip(wanted, results) {
+    let results: [Claiming] = try await requests.concurrentMap { [self] in try await take($0.claim, for: commit.records[$0.number]) }
+    for (request, result) in zip(requests, results) {
+      guard case .held(let other, let bucket) = result else { continue }
+      let (number, claim): (Int, Claim) = request
+      let write: RecordWrite = commit.records[number]
+      let record: PlacedRecord = write.record
       commit.records[number].taken.removeAll { $0 == claim }
       if other == record.key, bucket == record.bucket { continue }
       // Duplicates that are older than their index stay, as on a node.
@@ -151,7 +160,8 @@ struct RecordCommit {
     }
   }
 
-  private func take(_ claim: Claim, with token: ClaimToken, for record: PlacedRecord) async throws -> Claiming {
+  private func take(_ claim: Claim, for write: RecordWrite) async throws -> Claiming {
+    let (record, token): (PlacedRecord, ClaimToken) = (write.record, write.token)
     let placement: RecordPlacement = record.placement
     let home: Int = placement.home(of: record.key)
     let rival: [UInt8] = claim.index == nil ? placement.tag(home) + record.key : []
@@ -162,7 +172,7 @@ struct RecordCommit {
       if reply.status == "taken" { return .held(record.key, bucket: home) }
       expected = reply[0].bytes.flatMap { $0.isEmpty ? nil : ClaimToken($0.array) }
       if reply.status == "done" || expected == token { return .taken }
-      if let expected, let other: [UInt8] = try await holder(of: claim, expected, placement) {
+      if let expected, let other: [UInt8] = try await holder(of: claim, expected, placement, isIndexing: write.mode == .index) {
         return .held(other, bucket: expected.bucket)
       }
     } while cluster.uptime < end
@@ -170,10 +180,18 @@ struct RecordCommit {
   }
 
   /// The key of the record that holds a claim. Without one, the token is revoked.
-  private func holder(of claim: Claim, _ token: ClaimToken, _ placement: RecordPlacement) async throws -> [UInt8]? {
+  ///
+  /// - Parameter isIndexing: the caller may be recovering that index, and so cannot wait for it
+  private func holder(of claim: Claim, _ token: ClaimToken, _ placement: RecordPlacement, isIndexing: Bool = false) async throws -> [UInt8]?
+  {
     guard let bucket: Int = token.bucket else { return nil }
-    let reply: BucketReply = try await cluster.runInBucket(placement.revoke(token, of: claim, in: bucket), until: end)
-    return reply.status == "held" ? placement.layout.prefix + (reply[0].bytes ?? "") : nil
+    while true {
+      let reply: BucketReply = try await cluster.runInBucket(
+        placement.revoke(token, of: claim, in: bucket, needsSeal: !isIndexing), until: end)
+      guard reply.status == "unsealed" else { return reply.status == "held" ? placement.layout.prefix + (reply[0].bytes ?? "") : nil }
+      guard cluster.uptime < end else { throw TernError(.unavailable, "an index of '\(placement.layout.name)' is lost again and again") }
+      try await cluster.records(placement.schema).complete([bucket])
+    }
   }
 
   /// After an attempt that was certainly not applied.
@@ -184,6 +202,22 @@ struct RecordCommit {
 }
 
 extension TernError {
+  private static let partialCode: String = "PARTIAL"
+
+  /// Some of the writes were applied, so the call must not be repeated.
+  var isPartial: Bool { serverCode == Self.partialCode }
+
+  fileprivate static func partial(_ reason: String) -> TernError {
+    TernError(.outcomeUnknown, "UNCERTAIN the server refused a write, and the earlier ones stay: \(reason)", serverCode: partialCode)
+  }
+
+  fileprivate static func evictsClaims(of record: PlacedRecord) -> TernError {
+    TernError(
+      .configuration,
+      "'\(printable(record.key))' is not written: the Redis Cluster may evict any key, and so cannot keep ids and indexes unique. "
+        + "Set its maxmemory-policy to noeviction")
+  }
+
   /// In the words of a node.
   fileprivate static func duplicate(_ key: [UInt8], _ other: [UInt8], in index: String) -> TernError {
     TernError(line: "DUPLICATE '\(printable(key))' has the same \(index) as '\(printable(other))', but the index is unique.")

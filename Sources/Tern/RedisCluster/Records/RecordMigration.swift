@@ -15,18 +15,18 @@ struct RecordMigration {
 
   private var key: Bytes { Bytes(placement.layoutKey) }
 
-  /// Returns when the collection has this program's layout.
-  func run() async throws {
+  /// Returns when the collection has this program's layout, and whether this call has given it that.
+  func run() async throws -> Bool {
     let own: String = Self.mark + String(cluster.random(), radix: 36)
     while true {
       let text: String? = try await ask(KeyspaceRequest("GET").value(key)).string
-      if text == placement.layoutText { return }
+      if text == placement.layoutText { return false }
       if let text, !text.hasPrefix(Self.mark) { throw placement.otherLayout(text) }
       if text == own {
         // Keys that move between servers may escape one search.
         while try await moveAll(as: own) > 0, placement.isSpread {}
         _ = try await ask(KeyspaceRequest("SET").value(key).value(placement.layoutText))
-        return
+        return true
       }
       if text != nil { try await cluster.pause(for: .milliseconds(20)) }
       _ = try await ask(KeyspaceRequest("SET").value(key).value(own).word("NX").word("PX").value(Self.leaseMilliseconds))
@@ -90,12 +90,22 @@ extension RedisClusterKeyspace {
   nonisolated(nonsending) func forEachPage(
     of placement: RecordPlacement, _ body: nonisolated(nonsending) ([[UInt8]]) async throws -> Void
   ) async throws {
-    let pattern: [UInt8] = placement.layout.prefix.flatMap { "*?[]\\".utf8.contains($0) ? [UInt8(ascii: "\\"), $0] : [$0] } + "*".utf8
+    try await forEachPage(after: "", placement.layout.prefix) { try await body($0.filter { placement.id(of: $0) != nil }) }
+  }
+
+  /// Searches all servers for keys with a prefix.
+  ///
+  /// - Parameter start: a pattern that comes before the prefix
+  nonisolated(nonsending) func forEachPage(
+    after start: String, _ prefix: [UInt8], _ body: nonisolated(nonsending) ([[UInt8]]) async throws -> Void
+  ) async throws {
+    let escaped: [UInt8] = prefix.flatMap { "*?[]\\".utf8.contains($0) ? [UInt8(ascii: "\\"), $0] : [$0] }
+    let pattern: [UInt8] = Array(start.utf8) + escaped + "*".utf8
     var cursor: Bytes = "0"
     repeat {
       let request: KeyspaceRequest = KeyspaceRequest("SCAN").value(cursor).word("MATCH").value(Bytes(pattern)).word("COUNT").value(2000)
       let page: Reply = try await reply(to: request, until: deadline())
-      try await body(page[1].elements?.compactMap { $0.bytes?.array }.filter { placement.id(of: $0) != nil } ?? [])
+      try await body(page[1].elements?.compactMap { $0.bytes?.array } ?? [])
       cursor = page[0].bytes ?? "0"
     } while cursor != "0"
   }

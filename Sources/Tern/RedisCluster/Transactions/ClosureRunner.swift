@@ -1,22 +1,27 @@
 internal import Synchronization
 internal import TernDrivers
 internal import TernEngine
+internal import TernIndex
 internal import TernNode
 internal import TernSharding
 
+/// What one run of a closure has seen and done.
+struct RunRecord {
+  let watch: KeyWatch
+  let coverage: CopyCoverage
+  /// As in `SlotCommit`: commands that give the same result anywhere, except for those about records.
+  fileprivate(set) var effects: [[[UInt8]]] = []
+  fileprivate(set) var additions: [[[UInt8]]] = []
+  fileprivate(set) var messages: [[[UInt8]]] = []
+  /// The keys that it has changed, with their new values if these are strings.
+  fileprivate(set) var changed: [[UInt8]: SlotCommit.State] = [:]
+}
+
 /// Runs closures and commands of the program for a store that cannot run Swift: on copies of their keys, in this process.
 final class ClosureRunner: Sendable {
-  /// Keys without a copy count as absent. Records have the keys that they have on a node.
-  typealias Copies = [SlotCommit.Place: SlotCommit.State]
-
-  /// What one run has seen and done.
   struct Run<Value> {
     let result: Result<Value, any Error>
-    let watch: KeyWatch
-    /// Commands that give the same result anywhere, except for those about records.
-    var effects: [[[UInt8]]] = []
-    /// The keys that it has changed, with their new values if these are strings.
-    var changed: [[UInt8]: SlotCommit.State] = [:]
+    let record: RunRecord
   }
 
   private struct Scratch: @unchecked Sendable {
@@ -33,28 +38,44 @@ final class ClosureRunner: Sendable {
   init(coder: any ValueCoder, modules: NodeModules) { (self.coder, self.modules) = (coder, modules) }
 
   /// - Parameter now: the store's time, in milliseconds since 1970.
-  func run<Value>(_ copies: Copies, now: Int64, isRedisCluster: Bool, _ body: (borrowing Writer) throws -> Value) throws -> Run<Value> {
+  func run<Value>(_ coverage: CopyCoverage, now: Int64, isRedisCluster: Bool, _ body: (borrowing Writer) throws -> Value) throws
+    -> Run<Value>
+  {
     let scratch = try idle.withLock { $0.popLast() } ?? make(now)
     let core = scratch.core
-    for (place, state) in copies where !state.bytes.isEmpty {
-      do throws(CommandError) { try Self.load(state, at: place, into: core, now: now) } catch {
-        throw TernError(.other, "the value at '\(printable(place.key))' cannot be read: \(error.line)")
-      }
-    }
+    try Self.prepare(core, for: coverage, now: now)
     _ = core.readFeed(scratch.feed, limit: .max)
-    let watch = KeyWatch(.copies)
+    let watch = KeyWatch(coverage)
     watch.isRedisCluster = isRedisCluster
     let result = Result {
       try core.transact(writes: true, isUndoable: true, now: now) { engine in try body(try Writer(engine, 0, coder: coder, watch: watch)) }
     }
-    var run: Run<Value> = Run(result: result, watch: watch)
-    try Self.collectEffects(of: &run, in: scratch)
+    var record = RunRecord(watch: watch, coverage: coverage)
+    try Self.collectEffects(of: &record, in: scratch)
+    while !core.engine.derived.followers.isEmpty { core.engine.derived.remove(at: 0) }
     try core.transact(writes: true, isUndoable: false, now: now) { $0.database(0).removeAll() }
     while core.engine.reclaim(steps: 10_000) {}
     _ = core.readFeed(scratch.feed, limit: .max)
+    _ = core.takeEffects()
     core.engine.log.trim(to: core.engine.log.endOffset)
     idle.withLock { if $0.count < Self.idleMax { $0.append(scratch) } }
-    return run
+    return Run(result: result, record: record)
+  }
+
+  /// Stores the copies, and indexes those of the collections that the closure queries.
+  private static func prepare(_ core: NodeCore, for coverage: CopyCoverage, now: Int64) throws(TernError) {
+    let copies: SlotCopies = coverage.copies
+    for schema in copies.indexed { IndexSet.declare(schema, in: core.engine) }
+    while core.engine.derived.build(steps: 16) {}
+    for (place, state) in copies.assumed.merging(copies.states, uniquingKeysWith: { $1 }) where !state.bytes.isEmpty {
+      do throws(CommandError) { try load(state, at: place, into: core, now: now) } catch {
+        throw TernError(.other, "the value at '\(printable(place.key))' cannot be read: \(error.line)")
+      }
+    }
+    for range in copies.ranges.keys where range.extent == .count {
+      guard let view = IndexView(core.engine, where: { $0.schema === range.placement.schema }) else { continue }
+      coverage.copiedCounts[range] = range.source?.entryCount(in: view)
+    }
   }
 
   private static func load(_ state: SlotCommit.State, at place: SlotCommit.Place, into core: NodeCore, now: Int64) throws(CommandError) {
@@ -67,8 +88,8 @@ final class ClosureRunner: Sendable {
     try core.execute(forMirror: words, now: now)
   }
 
-  private static func collectEffects<Value>(of run: inout Run<Value>, in scratch: Scratch) throws {
-    guard case .bytes(let bytes, _, _) = scratch.core.readFeed(scratch.feed, limit: .max) else { return }
+  private static func collectEffects(of run: inout RunRecord, in scratch: Scratch) throws {
+    guard !run.coverage.isIncomplete, case .bytes(let bytes, _, _) = scratch.core.readFeed(scratch.feed, limit: .max) else { return }
     let database: TernEngine.Database = scratch.core.engine.database(0)
     var reader = EffectReader(scratch.core.engine.table, from: 0, database: 0)
     reader.includesMessages = true
@@ -89,7 +110,15 @@ final class ClosureRunner: Sendable {
       reader.append(try copies(of: whole, in: database))
       while let effect = try reader.next() { effects.append(effect) }
     }
-    run.effects = effects.map(\.words)
+    for effect in effects {
+      if effect.changed.isEmpty {
+        run.messages.append(effect.words)
+      } else if effect.changed.allSatisfy({ watch.fields[Bytes($0.name)] != nil }) {
+        run.additions.append(effect.words)
+      } else {
+        run.effects.append(effect.words)
+      }
+    }
   }
 
   /// Encoded commands that give the keys their present values.

@@ -1,24 +1,23 @@
-internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
 /// The attempts at one closure on a Redis Cluster.
 ///
-/// The closure runs in this process, on what is known or guessed of its keys. One script then applies its effects if all that it has seen
-/// is true, and otherwise returns the true values for another run. So a closure that only adds keys takes one round trip, and most others
-/// take two.
+/// The closure runs in this process, on copies of its keys from one moment. When it needs another key or a query's records, the run ends
+/// (`CopyCoverage`), and one script reads all that it has used so far. After a complete run, the same script applies the effects if all
+/// that the closure has seen is unchanged, and otherwise returns the present values. So a closure takes a round trip for each key that
+/// it reads, and one for its writes.
 struct ClusterTransaction {
   private typealias Place = SlotCommit.Place
 
   private let cluster: RedisClusterKeyspace
   private let end: Duration
-  private var copies: ClosureRunner.Copies = [:]
-  /// The places that the last reply has shown, all at one moment.
-  private var confirmed: Set<Place> = []
-  /// The buckets of records whose ids do not tell them; nil for one that does not exist.
-  private var buckets: [Bytes: Int?] = [:]
-  private var collections: [ObjectIdentifier: ClusterRecords] = [:]
+  private var copies: SlotCopies = SlotCopies()
+  private var locations: RecordLocations = RecordLocations()
+  /// Records that the closure adds, and whose ids may belong to another bucket.
+  private var suspects: Set<Bytes> = []
+  private var lastLack: CopyCoverage.Lack?
   /// The server's time in the last reply.
   private var now: Int64?
   private var turn: Int?
@@ -29,11 +28,13 @@ struct ClusterTransaction {
   ) async throws -> Value {
     var transaction: ClusterTransaction = ClusterTransaction(cluster: cluster, end: cluster.deadline(after: limit))
     defer { transaction.turn.map(cluster.turns.end) }
+    let trustsCounts: Bool = await cluster.eviction.policy(of: cluster) == .keepsKeys
     while true {
       try Task.checkCancellation()
       let now: Int64 = if let now = transaction.now { now } else { try await cluster.serverTime(until: transaction.end) }
-      let run: ClosureRunner.Run<Value> = try cluster.runner.run(transaction.copies, now: now, isRedisCluster: cluster.isRedisCluster, body)
-      if try await transaction.complete(run) { return try run.result.get() }
+      let coverage = CopyCoverage(transaction.copies, referring: cluster.referringSchemas, trustsCounts: trustsCounts)
+      let run: ClosureRunner.Run<Value> = try cluster.runner.run(coverage, now: now, isRedisCluster: cluster.isRedisCluster, body)
+      if try await transaction.complete(run.record) { return try run.result.get() }
     }
   }
 
@@ -43,181 +44,171 @@ struct ClusterTransaction {
   }
 
   /// Returns false if the closure must run again.
-  private nonisolated(nonsending) mutating func complete(_ run: ClosureRunner.Run<some Any>) async throws -> Bool {
-    let watch: KeyWatch = run.watch
-    if try await openCollections(of: watch) { return false }
-    let unwritten: [Bytes] = watch.keys.filter { run.changed[$0.array]?.string == nil }
-    if try await locate(unwritten, of: watch) { return false }
-    var commit: SlotCommit = SlotCommit()
-    commit.effects = run.effects.map(cluster.routing)
-    var places: [Place] = []
-    var names: [[UInt8]] = []
-    for key in watch.keys { try add(key, of: run, to: &commit, &places, &names) }
-    names += commit.effects.filter { $0.first == Array("SPUBLISH".utf8) }.map { $0[1] }
-    guardAbsentRecords(of: run, inSlotOf: names.first, &commit, &places)
-
-    if turn == nil, let name: [UInt8] = names.first {
-      try await cluster.turns.begin(HashSlot.of(name), within: end - cluster.deadline(after: .zero))
-      turn = HashSlot.of(name)
+  private nonisolated(nonsending) mutating func complete(_ run: RunRecord) async throws -> Bool {
+    if run.watch.hasUnnamedKeys, !run.coverage.isIncomplete { throw TernError.unnamedKeys }
+    if try await openCollections(of: run) || findsNewName(in: run) { return false }
+    try await searchElsewhere(run.coverage.referrerSearches)
+    let found: SlotCopies.States = try await locate(in: run)
+    if !found.isEmpty, run.watch.keys.count == 1, run.coverage.ranges.isEmpty {
+      copies.replace(by: found, isFresh: true)
+      return false
     }
-    let guesses: ClosureRunner.Copies = cluster.guesses.values(
-      at: places.filter { copies[$0] == nil && watch.records[Bytes($0.key)] == nil })
-    copies.merge(guesses) { known, _ in known }
-    guard guesses.isEmpty else { return false }
-
-    if let first: [UInt8] = names.first, cluster.isRedisCluster, let other = names.first(where: { HashSlot.of($0) != HashSlot.of(first) }) {
-      // The true values may lead the closure to other keys.
-      let inSlot: [Int] = places.indices.filter { HashSlot.of(commit.seen[$0].place.key) == HashSlot.of(first) }
-      var question: SlotCommit = SlotCommit()
-      question.seen = inSlot.map { commit.seen[$0] }
-      guard inSlot.allSatisfy({ confirmed.contains(places[$0]) }) else {
-        if try await send(question, inSlot.map { places[$0] }, of: watch) { confirmed = Set(inSlot.map { places[$0] }) }
-        return false
-      }
-      throw TernError.severalSlots(first, other)
+    copies.taken.formUnion(found.keys.map(\.key))
+    // A new id is skipped if it belongs to a record elsewhere.
+    if found.keys.contains(where: { run.changed[$0.key]?.string != nil }) { return false }
+    let hasUnreadRecord: Bool = run.watch.keys.contains { (locations.buckets[$0] ?? nil) != nil && copies.states[Place($0.array)] == nil }
+    let isQuestion: Bool = run.coverage.isIncomplete || hasUnreadRecord
+    let attempt: SlotAttempt = try SlotAttempt(run, copies, locations, isQuestion: isQuestion, on: cluster)
+    if turn == nil, let slot: Int = attempt.slot {
+      try await cluster.turns.begin(slot, within: end - cluster.uptime)
+      turn = slot
     }
-    if commit.effects.isEmpty, commit.records.isEmpty, places.allSatisfy(confirmed.contains) { return true }
-    guard try await send(commit, places, of: watch) else { return false }
-    for place in places where watch.records[Bytes(place.key)] == nil {
-      cluster.guesses.note(run.changed[place.key] ?? copies[place], at: place)
+    if adoptGuesses(for: attempt, of: run) { return false }
+    if let conflict: TernError = attempt.conflict {
+      // The present values may lead the closure to other keys.
+      let question: SlotAttempt = attempt.questionInFirstSlot
+      guard !question.isConfirmed(by: copies) else { throw conflict }
+      return try await send(question, of: run)
     }
-    return true
+    if !isQuestion, !attempt.commit.hasCommands, attempt.commit.records.isEmpty, attempt.isConfirmed(by: copies) { return true }
+    return try await send(attempt, of: run)
   }
 
   /// Returns whether the closure has used a collection for the first time, and may have lacked something.
-  private nonisolated(nonsending) mutating func openCollections(of watch: KeyWatch) async throws -> Bool {
+  private nonisolated(nonsending) mutating func openCollections(of run: RunRecord) async throws -> Bool {
     var lacked: Bool = false
-    for record in watch.records.values where collections[ObjectIdentifier(record.schema)] == nil {
-      let records: ClusterRecords = try await cluster.records(record.schema)
-      collections[ObjectIdentifier(record.schema)] = records
-      if let versions: RecordVersions = (record.schema as? any NamedSchema)?.versions, versions.isReversible,
+    copies.indexed += run.coverage.queried
+    for schema in run.watch.records.values.map(\.schema) + run.coverage.queried where locations.collections[ObjectIdentifier(schema)] == nil
+    {
+      let records: ClusterRecords = try await cluster.records(schema)
+      locations.collections[ObjectIdentifier(schema)] = records
+      if let versions: RecordVersions = (schema as? any NamedSchema)?.versions, versions.isReversible,
         case let final = try await versions.final(on: cluster), final > 1
       {
-        copies[Place(versions.key.array)] = SlotCommit.State(bytes: Array("s\(final)".utf8), expiry: -1)
+        copies.assumed[Place(versions.key.array)] = SlotCommit.State(bytes: Array("s\(final)".utf8), expiry: -1)
         lacked = true
       }
       guard let (key, number) = records.lastSharedID else { continue }
-      copies[Place(key)] = SlotCommit.State(bytes: Array("s\(number)".utf8), expiry: -1)
+      copies.assumed[Place(key)] = SlotCommit.State(bytes: Array("s\(number)".utf8), expiry: -1)
       lacked = true
     }
-    return lacked
+    return lacked || cluster.referringSchemas.count > run.coverage.referring.count
   }
 
-  private func collection(of key: Bytes, in watch: KeyWatch) -> ClusterRecords? {
-    watch.records[key].flatMap { collections[ObjectIdentifier($0.schema)] }
+  /// Notices that the closure lacks another key where the last run's turned out to be absent: see `SlotCopies.newNames`.
+  private mutating func findsNewName(in run: RunRecord) -> Bool {
+    guard let last: CopyCoverage.Lack = exchange(&lastLack, with: run.coverage.firstLack), let lack: CopyCoverage.Lack = lastLack,
+      lack.position == last.position, !run.watch.keys.contains(last.key), copies.states[Place(last.key.array)]?.bytes.isEmpty == true
+    else { return false }
+    return copies.newNames.insert(lack.position).inserted
   }
 
-  /// Reads the records of partitioned collections among these keys. Returns whether it has found any.
-  private nonisolated(nonsending) mutating func locate(_ keys: [Bytes], of watch: KeyWatch) async throws -> Bool {
-    var hasFound: Bool = false
-    for key in keys where buckets[key] == nil {
-      guard let records: ClusterRecords = collection(of: key, in: watch), records.placement.isPartitioned else { continue }
-      let found: ClusterRecords.Found? = try await records.find(key.array, until: end)
-      buckets[key] = .some(found?.bucket)
-      guard let found else { continue }
-      copies[Place(key.array)] = SlotCommit.State(bytes: Array("s".utf8) + found.value, expiry: found.expiry)
-      hasFound = true
-    }
-    return hasFound
-  }
-
-  /// - Parameters:
-  ///   - places: those of `commit.seen`, by the closure's names
-  ///   - names: all keys on the cluster
-  private func add(
-    _ key: Bytes, of run: ClosureRunner.Run<some Any>, to commit: inout SlotCommit, _ places: inout [Place], _ names: inout [[UInt8]]
-  ) throws(TernError) {
-    var name: [UInt8] = key.array
-    if let placement: RecordPlacement = collection(of: key, in: run.watch)?.placement, run.watch.isIndexed(key) {
-      let new: SlotCommit.State? = run.changed[key.array]
-      let record: PlacedRecord? = new?.string?.withUnsafeBytes { placement.place(key.array, $0) }
-      guard let bucket: Int = record?.bucket ?? (placement.isPartitioned ? buckets[key] ?? nil : placement.home(of: key.array)) else {
-        return
+  /// Throws if a record in another slot refers to a removed one. No such reference can be added, so this need not be part of the script.
+  private nonisolated(nonsending) mutating func searchElsewhere(_ searches: [CopyCoverage.ReferrerSearch]) async throws {
+    var rest: [CopyCoverage.ReferrerSearch] = searches
+    while let first: CopyCoverage.ReferrerSearch = rest.first {
+      let ranges: [RangeRead] = rest.map(\.range).filter { $0.indexKey == first.range.indexKey }
+      rest.removeAll { $0.range.indexKey == first.range.indexKey }
+      let records: ClusterRecords = try await cluster.records(first.range.placement.schema)
+      let others: [Int] = records.placement.buckets.filter { !first.isNear || $0 != first.range.bucket }
+      let readings: [ClusterRecords.Reading] = try await records.read(ranges.compactMap(\.source), .records, limit: 1, in: others)
+      if let referrer = readings.flatMap(\.results).flatMap(\.pairs).first(where: { $0.value != nil }) {
+        let key: String = printable(records.placement.key(inEntry: referrer.entry))
+        throw TernError(.severalSlots, "'\(key)' refers to a removed record from another slot of the Redis Cluster: change it first")
       }
-      if let former: Int = buckets[key] ?? nil, former != bucket, copies[Place(key.array)]?.bytes.isEmpty == false {
-        throw .severalSlots(placement.tag(former) + key.array, placement.tag(bucket) + key.array)
-      }
-      name = placement.tag(bucket) + key.array
-      if let record, let new {
-        let mode: RecordWrite.Mode = copies[Place(key.array)]?.bytes.isEmpty ?? true ? .new : .put
-        commit.records.append(RecordWrite(record, mode, new.string ?? [], expiry: new.expiry > 0 ? .at(new.expiry) : .never))
-      } else if new != nil {
-        commit.records.append(RecordWrite(PlacedRecord(key.array, in: bucket, placement), .delete))
-      }
-    } else if run.changed[key.array] != nil {
-      commit.keys.append(name)
-    }
-    names.append(name)
-    for field in run.watch.fields[key]?.map(Optional.some) ?? [nil] {
-      let place: Place = Place(key.array, field: field?.array)
-      places.append(place)
-      commit.seen.append((Place(name, field: field?.array), copies[place] ?? .absent(place)))
+      copies.searchedElsewhere.formUnion(ranges)
     }
   }
 
-  /// A record that was found nowhere must not appear in the closure's bucket. One that appears in another comes after this transaction.
-  private func guardAbsentRecords(
-    of run: ClosureRunner.Run<some Any>, inSlotOf name: [UInt8]?, _ commit: inout SlotCommit, _ places: inout [Place]
-  ) {
-    guard let slot: Int = name.map(HashSlot.of), let bucket: Int = Bucket.inSlot(slot) else { return }
-    for key in run.watch.keys where buckets[key] == .some(nil) && !places.contains(Place(key.array)) {
-      places.append(Place(key.array))
-      commit.seen.append((Place(Bucket.tag(bucket) + key.array), .absent(Place(key.array))))
+  /// Looks for the records of partitioned collections whose buckets the run does not show. Returns those that it has found.
+  private nonisolated(nonsending) mutating func locate(in run: RunRecord) async throws -> SlotCopies.States {
+    var wanted: [(key: Bytes, records: ClusterRecords)] = []
+    for key in run.watch.keys where locations.buckets[key] == nil {
+      let isWritten: Bool = run.coverage.isIncomplete ? run.coverage.overwritten.contains(key) : run.changed[key.array]?.string != nil
+      guard !isWritten || suspects.remove(key) != nil, let records: ClusterRecords = locations.collection(of: key, in: run.watch) else {
+        continue
+      }
+      if records.placement.isPartitioned { wanted.append((key, records)) }
     }
+    let results: [ClusterRecords.Found?] = try await wanted.concurrentMap { [end] in try await $0.records.find($0.key.array, until: end) }
+    var states: SlotCopies.States = [:]
+    for (key, found) in zip(wanted.map(\.key), results) {
+      locations.buckets[key] = .some(found?.bucket)
+      if let found { states[Place(key.array)] = SlotCommit.State(bytes: Array("s".utf8) + found.value, expiry: found.expiry) }
+    }
+    return states
+  }
+
+  /// Returns whether an earlier transaction of this process has left values that the run has not had.
+  private mutating func adoptGuesses(for attempt: SlotAttempt, of run: RunRecord) -> Bool {
+    var hasNew: Bool = false
+    for place in attempt.places where copies.states[place] == nil && run.watch.records[Bytes(place.key)] == nil {
+      guard let moment: SlotCopies.States = cluster.guesses.moment(with: place) else { continue }
+      if !copies.isFresh, copies.states.isEmpty, place.key == run.coverage.firstLack?.key.array {
+        copies.replace(by: moment, isFresh: false)
+        hasNew = true
+      } else if copies.assumed[place] == nil {
+        copies.assumed[place] = moment[place]
+        hasNew = hasNew || !attempt.commit.isQuestion
+      }
+    }
+    return hasNew
   }
 
   /// Returns whether the commit was applied.
-  private nonisolated(nonsending) mutating func send(_ commit: SlotCommit, _ places: [Place], of watch: KeyWatch) async throws -> Bool {
-    let unindexed: [(key: [UInt8], records: UnindexedRecords)] = commit.keys.compactMap { key in
-      collection(of: Bytes(key), in: watch).map { (key, UnindexedRecords(cluster: cluster, placement: $0.placement)) }
+  private nonisolated(nonsending) mutating func send(_ attempt: SlotAttempt, of run: RunRecord) async throws -> Bool {
+    let unindexed: [(key: [UInt8], records: UnindexedRecords)] = attempt.commit.keys.compactMap { key in
+      locations.collection(of: Bytes(key), in: run.watch).map { (key, UnindexedRecords(cluster: cluster, placement: $0.placement)) }
     }
     for (key, records) in unindexed {
-      let onlyRemoves: Bool = commit.effects.allSatisfy { $0.first == Array("DEL".utf8) || !$0.contains(key) }
+      let onlyRemoves: Bool = attempt.commit.effects.allSatisfy { $0.first == Array("DEL".utf8) || !$0.contains(key) }
       if records.placement.layout.hasUniqueIndex, !onlyRemoves { throw records.error(key) }
       try await records.note(key)
     }
-    let wasConfirmed: Bool = !confirmed.isEmpty && places.allSatisfy(confirmed.contains)
-    switch try await RecordCommit.perform(commit, on: cluster, until: end) {
+    let isConflict: Bool = !attempt.commit.isQuestion && copies.isFresh && attempt.isConfirmed(by: copies)
+    switch try await RecordCommit.perform(attempt.commit, on: cluster, until: end) {
     case .applied:
       for (key, records) in unindexed { try? await records.note(key) }
+      let keys: [Place] = attempt.places.filter { run.watch.records[Bytes($0.key)] == nil }
+      cluster.guesses.note(keys.map { ($0, run.changed[$0.key] ?? copies[$0]) })
       return true
     case .taken(let key):
       // The id belongs to a record in another bucket.
-      buckets[Bytes(key)] = nil
-      if try await locate([Bytes(key)], of: watch) { return false }
-    case .changed(let states, let time):
-      for (i, state) in zip(places.indices, states) {
-        copies[places[i]] = state
-        if !state.bytes.isEmpty, buckets[Bytes(places[i].key)] == .some(nil) {
-          buckets[Bytes(places[i].key)] = Bucket.split(commit.seen[i].place.key)?.bucket
-        }
-      }
-      (confirmed, now) = (Set(places), time)
+      locations.buckets[Bytes(key)] = nil
+      suspects.insert(Bytes(key))
+    case .changed(let reading): take(reading, for: attempt, of: run)
     }
-    conflicts += wasConfirmed ? 1 : 0
-    guard cluster.uptime < end else { throw TernError(.conflict, "the keys of the command changed during each of \(conflicts) attempts") }
+    conflicts += isConflict ? 1 : 0
+    guard cluster.uptime < end else {
+      if conflicts == 0 { throw TernError(.unavailable, "the closure has not got all its keys in time, and nothing was applied") }
+      throw TernError(.conflict, "the keys of the command changed during each of \(conflicts) attempts")
+    }
     // Other processes compete for the keys, and some of them come later.
-    if conflicts > 1 { try await cluster.backOff(after: conflicts) }
+    if isConflict, conflicts > 1 { try await cluster.backOff(after: conflicts) }
     return false
+  }
+
+  private mutating func take(_ reading: SlotReading, for attempt: SlotAttempt, of run: RunRecord) {
+    var states: SlotCopies.States = [:]
+    for key in run.watch.keys where locations.buckets[key] == .some(nil) { states[Place(key.array)] = .absent(Place(key.array)) }
+    for (i, state) in zip(attempt.places.indices, reading.states) {
+      let place: Place = attempt.places[i]
+      states[place] = state
+      guard !state.bytes.isEmpty, run.watch.records[Bytes(place.key)] != nil else { continue }
+      if let bucket: Int = Bucket.split(attempt.commit.seen[i].place.key)?.bucket { locations.buckets[Bytes(place.key)] = bucket }
+    }
+    for record in reading.records where !record.state.bytes.isEmpty {
+      states[Place(record.key)] = record.state
+      locations.buckets[Bytes(record.key)] = record.bucket
+    }
+    copies.replace(by: states, ranges: reading.ranges, isFresh: true)
+    now = reading.time
   }
 }
 
-/// The last values of short strings, such as counters. If no other process has changed them, a closure needs no round trip to read them.
-final class Guesses: Sendable {
-  private static let countMax: Int = 10_000
-  private static let bytesMax: Int = 32
-
-  private let states: Mutex<ClosureRunner.Copies> = Mutex([:])
-
-  func values(at places: [SlotCommit.Place]) -> ClosureRunner.Copies {
-    states.withLock { states in places.reduce(into: [:]) { $0[$1] = states[$1] } }
-  }
-
-  func note(_ state: SlotCommit.State?, at place: SlotCommit.Place) {
-    let isKept: Bool = place.field == nil && state?.expiry == -1 && state?.string.map { $0.count <= Self.bytesMax } == true
-    states.withLock { states in
-      if states.count >= Self.countMax { states = [:] }
-      states[place] = isKept ? state : nil
-    }
-  }
+extension TernError {
+  static let unnamedKeys: TernError = TernError(
+    .severalSlots,
+    "on a Redis Cluster, a closure or a command can only use keys that it names: KEYS, SCAN, count and removeAll() need all keys"
+  )
 }

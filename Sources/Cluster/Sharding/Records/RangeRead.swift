@@ -1,0 +1,55 @@
+package import TernIndex
+
+/// A part of a bucket's index that a closure reads. A `SlotCommit` is only applied if the part is unchanged.
+package struct RangeRead: Hashable, Sendable {
+  package enum Extent: Hashable, Sendable {
+    /// Only the number of entries.
+    case count
+    case all
+    case first(Int)
+  }
+
+  /// What the range holds.
+  package struct State: Sendable {
+    /// The script's own, which the client only passes back.
+    package let fingerprint: [UInt8]
+    package let count: Int
+    /// Empty if only the count was read.
+    package let lastEntry: [UInt8]
+
+    package init(fingerprint: [UInt8], count: Int, lastEntry: [UInt8]) {
+      self.fingerprint = fingerprint
+      self.count = count
+      self.lastEntry = lastEntry
+    }
+  }
+
+  package let placement: RecordPlacement
+  package let bucket: Int
+  /// nil for the records that cannot be read.
+  package let source: Plan.Source?
+  package let extent: Extent
+  let words: [[UInt8]]
+
+  package init(_ source: Plan.Source?, _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
+    self.placement = placement
+    self.bucket = bucket
+    self.source = source
+    self.extent = extent
+    let bounds: [[UInt8]] =
+      source.map { placement.words(of: $0) } ?? placement.words(tree: RecordPlacement.unreadableTree, .all, isDescending: false)
+    let limit: [UInt8] =
+      switch extent {
+      case .count: Array("count".utf8)
+      case .all: ServerScript.text(-1)
+      case .first(let count): ServerScript.text(count)
+      }
+    words = placement.names(of: bucket) + [placement.schema.clusterLayout.version] + bounds + [limit]
+  }
+
+  package var indexKey: [UInt8] { placement.indexKey(bucket) }
+
+  package static func == (a: RangeRead, b: RangeRead) -> Bool { a.words == b.words }
+
+  package func hash(into hasher: inout Hasher) { hasher.combine(words) }
+}

@@ -1,0 +1,145 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernSharding
+
+/// The matches that a query needs.
+enum RowsNeeded: Sendable {
+  case all
+  case count
+  case page(size: Int, after: RecordCursor?)
+}
+
+/// A query in a closure on a Redis Cluster. It needs copies of the records in its ranges of one bucket's index, and then runs on the
+/// indexes of these copies as it would on a node. So it also sees what the closure has written.
+struct CopiedQuery<Value: Record> {
+  let search: RecordSearch<Value>
+  let placement: RecordPlacement
+  let bucket: Int?
+  let coverage: CopyCoverage
+
+  /// Throws unless the copies are enough. Returns the number of matches that have none, which only a count leaves.
+  func require(_ needed: RowsNeeded, in db: borrowing Reader) throws -> Int {
+    switch needed {
+    case .page(let size, let cursor):
+      if let id: [UInt8] = search.witness(of: cursor) {
+        try db.require(record: Bytes(id.withUnsafeBytes(placement.layout.key)), search.schema)
+      }
+      let (limit, after): (Int, [UInt8]?) = try search.start(size, after: cursor)
+      try requireFirst(limit, after: after, in: db)
+      return 0
+    case .all, .count:
+      let plan: Plan = search.plan(limit: .max, isOrdered: false, in: nil)
+      guard case .count = needed, plan.isExact, !plan.mayRepeat, !search.skipsUnreadable, coverage.trustsCounts else {
+        _ = try require(plan.sources, .all)
+        return 0
+      }
+      return try require(plan.sources, .count).reduce(0) { $0 &+ $1.state.count &- (coverage.copiedCounts[$1.range] ?? 0) }
+    }
+  }
+
+  /// Reads longer and longer beginnings of the ranges, until these have enough matches.
+  private func requireFirst(_ limit: Int, after: [UInt8]?, in db: borrowing Reader) throws {
+    let plan: Plan = search.plan(limit: limit, in: nil)
+    let sources: [Plan.Source] = plan.sources.map { source in after.map { source.part(.after, $0) } ?? source }
+    var batch: Int = limit
+    while plan.isOrdered, batch < 1 << 20 {
+      let cut: [(range: RangeRead, state: RangeRead.State)] = try require(sources, .first(batch)).filter { $0.state.count >= batch }
+      guard !cut.isEmpty else { return }
+      let ends: [[UInt8]] = cut.compactMap { part in part.range.source.flatMap { placement.sortKey(ofEntry: part.state.lastEntry, in: $0) }
+      }
+      var budget: Int = .max
+      let rows: [RecordRow] = search.rows(plan, limit: limit, after: after, budget: &budget, in: try search.schema.indexes(in: db)) ?? []
+      if rows.count >= limit, ends.count == cut.count, !ends.contains(where: { $0.precedes(rows[limit - 1].sortKey) }) { return }
+      batch = max(16, batch * 4)
+    }
+    _ = try require(sources, .all)
+  }
+
+  /// Also needs the records that cannot be read, any of which may match.
+  private func require(_ sources: [Plan.Source], _ extent: RangeRead.Extent) throws(TernError) -> [(
+    range: RangeRead, state: RangeRead.State
+  )] {
+    var ranges: [RangeRead] = []
+    if let bucket {
+      ranges = sources.map { RangeRead($0, extent, in: bucket, placement) }
+      ranges.append(RangeRead(nil, search.skipsUnreadable ? .all : .first(1), in: bucket, placement))
+    }
+    return zip(ranges, try coverage.require(ranges, of: search.schema)).dropLast().map { (range: $0, state: $1) }
+  }
+}
+
+/// What a closure's records and queries mean for a Redis Cluster: the copies that it needs there, and on a node what `SlotCheck` finds.
+extension Reader {
+  /// nil on a node that does not check slots.
+  var slotWatch: KeyWatch? { direct.watch.flatMap { $0.purpose == .footprint ? nil : $0 } }
+
+  /// Tells the watch that the key is that of a record.
+  borrowing func note(record key: Bytes, _ schema: any PlacedSchema) {
+    direct.watch?.note(record: key, schema) { try? get(key, as: Bytes.self) }
+  }
+
+  /// The same, for a record whose existence the closure will learn.
+  borrowing func require(record key: Bytes, _ schema: any PlacedSchema) throws(TernError) {
+    guard let watch: KeyWatch = slotWatch else { return }
+    note(record: key, schema)
+    try watch.require(key)
+  }
+
+  /// Comes before each query. Returns the number of matches that are not among the copies: see `CopiedQuery`.
+  @discardableResult
+  borrowing func cover<Value>(_ search: RecordSearch<Value>, _ needed: RowsNeeded) throws -> Int {
+    guard let watch: KeyWatch = slotWatch, !watch.isExempt else { return 0 }
+    let placement = RecordPlacement(search.schema, isRedisCluster: watch.isRedisCluster)
+    let buckets: [Int] = search.buckets(in: placement)
+    guard buckets.count <= 1 else {
+      let remedy: String = placement.isPartitioned ? "name one value of its partition key" : "give its type a partition key"
+      let reason: String =
+        "a query of '\(placement.layout.name)' in a closure or a command needs several slots of a Redis Cluster: \(remedy)"
+      if watch.coverage != nil { throw TernError(.severalSlots, reason) }
+      watch.note(obstacle: reason)
+      return 0
+    }
+    guard let coverage: CopyCoverage = watch.coverage else {
+      for bucket in buckets { placement.indexKey(bucket).withUnsafeBytes { watch.note($0) } }
+      return 0
+    }
+    return try CopiedQuery(search: search, placement: placement, bucket: buckets.first, coverage: coverage).require(needed, in: self)
+  }
+
+  /// The same for the records that a new or changed one refers to. A reference that stays the same is not checked.
+  borrowing func coverTargets<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
+    guard let watch: KeyWatch = slotWatch else { return }
+    for reference in schema.references {
+      guard let key: Bytes = try reference.key(record), try old.flatMap(reference.key) != key else { continue }
+      if watch.isRedisCluster, let obstacle: String = schema.clusterObstacle {
+        if watch.coverage != nil { throw TernError(.severalSlots, obstacle) }
+        watch.note(obstacle: obstacle)
+      }
+      try require(record: key, reference.targetSchema())
+    }
+  }
+
+  /// The same for the records that refer to one which is being removed. They must be in its slot.
+  borrowing func cover<Value>(_ search: RecordSearch<Value>, referringTo target: RecordAddress) throws {
+    guard let watch: KeyWatch = slotWatch else { return }
+    guard let coverage: CopyCoverage = watch.coverage else {
+      if watch.isRedisCluster, let obstacle: String = search.schema.clusterObstacle { watch.note(obstacle: obstacle) }
+      return
+    }
+    let placement = RecordPlacement(search.schema, isRedisCluster: watch.isRedisCluster)
+    let value: [UInt8] = try get(target.key, as: Bytes.self)?.array ?? []
+    let targetPlacement = RecordPlacement(target.schema, isRedisCluster: watch.isRedisCluster)
+    let slot: Int = HashSlot.of(value.withUnsafeBytes { targetPlacement.place(target.key.array, $0) }.storedKey)
+    let bucket: Int? = placement.isSpread ? Bucket.inSlot(slot) : 0
+    // A node has allowed references between slots, and these records have come from there.
+    var isSearched: Bool = true
+    for source in placement.isSpread ? search.plan(limit: .max, isOrdered: false, in: nil).sources : [] {
+      let range = RangeRead(source, .all, in: bucket ?? 0, placement)
+      guard !coverage.copies.searchedElsewhere.contains(range) else { continue }
+      coverage.referrerSearches.append(CopyCoverage.ReferrerSearch(range: range, isNear: bucket != nil))
+      isSearched = false
+    }
+    _ = try CopiedQuery(search: search, placement: placement, bucket: bucket, coverage: coverage).require(.all, in: self)
+    if !isSearched { throw coverage.stop(for: "the records that refer to '\(target.key)'") }
+  }
+}

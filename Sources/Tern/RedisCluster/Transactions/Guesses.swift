@@ -1,0 +1,28 @@
+internal import Synchronization
+internal import TernSharding
+
+/// The short strings, such as counters, that earlier transactions of this process have left. If no other process has changed them, a
+/// closure needs no round trip to read them.
+///
+/// The values of one transaction stay together. Those of two transactions may never have existed at the same time.
+final class Guesses: Sendable {
+  private static let countMax: Int = 10_000
+  private static let bytesMax: Int = 32
+  private static let placesMax: Int = 8
+
+  private let moments: Mutex<[SlotCommit.Place: SlotCopies.States]> = Mutex([:])
+
+  /// The values that the last transaction with this place has left.
+  func moment(with place: SlotCommit.Place) -> SlotCopies.States? { moments.withLock { $0[place] } }
+
+  func note(_ states: [(place: SlotCommit.Place, state: SlotCommit.State)]) {
+    var moment: SlotCopies.States = [:]
+    for (place, state) in states where moment.count < Self.placesMax && place.field == nil && state.expiry == -1 {
+      if let string: [UInt8] = state.string, string.count <= Self.bytesMax { moment[place] = state }
+    }
+    moments.withLock { moments in
+      if moments.count >= Self.countMax { moments = [:] }
+      for (place, _) in states { moments[place] = moment[place] == nil ? nil : moment }
+    }
+  }
+}

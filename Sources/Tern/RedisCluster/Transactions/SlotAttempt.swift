@@ -1,0 +1,107 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernSharding
+
+/// Where the records of a transaction are.
+struct RecordLocations {
+  var collections: [ObjectIdentifier: ClusterRecords] = [:]
+  /// The buckets of records whose ids do not tell them; nil for one that does not exist.
+  var buckets: [Bytes: Int?] = [:]
+
+  func collection(of key: Bytes, in watch: KeyWatch) -> ClusterRecords? {
+    watch.records[key].flatMap { collections[ObjectIdentifier($0.schema)] }
+  }
+}
+
+/// One run of a closure as a `SlotCommit`, with the names that its keys have on the cluster.
+struct SlotAttempt {
+  private(set) var commit: SlotCommit = SlotCommit()
+  /// Those of `commit.seen`, by the closure's names.
+  private(set) var places: [SlotCommit.Place] = []
+  /// All keys and channels on the cluster.
+  private var names: [[UInt8]] = []
+
+  /// - Parameter isQuestion: it only asks for the values that the run has used or lacked
+  init(_ run: RunRecord, _ copies: SlotCopies, _ locations: RecordLocations, isQuestion: Bool, on cluster: RedisClusterKeyspace)
+    throws(TernError)
+  {
+    commit.isQuestion = isQuestion
+    commit.isForRedisCluster = cluster.isRedisCluster
+    for key in run.watch.keys { try add(key, of: run, copies, locations) }
+    commit.ranges = run.coverage.ranges.map { ($0, copies.ranges[$0]?.fingerprint ?? []) }
+    if !isQuestion {
+      commit.effects = run.effects
+      commit.additions = run.additions
+      commit.messages = run.messages.map(cluster.routing)
+    }
+    names += run.coverage.ranges.map(\.indexKey) + commit.shardChannels
+    guardAbsentRecords(of: run.watch, locations)
+  }
+
+  var slot: Int? { names.first.map(HashSlot.of) }
+
+  /// The error for keys in several slots.
+  var conflict: TernError? {
+    guard commit.isForRedisCluster, let first: [UInt8] = names.first, case let slot = HashSlot.of(first) else { return nil }
+    return names.first { HashSlot.of($0) != slot }.map { .severalSlots(first, $0) }
+  }
+
+  /// Asks for those of the values that one script can read.
+  var questionInFirstSlot: SlotAttempt {
+    let slot: Int? = slot
+    let kept: [Int] = places.indices.filter { HashSlot.of(commit.seen[$0].place.key) == slot }
+    var question: SlotAttempt = self
+    question.places = kept.map { places[$0] }
+    question.commit = SlotCommit()
+    question.commit.isQuestion = true
+    question.commit.isForRedisCluster = true
+    question.commit.seen = kept.map { commit.seen[$0] }
+    question.commit.ranges = commit.ranges.filter { HashSlot.of($0.range.indexKey) == slot }
+    return question
+  }
+
+  /// Whether one reply during this call has shown all that the run has seen.
+  func isConfirmed(by copies: SlotCopies) -> Bool {
+    places.allSatisfy { copies.isFresh && copies.states[$0] != nil } && commit.ranges.allSatisfy { copies.ranges[$0.range] != nil }
+  }
+
+  private mutating func add(_ key: Bytes, of run: RunRecord, _ copies: SlotCopies, _ locations: RecordLocations) throws(TernError) {
+    var name: [UInt8] = key.array
+    let new: SlotCommit.State? = commit.isQuestion ? nil : run.changed[key.array]
+    if let placement: RecordPlacement = locations.collection(of: key, in: run.watch)?.placement, run.watch.isIndexed(key) {
+      let record: PlacedRecord? = new?.string?.withUnsafeBytes { placement.place(key.array, $0) }
+      let former: Int? = placement.isPartitioned ? locations.buckets[key] ?? nil : placement.home(of: key.array)
+      guard let bucket: Int = record?.bucket ?? former else { return }
+      let existed: Bool = !copies[SlotCommit.Place(key.array)].bytes.isEmpty
+      if let former, former != bucket, existed {
+        throw .severalSlots(placement.tag(former) + key.array, placement.tag(bucket) + key.array)
+      }
+      name = placement.tag(bucket) + key.array
+      if let record, let new {
+        commit.records.append(
+          RecordWrite(record, existed ? .put : .new, new.string ?? [], expiry: new.expiry > 0 ? .at(new.expiry) : .never))
+      } else if new != nil {
+        commit.records.append(RecordWrite(PlacedRecord(key.array, in: bucket, placement), .delete))
+      }
+    } else if new != nil {
+      commit.keys.append(name)
+    }
+    names.append(name)
+    for place in SlotCommit.Place.all(of: key, fields: run.watch.fields[key]) {
+      places.append(place)
+      commit.seen.append((SlotCommit.Place(name, field: place.field), copies[place]))
+    }
+  }
+
+  /// A record that was found nowhere must not appear in the closure's bucket. One that appears in another comes after this transaction.
+  private mutating func guardAbsentRecords(of watch: KeyWatch, _ locations: RecordLocations) {
+    guard let bucket: Int = slot.flatMap(Bucket.inSlot) else { return }
+    let guarded: Set<SlotCommit.Place> = Set(places)
+    for key in watch.keys where locations.buckets[key] == .some(nil) {
+      let place = SlotCommit.Place(key.array)
+      guard !guarded.contains(place) else { continue }
+      places.append(place)
+      commit.seen.append((SlotCommit.Place(Bucket.tag(bucket) + key.array), .absent(place)))
+    }
+  }
+}

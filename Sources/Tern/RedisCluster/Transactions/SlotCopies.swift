@@ -1,0 +1,66 @@
+internal import TernEngine
+internal import TernSharding
+
+/// What a transaction knows of its slot. Records have the keys that they have on a node.
+struct SlotCopies {
+  typealias States = [SlotCommit.Place: SlotCommit.State]
+
+  /// These and `ranges` have all existed at one moment.
+  private(set) var states: States = [:]
+  private(set) var ranges: [RangeRead: RangeRead.State] = [:]
+  /// That moment was during this call.
+  private(set) var isFresh: Bool = false
+  /// The likely values of other keys, such as counters of ids. A closure's own reads do not accept them.
+  var assumed: States = [:]
+  /// The keys that have existed at any moment of this call. New ids skip them.
+  var taken: Set<[UInt8]> = []
+  /// The collections that the closure queries.
+  var indexed: [any PlacedSchema] = []
+  /// The positions among the closure's keys at which each run has a new name, such as one with a UUID or the time. Reading such a key
+  /// would not help the next run, so it counts as absent.
+  var newNames: Set<Int> = []
+  /// The ranges of referrers that no other bucket has.
+  var searchedElsewhere: Set<RangeRead> = []
+
+  mutating func replace(by states: States, ranges: [RangeRead: RangeRead.State] = [:], isFresh: Bool) {
+    self.states = states
+    self.ranges = ranges
+    self.isFresh = isFresh
+    for (place, state) in states {
+      if !state.bytes.isEmpty { taken.insert(place.key) }
+      if assumed[place] != nil { assumed[place] = state }
+    }
+  }
+
+  /// What the closure finds at a place.
+  subscript(place: SlotCommit.Place) -> SlotCommit.State { states[place] ?? assumed[place] ?? .absent(place) }
+}
+
+/// The server's answer to a `SlotCommit` that it has not applied: the slot at one moment.
+struct SlotReading {
+  /// For each place that the commit has seen.
+  let states: [SlotCommit.State]
+  private(set) var ranges: [RangeRead: RangeRead.State] = [:]
+  /// The records in the ranges.
+  private(set) var records: [(key: [UInt8], bucket: Int, state: SlotCommit.State)] = []
+  /// In milliseconds since 1970.
+  let time: Int64
+
+  init(_ reply: BucketReply, to commit: SlotCommit) throws(TernError) {
+    guard let places: [Reply] = reply[0].elements, let found: [Reply] = reply[1].elements, places.count == commit.seen.count,
+      found.count == commit.ranges.count
+    else { throw TernError(.other, "the server did not answer as expected") }
+    states = places.map(Self.state)
+    time = reply.time
+    for (range, answer) in zip(commit.ranges.map(\.range), found) {
+      let rows: [Reply] = answer[2].elements ?? []
+      ranges[range] = RangeRead.State(
+        fingerprint: answer[0].bytes?.array ?? [], count: answer[1].integer ?? 0, lastEntry: rows.last?[2].bytes?.array ?? [])
+      for row in rows { records.append((range.placement.key(inEntry: row[2].bytes?.array ?? []), range.bucket, Self.state(row))) }
+    }
+  }
+
+  private static func state(_ reply: Reply) -> SlotCommit.State {
+    SlotCommit.State(bytes: reply[0].bytes?.array ?? [], expiry: Int64(reply[1].integer ?? -2))
+  }
+}
