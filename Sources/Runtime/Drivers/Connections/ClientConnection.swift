@@ -173,11 +173,12 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
         engine.scripting.settings.busyMilliseconds
       )
     }
-    // A client that has gone looks the same. So it waits for nothing that may take for ever, and takes no element out of a list.
+    // A client that has gone looks the same. So it waits for nothing that may take for ever, and takes no element out of a list. Earlier
+    // replies may still wait for the quorum, and their release leads here again.
     switch wait {
-    case .keys?, .wait(_, _, _, deadline: nil)?: isClosing = true
+    case .keys?, .wait(_, _, _, deadline: nil)?: isClosing = !isHeld
     case .host(NodeCore.endlessRelay)?: host.withCore { $0.relay?.inputEnded(of: session) }
-    case .paused?: isClosing = !isShortPause
+    case .paused?: isClosing = !isShortPause && !isHeld
     case .host("script")?, .host(PendingRead.waitName)?:
       reactor.schedule(inMilliseconds: Int64(scriptMilliseconds)) { [weak self] in if self?.isBlocked == true { self?.close() } }
     case .host?, .wait?: break

@@ -23,6 +23,13 @@ import Testing
       try control.command("RPUSH", "jobs", "c")
       #expect(try control.command("LLEN", "jobs") == .integer(1), "member \(member)")
 
+      // The first reply still waits for the quorum when the second command blocks.
+      let last: TestClient = try members.connect(to: member)
+      try last.send(Array("BLPOP jobs 0\r\nBLPOP jobs 0\r\n".utf8))
+      last.endSending()
+      #expect(try last.receiveOrEnd()?.elements?.last?.text == "c", "member \(member)")
+      #expect(try last.receiveOrEnd() == nil)
+
       // The connection ends with its object.
       let transactions: String = String(repeating: "MULTI\r\nINCR n\r\nEXEC\r\n", count: 10)
       try members.connect(to: member).send(Array("CLIENT SETNAME gone\r\n\(transactions)".utf8))
