@@ -42,6 +42,15 @@ import Testing
     #expect(terminals.allSatisfy { $0.isClosed } && everywhere("ACL USERS") == ["[default]"])
   }
 
+  @Test(arguments: ["ACL DELUSER ada", "ACL SETUSER ada resetchannels"])
+  func `a subscriber gets no message that follows the end of its right`(change: String) {
+    let subscribers = cluster.members.map(ada)
+    for subscriber in subscribers { subscriber("SUBSCRIBE news") }
+    cluster.direct.pipeline(change, "PUBLISH news after", "PUBLISH news after")
+    world.run(for: 200)
+    #expect(subscribers.allSatisfy { $0.isClosed && $0.replies(1, within: 10).isEmpty })
+  }
+
   @Test func `a client that removes its own user gets the reply and nothing more`() {
     for node in [cluster.follower, cluster.leader] {
       cluster.direct(Self.create)

@@ -2,7 +2,10 @@
 /// the reply, or become an element of EXEC's reply. The client would then assign all further replies to the wrong commands.
 extension Session {
   /// Writes output that is not a reply, after the reply that is being written, if any. CLIENT REPLY does not apply to it.
+  ///
+  /// A connection that is being closed gets none. Its user may have been removed, and its remaining output is still sent.
   func push(_ write: (ReplyBuffer) -> Void) {
+    guard !gates.contains(.closing), held?.closesAfterwards != true else { return }
     guard hot.pointee.isAnswering else { return reply.unmuted { write(reply) } }
     let pushes = latePushes ?? ReplyBuffer(capacity: 256)
     latePushes = pushes
