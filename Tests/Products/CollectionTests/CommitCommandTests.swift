@@ -116,6 +116,17 @@ extension TestClient {
     #expect(try node.get("kept") == 1 && node.read { $0.count } == 1)
   }
 
+  @Test func `an application's user cannot store an unreadable record as if it were an instance`() throws {
+    let node = try runningNode(Node.Configuration(port: 0, text: "user app on >p ~* +@all -@admin -@dangerous"))
+    defer { node.stop() }
+    _ = node.collection(Slip.self)
+    let client = try TestClient(port: try #require(node.port))
+    _ = try client.command("AUTH", "app", "p")
+    #expect(try client.commit(entry("SET slip:1 {")).first?.hasPrefix("NOPERM") == true)
+    #expect(try client.command("TERN.PUT", "slip", "slip:1", "{", "any", "", "0", "").text?.hasPrefix("NOPERM") == true)
+    #expect(try !node.exists("slip:1"))
+  }
+
   @Test(arguments: testSeeds(1...1)) func `a damaged batch gets an error or verdicts`(seed: UInt64) async throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }

@@ -48,6 +48,11 @@ extension AccessControl {
     return user.name == group.memberUser || allows(user, "tern|member")
   }
 
+  /// Whether the user may send the writes of another instance. Their records are not checked, since that instance may have newer types.
+  package func mayForwardWrites(_ user: User) -> Bool {
+    user.name == group.memberUser || ["tern|member", "psync", "client|force-records"].contains { allows(user, $0) }
+  }
+
   private func runsSentinels(_ user: User) -> Bool {
     group.hasOwnSentinels && user.name == group.memberUser && (group.isOfMemberSentinel || grantsReplication(user))
   }

@@ -56,6 +56,8 @@ struct PutRecord: CustomCommand {
   }
 
   func run(_ db: borrowing Writer) throws -> Bool {
+    let engine: Engine = db.database.engine
+    try CommitCommand.checkSender(engine.caller.flatMap { engine.access.users[$0] }, of: Self.name, in: engine)
     guard isAllowed(in: db) else { return false }
     var references = LeaderReferences()
     if db.database.index == 0 { references.update(from: db.database.engine) }

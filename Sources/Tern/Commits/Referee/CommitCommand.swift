@@ -33,6 +33,7 @@ package enum CommitCommand {
       run: { [weak host] (call) throws(CommandError) in
         // Its conditions tell about keys that it does not name.
         guard call.readableKeys == nil, call.writableKeys == nil else { throw CommandError("NOPERM \(name) needs the right to all keys") }
+        try checkSender(call.session.user, of: name, in: call.engine)
         return try CommandError.converting {
           guard let host, let core: NodeCore = call.engine.delegate as? NodeCore else { throw Node.notRunning }
           guard !Referee.of(core).isJudging, call.engine.keepsHostChanges else { throw CommandError("ERR \(name) cannot be nested") }
@@ -41,6 +42,12 @@ package enum CommitCommand {
           return try reply(to: call, in: db, of: core)
         }
       })
+  }
+
+  /// Keeps an application's user from storing records that the checks of its other writes would refuse.
+  static func checkSender(_ user: User?, of command: String, in engine: Engine) throws(CommandError) {
+    guard let user, !engine.access.mayForwardWrites(user) else { return }
+    throw CommandError("NOPERM \(command) carries the writes of other instances, and needs a user that may replicate (+psync)")
   }
 
   private static func reply(to call: Call, in db: borrowing Writer, of core: NodeCore) throws -> RESPValue {
