@@ -145,6 +145,20 @@ import Testing
     }
   }
 
+  @Test func `the user that a member will log in with is protected at once, and its former one is freed`() throws {
+    #expect(cluster.direct("ACL SETUSER bob on >secret ~* &* +@all") == "OK")
+    #expect(cluster.client("CONFIG SET masteruser ada masterauth secret") == "OK")
+    world.run(for: 500)
+    #expect(cluster.direct("ACL DELUSER ada").contains("members log in to each other"))
+    cluster.direct("CLIENT KILL TYPE replica")
+    world.run(for: 2000)
+    #expect(cluster.client("CONFIG SET masteruser bob") == "OK")
+    world.run(for: 13_000)
+    #expect(cluster.direct("ACL DELUSER bob").contains("members log in to each other") && cluster.direct("ACL DELUSER ada") == "1")
+    world.run(for: 2000)
+    #expect(cluster.client("SET k v") == "OK")
+  }
+
   @Test func `ACL LOAD on any member replaces the users of all`() throws {
     func load(_ text: String, on node: SimulatedNode) throws -> String? {
       let core = try #require(node.core)

@@ -12,6 +12,8 @@ struct LoginTrial: Sendable {
   /// When the next attempt begins, or the present one has failed.
   var dueAt: Int64
   var attempt: Attempt?
+  /// The `masteruser` of the latest attempt.
+  var user: [UInt8]?
   /// Attempts in a row that have failed.
   var failures: Int = 0
   /// Why the latest one has failed, from the second on: a single connection may break by chance.
@@ -27,10 +29,12 @@ extension Coordinator {
   private static let trialDelayMilliseconds: Int64 = 250
   private static let trialRequest: [UInt8] = RESPCommand.encode("REPLCONF", "TERN-PEER", "TRY", "PSYNC", "?", "-1")
 
+  private var loginUser: [UInt8]? { settings.login?.dropLast().first }
+
   mutating func tryLogins() {
     let voters: [Peer] = present.filter { state.voters.contains($0.name) }
     for peer in voters where !table.trials.contains(where: { $0.run == peer.status.run }) {
-      table.trials.append(LoginTrial(run: peer.status.run, dueAt: now + Self.trialDelayMilliseconds))
+      table.trials.append(LoginTrial(run: peer.status.run, dueAt: now + Self.trialDelayMilliseconds, user: loginUser))
     }
     for at in table.trials.indices.reversed() {
       let trial: LoginTrial = table.trials[at]
@@ -38,7 +42,9 @@ extension Coordinator {
         if let link = table.trials.remove(at: at).attempt?.link { actions.append(.close(link: link)) }
         continue
       }
-      guard now >= trial.dueAt, now - peer.busyAt > timeout else { continue }
+      // The leader learns of a new `masteruser` from this login, and then keeps that user from being removed.
+      let hasNewUser: Bool = trial.attempt == nil && trial.user != loginUser
+      guard now >= trial.dueAt || hasNewUser, now - peer.busyAt > timeout else { continue }
       if trial.attempt == nil { beginTrial(at, to: peer.address) } else { endTrial(at, problem: "there is no answer") }
     }
     let failed: [LoginTrial] = table.trials.filter { $0.problem != nil }
@@ -50,6 +56,7 @@ extension Coordinator {
     let link: Int = table.takeID()
     table.trials[at].attempt = LoginTrial.Attempt(link: link)
     table.trials[at].dueAt = deadline
+    table.trials[at].user = loginUser
     actions.append(.open(link: link, address))
   }
 

@@ -96,6 +96,9 @@ enum ReplicationCommands {
     let speaksAsMember: Bool = node.quorum != nil && call.count > 1 && call.is(1, "TERN-MEMBER")
     if speaksAsMember || isStatus || isLease, !call.engine.access.isMember(call.session) { throw notMember }
     if speaksAsMember || isStatus || isLease { node.clientLimit.noteMember(call.session) }
+    if speaksAsMember || isStatus && call.count > 2 && call.is(2, "TRY"), let name: [UInt8] = call.session.user?.name {
+      node.users?.memberLogins.note(name, at: node.steadyTime)
+    }
     if isLease { return try node.snapshotEvents.grantLease(call) }
     if isStatus { return try ClusterCommands.takeStatus(call) }
     node.replicas.add(call.session)

@@ -1,5 +1,20 @@
 internal import TernEngine
 
+/// The users as which other members have logged in lately. An open connection does not tell, since it outlives a change of `masteruser`.
+struct MemberLogins {
+  /// Each member logs in to each voter every five seconds.
+  private static let milliseconds: Int64 = 12_000
+
+  private var times: [[UInt8]: Int64] = [:]
+
+  mutating func note(_ name: [UInt8], at now: Int64) {
+    times = times.filter { now - $0.value < Self.milliseconds }
+    times[name] = now
+  }
+
+  func has(_ name: [UInt8], at now: Int64) -> Bool { times[name].map { now - $0 < Self.milliseconds } ?? false }
+}
+
 /// Refuses changes of users that would keep other members from following this one. Their open connections would hide the mistake until the
 /// next failover.
 struct LockoutCheck {
@@ -21,10 +36,10 @@ struct LockoutCheck {
     return access.loss(from: old, to: new, commands: Self.commands).map { Self.text(name, $0) }
   }
 
-  /// For a shared user, as which a follower may be logged in while `masteruser` is being changed.
+  /// For a shared user, as which a follower may log in while `masteruser` is being changed.
   func problem(withShared change: UserChange) -> String? {
     guard let name: [UInt8] = change.name, let user: User = access.users[name],
-      node.quorum?.leadership.members.keys.contains(where: { node.replicas[$0]?.user === user }) == true
+      node.users?.memberLogins.has(name, at: node.steadyTime) == true
     else { return nil }
     guard case .define(_, let rules) = change else { return Self.text(name, "cannot be removed") }
     let new: UserRights = access.rights(definedBy: rules)

@@ -28,6 +28,7 @@ final class SharedUsers: NodePart {
   var electedAt: Int64 = .min
   /// As of the latest handshake.
   var isLeaderSharing: Bool = true
+  var memberLogins: MemberLogins = MemberLogins()
 
   init(_ node: NodeCore) {
     self.node = node
