@@ -45,7 +45,14 @@ extension AccessCommands {
     reply.bulk(rules.channels.text)
   }
 
+  /// A member's sentinel only has a copy of the node's users, which the node's next change replaces.
+  private static func requireOwnUsers(_ call: Call) throws(CommandError) {
+    guard call.engine.access.group.isOfMemberSentinel else { return }
+    throw CommandError("ERR this sentinel has the users of its node: change them on the node's port")
+  }
+
   static func aclSetuser(_ call: Call) throws(CommandError) {
+    try requireOwnUsers(call)
     let engine = call.engine
     let name = call.bytes(2)
     guard !name.hasSpace else { throw CommandError("ERR Usernames can't contain spaces or null characters") }
@@ -75,6 +82,7 @@ extension AccessCommands {
   }
 
   static func aclDeluser(_ call: Call) throws(CommandError) {
+    try requireOwnUsers(call)
     let names = (2..<call.count).map { call.bytes($0) }
     guard !names.contains(AccessControl.defaultName) else { throw CommandError("ERR The 'default' user cannot be removed") }
     let access: AccessControl = call.engine.access
