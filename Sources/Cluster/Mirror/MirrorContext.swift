@@ -12,6 +12,8 @@ final class MirrorContext: @unchecked Sendable {
   /// Otherwise records are copied like any other key, and the first client moves them into their buckets.
   var placesRecords: Bool = true
   var knownServers: KnownServers = KnownServers()
+  /// The `maxmemory_policy` of each server.
+  private var policies: [ServerAddress: String] = [:]
   private var notedAt: Int64 = 0
   private var loggedProblem: String?
   private var nextLog: Int64 = 0
@@ -45,6 +47,15 @@ final class MirrorContext: @unchecked Sendable {
   /// Why clients could not come back after a switch.
   var returnObstacle: String? {
     status.forbidden.first { $0.hasPrefix("CLIENT") }.map { "the target forbids \($0), so after a switch only RETURN FORCE leads back" }
+  }
+
+  /// Every policy but one evicts, at least locks and other keys that expire. A limit of 0 is no excuse: it may be set at any time.
+  func notePolicy(of server: ServerAddress, in facts: InfoText) {
+    policies[server] = facts["maxmemory_policy"] ?? policies[server]
+    status.obstacles = primaries.compactMap { primary in
+      guard let policy: String = policies[primary], policy != "noeviction" else { return nil }
+      return "\(primary) evicts keys when it is full: its maxmemory-policy is \(policy) instead of noeviction"
+    }
   }
 
   /// The words that end a problem, if the error shows that a server lacks a module.

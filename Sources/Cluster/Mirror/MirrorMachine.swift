@@ -107,11 +107,15 @@ package final class MirrorMachine: @unchecked Sendable {
     }
   }
 
+  private func deadline(in milliseconds: Int64) -> Int64 { context.now + min(milliseconds, Self.millisecondsMax) * 1_000_000 }
+
   /// Sends the clients to the target.
   ///
-  /// - Parameter limit: for all of it. If it takes longer, everything stays as it was.
+  /// - Parameters:
+  ///   - limit: for all of it. If it takes longer, everything stays as it was.
+  ///   - isForced: ignores `MirrorStatus.obstacles`
   package func switchOver(
-    withinMilliseconds limit: Int64, _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void
+    withinMilliseconds limit: Int64, isForced: Bool = false, _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void
   ) {
     func refuse(_ reason: String) {
       completion(
@@ -122,7 +126,7 @@ package final class MirrorMachine: @unchecked Sendable {
       return refuse("its state is '\(context.status.phase.rawValue)'")
     }
     guard forwarder.servers.dataLoss == nil else { return refuse("its state is 'copying'") }
-    switchAttempt = SwitchAttempt(forwarder, deadline: context.now + min(limit, Self.millisecondsMax) * 1_000_000) { [self] outcome in
+    switchAttempt = SwitchAttempt(forwarder, deadline: deadline(in: limit), isForced: isForced) { [self] outcome in
       switchAttempt = nil
       if case .success(let (_, path)) = outcome {
         enter(.switched(path))
@@ -154,7 +158,7 @@ package final class MirrorMachine: @unchecked Sendable {
       if case .success(let pause) = outcome {
         wait(milliseconds: hold, because: hold == 0 ? nil : "writes to the target are paused for clients that have not returned yet")
         context.status.phase = .connecting
-        context.status.pauseMilliseconds = pause
+        context.status.handover.pauseMilliseconds = pause
         context.publish()
       }
       completion(outcome)

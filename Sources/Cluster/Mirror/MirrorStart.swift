@@ -71,7 +71,7 @@ final class MirrorStart: @unchecked Sendable {
   /// Asks one server after the other.
   private func examine(_ target: Target, _ servers: [ServerAddress]) {
     guard let server = servers.first else { return readCheckpoint(target) }
-    ask(server, ["server", "keyspace", "stats"].map { [Array("INFO".utf8), Array($0.utf8)] }) { [self] replies in
+    ask(server, ["server", "keyspace", "memory"].map { [Array("INFO".utf8), Array($0.utf8)] }) { [self] replies in
       if let error = replies.first(where: \.isError)?.text { return finish(.refused("\(server): \(error)")) }
       let facts = InfoText(replies.compactMap(\.text).joined(separator: "\n"))
       var target = target
@@ -83,6 +83,7 @@ final class MirrorStart: @unchecked Sendable {
       let id = facts["run_id"] ?? ""
       if id == context.withCore({ $0.process.identity.runID }) { return finish(.refused("\(server) is this node itself")) }
       target.runIDs[server] = id
+      context.notePolicy(of: server, in: facts)
       examine(target, Array(servers.dropFirst()))
     }
   }

@@ -134,6 +134,8 @@ package struct RDBJob: Sendable {
   var ancestry: String?
   /// The users that the cluster shares. Only files and members get them.
   var users: UserTable?
+  /// Keys of database 0 that are left out.
+  package var omittedKeys: [[UInt8]] = []
   /// Set when the file is no longer needed. Its writer then stops with an error.
   package let isCancelled = Flag()
 }

@@ -52,6 +52,9 @@ extension Node {
       /// After a switch: what clients have written to the target is here, but for the last moments. ``Mirror/returnHere(within:holding:)``
       /// takes them back at once.
       public var canReturn: Bool
+      /// What would go wrong after a switch, such as a server of the target that evicts keys. ``Mirror/switchOver(within:force:)`` refuses
+      /// while there are any, unless it is forced.
+      public var obstacles: [String]
     }
 
     /// How a switch went.
@@ -73,7 +76,8 @@ extension Node {
         return Status(
           state: State(rawValue: status.phase.rawValue) ?? .connecting, problem: status.problem, keysCopied: status.keysCopied,
           keysTotal: status.keysTotal, timeLeft: status.secondsLeft.map { .seconds($0) }, lagBytes: Int(status.lagBytes),
-          keysWaiting: status.keysWaiting, keysRefused: status.keysRefused, isInStep: status.isInStep, canReturn: status.canReturn)
+          keysWaiting: status.keysWaiting, keysRefused: status.keysRefused, isInStep: status.isInStep,
+          canReturn: status.handover.canReturn, obstacles: status.obstacles)
       }
     }
 
@@ -81,13 +85,17 @@ extension Node {
     /// `MOVED`. That survives restarts. ``Node/leader``, collections and subscriptions follow; the node's own calls throw
     /// ``TernError/Code/moved``.
     ///
-    /// - Parameter limit: for all of it. Writes are paused only for the last part. If it is too short for the comparison, another call within
-    ///   a minute continues that.
+    /// - Parameters:
+    ///   - limit: for all of it. Writes are paused only for the last part. If it is too short for the comparison, another call within a
+    ///     minute continues that.
+    ///   - force: switches despite ``Status/obstacles``. The keys are still compared.
     /// - Throws: ``TernError/Code/refused``, with the reason: then writes continue here.
     @discardableResult
-    public func switchOver(within limit: Duration = .seconds(30)) async throws -> Switch {
+    public func switchOver(within limit: Duration = .seconds(30), force: Bool = false) async throws -> Switch {
       let outcome = await withCheckedContinuation { continuation in
-        node.host.companions.mirror.switchOver(withinMilliseconds: max(1, limit.wholeMilliseconds)) { continuation.resume(returning: $0) }
+        node.host.companions.mirror.switchOver(withinMilliseconds: max(1, limit.wholeMilliseconds), isForced: force) {
+          continuation.resume(returning: $0)
+        }
       }
       switch outcome {
       case .success(let report):
@@ -96,7 +104,7 @@ extension Node {
       }
     }
 
-    /// Takes the clients back after ``switchOver(within:)``, with everything that was written to the target since. Then the mirror continues.
+    /// Takes the clients back after ``switchOver(within:force:)``, with everything that was written to the target since. Then the mirror continues.
     ///
     /// - Parameters:
     ///   - limit: for all of it. Writes to the target are paused only for the last part.

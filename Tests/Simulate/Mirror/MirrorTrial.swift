@@ -195,7 +195,7 @@ package final class MirrorTrial: @unchecked Sendable {
     }
     stillKeys = move == "switch" ? Set(here.keys.filter { $0.hasSuffix("still in 0") }) : []
     // An eviction after the servers' last answers is one after the switch.
-    if move == "switch", time.now - lastEviction <= source.mirror?.pauseMilliseconds ?? 0 { return stillKeys = [] }
+    if move == "switch", time.now - lastEviction <= source.mirror?.handover.pauseMilliseconds ?? 0 { return stillKeys = [] }
     for shard in cluster.shards {
       // The mirror cannot know of a crash in the last moment.
       guard let core = shard.core else { return }

@@ -52,9 +52,10 @@ final class TargetServers: @unchecked Sendable {
       confirm(isUrgent: isUrgent)
     }
     // Only writes are redirected. A slot may move without any, and replicas come and go.
-    if now >= next.refresh, context.isRedisCluster {
+    if now >= next.refresh {
       next.refresh = now + 1_000_000_000
-      refreshSoon()
+      if context.isRedisCluster { refreshSoon() }
+      examine {}
     }
     if now >= next.retry {
       next.retry = now + 5_000_000_000
@@ -215,7 +216,6 @@ final class TargetServers: @unchecked Sendable {
     let primaries: [ServerAddress] = map.shards.map(\.primary)
     // One that comes back as a primary later has had the data of another in between.
     context.knownServers.runIDs = context.knownServers.runIDs.filter { primaries.contains($0.key) }
-    for server in primaries where context.knownServers.runIDs[server] == nil { askForRunID(server) }
     for (server, id) in lost.byAddress { if primaries.contains(server) { reconnect(server, formerID: id) } else { retire(server) } }
   }
 
@@ -227,9 +227,18 @@ final class TargetServers: @unchecked Sendable {
     pipeline.flush()
   }
 
-  private func askForRunID(_ server: ServerAddress) {
-    openPipeline(to: server)?.ask([Array("INFO".utf8), Array("server".utf8)]) { [self] reply in
-      if !isClosed, let id = InfoText(reply ?? .null)["run_id"] { context.knownServers.runIDs[server] = id }
+  /// Learns the eviction policies of the primaries, and the run IDs of new ones.
+  func examine(_ completion: @escaping @Sendable () -> Void) {
+    let open: [Pipeline] = connectAll()
+    let answers: Countdown = Countdown(open.count, completion)
+    for pipeline in open {
+      pipeline.ask([Array("INFO".utf8)]) { [self] reply in
+        guard !isClosed else { return }
+        let facts: InfoText = InfoText(reply ?? .null)
+        context.knownServers.runIDs[pipeline.address] = context.knownServers.runIDs[pipeline.address] ?? facts["run_id"]
+        context.notePolicy(of: pipeline.address, in: facts)
+        answers.step()
+      }
     }
   }
 

@@ -57,7 +57,7 @@ final class ReturnPath: @unchecked Sendable {
     for watch in allWatches { watch.close() }
     watches = [:]
     attempt?.abandon("the mirror has ended")
-    (context.status.canReturn, context.status.keysWaiting) = (false, 0)
+    (context.status.handover.canReturn, context.status.keysWaiting) = (false, 0)
   }
 
   /// Called often.
@@ -69,7 +69,7 @@ final class ReturnPath: @unchecked Sendable {
     guard !isOver, audit == nil else { return }
     context.forgetOldProblem()
     if let server: ServerAddress = adoption.lossy { context.note("\(server) came back without its keys; they stay here") }
-    context.status.canReturn = canReturn
+    context.status.handover.canReturn = canReturn
     context.status.keysWaiting = changed.count
   }
 
@@ -146,6 +146,7 @@ final class ReturnPath: @unchecked Sendable {
 
   /// A report does not say which database has changed. One that is new is searched as a whole.
   func note(_ watch: TargetWatch, _ facts: InfoText) {
+    context.notePolicy(of: watch.address, in: facts)
     for database in facts.databases where databases.insert(database).inserted {
       if watch.search == nil {
         begin(watch, [database])

@@ -14,7 +14,7 @@ final class SwitchAttempt: @unchecked Sendable {
   typealias Completion = (Result<(report: MirrorSwitch, path: ReturnPath), ServerFailure>) -> Void
 
   private enum Stage {
-    /// The target is asked for its servers. A replica that has joined since the last question must confirm the data, too.
+    /// The target is asked for its servers and their policies. A replica that has just joined must confirm the data, too.
     case refreshing
     /// Writes continue until the mirror reaches this end of the log soon after it was the end.
     case approaching(Int64, since: Int64)
@@ -36,21 +36,32 @@ final class SwitchAttempt: @unchecked Sendable {
   private let forwarder: Forwarder
   private let context: MirrorContext
   private let deadline: Int64
+  private let isForced: Bool
   private var stage: Stage = .refreshing
   private var pausedAt: Int64?
   /// Nil when the attempt is over.
   private var completion: Completion?
 
-  init(_ forwarder: Forwarder, deadline: Int64, _ completion: @escaping Completion) {
+  init(_ forwarder: Forwarder, deadline: Int64, isForced: Bool, _ completion: @escaping Completion) {
     self.forwarder = forwarder
     context = forwarder.context
     self.deadline = deadline
+    self.isForced = isForced
     self.completion = completion
-    forwarder.servers.refresh { [self] in
-      stage = .approaching(0, since: 0)
-      forwarder.servers.doubtFunctions()
-      forwarder.schedulePump()
-    }
+    forwarder.servers.refresh { [self] in self.forwarder.servers.examine { [self] in approach() } }
+  }
+
+  /// Names the obstacles of the target and of the program, unless the switch is forced.
+  private var objection: String? {
+    let obstacles: [String] = isForced ? [] : context.status.obstacles + context.withCore { $0.program.mirrorObstacles($0.engine) }
+    return obstacles.isEmpty ? nil : "remove these obstacles, or force the switch: \(obstacles.joined(separator: "; "))"
+  }
+
+  private func approach() {
+    if let objection { return abandon(objection) }
+    stage = .approaching(0, since: 0)
+    forwarder.servers.doubtFunctions()
+    forwarder.schedulePump()
   }
 
   func advance() {
@@ -89,6 +100,7 @@ final class SwitchAttempt: @unchecked Sendable {
         return forwarder.schedulePump()
       }
       guard audit.awaited.isEmpty else { return }
+      if let objection { return abandon(objection) }
       stage = .marking
       mark(audit, after: work)
     case .refreshing, .asking, .marking: break
@@ -147,8 +159,8 @@ final class SwitchAttempt: @unchecked Sendable {
     }
     forwarder.releaseAudit()
     let pause: Int64 = (context.now - pausedAt) / 1_000_000
-    context.status.pauseMilliseconds = pause
-    context.status.canReturn = path.canReturn
+    context.status.handover.pauseMilliseconds = pause
+    context.status.handover.canReturn = path.canReturn
     (context.status.phase, context.status.problem) = (.switched, nil)
     context.environment.log(.notice, "Clients are sent to \(context.status.target) now. Writes were paused for \(pause) ms.")
     completion(.success((MirrorSwitch(pauseMilliseconds: pause, keys: keys), path)))
@@ -158,6 +170,8 @@ final class SwitchAttempt: @unchecked Sendable {
     guard let completion = completion.take() else { return }
     if context.status.phase == .switching { context.status.phase = .following }
     context.withCore { $0.resumeWrites(now: context.wallMilliseconds) }
+    // The caller may read the status as soon as it has the result.
+    context.publish()
     context.environment.log(.warning, "The switch to \(context.status.target) was abandoned, and writes continue here: \(reason).")
     completion(.failure(ServerFailure(description: "the switch was abandoned, and writes continue here: \(reason)")))
   }

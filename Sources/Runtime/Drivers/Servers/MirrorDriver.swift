@@ -97,9 +97,9 @@ package final class MirrorDriver: @unchecked Sendable {
   }
 
   package func switchOver(
-    withinMilliseconds limit: Int64, _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void
+    withinMilliseconds limit: Int64, isForced: Bool, _ completion: @escaping @Sendable (Result<MirrorSwitch, ServerFailure>) -> Void
   ) {
-    withMachine(completion) { $0.switchOver(withinMilliseconds: limit, completion) }
+    withMachine(completion) { $0.switchOver(withinMilliseconds: limit, isForced: isForced, completion) }
   }
 
   package func returnHere(
@@ -135,10 +135,11 @@ package final class MirrorDriver: @unchecked Sendable {
         }
       }
     }
-    let number: Int64? = words.count > 2 ? Decimal.parse(words[2]) : nil
-    if String(decoding: words.first ?? [], as: UTF8.self).uppercased() == "SWITCH" {
-      switchOver(withinMilliseconds: number ?? Self.switchMilliseconds, answer)
-    } else if words.count == 2 {
+    let names: [String] = words.map { String(decoding: $0, as: UTF8.self).uppercased() }
+    let number: Int64? = words.compactMap { Decimal.parse($0) }.last
+    if names.first == "SWITCH" {
+      switchOver(withinMilliseconds: number ?? Self.switchMilliseconds, isForced: names.contains("FORCE"), answer)
+    } else if names.contains("FORCE") {
       abandonTarget(host, answer)
     } else {
       returnHere(withinMilliseconds: Self.switchMilliseconds, holdingMilliseconds: number ?? Self.holdMilliseconds, answer)

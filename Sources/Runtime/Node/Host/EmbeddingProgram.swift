@@ -16,6 +16,9 @@ package struct EmbeddingProgram {
   package var describeCollections: ((Engine) -> [CollectionStatus])?
   /// Called after a mirror has sent the clients to its target.
   package var onSwitch: (@Sendable (Engine) -> Void)?
+  /// What would fail on a mirror's target, a sentence for each. A switch that is not forced is refused while there is any. Called under the
+  /// node's lock, for each request of the mirror's status and twice in a switch.
+  package var mirrorObstacles: (Engine) -> [String] = { _ in [] }
 
   /// The program may return to a place in the log, so the log must be written even if nothing else needs it.
   var needsLog: Bool { feeds.isUsed || positions.isUsed }

@@ -19,6 +19,20 @@ package struct MirrorStatus: Hashable, Sendable {
     case refused
   }
 
+  /// What the last switch or return has left.
+  package struct Handover: Hashable, Sendable {
+    /// How long writes were paused.
+    package var pauseMilliseconds: Int64?
+    /// What clients have written to the target is here, so that they can return.
+    package var canReturn: Bool = false
+    /// Why the target may have lost data since the switch.
+    package var dataLoss: String?
+    /// The path and the host of the file with the data of the switch.
+    package var snapshot: String?
+
+    package init() {}
+  }
+
   package var phase = Phase.connecting
   package var target = ""
   /// The last thing that went wrong, while it matters.
@@ -38,12 +52,11 @@ package struct MirrorStatus: Hashable, Sendable {
   package var commandsSent = 0
   /// Keys that the target refuses.
   package var keysRefused = 0
-  /// After a switch: what clients have written to the target is here, so that they can return.
-  package var canReturn = false
   /// Commands that the target refuses, and that the mirror works without.
   package var forbidden: [String] = []
-  /// How long writes were paused by the last switch, or by the last return.
-  package var pauseMilliseconds: Int64?
+  /// Why a switch must be forced. The mirror names the target's obstacles, and `NodeCore.mirrorStatus` adds the program's.
+  package var obstacles: [String] = []
+  package var handover: Handover = Handover()
 
   package init() {}
 
@@ -51,16 +64,19 @@ package struct MirrorStatus: Hashable, Sendable {
   package var isInStep: Bool { phase == .following && lagBytes == 0 && keysWaiting == 0 && keysRefused == 0 && commandsOpen == 0 }
 
   package var fields: [(name: String, value: String)] {
-    var fields = [
+    var fields: [(String, String)] = [
       ("state", phase.rawValue), ("target", target), ("keys_copied", "\(keysCopied)"), ("keys_total", "\(keysTotal)"),
       ("seconds_left", "\(secondsLeft ?? (phase == .copying || phase == .connecting ? -1 : 0))"), ("lag_bytes", "\(lagBytes)"),
       ("keys_waiting", "\(keysWaiting)"), ("commands_open", "\(commandsOpen)"), ("commands_sent", "\(commandsSent)"),
-      ("keys_refused", "\(keysRefused)"),
+      ("keys_refused", "\(keysRefused)"), ("obstacles", "\(obstacles.count)"),
     ]
+    for (number, obstacle) in obstacles.enumerated() { fields.append(("obstacle\(number)", obstacle)) }
     if !forbidden.isEmpty { fields.append(("forbidden", forbidden.joined(separator: ","))) }
-    if phase == .switched { fields.append(("can_return", canReturn ? "1" : "0")) }
-    if let pauseMilliseconds { fields.append(("last_pause_milliseconds", "\(pauseMilliseconds)")) }
-    if let problem { fields.append(("problem", String(problem.map { $0.isNewline ? " " : $0 }))) }
-    return fields.map { (name: $0.0, value: $0.1) }
+    if phase == .switched { fields.append(("can_return", handover.canReturn ? "1" : "0")) }
+    if let loss: String = handover.dataLoss { fields.append(("data_loss", loss)) }
+    if let snapshot: String = handover.snapshot { fields.append(("switch_snapshot", snapshot)) }
+    if let pause: Int64 = handover.pauseMilliseconds { fields.append(("last_pause_milliseconds", "\(pause)")) }
+    if let problem { fields.append(("problem", problem)) }
+    return fields.map { name, value in (name: name, value: String(value.map { $0.isNewline ? " " : $0 })) }
   }
 }

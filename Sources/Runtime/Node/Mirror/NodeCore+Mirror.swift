@@ -10,8 +10,9 @@ extension NodeCore {
 
   /// nil without a mirror. The lag is computed from the present end of the log, so that a mirror without the last write never looks complete.
   package var mirrorStatus: MirrorStatus? {
-    guard var status = mirror, let read = status.readOffset else { return mirror }
-    status.lagBytes = max(0, engine.log.endOffset - read)
+    guard var status: MirrorStatus = mirror else { return nil }
+    if let read: Int64 = status.readOffset { status.lagBytes = max(0, engine.log.endOffset - read) }
+    status.obstacles += program.mirrorObstacles(engine)
     return status
   }
 
@@ -22,13 +23,15 @@ extension NodeCore {
     configuration.mirrorAuth = password
   }
 
-  /// Sends clients to the servers that have the data now, or serves them here again (nil). Ends the pause of writes.
+  /// Sends clients to the servers that have the data now, or serves them here again (nil). Ends the pause of writes, and removes
+  /// the record of the previous switch.
   ///
   /// - Parameter abandons: remembers that the target was given up, so that no later mirror sends clients there again
   package func relocate(to relocation: Relocation?, abandons: Bool = false, now: Int64) {
     setTime(now)
     let database = engine.database(0)
     engine.beginHostTransaction(isUndoable: false)
+    Relocation.recordKey.withUnsafeBytes { _ = database.remove(database.key($0)) }
     Self.relocationKey.withUnsafeBytes { key in
       if let text = relocation?.text ?? (abandons ? Self.abandonment : nil) {
         Array(text.utf8).withUnsafeBytes { _ = try? database.set(key, $0, expiry: nil) }
@@ -115,6 +118,9 @@ extension NodeCore {
 }
 
 extension Relocation {
+  /// Holds the mirror's `SwitchRecord` between a switch and the return. This key is never mirrored.
+  package static let recordKey: [UInt8] = Array("__tern:runs".utf8)
+
   /// `host:port,host:port;0-5460=0,5461-16383=1`.
   package var text: String {
     var ranges: [String] = []

@@ -87,7 +87,7 @@ extension NodeCore {
 
   /// Takes a snapshot for a job. The next effect in the log selects its database, since replicas and loaders do not know the present one.
   /// `isForked`: Redis would fork for it, so INFO counts it.
-  func makeJob(isAOFBase: Bool, excludesData: Bool = false, isForked: Bool = true) -> RDBJob {
+  package func makeJob(isAOFBase: Bool, excludesData: Bool = false, isForked: Bool = true) -> RDBJob {
     let streamDatabase = engine.effects.selectedDatabase
     if !isReplica { engine.effects.forgetDatabase() }
     let isUnderOffset = engine.log.isActive || isReplica || quorum != nil
