@@ -81,7 +81,10 @@ final class MirrorContext: @unchecked Sendable {
     status.secondsLeft = copyBegan.map {
       Int(Double(now - $0) / 1e9 / Double(max(1, status.keysCopied)) * Double(max(0, status.keysTotal - status.keysCopied)))
     }
-    withCore { $0.mirror = status }
+    withCore { core in
+      core.program.isTargetUnsharded = pool.map.map { !$0.isRedisCluster }
+      core.mirror = status
+    }
     // Problems that take turns must not fill the log.
     guard let problem = status.problem, problem != loggedProblem, now >= nextLog else { return }
     log(.warning, problem)

@@ -45,7 +45,12 @@ package final class NodeCore {
   package var snapshotEvents: SnapshotEvents { SnapshotEvents(node: self) }
 
   /// Nil: there is no mirror.
-  package var mirror: MirrorStatus?
+  package var mirror: MirrorStatus? {
+    didSet {
+      MirrorObstacles(self).review()
+      if oldValue == nil, mirror != nil { MirrorObstacles(self).announce() }
+    }
+  }
   /// Writes what comes back from the mirror's target.
   var mirrorSession: Session?
   // Files and snapshots.

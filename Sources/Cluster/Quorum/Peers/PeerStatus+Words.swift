@@ -2,13 +2,14 @@ import TernWire
 
 /// The form of a status on the wire.
 extension PeerStatus {
-  static let wordsMax: Int = 32 + PeerTable.linksMax
+  static let wordsMax: Int = 33 + PeerTable.linksMax
 
   var words: [String] {
     let flags: [(String, Bool)] = [
       ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
       ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
       ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
+      ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
     ]
     var words: [String] = [
       "run=\(run)", "sequence=\(sequence)", "uptime=\(uptime)", "group=\(instance.group)", "port=\(instance.port)",
@@ -22,6 +23,7 @@ extension PeerStatus {
     if instance.copiesMin > 1 { words.append("copies=\(instance.copiesMin)") }
     if let caution = outlook.caution { words.append("caution=\(caution)") }
     if let collections = outlook.collections { words.append("collections=" + collections) }
+    if let obstacles = outlook.obstacles { words.append("obstacles=" + obstacles) }
     if let lockout { words.append("lockout=\(lockout.runs.joined(separator: ",")) \(lockout.reason)") }
     if let campaign { words += ["campaign=\(campaign.epoch)", "founders=" + campaign.founders.joined(separator: ",")] }
     if let winner = campaign?.winner { words.append("winner=\(winner)") }
@@ -86,6 +88,10 @@ extension PeerStatus {
     instance.copiesMin = integer("copies", 1...Int.max) ?? 1
     outlook.settings = text("settings") ?? ""
     outlook.collections = text("collections")
+    outlook.obstacles = text("obstacles")
+    outlook.hasMirror = flags.contains("mirroring")
+    outlook.isTargetUnsharded = flags.contains("unsharded")
+    outlook.lacksProgram = flags.contains("bare")
     outlook.exceedsLimit = flags.contains("exceeding")
     outlook.caution = text("caution").map { printable($0.utf8, count: 200) }
     if let parts = fields["lockout"]?.split(separator: " ", maxSplits: 1), parts.count == 2 {

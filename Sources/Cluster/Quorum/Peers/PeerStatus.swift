@@ -71,6 +71,14 @@ package struct Outlook: Hashable, Sendable {
   package var caution: String?
   /// As `CollectionStatus.text` returns them; nil if it does not say.
   package var collections: String?
+  /// It has a mirror, so all instances note their obstacles.
+  package var hasMirror: Bool = false
+  /// Its mirror has found a single server, where slots do not matter.
+  package var isTargetUnsharded: Bool = false
+  /// As `Obstacle.text(of:)` returns them, and empty without a mirror; nil if it does not say.
+  package var obstacles: String?
+  /// It is a server of its own, and so has no obstacles. Only set while a mirror runs.
+  package var lacksProgram: Bool = false
 
   package init() {}
 

@@ -77,21 +77,27 @@ package struct RecordReport: Sendable {
 }
 
 extension Coordinator {
-  /// Covers the voters, and all instances that this one or one of its peers reaches.
+  /// The voters, and all instances that this one or one of its peers reaches, without this one.
+  var otherInstances: [MemberName] {
+    Set(everyone + present.flatMap { $0.status.sightings.map(\.name) }).subtracting([state.name]).sorted()
+  }
+
+  func title(of name: MemberName) -> String { ClusterReport.Member.title(name, place(of: name)?.address) }
+
+  /// Covers this instance, and `otherInstances`.
   ///
   /// - Parameter collections: those of this instance, whose own status may be a second old
   package func recordReport(own collections: [CollectionStatus]) -> RecordReport {
-    func title(_ name: MemberName) -> String { ClusterReport.Member.title(name, place(of: name)?.address) }
-    var report = RecordReport(collections, of: title(state.name))
-    for name in Set(everyone + present.flatMap { $0.status.sightings.map(\.name) }).sorted() where name != state.name {
+    var report = RecordReport(collections, of: title(of: state.name))
+    for name in otherInstances {
       guard let other: PeerStatus = status(of: name) else {
-        report.absent.append(title(name))
+        report.absent.append(title(of: name))
         continue
       }
       if let listed: [CollectionStatus] = other.outlook.collections.flatMap(CollectionStatus.list) {
-        report.add(listed, of: title(name))
+        report.add(listed, of: title(of: name))
       } else {
-        report.unlisted.append(title(name))
+        report.unlisted.append(title(of: name))
       }
     }
     return report

@@ -32,6 +32,7 @@ struct Preflight {
   private var directoryProblem: String?
 
   mutating func advance(_ node: NodeCore) {
+    MirrorObstacles(node).describe(in: &outlook)
     if node.steadyTime >= dueAt || followerCount != node.engine.derived.followers.count {
       followerCount = node.engine.derived.followers.count
       outlook.collections = CollectionStatus.text(of: node.status.collections)

@@ -12,9 +12,10 @@ extension NodeStatus {
     node.coordination?.coordinator.recordReport(own: collections) ?? RecordReport(collections, of: "this node")
   }
 
+  var isAlone: Bool { !node.isReplica && node.downstream.replicas.isEmpty && node.quorum?.machine?.membership.names.count ?? 1 == 1 }
+
   /// Why a version of a collection must not become final; nil if it may.
   package func obstacle(toVersion version: Int, of collection: String) -> String? {
-    let isAlone: Bool = !node.isReplica && node.downstream.replicas.isEmpty && node.quorum?.machine?.membership.names.count ?? 1 == 1
     guard node.coordination != nil || isAlone else {
       return "only the members of a cluster without sentinels report their versions. Check all instances yourself, and pass force: true"
     }
