@@ -115,6 +115,7 @@ extension Node {
   private func openChanges(
     _ pattern: Bytes, _ position: ChangePosition?, values: Bool, snapshot: Bool
   ) throws(TernError) -> (snapshot: Snapshot?, changes: Changes) {
+    closures.obstacles.noteChangeFeed()
     let opened = try enterCoreTyped { (core) throws(TernError) in
       let place: (feed: Int?, start: LogPosition)
       if let feed = core.openFeed(from: position?.log, now: core.now) {
@@ -253,12 +254,15 @@ final class ChangeReader: Sendable {
 
   func next() async throws -> Change? {
     try Task.checkCancellation()
+    // The feed may be older than the mirror.
+    node.closures.obstacles.noteChangeFeed()
     if let change = try takeReady(orBegins: true) { return change }
     defer { state.withLock { $0.isReading = false } }
     guard let feed = try await begunFeed() else { return nil }
     while true {
       guard node.host.isServing.load(ordering: .relaxed) else { return nil }
       guard !node.host.isInUse(by: HostThread.current) else { throw Node.reentrant }
+      node.closures.obstacles.noteChangeFeed()
       // A command longer than a chunk is read in few steps.
       let limit = state.withLock { max(Self.chunkBytes, $0.decoder.bufferedByteCount) }
       let read = try await node.whenUnlocked { node.host.withCore { core in core.readFeed(feed, limit: limit) } }

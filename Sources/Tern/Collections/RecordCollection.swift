@@ -36,6 +36,7 @@ public struct RecordCollection<Value: Record>: Sendable {
 
   init(_ backend: Backend) {
     state = CollectionState(backend)
+    state.obstacles?.noteDeclarations(of: schema)
     let host: (any RecordHost)? = state.instance
     let checksName: Bool = host?.mixesVersions == false
     host?.declare(Value.self, commands: [PutRecord.self]) { [schema, refusal = state.refusal] engine in
@@ -48,6 +49,14 @@ public struct RecordCollection<Value: Record>: Sendable {
       }
     }
   }
+
+  /// nil unless a mirror runs.
+  @inline(__always)
+  var obstacles: ObstacleNotes? { state.obstacles?.isOn == true ? state.obstacles : nil }
+
+  /// Reads without a `ReadConsistency` have hidden overloads that know their place, as in Located.swift.
+  @inline(__always)
+  func noteLocalRead(_ fileID: StaticString, _ line: UInt) { obstacles?.noteLocalRead(of: schema.layout.name, at: CallSite(fileID, line)) }
 
   /// nil on a Redis Cluster.
   var hostIfAny: (any RecordHost)? {
@@ -82,13 +91,18 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if its key holds something else; ``TernError/Code/newerVersion``; the errors of `Node.read`. On a Redis Cluster, which has no
   ///   local data, ``TernError/Code/refused``.
-  public func get(_ id: Value.ID) throws -> Value? {
+  @_disfavoredOverload
+  public func get(_ id: Value.ID) throws -> Value? { try get(id, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func get(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) throws -> Value? {
+    noteLocalRead(fileID, line)
     let host: any RecordHost = try localData
     if let stored: RecordSnapshot.Stored = try host.localSnapshot?.find(id, schema) { return try stored.record(id, schema) }
     let key: RecordSchema<Value>.Key = try schema.key(id)
     guard state.hasData.load(ordering: .acquiring) else {
       // Only this way of reading tells a missing record from missing data.
-      let record: Value? = try get([id]).first ?? nil
+      let record: Value? = try get([id], fileID: fileID, line: line).first ?? nil
       state.hasData.store(true, ordering: .releasing)
       return record
     }
@@ -98,7 +112,12 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// The records with these ids at one moment, in their order, and nil for each that does not exist.
   ///
   /// - Throws: as for one id.
-  public func get(_ ids: [Value.ID]) throws -> [Value?] {
+  @_disfavoredOverload
+  public func get(_ ids: [Value.ID]) throws -> [Value?] { try get(ids, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func get(_ ids: [Value.ID], fileID: StaticString = #fileID, line: UInt = #line) throws -> [Value?] {
+    noteLocalRead(fileID, line)
     if let records: [Value?] = try localData.localSnapshot?.records(ids, schema) { return records }
     let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
     let values: [Bytes?] = try localData.read { db in
@@ -179,20 +198,40 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// The number of records in this instance's data. O(log n).
   ///
   /// - Throws: as ``RecordSelection/count()``.
-  public func count() throws -> Int { try self.where(.all).count() }
+  @_disfavoredOverload
+  public func count() throws -> Int { try count(fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func count(fileID: StaticString = #fileID, line: UInt = #line) throws -> Int {
+    try self.where(.all).count(fileID: fileID, line: line)
+  }
 
   /// The number of records, as fresh as asked for: see ``RecordSelection/count(_:)``.
   public func count(_ consistency: ReadConsistency) async throws -> Int { try await self.where(.all).count(consistency) }
 
   /// All records of this instance's data, by their ids: see ``RecordSelection/all()``.
-  public func all() throws -> [Value] { try self.where(.all).all() }
+  @_disfavoredOverload
+  public func all() throws -> [Value] { try all(fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func all(fileID: StaticString = #fileID, line: UInt = #line) throws -> [Value] {
+    try self.where(.all).all(fileID: fileID, line: line)
+  }
 
   /// All records by their ids, as fresh as asked for: see ``RecordSelection/all(_:)``.
   public func all(_ consistency: ReadConsistency) async throws -> [Value] { try await self.where(.all).all(consistency) }
 
   /// Up to `size` records by their ids: see ``RecordSelection/page(_:after:)``.
+  @_disfavoredOverload
   public func page(_ size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
-    try self.where(.all).page(size, after: cursor)
+    try page(size, after: cursor, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func page(_ size: Int, after cursor: RecordCursor? = nil, fileID: StaticString = #fileID, line: UInt = #line) throws -> RecordPage<
+    Value
+  > {
+    try self.where(.all).page(size, after: cursor, fileID: fileID, line: line)
   }
 
   /// Up to `size` records by their ids, as fresh as asked for: see ``RecordSelection/page(_:after:_:)``.
@@ -211,7 +250,8 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: as ``RecordSelection/count()``.
   public func problems() throws -> [TernError] {
-    try search(isDiagnostic: true) { [schema] view, budget in budget == .max ? try schema.problems(in: view).map(\.error) : nil }
+    obstacles?.note("problems()", of: schema.layout.name, advice: "remove the call")
+    return try search(isDiagnostic: true) { [schema] view, budget in budget == .max ? try schema.problems(in: view).map(\.error) : nil }
   }
 }
 
@@ -230,6 +270,7 @@ private final class CollectionState: Sendable {
   /// nil on a Redis Cluster.
   let instance: (any RecordHost)?
   let successor: Successor?
+  let obstacles: ObstacleNotes?
   let database: Int
   /// The instance is past its first sync.
   let hasData: Atomic<Bool> = Atomic(false)
@@ -239,6 +280,7 @@ private final class CollectionState: Sendable {
     self.backend = backend
     instance = backend.host?.recordHost
     successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
+    obstacles = if case .node(let leader, _) = backend { leader.node.closures.obstacles } else { nil }
     database = backend.host?.commitOptions.database ?? 0
   }
 }

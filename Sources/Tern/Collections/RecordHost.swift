@@ -74,7 +74,10 @@ struct NodeRecordHost: RecordHost {
     try await node.whenUnlocked { try node.read(body) }
   }
 
-  func string(at key: Bytes) throws -> Bytes? { try node.get(key, as: Bytes.self) }
+  func string(at key: Bytes) throws -> Bytes? {
+    // A mirror's notes would show `get` as a call of the program.
+    node.closures.obstacles.isOn ? try node.read { try $0.get(key, as: Bytes.self) } : try node.get(key, as: Bytes.self)
+  }
 
   var mixesVersions: Bool { false }
 

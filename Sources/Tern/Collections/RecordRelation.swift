@@ -71,10 +71,18 @@ extension RecordSelecting {
   /// Up to `size` records of this instance's data with their related ones, all at one moment. It reads a snapshot.
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``, for both collections.
+  @_disfavoredOverload
+  public func page<Related>(_ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>) throws
+    -> RelatedPage<Value, Related>
+  { try page(size, after: cursor, including: relation, fileID: #fileID) }
+
+  @_documentation(visibility: internal)
   public func page<Related>(
-    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>
+    _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, fileID: StaticString = #fileID,
+    line: UInt = #line
   ) throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
+    selection.collection.noteLocalRead(fileID, line)
     let host: any RecordHost = try selection.collection.host
     return try host.read { db in
       db.exemptCall(of: selection.collection.schema, isSynchronous: true)

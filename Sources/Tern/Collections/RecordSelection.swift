@@ -28,7 +28,16 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: ``TernError/Code/notConvertible`` or ``TernError/Code/newerVersion`` if this instance cannot read a record of the
   ///   collection; ``TernError/Code/loading``; ``TernError/Code/invalidQuery``; ``TernError/Code/noIndex`` on a Redis Cluster; the errors of
   ///   `Node.read`.
+  @_disfavoredOverload
   public func page(_ size: Int, after cursor: RecordCursor? = nil) throws -> RecordPage<Value> {
+    try page(size, after: cursor, fileID: #fileID)
+  }
+
+  @_documentation(visibility: internal)
+  public func page(_ size: Int, after cursor: RecordCursor? = nil, fileID: StaticString = #fileID, line: UInt = #line) throws -> RecordPage<
+    Value
+  > {
+    collection.noteLocalRead(fileID, line)
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
     if let page: RecordPage<Value> = try search.page(size, after: cursor, in: collection.localSnapshot) { return page }
     return try search.page(size, of: try collection.searchUnderLock { try search.find(size, after: cursor, budget: &$1, in: $0) })
@@ -48,7 +57,13 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// All matching records of this instance's data.
   ///
   /// - Throws: as ``page(_:after:)``.
-  public func all() throws -> [Value] { try page(.max).records }
+  @_disfavoredOverload
+  public func all() throws -> [Value] { try all(fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func all(fileID: StaticString = #fileID, line: UInt = #line) throws -> [Value] {
+    try page(.max, fileID: fileID, line: line).records
+  }
 
   /// All matching records, as fresh as asked for.
   ///
@@ -58,7 +73,11 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// The first matching record of this instance's data; nil if there is none.
   ///
   /// - Throws: as ``page(_:after:)``.
-  public func first() throws -> Value? { try page(1).first }
+  @_disfavoredOverload
+  public func first() throws -> Value? { try first(fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func first(fileID: StaticString = #fileID, line: UInt = #line) throws -> Value? { try page(1, fileID: fileID, line: line).first }
 
   /// The first matching record, as fresh as asked for.
   ///
@@ -68,7 +87,12 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// The number of matching records in this instance's data. O(log n) if one index serves the whole condition.
   ///
   /// - Throws: as ``page(_:after:)``.
-  public func count() throws -> Int {
+  @_disfavoredOverload
+  public func count() throws -> Int { try count(fileID: #fileID) }
+
+  @_documentation(visibility: internal)
+  public func count(fileID: StaticString = #fileID, line: UInt = #line) throws -> Int {
+    collection.noteLocalRead(fileID, line)
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
     return try collection.search { try search.count(budget: &$1, in: $0) }
   }
@@ -139,6 +163,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:)``.
   public func explain(limit: Int? = nil) throws -> RecordQueryPlan {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
+    collection.obstacles?.note("explain()", of: Value.collectionName, advice: "remove the call")
     return try collection.search(isDiagnostic: true) { view, _ in search.explain(limit: limit ?? .max, in: view) }
   }
 

@@ -14,7 +14,8 @@ extension RecordSelecting {
   /// The sum of a field in this instance's data; 0 without records. O(n) for n matching records.
   ///
   /// - Throws: ``TernError/Code/notConvertible`` if it is out of range; as ``RecordSelection/page(_:after:)``.
-  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Sum { try aggregate { try $0.sum(field) } }
+  @_disfavoredOverload
+  public func sum<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Sum { try sum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
   public func sum<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field.Sum {
@@ -23,11 +24,10 @@ extension RecordSelecting {
 
   /// The sum of a field for each value of another. A group whose values are all nil has the sum 0. Costs and errors are those of
   /// ``sum(_:)``.
-  public func sum<Field: Summable, Group: Indexable & Hashable>(
-    _ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>
-  ) throws -> [Group: Field.Sum] {
-    try aggregate { try $0.sums(field, by: group) }
-  }
+  @_disfavoredOverload
+  public func sum<Field: Summable, Group: Indexable & Hashable>(_ field: KeyPath<Value, Field>, by group: KeyPath<Value, Group>) throws
+    -> [Group: Field.Sum]
+  { try sum(field, by: group, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
   public func sum<Field: Summable, Group: Indexable & Hashable>(
@@ -37,7 +37,8 @@ extension RecordSelecting {
   }
 
   /// The average of a field's values that are not nil; nil if there are none. Costs and errors are those of ``sum(_:)``.
-  public func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Average? { try aggregate { try $0.average(field) } }
+  @_disfavoredOverload
+  public func average<Field: Summable>(_ field: KeyPath<Value, Field>) throws -> Field.Average? { try average(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
   public func average<Field: Summable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field.Average? {
@@ -47,8 +48,9 @@ extension RecordSelecting {
   /// The number of records for each value of a field. O(n) for n matching records.
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``.
+  @_disfavoredOverload
   public func count<Field: Indexable & Hashable>(by field: KeyPath<Value, Field>) throws -> [Field: Int] {
-    try aggregate { try $0.counts(by: field) }
+    try count(by: field, fileID: #fileID)
   }
 
   /// The same, as fresh as asked for.
@@ -61,9 +63,8 @@ extension RecordSelecting {
   /// The least value of a field; nil without records. It costs as much as the first record in that order.
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``.
-  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? {
-    try aggregate { try $0.extreme(field, .ascending) }
-  }
+  @_disfavoredOverload
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? { try minimum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field? {
@@ -71,9 +72,8 @@ extension RecordSelecting {
   }
 
   /// The least value of an optional field that is not nil; nil if there is none.
-  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? {
-    try aggregate { try $0.extreme(field, .ascending) } ?? nil
-  }
+  @_disfavoredOverload
+  public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? { try minimum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
   public func minimum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws -> Field? {
@@ -83,9 +83,8 @@ extension RecordSelecting {
   /// The greatest value of a field; nil without records. It costs as much as the first record in that order.
   ///
   /// - Throws: as ``RecordSelection/page(_:after:)``.
-  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? {
-    try aggregate { try $0.extreme(field, .descending) }
-  }
+  @_disfavoredOverload
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>) throws -> Field? { try maximum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field>, _ consistency: ReadConsistency) async throws -> Field? {
@@ -93,18 +92,12 @@ extension RecordSelecting {
   }
 
   /// The greatest value of an optional field that is not nil; nil if there is none.
-  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? {
-    try aggregate { try $0.extreme(field, .descending) } ?? nil
-  }
+  @_disfavoredOverload
+  public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>) throws -> Field? { try maximum(field, fileID: #fileID) }
 
   /// The same, as fresh as asked for.
   public func maximum<Field: Indexable>(_ field: KeyPath<Value, Field?>, _ consistency: ReadConsistency) async throws -> Field? {
     try await aggregate(consistency) { try $0.extreme(field, .descending) } ?? nil
-  }
-
-  private func aggregate<Result>(_ make: (RecordQuery<Value>) throws -> RecordAggregate<Value, Result>) throws -> Result {
-    let selection: RecordSelection<Value> = self.where(.all)
-    return try selection.collection.search(try make(selection.query).search)
   }
 
   private func aggregate<Result>(

@@ -17,7 +17,7 @@ extension Leader {
   }
 
   private func write(_ batch: ForwardedBatch) async throws -> ForwardedBatch.Outcome {
-    guard checksSlots else { return try await commit(CommandWrite(batch, commitOptions)) }
+    guard node.closures.slotCheck != .off else { return try await commit(CommandWrite(batch, commitOptions)) }
     try node.checkSlots(batch.commands)
     // Only the leader can also check the keys that a script does not name.
     var replies: [Result<Reply, TernError>] = []
@@ -106,7 +106,7 @@ extension Leader {
   private func run(_ batch: ForwardedBatch, in engine: Engine) throws -> [Result<Reply, TernError>] {
     // Checks the number.
     _ = try Reader(engine, database, coder: node.coder)
-    return try node.checkingSlots(of: batch.commands) { watch in
+    return try node.closures.checkingSlots(of: .requests(batch.commands)) { watch in
       batch.commands.map { command in
         let changes: Int64 = engine.dirty
         do throws(TernError) {

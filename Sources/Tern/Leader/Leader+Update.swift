@@ -23,7 +23,9 @@ extension KeyspaceLeading {
       guard let result else { return KeyChange(key: key.name, action: old == nil ? .nothing : .delete) }
       return KeyChange(key: key.name, action: .set(try coder.bytes(of: result, replacing: old, at: key.name)))
     }
-    return try await Backend(self).route { host in
+    let backend = Backend(self)
+    if case .node(let leader, _) = backend, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .command("update")) }
+    return try await backend.route { host in
       try await host.commitChange(of: .value(of: key.name), plain: PlainLeader(leader: host), prepare)
       return result
     } there: {

@@ -15,7 +15,8 @@ extension Leader {
 
   /// Returns null after the command's timeout.
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
-    try await following {
+    noteObstacles(of: [request])
+    return try await following {
       try await staying.waitOnNode(request)
     } there: {
       try await $0.executeWaiting(request)

@@ -42,7 +42,8 @@ public struct Leader: Sendable {
   @discardableResult @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   public func run<Value>(_ command: KeyspaceCommand<Value>) async throws -> Value {
     // The attributes keep each typed method from getting its own copy, which would add a sixth to this module's code.
-    try await following {
+    noteObstacles(of: [command.request])
+    return try await following {
       if command.request.isSearch { return try command.result(of: try await search(command.request)) }
       return try decoded(command, try await perform(ForwardedBatch([command.request], node)).replies.first).get()
     } there: {
@@ -53,6 +54,7 @@ public struct Leader: Sendable {
   /// As ``run(_:)``, and also returns the position in the leader's log after the command. With ``ReadConsistency/after(_:)`` any node shows
   /// what was written.
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
+    obstacles?.noteMissing("tokens from runWithToken", advice: "use run, and read with .leader")
     var batch = ForwardedBatch([command.request], node)
     batch.wantsToken = true
     let outcome = try await perform(batch)
@@ -87,7 +89,8 @@ public struct Leader: Sendable {
   }
 
   private func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>] {
-    try await following {
+    noteObstacles(of: requests, isTransaction: true)
+    return try await following {
       var batch = ForwardedBatch(requests, node)
       batch.isTransaction = true
       return try await perform(batch).replies

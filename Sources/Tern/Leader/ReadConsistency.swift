@@ -59,7 +59,7 @@ extension Node {
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
     func transaction(_ core: NodeCore) throws -> Value {
-      try checkingSlots(site) { watch in
+      try checkingOwnData("read", site) { watch in
         let reader = try Reader(core.engine, database, coder: coder, watch: watch)
         return try body(reader)
       }

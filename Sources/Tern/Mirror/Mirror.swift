@@ -52,8 +52,8 @@ extension Node {
       /// After a switch: what clients have written to the target is here, but for the last moments. ``Mirror/returnHere(within:holding:)``
       /// takes them back at once.
       public var canReturn: Bool
-      /// What would go wrong after a switch, such as a server of the target that evicts keys. ``Mirror/switchOver(within:force:)`` refuses
-      /// while there are any, unless it is forced.
+      /// What would go wrong after a switch, such as a call of your program on any instance, or a server of the target that evicts keys.
+      /// ``Mirror/switchOver(within:force:)`` refuses while there are any, unless it is forced. See <doc:Growing#Switch>.
       public var obstacles: [String]
     }
 

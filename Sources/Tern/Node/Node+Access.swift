@@ -113,7 +113,7 @@ extension Node {
       endRead()
       throw error
     }
-    if writes { try endWrite(method) } else { endRead() }
+    if writes { try endWrite(method) } else { endRead(method) }
     return value
   }
 
@@ -138,15 +138,23 @@ extension Node {
   @usableFromInline
   func endRead() { host.endRead() }
 
+  /// - Parameter method: the public one
+  @usableFromInline
+  func endRead(_ method: StaticString) {
+    host.endRead()
+    if closures.obstacles.isOn { closures.obstacles.noteOwnData(method: method) }
+  }
+
   /// - Parameter method: the public one, for the log
   @usableFromInline
   func endWrite(_ method: StaticString) throws(TernError) {
     let sync = host.endOperation()
-    if sync != nil || unwaited != nil { try finish(sync, method) }
+    if sync != nil || unwaited != nil || closures.obstacles.isOn { try finish(sync, method) }
   }
 
   @inline(never)
   private func finish(_ sync: DiskWait?, _ method: StaticString) throws(TernError) {
+    if closures.obstacles.isOn { closures.obstacles.noteOwnData(method: method) }
     if let sync { try finish(sync) }
     unwaited?.note(method: method)
   }
@@ -162,7 +170,7 @@ extension Node {
   func enterReading(_ database: Int, _ fileID: StaticString, _ line: UInt, _ body: (borrowing Reader) throws -> Void) throws {
     let site = CallSite(fileID, line)
     try enter(writes: false, isUndoable: false, at: site) { engine in
-      try checkingSlots(site) { watch in
+      try checkingOwnData("read", site) { watch in
         let reader = try Reader(engine, database, coder: coder, watch: watch)
         try body(reader)
       }
@@ -176,7 +184,7 @@ extension Node {
   ) throws {
     let site = CallSite(fileID, line)
     try enter(writes: true, isUndoable: isUndoable || closures.slotCheck == .refuse, at: site) { engine in
-      try checkingSlots(site) { watch in
+      try checkingOwnData("write", site) { watch in
         let writer = try Writer(engine, database, coder: coder, watch: watch)
         try body(writer)
       }
@@ -220,13 +228,19 @@ extension Node: KeyspaceWriting {
   /// Runs a command by itself, on database 0.
   public func execute(_ request: KeyspaceRequest) throws(TernError) -> Reply {
     let writes = request.withViews { host.writes($0) }
+    if closures.obstacles.isOn { closures.obstacles.noteOwnData(request) }
     let reply: Reply
-    if closures.slotCheck == .off {
-      reply = try enterTyped(writes: writes, isUndoable: false) { (engine) throws(TernError) in
-        try request.run(engine, database: 0, mayWrite: true)
+    do throws(TernError) {
+      if closures.slotCheck == .off {
+        reply = try enterTyped(writes: writes, isUndoable: false) { (engine) throws(TernError) in
+          try request.run(engine, database: 0, mayWrite: true)
+        }
+      } else {
+        reply = try executeChecked(request, writes: writes)
       }
-    } else {
-      reply = try executeChecked(request, writes: writes)
+    } catch {
+      guard error.code == .moved, request.isAboutNode else { throw error }
+      return try executeWithoutData(request)
     }
     if writes, let unwaited { unwaited.note(command: request.name) }
     return reply
@@ -237,10 +251,19 @@ extension Node {
   private func executeChecked(_ request: KeyspaceRequest, writes: Bool) throws(TernError) -> Reply {
     do {
       return try enter(writes: writes, isUndoable: closures.slotCheck == .refuse) { engine in
-        try checkingSlots(of: [request]) { watch in try request.run(engine, database: 0, mayWrite: true, watch: watch) }
+        try closures.watching(.requests([request]), notes: false) { try request.run(engine, database: 0, mayWrite: true, watch: $0) }
       }
     } catch {
       throw error as? TernError ?? TernError(.other, "\(error)")
+    }
+  }
+
+  /// A switch closes the data, but a health check may still ask the node about itself.
+  private func executeWithoutData(_ request: KeyspaceRequest) throws(TernError) -> Reply {
+    try enterCoreTyped(refuses: false) { (core) throws(TernError) in
+      core.engine.beginHostTransaction(isUndoable: false)
+      defer { core.engine.commitHostTransaction() }
+      return try request.run(core.engine, database: 0, mayWrite: false)
     }
   }
 }

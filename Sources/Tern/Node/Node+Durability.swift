@@ -50,6 +50,7 @@ extension Node {
     _ database: Int, _ durability: Durability, wantsToken: Bool, _ site: CallSite, _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, position: HistoryPosition?) {
     try check(HostThread.current)
+    if closures.obstacles.isOn { closures.obstacles.noteOwnData("write", at: site) }
     var options = CommitOptions(database: database, limit: .longest, durability: durability)
     options.runsOnce = true
     options.wantsToken = wantsToken
@@ -74,7 +75,7 @@ extension Node {
     _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value {
     try await readDurably(durability, until: nil, CallSite(fileID, line)) { core in
-      try checkingSlots(CallSite(fileID, line)) { watch in
+      try checkingOwnData("read", CallSite(fileID, line)) { watch in
         let reader = try Reader(core.engine, database, coder: coder, watch: watch)
         return try body(reader)
       }

@@ -190,5 +190,10 @@ extension Node {
   }
 
   /// See ``Reader/count``.
-  public var count: Int { get throws { try read { $0.count } } }
+  public var count: Int {
+    get throws {
+      if closures.obstacles.isOn { closures.obstacles.noteOwnData(method: "count") }
+      return try read { $0.count }
+    }
+  }
 }

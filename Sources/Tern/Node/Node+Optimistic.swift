@@ -26,6 +26,7 @@ extension Node {
     watching keys: [Key], database: Int = 0, attempts: Int = 16, fileID: StaticString = #fileID, line: UInt = #line,
     compute: nonisolated(nonsending) (Snapshot) async throws -> Plan, write body: (borrowing Writer, Plan) throws -> Value
   ) async throws -> Value {
+    if closures.obstacles.isOn { closures.obstacles.noteOwnData("optimistic", at: CallSite(fileID, line)) }
     let names = keys.map { Bytes($0).array }
     for _ in 0..<max(1, attempts) {
       try Task.checkCancellation()

@@ -102,6 +102,7 @@ extension Node {
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
     try Task.checkCancellation()
     try check(HostThread.current)
+    if closures.obstacles.isOn { closures.obstacles.noteOwnData(request) }
     if closures.slotCheck != .off { try checkSlots([request]) }
     let writes = request.withViews { host.writes($0) }
     let call = WaitingCall()

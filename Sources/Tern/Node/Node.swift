@@ -85,8 +85,10 @@ public final class Node: Service, Sendable {
     let publishes: Bool = settings.ternDurability == .quorum && configuration.slotCheck == .off
     reads = ReadState(snapshots: publishes ? SnapshotReads(host, commands.commits, limit: configuration.leaderTimeout) : nil)
     let retained = Int64(max(0, configuration.changeLogBytes))
+    closures.obstacles.setAnnouncer { [host] in host.soon { MirrorObstacles($0).announce() } }
     host.withCore { core in
       core.program.feeds.retainedBytes = retained
+      core.program.obstacles = closures.obstacles
       _ = try? core.engine.register(CommitCommand.definition(for: commands))
     }
     _ = waiters.add { [commits = commands.commits] _ in commits.close() }

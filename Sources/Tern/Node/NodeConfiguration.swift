@@ -147,6 +147,7 @@ extension Node {
     /// Closures that block the node for longer than this are logged, once for each place in the program; nil: never.
     public var longestClosure: Duration? = .milliseconds(50)
     /// Whether a closure, command or transaction may use keys of several slots, which a Valkey or Redis Cluster does not allow: <doc:Growing>.
+    /// While a mirror runs, its status lists such calls with any setting.
     public var slotCheck = SlotCheck.off
     /// Lines of a redis.conf that override everything else.
     public var text = ""

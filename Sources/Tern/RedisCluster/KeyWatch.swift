@@ -19,6 +19,8 @@ package final class KeyWatch {
   var fields: [Bytes: [Bytes]] = [:]
   /// What a Redis Cluster cannot do, whatever the slots are.
   private(set) var obstacle: String?
+  /// A single server does not have that obstacle.
+  private(set) var isAboutSlots: Bool = false
   /// The closure belongs to a call of a collection, which takes another way on a Redis Cluster.
   var isExempt: Bool = false
   var isRedisCluster: Bool = true
@@ -39,7 +41,11 @@ package final class KeyWatch {
 
   init(_ purpose: Purpose) { self.purpose = purpose }
 
-  func note(obstacle: @autoclosure () -> String) { if purpose == .slotCheck, self.obstacle == nil { self.obstacle = obstacle() } }
+  func note(obstacle: @autoclosure () -> String, isAboutSlots: Bool = false) {
+    guard purpose == .slotCheck, self.obstacle == nil || self.isAboutSlots && !isAboutSlots else { return }
+    self.obstacle = obstacle()
+    self.isAboutSlots = isAboutSlots
+  }
 
   /// - Parameter value: the record, which is only needed for its partition
   func note(record key: Bytes, _ schema: any PlacedSchema, value: () -> Bytes?) {
@@ -51,7 +57,7 @@ package final class KeyWatch {
     }
     records[key] = (schema, bucket)
     guard !placement.isIndexed(key.array), !schema.layout.indexes.isEmpty else { return }
-    note(obstacle: "the id in '\(key)' has a hash tag, so a Redis Cluster cannot index it: use a partition key instead")
+    note(obstacle: "the id in '\(key)' has a hash tag, so a Redis Cluster cannot index it: use a partition key instead", isAboutSlots: true)
   }
 
   /// Looks for a key. If it exists, the closure only skips it, and so does not need its slot.

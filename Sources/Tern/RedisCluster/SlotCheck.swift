@@ -20,11 +20,29 @@ package struct SlotViolation: Sendable {
 }
 
 extension SlotCheck {
+  /// The part of the program that uses keys together.
+  enum Origin: CustomStringConvertible {
+    case closure(CallSite)
+    case command(String)
+    case requests([KeyspaceRequest])
+
+    var description: String {
+      switch self {
+      case .closure(let site): "\(site)"
+      case .command(let name): name
+      case .requests(let commands): KeyspaceRequest.site(of: commands)
+      }
+    }
+  }
+
   /// Runs a closure or commands of the program, and then looks at their keys.
   ///
   /// - Parameter site: where they are in the program
-  package func run<Value>(at site: String, warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+  package func run<Value>(at site: @autoclosure () -> String, warn: (SlotViolation) -> Void, _ body: (KeyWatch?) throws -> Value) throws
+    -> Value
+  {
     guard self != .off else { return try body(nil) }
+    let site: String = site()
     let watch = KeyWatch(.slotCheck)
     let value = try withExtendedLifetime(watch) { try body(watch) }
     if let obstacle: String = watch.obstacle {
@@ -69,16 +87,12 @@ extension KeyspaceRequest {
 }
 
 extension Node {
-  /// Most programs do not check, and should not pay for it.
+  /// For a closure on this node's own data, which fails after a switch whatever its keys are. Most programs do not check, and should not
+  /// pay for it.
   @inline(__always)
-  func checkingSlots<Value>(_ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    closures.slotCheck == .off ? try body(nil) : try closures.checkingSlots(site, body)
-  }
-
-  /// For commands that are not in a closure.
-  func checkingSlots<Value>(of commands: [KeyspaceRequest], _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    if closures.slotCheck == .off { return try body(nil) }
-    return try closures.slotCheck.run(at: KeyspaceRequest.site(of: commands), warn: { closures.tell($0) }, body)
+  func checkingOwnData<Value>(_ call: StaticString, _ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+    if closures.obstacles.isOn { closures.obstacles.noteOwnData(call, at: site) }
+    return closures.slotCheck == .off ? try body(nil) : try closures.watching(.closure(site), notes: false, body)
   }
 
   /// For commands that another node runs, and those that wait.
@@ -88,8 +102,24 @@ extension Node {
 }
 
 extension ClosureWatch {
+  /// Someone wants to know the keys of closures.
+  @inline(__always)
+  var watchesKeys: Bool { slotCheck != .off || obstacles.isOn }
+
+  /// For work that goes to the target after a switch.
+  @inline(__always)
+  func checkingSlots<Value>(of origin: @autoclosure () -> SlotCheck.Origin, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+    watchesKeys ? try watching(origin(), notes: obstacles.isOn, body) : try body(nil)
+  }
+
+  /// - Parameter notes: whether the findings are obstacles of a switch. They also count if `body` throws.
   @inline(never)
-  fileprivate func checkingSlots<Value>(_ site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    try slotCheck.run(at: "\(site)", warn: { tell($0) }, body)
+  func watching<Value>(_ origin: SlotCheck.Origin, notes: Bool, _ body: (KeyWatch?) throws -> Value) throws -> Value {
+    try slotCheck.run(at: "\(origin)", warn: { tell($0) }) { checked in
+      guard notes else { return try body(checked) }
+      let watch: KeyWatch = checked ?? KeyWatch(.slotCheck)
+      defer { obstacles.note(watch, of: origin) }
+      return try body(watch)
+    }
   }
 }

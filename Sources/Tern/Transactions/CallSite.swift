@@ -10,8 +10,10 @@ package struct CallSite: Sendable, CustomStringConvertible {
 
   package var description: String { "\(file):\(line)" }
 
-  /// Methods of this module create commands, too. Their places would not help anyone.
-  var isInProgram: Bool { !"\(file)".hasPrefix("Tern/") }
+  /// Methods of this package make calls, too. Their places would not help anyone.
+  var isInProgram: Bool { file.withUTF8Buffer { name in !Self.modules.contains { name.starts(with: $0.utf8) } } }
+
+  private static let modules: [String] = ["Tern/", "TernServices/", "TernSearch/", "TernJSON/", "TernHummingbird/", "TernConsole/"]
 }
 
 extension KeyspaceRequest {

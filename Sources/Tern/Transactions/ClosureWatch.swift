@@ -9,6 +9,7 @@ final class ClosureWatch: Sendable {
   let logger: Logger?
   /// Whether closures may use keys of several slots.
   let slotCheck: SlotCheck
+  let obstacles: ObstacleNotes = ObstacleNotes()
   /// Places that were logged. The number is limited, as generated code can have any number of places.
   private let known = Mutex<Set<String>>([])
   private static let placesMax = 1024
@@ -71,7 +72,10 @@ final class ClosureWatch: Sendable {
     }
   }
 
-  func stopWatching() { isOver.store(true, ordering: .relaxed) }
+  func stopWatching() {
+    isOver.store(true, ordering: .relaxed)
+    obstacles.setAnnouncer(nil)
+  }
 
   /// Returns false when the node has stopped.
   private func reportStuck() -> Bool {

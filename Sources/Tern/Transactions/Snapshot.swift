@@ -99,6 +99,7 @@ extension Node {
   ///
   /// - Throws: ``TernError/Code/loading``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.
   public func snapshot() throws(TernError) -> Snapshot {
+    if closures.obstacles.isOn { closures.obstacles.noteMissing("snapshots of the node", advice: "read through node.leader") }
     let (source, context) = try enterTyped(writes: false, isUndoable: false) { engine in (engine.takeSnapshot(), engine.snapshotContext) }
     return Snapshot(self, source, context)
   }

@@ -61,7 +61,7 @@ import Testing
     #expect(try cluster.ask("SCARD", "union").integerValue == 3)
     #expect(try cluster.ask("LLEN", "sorted").integerValue == 3)
 
-    let report = try await mirror.switchOver(within: .seconds(Int64.max))
+    let report = try await mirror.switchOver(within: .seconds(Int64.max), force: true)
     #expect(report.keys == 50 * 6 + 6)
     #expect(report.keysCompared == report.keys)
     do {
@@ -120,7 +120,8 @@ import Testing
     writers = counting(on: node)
     mirror = try await node.mirror(to: [cluster.addresses[0], cluster.addresses[1]])
     try await waitUntilInStepWithWriters(mirror)
-    let report = try await mirror.switchOver()
+    // The writers use the node's own data, and end with the switch.
+    let report = try await mirror.switchOver(force: true)
     #expect(report.keys == 500 + keys.count)
     for (key, writer) in zip(keys, writers) {
       let acknowledged = try await writer.value

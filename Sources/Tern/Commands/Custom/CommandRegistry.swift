@@ -51,7 +51,7 @@ final class CommandRegistry: CommandHost {
   }
 
   package func checkingSlots<Value>(_ command: String, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    try closures.slotCheck.run(at: command, warn: { closures.tell($0) }, body)
+    try closures.checkingSlots(of: .command(command), body)
   }
 
   package func running<Value>(_ command: String, _ body: () throws -> Value) throws -> Value {

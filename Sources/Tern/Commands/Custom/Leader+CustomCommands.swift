@@ -52,6 +52,7 @@ extension Leader {
 
   private func runOnNode<Command: CustomCommand>(_ command: Command, _ once: OnceRecord?) async throws -> Command.Output {
     let record: UnsafeMutablePointer<CommandRecord> = try node.commands.record(of: Command.self)
+    if database != 0 { obstacles?.noteDatabase(database, of: .command(Command.name)) }
     var output: Command.Output?
     let write = CommandWrite(commitOptions, isRepeatable: once != nil) { [database, commands = node.commands] engine in
       do {

@@ -37,7 +37,8 @@ enum Backend: Sendable {
   }
 
   nonisolated(nonsending) func transaction<Value>(at site: CallSite, _ body: (borrowing Writer) throws -> Value) async throws -> Value {
-    try await route { host in
+    if case .node(let leader, _) = self, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .closure(site)) }
+    return try await route { host in
       try await host.commitClosure(host.commitOptions, at: site, body).value
     } there: {
       try await ClusterTransaction.perform(on: $0, within: host?.commitOptions.limit, body)

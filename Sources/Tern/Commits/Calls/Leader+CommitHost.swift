@@ -5,7 +5,7 @@ internal import TernNode
 
 extension Leader: CommitHost {
   package var commitOptions: CommitOptions { CommitOptions(database: database, limit: limit, durability: durability) }
-  package var checksSlots: Bool { node.closures.slotCheck != .off }
+  package var checksSlots: Bool { node.closures.watchesKeys }
   package var newestSnapshot: RecordSnapshot? { node.reads.snapshots?.newest }
 
   package var commitDriver: any CommitDriver {
@@ -40,7 +40,7 @@ extension Leader: CommitHost {
   }
 
   package func checkingSlots<Value>(at site: CallSite, _ body: (KeyWatch?) throws -> Value) throws -> Value {
-    try node.checkingSlots(site, body)
+    try node.closures.checkingSlots(of: .closure(site), body)
   }
 }
 

@@ -174,6 +174,15 @@ final class Referee {
           commands.run(record, scan.arguments, into: &replies)
           try references.enforce(afterDeleting: deleted, by: entry, in: db)
         }
+      } else if records.contains(where: { $0.pointee.flags.contains(.runsScript) }), core.program.obstacles?.isOn == true,
+        let notes = core.program.obstacles as? ObstacleNotes
+      {
+        var requests: ArraySlice<KeyspaceRequest> = entry.forwarded?.commands[...] ?? []
+        try forEach(bytes) {
+          guard let record = records.popFirst() else { return }
+          let request: KeyspaceRequest = requests.popFirst() ?? KeyspaceRequest(words: scan.arguments.map { Bytes(Array($0.buffer)) })
+          notes.watchScript(request, in: core.engine) { commands.run(record, scan.arguments, into: &replies) }
+        }
       } else {
         try forEach(bytes) { if let record = records.popFirst() { commands.run(record, scan.arguments, into: &replies) } }
       }

@@ -1,0 +1,157 @@
+internal import TernDrivers
+internal import TernEngine
+internal import TernIndex
+
+/// What fails after a switch, and the words for it. Except for declarations, callers ask `isOn` first.
+extension ObstacleNotes {
+  private static var ownData: String { "uses this instance's own data" }
+
+  // MARK: the node's own data
+
+  /// The library's own closures have another way after a switch, or belong to a call that is noted by itself.
+  @inline(never)
+  func noteOwnData(_ call: StaticString, at site: CallSite) {
+    guard site.isInProgram else { return }
+    add(at: Place(site.file, site.line), "\(site): node.\(call) \(Self.ownData): use node.transaction, or node.leader")
+  }
+
+  /// For the methods of `Node` that do not know their place.
+  @inline(never)
+  func noteOwnData(method: StaticString) {
+    add(at: Place(method), "node.\(method) \(Self.ownData): use node.leader")
+  }
+
+  @inline(never)
+  func noteOwnData(_ request: KeyspaceRequest) {
+    guard !request.isAboutNode else { return }
+    add(at: Place([request]), "\(KeyspaceRequest.site(of: [request])): a command of the node \(Self.ownData): use node.leader")
+  }
+
+  func noteOwnData(command name: String) {
+    add(at: .named("node.run " + name), "\(name): node.run \(Self.ownData): use node.leader.run")
+  }
+
+  /// For a feature that the target lacks altogether.
+  @inline(never)
+  func noteMissing(_ feature: StaticString, advice: StaticString) {
+    add(at: Place(feature), "\(feature) are not available after a switch: \(advice)")
+  }
+
+  func noteChangeFeed() { if isOn { noteMissing("change feeds", advice: "replace node.changes with a live query, or with messages") } }
+
+  // MARK: collections
+
+  /// Declarations usually come before the mirror, so they are always noted.
+  func noteDeclarations<Value>(of schema: RecordSchema<Value>) {
+    var type: String { String(reflecting: Value.self) }
+    if let reason: String = schema.clusterObstacle { add(at: .named("declaration " + type), isAboutSlots: true, "\(type): \(reason)") }
+    if schema.search != nil { add(at: .named("search " + type), "\(type): records cannot be searched by words or vectors after a switch") }
+  }
+
+  @inline(never)
+  func noteLocalRead(of collection: String, at site: CallSite) {
+    var text: String { "a read of '\(collection)' without a ReadConsistency cannot wait for the target: await it, and pass .local" }
+    guard site.isInProgram else { return add(at: .named("read " + collection), text) }
+    add(at: Place(site.file, site.line), "\(site): \(text)")
+  }
+
+  func note(_ call: StaticString, of collection: String, advice: StaticString) {
+    add(at: .named("\(call) \(collection)"), "\(call) of '\(collection)' \(Self.ownData): \(advice)")
+  }
+
+  // MARK: closures and commands
+
+  /// A closure or a custom command has run.
+  func note(_ watch: KeyWatch, of origin: SlotCheck.Origin) {
+    let conflict: (Bytes, Bytes)? = watch.obstacle == nil && !watch.isExempt ? watch.conflict : nil
+    guard let reason: String = watch.obstacle ?? conflict.map({ TernError.severalSlots($0.0.array, $0.1.array).message }) else { return }
+    let isAboutSlots: Bool = conflict != nil || watch.isAboutSlots
+    switch origin {
+    case .command(let name): add(at: .named(name), isAboutSlots: isAboutSlots, "\(name): \(reason)")
+    case .closure(let site) where site.isInProgram: add(at: Place(site.file, site.line), isAboutSlots: isAboutSlots, "\(site): \(reason)")
+    case .closure:
+      // A write of a collection. The quoted keys differ from call to call.
+      add(at: .named(String(reason.prefix { $0 != "'" })), isAboutSlots: isAboutSlots, reason)
+    case .requests(let commands):
+      // Outside of a closure, a command such as KEYS is sent to all servers.
+      guard let (first, second) = watch.conflict else { return }
+      note(.severalSlots(first.array, second.array), of: commands)
+    }
+  }
+
+  /// Commands are about to be sent through `Leader`.
+  @inline(never)
+  func note(_ commands: [KeyspaceRequest], isTransaction: Bool, database: Int, in table: CommandTable) {
+    var site: String { KeyspaceRequest.site(of: commands) }
+    guard database == 0 else { return add(at: Place(commands), "\(site): \(Self.otherDatabase(database))") }
+    if commands.contains(where: { $0.needsTern(in: table) }) {
+      return add(at: Place(commands), "\(site): the target does not know this command: use its Swift type or its collection")
+    }
+    do throws(TernError) {
+      guard case .everywhere = try SlotRoute(commands, in: table), isTransaction else { return }
+      note(TernError(.severalSlots, "a command about all keys cannot be part of a transaction in a Redis Cluster"), of: commands)
+    } catch {
+      note(error, of: commands)
+    }
+  }
+
+  /// Runs a script on the leader, which alone sees the keys that it does not name.
+  func watchScript(_ script: KeyspaceRequest, in engine: Engine, _ run: () -> Void) {
+    let (named, spec): ([[UInt8]], CommandSpec?) = script.keys(in: engine.table)
+    guard spec?.flags.contains(.runsScript) == true else { return run() }
+    let watch = KeyWatch(.slotCheck)
+    for key in named { key.withUnsafeBytes { watch.note($0) } }
+    engine.scripting.onCommand = { call in
+      for key in KeyReference.find(call.command.pointee.spec, call.arguments, call.count) { watch.note(call[key.index].buffer) }
+    }
+    run()
+    engine.scripting.onCommand = nil
+    // A script without keys is sent to any server. If the named ones differ in their slots, its caller has noted that.
+    guard watch.keys.count > Set(named).count, named.isEmpty || watch.conflict != nil, let key: Bytes = watch.keys.last else { return }
+    let name: String = "\(KeyspaceRequest.site(of: [script])) '\(printable(script.words.dropFirst().first ?? [], count: 48))'"
+    add(
+      at: script.site == nil ? .named(name) : Place([script]), isAboutSlots: true,
+      "\(name): the script uses keys that it does not name, such as '\(key)': pass them as its keys, all with one hash tag")
+  }
+
+  func noteDatabase(_ database: Int, of origin: SlotCheck.Origin) {
+    add(at: .named("database \(origin)"), "\(origin): \(Self.otherDatabase(database))")
+  }
+
+  private func note(_ problem: TernError, of commands: [KeyspaceRequest]) {
+    add(at: Place(commands), isAboutSlots: true, SlotViolation(at: KeyspaceRequest.site(of: commands), problem).message)
+  }
+
+  private static func otherDatabase(_ number: Int) -> String { "only calls on database 0 follow a switch, not those on database \(number)" }
+}
+
+extension ObstacleNotes.Place {
+  fileprivate init(_ commands: [KeyspaceRequest]) {
+    if let site: CallSite = commands.lazy.compactMap(\.site).first(where: \.isInProgram) {
+      self.init(site.file, site.line)
+    } else {
+      self = .named(Set(commands.map(\.name)).sorted().joined(separator: " "))
+    }
+  }
+}
+
+extension KeyspaceRequest {
+  /// The node also answers it after a switch.
+  var isAboutNode: Bool { ["INFO", "PING", "TIME"].contains(name) }
+
+  /// It is RECORDS, or a custom command by its name.
+  fileprivate func needsTern(in table: CommandTable) -> Bool {
+    name == "RECORDS" || withViews { (try? table.hostCommand($0))?.pointee.custom != nil }
+  }
+}
+
+extension Leader {
+  /// nil unless a mirror runs, and this leader's calls would follow its switch.
+  @inline(__always)
+  var obstacles: ObstacleNotes? { node.closures.obstacles.isOn && followsSwitch ? node.closures.obstacles : nil }
+
+  @inline(__always)
+  func noteObstacles(of commands: @autoclosure () -> [KeyspaceRequest], isTransaction: Bool = false) {
+    obstacles?.note(commands(), isTransaction: isTransaction, database: database, in: node.host.commandTable)
+  }
+}
