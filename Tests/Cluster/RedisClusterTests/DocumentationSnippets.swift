@@ -17,6 +17,10 @@ enum DocumentationSnippets {
     return mirror
   }
 
+  static func review(_ mirror: Node.Mirror) throws {
+    for obstacle in try mirror.status.obstacles { print(obstacle) }
+  }
+
   static func change(_ mirror: Node.Mirror) async throws {
     let report = try await mirror.switchOver()
     print("writes were paused for \(report.pause)")
