@@ -12,6 +12,8 @@ final class MirrorContext: @unchecked Sendable {
   /// Otherwise records are copied like any other key, and the first client moves them into their buckets.
   var placesRecords: Bool = true
   var knownServers: KnownServers = KnownServers()
+  /// The `maxmemory_policy` of each server.
+  private var policies: [ServerAddress: String] = [:]
   private var notedAt: Int64 = 0
   private var loggedProblem: String?
   private var nextLog: Int64 = 0
@@ -47,6 +49,15 @@ final class MirrorContext: @unchecked Sendable {
     status.forbidden.first { $0.hasPrefix("CLIENT") }.map { "the target forbids \($0), so after a switch only RETURN FORCE leads back" }
   }
 
+  /// Every policy but one evicts, at least locks and other keys that expire. A limit of 0 is no excuse: it may be set at any time.
+  func notePolicy(of server: ServerAddress, in facts: InfoText) {
+    policies[server] = facts["maxmemory_policy"] ?? policies[server]
+    status.obstacles = primaries.compactMap { primary in
+      guard let policy: String = policies[primary], policy != "noeviction" else { return nil }
+      return "\(primary) evicts keys when it is full: its maxmemory-policy is \(policy) instead of noeviction"
+    }
+  }
+
   /// The words that end a problem, if the error shows that a server lacks a module.
   func remark(onError error: String) -> String {
     guard error.hasPrefix("ERR unknown command"), let name = error.split(whereSeparator: { "'`".contains($0) }).dropFirst().first,
@@ -70,7 +81,10 @@ final class MirrorContext: @unchecked Sendable {
     status.secondsLeft = copyBegan.map {
       Int(Double(now - $0) / 1e9 / Double(max(1, status.keysCopied)) * Double(max(0, status.keysTotal - status.keysCopied)))
     }
-    withCore { $0.mirror = status }
+    withCore { core in
+      core.program.isTargetUnsharded = pool.map.map { !$0.isRedisCluster }
+      core.mirror = status
+    }
     // Problems that take turns must not fill the log.
     guard let problem = status.problem, problem != loggedProblem, now >= nextLog else { return }
     log(.warning, problem)

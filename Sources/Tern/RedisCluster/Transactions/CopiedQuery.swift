@@ -96,7 +96,7 @@ extension Reader {
       let reason: String =
         "a query of '\(placement.layout.name)' in a closure or a command needs several slots of a Redis Cluster: \(remedy)"
       if watch.coverage != nil { throw TernError(.severalSlots, reason) }
-      watch.note(obstacle: reason)
+      watch.note(obstacle: reason, isAboutSlots: true)
       return 0
     }
     guard let coverage: CopyCoverage = watch.coverage else {
@@ -113,7 +113,7 @@ extension Reader {
       guard let key: Bytes = try reference.key(record), try old.flatMap(reference.key) != key else { continue }
       if watch.isRedisCluster, let obstacle: String = schema.clusterObstacle {
         if watch.coverage != nil { throw TernError(.severalSlots, obstacle) }
-        watch.note(obstacle: obstacle)
+        watch.note(obstacle: obstacle, isAboutSlots: true)
       }
       try require(record: key, reference.targetSchema())
     }
@@ -123,7 +123,7 @@ extension Reader {
   borrowing func cover<Value>(_ search: RecordSearch<Value>, referringTo target: RecordAddress) throws {
     guard let watch: KeyWatch = slotWatch else { return }
     guard let coverage: CopyCoverage = watch.coverage else {
-      if watch.isRedisCluster, let obstacle: String = search.schema.clusterObstacle { watch.note(obstacle: obstacle) }
+      if watch.isRedisCluster, let obstacle: String = search.schema.clusterObstacle { watch.note(obstacle: obstacle, isAboutSlots: true) }
       return
     }
     let placement = RecordPlacement(search.schema, isRedisCluster: watch.isRedisCluster)
