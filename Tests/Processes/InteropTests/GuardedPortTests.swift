@@ -46,6 +46,7 @@ import Testing
     #expect(try await ask(first + 3, as: [], "SENTINEL", "FAILOVER", "mine").hasPrefix("NOAUTH"))
     #expect(try await ask(first + 3, as: ["app", "p"], "SENTINEL", "REMOVE", "mine").hasPrefix("NOPERM"))
     #expect(try await !ask(first + 3, as: ["app", "p"], "SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mine").hasPrefix("NO"))
+    for change in ["SETUSER", "DELUSER"] { #expect(try await ask(first + 3, "ACL", change, "app").hasSuffix("on the node's port")) }
 
     for server in servers { #expect(try await ask(server.port, "ACL", "SETUSER", "replica", ">new") == "OK") }
     for server in servers { #expect(try await ask(server.port, "CONFIG", "SET", "masterauth", "new") == "OK") }
