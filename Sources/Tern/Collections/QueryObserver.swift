@@ -61,11 +61,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
   func next() async throws -> LiveQuery<Value>.Update? {
     while true {
       do {
-        return try await collection.routed {
-          try await next(on: try collection.host)
-        } there: {
-          try await next(in: $0)
-        }
+        return try await collection.withStore { try await $0.nextUpdate(of: self) }
       } catch let error as TernError where error.code == .unavailable || error.code == .loading || error.code == .notRunning {
         // These errors come after the time limit, or from a node that has stopped.
         guard try await host?.wait(for: nil, round: .max - 1) ?? true else { return nil }
@@ -73,7 +69,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
     }
   }
 
-  private func next(in records: ClusterRecords) async throws -> Update? {
+  nonisolated(nonsending) func next(in records: ClusterRecords) async throws -> LiveQuery<Value>.Update? {
     var observer: ClusterObserver<Value> =
       remote.take().flatMap { $0.cluster === records.cluster ? $0 : nil } ?? ClusterObserver(search, limit: limit, records)
     defer { remote = observer }
@@ -83,7 +79,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
     }
   }
 
-  private func next(on host: any RecordHost) async throws -> Update? {
+  nonisolated(nonsending) func next(on host: any RecordHost) async throws -> LiveQuery<Value>.Update? {
     remote = nil
     var round: Int = 0
     while true {

@@ -76,11 +76,7 @@ extension RecordCollection {
   ) async throws
     -> FoundRows
   {
-    try await routed {
-      try await searchUnderLock(consistency, within: limit) { try search.find(size, after: cursor, budget: &$1, in: $0) }
-    } there: {
-      try await ClusterSearch(search, $0).find(size, after: cursor)
-    }
+    try await withStore { try await $0.find(search, size, after: cursor, consistency, within: limit) }
   }
 
   func search<Result: Sendable>(_ consistency: ReadConsistency, _ search: Search<Result>) async throws -> Result {
@@ -89,7 +85,7 @@ extension RecordCollection {
     return try await searchUnderLock(consistency, within: timeLeft, search)
   }
 
-  private func searchUnderLock<Result: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ search: Search<Result>)
+  func searchUnderLock<Result: Sendable>(_ consistency: ReadConsistency, within limit: Duration?, _ search: Search<Result>)
     async throws -> Result
   {
     let host: any RecordHost = try host

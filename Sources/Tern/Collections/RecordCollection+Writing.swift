@@ -4,8 +4,6 @@ internal import TernSharding
 
 /// Writes, from any instance. Each is applied once, also if the leader fails meanwhile.
 extension RecordCollection {
-  private typealias Key = RecordSchema<Value>.Key
-
   /// Adds a record. New ids will be higher than an integer id that you have chosen.
   ///
   /// - Parameter lifetime: after which the record is removed; nil: never.
@@ -14,7 +12,7 @@ extension RecordCollection {
   ///   ``TernError/Code/newerVersion`` or ``TernError/Code/notConvertible`` if the type has a
   ///   unique index, and the leader cannot read all records. Nothing was applied in these cases. Also the errors of `transaction`.
   public func insert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
-    guard try await put(record, isNew: true, lifetime) else { throw TernError.exists(try key(of: record.id)) }
+    guard try await withStore({ try await $0.put(record, isNew: true, lifetime) }) else { throw TernError.exists(try key(of: record.id)) }
   }
 
   /// Adds a record with a new id, and returns it. Ids count up from 1, and may have gaps. An insert that begins after another has
@@ -30,17 +28,7 @@ extension RecordCollection {
     guard schema.clusterLayout.partitionField == nil else {
       return try await transaction(at: CallSite(#fileID, #line)) { try $0.insert(Value.self, expiresIn: lifetime, make) }
     }
-    return try await writing { host, final in
-      var made: Value?
-      try await host.commitChange(of: .newID(counter: schema.counterKey), plain: plain(host)) { _, id in
-        let record: Value = try Self.made(by: make, id: id)
-        made = record
-        return try change(to: record, at: try schema.key(record.id), isNew: true, lifetime, final: final, on: host)
-      }
-      return try Node.result(made)
-    } there: {
-      try await insert(lifetime, in: $0) { try Self.made(by: make, id: $0) }
-    }
+    return try await withStore { store in try await store.insert(lifetime) { try Self.made(by: make, id: $0) } }
   }
 
   static func made(by make: (Value.ID) throws -> Value, id: Int) throws -> Value where Value.ID: FixedWidthInteger {
@@ -54,7 +42,7 @@ extension RecordCollection {
   ///
   /// - Throws: as ``insert(_:expiresIn:)``, but not for the id.
   public func upsert(_ record: Value, expiresIn lifetime: Duration? = nil) async throws {
-    _ = try await put(record, isNew: false, lifetime)
+    _ = try await withStore { try await $0.put(record, isNew: false, lifetime) }
   }
 
   /// Changes a record, and returns it; nil if there is none. It keeps its lifetime, and the fields that this type does not know.
@@ -65,28 +53,7 @@ extension RecordCollection {
   /// - Throws: errors of `change`; ``TernError/Code/notConvertible`` if the key holds something else; as ``upsert(_:expiresIn:)``.
   @discardableResult
   public nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
-    let key: Key = try schema.key(id)
-    return try await writing { host, final in
-      var result: Value?
-      do {
-        try await host.commitChange(of: .value(of: key.name), plain: plain(host)) { stored, _ in
-          result = nil
-          guard let stored else { return KeyChange(key: key.name, action: .nothing) }
-          var old: Value?
-          let (record, json): (Value, Bytes) = try schema.update(stored, at: key, final: final) { record in
-            if !schema.references.isEmpty { old = record }
-            try change(&record)
-          }
-          result = record
-          return try self.change(to: record, json, at: key, old: old, final: final, on: host)
-        }
-      } catch {
-        throw RecordSchema<Value>.named(error, key)
-      }
-      return result
-    } there: {
-      try await ClusterTransaction.perform(on: $0.cluster) { try $0.update(Value.self, id: id, change) }
-    }
+    try await withStore { try await $0.update(id, change) }
   }
 
   /// Removes a record, or whatever else its key holds. Returns whether there was something.
@@ -95,12 +62,7 @@ extension RecordCollection {
   @discardableResult
   public func delete(_ id: Value.ID, fileID: StaticString = #fileID, line: UInt = #line) async throws -> Bool {
     guard !schema.isReferredTo else { return try await transaction(at: CallSite(fileID, line)) { try $0.delete(Value.self, id: id) } }
-    let key: Key = try schema.key(id)
-    return try await writing { host, _ in
-      try await host.runWithToken(.command("DEL", key.name)).value.integer == 1
-    } there: {
-      try await delete(key, from: $0)
-    }
+    return try await withStore { try await $0.delete(id) }
   }
 
   /// ``delete(_:fileID:line:)`` as a function value.
@@ -112,13 +74,7 @@ extension RecordCollection {
   /// - Throws: the errors of `Leader.run`.
   @discardableResult
   public func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
-    let key: Bytes = try schema.key(id).name
-    return try await writing { host, _ in
-      try await host.runWithToken(lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)).value.integer
-        == 1
-    } there: {
-      try await ClusterTransaction.perform(on: $0.cluster) { try $0.expire(Value.self, id: id, in: lifetime) }
-    }
+    try await withStore { try await $0.expire(id, in: lifetime) }
   }
 
   /// Stores the records of older versions in the present form, and returns how many there were. Afterwards their migrations can be deleted,
@@ -150,20 +106,6 @@ extension RecordCollection {
     return count
   }
 
-  // MARK: entries
-
-  private nonisolated(nonsending) func writing<Result>(
-    _ here: nonisolated(nonsending) (any NodeLeading, _ final: Int) async throws -> Result,
-    there: nonisolated(nonsending) (ClusterRecords) async throws -> Result
-  ) async throws -> Result {
-    _ = try hostIfAny
-    return try await backend.route { host in
-      schema.versions.isReversible ? try await schema.versions.withFinal(on: host, here) : try await here(host, schema.version)
-    } there: {
-      try await there(try await $0.records(schema))
-    }
-  }
-
   private nonisolated(nonsending) func transaction<Result>(at site: CallSite, _ body: (borrowing Writer) throws -> Result) async throws
     -> Result
   {
@@ -171,73 +113,10 @@ extension RecordCollection {
     return try await backend.transaction(at: site, body)
   }
 
-  nonisolated(nonsending) func transactionOnNode<Result>(at site: CallSite, _ body: (borrowing Writer) throws -> Result) async throws
-    -> Result
-  {
-    guard try hostIfAny != nil, let host: any NodeLeading = backend.host else { throw schema.noIndexes }
-    return try await host.commitClosure(host.commitOptions, at: site, body).value
-  }
-
   static func check(_ lifetime: Duration?) throws(TernError) {
     if let lifetime, lifetime.wholeMilliseconds <= 0 { throw TernError(.other, "a lifetime of \(lifetime) is out of range") }
   }
 
-  /// Returns false if the id of a new record is taken.
-  private func put(_ record: Value, isNew: Bool, _ lifetime: Duration?) async throws -> Bool {
-    try await writing { host, final in
-      try await host.commitChange(of: .nothing, plain: plain(host)) { _, _ in
-        let key: Key = try schema.key(record.id)
-        var change: KeyChange = try change(to: record, at: key, isNew: isNew, lifetime, final: final, on: host)
-        if let use: IDUse = schema.idUse(of: key) { change.ids = [use] }
-        return change
-      }
-    } there: {
-      try await put(record, isNew: isNew, lifetime, in: $0)
-    }
-  }
-
-  private func change(to record: Value, at key: Key, isNew: Bool, _ lifetime: Duration?, final: Int, on host: any NodeLeading) throws
-    -> KeyChange
-  {
-    try Self.check(lifetime)
-    var change: KeyChange = try change(
-      to: record, try schema.encode(record, at: key, final: final), at: key, old: nil, final: final, on: host)
-    change.condition = isNew ? .new : .any
-    change.milliseconds = lifetime?.wholeMilliseconds ?? 0
-    // A rehearsal compares the partition keys, and shows `slotCheck` an id with a hash tag.
-    if !isNew && schema.clusterLayout.partitionField != nil || schema.layout.ids == .text && host.checksSlots && key.name.hashTag != nil {
-      change.needsRehearsal = true
-    }
-    return change
-  }
-
-  private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, final: Int, on host: any NodeLeading) throws -> KeyChange {
-    var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
-    if schema.hasRules || host.checksSlots { change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) } }
-    if schema.versions.isReversible { schema.versions.require(final: final, for: &change) }
-    guard !schema.references.isEmpty else { return change }
-    change.needsRehearsal = host.checksSlots
-    _ = try schema.brokenReferences(of: record, old: old) { target in
-      change.references.append(target)
-      return true
-    }
-    return change
-  }
-
-  private func plain(_ host: any NodeLeading) -> PlainLeader? {
-    schema.references.isEmpty ? PlainLeader(leader: host, collection: (schema.layout.name, { try await checkUniqueHere($1, at: $0) })) : nil
-  }
-
-  /// Only a write at the same time on another instance can get past this check.
-  private func checkUniqueHere(_ json: Bytes, at key: Bytes) async throws {
-    _ = try await search(.leader) { [schema] view, _ -> Bool? in
-      view.warn(
-        "The leader does not enforce the unique indexes \(schema.uniqueIndexes) of '\(schema.layout.name)': it runs another version of the "
-          + "program. Until it does, concurrent writes can create duplicates.")
-      try view.checkUnique(json, id: key.withKeyspaceBytes(schema.layout.id) ?? [])
-      return true
-    }
-  }
 }
 
 extension TernError {

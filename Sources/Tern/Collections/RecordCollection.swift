@@ -38,7 +38,7 @@ public struct RecordCollection<Value: Record>: Sendable {
     state = CollectionState(backend)
     state.obstacles?.noteDeclarations(of: schema)
     let host: (any RecordHost)? = state.instance
-    if case .cluster(let cluster) = backend { cluster.declare(schema) } else { state.successor?.cluster?.declare(schema) }
+    backend.declare(schema)
     let checksName: Bool = host?.mixesVersions == false
     host?.declare(Value.self, commands: [PutRecord.self]) { [schema, refusal = state.refusal] engine in
       do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return refusal.note(error) }
@@ -80,10 +80,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: ``TernError/Code/notEncodable`` if the id is too long.
   public func key(of id: Value.ID) throws(TernError) -> Bytes {
-    let name: [UInt8] = try schema.key(id).name.array
-    guard case .cluster(let cluster) = backend else { return Bytes(name) }
-    let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: cluster.isRedisCluster)
-    return Bytes(placement.isIndexed(name) && !placement.isPartitioned ? placement.tag(placement.home(of: name)) + name : name)
+    backend.storedKey(of: try schema.key(id).name, schema)
   }
 
   // MARK: by id
@@ -156,14 +153,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   }
 
   private func get(_ keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?) async throws -> [Value?] {
-    let values: [Bytes?] = try await routed {
-      try await host.read(consistency, within: limit) { [schema] db in
-        db.exemptCall(of: schema)
-        return try db.strings(keys, schema)
-      }
-    } there: {
-      try await get(keys, from: $0)
-    }
+    let values: [Bytes?] = try await withStore { try await $0.values(at: keys, consistency, within: limit) }
     return try decode(values, keys)
   }
 

@@ -5,7 +5,8 @@ internal import TernIndex
 public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Sendable {
   /// It only holds key paths and queries.
   fileprivate let read: (Value, borrowing Reader) throws -> Related
-  fileprivate let fetch: (Value, RedisClusterKeyspace) async throws -> Related
+  /// For a store that cannot read all at one moment.
+  let fetch: (Value, any KeyspaceLeading) async throws -> Related
 
   /// The record whose id is in a field: `.one(Project.self, by: \.project)`. It is nil if that record does not exist.
   public static func one<Target: Record>(_ type: Target.Type, by field: KeyPath<Value, Target.ID>) -> RecordRelation
@@ -54,8 +55,8 @@ public struct RecordRelation<Value: Record, Related: Sendable>: @unchecked Senda
 
 /// A page of records, each with those that belong to it.
 public struct RelatedPage<Value: Record, Related: Sendable>: RandomAccessCollection, Sendable {
-  fileprivate let page: RecordPage<Value>
-  fileprivate let related: [Related]
+  let page: RecordPage<Value>
+  let related: [Related]
 
   /// Continues after the last record; nil if there are no more.
   public var next: RecordCursor? { page.next }
@@ -96,18 +97,14 @@ extension RecordSelecting {
     _ size: Int, after cursor: RecordCursor? = nil, including relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
   ) async throws -> RelatedPage<Value, Related> {
     let selection: RecordSelection<Value> = self.where(.all)
-    return try await selection.collection.routed {
-      try await selection.pageOnNode(size, cursor, relation, consistency)
-    } there: { [relation] records in
-      let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
-      let page: RecordPage<Value> = try search.page(size, of: try await ClusterSearch(search, records).find(size, after: cursor))
-      return RelatedPage(page: page, related: try await page.records.concurrentMap { try await relation.fetch($0, records.cluster) })
+    return try await selection.collection.withStore {
+      try await $0.page(of: selection.query, size, after: cursor, including: relation, consistency)
     }
   }
 }
 
 extension RecordSelection {
-  fileprivate func pageOnNode<Related>(
+  func pageOnNode<Related>(
     _ size: Int, _ cursor: RecordCursor?, _ relation: RecordRelation<Value, Related>, _ consistency: ReadConsistency
   ) async throws -> RelatedPage<Value, Related> {
     let host: any RecordHost = try collection.host

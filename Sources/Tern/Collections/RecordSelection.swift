@@ -102,11 +102,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   /// - Throws: as ``page(_:after:_:)``.
   public func count(_ consistency: ReadConsistency) async throws -> Int {
     let search: RecordSearch<Value> = try RecordSearch(query, collection.schema)
-    return try await collection.routed {
-      try await collection.search(consistency) { try search.count(budget: &$1, in: $0) }
-    } there: {
-      try await ClusterSearch(search, $0).count()
-    }
+    return try await collection.withStore { try await $0.count(search, consistency) }
   }
 
   /// Removes the matching records in one transaction, and returns their number. It holds this node's lock while it reads them. On a
@@ -117,14 +113,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   ///   ``TernError/Code/reference``.
   @discardableResult
   public nonisolated(nonsending) func delete(fileID: StaticString = #fileID, line: UInt = #line) async throws -> Int {
-    try await collection.routed {
-      try await collection.transactionOnNode(at: CallSite(fileID, line)) { db in
-        db.reader.exemptCall(of: collection.schema)
-        return try db.delete(query)
-      }
-    } there: {
-      try await collection.change(query, in: $0) { id, db in try db.delete(Value.self, id: id) }
-    }
+    try await collection.withStore { try await $0.delete(query, at: CallSite(fileID, line)) }
   }
 
   /// Changes the matching records in one transaction, and returns their number. It holds this node's lock meanwhile. On a Redis
@@ -137,14 +126,7 @@ public struct RecordSelection<Value: Record>: Sendable {
   public nonisolated(nonsending) func update(fileID: StaticString = #fileID, line: UInt = #line, _ change: (inout Value) throws -> Void)
     async throws -> Int
   {
-    try await collection.routed {
-      try await collection.transactionOnNode(at: CallSite(fileID, line)) { db in
-        db.reader.exemptCall(of: collection.schema)
-        return try db.update(query, change)
-      }
-    } there: {
-      try await collection.change(query, in: $0) { id, db in try db.update(Value.self, id: id, change) }
-    }
+    try await collection.withStore { try await $0.update(query, at: CallSite(fileID, line), change) }
   }
 
   /// ``delete(fileID:line:)`` as a function value.

@@ -105,11 +105,7 @@ extension RecordSelecting {
   ) async throws -> Result {
     let selection: RecordSelection<Value> = self.where(.all)
     let aggregate: RecordAggregate<Value, Result> = try make(selection.query)
-    return try await selection.collection.routed {
-      try await selection.collection.search(consistency, aggregate.search)
-    } there: {
-      try await aggregate.gather($0)
-    }
+    return try await selection.collection.withStore { try await $0.aggregate(aggregate, consistency) }
   }
 }
 

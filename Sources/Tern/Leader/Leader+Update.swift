@@ -23,13 +23,7 @@ extension KeyspaceLeading {
       guard let result else { return KeyChange(key: key.name, action: old == nil ? .nothing : .delete) }
       return KeyChange(key: key.name, action: .set(try coder.bytes(of: result, replacing: old, at: key.name)))
     }
-    let backend = Backend(self)
-    if case .node(let leader, _) = backend, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .command("update")) }
-    return try await backend.route { host in
-      try await host.commitChange(of: .value(of: key.name), plain: PlainLeader(leader: host), prepare)
-      return result
-    } there: {
-      try await ClusterTransaction.perform(on: $0) { db in try db.update(key, change) }
-    }
+    try await Backend(self).change(key.name, prepare) { db in result = try db.update(key, change) }
+    return result
   }
 }

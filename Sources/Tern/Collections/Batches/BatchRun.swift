@@ -100,10 +100,8 @@ struct BatchRun {
   }
 
   private nonisolated(nonsending) func transaction<Result>(_ body: (borrowing Writer) throws -> Result) async throws -> Result {
-    try await backend.route { host in
+    try await backend.onNode(otherwise: .noBatches) { host in
       try await host.commitClosure(host.commitOptions, at: site, body).value
-    } there: { _ in
-      throw TernError.noBatches
     }
   }
 

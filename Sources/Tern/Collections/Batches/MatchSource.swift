@@ -40,7 +40,7 @@ struct MatchSource<Value: Record>: BatchSource {
   }
 
   private nonisolated(nonsending) func read<Result: Sendable>(_ body: RecordCollection<Value>.Search<Result>) async throws -> Result {
-    try await collection.backend.route({ _ in try await collection.search(.leader, body) }, there: { _ in throw TernError.noBatches })
+    try await collection.backend.onNode(otherwise: .noBatches) { _ in try await collection.search(.leader, body) }
   }
 
   private static func allIDs(in view: IndexView, isDescending: Bool) -> [Plan.Source] {

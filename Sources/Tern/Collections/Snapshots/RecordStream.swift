@@ -46,13 +46,11 @@ public struct RecordStream<Value: Record>: AsyncSequence, Sendable {
   private func begin() async throws -> AsyncIterator {
     let search: RecordSearch<Value> = try RecordSearch(selection.query, selection.collection.schema)
     selection.collection.obstacles?.note("a loop over a query", of: Value.collectionName, advice: "use page(_:after:_:)")
-    return try await selection.collection.backend.route { _ in
+    return try await selection.collection.backend.onNode(otherwise: .noCommonMoment) { _ in
       guard let snapshot: Snapshot = try await snapshot() else {
         return AsyncIterator(state: .ended, page: try await selection.all(consistency)[...])
       }
       return AsyncIterator(state: .reading(try SnapshotPager(search, snapshot)))
-    } there: { _ in
-      throw TernError.noCommonMoment
     }
   }
 

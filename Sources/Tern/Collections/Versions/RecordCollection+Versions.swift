@@ -14,24 +14,13 @@ extension RecordCollection where Value: Versioned {
   ///   its versions; ``TernError/Code/configuration`` if the type has no such version; the errors of `transaction`.
   public func finalizeVersion(_ version: Int = Value.version, force: Bool = false) async throws {
     let name: String = schema.layout.name
-    let key: Bytes = schema.versions.key
     guard version >= 1, version <= Value.version else { throw TernError(.configuration, "\(Value.self) has no version \(version)") }
     guard try await finalVersion() < version else { return }
-    func refusal(_ reason: String) -> TernError { TernError(.refused, "version \(version) of '\(name)' cannot become final: \(reason)") }
-    try await backend.route { leader in
-      let obstacle: String? = try await host.read(.leader) { db in
-        guard let core = db.database.engine.delegate as? NodeCore else { throw Node.notRunning }
-        return core.status.obstacle(toVersion: version, of: name)
+    try await withStore { store in
+      if let obstacle: String = try await store.obstacle(toVersion: version), !force {
+        throw TernError(.refused, "version \(version) of '\(name)' cannot become final: \(obstacle)")
       }
-      if let obstacle, !force { throw refusal(obstacle) }
-      try await leader.commitChange(of: .value(of: key), plain: PlainLeader(leader: leader)) { stored, _ in
-        KeyChange(key: key, action: RecordVersions.final(in: stored) < version ? .set(Bytes(version)) : .nothing)
-      }
-    } there: { cluster in
-      guard force else { throw refusal("a Redis Cluster does not know your instances. Check them yourself, and pass force: true") }
-      try await ClusterTransaction.perform(on: cluster) { db in
-        if RecordVersions.final(in: try db.get(key, as: Bytes.self)) < version { try db.set(key, version) }
-      }
+      try await store.raiseFinalVersion(to: version)
     }
   }
 }
@@ -45,10 +34,7 @@ extension RecordCollection {
     schema.versions.isReversible ? schema.versions.stored(final: try await finalVersion()) : schema.version
   }
 
-  private func finalVersion() async throws -> Int {
-    _ = try hostIfAny
-    return try await backend.route({ try await schema.versions.final(on: $0) }, there: { try await schema.versions.final(on: $0) })
-  }
+  private func finalVersion() async throws -> Int { try await withStore { try await $0.finalVersion() } }
 }
 
 /// The writes of single records, which are encoded outside of the node's lock.
@@ -58,11 +44,11 @@ extension RecordVersions {
 
   /// Runs a write with the final version of this instance's data, and again if the leader has another.
   nonisolated(nonsending) func withFinal<Result>(
-    on leader: any NodeLeading, _ write: nonisolated(nonsending) (any NodeLeading, _ final: Int) async throws -> Result
+    on leader: any NodeLeading, _ write: nonisolated(nonsending) (_ final: Int) async throws -> Result
   ) async throws -> Result {
     var assumed: Int = await localFinal(of: leader)
     while true {
-      do { return try await write(leader, assumed) } catch let outdated as Outdated {
+      do { return try await write(assumed) } catch let outdated as Outdated {
         assumed = outdated.final
       } catch let error as TernError where error.code == .notFinal {
         let actual: Int = try await final(on: leader)

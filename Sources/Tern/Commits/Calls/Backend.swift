@@ -1,3 +1,5 @@
+internal import TernSharding
+
 /// Where the calls of a `KeyspaceLeading` go. Behind an instance's queue, `Dialect` tells the kinds of leaders apart.
 enum Backend: Sendable {
   /// Its queue or, after a mirror's switch, the mirror's target. `host` does not follow the switch.
@@ -43,5 +45,45 @@ enum Backend: Sendable {
     } there: {
       try await ClusterTransaction.perform(on: $0, within: host?.commitOptions.limit, body)
     }
+  }
+
+  /// Changes the value of one key.
+  ///
+  /// - Parameters:
+  ///   - prepare: makes an entry for a commit queue
+  ///   - body: does the same in a closure
+  nonisolated(nonsending) func change(
+    _ key: Bytes, _ prepare: (_ old: Bytes?, _ id: Int) throws -> KeyChange, orRun body: (borrowing Writer) throws -> Void
+  ) async throws {
+    if case .node(let leader, _) = self, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .command("update")) }
+    try await route { host in
+      _ = try await host.commitChange(of: .value(of: key), plain: PlainLeader(leader: host), prepare)
+    } there: {
+      try await ClusterTransaction.perform(on: $0, body)
+    }
+  }
+
+  /// For the calls that a Redis Cluster cannot serve.
+  nonisolated(nonsending) func onNode<Value>(
+    otherwise refusal: TernError, _ body: nonisolated(nonsending) (any NodeLeading) async throws -> Value
+  ) async throws -> Value {
+    try await route(body) { _ in throw refusal }
+  }
+
+  /// Tells a Redis Cluster of a type's references. A node's own collections reach it at the switch.
+  func declare(_ schema: any NamedSchema) {
+    switch self {
+    case .cluster(let cluster): cluster.declare(schema)
+    case .node(let leader, _): leader.node.successor.cluster?.declare(schema)
+    case .simulated, .foreign: break
+    }
+  }
+
+  /// The key of a record with its bucket's tag, if the backend has buckets and the id decides about them.
+  func storedKey(of key: Bytes, _ schema: any PlacedSchema) -> Bytes {
+    guard case .cluster(let cluster) = self else { return key }
+    let placement = RecordPlacement(schema, isRedisCluster: cluster.isRedisCluster)
+    guard placement.isIndexed(key.array), !placement.isPartitioned else { return key }
+    return Bytes(placement.tag(placement.home(of: key.array)) + key.array)
   }
 }

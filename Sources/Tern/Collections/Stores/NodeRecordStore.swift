@@ -1,0 +1,196 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernNode
+internal import TernSharding
+
+/// The records of a collection on this instance's node. Reads use its own data, and writes are entries of its commit queue.
+struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
+  private typealias Key = RecordSchema<Value>.Key
+
+  let collection: RecordCollection<Value>
+  let leader: any NodeLeading
+
+  private var schema: RecordSchema<Value> { collection.schema }
+
+  // MARK: reads
+
+  nonisolated(nonsending) func values(at keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?)
+    async throws -> [Bytes?]
+  {
+    try await collection.host.read(consistency, within: limit) { [schema] db in
+      db.exemptCall(of: schema)
+      return try db.strings(keys, schema)
+    }
+  }
+
+  nonisolated(nonsending) func find(
+    _ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency, within limit: Duration?
+  ) async throws -> FoundRows {
+    try await collection.searchUnderLock(consistency, within: limit) { try search.find(size, after: cursor, budget: &$1, in: $0) }
+  }
+
+  nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int {
+    try await collection.search(consistency) { try search.count(budget: &$1, in: $0) }
+  }
+
+  nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
+    -> Result
+  {
+    try await collection.search(consistency, aggregate.search)
+  }
+
+  nonisolated(nonsending) func page<Related>(
+    of query: RecordQuery<Value>, _ size: Int, after cursor: RecordCursor?, including relation: RecordRelation<Value, Related>,
+    _ consistency: ReadConsistency
+  ) async throws -> RelatedPage<Value, Related> {
+    try await RecordSelection(collection: collection, query: query).pageOnNode(size, cursor, relation, consistency)
+  }
+
+  nonisolated(nonsending) func nextUpdate(of observer: QueryObserver<Value>) async throws -> LiveQuery<Value>.Update? {
+    try await observer.next(on: try collection.host)
+  }
+
+  // MARK: writes
+
+  nonisolated(nonsending) func put(_ record: Value, isNew: Bool, _ lifetime: Duration?) async throws -> Bool {
+    try await withFinalVersion { final in
+      try await leader.commitChange(of: .nothing, plain: plain) { _, _ in
+        let key: Key = try schema.key(record.id)
+        var change: KeyChange = try change(to: record, at: key, isNew: isNew, lifetime, final: final)
+        if let use: IDUse = schema.idUse(of: key) { change.ids = [use] }
+        return change
+      }
+    }
+  }
+
+  nonisolated(nonsending) func insert(_ lifetime: Duration?, _ make: (Int) throws -> Value) async throws -> Value {
+    try await withFinalVersion { final in
+      var made: Value?
+      try await leader.commitChange(of: .newID(counter: schema.counterKey), plain: plain) { _, id in
+        let record: Value = try make(id)
+        made = record
+        return try change(to: record, at: try schema.key(record.id), isNew: true, lifetime, final: final)
+      }
+      return try Node.result(made)
+    }
+  }
+
+  nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
+    let key: Key = try schema.key(id)
+    return try await withFinalVersion { final in
+      var result: Value?
+      do {
+        try await leader.commitChange(of: .value(of: key.name), plain: plain) { stored, _ in
+          result = nil
+          guard let stored else { return KeyChange(key: key.name, action: .nothing) }
+          var old: Value?
+          let (record, json): (Value, Bytes) = try schema.update(stored, at: key, final: final) { record in
+            if !schema.references.isEmpty { old = record }
+            try change(&record)
+          }
+          result = record
+          return try self.change(to: record, json, at: key, old: old, final: final)
+        }
+      } catch {
+        throw RecordSchema<Value>.named(error, key)
+      }
+      return result
+    }
+  }
+
+  nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool {
+    try await leader.runWithToken(.command("DEL", try schema.key(id).name)).value.integer == 1
+  }
+
+  nonisolated(nonsending) func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
+    let key: Bytes = try schema.key(id).name
+    let command: KeyspaceCommand<Reply> = lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)
+    return try await leader.runWithToken(command).value.integer == 1
+  }
+
+  nonisolated(nonsending) func update(_ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void) async throws
+    -> Int
+  {
+    try await leader.commitClosure(leader.commitOptions, at: site) { db in
+      db.reader.exemptCall(of: schema)
+      return try db.update(query, change)
+    }.value
+  }
+
+  nonisolated(nonsending) func delete(_ query: RecordQuery<Value>, at site: CallSite) async throws -> Int {
+    try await leader.commitClosure(leader.commitOptions, at: site) { db in
+      db.reader.exemptCall(of: schema)
+      return try db.delete(query)
+    }.value
+  }
+
+  // MARK: versions
+
+  nonisolated(nonsending) func finalVersion() async throws -> Int { try await schema.versions.final(on: leader) }
+
+  nonisolated(nonsending) func obstacle(toVersion version: Int) async throws -> String? {
+    try await collection.host.read(.leader) { [name = schema.layout.name] db in
+      guard let core = db.database.engine.delegate as? NodeCore else { throw Node.notRunning }
+      return core.status.obstacle(toVersion: version, of: name)
+    }
+  }
+
+  nonisolated(nonsending) func raiseFinalVersion(to version: Int) async throws {
+    let key: Bytes = schema.versions.key
+    try await leader.commitChange(of: .value(of: key), plain: PlainLeader(leader: leader)) { stored, _ in
+      KeyChange(key: key, action: RecordVersions.final(in: stored) < version ? .set(Bytes(version)) : .nothing)
+    }
+  }
+
+  // MARK: entries
+
+  private nonisolated(nonsending) func withFinalVersion<Result>(_ write: nonisolated(nonsending) (_ final: Int) async throws -> Result)
+    async throws -> Result
+  {
+    schema.versions.isReversible ? try await schema.versions.withFinal(on: leader, write) : try await write(schema.version)
+  }
+
+  private func change(to record: Value, at key: Key, isNew: Bool, _ lifetime: Duration?, final: Int) throws
+    -> KeyChange
+  {
+    try RecordCollection<Value>.check(lifetime)
+    var change: KeyChange = try change(
+      to: record, try schema.encode(record, at: key, final: final), at: key, old: nil, final: final)
+    change.condition = isNew ? .new : .any
+    change.milliseconds = lifetime?.wholeMilliseconds ?? 0
+    // A rehearsal compares the partition keys, and shows `slotCheck` an id with a hash tag.
+    if !isNew && schema.clusterLayout.partitionField != nil || schema.layout.ids == .text && leader.checksSlots && key.name.hashTag != nil {
+      change.needsRehearsal = true
+    }
+    return change
+  }
+
+  private func change(to record: Value, _ json: Bytes, at key: Key, old: Value?, final: Int) throws -> KeyChange {
+    var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
+    if schema.hasRules || leader.checksSlots { change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) } }
+    if schema.versions.isReversible { schema.versions.require(final: final, for: &change) }
+    guard !schema.references.isEmpty else { return change }
+    change.needsRehearsal = leader.checksSlots
+    _ = try schema.brokenReferences(of: record, old: old) { target in
+      change.references.append(target)
+      return true
+    }
+    return change
+  }
+
+  private var plain: PlainLeader? {
+    schema.references.isEmpty
+      ? PlainLeader(leader: leader, collection: (schema.layout.name, { try await checkUniqueHere($1, at: $0) })) : nil
+  }
+
+  /// Only a write at the same time on another instance can get past this check.
+  private func checkUniqueHere(_ json: Bytes, at key: Bytes) async throws {
+    _ = try await collection.search(.leader) { [schema] view, _ -> Bool? in
+      view.warn(
+        "The leader does not enforce the unique indexes \(schema.uniqueIndexes) of '\(schema.layout.name)': it runs another version of the "
+          + "program. Until it does, concurrent writes can create duplicates.")
+      try view.checkUnique(json, id: key.withKeyspaceBytes(schema.layout.id) ?? [])
+      return true
+    }
+  }
+}

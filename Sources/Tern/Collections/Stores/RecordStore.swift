@@ -1,0 +1,60 @@
+internal import TernEngine
+
+/// The awaited calls of a collection, for one place where its records can be: `NodeRecordStore` or `ClusterRecordStore`.
+///
+/// A mirror's switch can move the records at any time, so a store only lasts for one call.
+protocol RecordStore<Value> {
+  associatedtype Value: Record
+
+  // MARK: reads
+
+  /// - Parameter limit: what is left of the time limit; nil for all of it
+  nonisolated(nonsending) func values(at keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?)
+    async throws -> [Bytes?]
+  nonisolated(nonsending) func find(
+    _ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency, within limit: Duration?
+  ) async throws -> FoundRows
+  nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int
+  nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
+    -> Result
+  nonisolated(nonsending) func page<Related>(
+    of query: RecordQuery<Value>, _ size: Int, after cursor: RecordCursor?, including relation: RecordRelation<Value, Related>,
+    _ consistency: ReadConsistency
+  ) async throws -> RelatedPage<Value, Related>
+  nonisolated(nonsending) func nextUpdate(of observer: QueryObserver<Value>) async throws -> LiveQuery<Value>.Update?
+
+  // MARK: writes
+
+  /// Returns false if the id of a new record is taken.
+  nonisolated(nonsending) func put(_ record: Value, isNew: Bool, _ lifetime: Duration?) async throws -> Bool
+  /// - Parameter make: gets a new id
+  nonisolated(nonsending) func insert(_ lifetime: Duration?, _ make: (Int) throws -> Value) async throws -> Value
+  nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value?
+  /// For a type to which no other refers.
+  nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool
+  nonisolated(nonsending) func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool
+  nonisolated(nonsending) func update(_ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void) async throws
+    -> Int
+  nonisolated(nonsending) func delete(_ query: RecordQuery<Value>, at site: CallSite) async throws -> Int
+
+  // MARK: versions
+
+  nonisolated(nonsending) func finalVersion() async throws -> Int
+  /// Why not all instances are known to read this version; nil if they do.
+  nonisolated(nonsending) func obstacle(toVersion version: Int) async throws -> String?
+  nonisolated(nonsending) func raiseFinalVersion(to version: Int) async throws
+}
+
+extension RecordCollection {
+  /// The one place that chooses a store. After a switch or a return during the call, `body` runs again with the other one.
+  nonisolated(nonsending) func withStore<Result>(_ body: nonisolated(nonsending) (any RecordStore<Value>) async throws -> Result)
+    async throws -> Result
+  {
+    _ = try hostIfAny
+    return try await backend.route { leader in
+      try await body(NodeRecordStore(collection: self, leader: leader))
+    } there: { cluster in
+      try await body(ClusterRecordStore<Value>(records: try await cluster.records(schema)))
+    }
+  }
+}

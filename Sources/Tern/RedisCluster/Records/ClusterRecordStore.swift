@@ -1,0 +1,151 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernSharding
+
+/// The records of a collection on a Redis Cluster. Every read asks the primaries, whatever its consistency is.
+struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
+  private typealias Key = RecordSchema<Value>.Key
+
+  let records: ClusterRecords
+  let schema: RecordSchema<Value> = .shared
+
+  private var cluster: RedisClusterKeyspace { records.cluster }
+
+  // MARK: reads
+
+  nonisolated(nonsending) func values(at keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?)
+    async throws -> [Bytes?]
+  {
+    try await keys.concurrentMap { key in
+      do { return try await records.find(key.name.array, until: cluster.deadline()).map { Bytes($0.value) } } catch {
+        throw RecordSchema<Value>.named(error, key)
+      }
+    }
+  }
+
+  nonisolated(nonsending) func find(
+    _ search: RecordSearch<Value>, _ size: Int, after cursor: RecordCursor?, _ consistency: ReadConsistency, within limit: Duration?
+  ) async throws -> FoundRows {
+    try await ClusterSearch(search, records).find(size, after: cursor)
+  }
+
+  nonisolated(nonsending) func count(_ search: RecordSearch<Value>, _ consistency: ReadConsistency) async throws -> Int {
+    try await ClusterSearch(search, records).count()
+  }
+
+  nonisolated(nonsending) func aggregate<Result>(_ aggregate: RecordAggregate<Value, Result>, _ consistency: ReadConsistency) async throws
+    -> Result
+  {
+    try await aggregate.gather(records)
+  }
+
+  nonisolated(nonsending) func page<Related>(
+    of query: RecordQuery<Value>, _ size: Int, after cursor: RecordCursor?, including relation: RecordRelation<Value, Related>,
+    _ consistency: ReadConsistency
+  ) async throws -> RelatedPage<Value, Related> {
+    let search: RecordSearch<Value> = try RecordSearch(query, schema)
+    let page: RecordPage<Value> = try search.page(size, of: try await ClusterSearch(search, records).find(size, after: cursor))
+    return RelatedPage(page: page, related: try await page.records.concurrentMap { try await relation.fetch($0, cluster) })
+  }
+
+  nonisolated(nonsending) func nextUpdate(of observer: QueryObserver<Value>) async throws -> LiveQuery<Value>.Update? {
+    try await observer.next(in: records)
+  }
+
+  // MARK: writes
+
+  nonisolated(nonsending) func put(_ record: Value, isNew: Bool, _ lifetime: Duration?) async throws -> Bool {
+    let key: Key = try schema.key(record.id)
+    guard records.placement.isIndexed(key.name.array), schema.references.isEmpty else {
+      return try await ClusterTransaction.perform(on: cluster) { db in
+        if isNew, db.exists(try db.reader.key(record.id, schema).name) { return false }
+        try db.upsert(record, expiresIn: lifetime)
+        return true
+      }
+    }
+    try RecordCollection<Value>.check(lifetime)
+    let final: Int = schema.versions.isReversible ? try await finalVersion() : schema.version
+    let json: [UInt8] = try schema.encode(record, at: key, final: final).array
+    let placed: PlacedRecord = json.withUnsafeBytes { records.placement.place(key.name.array, $0) }
+    let expiry: RecordWrite.Expiry = lifetime.map { .after(milliseconds: $0.wholeMilliseconds) } ?? .never
+    if try await records.write(RecordWrite(placed, isNew ? .new : .put, json, expiry: expiry)) != nil { return true }
+    guard isNew else { throw TernError.partitionChanges(key.name) }
+    return false
+  }
+
+  nonisolated(nonsending) func insert(_ lifetime: Duration?, _ make: (Int) throws -> Value) async throws -> Value {
+    var step: Int = 1
+    while true {
+      let record: Value = try make(try await cluster.increment(schema.counterKey, by: step))
+      if try await put(record, isNew: true, lifetime) { return record }
+      step = KeyWrite.step(after: step)
+    }
+  }
+
+  nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
+    try await ClusterTransaction.perform(on: cluster) { try $0.update(Value.self, id: id, change) }
+  }
+
+  nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool {
+    let placement: RecordPlacement = records.placement
+    let name: [UInt8] = try schema.key(id).name.array
+    guard placement.isIndexed(name) else { return try await cluster.delete(Bytes(name)) }
+    if try await delete(name, in: placement.home(of: name)) { return true }
+    guard placement.isPartitioned, let found = try await records.find(name, until: cluster.deadline()) else { return false }
+    return try await delete(name, in: found.bucket)
+  }
+
+  private func delete(_ name: [UInt8], in bucket: Int) async throws -> Bool {
+    try await records.write(RecordWrite(PlacedRecord(name, in: bucket, records.placement), .delete)) == true
+  }
+
+  nonisolated(nonsending) func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
+    try await ClusterTransaction.perform(on: cluster) { try $0.expire(Value.self, id: id, in: lifetime) }
+  }
+
+  nonisolated(nonsending) func update(_ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void) async throws
+    -> Int
+  {
+    try await changeMatches(of: query) { id, db in try db.update(Value.self, id: id, change) }
+  }
+
+  nonisolated(nonsending) func delete(_ query: RecordQuery<Value>, at site: CallSite) async throws -> Int {
+    try await changeMatches(of: query) { id, db in try db.delete(Value.self, id: id) }
+  }
+
+  /// Changes the matching records one after the other, each in a transaction that checks the condition again. Returns their number.
+  private nonisolated(nonsending) func changeMatches(of query: RecordQuery<Value>, _ change: (Value.ID, borrowing Writer) throws -> Void)
+    async throws -> Int
+  {
+    var ids: [Value.ID] = []
+    try await ClusterSearch(try RecordSearch(query, schema), records).forEach { ids.append($0.id) }
+    var count: Int = 0
+    for id in ids {
+      do {
+        count += try await ClusterTransaction.perform(on: cluster) { db in
+          guard let record: Value = try db.get(Value.self, id: id), query.condition.node.holds(for: record) else { return 0 }
+          try change(id, db)
+          return 1
+        }
+      } catch let error as TernError {
+        throw error.after(write: count > 0)
+      }
+    }
+    return count
+  }
+
+  // MARK: versions
+
+  nonisolated(nonsending) func finalVersion() async throws -> Int { try await schema.versions.final(on: cluster) }
+
+  nonisolated(nonsending) func obstacle(toVersion version: Int) async throws -> String? {
+    "a Redis Cluster does not know your instances. Check them yourself, and pass force: true"
+  }
+
+  nonisolated(nonsending) func raiseFinalVersion(to version: Int) async throws {
+    let key: Bytes = schema.versions.key
+    try await ClusterTransaction.perform(on: cluster) { db in
+      if RecordVersions.final(in: try db.get(key, as: Bytes.self)) < version { try db.set(key, version) }
+    }
+  }
+}
