@@ -6,8 +6,13 @@ internal import TernSharding
 enum Fence {
   /// A server that forbids `CLIENT LIST` or `CLIENT KILL` is used without a fence.
   ///
-  /// - Parameter completion: takes nil, or why the server did not answer
-  static func raise(through link: any ServerChannel, _ completion: @escaping @Sendable (String?) -> Void) {
+  /// - Parameter completion: takes nil, or why a server did not answer
+  static func raise(through links: [any ServerChannel], _ completion: @escaping @Sendable (String?) -> Void) {
+    let open: Countdown = Countdown(links.count, completion)
+    for link in links { raise(through: link) { open.step(problem: $0) } }
+  }
+
+  private static func raise(through link: any ServerChannel, _ completion: @escaping @Sendable (String?) -> Void) {
     let problem: String = "\(link.address) did not answer"
     link.send(RESPCommand.encode("CLIENT", "LIST"), replies: 1, withinMilliseconds: 5000) { outcome in
       guard let reply = try? outcome.get().first else { return completion(problem) }

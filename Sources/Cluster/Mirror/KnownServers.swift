@@ -7,11 +7,9 @@ struct KnownServers {
   var runIDs: [ServerAddress: String] = [:]
   /// Primaries that may have such writes while their replicas do not, so that a failover loses them.
   var unreplicated: Set<ServerAddress> = []
-  /// The node has kept keys that the target lost after a switch.
-  var lackKeys: Bool = false
 
   /// Whether nothing was lost on the way to these primaries, which are given with their run IDs.
   func areIntact(in primaries: [ServerAddress: String]) -> Bool {
-    !lackKeys && unreplicated.allSatisfy { primaries[$0] != nil } && primaries.allSatisfy { runIDs[$0.key] ?? $0.value == $0.value }
+    unreplicated.allSatisfy { primaries[$0] != nil } && primaries.allSatisfy { runIDs[$0.key] ?? $0.value == $0.value }
   }
 }

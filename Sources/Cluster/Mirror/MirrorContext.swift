@@ -58,14 +58,6 @@ final class MirrorContext: @unchecked Sendable {
     }
   }
 
-  /// The words that end a problem, if the error shows that a server lacks a module.
-  func remark(onError error: String) -> String {
-    guard error.hasPrefix("ERR unknown command"), let name = error.split(whereSeparator: { "'`".contains($0) }).dropFirst().first,
-      let module = withCore({ $0.engine.table.find(declared: String(name))?.pointee.spec.module })
-    else { return "" }
-    return " (it does not have the module '\(module.name)')"
-  }
-
   /// Something is wrong, but the mirror continues.
   func note(_ problem: String) {
     status.problem = problem
@@ -100,19 +92,21 @@ extension InfoText {
   var keyCount: Int { databases.reduce(0) { $0 + max(0, min(Int(Self.parts(self["db\($1)"] ?? "")["keys"] ?? "") ?? 0, 1 << 30)) } }
 }
 
-/// Calls its body after this number of steps, or at once if that is 0.
+/// Calls its body after this number of steps, or at once if that is 0. The body takes the first problem that a step has named.
 final class Countdown: @unchecked Sendable {
   private var left: Int
-  private let body: @Sendable () -> Void
+  private var problem: String?
+  private let body: @Sendable (String?) -> Void
 
-  init(_ count: Int, _ body: @escaping @Sendable () -> Void) {
+  init(_ count: Int, _ body: @escaping @Sendable (String?) -> Void) {
     left = count
     self.body = body
-    if count == 0 { body() }
+    if count == 0 { body(nil) }
   }
 
-  func step() {
+  func step(problem: String? = nil) {
+    self.problem = self.problem ?? problem
     left -= 1
-    if left == 0 { body() }
+    if left == 0 { body(self.problem) }
   }
 }

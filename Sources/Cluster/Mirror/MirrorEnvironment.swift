@@ -13,6 +13,8 @@ package protocol MirrorEnvironment: Sendable {
   func soon(_ body: @escaping @Sendable () -> Void)
   /// Reads the log from the append-only file. Returns no bytes if the file is briefly behind, and nil if it does not reach back.
   func readLogFile(from offset: Int64, limit: Int) -> [UInt8]?
+  /// Writes the node's data to a file. The completion runs on the mirror's thread, and takes the file's place; nil if there are no files.
+  func saveSnapshot(_ completion: @escaping @Sendable (Result<String?, ServerFailure>) -> Void)
   func log(_ level: LogLevel, _ text: String)
 }
 
@@ -24,8 +26,6 @@ package struct MirrorLimits: Sendable {
   package var stepKeys: Int = 512
   /// Unanswered bytes for one server. More waits in the ledger, where several changes of a key become one.
   package var openBytes: Int = 4 << 20
-  /// The slots that get a `Witness`; nil for all.
-  package var witnessedSlots: [Int]?
 
   package init() {}
 }

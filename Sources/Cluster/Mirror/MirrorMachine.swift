@@ -78,7 +78,9 @@ package final class MirrorMachine: @unchecked Sendable {
       context.status.phase = .idle
     case .switched(let path): path.tick()
     case _ where hasSwitched:
-      enter(.switched(ReturnPath(context)))
+      let path: ReturnPath = ReturnPath(context)
+      enter(.switched(path))
+      path.beginAdoption()
       context.status.phase = .switched
     case .forwarding(let forwarder):
       switchAttempt?.advance()
@@ -130,6 +132,7 @@ package final class MirrorMachine: @unchecked Sendable {
       switchAttempt = nil
       if case .success(let (_, path)) = outcome {
         enter(.switched(path))
+        path.beginAdoption()
         // The caller may read the status as soon as it has the result.
         context.publish()
       }
@@ -143,9 +146,10 @@ package final class MirrorMachine: @unchecked Sendable {
   /// - Parameters:
   ///   - limit: for all of it. If it takes longer, clients stay there.
   ///   - hold: for this long afterwards, clients that still write to the target wait.
+  ///   - acceptsLoss: also if the target may have lost data, or the data of the switch cannot be saved
   ///   - completion: takes for how many milliseconds writes were paused
   package func returnHere(
-    withinMilliseconds limit: Int64, holdingMilliseconds hold: Int64,
+    withinMilliseconds limit: Int64, holdingMilliseconds hold: Int64, acceptsLoss: Bool = false,
     _ completion: @escaping @Sendable (Result<Int64, ServerFailure>) -> Void
   ) {
     func refuse(_ reason: String) { completion(.failure(ServerFailure(description: reason))) }
@@ -153,8 +157,7 @@ package final class MirrorMachine: @unchecked Sendable {
     if let obstacle = context.returnObstacle { return refuse(obstacle) }
     guard path.attempt == nil else { return refuse("a return is under way") }
     let hold: Int64 = min(hold, Self.millisecondsMax)
-    path.attempt = ReturnAttempt(path, deadline: context.now + min(limit, Self.millisecondsMax) * 1_000_000, holdMilliseconds: hold) {
-      [self] outcome in
+    path.attempt = ReturnAttempt(path, deadline: deadline(in: limit), holdMilliseconds: hold, acceptsLoss: acceptsLoss) { [self] outcome in
       if case .success(let pause) = outcome {
         wait(milliseconds: hold, because: hold == 0 ? nil : "writes to the target are paused for clients that have not returned yet")
         context.status.phase = .connecting

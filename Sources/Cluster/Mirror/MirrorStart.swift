@@ -16,19 +16,18 @@ final class MirrorStart: @unchecked Sendable {
 
   struct Target: Sendable {
     var map: SlotMap
-    var version = ""
-    var isValkey = false
+    /// Such as `Redis 7.0.15`.
+    var name: String = ""
     var keys = 0
     var runIDs: [ServerAddress: String] = [:]
     /// The value that an earlier mirror has left.
     var checkpoint: String?
     var takesPayloads = false
-    /// The optional modules of this node that it lacks.
-    var missingModules: [Module] = []
+    /// The commands of `featureProbes` that it does not know.
+    var unknown: Set<String> = []
 
     /// Values as Redis 7.0 writes them.
-    var knowsPayloads: Bool { version.compareVersion(with: [7, 0]) }
-    var knowsFieldExpiries: Bool { isValkey ? version.compareVersion(with: [9, 0]) : version.compareVersion(with: [7, 4]) }
+    var knowsPayloads: Bool { !unknown.contains("PEXPIRETIME") }
   }
 
   private let context: MirrorContext
@@ -45,10 +44,10 @@ final class MirrorStart: @unchecked Sendable {
   private func finish(_ outcome: Outcome) { completion.take()?(outcome) }
 
   /// Calls `next` only if the server answers and the start is still wanted.
-  private func ask(_ server: ServerAddress, _ commands: [[[UInt8]]], _ next: @escaping @Sendable ([RESPValue]) -> Void) {
+  private func ask(_ server: ServerAddress, _ commands: [[String]], _ next: @escaping @Sendable ([RESPValue]) -> Void) {
     guard completion != nil else { return }
-    context.pool.link(to: server).send(commands.flatMap { RESPCommand.encode($0) }, replies: commands.count, withinMilliseconds: 5000) {
-      [self] in
+    let request: [UInt8] = commands.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }
+    context.pool.link(to: server).send(request, replies: commands.count, withinMilliseconds: 5000) { [self] in
       switch $0 {
       case .failure(.refused(let line)): finish(.refused("\(server) refuses the connection: \(line)"))
       case .failure(.notSent(let reason)), .failure(.lost(let reason)): finish(.retry(reason))
@@ -70,15 +69,12 @@ final class MirrorStart: @unchecked Sendable {
 
   /// Asks one server after the other.
   private func examine(_ target: Target, _ servers: [ServerAddress]) {
-    guard let server = servers.first else { return readCheckpoint(target) }
-    ask(server, ["server", "keyspace", "memory"].map { [Array("INFO".utf8), Array($0.utf8)] }) { [self] replies in
+    guard let server = servers.first else { return probe(target) }
+    ask(server, [["INFO"]]) { [self] replies in
       if let error = replies.first(where: \.isError)?.text { return finish(.refused("\(server): \(error)")) }
-      let facts = InfoText(replies.compactMap(\.text).joined(separator: "\n"))
+      let facts = InfoText(replies.first ?? .null)
       var target = target
-      // The oldest decides.
-      let version = facts["valkey_version"] ?? facts["redis_version"] ?? ""
-      target.isValkey = facts["valkey_version"] != nil
-      if target.version.isEmpty || !version.compareVersion(with: target.version.versionNumbers) { target.version = version }
+      target.name = facts["valkey_version"].map { "Valkey \($0)" } ?? "Redis \(facts["redis_version"] ?? "")"
       target.keys += facts.keyCount
       let id = facts["run_id"] ?? ""
       if id == context.withCore({ $0.process.identity.runID }) { return finish(.refused("\(server) is this node itself")) }
@@ -88,27 +84,29 @@ final class MirrorStart: @unchecked Sendable {
     }
   }
 
-  private func readCheckpoint(_ target: Target) {
-    guard let server = target.map.primary(of: Checkpoint.slot) else { return finish(.retry("the cluster has no slots")) }
-    ask(server, [[Array("GET".utf8), Checkpoint.key]]) { [self] replies in
-      if let error = replies.first(where: \.isError)?.text { return finish(.retry("\(server): \(error)")) }
-      var target = target
-      target.checkpoint = replies.first?.text
-      probe(target, at: server)
-    }
-  }
-
   /// Commands that managed services remove or forbid, each in a form that changes nothing.
   private static let probes: [(name: String, words: [String])] = [
-    ("RESTORE", ["RESTORE", String(decoding: Checkpoint.key, as: UTF8.self), "0", ""]),
-    ("DUMP", ["DUMP", String(decoding: Checkpoint.key, as: UTF8.self)]),
-    ("SCAN", ["SCAN", "0", "COUNT", "1"]), ("CLIENT PAUSE", ["CLIENT", "PAUSE", "0", "WRITE"]),
-    ("CLIENT TRACKING", ["CLIENT", "TRACKING", "OFF"]), ("EVAL", ["EVAL", "return 0", "0"]),
+    ("RESTORE", ["RESTORE", key, "0", ""]), ("DUMP", ["DUMP", key]), ("SCAN", ["SCAN", "0", "COUNT", "1"]),
+    ("CLIENT PAUSE", ["CLIENT", "PAUSE", "0", "WRITE"]), ("CLIENT TRACKING", ["CLIENT", "TRACKING", "OFF"]),
+    ("EVAL", ["EVAL", "return 0", "0"]),
   ]
+  private static let key: String = String(decoding: Checkpoint.key, as: UTF8.self)
 
-  private func probe(_ target: Target, at server: ServerAddress) {
-    ask(server, Self.probes.map { $0.words.map { Array($0.utf8) } }) { [self] replies in
-      let errors: [(name: String, line: String)] = zip(Self.probes, replies).filter(\.1.isError).map { ($0.name, $1.text ?? "") }
+  /// A command of Redis 7.0, one of 7.4, and one of each module. Managed services hide MODULE LIST, and Valkey has other names and versions.
+  private var featureProbes: [[String]] {
+    [["PEXPIRETIME", Self.key], ["HPEXPIRETIME", Self.key, "FIELDS", "1", "f"]] + context.withCore { $0.modules.all }.map(Self.command)
+  }
+
+  private static func command(of module: Module) -> [String] { module.types.first.map { [$0.summaryCommand, key] } ?? ["FT._LIST"] }
+
+  /// Also reads the checkpoint.
+  private func probe(_ target: Target) {
+    guard let server = target.map.primary(of: Checkpoint.slot) else { return finish(.retry("the cluster has no slots")) }
+    let features: [[String]] = featureProbes
+    ask(server, [["GET", Self.key]] + Self.probes.map(\.words) + features) { [self] replies in
+      if let first: RESPValue = replies.first, first.isError { return finish(.retry("\(server): \(first.text ?? "")")) }
+      let refused = zip(Self.probes, replies.dropFirst()).filter(\.1.isError)
+      let errors: [(name: String, line: String)] = refused.map { ($0.name, $1.text ?? "") }
       if let passing = errors.first(where: { Redirection(error: $0.line, from: server) != nil || $0.line.hasPrefix("OOM") }) {
         return finish(.retry("\(server): \(passing.line)"))
       }
@@ -119,23 +117,13 @@ final class MirrorStart: @unchecked Sendable {
       }
       if let obstacle = context.returnObstacle { context.log(.warning, "\(obstacle).") }
       var target = target
+      target.checkpoint = replies.first?.text
+      for (words, reply) in zip(features, replies.suffix(features.count)) where reply.text?.hasPrefix("ERR unknown command") == true {
+        target.unknown.insert(words[0])
+      }
       target.takesPayloads = target.knowsPayloads && !context.status.forbidden.contains("RESTORE")
       context.placesRecords = target.knowsPayloads && !context.status.forbidden.contains("EVAL")
       context.reviewCollections()
-      probeModules(target, at: server)
-    }
-  }
-
-  /// Asks for a command of each, since managed services hide MODULE LIST, and Valkey has other names for its modules.
-  private func probeModules(_ target: Target, at server: ServerAddress) {
-    let modules: [Module] = context.withCore { $0.modules.all }
-    guard !modules.isEmpty else { return begin(target, checkpointAt: server) }
-    let commands: [[[UInt8]]] = modules.map { module in
-      module.types.first.map { [Array($0.summaryCommand.utf8), Checkpoint.key] } ?? [Array("FT._LIST".utf8)]
-    }
-    ask(server, commands) { [self] replies in
-      var target: Target = target
-      target.missingModules = zip(modules, replies).filter { $1.isError && $1.text?.hasPrefix("ERR unknown command") == true }.map(\.0)
       begin(target, checkpointAt: server)
     }
   }
@@ -146,14 +134,8 @@ final class MirrorStart: @unchecked Sendable {
     if let problem = refusal(target) { return finish(.refused(problem)) }
     context.status.problem = nil
     // Only here: a target that is refused may belong to the mirror of another node.
-    fence(target.map.shards.map(\.primary)) { [self] in continueOrCopy(target, checkpointAt: server) }
-  }
-
-  private func fence(_ servers: [ServerAddress], _ next: @escaping @Sendable () -> Void) {
-    guard completion != nil else { return }
-    guard let server = servers.first else { return next() }
-    Fence.raise(through: context.pool.link(to: server)) { [self] in
-      if let problem = $0 { finish(.retry(problem)) } else { fence(Array(servers.dropFirst()), next) }
+    Fence.raise(through: target.map.shards.map { context.pool.link(to: $0.primary) }) { [self] in
+      if let problem = $0 { finish(.retry(problem)) } else if completion != nil { continueOrCopy(target, checkpointAt: server) }
     }
   }
 
@@ -164,7 +146,7 @@ final class MirrorStart: @unchecked Sendable {
       return finish(.ready(target, cursor))
     }
     // This comes first, so that the keys which follow are known as those of a mirror.
-    ask(server, [Checkpoint.command(Checkpoint.none)]) { [self] replies in
+    ask(server, [["SET", Self.key, Checkpoint.none]]) { [self] replies in
       if let error = replies.first(where: \.isError)?.text { return finish(.retry("\(server): \(error)")) }
       context.withCore { if $0.hasAbandonedTarget { $0.relocate(to: nil, now: context.wallMilliseconds) } }
       finish(.ready(target, nil))
@@ -190,18 +172,19 @@ final class MirrorStart: @unchecked Sendable {
     }
     let (snapshot, functions) = context.withCore { ($0.engine.takeSnapshot(), $0.functions.count) }
     defer { context.withCore { $0.engine.release(snapshot) } }
-    let name = "\(target.isValkey ? "Valkey" : "Redis") \(target.version)"
+    let name: String = target.name
+    let missingModules: [Module] = context.withCore { $0.modules.all }.filter { target.unknown.contains(Self.command(of: $0)[0]) }
     if target.map.isRedisCluster, let index = snapshot.databases.indices.dropFirst().first(where: { snapshot.databases[$0].count > 0 }) {
       return "database \(index) has \(snapshot.databases[index].count) keys, and a cluster has only database 0"
     }
     if functions > 0, !target.knowsPayloads { return "there are functions, which need Redis 7.0 or later; the target is \(name)" }
-    for module in target.missingModules where module.definitions?.items(of: snapshot.derived.followers).isEmpty == false {
+    for module in missingModules where module.definitions?.items(of: snapshot.derived.followers).isEmpty == false {
       return "there are search indexes, which need the module '\(module.name)'; the target is \(name), without it"
     }
-    let missingTypes: [(type: any DataType.Type, module: String)] = target.missingModules.flatMap { module in
+    let missingTypes: [(type: any DataType.Type, module: String)] = missingModules.flatMap { module in
       module.types.map { ($0, module.name) }
     }
-    let timed = snapshot.holdsFieldExpiries && !target.knowsFieldExpiries
+    let timed = snapshot.holdsFieldExpiries && target.unknown.contains("HPEXPIRETIME")
     guard timed || !target.takesPayloads || !missingTypes.isEmpty else { return nil }
     for tree in snapshot.databases {
       var walk = TableWalk(tree)
@@ -220,14 +203,4 @@ final class MirrorStart: @unchecked Sendable {
     }
     return nil
   }
-}
-
-extension String {
-  /// The numbers in `7.0.15` or `9.0.0-rc1`.
-  fileprivate var versionNumbers: [Int] {
-    split(separator: ".").map { Int($0.prefix { $0.isNumber }) ?? 0 }
-  }
-
-  /// Whether this version is at least that one.
-  fileprivate func compareVersion(with other: [Int]) -> Bool { !versionNumbers.lexicographicallyPrecedes(other) }
 }

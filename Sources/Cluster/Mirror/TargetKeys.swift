@@ -16,7 +16,7 @@ struct TargetKeys {
     case record(PlacedRecord)
     case claim(RecordPlacement, index: Int?, values: [UInt8])
     case index(RecordPlacement, bucket: Int)
-    /// A layout, the note of unindexed records, or a `Witness`.
+    /// A layout, or the note of unindexed records.
     case note([UInt8])
     /// The mirror's other keys on either side, and clients' revoked tokens.
     case ignored
@@ -54,11 +54,7 @@ struct TargetKeys {
 
   func role(of key: MirrorKey) -> Role {
     guard key.database == 0 else { return .plain }
-    if key.name.starts(with: "__tern:".utf8) {
-      if [Checkpoint.key, NodeCore.relocationKey, Witness.runsKey].contains(key.name) { return .ignored }
-      if key.name.starts(with: Witness.lostPrefix) { return .ignored }
-      if key.name.starts(with: Witness.prefix) { return .note([]) }
-    }
+    if key.name == Checkpoint.key || key.name == NodeCore.relocationKey || key.name == Relocation.recordKey { return .ignored }
     guard !placements.isEmpty else { return .plain }
     let tagged: (bucket: Int, rest: ArraySlice<UInt8>)? = Bucket.split(key.name)
     for placement in placements {

@@ -49,12 +49,18 @@ extension Node {
       public var keysRefused: Int
       /// The target, with its replicas, has everything that was written here until now.
       public var isInStep: Bool
-      /// After a switch: what clients have written to the target is here, but for the last moments. ``Mirror/returnHere(within:holding:)``
-      /// takes them back at once.
+      /// After a switch: what clients have written to the target is here, but for the last moments, and there is no ``dataLoss``.
+      /// ``Mirror/returnHere(within:holding:acceptingLoss:)`` takes them back.
       public var canReturn: Bool
       /// What would go wrong after a switch, such as a server of the target that evicts keys. ``Mirror/switchOver(within:force:)`` refuses
       /// while there are any, unless it is forced.
       public var obstacles: [String]
+      /// After a switch: why the target may have lost data, such as a restart of one of its servers. This node has lost the same data, as it
+      /// follows the target exactly.
+      public var dataLoss: String?
+      /// After a switch: the file with this node's data as of the switch, as `PATH on HOST`. It is nil until the file is complete, and for a
+      /// node without a directory. See <doc:Growing#Return>.
+      public var switchSnapshot: String?
     }
 
     /// How a switch went.
@@ -77,7 +83,8 @@ extension Node {
           state: State(rawValue: status.phase.rawValue) ?? .connecting, problem: status.problem, keysCopied: status.keysCopied,
           keysTotal: status.keysTotal, timeLeft: status.secondsLeft.map { .seconds($0) }, lagBytes: Int(status.lagBytes),
           keysWaiting: status.keysWaiting, keysRefused: status.keysRefused, isInStep: status.isInStep,
-          canReturn: status.handover.canReturn, obstacles: status.obstacles)
+          canReturn: status.handover.canReturn, obstacles: status.obstacles, dataLoss: status.handover.dataLoss,
+          switchSnapshot: status.handover.snapshot)
       }
     }
 
@@ -109,13 +116,18 @@ extension Node {
     /// - Parameters:
     ///   - limit: for all of it. Writes to the target are paused only for the last part.
     ///   - hold: for this long afterwards, clients that still write to the target wait. Later writes there are not copied here.
+    ///   - acceptingLoss: returns despite a ``Status/dataLoss``, with the data that the target has now. It is also needed if the
+    ///     ``Status/switchSnapshot`` cannot be written.
     /// - Returns: how long writes were paused.
     /// - Throws: ``TernError/Code/refused``, with the reason: then clients stay there.
     @discardableResult
-    public func returnHere(within limit: Duration = .seconds(30), holding hold: Duration = .seconds(60)) async throws -> Duration {
+    public func returnHere(
+      within limit: Duration = .seconds(30), holding hold: Duration = .seconds(60), acceptingLoss: Bool = false
+    ) async throws -> Duration {
       let outcome = await withCheckedContinuation { continuation in
         node.host.companions.mirror.returnHere(
-          withinMilliseconds: max(1, limit.wholeMilliseconds), holdingMilliseconds: max(0, hold.wholeMilliseconds)
+          withinMilliseconds: max(1, limit.wholeMilliseconds), holdingMilliseconds: max(0, hold.wholeMilliseconds),
+          acceptsLoss: acceptingLoss
         ) { continuation.resume(returning: $0) }
       }
       switch outcome {

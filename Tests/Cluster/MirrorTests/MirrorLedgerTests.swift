@@ -12,23 +12,31 @@ import Testing
   private func effect(_ names: String...) -> LoggedEffect {
     LoggedEffect(words: [Array("SET".utf8)], database: 0, changed: names.map(key), keys: names.map(key))
   }
-  private func place(_ offset: Int64) -> MirrorLedger.Place { .init(offset: offset, database: 0) }
+  private func generation(_ offset: Int64) -> MirrorLedger.Generation { .init(offset: offset, database: 0) }
 
-  @Test func `a write that stays pending for days keeps the ledger small`() {
-    _ = ledger.takesEffect(effect("a"))
-    for second in 1...3000 {
-      _ = ledger.takesEffect(effect("b"))
-      let generation = ledger.generation
-      ledger.close(at: place(Int64(second)))
-      ledger.settle(generation)
+  @Test func `a later mirror continues before the oldest pending write`() {
+    let writes: [MirrorLedger.Generation] = (1...3).map {
+      ledger.begin(generation(Int64($0)))
+      return ledger.open()
     }
-    let before = ledger.settledPlace()
-    #expect(before == nil && ledger.generation == 999 && ledger.openCount == 1)
-    ledger.settle(0)
-    var after = [ledger.settledPlace()]
-    ledger.close(at: place(3000))
-    after.append(ledger.settledPlace())
-    #expect(after == [place(999), place(3000)])
+    ledger.begin(generation(4))
+    let offsets: [Int64] = [1, 0, 2].map {
+      ledger.settle(writes[$0])
+      return ledger.oldestGeneration.offset
+    }
+    #expect(offsets == [1, 3, 4])
+  }
+
+  @Test func `a full copy cannot be continued before its last key is confirmed`() {
+    ledger.beginPass()
+    ledger.begin(generation(1))
+    #expect(ledger.takesItem(key("a")))
+    let write: MirrorLedger.Generation = ledger.generation
+    ledger.endPass()
+    ledger.begin(generation(2))
+    #expect(ledger.oldestGeneration == .fullCopy)
+    ledger.settle(write)
+    #expect(ledger.oldestGeneration == generation(2))
   }
 
   @Test func `a key that was refused twice is settled by one copy`() {

@@ -27,6 +27,15 @@ enum DocumentationSnippets {
     return pause
   }
 
+  static func goBackAfterLoss(_ mirror: Node.Mirror) async throws {
+    if let reason = try mirror.status.dataLoss { print(reason) }
+    try await mirror.returnHere(acceptingLoss: true)
+  }
+
+  static func openSwitch(_ configuration: inout Node.Configuration) {
+    configuration.restore = .readOnly(from: .folder("/var/lib/shop/switch-dump.rdb"))
+  }
+
   static func choose(_ node: Node, _ addresses: [String]?) async throws -> Int {
     let store: any KeyspaceLeading =
       if let addresses { try await RedisClusterKeyspace(addresses) } else { node.leader }

@@ -146,25 +146,56 @@ import Testing
     await #expect(throws: TernError.self) { try await node.mirror(to: ["nonsense"]) }
   }
 
-  @Test func `a target that comes back empty takes nothing away, and can be given up`() async throws {
+  @Test func `a target that comes back empty is reported, and the snapshot has the data of the switch`() async throws {
     let port = try FreePorts.one()
     let target = try RedisServer(port: port)
+    let directory = try TemporaryDirectory()
+    var node = try started(in: directory, persistence: .appendOnly(.everySecond))
+    defer { node.stop() }
+    try node.set("k", "1")
+    var mirror = try await node.mirror(to: ["127.0.0.1:\(port)"])
+    try await waitUntilInStep(mirror)
+    try await mirror.switchOver()
+    #expect(try mirror.status.canReturn)
+    try await waitUntil("the snapshot is saved") { try mirror.status.switchSnapshot != nil }
+    node.stop()
+    target.stop()
+
+    let successor = try RedisServer(port: port)
+    defer { successor.stop() }
+    try successor.call("SET", "new", "2")
+    node = try started(in: directory, persistence: .appendOnly(.everySecond))
+    mirror = try await node.mirror(to: ["127.0.0.1:\(port)"])
+    try await waitUntil("the loss is seen") { try mirror.status.dataLoss == "127.0.0.1:\(port) has restarted" }
+    #expect(try mirror.status.switchSnapshot?.contains("/switch-dump.rdb on ") == true)
+    await #expect(throws: TernError.self) { try await mirror.returnHere() }
+    try await mirror.returnHere(holding: .zero, acceptingLoss: true)
+    #expect(try node.get("k", as: String.self) == nil && node.get("new", as: String.self) == "2")
+
+    var configuration = Node.Configuration()
+    configuration.restore = .readOnly(from: .folder(directory.file("switch-dump.rdb")))
+    let past = try Node(configuration: configuration)
+    try past.start()
+    defer { past.stop() }
+    #expect(try past.get("k", as: String.self) == "1" && past.command("DBSIZE").integer == 1)
+  }
+
+  @Test func `a target that evicts needs a forced switch, and one that is lost can be given up`() async throws {
+    let target = try RedisServer(port: try FreePorts.one())
+    try target.call("CONFIG", "SET", "maxmemory-policy", "volatile-lru")
     let directory = try TemporaryDirectory()
     let node = try started(in: directory)
     defer { node.stop() }
     try node.set("k", "1")
-    let mirror = try await node.mirror(to: ["127.0.0.1:\(port)"])
+    let mirror = try await node.mirror(to: ["127.0.0.1:\(target.port)"])
     try await waitUntilInStep(mirror)
-    try await mirror.switchOver()
-    #expect(try mirror.status.canReturn)
+    #expect(try mirror.status.obstacles.first?.contains("volatile-lru") == true)
+    await #expect(throws: TernError.self) { try await mirror.switchOver() }
+    try await mirror.switchOver(force: true)
     target.stop()
-    let successor = try RedisServer(port: port)
-    try successor.call("SET", "new", "2")
-    try await waitUntil("the loss is seen") { try mirror.status.problem == "127.0.0.1:\(port) came back without its keys; they stay here" }
     try await mirror.returnWithoutTarget()
     #expect(try node.get("k", as: String.self) == "1")
     #expect(node.mirror == nil)
-    successor.stop()
   }
 
   @Test func `a target that is full, or has another password, delays changes and loses none`() async throws {

@@ -99,6 +99,21 @@ import Testing
     #expect(try await server.connect().send("GET", "mirrored").text?.hasPrefix("MOVED") == true)
   }
 
+  /// The target of the switch has ended, so this one counts as its replacement.
+  @Test(arguments: laterVersions) func `a node that has switched saves its data and returns`(version: String) async throws {
+    let target: ServerProcess = try await ServerProcess.start(.redis)
+    _ = try await target.ask("SET", "there", "2")
+    let directory: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/switched")
+    let server: ServerProcess = try await start(directory)
+    #expect(try await server.ask("CONFIG", "SET", "mirror-to", "127.0.0.1:\(target.port)").text == "OK")
+    try await server.waitForLog("the target may have lost data")
+    #expect(try await server.connect().send("TERN", "MIRROR", "RETURN").isError)
+    #expect(try await server.ask("TERN", "MIRROR", "RETURN", "HOLD", "0", "ACCEPTLOSS").text == "OK")
+    #expect(try await server.ask("MGET", "mirrored", "there").elements?.map(\.text) == [nil, "2"])
+    let past: ServerProcess = try await ServerProcess.start(.tern, configuration: ["tern-restore \(directory.file("switch-dump.rdb"))"])
+    #expect(try await past.ask("GET", "mirrored").text == "1")
+  }
+
   @Test(arguments: recentVersions)
   func `the checksums of a log reveal a changed byte`(version: String) async throws {
     let directory = try TemporaryDirectory(dataFiles: "\(version)/aof")

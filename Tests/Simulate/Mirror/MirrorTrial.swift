@@ -7,8 +7,10 @@ package import TernSharding
 /// One seed of a mirror under faults: clients write, are sent to a `ModelCluster`, write there and return, twice.
 ///
 /// - After a switch, the target has the source's data, and the index entries of its records.
-/// - After a return, the source has the target's data, and the target takes no more writes. The source has other keys only if a server has
-///   crashed or lost a witness, and it has every key that no client has removed.
+/// - The source keeps the data of the switch until they are saved.
+/// - After a return, the source has exactly the target's data, and the target takes no more writes.
+/// - If the target has lost data, only a return that accepts the loss succeeds. If no server has crashed, evicted or been flushed, the
+///   mirror reports no loss.
 /// - Each succeeds within a minute after the last fault.
 ///
 /// The audit before a switch repairs errors of the forwarding, and so hides them. One seed in four therefore compares both sides before
@@ -18,6 +20,20 @@ package final class MirrorTrial: @unchecked Sendable {
   package struct Report: Equatable, Sendable {
     package var violation: String?
     package var transcript: [String]
+  }
+
+  /// What has happened since the last switch.
+  private struct Stay {
+    /// The source's data at the switch, until the mirror may change them.
+    var unsaved: Snapshot?
+    var hasSaveFailed: Bool = false
+    /// A return was tried that does not wait for a save that fails.
+    var mayLackSnapshot: Bool = false
+    var hasLostData: Bool = false
+    /// From this time on, harm to the target explains the report of a loss.
+    var began: Int64 = 0
+    /// The most harm that may still happen. A single one shows whether the mirror finds that kind.
+    var harmsLeft: Int = .max
   }
 
   private let time: Timeline
@@ -40,10 +56,12 @@ package final class MirrorTrial: @unchecked Sendable {
   /// Until then, clients that have missed the return still write to the target.
   private var holdEnd: Int64 = 0
 
-  /// The keys that no client of the target touches, as of the switch.
-  private var stillKeys: Set<String> = []
-  private var lacksWitness: Bool = false
-  private var lastEviction: Int64 = 0
+  private var attemptBegan: Int64 = 0
+  /// When a server last crashed, evicted a key or was flushed.
+  private var lastHarm: Int64 = 0
+  /// The same without crashes.
+  private var lastRemoval: Int64 = 0
+  private var stay: Stay = Stay()
   /// Both sides are compared without an audit.
   private let checksForwarding: Bool
 
@@ -63,7 +81,6 @@ package final class MirrorTrial: @unchecked Sendable {
     limits.chunkBytes = time.pick(from: [50, 1000, limits.chunkBytes])
     limits.stepKeys = time.pick(from: [4, 16, limits.stepKeys])
     limits.openBytes = time.pick(from: [500, 5000, limits.openBytes])
-    limits.witnessedSlots = Set(MirrorWorkload.tags.map { HashSlot.of(Array($0.utf8)) } + recordSlots).sorted()
     source.program.feeds.retainedBytes = time.pick(from: [2000, 1 << 20])
   }
 
@@ -76,6 +93,9 @@ package final class MirrorTrial: @unchecked Sendable {
     }
     time.every(20...time.pick(from: [200, 800])) { [self] in if hasFaults { injectFault() } }
     time.every(50...600) { [self] in if !isAttempting, time.now >= nextAttempt { attempt() } }
+    source.program.onSwitch = { [unowned self] in
+      stay = Stay(unsaved: $0.takeSnapshot(), began: attemptBegan, harmsLeft: time.pick(from: [0, 1, 1, .max]))
+    }
     startMirror()
     if checksForwarding { checkForwarding() }
     for move in 1...4 where violation == nil {
@@ -88,6 +108,7 @@ package final class MirrorTrial: @unchecked Sendable {
       fail("the \(hasSwitched ? "return" : "switch") never succeeds")
     }
     mirror.take()?.stop()
+    releaseUnsaved()
     for connection in cluster.shards.flatMap(\.connections) { connection.endAtServer() }
     time.note("traffic \(time.fingerprint)")
     time.end()
@@ -134,7 +155,7 @@ package final class MirrorTrial: @unchecked Sendable {
   private func injectFault() {
     let shard: ModelShard = time.pick(from: cluster.shards)
     let connection: ModelConnection? = shard.connections.isEmpty ? nil : time.pick(from: shard.connections)
-    switch time.pick(1...12) {
+    switch time.pick(1...13) {
     case 1...2: connection?.stall(milliseconds: time.pick(10...1000))
     case 3...4:
       time.note("a connection to \(shard.address) is cut")
@@ -144,15 +165,20 @@ package final class MirrorTrial: @unchecked Sendable {
     case 6...8 where cluster.isRedisCluster:
       let slots: [Int] = (MirrorWorkload.tags + ["__tern:mirror"]).map { HashSlot.of(Array($0.utf8)) }
       cluster.reshard(time.pick(from: workload.usesRecords && time.oneIn(2) ? recordSlots : slots))
-    case 9...10 where shard.core != nil:
+    case 9...10 where shard.core != nil && stay.harmsLeft > 0:
       let canFailOver: Bool = shard.replica != nil && !(nextAttempt == .max && shard.hasRestarted)
-      shard.crash(canFailOver && !time.oneIn(3) ? .failover : time.pick(from: [.restart, .restartWithoutTail, .restartEmpty]))
+      let kind: ModelShard.Crash =
+        canFailOver && !time.oneIn(3) ? .failover : time.pick(from: [.restart, .restartWithoutTail, .restartEmpty])
+      noteHarm(losesData: shard.crash(kind))
       holdEnd = 0
-    case 11 where nextAttempt != .max:
-      guard let key: [UInt8] = cluster.evict(from: shard) else { break }
-      lastEviction = time.now
-      stillKeys.remove("\(printable(key)) in 0")
-      if key.starts(with: "__tern:slot:".utf8) { lacksWitness = true }
+    case 11 where nextAttempt != .max && stay.harmsLeft > 0:
+      guard time.oneIn(3) ? flush(shard) : cluster.evict(from: shard) != nil else { break }
+      lastRemoval = time.now
+      noteHarm(losesData: true)
+    case 13 where hasSwitched:
+      time.note("no mirror runs")
+      mirror.take()?.stop()
+      time.after(time.pick(10...1000)) { [self] in if mirror == nil { startMirror() } }
     case 12 where nextAttempt != .max:
       time.note("the mirror restarts")
       mirror?.stop()
@@ -162,27 +188,60 @@ package final class MirrorTrial: @unchecked Sendable {
     }
   }
 
+  private func flush(_ shard: ModelShard) -> Bool {
+    guard !shard.call([words(time.pick(from: ["FLUSHALL", "FLUSHDB"]))]).isEmpty else { return false }
+    time.note("\(shard.address) is flushed")
+    return true
+  }
+
+  private func noteHarm(losesData: Bool) {
+    lastHarm = time.now
+    stay.harmsLeft -= 1
+    if losesData { stay.hasLostData = true }
+  }
+
+  private func releaseUnsaved() { if let snapshot: Snapshot = stay.unsaved.take() { source.engine.release(snapshot) } }
+
   private func attempt() {
+    let reportedLoss: String? = source.mirror?.handover.dataLoss
+    let acceptsLoss: Bool = reportedLoss != nil && !time.oneIn(3)
+    stay.mayLackSnapshot = stay.mayLackSnapshot || acceptsLoss
     @Sendable func finish<Value>(_ outcome: Result<Value, ServerFailure>) {
       isAttempting = false
       if case .failure(let failure) = outcome { return time.note(failure.description) }
+      if hasSwitched { judgeReturn(acceptsLoss: acceptsLoss) }
       compare(after: hasSwitched ? "return" : "switch")
       // A server that has crashed in the last moment comes back without its pause.
       holdEnd = hasSwitched && cluster.shards.allSatisfy { $0.core != nil } ? time.now + 200 : 0
+      if hasSwitched { stay = Stay() }
       moves += 1
     }
-    // A mirror that restarts in the last moment of a switch completes it.
-    if !hasSwitched, source.engine.relocation != nil { return finish(.success(())) }
+    // A mirror that restarts in the last moment of a switch completes it, without knowing what has happened to the target.
+    if !hasSwitched, source.engine.relocation != nil {
+      stay.began = 0
+      return finish(.success(()))
+    }
+    if let reportedLoss, lastHarm < stay.began { fail("nothing was lost, but \(reportedLoss)") }
+    guard let mirror else { return }
     // The target has lost the mirror's checkpoint. The operator does what the message says.
     if source.mirror?.problem?.contains("FLUSHALL") == true, source.mirror?.phase == .refused {
       for shard in cluster.shards { shard.call([words("FLUSHALL")]) }
     }
     isAttempting = true
+    attemptBegan = time.now
     if hasSwitched {
-      mirror?.returnHere(withinMilliseconds: 3000, holdingMilliseconds: 300, finish)
+      mirror.returnHere(withinMilliseconds: 3000, holdingMilliseconds: 300, acceptsLoss: acceptsLoss, finish)
     } else {
-      mirror?.switchOver(withinMilliseconds: 3000, finish)
+      mirror.switchOver(withinMilliseconds: 3000, finish)
     }
+  }
+
+  private func judgeReturn(acceptsLoss: Bool) {
+    time.note(acceptsLoss ? "the return has accepted a loss" : "the return was not forced")
+    if stay.unsaved != nil, !acceptsLoss || !stay.hasSaveFailed { fail("the data of the switch were never saved") }
+    releaseUnsaved()
+    // A crash in the last moment loses nothing that the source needs.
+    if stay.hasLostData, !acceptsLoss, cluster.shards.allSatisfy({ $0.core != nil }) { fail("the return has concealed a loss") }
   }
 
   private func compare(after move: String) {
@@ -190,12 +249,8 @@ package final class MirrorTrial: @unchecked Sendable {
     source.forEachValue(now: time.now) { here["\(printable($0)) in \($1)"] = $2 }
     var hidden: Set<String> = []
     let isReturn: Bool = move == "return"
-    if isReturn, let lost: String = stillKeys.sorted().first(where: { here[$0] == nil }) {
-      return fail("after the return, \(lost) is lost")
-    }
-    stillKeys = move == "switch" ? Set(here.keys.filter { $0.hasSuffix("still in 0") }) : []
     // An eviction after the servers' last answers is one after the switch.
-    if move == "switch", time.now - lastEviction <= source.mirror?.handover.pauseMilliseconds ?? 0 { return stillKeys = [] }
+    if move == "switch", time.now - lastRemoval <= source.mirror?.handover.pauseMilliseconds ?? 0 { return }
     for shard in cluster.shards {
       // The mirror cannot know of a crash in the last moment.
       guard let core = shard.core else { return }
@@ -207,19 +262,19 @@ package final class MirrorTrial: @unchecked Sendable {
         if isReturn, cluster.isRedisCluster, key.starts(with: "plain:".utf8) { return _ = hidden.insert("\(printable(key)) in 0") }
         there["\(printable(name)) in \(database)"] = value
       }
-      if core.functions != source.functions, !(isReturn && keepsKeys) { fail("after the \(move), \(shard.address) has other functions") }
+      // A server that has lost its functions differs from the others.
+      if core.functions != source.functions, !(isReturn && stay.hasLostData) {
+        fail("after the \(move), \(shard.address) has other functions")
+      }
     }
     if !isReturn, workload.usesRecords, let problem: String = cluster.problem(withRecordsOf: source) {
       fail("after the \(move), \(problem)")
     }
-    let keys: Set<String> = isReturn && keepsKeys ? Set(there.keys) : Set(here.keys).subtracting(hidden).union(there.keys)
+    let keys: Set<String> = Set(here.keys).subtracting(hidden).union(there.keys)
     if move == "switch" { for shard in cluster.shards { shard.forgetCrashes() } }
     guard let key = keys.sorted().first(where: { here[$0] != there[$0] }) else { return }
     fail("after the \(move), \(key) is \(here[key] ?? "missing") in the source and \(there[key] ?? "missing") in the target")
   }
-
-  /// The source cannot tell all removed keys from lost ones.
-  private var keepsKeys: Bool { lacksWitness || cluster.shards.contains(where: \.hasCrashed) }
 }
 
 extension MirrorTrial: MirrorEnvironment, ServerNetwork {
@@ -241,4 +296,25 @@ extension MirrorTrial: MirrorEnvironment, ServerNetwork {
   package func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel { ModelConnection(cluster, to: address) }
   package func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? { nil }
   package func log(_ level: LogLevel, _ text: String) { time.note(text) }
+
+  /// A save ends with its mirror, as if the process had ended or another member had taken over. Otherwise the source must still have the
+  /// data of the switch when the file is complete.
+  package func saveSnapshot(_ completion: @escaping @Sendable (Result<String?, ServerFailure>) -> Void) {
+    time.after(time.pick(1...time.pick(from: [10, 1000]))) { [self, saver = mirror] in
+      guard saver === mirror else { return }
+      if hasFaults, time.oneIn(10) {
+        stay.hasSaveFailed = true
+        return completion(.failure(ServerFailure(description: "the disk is full")))
+      }
+      if stay.hasSaveFailed, stay.mayLackSnapshot { releaseUnsaved() }
+      var (before, after): (Set<String>, Set<String>) = ([], [])
+      stay.unsaved?.forEachValue(now: time.now) { before.insert("\(printable($0)) in \($1): \($2)") }
+      source.forEachValue(now: time.now) { after.insert("\(printable($0)) in \($1): \($2)") }
+      if stay.unsaved != nil, let change: String = before.symmetricDifference(after).min() {
+        fail("before the snapshot, \(change) has changed")
+      }
+      releaseUnsaved()
+      completion(.success("a file"))
+    }
+  }
 }

@@ -73,14 +73,15 @@ final class ModelShard {
 
   func replicateAll() { confirmed = log.count }
 
-  var hasCrashed: Bool { !crashed.isEmpty }
   var hasRestarted: Bool { crashed.contains(address) }
 
   func forgetCrashes() { crashed = [] }
 
   enum Crash: CaseIterable { case failover, restart, restartWithoutTail, restartEmpty }
 
-  func crash(_ kind: Crash) {
+  /// Returns whether writes were lost.
+  @discardableResult
+  func crash(_ kind: Crash) -> Bool {
     for connection in connections { connection.endAtServer() }
     core = nil
     let safe: Int = max(confirmed, log.count { $0.time + replicaLag <= time.now })
@@ -100,5 +101,6 @@ final class ModelShard {
       }
       start()
     }
+    return lost > 0
   }
 }

@@ -73,7 +73,13 @@ extension NodeCore {
   func forEachValue(now: Int64, _ body: (_ name: [UInt8], _ database: Int, _ value: String) -> Void) {
     let snapshot: Snapshot = engine.takeSnapshot()
     defer { engine.release(snapshot) }
-    for (database, tree) in snapshot.databases.enumerated() {
+    snapshot.forEachValue(now: now, body)
+  }
+}
+
+extension Snapshot {
+  func forEachValue(now: Int64, _ body: (_ name: [UInt8], _ database: Int, _ value: String) -> Void) {
+    for (database, tree) in databases.enumerated() {
       var walk: TableWalk = TableWalk(tree)
       while let entry = walk.next() {
         guard entry.expiry ?? .max > now, !entry.keyBytes.starts(with: "__tern:".utf8) else { continue }

@@ -32,8 +32,6 @@ final class Checkpoint: @unchecked Sendable {
   private let servers: TargetServers
   /// The value in the target; nil if it is not known.
   var stored: String?
-  /// A mirror must not continue from the stored position.
-  private var isOutdated: Bool = false
   private var nextWrite: Int64 = 0
 
   init(_ ledger: MirrorLedger, _ servers: TargetServers, stored: String?) {
@@ -42,22 +40,22 @@ final class Checkpoint: @unchecked Sendable {
     self.stored = stored
   }
 
-  func invalidate() { (stored, isOutdated) = (nil, true) }
-
   /// Once a second, stores the position up to which no write is pending.
   func tick(_ context: MirrorContext, _ log: borrowing LogCursor) {
     guard context.now >= nextWrite else { return }
     nextWrite = context.now + 1_000_000_000
-    if isOutdated { return write(Self.none) { [self] in if $0 { isOutdated = false } } }
-    guard log.reader.bufferedByteCount == 0 else { return }
-    ledger.close(at: .init(offset: log.reader.boundary, database: log.reader.database))
-    guard let place = ledger.settledPlace() else { return }
-    let text: String = Self.text(LogPosition(replid: log.replid, offset: place.offset, database: place.database), context)
-    if text != stored { write(text) { [self] in if $0 { stored = text } } }
+    if log.reader.bufferedByteCount == 0 { ledger.begin(log.generation) }
+    let oldest: MirrorLedger.Generation = ledger.oldestGeneration
+    let position: LogPosition = LogPosition(replid: log.replid, offset: oldest.offset, database: oldest.database)
+    let text: String = oldest == .fullCopy ? Self.none : Self.text(position, context)
+    if text != stored { write(text) { _ in } }
   }
 
   func write(_ text: String, _ completion: @escaping @Sendable (_ isStored: Bool) -> Void) {
     guard let pipeline = servers.pipeline(for: Self.slot) else { return completion(false) }
-    pipeline.ask(Self.command(text), in: 0) { completion($0?.text == "OK") }
+    pipeline.ask(Self.command(text), in: 0) { [self] in
+      stored = $0?.text == "OK" ? text : nil
+      completion(stored != nil)
+    }
   }
 }

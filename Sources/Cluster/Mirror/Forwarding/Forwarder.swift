@@ -11,6 +11,8 @@ struct LogCursor {
   /// An earlier mirror may or may not have sent the effects before this offset.
   let certainFrom: Int64
 
+  var generation: MirrorLedger.Generation { MirrorLedger.Generation(offset: reader.boundary, database: reader.database) }
+
   /// Opens a feed after `position`, or at the end of the log. Returns nil if the log does not reach back.
   init?(_ core: NodeCore, from position: LogPosition?, now: Int64) {
     guard let (feed, start) = core.openFeed(from: position, now: now) else { return nil }
@@ -69,11 +71,12 @@ final class Forwarder: @unchecked Sendable {
   }
 
   /// The audit's path outlives this forwarder.
-  func releaseAudit() { audit.take()?.path.endAudit() }
+  func releaseAudit() { audit = nil }
 
   /// Continues where an earlier mirror was, of this process or of another member that has led.
   func resume(_ cursor: LogCursor) {
     context.log(.notice, "continues at offset \(cursor.offset).")
+    ledger.begin(cursor.generation)
     follow(cursor, phase: .following, keys: 0)
   }
 
@@ -101,7 +104,7 @@ final class Forwarder: @unchecked Sendable {
   /// Copies all keys again, then removes those from the target that do not exist here.
   private func copyAgain(_ reason: String) {
     context.log(.notice, "begins anew, as \(reason).")
-    checkpoint.invalidate()
+    checkpoint.stored = nil
     // The part of the log that is skipped may have changed them.
     servers.functionsChanged()
     copyAll(sweeps: true)
@@ -215,10 +218,7 @@ final class Forwarder: @unchecked Sendable {
 
   private func take(_ effect: LoggedEffect) {
     if effect.changesFunctions || effect.changesDefinitions { return servers.functionsChanged() }
-    if effect.isWhole {
-      empty(after: effect)
-      return copyAgain("\(String(decoding: effect.words[0], as: UTF8.self)) has changed whole databases")
-    }
+    if effect.isWhole { return copyAgain("\(String(decoding: effect.words[0], as: UTF8.self)) has changed whole databases") }
     guard let first = effect.keys.first, first.name != NodeCore.relocationKey else { return }
     if effect.changed.contains(where: { $0.database != 0 }), context.isRedisCluster {
       return report("database \(effect.database) was written to, and a cluster has only database 0")
@@ -233,13 +233,5 @@ final class Forwarder: @unchecked Sendable {
     commands.add(forwarded.words)
     let write: PendingWrite = PendingWrite(keys: effect.changed, generation: ledger.generation, isCopy: false, check: forwarded.check)
     pipeline.add(commands, write, database: effect.database)
-  }
-
-  /// Spares the target the removal of keys one by one. The sweep finds what remains, such as keys on their way between servers.
-  private func empty(after effect: LoggedEffect) {
-    let name: String = String(decoding: effect.words[0], as: UTF8.self).uppercased()
-    guard name != "SWAPDB" else { return }
-    let command: [[UInt8]] = [context.isRedisCluster ? "FLUSHALL" : name, "ASYNC"].map { Array($0.utf8) }
-    servers.empty(by: command, in: context.isRedisCluster ? nil : effect.database)
   }
 }

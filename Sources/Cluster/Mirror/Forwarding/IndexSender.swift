@@ -45,8 +45,7 @@ final class IndexSender: @unchecked Sendable {
   }
 
   private func refused(by pipeline: Pipeline, _ reply: RESPValue) {
-    let error: String = reply.text ?? ""
-    let problem: String = "\(pipeline.address) refuses the search indexes: \(error)\(context.remark(onError: error))"
+    let problem: String = "\(pipeline.address) refuses the search indexes: \(reply.text ?? "")"
     pipeline.functions.problem = problem
     context.note(problem)
   }

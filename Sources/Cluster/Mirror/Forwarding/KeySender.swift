@@ -54,13 +54,13 @@ final class KeySender {
 
   /// Releases the snapshots. Keys that were taken are uncertain again.
   func cancel() {
-    let taken: [MirrorKey: Int] = ledger.send()
+    let taken: [MirrorKey: MirrorLedger.Generation] = ledger.send()
     for (key, _) in copies?.items ?? [] { if let generation = taken[key] { ledger.fail([key], generation) } }
     for case let snapshot? in [walk.take()?.snapshot, copies.take()?.snapshot] { context.withCore { $0.engine.release(snapshot) } }
   }
 
   /// - Parameter entry: that of `TargetKeys.entry`
-  private func send(_ key: MirrorKey, _ entry: Entry?, _ generation: Int, isOfSnapshot: Bool = false) {
+  private func send(_ key: MirrorKey, _ entry: Entry?, _ generation: MirrorLedger.Generation, isOfSnapshot: Bool = false) {
     let role: TargetKeys.Role = context.targetKeys.role(of: key)
     guard let wanted: TargetKeys.Wanted = context.targetKeys.wanted(at: key, role, entry) else { return ledger.settle(generation) }
     if case .source(let placement) = role {
@@ -126,7 +126,7 @@ final class KeySender {
 
   func sendCopies() {
     guard let copies = copies.take() else { return }
-    let taken: [MirrorKey: Int] = ledger.send()
+    let taken: [MirrorKey: MirrorLedger.Generation] = ledger.send()
     for (key, entry) in copies.items { if let generation = taken[key] { send(key, entry, generation) } }
     context.withCore { $0.engine.release(copies.snapshot) }
   }

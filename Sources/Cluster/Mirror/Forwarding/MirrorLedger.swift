@@ -10,35 +10,36 @@ internal import TernSharding
 /// A copy is taken under the node's lock, where the log has an end, and is sent when the log has been read up to that end: `take`, then the
 /// effects before it, then `send`. Those of keys that were taken are in the copy already.
 ///
-/// Everything that was sent or is uncertain is a *pending write* of the generation in which it arose. When a generation and all before it
-/// have none, a mirror that begins anew can continue from where the log was at its end.
+/// Everything that was sent or is uncertain is a *pending write* of the generation in which it arose. A mirror that begins anew can continue
+/// from the start of the oldest generation that has any.
 final class MirrorLedger {
-  /// Each with the generation of its pending write.
-  private var uncertain: [MirrorKey: Int] = [:]
-  /// The same keys by slot, oldest first.
-  private var queues = [ArraySlice<MirrorKey>](repeating: [], count: HashSlot.count)
-  /// A bit for each slot that has some.
-  private var occupied = [UInt64](repeating: 0, count: HashSlot.count / 64)
-  private var nextSlot = 0
-  private var taken: [MirrorKey: Int] = [:]
-  /// Keys that the target refuses. Their writes stay pending.
-  private var refused: [MirrorKey: Int] = [:]
-  /// While a snapshot is copied: the keys that have changed since. The snapshot's values of these are outdated.
-  private var changedSince: Set<MirrorKey>?
-  private var passGeneration = 0
+  /// Named by the place in the log where it begins: between two units, with the database that is selected there.
+  struct Generation: Hashable, Comparable, Sendable {
+    /// That of a full copy, which cannot be continued.
+    static let fullCopy: Generation = Generation(offset: -1, database: 0)
 
-  /// The number of pending writes in each generation.
-  private var pending = [0]
-  private(set) var openCount = 0
-  /// The places in the log at the ends of the generations that are closed.
-  private var places: [Place] = []
-  private var firstGeneration = 0
-
-  /// A place in the log between two units, and the database selected there.
-  struct Place: Hashable, Sendable {
     var offset: Int64
     var database: Int
+
+    static func < (left: Generation, right: Generation) -> Bool { left.offset < right.offset }
   }
+
+  /// Each with the generation of its pending write.
+  private var uncertain: [MirrorKey: Generation] = [:]
+  /// The same keys by slot, oldest first.
+  private var queues = [ArraySlice<MirrorKey>](repeating: [], count: HashSlot.count)
+  /// The slots that have some, in the order of their turns.
+  private var turns: ArraySlice<Int> = []
+  private var taken: [MirrorKey: Generation] = [:]
+  /// Keys that the target refuses. Their writes stay pending.
+  private var refused: [MirrorKey: Generation] = [:]
+  /// While a snapshot is copied: the keys that have changed since. The snapshot's values of these are outdated.
+  private var changedSince: Set<MirrorKey>?
+
+  /// The number of pending writes in each generation that has any.
+  private var pending: [Generation: Int] = [:]
+  private(set) var openCount = 0
+  private(set) var generation: Generation = .fullCopy
 
   /// False: the effects may have been applied already, so their keys are copied instead.
   var isCertain = true
@@ -50,43 +51,42 @@ final class MirrorLedger {
   var uncertainCount: Int { uncertain.count }
   var takenCount: Int { taken.count }
   var refusedCount: Int { refused.count }
-  var generation: Int { firstGeneration + pending.count - 1 }
+  var oldestGeneration: Generation { pending.keys.min() ?? generation }
   var isCopying: Bool { changedSince != nil }
 
   // MARK: pending writes
 
   /// Something was sent. It is settled by `settle`, or turned into copies by `fail`.
-  func open(in generation: Int? = nil) -> Int {
-    let generation = max(generation ?? self.generation, firstGeneration)
-    pending[generation - firstGeneration] += 1
+  func open(in generation: Generation? = nil) -> Generation {
+    let generation: Generation = generation ?? self.generation
+    pending[generation, default: 0] += 1
     openCount += 1
     return generation
   }
 
-  func settle(_ generation: Int) {
-    let index = generation - firstGeneration
-    guard pending.indices.contains(index) else { return }
-    pending[index] -= 1
+  func settle(_ generation: Generation) {
+    guard let count: Int = pending[generation] else { return }
+    pending[generation] = count > 1 ? count - 1 : nil
     openCount -= 1
   }
 
   /// A write may not have been applied, so its keys are copied.
-  func fail(_ keys: [MirrorKey], _ generation: Int) {
+  func fail(_ keys: [MirrorKey], _ generation: Generation) {
     for key in keys { doubt(key, generation) }
     settle(generation)
   }
 
   /// The state of this key over there is uncertain.
-  func doubt(_ key: MirrorKey, _ generation: Int? = nil) {
-    let generation = max(generation ?? self.generation, firstGeneration)
+  func doubt(_ key: MirrorKey, _ generation: Generation? = nil) {
+    let generation: Generation = generation ?? self.generation
     outdate(key)
     let slot = key.slot
     if let known = uncertain[key] {
       guard generation < known else { return }
       settle(known)
     } else {
+      if queues[slot].isEmpty { turns.append(slot) }
       queues[slot].append(key)
-      occupied[slot / 64] |= 1 << UInt64(slot % 64)
     }
     uncertain[key] = open(in: generation)
   }
@@ -94,7 +94,7 @@ final class MirrorLedger {
   private func outdate(_ key: MirrorKey) { if isCopying, isOfNode(key) { changedSince?.insert(key) } }
 
   /// The target does not take the key. It is tried again after `retryRefused`.
-  func refuse(_ key: MirrorKey, _ generation: Int) {
+  func refuse(_ key: MirrorKey, _ generation: Generation) {
     // A key needs only its oldest pending write.
     if let known = refused[key] { settle(max(known, generation)) }
     refused[key] = min(refused[key] ?? generation, generation)
@@ -105,30 +105,8 @@ final class MirrorLedger {
     refused = [:]
   }
 
-  /// A write that stays pending for days must not collect generations.
-  private static let generationsMax = 1000
-
-  /// Ends a generation at this place of the log.
-  func close(at place: Place) {
-    if pending.last == 0, !places.isEmpty {
-      places[places.count - 1] = place
-    } else if pending.count < Self.generationsMax {
-      places.append(place)
-      pending.append(0)
-    }
-  }
-
-  /// The last place up to which no write is pending, if it is a new one.
-  func settledPlace() -> Place? {
-    var last: Place?
-    while let place = places.first, pending[0] == 0 {
-      last = place
-      places.removeFirst()
-      pending.removeFirst()
-      firstGeneration += 1
-    }
-    return last
-  }
+  /// No place in the log stands for the keys of a snapshot, so a full copy is one generation.
+  func begin(_ next: Generation) { if !isCopying { generation = next } }
 
   // MARK: effects
 
@@ -157,21 +135,11 @@ final class MirrorLedger {
 
   /// Takes uncertain keys to copy them, from slots whose servers can take something.
   func take(atMost limit: Int, from isReady: (_ slot: Int) -> Bool) -> [MirrorKey] {
-    guard uncertainCount > 0 else { return [] }
     var keys: [MirrorKey] = []
-    let first = nextSlot / 64
-    // The first word comes again at the end, for its lower slots.
-    for step in 0...occupied.count where keys.count < limit {
-      let word = (first + step) % occupied.count
-      var bits = occupied[word]
-      if step == 0 { bits &= .max << UInt64(nextSlot % 64) }
-      while bits != 0, keys.count < limit {
-        let slot = word * 64 + bits.trailingZeroBitCount
-        bits &= bits - 1
-        guard isReady(slot) else { continue }
-        nextSlot = (slot + 1) % HashSlot.count
-        take(from: slot, atMost: limit, into: &keys)
-      }
+    for _ in 0..<turns.count {
+      guard keys.count < limit, let slot: Int = turns.popFirst() else { break }
+      if isReady(slot) { take(from: slot, atMost: limit, into: &keys) }
+      if queues[slot].isEmpty { queues[slot] = [] } else { turns.append(slot) }
     }
     return keys
   }
@@ -183,22 +151,19 @@ final class MirrorLedger {
       outdate(key)
       if let former = taken.updateValue(generation, forKey: key) { settle(former) }
     }
-    guard queues[slot].isEmpty else { return }
-    queues[slot] = []
-    occupied[slot / 64] &= ~(1 << UInt64(slot % 64))
   }
 
   /// The copies that were taken are being sent. Returns the generations of their pending writes.
-  func send() -> [MirrorKey: Int] {
+  func send() -> [MirrorKey: Generation] {
     defer { taken.removeAll(keepingCapacity: true) }
     return taken
   }
 
   /// Begins to copy a snapshot that was taken at the place in the log that is read next.
   func beginPass() {
-    if changedSince != nil { settle(passGeneration) }
+    generation = .fullCopy
+    if !isCopying { _ = open() }
     changedSince = []
-    passGeneration = open()
   }
 
   /// Whether the snapshot's value of the key is still to be sent. Then it is a pending write of the present generation.
@@ -212,6 +177,6 @@ final class MirrorLedger {
   func endPass() {
     guard changedSince != nil else { return }
     changedSince = nil
-    settle(passGeneration)
+    settle(.fullCopy)
   }
 }

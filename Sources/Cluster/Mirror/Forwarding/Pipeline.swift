@@ -5,7 +5,7 @@ internal import TernSharding
 /// Commands that belong together, and the keys that they change.
 struct PendingWrite: Sendable {
   var keys: [MirrorKey]
-  var generation: Int
+  var generation: MirrorLedger.Generation
   /// It sets whole values.
   var isCopy: Bool
   var check: ForwardedEffect.Check = .none

@@ -7,8 +7,6 @@ final class Sweep: @unchecked Sendable {
   private let context: MirrorContext
   private let ledger: MirrorLedger
   private let servers: TargetServers
-  /// A sweep counts as a pending write of this generation until it has succeeded.
-  private var generation: Int?
   /// Servers that are being scanned.
   private var scans: Int = 0
   private var hasFailed: Bool = false
@@ -23,10 +21,11 @@ final class Sweep: @unchecked Sendable {
     self.servers = servers
   }
 
-  var isPending: Bool { generation != nil }
+  /// A sweep counts as a pending write until it has succeeded.
+  var isPending: Bool { passesLeft > 0 }
 
   func request() {
-    generation = generation ?? ledger.open()
+    if !isPending { _ = ledger.open(in: .fullCopy) }
     certainFrom = .max
     passesLeft = context.isRedisCluster ? 2 : 1
     // A scan that is under way has begun too early.
@@ -50,7 +49,7 @@ final class Sweep: @unchecked Sendable {
     pipeline.ask(["SCAN", cursor, "COUNT", "1000"].map { Array($0.utf8) }, in: database) { [self] reply in
       guard let parts = reply?.elements, parts.count == 2, let next = parts[0].text else { return endScan(hasFailed: true) }
       let keys: [MirrorKey] = (parts[1].elements ?? []).compactMap(\.bytes).map { MirrorKey($0, database: database) }
-      let isSwept: Bool = context.withWanted(keys) { i, _, _, wanted in if wanted?.exists == false { ledger.doubt(keys[i]) } }
+      let isSwept: Bool = context.withWanted(keys) { i, _, _, wanted in if wanted?.exists == false { ledger.doubt(keys[i], .fullCopy) } }
       guard isSwept else { return endScan(hasFailed: true) }
       scan(pipeline, next == "0" ? databases.dropFirst() : databases, cursor: next)
     }
@@ -62,8 +61,8 @@ final class Sweep: @unchecked Sendable {
     scans -= 1
     guard scans == 0, !self.hasFailed else { return }
     passesLeft -= 1
-    guard passesLeft == 0, let generation = generation.take() else { return }
+    guard passesLeft == 0 else { return }
     certainFrom = context.withCore { $0.engine.log.endOffset }
-    ledger.settle(generation)
+    ledger.settle(.fullCopy)
   }
 }

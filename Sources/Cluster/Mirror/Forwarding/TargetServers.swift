@@ -13,8 +13,6 @@ final class TargetServers: @unchecked Sendable {
   private var asked: [MirrorKey: ServerAddress] = [:]
   /// Servers whose connections have ended, with the ids of these connections. They get nothing until the owners of their slots are known.
   private var lost: [ServerAddress: Int64] = [:]
-  /// A server for each flush that may still be executed. No key is sent meanwhile: it could move there with its slot, and be erased.
-  private var flushing: [ServerAddress] = []
   private var isRefreshing: Bool = false
   private var isClosed: Bool = false
   /// Grows when the node's functions or indexes change. 0: neither side has ever had any.
@@ -38,7 +36,7 @@ final class TargetServers: @unchecked Sendable {
   private var all: [Pipeline] { pipelines.byAddress.map(\.value) }
   var areConnected: Bool { lost.isEmpty }
   var haveRoom: Bool { pipelines.values.allSatisfy(\.hasRoom) }
-  var areReady: Bool { flushing.isEmpty && context.primaries.allSatisfy { lost[$0] == nil && pipelines[$0]?.isReady != false } }
+  var areReady: Bool { context.primaries.allSatisfy { lost[$0] == nil && pipelines[$0]?.isReady != false } }
 
   func flush() { for pipeline in all { pipeline.flush() } }
 
@@ -71,19 +69,6 @@ final class TargetServers: @unchecked Sendable {
     (pipelines, moved) = ([:], [:])
   }
 
-  /// Sends FLUSHALL or FLUSHDB to all primaries.
-  func empty(by command: [[UInt8]], in database: Int?) {
-    for pipeline in connectAll() where !pipeline.connection.isOver {
-      flushing.append(pipeline.address)
-      pipeline.ask(command, in: database) { [self] reply in
-        // The command can run until `reconnect` has killed its connection.
-        guard reply != nil else { return context.environment.soon { pipeline.connection.close("\(pipeline.address) does not answer") } }
-        if let i: Int = flushing.firstIndex(of: pipeline.address) { flushing.remove(at: i) }
-        onProgress()
-      }
-    }
-  }
-
   // MARK: routes
 
   func pipeline(to address: ServerAddress) -> Pipeline {
@@ -105,7 +90,7 @@ final class TargetServers: @unchecked Sendable {
 
   /// Nil while the slot's server can take nothing, or while its former server still has commands to answer: they must not be overtaken.
   func readyPipeline(for slot: Int) -> Pipeline? {
-    guard flushing.isEmpty, let pipeline = pipeline(for: slot), pipeline.isReady else { return nil }
+    guard let pipeline = pipeline(for: slot), pipeline.isReady else { return nil }
     if let (former, batch) = moved[slot] {
       guard former.connection.isOver || former.batches.answered >= batch || former === pipeline else { return nil }
       moved[slot] = nil
@@ -167,7 +152,7 @@ final class TargetServers: @unchecked Sendable {
     case nil:
       // An effect that this server does not know or cannot run, such as SORT with a pattern in a cluster: the copy has its result.
       guard write.isCopy, let key = write.keys.first else { break }
-      context.note("\(pipeline.address) refuses \(key): \(error)\(context.remark(onError: error))")
+      context.note("\(pipeline.address) refuses \(key): \(error)")
       return ledger.refuse(key, write.generation)
     }
     ledger.fail(write.keys, write.generation)
@@ -230,7 +215,7 @@ final class TargetServers: @unchecked Sendable {
   /// Learns the eviction policies of the primaries, and the run IDs of new ones.
   func examine(_ completion: @escaping @Sendable () -> Void) {
     let open: [Pipeline] = connectAll()
-    let answers: Countdown = Countdown(open.count, completion)
+    let answers: Countdown = Countdown(open.count) { _ in completion() }
     for pipeline in open {
       pipeline.ask([Array("INFO".utf8)]) { [self] reply in
         guard !isClosed else { return }
@@ -250,7 +235,6 @@ final class TargetServers: @unchecked Sendable {
 
   private func found(_ server: ServerAddress) {
     lost[server] = nil
-    flushing.removeAll { $0 == server }
     if lost.isEmpty { context.status.problem = nil }
     onProgress()
   }

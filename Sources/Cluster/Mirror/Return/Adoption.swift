@@ -11,26 +11,50 @@ struct TargetValue: Sendable {
   var expiry: Int64 = 0
   /// What the script of `Audit.question` has found.
   var answer: [RESPValue] = []
-  /// For a key that does not exist: whether it was removed, and not lost. nil if that cannot be told yet.
-  var wasRemoved: Bool? = true
-  /// Its server has restarted without the slot, so clients have written without knowing the node's value.
-  var isSlotLost: Bool = false
 }
 
-/// Stores the target's values in the node, after a switch.
+/// Makes the node's data equal to the target's, after a switch: a key that the target lacks is removed, whatever the reason.
 ///
-/// The node may have the last copy of a key. So it only removes one if the connection that finds it absent has also reported a change of
-/// it, or if the `Witness` confirms that. After a slot was lost, it also keeps the first value that it replaces at each key.
-struct Adoption {
-  /// A server that lacks keys which the node keeps.
-  private(set) var lossy: ServerAddress?
+/// The node may have the last copy of such a key. So nothing is stored before the data of the switch are in a file. The file's place is
+/// in the log before any change, so a leader that does not find it there still has those data, and saves them itself.
+final class Adoption: @unchecked Sendable {
+  let record: SwitchRecord
+  private let context: MirrorContext
+  private(set) var saveFailure: String?
+  private var nextSave: Int64 = .min
   /// Records that are not under the node's name for them. An earlier release has stored them there, until a client moved them.
   private var notPlain: Set<MirrorKey> = []
 
+  init(_ context: MirrorContext) {
+    self.context = context
+    record = SwitchRecord(context)
+  }
+
+  /// Why a return must accept a loss.
+  var objection: String? { record.loss.map { "the target may have lost data, as \($0)" } ?? saveFailure }
+
+  func saveIfDue() {
+    guard record.snapshot == nil, context.now >= nextSave else { return }
+    nextSave = .max
+    context.environment.saveSnapshot { [weak self] in self?.saveEnded($0) }
+  }
+
+  private func saveEnded(_ outcome: Result<String?, ServerFailure>) {
+    switch outcome {
+    case .success(let place):
+      saveFailure = nil
+      record.noteSnapshot(place ?? "")
+      context.log(place == nil ? .warning : .notice, "the data of the switch are \(place.map { "in \($0)" } ?? "not saved: no directory").")
+    case .failure(let failure):
+      saveFailure = "the data of the switch cannot be saved: \(failure)"
+      nextSave = context.now + 5_000_000_000
+    }
+  }
+
   /// Returns the keys that must be read next.
-  ///
-  /// - Parameter isReported: the server has reported a change of the key since it was last read
-  mutating func take(_ value: TargetValue, from server: ServerAddress, isReported: Bool, _ context: MirrorContext) throws -> [MirrorKey] {
+  func take(_ value: TargetValue) throws -> [MirrorKey] {
+    // An earlier release has left one in each slot. The next audit removes them.
+    guard !value.key.name.starts(with: "__tern:slot:".utf8) else { return [] }
     var own: MirrorKey = value.key
     switch context.targetKeys.role(of: value.key) {
     case .plain, .source: break
@@ -40,10 +64,6 @@ struct Adoption {
     func locate() -> MirrorKey? { context.withCore { core in own.entry(in: core).map { context.targetKeys.location(of: own, $0) } } }
     let location: MirrorKey? = locate()
     func store() throws {
-      if value.isSlotLost, location != nil {
-        let copy: [[UInt8]] = [Array("COPY".utf8), own.name, Witness.lostPrefix + own.name, Array("DB".utf8), Array("0".utf8)]
-        _ = try context.withCore { try $0.execute(forMirror: copy, in: own.database, now: context.wallMilliseconds) }
-      }
       try context.withCore {
         try $0.restore(own.name, in: own.database, value.payload, expiry: value.expiry, now: context.wallMilliseconds)
       }
@@ -56,16 +76,11 @@ struct Adoption {
       return [location]
     }
     guard let location, value.key == location || value.key == own else { return [] }
-    guard let wasRemoved: Bool = value.wasRemoved else { throw Malformed("its slot is moving, or a server does not answer") }
-    guard wasRemoved else {
-      if context.withCore({ own.entry(in: $0)?.isExpired(at: context.wallMilliseconds) }) == false { lossy = server }
-      return []
-    }
     guard value.key == location else {
       notPlain.insert(own)
       return [location]
     }
-    guard notPlain.remove(own) != nil || isReported || location == own else { return [own] }
+    guard notPlain.remove(own) != nil || location == own else { return [own] }
     try store()
     return []
   }

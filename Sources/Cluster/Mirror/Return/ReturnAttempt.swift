@@ -17,6 +17,7 @@ final class ReturnAttempt: @unchecked Sendable {
   private static let pause = ["CLIENT", "PAUSE", "15000", "WRITE"]
   private static let pauseNanosecondsMax: Int64 = 5_000_000_000
 
+  let acceptsLoss: Bool
   private let path: ReturnPath
   private let context: MirrorContext
   private let deadline: Int64
@@ -26,10 +27,12 @@ final class ReturnAttempt: @unchecked Sendable {
   private let completion: (Result<Int64, ServerFailure>) -> Void
   private var stage: Stage = .approaching
   private var pausedAt: Int64?
-  /// The replies of each server to the present question.
-  private var answers: [[RESPValue]] = []
 
-  init(_ path: ReturnPath, deadline: Int64, holdMilliseconds: Int64, _ completion: @escaping (Result<Int64, ServerFailure>) -> Void) {
+  init(
+    _ path: ReturnPath, deadline: Int64, holdMilliseconds: Int64, acceptsLoss: Bool,
+    _ completion: @escaping (Result<Int64, ServerFailure>) -> Void
+  ) {
+    self.acceptsLoss = acceptsLoss
     self.path = path
     context = path.context
     self.deadline = deadline
@@ -45,9 +48,12 @@ final class ReturnAttempt: @unchecked Sendable {
     if now >= deadline || now - (pausedAt ?? now) > Self.pauseNanosecondsMax {
       return abandon("it took too long: \(context.status.problem ?? "\(path.changed.count) keys are still to be read")")
     }
+    if !acceptsLoss, let objection: String = path.adoption?.objection {
+      return abandon("\(objection). To return with the data that the target has now, use ACCEPTLOSS or `acceptingLoss`")
+    }
     switch stage {
     case .approaching:
-      guard path.isComplete else { return }
+      guard path.isComplete, path.mayRead else { return }
       stage = .pausing
       pausedAt = now
       fenceAndPause()
@@ -59,31 +65,15 @@ final class ReturnAttempt: @unchecked Sendable {
     }
   }
 
-  /// Without the fence, the `CLIENT UNPAUSE` of an earlier attempt could let clients write after the last values were read.
-  private func fenceAndPause() {
-    let open: Countdown = Countdown(path.watches.count) { [self] in askAll([Self.pause]) { [self] _ in storeCheckpoint() } }
-    for watch in path.allWatches {
-      Fence.raise(through: watch.link) { [self] in
-        if let problem = $0 { abandon(problem) } else if !isOver { open.step() }
-      }
-    }
+  /// The completion of a step for all servers. If one does not answer, clients stay there.
+  private func proceeding(_ next: @escaping @Sendable () -> Void) -> @Sendable (String?) -> Void {
+    { [self] problem in if let problem { abandon(problem) } else if !isOver { next() } }
   }
 
-  /// Asks all servers. If one does not answer, clients stay there.
-  private func askAll(_ commands: [[String]], _ next: @escaping @Sendable ([[RESPValue]]) -> Void) {
-    answers = []
-    let open = Countdown(path.watches.count) { [self] in next(answers) }
-    for watch in path.allWatches {
-      watch.ask(commands) { [self] in
-        guard !isOver else { return }
-        switch $0 {
-        case .success(let replies):
-          answers.append(replies)
-          open.step()
-        case .failure(let failure): abandon("\(watch.address): \(failure)")
-        }
-      }
-    }
+  /// Without the fence, the `CLIENT UNPAUSE` of an earlier attempt could let clients write after the last values were read.
+  private func fenceAndPause() {
+    let pause: @Sendable () -> Void = { [self] in path.askAll(Self.pause, each: { _, _ in }, then: proceeding(storeCheckpoint)) }
+    Fence.raise(through: path.allWatches.map(\.link), proceeding(pause))
   }
 
   /// From this place in the log, the mirror continues after the return. It is written between two pauses; the reports of what else comes then
@@ -103,32 +93,27 @@ final class ReturnAttempt: @unchecked Sendable {
     watch.ask(select + store) { [self] in
       guard !isOver else { return }
       if case .failure(let failure) = $0 { return abandon("\(server): \(failure)") }
-      awaitReports()
+      guard context.isRedisCluster else { return awaitReports() }
+      path.askAll(["CLUSTER", "NODES"], each: checkSlots, then: proceeding(awaitReports))
     }
   }
 
+  /// Keys on their way may be on a server that has no slots yet, and reports nothing.
+  private func checkSlots(of watch: TargetWatch, in nodes: RESPValue) {
+    guard (nodes.text ?? "").split(separator: "\n").contains(where: { $0.contains("myself") && $0.contains(" [") }) else { return }
+    abandon("slots of \(watch.address) are being moved; try again when that is over")
+  }
+
+  /// Slots may have moved since the last look, also to a server that is not paused.
   private func awaitReports() {
-    let isRedisCluster = context.isRedisCluster
-    askAll([isRedisCluster ? ["CLUSTER", "NODES"] : ["INFO", "keyspace"]]) { [self] answers in
-      if isRedisCluster {
-        // Keys on their way may be on a server that has no slots yet, and reports nothing.
-        let lines = answers.flatMap { ($0.first?.text ?? "").split(separator: "\n") }
-        if lines.contains(where: { $0.contains("myself") && $0.contains(" [") }) {
-          return abandon("slots are being moved there; try again when that is over")
-        }
-      } else if let watch = path.allWatches.first {
-        path.note(watch, InfoText(answers.first?.first ?? .null))
-      }
-      let paused: [ServerAddress] = path.allWatches.map(\.address)
-      // Slots may have moved since the last look, also to a server that is not paused.
-      path.look { [self] in
-        guard !isOver else { return }
-        guard Set(context.primaries) == Set(paused) else { return abandon("the servers have changed; try again") }
+    let paused: Set<ServerAddress> = Set(path.watches.keys)
+    path.look(
+      proceeding { [self] in
+        guard Set(context.primaries) == paused else { return abandon("the servers have changed; try again") }
         path.reading.next = 0
         stage = .draining
         path.advance()
-      }
-    }
+      })
   }
 
   private func takeFunctions() {
@@ -163,7 +148,7 @@ final class ReturnAttempt: @unchecked Sendable {
         return isRefused ? complete() : abandon("the search indexes cannot be read: \(failure)")
       }
       let request: [UInt8] = RESPCommand.encode("PING") + names.flatMap { RESPCommand.encode([Array("FT.INFO".utf8), $0]) }
-      watch.send(request, replies: 1 + names.count) { [self] outcome in
+      watch.link.send(request, replies: 1 + names.count, withinMilliseconds: 60_000) { [self] outcome in
         guard !isOver else { return }
         do {
           let indexes: [(name: [UInt8], info: RESPValue)] = Array(zip(names, try outcome.get().dropFirst()))
@@ -200,16 +185,11 @@ final class ReturnAttempt: @unchecked Sendable {
 
   private func complete() {
     path.attempt = nil
-    Witness.forgetRuns(context)
     context.withCore { $0.relocate(to: nil, now: context.wallMilliseconds) }
     let pause = (context.now - (pausedAt ?? context.now)) / 1_000_000
     // The mirror continues from the checkpoint only if these servers keep what the clients have written.
-    context.knownServers = KnownServers(runIDs: path.watches.compactMapValues(\.runID), unreplicated: Set(path.watches.keys))
-    context.knownServers.lackKeys = path.adoption.lossy != nil
-    if let server: ServerAddress = path.adoption.lossy {
-      context.log(
-        .warning, "\(server) lacked keys, which were kept here; clients may have removed some. Replaced values are at __tern:lost:KEY.")
-    }
+    context.knownServers = KnownServers(runIDs: path.watches.compactMapValues(\.signs.first), unreplicated: Set(path.watches.keys))
+    if let objection: String = path.adoption?.objection { context.log(.warning, "clients return although \(objection).") }
     // These connections outlive the path.
     for server in context.primaries { unpause(context.pool.link(to: server), holdingMilliseconds: holdMilliseconds) }
     context.environment.log(.notice, "Clients are served here again. Writes to \(context.status.target) were paused for \(pause) ms.")

@@ -32,11 +32,9 @@ extension ReturnPath {
   /// The positions of a key's replies.
   private struct Question {
     let key: MirrorKey
-    let isReported: Bool
     var script: Int?
     var expiry: Int?
     var payload: Int?
-    var witness: Int?
   }
 
   private static let roundKeysMax = 1000
@@ -45,7 +43,7 @@ extension ReturnPath {
 
   func read() {
     let now = context.now
-    guard reading.open == 0, !changed.isEmpty, now >= reading.next else { return }
+    guard mayRead, reading.open == 0, !changed.isEmpty, now >= reading.next else { return }
     var groups: [(destination: Destination, keys: [MirrorKey])] = []
     var count = 0
     // A key that changes after it has left the queue is reported again, and read again.
@@ -80,7 +78,6 @@ extension ReturnPath {
   }
 
   private func request(_ keys: [MirrorKey], from destination: Destination) {
-    let watch: TargetWatch? = watches[destination.address]
     var commands = KeyCopier.Commands(isAsking: destination.isAsking)
     var selected: Int = context.isRedisCluster ? 0 : -1
     func add(_ words: [[UInt8]], in database: Int) -> Int {
@@ -91,104 +88,70 @@ extension ReturnPath {
     }
     if audit != nil, !context.targetKeys.placements.isEmpty { commands.add(BucketScript.loading) }
     let questions: [Question] = (context.isRedisCluster ? keys : keys.sorted()).map { key in
-      var question: Question = Question(key: key, isReported: watch?.reported.remove(key) != nil)
+      var question: Question = Question(key: key)
       let role: TargetKeys.Role = context.targetKeys.role(of: key)
       question.script = audit?.question(about: key, role).map { add($0.words(), in: 0) }
       if case .index = role { return question }
       question.expiry = add([Array((reading.usesRemainingTime ? "PTTL" : "PEXPIRETIME").utf8), key.name], in: key.database)
       question.payload = add([Array("DUMP".utf8), key.name], in: key.database)
-      guard audit == nil, !question.isReported || hasLostPrimary else { return question }
-      question.witness = add([Array("EXISTS".utf8), Witness.key(of: context.isRedisCluster ? key.slot : 0).name], in: 0)
       return question
     }
     let isAudited: Bool = audit != nil
-    let completion: @Sendable (Result<[RESPValue], ServerFailure>) -> Void = { [self] in
+    // A server that takes its first slots has no watch yet.
+    let link: any ServerChannel = watches[destination.address]?.link ?? context.pool.link(to: destination.address)
+    link.send(commands.bytes, replies: commands.count, withinMilliseconds: 60_000) { [self] in
       guard !isOver else { return }
       reading.keys.subtract(keys)
-      switch $0 {
-      case .success(let replies) where isAudited == (audit != nil): take(replies, to: questions, from: destination, watch)
-      case .success:
-        // The switch was made meanwhile, and these questions lack the witnesses.
-        for question in questions { repeatLater(question, watch) }
-      case .failure(let failure):
-        for key in keys {
-          changed.insert(key)
-          // The server that `ASK` has named may be gone for good.
-          reading.asked[key] = nil
-        }
-        fail(failure.description)
+      // The server that `ASK` has named may be gone for good.
+      for key in keys { reading.asked[key] = nil }
+      if case .failure(let failure) = $0 { fail(failure.reason) }
+      // After a switch, nothing is stored before the snapshot.
+      if case .success(let replies) = $0, isAudited == (audit != nil) {
+        take(replies, to: questions, from: destination.address)
+      } else {
+        for key in keys { changed.insert(key) }
       }
       endRequest()
     }
-    if let watch {
-      watch.send(commands.bytes, replies: commands.count, completion)
-    } else {
-      // A server that takes its first slots.
-      context.pool.link(to: destination.address).send(commands.bytes, replies: commands.count, withinMilliseconds: 60_000) {
-        completion($0.mapError { ServerFailure(description: "\($0)") })
-      }
-    }
   }
 
-  private func repeatLater(_ question: Question, _ watch: TargetWatch?) {
-    changed.insert(question.key)
-    if question.isReported { watch?.reported.insert(question.key) }
-  }
-
-  private func take(_ replies: [RESPValue], to questions: [Question], from server: Destination, _ watch: TargetWatch?) {
+  private func take(_ replies: [RESPValue], to questions: [Question], from server: ServerAddress) {
     var values: [TargetValue] = []
     for question in questions {
       let key: MirrorKey = question.key
-      reading.asked[key] = nil
       if let error = [question.expiry, question.payload, question.script].compactMap({ $0.map { replies[$0] } }).first(where: \.isError) {
-        repeatLater(question, watch)
-        handle(error.text ?? "", of: key, from: server.address, watch)
+        changed.insert(key)
+        handle(error.text ?? "", of: key, from: server)
         continue
       }
-      let value: TargetValue = value(of: question, in: replies, from: server)
+      let value: TargetValue = value(of: question, in: replies)
       reading.bytes += value.payload?.count ?? 0
-      guard audit == nil else {
-        values.append(value)
-        continue
-      }
+      values.append(value)
       do {
-        for next in try adoption.take(value, from: server.address, isReported: question.isReported, context) { changed.insert(next) }
+        for next in try adoption?.take(value) ?? [] { changed.insert(next) }
       } catch {
-        repeatLater(question, watch)
-        fail("\(key) cannot be taken from \(server.address): \(error)")
+        changed.insert(key)
+        fail("\(key) cannot be taken from \(server): \(error)")
       }
     }
     if audit?.compare(values) == false { reading.differs = true }
   }
 
-  private func value(of question: Question, in replies: [RESPValue], from server: Destination) -> TargetValue {
+  private func value(of question: Question, in replies: [RESPValue]) -> TargetValue {
     var value: TargetValue = TargetValue(key: question.key, payload: question.payload.flatMap { replies[$0].bytes })
     value.expiry = max(0, min(question.expiry.flatMap { replies[$0].integerValue } ?? 0, 1 << 60))
     if reading.usesRemainingTime, value.expiry > 0 { value.expiry += context.wallMilliseconds }
     value.answer = Array(question.script.flatMap { replies[$0].elements }?.dropFirst(3) ?? [])
-    guard let witness: RESPValue = question.witness.map({ replies[$0] }) else { return value }
-    // While the slot moves, its witness may be on the other server.
-    let isElsewhere: Bool = server.isAsking || witness.isError && Redirection(error: witness.text ?? "", from: server.address) != nil
-    value.isSlotLost = hasLostPrimary && !isElsewhere && witness.integerValue == 0
-    guard !question.isReported else { return value }
-    // A primary that does not answer may be restarting.
-    let isKnown: Bool = !isElsewhere && context.primaries.allSatisfy { watches[$0]?.isOn == true }
-    value.wasRemoved = hasLostPrimary ? false : isKnown ? witness.integerValue == 1 : nil
     return value
   }
 
-  /// A redirection cancels the server's report of the key, which MIGRATE may have caused. Otherwise the report would pass for a deletion
-  /// when the slot comes back without the key.
-  private func handle(_ error: String, of key: MirrorKey, from server: ServerAddress, _ watch: TargetWatch?) {
+  private func handle(_ error: String, of key: MirrorKey, from server: ServerAddress) {
     switch Redirection(error: error, from: server) {
     case .moved(let slot, let address)?:
-      watch?.reported.remove(key)
       context.pool.note(slot, movedTo: address)
       movedSlots.insert(slot)
       lookSoon()
-    case .ask(_, let address)?:
-      watch?.reported.remove(key)
-      reading.asked[key] = address
+    case .ask(_, let address)?: reading.asked[key] = address
     case .later?: reading.differs = true
     case nil where error.hasPrefix("ERR unknown command") && !reading.usesRemainingTime: reading.usesRemainingTime = true
     default: fail("\(server): \(error)")

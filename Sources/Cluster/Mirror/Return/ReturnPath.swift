@@ -25,9 +25,8 @@ final class ReturnPath: @unchecked Sendable {
   var attempt: ReturnAttempt?
   /// nil after the switch.
   var audit: Audit?
-  var adoption: Adoption = Adoption()
-  /// A primary has restarted or was replaced since the switch.
-  private(set) var hasLostPrimary: Bool = false
+  /// nil before the switch.
+  private(set) var adoption: Adoption?
   /// The slots as of the last look, and those that `MOVED` has named since.
   private var knownMap: SlotMap?
   var movedSlots: Set<Int> = []
@@ -42,10 +41,11 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   /// The switch is made: from now on the target's values are stored.
-  func endAudit() {
+  func beginAdoption() {
     audit = nil
-    Witness.forgetRuns(context)
-    for watch in allWatches { hasLostPrimary = Witness.note(watch, context) }
+    adoption = Adoption(context)
+    for watch in allWatches { adoption?.record.check(watch) }
+    tendAdoption()
     guard context.status.forbidden.contains("CLIENT TRACKING") else { return }
     for watch in allWatches { watch.close() }
     watches = [:]
@@ -54,22 +54,32 @@ final class ReturnPath: @unchecked Sendable {
   func close() {
     isOver = true
     audit = nil
+    adoption = nil
     for watch in allWatches { watch.close() }
     watches = [:]
     attempt?.abandon("the mirror has ended")
-    (context.status.handover.canReturn, context.status.keysWaiting) = (false, 0)
+    context.status.handover = MirrorStatus.Handover()
+    context.status.keysWaiting = 0
   }
 
   /// Called often.
   func tick() {
     let now: Int64 = context.now
     for watch in allWatches { watch.checkTime(now) }
-    if now >= nextLook { look {} }
+    if now >= nextLook { look { _ in } }
     advance()
-    guard !isOver, audit == nil else { return }
+    tendAdoption()
+  }
+
+  private func tendAdoption() {
+    guard let adoption else { return }
+    adoption.saveIfDue()
+    let objection: String? = adoption.objection
     context.forgetOldProblem()
-    if let server: ServerAddress = adoption.lossy { context.note("\(server) came back without its keys; they stay here") }
-    context.status.handover.canReturn = canReturn
+    context.status.problem = context.status.problem ?? objection
+    context.status.handover.canReturn = isComplete && objection == nil && context.returnObstacle == nil
+    context.status.handover.dataLoss = adoption.record.loss
+    context.status.handover.snapshot = adoption.record.snapshot.flatMap { $0.isEmpty ? nil : $0 }
     context.status.keysWaiting = changed.count
   }
 
@@ -86,7 +96,8 @@ final class ReturnPath: @unchecked Sendable {
     return map.shards.allSatisfy { shard in watches[shard.primary].map { $0.isOn && $0.search == nil } ?? false }
   }
 
-  var canReturn: Bool { isComplete && context.returnObstacle == nil }
+  /// An adoption waits for its snapshot. A return that accepts a loss does not wait for one that fails.
+  var mayRead: Bool { adoption.map { $0.record.snapshot != nil || $0.saveFailure != nil && attempt?.acceptsLoss == true } ?? true }
 
   // MARK: servers
 
@@ -101,32 +112,49 @@ final class ReturnPath: @unchecked Sendable {
 
   func lookSoon() { nextLook = 0 }
 
-  /// Finds servers that have come or gone, and databases that are new.
-  func look(_ completion: @escaping @Sendable () -> Void) {
+  /// Finds servers that have come or gone, and asks each for its INFO. That also shows whether its connection works.
+  ///
+  /// - Parameter completion: called when all earlier changes are reported, or with the reason why a server did not answer
+  func look(_ completion: @escaping @Sendable (String?) -> Void) {
     nextLook = context.now + Self.lookNanoseconds
     context.pool.refresh { [self] in
       guard !isOver else { return }
-      defer { completion() }
       switch $0 {
       case .failure(let failure): context.note(failure.description)
-      case .success(let map):
-        if audit == nil, context.reviewCollections() { searchEverything() }
-        let primaries = map.shards.map(\.primary)
-        for (address, watch) in watches.byAddress where !primaries.contains(address) {
-          watches[address] = nil
-          watch.close()
-        }
-        let new = primaries.filter { watches[$0] == nil }
-        rereadMovedSlots(map, searched: new)
-        for address in new { watch(address) }
-        // The one that had the mark may be gone.
-        if !new.isEmpty, audit == nil { markSwitched() }
-        for watch in allWatches where watch.isOn {
-          // Also shows that the connection works, over which nothing may have come for long.
-          watch.ask([["INFO", "keyspace"]]) { [self] in if let reply = try? $0.get().first { note(watch, InfoText(reply)) } }
-        }
+      case .success(let map): adopt(map)
+      }
+      askAll(TargetWatch.info, each: { [self] watch, reply in note(watch, InfoText(reply)) }, then: completion)
+    }
+  }
+
+  /// - Parameter completion: takes nil, or why a server did not answer
+  func askAll(
+    _ command: [String], each: @escaping @Sendable (TargetWatch, RESPValue) -> Void,
+    then completion: @escaping @Sendable (String?) -> Void
+  ) {
+    let open: Countdown = Countdown(watches.count, completion)
+    for watch in allWatches {
+      watch.ask([command]) {
+        if case .failure(let failure) = $0 { return open.step(problem: "\(watch.address): \(failure)") }
+        each(watch, (try? $0.get().first) ?? .null)
+        open.step()
       }
     }
+  }
+
+  private func adopt(_ map: SlotMap) {
+    if audit == nil, context.reviewCollections() { allWatches.forEach(begin) }
+    let primaries: [ServerAddress] = map.shards.map(\.primary)
+    let new: [ServerAddress] = primaries.filter { watches[$0] == nil }
+    for address in new { adoption?.record.add(address, isWatched: !watches.isEmpty) }
+    for (address, watch) in watches.byAddress where !primaries.contains(address) {
+      watches[address] = nil
+      watch.close()
+    }
+    rereadMovedSlots(map, searched: new)
+    for address in new { watch(address) }
+    // The one that had the mark may be gone.
+    if !new.isEmpty, audit == nil { markSwitched() }
   }
 
   /// A search finds the removed keys only of slots that its server has at that moment. So a removal that was not reported would be lost with
@@ -144,17 +172,15 @@ final class ReturnPath: @unchecked Sendable {
     forEachLocation(ofRecords: hasBucket) { key in if slots.contains(key.slot) { changed.insert(key) } }
   }
 
-  /// A report does not say which database has changed. One that is new is searched as a whole.
-  func note(_ watch: TargetWatch, _ facts: InfoText) {
+  /// Takes a server's INFO. The first one begins its search.
+  private func note(_ watch: TargetWatch, _ facts: InfoText) {
     context.notePolicy(of: watch.address, in: facts)
-    for database in facts.databases where databases.insert(database).inserted {
-      if watch.search == nil {
-        begin(watch, [database])
-      } else {
-        watch.search?.databases.insert(database, at: 0)
-        watch.search?.searched.insert(database)
-      }
-    }
+    let former: [String] = exchange(&watch.signs, with: SwitchRecord.signs(in: facts))
+    adoption?.record.check(watch)
+    // An evicted key may be an index, whose changes the audit does not follow. And a report does not say which database has changed.
+    let isOutdated: Bool = former.isEmpty || audit != nil && former != watch.signs || !databases.isSuperset(of: facts.databases)
+    databases.formUnion(facts.databases)
+    if isOutdated { begin(watch) }
   }
 
   private func watch(_ address: ServerAddress) {
@@ -172,9 +198,8 @@ final class ReturnPath: @unchecked Sendable {
       guard let self, let watch, !isOver else { return }
       switch outcome {
       case .success(let facts):
-        if let audit { audit.noteClock(facts) } else { hasLostPrimary = Witness.note(watch, context) }
-        databases.formUnion(facts.databases)
-        begin(watch, databases)
+        audit?.noteClock(facts)
+        note(watch, facts)
         advance()
       case .failure(let problem):
         context.note("\(address) does not report changes, so that clients cannot return: \(problem)")
@@ -185,10 +210,12 @@ final class ReturnPath: @unchecked Sendable {
   }
 
   private func noteChange(of name: [UInt8]?, at address: ServerAddress) {
-    guard let name else { return watches[address].map { begin($0, databases, followsRemoval: true) } ?? () }
+    guard let name else {
+      adoption?.record.noteLoss("\(address) was flushed")
+      return watches[address].map(begin) ?? ()
+    }
     for key in databases.sorted().map({ MirrorKey(name, database: $0) }) where isRead(key, isFound: false) {
       if let audit { audit.noteChange(of: key) } else { changed.insert(key) }
-      watches[address]?.reported.insert(key)
     }
   }
 
@@ -204,12 +231,10 @@ final class ReturnPath: @unchecked Sendable {
 
   // MARK: names
 
-  /// All keys are looked at again, as both sides differ.
-  func searchEverything() { for watch in allWatches { begin(watch, databases) } }
-
-  private func begin(_ watch: TargetWatch, _ databases: some Collection<Int>, followsRemoval: Bool = false) {
+  /// All keys of the server are looked at again.
+  private func begin(_ watch: TargetWatch) {
     searches += 1
-    watch.search = .init(searches, databases, followsRemoval: followsRemoval)
+    watch.search = TargetWatch.Search(number: searches, databases: databases.sorted(by: >))
   }
 
   private func search(_ watch: TargetWatch) {
@@ -256,11 +281,8 @@ final class ReturnPath: @unchecked Sendable {
   private func endSearch(_ watch: TargetWatch, _ search: TargetWatch.Search) {
     watch.search = nil
     forEachLocation { key in
-      guard search.searched.contains(key.database), context.pool.map?.primary(of: key.slot) == watch.address,
-        !search.seen.contains(TargetWatch.Search.hash(key))
-      else { return }
+      guard context.pool.map?.primary(of: key.slot) == watch.address, !search.seen.contains(TargetWatch.Search.hash(key)) else { return }
       changed.insert(key)
-      if search.followsRemoval { watch.reported.insert(key) }
     }
   }
 }

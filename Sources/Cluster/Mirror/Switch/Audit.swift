@@ -59,8 +59,7 @@ final class Audit: @unchecked Sendable {
     scratch.engine.expiresKeys = false
     path = ReturnPath(context)
     path.audit = self
-    let slots: [Int] = context.isRedisCluster ? context.limits.witnessedSlots ?? Array(0..<HashSlot.count) : [0]
-    for key in slots.map(Witness.key) + context.targetKeys.placements.map({ MirrorKey($0.layoutKey) }) {
+    for key in context.targetKeys.placements.map({ MirrorKey($0.layoutKey) }) {
       ledger.doubt(key)
       path.changed.insert(key)
     }

@@ -93,7 +93,12 @@ final class SwitchAttempt: @unchecked Sendable {
       guard let audit: Audit = forwarder.audit, audit.path.isComplete else { return }
       stage = .asking
       let work: Audit.Work = audit.work
-      audit.path.look { [self] in awaitReports(audit, end: end, after: work) }
+      audit.path.look { [self] in
+        if let problem = $0 { return abandon(problem) }
+        audit.awaited = audit.path.changed.keys.union(audit.path.reading.keys)
+        stage = .comparing(end: end, work)
+        advance()
+      }
     case .comparing(let end, let work):
       guard let audit: Audit = forwarder.audit, ledger.openCount == 0, audit.path.isComplete, audit.work == work else {
         stage = .draining(end)
@@ -115,32 +120,10 @@ final class SwitchAttempt: @unchecked Sendable {
     return "\(waiting); \(audit.comparedCount) keys were compared, and another switch within a minute continues from there\(repaired)"
   }
 
-  private func awaitReports(_ audit: Audit, end: Int64, after work: Audit.Work) {
-    let path: ReturnPath = audit.path
-    let answers: Countdown = Countdown(path.watches.count) { [self] in
-      audit.awaited = path.changed.keys.union(path.reading.keys)
-      stage = .comparing(end: end, work)
-      advance()
-    }
-    for watch in path.allWatches {
-      watch.ask([["INFO"]]) { [self] outcome in
-        guard let facts: InfoText = (try? outcome.get().first).map(InfoText.init) else { return abandon("\(watch.address) did not answer") }
-        path.note(watch, facts)
-        // An index may be among them, whose changes the audit does not follow.
-        guard exchange(&watch.evictionCount, with: facts.integer("evicted_keys")) == watch.evictionCount else {
-          path.searchEverything()
-          return abandon("\(watch.address) evicts keys: give it more memory, or the policy noeviction")
-        }
-        answers.step()
-      }
-    }
-  }
-
   /// Both sides are equal, and nothing is written. The mark keeps other mirrors from overwriting the clients' data, even that of a node
   /// which has lost its own.
   private func mark(_ audit: Audit, after work: Audit.Work) {
     let path: ReturnPath = audit.path
-    forwarder.checkpoint.stored = nil
     forwarder.checkpoint.write(context.withCore { $0.switchMark }) { [self] isStored in
       guard isStored else { return abandon("the target cannot be marked") }
       // A server may have restarted since its keys were read.
@@ -160,7 +143,6 @@ final class SwitchAttempt: @unchecked Sendable {
     forwarder.releaseAudit()
     let pause: Int64 = (context.now - pausedAt) / 1_000_000
     context.status.handover.pauseMilliseconds = pause
-    context.status.handover.canReturn = path.canReturn
     (context.status.phase, context.status.problem) = (.switched, nil)
     context.environment.log(.notice, "Clients are sent to \(context.status.target) now. Writes were paused for \(pause) ms.")
     completion(.success((MirrorSwitch(pauseMilliseconds: pause, keys: keys), path)))

@@ -156,6 +156,9 @@ package final class PersistenceDriver: @unchecked Sendable {
     return true
   }
 
+  /// Runs `body` on the saver's thread, after the saves that were ordered before. Does nothing after `shutdown`.
+  func onSaverThread(_ body: @escaping @Sendable () -> Void) { state.withLock { threads }?.saver.run(body) }
+
   /// Runs long work on a thread of its own, which `shutdown` waits for. Returns false if there is none.
   func inspect(_ body: @escaping @Sendable () -> Void) -> Bool {
     state.withLock {

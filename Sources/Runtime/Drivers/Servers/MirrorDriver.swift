@@ -25,6 +25,18 @@ package final class MirrorDriver: @unchecked Sendable {
     func soon(_ body: @escaping @Sendable () -> Void) { reactor.execute(body) }
     func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? { try? host.persistence?.logIndex?.read(from: offset, limit: limit) }
     func log(_ level: LogLevel, _ text: String) { host.log(level, text) }
+
+    func saveSnapshot(_ completion: @escaping @Sendable (Result<String?, ServerFailure>) -> Void) {
+      guard let persistence: PersistenceDriver = host.persistence else { return soon { completion(.success(nil)) } }
+      persistence.onSaverThread {
+        do throws(FileSystemError) {
+          let path: String? = try persistence.saveSwitch()
+          soon { completion(.success(path.map { "\($0) on \(Machine.hostName)" })) }
+        } catch {
+          soon { completion(.failure(ServerFailure(description: "\(error)"))) }
+        }
+      }
+    }
   }
 
   private static let switchMilliseconds: Int64 = 30_000
@@ -103,10 +115,10 @@ package final class MirrorDriver: @unchecked Sendable {
   }
 
   package func returnHere(
-    withinMilliseconds limit: Int64, holdingMilliseconds hold: Int64,
+    withinMilliseconds limit: Int64, holdingMilliseconds hold: Int64, acceptsLoss: Bool,
     _ completion: @escaping @Sendable (Result<Int64, ServerFailure>) -> Void
   ) {
-    withMachine(completion) { $0.returnHere(withinMilliseconds: limit, holdingMilliseconds: hold, completion) }
+    withMachine(completion) { $0.returnHere(withinMilliseconds: limit, holdingMilliseconds: hold, acceptsLoss: acceptsLoss, completion) }
   }
 
   /// Serves clients here again without the target, with what has come from there, and ends the mirror.
@@ -142,7 +154,9 @@ package final class MirrorDriver: @unchecked Sendable {
     } else if names.contains("FORCE") {
       abandonTarget(host, answer)
     } else {
-      returnHere(withinMilliseconds: Self.switchMilliseconds, holdingMilliseconds: number ?? Self.holdMilliseconds, answer)
+      returnHere(
+        withinMilliseconds: Self.switchMilliseconds, holdingMilliseconds: number ?? Self.holdMilliseconds,
+        acceptsLoss: names.contains("ACCEPTLOSS"), answer)
     }
   }
 }
