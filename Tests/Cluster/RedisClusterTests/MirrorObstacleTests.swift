@@ -108,6 +108,7 @@ import Testing
     try await tickets.upsert(ticket)
     try await tickets.update(ticket.id) { $0.rank = 1 }
     try await tickets.where(\.owner == round).update { $0.rank = 2 }
+    #expect(try await node.transaction { try $0.count(of: Ticket.where(\.owner == round)) } == 1)
     try await carts.insert(Cart(id: round, total: 1))
     #expect(try await carts.get(round, .local)?.total == 1)
     #expect(try await tickets.page(5, .leader).isEmpty == false)
@@ -151,15 +152,20 @@ import Testing
     let uses: [Use] =
       usesOfSeveralSlots(node) + usesOfOwnData(node) + [
         Use { try node.write { try $0.set("a", 1) } },
+        Use { _ = try await node.transaction { try $0.keys(pattern: "*") } },
+        Use { _ = try await node.transaction { try $0.count(of: Ticket.where(\.rank == 1)) } },
         Use { try await node.write(durability: .configured) { try $0.set("a", 1) } },
         Use { try await node.leader.eval("redis.call('INCR', KEYS[1]) redis.call('INCR', 'b')", keys: ["a"]) },
         Use("node.increment(_:by:) ") { try node.increment("a") },
       ]
+    try await node.collection(Cart.self).insert(Cart(id: "{old}", total: 0))
     // Without a mirror, nothing is noted.
     for use in uses { try await use.body() }
     let mirror: Node.Mirror = try await mirror(node, to: cluster.addresses)
     try await work(on: node, round: "before")
     #expect(try mirror.status.obstacles == [])
+    #expect(await refusal(of: mirror).contains("the id in 'cart:{old}' has a hash tag"))
+    try await node.collection(Cart.self).delete("{old}")
 
     for use in uses + uses { try await use.body() }
     let obstacles: [String] = try mirror.status.obstacles

@@ -32,12 +32,13 @@ final class Audit: @unchecked Sendable {
   private var buckets: [UInt64: UInt8] = [:]
   /// How far each index was searched for entries without a record.
   private var cursors: [MirrorKey: [UInt8]] = [:]
+  /// Records whose ids have hash tags. After a switch, the queries of their collections would fail.
+  private(set) var unindexed: Set<MirrorKey> = []
   private(set) var comparedCount: Int = 0
   /// How far the target's clocks are ahead. A key that expires within this time may be gone there.
   private var leadMilliseconds: Int64 = 0
-  /// The last key that had to be copied again.
-  private(set) var repaired: MirrorKey?
-  private var repairCount: Int = 0
+  /// The keys that had to be copied again.
+  private(set) var repairs: (count: Int, last: MirrorKey?) = (0, nil)
   /// The keys that a switch still waits for.
   var awaited: Set<MirrorKey> = []
   /// A switch that has run out of time can continue with this audit until then.
@@ -65,7 +66,7 @@ final class Audit: @unchecked Sendable {
     }
   }
 
-  var work: Work { Work(searches: path.searches, repairs: repairCount) }
+  var work: Work { Work(searches: path.searches, repairs: repairs.count) }
 
   /// Takes the time from a server's INFO. One that does not tell it may be ahead by the most that is tolerated.
   func noteClock(_ facts: InfoText) {
@@ -100,8 +101,7 @@ final class Audit: @unchecked Sendable {
       path.changed.insert(key)
       guard !suspects.insert(key).inserted else { return }
       suspects.remove(key)
-      repaired = key
-      repairCount += 1
+      repairs = (repairs.count + 1, key)
       ledger.doubt(key)
     }
     if !isCompared { for value in values { path.changed.insert(value.key) } }
@@ -123,6 +123,8 @@ final class Audit: @unchecked Sendable {
 
   private func expand(_ key: MirrorKey, _ entry: Entry?, _ placement: RecordPlacement) {
     add(TargetKeys.derived(from: key, entry, placement), for: key)
+    if entry == nil { unindexed.remove(key) }
+    if entry != nil, !placement.isIndexed(key.name), !placement.layout.indexes.isEmpty { unindexed.insert(key) }
     guard let bucket: UInt8 = buckets.removeValue(forKey: key.name.withUnsafeBytes { XXH3.hash($0) }) else { return }
     add([MirrorKey(placement.tag(Int(bucket)) + key.name)], for: key)
   }

@@ -52,13 +52,17 @@ final class SwitchAttempt: @unchecked Sendable {
   }
 
   /// Names the obstacles of the target and of the program, unless the switch is forced.
-  private var objection: String? {
-    let obstacles: [String] = isForced ? [] : context.status.obstacles + context.withCore { $0.program.mirrorObstacles($0.engine) }
+  ///
+  /// - Parameter audit: has compared all keys
+  private func objection(after audit: Audit? = nil) -> String? {
+    guard !isForced else { return nil }
+    var obstacles: [String] = context.status.obstacles + context.withCore { $0.program.mirrorObstacles($0.engine) }
+    if let key: MirrorKey = audit?.unindexed.min() { obstacles.append("the id in \(key) has a hash tag, so queries would fail") }
     return obstacles.isEmpty ? nil : "remove these obstacles, or force the switch: \(obstacles.joined(separator: "; "))"
   }
 
   private func approach() {
-    if let objection { return abandon(objection) }
+    if let objection: String = objection() { return abandon(objection) }
     stage = .approaching(0, since: 0)
     forwarder.servers.doubtFunctions()
     forwarder.schedulePump()
@@ -105,7 +109,7 @@ final class SwitchAttempt: @unchecked Sendable {
         return forwarder.schedulePump()
       }
       guard audit.awaited.isEmpty else { return }
-      if let objection { return abandon(objection) }
+      if let objection: String = objection(after: audit) { return abandon(objection) }
       stage = .marking
       mark(audit, after: work)
     case .refreshing, .asking, .marking: break
@@ -116,7 +120,7 @@ final class SwitchAttempt: @unchecked Sendable {
     let ledger: MirrorLedger = forwarder.ledger
     let waiting: String = "\(ledger.openCount) commands are open, and \(ledger.refusedCount) keys are refused"
     guard let audit: Audit = forwarder.audit else { return waiting }
-    let repaired: String = audit.repaired.map { "; \($0) was the last that differed" } ?? ""
+    let repaired: String = audit.repairs.last.map { "; \($0) was the last that differed" } ?? ""
     return "\(waiting); \(audit.comparedCount) keys were compared, and another switch within a minute continues from there\(repaired)"
   }
 

@@ -16,7 +16,7 @@ package enum Bucket {
   private static let numbers: [[UInt8]: Int] = Dictionary(zip(tags, 0...)) { first, _ in first }
 
   /// The first of `{~0}`, `{~1}` … for each place that `place` gives to its slot.
-  package static func firstTags(_ count: Int, _ place: (_ slot: Int) -> Int?) -> [[UInt8]] {
+  private static func firstTags(_ count: Int, _ place: (_ slot: Int) -> Int?) -> [[UInt8]] {
     var tags: [[UInt8]] = Array(repeating: [], count: count)
     var missing: Int = count
     for number in 0... {
