@@ -97,11 +97,10 @@ private struct NextAccount: Record {
     #expect(try await tickets.get([1, 2, 3], .leader).map { $0?.owner } == ["ada", "bob", nil])
     #expect(await failure { _ = try tickets.get(1) }.hasSuffix("use get(id, .leader)"))
     #expect(try await tickets.where(\.owner == "bob").page(5, .local).map(\.id) == [2])
-    for text in [
-      await failure { _ = try tickets.count() }, await failure { _ = try await store.transaction { try $0.all(Ticket.where(.all)) } },
-    ] {
-      #expect(text.hasPrefix("noIndex") && text.contains("queries need a ReadConsistency"))
-    }
+    let withoutWaiting: String = await failure { _ = try tickets.count() }
+    #expect(withoutWaiting.hasPrefix("noIndex") && withoutWaiting.contains("queries need a ReadConsistency"))
+    let inClosure: String = await failure { _ = try await store.transaction { try $0.all(Ticket.where(.all)) } }
+    #expect(inClosure.hasPrefix("severalSlots") && inClosure.hasSuffix("give its type a partition key"))
     #expect(try await tickets.sum(\.id, by: \.owner, .leader) == ["ada": 10, "bob": 2])
     #expect(await failure { try await tickets.deleteInBatches(migration: "new") }.hasPrefix("severalSlots"))
     #expect(await failure { try await tickets.insertInBatches([Ticket(id: 9)]) }.hasPrefix("severalSlots"))
