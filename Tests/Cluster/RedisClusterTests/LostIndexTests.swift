@@ -53,6 +53,19 @@ import Testing
     }
   }
 
+  @Test func `a record is found by its id after its claim was evicted`() throws {
+    try ModelWorld(seed: 1).run { world in
+      for id in 1...3 { try await world.connect().store.collection(Owned.self).insert(Owned(id: id, owner: "ada", rank: id)) }
+      world.everywhere("CONFIG SET maxmemory-policy allkeys-lru")
+      remove("tern:claim:", in: world)
+      let items = try await world.connect().store.collection(Owned.self)
+      #expect(try await items.get([1, 2, 3, 4], .leader).map { $0?.rank } == [1, 2, 3, nil])
+      #expect(try await items.update(1) { $0.rank = 7 }?.rank == 7)
+      #expect(try await items.delete(2))
+      #expect(try await items.where(\.owner == "ada").delete() == 2)
+    }
+  }
+
   @Test func `queries answer while the keys of a bucket are on two servers`() throws {
     try ModelWorld(seed: 1).run { world in
       let items = try await world.connect(limit: .seconds(1)).store.collection(Owned.self)

@@ -17,7 +17,7 @@ struct ClusterRecords: Sendable {
   struct Found: Sendable {
     let bucket: Int
     let value: [UInt8]
-    /// As PEXPIRETIME returns it.
+    /// As PEXPIRETIME returns it; -1 if it was not asked for.
     let expiry: Int64
   }
 
@@ -34,6 +34,8 @@ struct ClusterRecords: Sendable {
 
   /// So many records that lack index entries come in one reply.
   private static let repairCount: Int = 200
+  /// A full Redis 7.0 refuses even reads in a MULTI.
+  private static let valueAndExpiry: ServerScript = ServerScript("return {redis.call('GET', KEYS[1]), redis.call('PEXPIRETIME', KEYS[1])}")
 
   let cluster: RedisClusterKeyspace
   let placement: RecordPlacement
@@ -44,26 +46,32 @@ struct ClusterRecords: Sendable {
   // MARK: by id
 
   /// One round trip for a record in its home, and two for others.
-  func find(_ key: [UInt8], until end: Duration) async throws -> Found? {
-    guard placement.isIndexed(key) else { return try await read(key, as: 0, until: end) }
+  func find(_ key: [UInt8], withExpiry: Bool = false, until end: Duration) async throws -> Found? {
+    guard placement.isIndexed(key) else { return try await read(key, as: 0, withExpiry, until: end) }
+    @Sendable func look(in bucket: Int) async throws -> Found? {
+      try await read(placement.tag(bucket) + key, as: bucket, withExpiry, until: end)
+    }
     let home: Int = placement.home(of: key)
-    guard placement.isPartitioned else { return try await read(placement.tag(home) + key, as: home, until: end) }
+    guard placement.isPartitioned else { return try await look(in: home) }
     // As two requests, they also work while the slot moves.
     async let claim: Reply = cluster.reply(to: KeyspaceRequest("GET").value(Bytes(placement.idClaim(key).key)), until: end)
-    if let found: Found = try await read(placement.tag(home) + key, as: home, until: end) {
+    if let found: Found = try await look(in: home) {
       _ = try? await claim
       return found
     }
-    guard let bucket: Int = try await claim.bytes.flatMap({ ClaimToken($0.array).bucket }) else { return nil }
-    return try await read(placement.tag(bucket) + key, as: bucket, until: end)
+    if let bucket: Int = try await claim.bytes.flatMap({ ClaimToken($0.array).bucket }) { return try await look(in: bucket) }
+    // Queries keep a record in use but not its claim, so the claim is evicted first.
+    guard await cluster.eviction.policy(of: cluster) == .evictsAny else { return nil }
+    return try await placement.buckets.filter { $0 != home }.concurrentMap(look).lazy.compactMap { $0 }.first
   }
 
-  private func read(_ name: [UInt8], as bucket: Int, until end: Duration) async throws -> Found? {
-    var batch: ForwardedBatch = ForwardedBatch(
-      [KeyspaceRequest("GET").value(Bytes(name)), KeyspaceRequest("PEXPIRETIME").value(Bytes(name))], cluster.table)
-    batch.isTransaction = true
-    let replies: [Reply] = try await cluster.perform(batch, until: end).map { try $0.get() }
-    return replies.first?.bytes.map { Found(bucket: bucket, value: $0.array, expiry: Int64(replies.last?.integer ?? -1)) }
+  private func read(_ name: [UInt8], as bucket: Int, _ withExpiry: Bool, until end: Duration) async throws -> Found? {
+    guard withExpiry else {
+      let reply: Reply = try await cluster.reply(to: KeyspaceRequest("GET").value(Bytes(name)), until: end)
+      return reply.bytes.map { Found(bucket: bucket, value: $0.array, expiry: -1) }
+    }
+    let reply: Reply = try await cluster.run(ServerScript.Call(Self.valueAndExpiry, keys: [name], []), isRepeatable: true, until: end)
+    return reply[0].bytes.map { Found(bucket: bucket, value: $0.array, expiry: Int64(reply[1].integer ?? -1)) }
   }
 
   /// Writes or removes a record whose key is indexed. Returns whether it existed; nil if its id is taken in another bucket, or for `new`.

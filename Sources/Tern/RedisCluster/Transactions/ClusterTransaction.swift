@@ -130,7 +130,9 @@ struct ClusterTransaction {
       }
       if records.placement.isPartitioned { wanted.append((key, records)) }
     }
-    let results: [ClusterRecords.Found?] = try await wanted.concurrentMap { [end] in try await $0.records.find($0.key.array, until: end) }
+    let results: [ClusterRecords.Found?] = try await wanted.concurrentMap { [end] in
+      try await $0.records.find($0.key.array, withExpiry: true, until: end)
+    }
     var states: SlotCopies.States = [:]
     for (key, found) in zip(wanted.map(\.key), results) {
       locations.buckets[key] = .some(found?.bucket)
