@@ -222,12 +222,25 @@ import Testing
     try await items.delete(8)
     try await items.delete(9)
     try await items.insert(Owned(id: 9, owner: "bob", rank: 0, mail: "m8"))
+    for server in cluster.primaries { try server.call("CONFIG", "SET", "maxmemory", "1") }
+    #expect(try await items.get(10, .leader)?.mail == "m10")
+    #expect(try await node.transaction { try $0.get(Owned.self, id: 10)?.mail } == "m10")
+    #expect(try await items.delete(10))
+    for server in cluster.primaries { try server.call("CONFIG", "SET", "maxmemory", "0") }
+    // A server that loses the claim of an id lets another partition take the id, too.
+    try await items.insert(Owned(id: 10, owner: "eve", rank: 0))
+    for server in cluster.primaries {
+      let script = "for _, key in ipairs(redis.call('KEYS', '*tern:claim:owned:id:*')) do redis.call('DEL', key) end"
+      try server.call("EVAL", script, "0")
+    }
+    try await items.insert(Owned(id: 10, owner: "joe", rank: 0))
 
     try await mirror.returnHere()
     try await items.update(new.id) { $0.rank = 2 }
     #expect(await messages.next() == .missed(count: nil))
     #expect(try await updates.next()?.updated.map(\.rank) == [2])
     #expect(try items.count() == 199 && items.get(8) == nil && items.get(9)?.owner == "bob")
+    #expect(["eve", "joe"].contains(try items.get(10)?.owner))
     #expect(try node.keys(pattern: "*tern:[ic][nl]*").isEmpty)
   }
 }

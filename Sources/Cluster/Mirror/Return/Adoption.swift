@@ -24,6 +24,8 @@ final class Adoption: @unchecked Sendable {
   private var nextSave: Int64 = .min
   /// Records that are not under the node's name for them. An earlier release has stored them there, until a client moved them.
   private var notPlain: Set<MirrorKey> = []
+  /// For a record, the other buckets in which it may still exist. A target that has lost the claim of an id can have it in several.
+  private var displaced: [MirrorKey: Set<MirrorKey>] = [:]
 
   init(_ context: MirrorContext) {
     self.context = context
@@ -71,17 +73,23 @@ final class Adoption: @unchecked Sendable {
     guard value.payload == nil else {
       notPlain.remove(own)
       try store()
-      // The record may have been in another bucket, and that value may be the newer one.
       guard let location, location != own, location != value.key, locate() != location else { return [] }
-      return [location]
+      displaced[own, default: []].insert(location)
+      // The record has been in another bucket, and that value may be the newer one.
+      guard displaced[own]?.remove(value.key) != nil else { return [location] }
+      context.log(.warning, "has found \(own) in two partitions. If both exist, the node only keeps \(value.key).")
+      return []
     }
-    guard let location, value.key == location || value.key == own else { return [] }
+    displaced[own]?.remove(value.key)
+    if displaced[own]?.isEmpty == true { displaced[own] = nil }
+    guard let location else { return displaced.removeValue(forKey: own)?.sorted() ?? [] }
+    guard value.key == location || value.key == own else { return [] }
     guard value.key == location else {
       notPlain.insert(own)
       return [location]
     }
     guard notPlain.remove(own) != nil || location == own else { return [own] }
     try store()
-    return []
+    return displaced.removeValue(forKey: own)?.sorted() ?? []
   }
 }

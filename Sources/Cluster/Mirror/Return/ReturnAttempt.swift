@@ -46,7 +46,8 @@ final class ReturnAttempt: @unchecked Sendable {
   func advance() {
     let now = context.now
     if now >= deadline || now - (pausedAt ?? now) > Self.pauseNanosecondsMax {
-      return abandon("it took too long: \(context.status.problem ?? "\(path.changed.count) keys are still to be read")")
+      let problem: String? = acceptsLoss && context.status.problem == path.adoption?.objection ? nil : context.status.problem
+      return abandon("it took too long: \(problem ?? "\(path.changed.count) keys are still to be read")")
     }
     if !acceptsLoss, let objection: String = path.adoption?.objection {
       return abandon("\(objection). To return with the data that the target has now, use ACCEPTLOSS or `acceptingLoss`")
