@@ -114,8 +114,8 @@ extension Writer {
   public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     let schema: RecordSchema<Value> = try reader.schema()
     let key: RecordSchema<Value>.Key = try reader.key(record.id, schema)
-    guard !exists(key.name) else { throw TernError.exists(key.name) }
-    try upsert(record, expiresIn: lifetime)
+    guard reader.slotWatch?.isTakenElsewhere(key.name) != true, !exists(key.name) else { throw TernError.exists(key.name) }
+    try put(withOwnID: record, lifetime, schema)
   }
 
   /// See ``RecordCollection/insert(expiresIn:_:)``.
@@ -142,8 +142,17 @@ extension Writer {
 
   /// See ``RecordCollection/upsert(_:expiresIn:)``.
   public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
-    let schema: RecordSchema<Value> = try reader.schema()
-    if let use: IDUse = schema.idUse(of: try put(record, lifetime, schema)) { raise(use.counter, to: use.last) }
+    let key: RecordSchema<Value>.Key = try put(withOwnID: record, lifetime, try reader.schema())
+    reader.slotWatch?.noteUpserted(key.name)
+  }
+
+  @discardableResult
+  private borrowing func put<Value>(withOwnID record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws
+    -> RecordSchema<Value>.Key
+  {
+    let key: RecordSchema<Value>.Key = try put(record, lifetime, schema)
+    if let use: IDUse = schema.idUse(of: key) { raise(use.counter, to: use.last) }
+    return key
   }
 
   @discardableResult

@@ -44,21 +44,10 @@ extension RedisClusterKeyspace {
     _ command: Command, once id: some KeyspaceBytes, rememberedFor lifetime: Duration
   ) async throws -> Command.Output {
     let once = try OnceRecord(id, lifetime: lifetime, words: try command.words())
-    let end: Duration = deadline()
-    var doubt: TernError?
-    while true {
-      do {
-        let answer = try await ClusterTransaction.perform(on: self, within: end - uptime) { db in
-          try Self.converting { try once.answer(in: db) { try CommandValue.encode(try command.run(db)) } }
-        }
-        return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
-      } catch let error as TernError where error.code == .outcomeUnknown && !error.isPartial && uptime < end && !Task.isCancelled {
-        // The reply was lost. If the command has run, the next attempt gets its answer.
-        doubt = error
-      } catch let error as TernError where error.code == .unavailable {
-        throw doubt ?? error
-      }
+    let answer: RESPValue = try await ClusterTransaction.performOnce(on: self) { db in
+      try Self.converting { try once.answer(in: db) { try CommandValue.encode(try command.run(db)) } }
     }
+    return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
   }
 
   private static func converting(_ body: () throws -> RESPValue) throws -> RESPValue {

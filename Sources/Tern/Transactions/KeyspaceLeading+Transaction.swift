@@ -26,7 +26,7 @@ extension KeyspaceLeading {
     _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     let once = try OnceRecord(id, lifetime: lifetime, words: ["TRANSACTION"])
-    return try await transaction(fileID: fileID, line: line) { db in
+    return try await Backend(self).transaction(at: CallSite(fileID, line), isOnce: true) { db in
       var first: Value?
       let answer: RESPValue = try once.answer(in: db) {
         let value: Value = try body(db)

@@ -79,6 +79,67 @@ import Testing
     }
   }
 
+  @Test func `a count after an upsert has that record once, in its new place`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let store = try await world.connect().store
+      let stored = try await store.collection(Owned.self).insert { Owned(id: $0, owner: "ada", rank: 1) }
+      try await store.collection(Owned.self).insert(Owned(id: 1, owner: "ada", rank: 2))
+      let own = Owned.where(\.owner == "ada")
+      for (id, countsFirst) in [(stored.id, false), (1, false), (stored.id, true), (1, true)] {
+        try await store.transaction { db in
+          if countsFirst { _ = try db.count(of: own) }
+          try db.upsert(Owned(id: id, owner: "ada", rank: 9))
+          let count = try db.count(of: own)
+          #expect(count == 2)
+        }
+      }
+      var next = 100_000
+      let count = try await store.transaction { db in
+        next += 1
+        try db.upsert(Owned(id: next, owner: "ada", rank: 1))
+        return try db.count(of: own.where(\.rank < 5))
+      }
+      #expect(count == 1)
+    }
+  }
+
+  @Test(.serialized, arguments: testSeeds(1...2))
+  func `of several partitions that race for an id, all but one get a duplicate`(seed: UInt64) throws {
+    try ModelWorld(seed: seed).run { world in
+      var stores: [RedisClusterKeyspace] = []
+      for _ in 0..<3 { stores.append(try await world.connect().store) }
+      for id in 1...10 {
+        let codes = await withTaskGroup(of: TernError.Code?.self) { group in
+          for (store, owner) in zip(stores, ["ada", "bob", "eve"]) {
+            group.addTask {
+              do {
+                try await store.transaction { db in
+                  try db.increment(Partition(owner)["count"])
+                  try db.insert(Owned(id: id, owner: owner, rank: 0))
+                }
+                return nil
+              } catch { return (error as? TernError)?.code ?? .other }
+            }
+          }
+          return await group.reduce(into: []) { $0.append($1) }
+        }
+        #expect(codes.compactMap { $0 } == [.duplicate, .duplicate], "seed \(seed), id \(id)")
+      }
+    }
+  }
+
+  @Test func `a transaction with an id is applied once, whichever reply is lost`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let (store, process) = try await world.connect()
+      for call in 1...12 {
+        process.requestsLeft = 1 + call % 4
+        world.time.after(2000) { process.requestsLeft = .max }
+        #expect(try await store.transaction(once: "{a}call \(call)") { try $0.increment("{a}count") } == call)
+        await world.wait(milliseconds: 2100)
+      }
+    }
+  }
+
   @Test func `a closure that needs all keys throws, and one may only publish`() throws {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store

@@ -38,12 +38,16 @@ enum Backend: Sendable {
     }
   }
 
-  nonisolated(nonsending) func transaction<Value>(at site: CallSite, _ body: (borrowing Writer) throws -> Value) async throws -> Value {
+  /// - Parameter isOnce: the closure returns its stored result if it has been applied before
+  nonisolated(nonsending) func transaction<Value>(at site: CallSite, isOnce: Bool = false, _ body: (borrowing Writer) throws -> Value)
+    async throws -> Value
+  {
     if case .node(let leader, _) = self, leader.database != 0 { leader.obstacles?.noteDatabase(leader.database, of: .closure(site)) }
     return try await route { host in
       try await host.commitClosure(host.commitOptions, at: site, body).value
-    } there: {
-      try await ClusterTransaction.perform(on: $0, within: host?.commitOptions.limit, body)
+    } there: { cluster in
+      if isOnce { return try await ClusterTransaction.performOnce(on: cluster, within: host?.commitOptions.limit, body) }
+      return try await ClusterTransaction.perform(on: cluster, within: host?.commitOptions.limit, body)
     }
   }
 

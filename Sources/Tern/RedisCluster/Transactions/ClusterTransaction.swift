@@ -38,6 +38,25 @@ struct ClusterTransaction {
     }
   }
 
+  /// For a closure that stores its result with its effects, and returns that if it runs again. So a lost reply leaves no doubt.
+  static nonisolated(nonsending) func performOnce<Value>(
+    on cluster: RedisClusterKeyspace, within limit: Duration? = nil, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
+    let end: Duration = cluster.deadline(after: limit)
+    var doubt: TernError?
+    while true {
+      do {
+        return try await perform(on: cluster, within: end - cluster.uptime, body)
+      } catch let error as TernError where error.code == .outcomeUnknown && !error.isPartial && cluster.uptime < end && !Task.isCancelled {
+        doubt = error
+      } catch let error as TernError where error.code == .unavailable || cluster.uptime >= end {
+        throw doubt ?? error
+      } catch let error as CancellationError {
+        throw doubt ?? error
+      }
+    }
+  }
+
   private init(cluster: RedisClusterKeyspace, end: Duration) {
     self.cluster = cluster
     self.end = end
@@ -54,8 +73,10 @@ struct ClusterTransaction {
       return false
     }
     copies.taken.formUnion(found.keys.map(\.key))
-    // A new id is skipped if it belongs to a record elsewhere.
-    if found.keys.contains(where: { run.changed[$0.key]?.string != nil }) { return false }
+    // The next run skips a new id that belongs to a record elsewhere, and refuses one of the closure's own.
+    let rivals: [Place] = found.keys.filter { run.changed[$0.key]?.string != nil }
+    for place in rivals { copies.noteRival(at: place) }
+    if !rivals.isEmpty { return false }
     let hasUnreadRecord: Bool = run.watch.keys.contains { (locations.buckets[$0] ?? nil) != nil && copies.states[Place($0.array)] == nil }
     let isQuestion: Bool = run.coverage.isIncomplete || hasUnreadRecord
     let attempt: SlotAttempt = try SlotAttempt(run, copies, locations, isQuestion: isQuestion, on: cluster)

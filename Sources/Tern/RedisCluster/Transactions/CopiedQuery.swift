@@ -33,7 +33,10 @@ struct CopiedQuery<Value: Record> {
         _ = try require(plan.sources, .all)
         return 0
       }
-      return try require(plan.sources, .count).reduce(0) { $0 &+ $1.state.count &- (coverage.copiedCounts[$1.range] ?? 0) }
+      let unread: [CopyCoverage.Lack] = coverage.takeUnreadUpserts()
+      let counted: [(range: RangeRead, state: RangeRead.State)] = try require(plan.sources, .count)
+      for lack in unread { try coverage.require(lack.key, fields: nil, at: lack.position) }
+      return counted.reduce(0) { $0 &+ $1.state.count &- (coverage.copiedCounts[$1.range] ?? 0) }
     }
   }
 

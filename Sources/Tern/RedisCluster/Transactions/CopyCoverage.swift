@@ -36,6 +36,8 @@ final class CopyCoverage {
   var referrerSearches: [ReferrerSearch] = []
   /// The keys that the closure has replaced or removed, so that their former values no longer show.
   var overwritten: Set<Bytes> = []
+  /// The records that the closure has upserted. A count may include their former values.
+  var upserted: [Lack] = []
   /// The present reads are Tern's own, and the closure does not see their results.
   var isAssuming: Bool = false
 
@@ -52,6 +54,15 @@ final class CopyCoverage {
     guard !isKnown, !copies.newNames.contains(position) else { return }
     if !isIncomplete { firstLack = Lack(position: position, key: key) }
     throw stop(for: "'\(key)'")
+  }
+
+  /// Returns the upserted records whose former values have no copy, and lets the next request read these.
+  func takeUnreadUpserts() -> [Lack] {
+    let unread: [Lack] = exchange(&upserted, with: []).filter {
+      copies.states[SlotCommit.Place($0.key.array)] == nil && !copies.newNames.contains($0.position)
+    }
+    overwritten.subtract(unread.map(\.key))
+    return unread
   }
 
   /// Returns the states of a query's ranges.

@@ -14,6 +14,8 @@ struct SlotCopies {
   var assumed: States = [:]
   /// The keys that have existed at any moment of this call. New ids skip them.
   var taken: Set<[UInt8]> = []
+  /// Those among them that the closure has tried to add, and that were found in another bucket.
+  private(set) var takenElsewhere: Set<[UInt8]> = []
   /// The collections that the closure queries.
   var indexed: [any PlacedSchema] = []
   /// The positions among the closure's keys at which each run has a new name, such as one with a UUID or the time. Reading such a key
@@ -30,6 +32,12 @@ struct SlotCopies {
       if !state.bytes.isEmpty { taken.insert(place.key) }
       if assumed[place] != nil { assumed[place] = state }
     }
+  }
+
+  /// Notes a record that another bucket has, although the closure has found its id to be free.
+  mutating func noteRival(at place: SlotCommit.Place) {
+    takenElsewhere.insert(place.key)
+    states[place] = nil
   }
 
   /// What the closure finds at a place.
