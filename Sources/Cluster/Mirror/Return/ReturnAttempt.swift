@@ -119,10 +119,11 @@ final class ReturnAttempt: @unchecked Sendable {
 
   private func takeFunctions() {
     guard let watch = path.allWatches.first else { return abandon("the target is gone") }
-    watch.ask([["FUNCTION", "DUMP"]]) { [self] in
+    watch.link.send(RESPCommand.encode("FUNCTION", "DUMP"), replies: 1, withinMilliseconds: 60_000) { [self] in
       guard !isOver else { return }
-      // Before Redis 7.0 there are none.
-      if case .success(let replies) = $0, let functions = replies.first?.bytes {
+      if case .failure(let failure) = $0 { return abandon("the functions cannot be read: \(failure.reason)") }
+      // A server without functions, as before Redis 7.0, answers with an error.
+      if let reply: RESPValue = try? $0.get().first, !reply.isError, let functions: [UInt8] = reply.bytes {
         do {
           let words = [Array("FUNCTION".utf8), Array("RESTORE".utf8), functions, Array("FLUSH".utf8)]
           _ = try context.withCore { try $0.execute(forMirror: words, now: context.wallMilliseconds) }
