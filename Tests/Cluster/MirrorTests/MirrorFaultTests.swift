@@ -66,6 +66,31 @@ import Testing
     #expect(shard.call([words("FUNCTION LIST")]).first?.elements?.isEmpty == true)
   }
 
+  @Test func `a switch restores a field that the target has lost shortly before its expiry`() {
+    for command in ["HSET {3}h f 1 g 1", "HPEXPIRE {3}h 1400 FIELDS 1 f"] { scene.write(command) }
+    scene.time.run(for: 500)
+    #expect(shard.call([words("HDEL {3}h f")]).first?.integerValue == 1)
+    #expect(scene.switchOver())
+    #expect(shard.call([words("HGET {3}h f")]).first?.text == "1")
+  }
+
+  @Test func `a return that is stopped at any moment fails, or has brought the functions`() {
+    let code = "#!lua name=l\nredis.register_function('f', function() end)"
+    var outcomes: Set<Bool> = []
+    for delay in Int64(1)...200 where !outcomes.contains(true) {
+      let scene = Scene()
+      defer { scene.end() }
+      #expect(scene.switchOver())
+      for shard in scene.cluster.shards { shard.call([words("FUNCTION LOAD") + [Array(code.utf8)]]) }
+      scene.time.run(for: 500)
+      scene.time.after(delay) { scene.stopMirror() }
+      let hasReturned = scene.returnHere()
+      #expect(!hasReturned || scene.source.functions.count == 1, "after \(delay) ms")
+      outcomes.insert(hasReturned)
+    }
+    #expect(outcomes == [false, true])
+  }
+
   @Test func `an abandoned return does not end the pause of a later one`() {
     #expect(scene.switchOver())
     scene.time.run(for: 7000)

@@ -157,9 +157,8 @@ final class Audit: @unchecked Sendable {
 
   private func isEqual(_ value: TargetValue, _ entry: Entry?) -> Bool {
     guard let entry else { return value.payload == nil }
-    let soon: Int64 = context.wallMilliseconds + Self.skewMillisecondsMax
+    let theirTime: Int64 = context.wallMilliseconds + leadMilliseconds
     guard let payload: [UInt8] = value.payload else {
-      let theirTime: Int64 = context.wallMilliseconds + leadMilliseconds
       return entry.isExpired(at: theirTime) || entry.nextFieldExpiry != nil && Self.fields(of: entry, after: theirTime).isEmpty
     }
     guard abs(value.expiry - (entry.expiry ?? 0)) <= (path.reading.usesRemainingTime ? Self.skewMillisecondsMax : 0) else { return false }
@@ -167,8 +166,8 @@ final class Audit: @unchecked Sendable {
     if ValuePayload.encode(entry, with: &writer).dropLast(10) == payload.dropLast(10) { return true }
     return reading(value) { theirs in
       guard entry.type == .hash, theirs.type == .hash else { return theirs.valueDigest == entry.valueDigest }
-      return Self.fields(of: theirs, after: soon) == Self.fields(of: entry, after: soon)
-    } ?? (entry.nextFieldExpiry != nil && Self.fields(of: entry, after: soon).isEmpty)
+      return Self.fields(of: theirs, after: theirTime) == Self.fields(of: entry, after: theirTime)
+    } ?? (entry.nextFieldExpiry != nil && Self.fields(of: entry, after: theirTime).isEmpty)
   }
 
   /// A hash of each field that lives longer than `time`. Either side removes the others when it finds them.
