@@ -57,6 +57,18 @@ import Testing
     #expect(scene.settledValue == "2" && scene.switchOver())
   }
 
+  @Test func `a late write is not executed if its connection ends while a switch begins`() {
+    let scene = Scene(shards: 1)
+    defer { scene.end() }
+    let connections = scene.cluster.shards[0].connections
+    for connection in connections { connection.delayRequests(milliseconds: 1500) }
+    scene.write("INCR {3}n")
+    scene.time.run(for: 50)
+    scene.time.after(20) { for connection in connections { connection.cut("the network is down") } }
+    #expect(scene.switchOver())
+    #expect(scene.settledValue == "2")
+  }
+
   @Test func `a switch removes a function that an earlier mirror has left`() {
     scene.restartMirror()
     scene.time.run(for: 3000)

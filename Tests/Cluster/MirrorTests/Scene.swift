@@ -20,9 +20,10 @@ final class Scene: MirrorEnvironment, ServerNetwork, @unchecked Sendable {
   /// The value of the key in each snapshot that was saved.
   private(set) var saved: [String?] = []
 
-  init() {
+  /// - Parameter shards: 1 for a single server
+  init(shards: Int = 3) {
     source = time.makeCore()
-    cluster = ModelCluster(time, shards: 3, hasReplicas: true)
+    cluster = ModelCluster(time, shards: shards, hasReplicas: shards > 1)
     write("INCR {3}n")
     restartMirror()
     time.run(for: 3000)

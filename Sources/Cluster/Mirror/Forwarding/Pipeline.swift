@@ -158,6 +158,13 @@ final class Pipeline: @unchecked Sendable {
     connection.send(RESPCommand.encode(words), replies: 1, withinMilliseconds: 10_000) { completion(try? $0.get().first) }
   }
 
+  /// A connection fails its requests before it reports its end, and their senders may want another pipeline at once.
+  func endIfClosed() {
+    guard connection.isOver else { return }
+    connection.onEnd = nil
+    ended("the connection to \(address) is lost")
+  }
+
   private func ended(_ reason: String) {
     let lost: [PendingWrite] = unconfirmed.writes + batch.writes.map(\.write)
     (unconfirmed, batch) = (Unconfirmed(), Batch())

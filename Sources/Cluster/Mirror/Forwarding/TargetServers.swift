@@ -71,17 +71,18 @@ final class TargetServers: @unchecked Sendable {
 
   // MARK: routes
 
-  func pipeline(to address: ServerAddress) -> Pipeline {
-    if let pipeline = pipelines[address], !pipeline.connection.isOver { return pipeline }
+  /// Nil while the server is lost: commands of its former connection could overtake new ones.
+  private func openPipeline(to address: ServerAddress) -> Pipeline? {
+    guard !isClosed else { return nil }
+    pipelines[address]?.endIfClosed()
+    guard lost[address] == nil else { return nil }
+    if let pipeline: Pipeline = pipelines[address] { return pipeline }
     let pipeline: Pipeline = Pipeline(context.pool.link(to: address), context) { [weak self] in self?.handle($1, of: $0) }
     pipeline.replicas = context.pool.map?.shards.first { $0.primary == address }?.replicas.count ?? 0
     pipelines[address] = pipeline
     sendFunctions(pipeline)
     return pipeline
   }
-
-  /// Nil while the server is lost: commands of its former connection could overtake new ones.
-  private func openPipeline(to address: ServerAddress) -> Pipeline? { isClosed || lost[address] != nil ? nil : pipeline(to: address) }
 
   func pipeline(for slot: Int) -> Pipeline? { context.pool.map?.primary(of: slot).flatMap(openPipeline) }
 
