@@ -31,6 +31,7 @@ final class MirrorContext: @unchecked Sendable {
   var wallMilliseconds: Int64 { environment.wallMilliseconds }
   var isRedisCluster: Bool { pool.map?.isRedisCluster == true }
   var primaries: [ServerAddress] { pool.map?.shards.map(\.primary) ?? [] }
+  var replicas: [ServerAddress] { pool.map?.shards.flatMap(\.replicas) ?? [] }
 
   func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try environment.withCore(body) }
 
@@ -52,9 +53,9 @@ final class MirrorContext: @unchecked Sendable {
   /// Every policy but one evicts, at least locks and other keys that expire. A limit of 0 is no excuse: it may be set at any time.
   func notePolicy(of server: ServerAddress, in facts: InfoText) {
     policies[server] = facts["maxmemory_policy"] ?? policies[server]
-    status.obstacles = primaries.compactMap { primary in
-      guard let policy: String = policies[primary], policy != "noeviction" else { return nil }
-      return "\(primary) evicts keys when it is full: its maxmemory-policy is \(policy) instead of noeviction"
+    status.obstacles = (primaries + replicas).compactMap { server in
+      guard let policy: String = policies[server], policy != "noeviction" else { return nil }
+      return "\(server) evicts keys when it is full: its maxmemory-policy is \(policy) instead of noeviction"
     }
   }
 

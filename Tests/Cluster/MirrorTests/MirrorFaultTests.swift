@@ -138,6 +138,26 @@ import Testing
     #expect(scene.switchOver(isForced: true))
   }
 
+  @Test func `a switch to a shard whose replica would evict after a failover must be forced`() {
+    scene.cluster.shards[2].replicaPolicy = "allkeys-lru"
+    #expect(!scene.switchOver() && scene.refusal.contains("shard2:2 evicts keys"))
+    scene.cluster.shards[2].replicaPolicy = "noeviction"
+    #expect(scene.switchOver())
+  }
+
+  @Test func `a switch to a full shard names its memory`() {
+    shard.call([words("CONFIG SET maxmemory 1")])
+    scene.write("SET {3}more 1")
+    #expect(!scene.switchOver() && scene.refusal.contains("shard0:1 is out of memory"), "\(scene.refusal)")
+  }
+
+  @Test func `a node without functions removes those of an empty target`() {
+    let code = "#!lua name=l\nredis.register_function('f', function() end)"
+    #expect(shard.call([words("FUNCTION LOAD") + [Array(code.utf8)]]).first?.text == "l")
+    #expect(scene.switchOver())
+    #expect(shard.call([words("FUNCTION LIST")]).first?.elements?.isEmpty == true)
+  }
+
   @Test func `the status follows the eviction policy, and a switch sees its latest value`() {
     shard.call([words("CONFIG SET maxmemory-policy volatile-lru")])
     scene.time.run(for: 1500)

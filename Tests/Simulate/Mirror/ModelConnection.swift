@@ -91,8 +91,11 @@ final class ModelConnection: ServerChannel, @unchecked Sendable {
     }
   }
 
-  /// A replica names the primaries, which is all that a client needs of it. Any other command ends the connection.
+  /// A replica names the primaries and its eviction policy, which is all that a client needs of it. Any other command ends the connection.
   private func answerAsReplica(_ commands: [[[UInt8]]]) {
+    if commands == [[Array("INFO".utf8), Array("memory".utf8)]], let shard = cluster.shards.first(where: { $0.replica == address }) {
+      return reply([.bulkString(Array("maxmemory_policy:\(shard.replicaPolicy)\r\n".utf8))])
+    }
     guard commands.allSatisfy({ $0 == [Self.clusterWord, Array("SLOTS".utf8)] }) else { return cut("\(address) is a replica") }
     reply(commands.map { _ in cluster.slots })
   }

@@ -12,6 +12,7 @@ final class ModelShard {
   private var crashed: Set<ServerAddress> = []
   var replica: ServerAddress?
   var replicaLag: Int64 = 1
+  var replicaPolicy: String = "noeviction"
   var connections: [ModelConnection] = []
   private var feed: Int = 0
   private var log: [(time: Int64, bytes: [UInt8])] = []

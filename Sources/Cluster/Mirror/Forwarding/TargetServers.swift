@@ -15,8 +15,8 @@ final class TargetServers: @unchecked Sendable {
   private var lost: [ServerAddress: Int64] = [:]
   private var isRefreshing: Bool = false
   private var isClosed: Bool = false
-  /// Grows when the node's functions or indexes change. 0: neither side has ever had any.
-  private var functionsVersion: Int
+  /// Grows when the node's functions or indexes change. A pipeline begins at 0, since a server without keys may still have functions.
+  private var functionsVersion: Int = 1
   private let indexes: IndexSender
   private var next: (confirmation: Int64, refresh: Int64, retry: Int64) = (0, 0, 0)
   /// Why all keys must be copied again.
@@ -29,7 +29,6 @@ final class TargetServers: @unchecked Sendable {
     self.ledger = ledger
     // Nothing is known about the replicas until they have confirmed a write.
     context.knownServers = KnownServers(runIDs: runIDs, unreplicated: isEmpty ? [] : Set(runIDs.keys))
-    functionsVersion = isEmpty && context.withCore { $0.functions.isEmpty && $0.engine.definitionCount == 0 } ? 0 : 1
     indexes = IndexSender(context)
   }
 
@@ -213,10 +212,19 @@ final class TargetServers: @unchecked Sendable {
     pipeline.flush()
   }
 
-  /// Learns the eviction policies of the primaries, and the run IDs of new ones.
+  /// Learns the eviction policies of all servers, and the run IDs of new primaries.
   func examine(_ completion: @escaping @Sendable () -> Void) {
     let open: [Pipeline] = connectAll()
-    let answers: Countdown = Countdown(open.count) { _ in completion() }
+    let replicas: [ServerAddress] = isClosed ? [] : context.replicas
+    let answers: Countdown = Countdown(open.count + replicas.count) { _ in completion() }
+    // A replica's policy applies after a failover. Managed services may not let clients reach replicas, so silence is not an obstacle.
+    for replica in replicas {
+      context.pool.link(to: replica).send(RESPCommand.encode("INFO", "memory"), replies: 1, withinMilliseconds: 500) { [self] in
+        guard !isClosed else { return }
+        context.notePolicy(of: replica, in: InfoText((try? $0.get().first) ?? .null))
+        answers.step()
+      }
+    }
     for pipeline in open {
       pipeline.ask([Array("INFO".utf8)]) { [self] reply in
         guard !isClosed else { return }
@@ -261,9 +269,6 @@ final class TargetServers: @unchecked Sendable {
   var functionsProblem: String? { all.compactMap(\.functions.problem).first }
 
   func functionsChanged() { functionsVersion += 1 }
-
-  /// A switch compares only keys, so it sends the rest again.
-  func doubtFunctions() { if functionsVersion > 0 { functionsChanged() } }
 
   var mayBeDeposed: Bool { context.withCore { !$0.engine.gates.isDisjoint(with: [.noLease, .notLeader]) } }
 

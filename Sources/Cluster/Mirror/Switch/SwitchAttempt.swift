@@ -64,7 +64,8 @@ final class SwitchAttempt: @unchecked Sendable {
   private func approach() {
     if let objection: String = objection() { return abandon(objection) }
     stage = .approaching(0, since: 0)
-    forwarder.servers.doubtFunctions()
+    // The audit compares only keys, so functions and indexes are sent again.
+    forwarder.servers.functionsChanged()
     forwarder.schedulePump()
   }
 
@@ -118,7 +119,8 @@ final class SwitchAttempt: @unchecked Sendable {
 
   private var progress: String {
     let ledger: MirrorLedger = forwarder.ledger
-    let waiting: String = "\(ledger.openCount) commands are open, and \(ledger.refusedCount) keys are refused"
+    let cause: String = context.status.problem.map { "\($0); " } ?? ""
+    let waiting: String = "\(cause)\(ledger.openCount) commands are open, and \(ledger.refusedCount) keys are refused"
     guard let audit: Audit = forwarder.audit else { return waiting }
     let repaired: String = audit.repairs.last.map { "; \($0) was the last that differed" } ?? ""
     return "\(waiting); \(audit.comparedCount) keys were compared, and another switch within a minute continues from there\(repaired)"
