@@ -31,6 +31,14 @@ import VirtualClock
       return node
     }
 
+    /// A node without a cluster, in the directory of that member.
+    func runAlone(_ number: Int, _ persistence: Node.Configuration.Persistence, _ work: (Node) async throws -> Void) async throws {
+      let configuration: Node.Configuration = .init(directory: folder.path + "/\(number)", persistence: persistence)
+      let node: Node = try await Self.onThread { [clock] in Result { try clock.startNode(configuration) } }.get()
+      try await work(node)
+      await Self.onThread { node.stop() }
+    }
+
     func stop(_ number: Int) async {
       let node: Node? = nodes.withLock { $0.removeValue(forKey: number) }
       await Self.onThread { node?.stop() }
@@ -92,6 +100,30 @@ import VirtualClock
       }
     }
     #expect(try conflicts() > 0)
+    for number in 0...2 { await fleet.stop(number) }
+  }
+
+  /// A snapshot of a single node has the offset 0, like the empty instances.
+  @Test(arguments: [Node.Configuration.Persistence.appendOnly(.everySecond), .snapshots], [0, 2])
+  func `a single node keeps its data when it founds a cluster with two empty instances`(
+    persistence: Node.Configuration.Persistence, turn: Int
+  ) async throws {
+    struct Note: Record {
+      var id: Int, author: String
+      static let indexes = [index(\.author)]
+    }
+    let fleet: Fleet = try Fleet()
+    try await fleet.runAlone(turn, persistence) { node in
+      for _ in 1...3 { try await node.collection(Note.self).insert { Note(id: $0, author: "ada") } }
+    }
+    for number in 0...2 { _ = try await fleet.start(number).collection(Note.self) }
+    try await fleet.settle()
+    await fleet.stop(turn)
+    for node in fleet.all {
+      let notes: RecordCollection<Note> = node.collection(Note.self)
+      try await fleet.clock.wait(for: "the records") { (try? await notes.where(\.author == "ada").count(.leader)) == 3 }
+    }
+    #expect(try await fleet.all[0].collection(Note.self).insert { Note(id: $0, author: "bob") }.id > 3)
     for number in 0...2 { await fleet.stop(number) }
   }
 
