@@ -66,9 +66,9 @@ public struct TernPersistDriver: PersistDriver {
   public func getWithTTL<Object: Codable & Sendable>(
     key: String, as type: Object.Type
   ) async throws -> (object: Object, ttl: Duration?)? {
-    let (value, left) = try await leader.transaction(.command("GET", Self.name(key)), .command("PTTL", Self.name(key)))
-    guard let bytes = try value.get().bytes else { return nil }
-    let milliseconds = try left.get().integer ?? -1
+    let replies: [Reply] = try await leader.readTogether(.command("GET", Self.name(key)), .command("PTTL", Self.name(key)))
+    guard let bytes = replies.first?.bytes else { return nil }
+    let milliseconds = replies.last?.integer ?? -1
     return (try decoded(bytes, as: type), milliseconds < 0 ? nil : .milliseconds(milliseconds))
   }
 

@@ -24,6 +24,7 @@ extension SimulatedCluster: KeyspaceTransacting {
   /// The same with an explicit durability. `async` reads the leader's current data.
   ///
   /// - Throws: as above; `refused` if this cluster cannot promise the durability.
+  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
   public func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
@@ -83,9 +84,8 @@ extension SimulatedCluster: KeyspaceTransacting {
     }
   }
 
-  /// Writes, as one transaction, which is undone if `body` throws. Like `Node.write` without a durability, it does not wait for the quorum: a
-  /// few milliseconds pass, in which the others usually get the write, but a leader that is cut off loses it. `durability: .configured`
-  /// waits.
+  /// Writes, as one transaction, which is undone if `body` throws. Like `Node.write`, it does not wait for the quorum: a few milliseconds
+  /// pass, in which the others usually get the write, but a leader that is cut off loses it. `transaction` waits.
   ///
   /// - Throws: errors of `body`, `noSuchDatabase`, `refused`, `unavailable`, `outcomeUnknown`, `reentrant`.
   @discardableResult
@@ -98,6 +98,7 @@ extension SimulatedCluster: KeyspaceTransacting {
   /// The same with an explicit durability.
   ///
   /// - Throws: as above; `refused` also if this cluster cannot promise the durability.
+  @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   public func write<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
@@ -107,11 +108,19 @@ extension SimulatedCluster: KeyspaceTransacting {
   }
 
   /// The same, and also returns the position in the leader's log after the write.
+  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
   public func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
   ) throws -> (value: Value, token: ConsistencyToken) {
     try writeOnLeader(.asked(durability), database, fileID, line, body) { core, value in (value, ConsistencyToken(core.notePosition())) }
+  }
+
+  /// Waits as `transaction` does, for callers without tasks. It keeps no receipt, so a lost answer leaves the outcome unknown.
+  package func writeAndWait<Value>(
+    fileID: StaticString = #fileID, line: UInt = #line, _ body: (borrowing Writer) throws -> Value
+  ) throws -> Value {
+    try writeOnLeader(.asked(.configured), 0, fileID, line, body, after: { $1 })
   }
 
   private func writeOnLeader<Value, Outcome>(

@@ -76,6 +76,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
   }
 
   /// Reads what no failover can undo. On a follower it throws `refused`.
+  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
   public func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
@@ -110,6 +111,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
   }
 
   /// The same with an explicit durability.
+  @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   public func write<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
@@ -119,6 +121,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
   }
 
   /// The same, and also returns the position in the log after the write.
+  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
   public func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
@@ -162,7 +165,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
     guard try isRelayed else {
       let sender: SimulatedLeader = leader(within: .milliseconds(end - cluster.world.now))
       do {
-        return reaches(try sender.runWithToken(.command("EXISTS", "")).token, until: end) ? try read(.usual) : nil
+        return reaches(try sender.runWithPosition(.command("EXISTS", "")).token, until: end) ? try read(.usual) : nil
       } catch let error as TernError where error.code == .unavailable || error.code == .outcomeUnknown {
         return nil
       }

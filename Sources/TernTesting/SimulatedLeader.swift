@@ -29,7 +29,12 @@ public struct SimulatedLeader: KeyspaceLeading {
   }
 
   /// As ``run(_:)``, and also returns the position in the leader's log after the command.
+  @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) throws -> (value: Value, token: ConsistencyToken) {
+    try runWithPosition(command)
+  }
+
+  package func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) throws -> (value: Value, token: ConsistencyToken) {
     let outcome: ForwardedBatch.Outcome = try perform([command.request], wantsToken: true)
     guard let token: ConsistencyToken = outcome.token else { throw TernError(.other, "the leader did not report its position") }
     return (try decoded(command, outcome.replies.first).get(), token)
@@ -38,10 +43,11 @@ public struct SimulatedLeader: KeyspaceLeading {
   /// Runs commands as one transaction. A command that fails does not undo the others: each has its own result.
   ///
   /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
+  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
   public func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) throws -> (repeat Result<each Value, TernError>) {
     var requests: [KeyspaceRequest] = []
     repeat requests.append((each commands).request)
-    var replies = try perform(requests, isTransaction: true).replies.makeIterator()
+    var replies = try self.replies(toTransaction: requests).makeIterator()
     func next<One>(_ command: KeyspaceCommand<One>) -> Result<One, TernError> {
       decoded(command, replies.next())
     }
@@ -51,10 +57,14 @@ public struct SimulatedLeader: KeyspaceLeading {
   /// The same, for any number of commands with one type of result.
   ///
   /// - Throws: as above.
+  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
-    let replies = try perform(commands.map { $0.request }, isTransaction: true).replies
-    return zip(commands, replies).map { decoded($0, $1) }
+    return zip(commands, try replies(toTransaction: commands.map { $0.request })).map { decoded($0, $1) }
+  }
+
+  package func replies(toTransaction requests: [KeyspaceRequest]) throws -> [Result<Reply, TernError>] {
+    try perform(requests, isTransaction: true).replies
   }
 
   private func perform(_ requests: [KeyspaceRequest], isTransaction: Bool = false, wantsToken: Bool = false) throws

@@ -25,6 +25,7 @@ public protocol KeyspaceTransacting: KeyspaceWriting, Sendable {
   ) throws -> Value
 
   /// See ``Node/read(database:durability:fileID:line:_:)``.
+  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
   nonisolated(nonsending) func read<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value
@@ -42,12 +43,14 @@ public protocol KeyspaceTransacting: KeyspaceWriting, Sendable {
   ) throws -> Value
 
   /// See ``Node/write(database:durability:fileID:line:_:)``.
+  @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   nonisolated(nonsending) func write<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value
 
   /// See ``Node/writeWithToken(database:durability:fileID:line:_:)``.
+  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
   nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, token: ConsistencyToken)
@@ -76,6 +79,7 @@ extension KeyspaceTransacting {
   }
 
   /// Reads what no failover can take back. See ``Node/read(database:durability:fileID:line:_:)``.
+  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
   public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
@@ -101,6 +105,7 @@ extension KeyspaceTransacting {
 
   /// Writes, as one transaction, and returns when the write is as durable as asked for. See
   /// ``Node/write(database:durability:fileID:line:_:)``.
+  @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   public nonisolated(nonsending) func write<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
@@ -110,6 +115,7 @@ extension KeyspaceTransacting {
   }
 
   /// As the other, and how far the log is behind it. See ``Node/writeWithToken(database:durability:fileID:line:_:)``.
+  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
   public nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value

@@ -19,21 +19,46 @@ public protocol KeyspaceLeading: Sendable {
   ) async throws -> Command.Output
 
   /// See ``Leader/runWithToken(_:)``.
+  @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken)
 
   /// Runs commands as one transaction. See ``Leader``.
+  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
   func transaction<each Value>(_ commands: repeat KeyspaceCommand<each Value>) async throws -> (repeat Result<each Value, TernError>)
 
   /// The same, for any number of commands with one type of result.
+  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
   func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>]
 }
 
 extension Leader: KeyspaceLeading {}
 
+extension KeyspaceLeading {
+  /// Runs commands that read, at one moment. Unlike a closure, this also works if the leader is a Redis.
+  package func readTogether(_ commands: KeyspaceCommand<Reply>...) async throws -> [Reply] {
+    let requests: [KeyspaceRequest] = commands.map(\.request)
+    switch Backend(self) {
+    case .node(let leader, _): return try await leader.replies(toTransaction: requests).map { try $0.get() }
+    case .simulated(let leader): return try await leader.replies(toTransaction: requests).map { try $0.get() }
+    case .cluster(let cluster): return try await cluster.replies(toTransaction: requests).map { try $0.get() }
+    case .foreign:
+      var replies: [Reply] = []
+      for command in commands { replies.append(try await run(command)) }
+      return replies
+    }
+  }
+}
+
 /// The leader of a store that also runs closures.
 package protocol NodeLeading: KeyspaceLeading, CommitHost {
   var store: any KeyspaceTransacting { get }
   var recordHost: any RecordHost { get }
+
+  /// Also asks for the leader's position. So it returns only when this instance shows the write, even if the leader keeps no receipts.
+  func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken)
+
+  /// Runs commands between `MULTI` and `EXEC`.
+  func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>]
 }
 
 extension Leader: NodeLeading {

@@ -53,8 +53,13 @@ public struct Leader: Sendable {
 
   /// As ``run(_:)``, and also returns the position in the leader's log after the command. With ``ReadConsistency/after(_:)`` any node shows
   /// what was written.
+  @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
     obstacles?.noteMissing("tokens from runWithToken", advice: "use run, and read with .leader")
+    return try await runWithPosition(command)
+  }
+
+  package func runWithPosition<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
     var batch = ForwardedBatch([command.request], node)
     batch.wantsToken = true
     let outcome = try await perform(batch)
@@ -70,6 +75,7 @@ public struct Leader: Sendable {
   /// not at all, such as a transfer of money, use `node.transaction`.
   ///
   /// - Throws: as ``run(_:)``, except for errors of the commands themselves.
+  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
   public func transaction<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>
   ) async throws -> (repeat Result<each Value, TernError>) {
@@ -83,12 +89,13 @@ public struct Leader: Sendable {
   }
 
   /// The same, for any number of commands with one type of result.
+  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
     return zip(commands, try await replies(toTransaction: commands.map(\.request))).map { decoded($0, $1) }
   }
 
-  private func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>] {
+  package func replies(toTransaction requests: [KeyspaceRequest]) async throws -> [Result<Reply, TernError>] {
     noteObstacles(of: requests, isTransaction: true)
     return try await following {
       var batch = ForwardedBatch(requests, node)

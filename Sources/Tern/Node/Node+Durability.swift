@@ -27,6 +27,7 @@ extension Node {
   /// - Throws: the errors of `write`. ``TernError/Code/refused``: this node cannot promise that, and nothing was
   ///   applied. ``TernError/Code/outcomeUnknown``: the write was applied here but may not survive, as no quorum held it within
   ///   `tern-quorum-timeout`, or the disk took longer than ten seconds.
+  @available(*, deprecated, message: "use transaction(durability:) { db in … }, which also works on a follower")
   @discardableResult
   public nonisolated(nonsending) func write<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
@@ -37,6 +38,7 @@ extension Node {
 
   /// As ``write(database:durability:fileID:line:_:)``, and also returns the log's position after the write. With
   /// ``ReadConsistency/after(_:)`` any node of the cluster shows what was written.
+  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
   public nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
@@ -70,6 +72,7 @@ extension Node {
   ///
   /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/refused`` if this node does not lead a quorum,
   ///   ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that it still does.
+  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
   public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value

@@ -256,8 +256,8 @@ public final class Node: Service, Sendable {
 
   /// Writes, on this thread, as one transaction: clients, replicas and the log see all of it or nothing. If `body` throws, everything is
   /// undone and the log does not grow. That costs a copy of the path to each key that `body` changes, and nothing if `body` cannot throw.
-  /// The call returns when the write is applied here. ``write(database:durability:fileID:line:_:)`` also waits for the disk or for
-  /// replicas.
+  /// The call returns when the write is applied here. In a cluster, use `transaction` instead, which works on every instance
+  /// and waits for the quorum.
   ///
   /// - Throws: errors of `body`; ``TernError/Code/readOnly``, ``TernError/Code/refused``, ``TernError/Code/loading``,
   ///   ``TernError/Code/noSuchDatabase``, ``TernError/Code/notRunning``, ``TernError/Code/reentrant``.

@@ -202,6 +202,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   /// Not available: a cluster has no common log in which a command could have a position.
   ///
   /// - Throws: ``TernError/Code/refused``. Nothing is sent.
+  @available(*, deprecated, message: "use run(_:), within ConsistencyToken.ofWrites if another instance needs a token")
   public func runWithToken<Value>(_ command: KeyspaceCommand<Value>) async throws -> (value: Value, token: ConsistencyToken) {
     throw TernError(.refused, "a Redis Cluster has no common log, so there are no tokens: read from the primary (reads: .primary)")
   }
@@ -209,6 +210,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   /// Runs commands as one transaction. All their keys must be in one slot.
   ///
   /// - Throws: as ``run(_:)-(KeyspaceCommand<Value>)``, except for errors of the commands themselves.
+  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
   public func transaction<each Value>(
     _ commands: repeat KeyspaceCommand<each Value>
   ) async throws -> (repeat Result<each Value, TernError>) {
@@ -220,6 +222,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   }
 
   /// The same, for any number of commands with one type of result.
+  @available(*, deprecated, message: "use transaction { db in … }, which undoes all writes if one fails")
   public func transaction<Value>(_ commands: [KeyspaceCommand<Value>]) async throws -> [Result<Value, TernError>] {
     guard !commands.isEmpty else { return [] }
     return zip(commands, try await replies(toTransaction: commands.map(\.request))).map { decoded($0, $1) }

@@ -19,7 +19,7 @@ final class UnwaitedWrites: Sendable {
   /// A closure of the program.
   func note(_ file: StaticString, _ line: UInt) {
     guard isNew(file, line) else { return }
-    tell("\(file):\(line)", "try await node.write(durability: .configured) { … }")
+    tell("\(file):\(line)", "try await node.transaction { … }")
   }
 
   /// A single operation; `method` is its name with its labels.

@@ -67,6 +67,7 @@ import Testing
     return "none"
   }
 
+  @available(*, deprecated)
   private func usesOfSeveralSlots(_ node: Node) -> [Use] {
     [
       Use { try await node.transaction { db in for key in ["a", "b"] { try db.increment(key) } } },
@@ -76,6 +77,7 @@ import Testing
     ]
   }
 
+  @available(*, deprecated)
   private func usesOfOwnData(_ node: Node) -> [Use] {
     let tickets: RecordCollection<Ticket> = node.collection(Ticket.self)
     return [
@@ -145,6 +147,7 @@ import Testing
     _ = try await sessions.use(try await sessions.begin(1))
   }
 
+  @available(*, deprecated)
   @Test func `each call that is listed fails after a forced switch, and the others work`() async throws {
     let cluster: RedisCluster = try RedisCluster(hasReplicas: false)
     let node: Node = try Self.started()
@@ -178,6 +181,7 @@ import Testing
     try await work(on: node, round: "after")
   }
 
+  @available(*, deprecated)
   @Test func `slots do not matter on a single server`() async throws {
     let target: RedisServer = try RedisServer(port: try FreePorts.one())
     let node: Node = try Self.started()
@@ -218,6 +222,7 @@ import Testing
     try await waitUntil("it is listed") { try mirror.status.obstacles.first?.hasPrefix("the calls of other instances are unknown") == true }
   }
 
+  @available(*, deprecated)
   @Test func `a follower's calls hold back the switch through a failover, until a deploy has removed them`() async throws {
     let cluster: RedisCluster = try RedisCluster(hasReplicas: false)
     let folder: TemporaryDirectory = try TemporaryDirectory()

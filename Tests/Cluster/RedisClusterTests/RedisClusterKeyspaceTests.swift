@@ -50,6 +50,7 @@ import Testing
   }
 
   /// A program's typical use of the leader of its cluster.
+  @available(*, deprecated)
   private func use(_ store: any KeyspaceLeading) async throws {
     try await store.set("name", "Ada", expiresIn: .seconds(100))
     #expect(try await store.get("name", as: String.self) == "Ada")
@@ -124,6 +125,7 @@ import Testing
     #expect(try await mails.counts() == JobCounts())
   }
 
+  @available(*, deprecated)
   @Test func `code for the leader runs on a cluster, through a slot that moves and a server that dies`() async throws {
     let node = try Node()
     try node.start()
@@ -145,6 +147,7 @@ import Testing
     #expect(try await store.get("after:7", as: Int.self) == 7)
   }
 
+  @available(*, deprecated)
   private func useAllServers(_ store: RedisClusterKeyspace, _ cluster: RedisCluster) async throws {
     await #expect { try await store.run(.mget(keys: ["a", "b"])) } throws: { ($0 as? TernError)?.code == .severalSlots }
     await #expect { try await store.transaction(.incr("a"), .dbsize()) } throws: { _ in true }
@@ -164,6 +167,7 @@ import Testing
     for key in ["a", "b", "c"] { #expect(try await store.run(.command("EVALSHA", script.bytes ?? "", 1, key)).string == key) }
   }
 
+  @available(*, deprecated)
   private func useMovingSlots(_ store: RedisClusterKeyspace, _ cluster: RedisCluster) async throws {
     let isOver = Flag()
     let writer = Task { () -> Int in

@@ -113,7 +113,8 @@ private struct RefusalTrial: Sendable {
       var writes = (0..<Int.random(in: 1...3, using: &random)).compactMap { _ in Write.allCases.randomElement(using: &random) }
       writes = number % 4 == 2 ? [.replaceList] : [.increment] + writes + [.push]
       let key = Bytes("{\(list(for: writes).hashTag ?? "cart")}unchecked")
-      _ = try await servers.store.transaction(.del(keys: [key]), .rpush(key, elements: ["first"]))
+      _ = try await servers.store.run(.del(keys: [key]))
+      _ = try await servers.store.run(.rpush(key, elements: ["first"]))
       var isApplied = false
       var remains = ""
       func attempt(on store: RedisClusterKeyspace) async throws {

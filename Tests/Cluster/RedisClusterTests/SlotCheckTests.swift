@@ -62,6 +62,7 @@ import Testing
     }
   }
 
+  @available(*, deprecated)
   @Test func `commands, transactions and scripts are refused with their place, and change nothing`() async throws {
     let node = try started(.refuse)
     defer { node.stop() }
@@ -86,6 +87,7 @@ import Testing
     _ = try await node.leader.run(Swap(first: "{x}a", second: "{x}b"), once: "{x}id")
   }
 
+  @available(*, deprecated)
   @Test func `a method can still be passed as a function`() async throws {
     let node: Node = try started(.refuse)
     defer { node.stop() }
@@ -97,6 +99,7 @@ import Testing
     await #expect { try await count(["a", "b"]) } throws: { ($0 as? TernError)?.message.hasPrefix("EXISTS: the keys ") == true }
   }
 
+  @available(*, deprecated)
   @Test func `a simulated cluster checks as well`() throws {
     let cluster = SimulatedCluster(seed: 1, nodes: 1, sentinels: 1, clients: 0)
     _ = cluster.run(for: .seconds(20), untilSettled: true)

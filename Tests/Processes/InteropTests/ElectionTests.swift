@@ -246,6 +246,7 @@ import Testing
     func release() { gate.signal() }
   }
 
+  @available(*, deprecated)
   @Test func `a cancelled write reports its outcome, and is applied once or not at all`() async throws {
     let trio = try await NodeTrio(isFirstKillable: false)
     let outcomes = WriteOutcomes()

@@ -63,6 +63,9 @@ import Testing
     let byState = try tickets.where(\.owner == "ada").count(by: \.state)
     let oldest = try tickets.minimum(\.opened)
     #expect(byState == [.open: 1] && oldest == latest?.opened)
+    let list = try await tickets.where(\.owner == "ada").page(20, .local)
+    let current = try await tickets.get(7, .leader)
+    #expect(list.map(\.id) == [7] && current?.id == 7)
     let closed = try await tickets.where(\.owner == "ada").update { $0.state = .closed }
     try await tickets.where(\.state == .closed).delete()
     #expect(try closed == 1 && tickets.count() == 0)
@@ -117,7 +120,7 @@ import Testing
     let notes = node.collection(Note.self)
     let note = try await notes.insert { id in Note(id: id, author: "ada", text: "Hello") }
     try await notes.update(note.id) { $0.text += ", world" }
-    let page = try notes.where(\.author == "ada").page(20)
+    let page = try await notes.where(\.author == "ada").page(20, .local)
     try await node.leader.set("greeting", "Hello", expiresIn: .seconds(3600))
     let visits = try await node.leader.increment("visits")
     let greeting = try await node.leader.get("greeting", as: String.self)

@@ -19,6 +19,19 @@ struct Bump: CustomCommand {
   func run(_ db: borrowing Writer) throws -> Int { try db.increment("count") }
 }
 
+/// Calls through a protocol get no warning.
+private protocol DeprecatedWrites {
+  func countDurably() throws -> Int
+  func countByCommands() throws -> Int
+}
+
+extension SimulatedInstance: DeprecatedWrites {
+  @available(*, deprecated)
+  fileprivate func countDurably() throws -> Int { try write(durability: .configured) { try $0.increment("count") } }
+  @available(*, deprecated)
+  fileprivate func countByCommands() throws -> Int { try leader().transaction(.incrby("count", increment: 2), .decr("count")).1.get() }
+}
+
 /// Keeps the methods that leave the main actor on its queue, so that a seed decides their order.
 final class MainQueue: TaskExecutor {
   private static let shared = MainQueue()
@@ -87,9 +100,9 @@ extension SimulatedCluster {
     return [
       ("transaction", "count", { try await $0.transaction { try $0.increment("count") } }),
       ("transaction once", "count", { try await $0.transaction(once: id) { try $0.increment("count") } }),
-      ("durable write", "count", { try $0.write(durability: .configured) { try $0.increment("count") } }),
+      ("durable write", "count", { try ($0 as any DeprecatedWrites).countDurably() }),
       ("command", "count", { try $0.leader().run(.incr("count")) }),
-      ("commands", "count", { try $0.leader().transaction(.incrby("count", increment: 2), .decr("count")).1.get() }),
+      ("commands", "count", { try ($0 as any DeprecatedWrites).countByCommands() }),
       ("script", "count", { try $0.leader().run(.command("EVAL", "return redis.call('incr', 'count')", 0)).integer ?? 0 }),
       ("custom command", "count", { try $0.leader().run(Bump()) }),
       ("custom command once", "count", { try $0.leader().run(Bump(), once: id, rememberedFor: .seconds(600)) }),

@@ -37,7 +37,7 @@ private struct Visitor: Record, Equatable {
     // A process that has never met the referring type sends a DEL.
     func deleteShelf() async throws {
       if sendsPlainDelete {
-        _ = try await (other.leader() as any KeyspaceLeading).runWithToken(.command("DEL", "shelf:a"))
+        _ = try other.leader().runWithPosition(.command("DEL", "shelf:a"))
       } else {
         try await shelves.delete("a")
       }

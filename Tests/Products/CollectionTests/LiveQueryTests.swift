@@ -66,6 +66,7 @@ import Testing
     try await ended.value
   }
 
+  @available(*, deprecated)
   @Test func `a write that a failover undoes is never delivered`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum, storage: .always)
     #expect(cluster.run(for: .seconds(20), untilSettled: true))

@@ -94,6 +94,7 @@ private struct Desk {
     #expect(try desk.leader.read { [try $0.get("gone", as: Int.self), try $0.get("kept", as: Int.self)] } == [nil, 10])
   }
 
+  @available(*, deprecated)
   @Test func `an instance fails where a node would`() async throws {
     let desk = try await Desk()
     let take = { (store: SimulatedInstance) in try store.write(durability: .configured) { try $0.increment("stock", by: -1) } }

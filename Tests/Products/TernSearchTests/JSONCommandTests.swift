@@ -40,6 +40,7 @@ import Testing
     #expect(try node.jsonClear("k", path: a) == 1 && node.jsonDel("k") == 1 && node.exists(keys: ["k"]) == 0)
   }
 
+  @available(*, deprecated)
   @Test func `values are coded in closures, snapshots and transactions`() async throws {
     let node: Node = try runningNode()
     defer { node.stop() }

@@ -19,6 +19,7 @@ private actor Desk {
     calls += 1
   }
 
+  @available(*, deprecated)
   func use(node: Node) async throws {
     try await node.write(durability: .configured) { _ in note() }
     let token: ConsistencyToken = try await node.writeWithToken(durability: .configured) { _ in note() }.token
@@ -39,6 +40,7 @@ private actor Desk {
     }
   }
 
+  @available(*, deprecated)
   func use(store: any KeyspaceTransacting) async throws {
     try await store.write(durability: .configured) { _ in note() }
     _ = try await store.writeWithToken(durability: .configured) { _ in note() }
@@ -86,6 +88,7 @@ private actor Desk {
 @Suite struct ActorTests {
   private let clock: VirtualClock = VirtualClock()
 
+  @available(*, deprecated)
   @Test func `closures of a node, its leader and its services use the state of an actor`() async throws {
     let node: Node = try clock.startNode()
     defer { node.stop() }
@@ -97,6 +100,7 @@ private actor Desk {
     #expect(await desk.calls == 18)
   }
 
+  @available(*, deprecated)
   @Test func `so do those of a simulated cluster`() async throws {
     let cluster: SimulatedCluster = SimulatedCluster(seed: 1, clients: 0, durability: .quorum)
     let desk: Desk = Desk()
@@ -105,6 +109,7 @@ private actor Desk {
     #expect(await desk.calls == 5)
   }
 
+  @available(*, deprecated)
   @Test func `a closure returns to its actor after a follower has waited for the leader`() async throws {
     let trio: VirtualTrio = try await VirtualTrio()
     let follower: Node = try #require(trio[(try await trio.leader() + 1) % 3])
@@ -115,6 +120,7 @@ private actor Desk {
     await trio.stopAll()
   }
 
+  @available(*, deprecated)
   @Test @MainActor func `closures use the state of the main actor`() async throws {
     let node: Node = try started()
     defer { node.stop() }

@@ -40,22 +40,20 @@ struct Take: CustomCommand {
 }
 
 @Suite struct DocumentationSnippets {
-  @Test func `a lost answer does not sell twice`() throws {
-    let cluster = SimulatedCluster(seed: 10, clients: 0, durability: .quorum, storage: .always)
+  @Test func `a lost answer does not sell twice`() async throws {
+    let cluster = SimulatedCluster(seed: 10, instances: 3)
     cluster.register(Take.self)
-    #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    try cluster.write(durability: .configured) { db in try db.set("stock:pen", 5) }
+    try await cluster.transaction { db in try db.set("stock:pen", 5) }
     cluster.crashBeforeNextAcknowledgement()
     let left = try cluster.leader().run(Take(item: "pen", count: 1), once: "order:1", rememberedFor: .seconds(60))
     #expect(left == 4)
   }
 
-  @Test(arguments: 20..<26) func `a user's commands run once under random faults`(seed: UInt64) throws {
-    let cluster = SimulatedCluster(seed: seed, clients: 0, durability: .quorum, storage: .always)
+  @Test(arguments: 20..<26) func `a user's commands run once under random faults`(seed: UInt64) async throws {
+    let cluster = SimulatedCluster(seed: seed, instances: 3)
     cluster.commandLimit = .seconds(120)
     cluster.register(Take.self)
-    #expect(cluster.run(for: .seconds(20), untilSettled: true))
-    try cluster.write(durability: .configured) { db in try db.set("stock:pen", 9) }
+    try await cluster.transaction { db in try db.set("stock:pen", 9) }
     cluster.sufferFaults(.mixed, for: .seconds(30))
     for order in 0..<9 {
       try cluster.leader().run(Take(item: "pen", count: 1), once: "order:\(order)", rememberedFor: .seconds(600))
@@ -101,7 +99,7 @@ struct Take: CustomCommand {
     let leader = try #require(cluster.leader)
     try cluster.isolate(leader)
     #expect {
-      try cluster.write(durability: .configured) { db in try db.increment("visits") }
+      try cluster.writeAndWait { db in try db.increment("visits") }
     } throws: { error in
       (error as? TernError)?.isOutcomeUnknown == true
     }

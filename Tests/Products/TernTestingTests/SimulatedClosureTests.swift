@@ -89,6 +89,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(value == 1)
   }
 
+  @available(*, deprecated)
   @Test func `a closure waits for a failover, and finds the acknowledged writes`() throws {
     let cluster = try settled(44)
     let first = try #require(cluster.leader)
@@ -107,6 +108,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(seen == 2)
   }
 
+  @available(*, deprecated)
   @Test func `a write of a leader that is cut off is not known, and is taken back by the next leader`() throws {
     let cluster = try settled(45)
     let first = try #require(cluster.leader)
@@ -124,6 +126,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(new == 1)
   }
 
+  @available(*, deprecated)
   @Test func `a write that does not wait is lost with a leader that was cut off`() throws {
     let cluster = try settled(46)
     let first = try #require(cluster.leader)
@@ -136,6 +139,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(!there)
   }
 
+  @available(*, deprecated)
   @Test(arguments: [Node.Durability.async, .quorum])
   func `of a leader that crashes within a closure, nothing is committed`(durability: Node.Durability) throws {
     let cluster = try settled(47)
@@ -151,6 +155,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(value == nil)
   }
 
+  @available(*, deprecated)
   @Test func `while no node is up nothing is applied`() throws {
     let cluster = try settled(48)
     try cluster.write(durability: .configured) { db in try db.set("n", 1) }
@@ -166,6 +171,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(value == 1)
   }
 
+  @available(*, deprecated)
   @Test func `a durability that the cluster cannot promise is refused, and nothing is applied`() throws {
     let cluster = try settled(49, .async)
     #expect(code { try cluster.write(durability: .quorum) { db in try db.set("n", 1) } } == .refused)
@@ -179,6 +185,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(try quorum.exists("n"))
   }
 
+  @available(*, deprecated)
   @Test func `the durability of the cluster can also be requested by name`() throws {
     let quorum = try settled(55)
     try quorum.write(durability: .configured) { db in try db.set("n", 1) }
@@ -191,6 +198,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     try cluster.write(durability: .configured) { db in try db.set("n", 1) }
   }
 
+  @available(*, deprecated)
   @Test func `declared commands run on the leader, each with its result`() throws {
     let cluster = try settled(51)
     let (left, right, wrong) = try cluster.leader().transaction(
@@ -206,6 +214,7 @@ private func waitForAnother(than first: String, _ cluster: SimulatedCluster) thr
     #expect(code { try third.run(.command("NOSUCH")) } == .other)
   }
 
+  @available(*, deprecated)
   @Test func `a token is good on every later leader, if the cluster is a quorum`() throws {
     let cluster = try settled(52)
     let (sum, token) = try cluster.leader().runWithToken(.incr("n"))

@@ -20,7 +20,7 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
   let cluster = SimulatedCluster(seed: seed, clients: 0, durability: .quorum, storage: .always)
   cluster.register(Buy.self)
   try #require(cluster.run(for: .seconds(20), untilSettled: true), "\(cluster.transcript.suffix(20))")
-  try cluster.write(durability: .configured) { db in try db.set("stock:pen", 5) }
+  try cluster.writeAndWait { db in try db.set("stock:pen", 5) }
   return cluster
 }
 
@@ -70,6 +70,7 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
 }
 
 @Suite struct SimulatedTroubleTests {
+  @available(*, deprecated)
   @Test func `a leader that has lost its quorum does not write`() throws {
     let cluster = try settled(91)
     let first = try #require(cluster.leader)
@@ -93,6 +94,7 @@ private func settled(_ seed: UInt64) throws -> SimulatedCluster {
     #expect(left == 5)
   }
 
+  @available(*, deprecated)
   @Test func `a leader can crash between a write and its answer`() throws {
     for isCommand in [false, true] {
       let cluster = try settled(93)

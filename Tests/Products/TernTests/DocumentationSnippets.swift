@@ -106,8 +106,8 @@ enum DocumentationSnippets {
     let port = try #require(primary.port)
     let replica = try Node(configuration: .init(replicaOf: .init(host: "127.0.0.1", port: port)))
     try replica.start()
-    let (_, token) = try await replica.leader.runWithToken(.set("user:7", to: "Ada"))
-    let name = try await replica.read(.after(token)) { db in try db.get("user:7", as: String.self) }
+    try await replica.leader.set("user:7", "Ada")
+    let name = try await replica.read(.leader) { db in try db.get("user:7", as: String.self) }
     replica.stop()
     primary.stop()
     return name
@@ -223,8 +223,8 @@ enum DocumentationSnippets {
   }
 
   static func freshness(_ node: Node) async throws -> [Int] {
-    let (sum, token) = try await node.leader.runWithToken(.incr("visits"))
-    let seen = try await node.read(.after(token)) { db in try db.get("visits", as: Int.self) ?? 0 }
+    let (sum, token) = try await ConsistencyToken.ofWrites { try await node.leader.incr("visits") }
+    let seen = try await node.read(token.map { .after($0) } ?? .local) { db in try db.get("visits", as: Int.self) ?? 0 }
     let newest = try await node.read(.leader) { db in try db.get("visits", as: Int.self) ?? 0 }
     let recent = try await node.read(.atMost(behind: .seconds(1))) { db in db.count }
     return [sum, seen, newest, recent]

@@ -62,6 +62,7 @@ import Testing
 
   // MARK: outcomes of writes
 
+  @available(*, deprecated)
   @Test func `an undecodable reply arrives after the write, and the error reports that`() async throws {
     try await withPair { primary, replica in
       let refused = TernError(.notConvertible, "no use for it")

@@ -17,6 +17,7 @@ private final class SharedTally: Sendable {
 }
 
 @Suite struct LeaderClusterTests {
+  @available(*, deprecated)
   @Test func `clients keep counting on all members during a rolling restart, and no acknowledged write is lost`() async throws {
     let trio = try await VirtualTrio()
     _ = try await trio.leader()

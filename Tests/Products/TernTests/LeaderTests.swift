@@ -59,6 +59,7 @@ import VirtualClock
     }
   }
 
+  @available(*, deprecated)
   @Test func `a declared transaction is one on the leader, with a result for each command`() async throws {
     try await withPair { primary, replica in
       for node in [replica, primary] {
@@ -76,6 +77,7 @@ import VirtualClock
     }
   }
 
+  @available(*, deprecated)
   @Test func `commands for another database change that one, from everywhere`() async throws {
     try await withPair { primary, replica in
       for (i, node) in [replica, primary].enumerated() {
@@ -102,6 +104,7 @@ import VirtualClock
     }
   }
 
+  @available(*, deprecated)
   @Test func `a database that the leader has not is an error, and nothing is applied to another`() async throws {
     try await withPair { primary, replica in
       for node in [replica, primary] {
@@ -179,6 +182,7 @@ import VirtualClock
     }
   }
 
+  @available(*, deprecated)
   @Test func `a token brings one's own writes to every node`() async throws {
     try await withPair { primary, replica in
       for i in 1...50 {
@@ -300,6 +304,7 @@ import VirtualClock
     }
   }
 
+  @available(*, deprecated)
   @Test func `durabilities that the leader cannot promise are refused, and nothing is applied`() async throws {
     try await withPair { primary, replica in
       for node in [primary, replica] {
@@ -314,6 +319,7 @@ import VirtualClock
     }
   }
 
+  @available(*, deprecated)
   @Test func `a node alone writes as durably as it is configured, and says what to ask for instead of a quorum`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
@@ -331,6 +337,7 @@ import VirtualClock
     #expect(kept == 2)
   }
 
+  @available(*, deprecated)
   @Test func `a value of one's own type is part of a declared transaction`() async throws {
     try await withPair { primary, replica in
       let key: Key<[Int]> = "list"
@@ -347,6 +354,7 @@ import VirtualClock
     }
   }
 
+  @available(*, deprecated)
   @Test func `a write can wait for the disk, here and from a follower`() async throws {
     let folder = TemporaryFolder()
     let primary = try clock.startNode(
@@ -368,6 +376,7 @@ import VirtualClock
     }
   }
 
+  @available(*, deprecated)
   @Test func `waiting for the disk with appendfsync no is refused, and nothing is applied`() async throws {
     let folder = TemporaryFolder()
     let primary = try clock.startNode(

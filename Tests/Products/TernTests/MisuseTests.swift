@@ -40,6 +40,7 @@ struct CollectingHandler: LogHandler {
     while clock.now < end {}
   }
 
+  @available(*, deprecated)
   @Test func `a closure that holds the node for long is logged once, with its length and place`() async throws {
     let collected = Collected()
     let node = try watched(.milliseconds(2), collected)
@@ -91,6 +92,7 @@ struct CollectingHandler: LogHandler {
   private typealias SynchronousCall = (name: String, call: @Sendable (Node) throws -> Void)
 
   /// Every call that a program can make, on a running node and on a stopped one.
+  @available(*, deprecated)
   private static let calls: [Call] =
     synchronousCalls.map { one -> Call in (name: one.name, call: { node in try one.call(node) }) } + asynchronousCalls
 
@@ -119,6 +121,7 @@ struct CollectingHandler: LogHandler {
     ("set a value", { try $0.set("c" as Key<[Int]>, [1]) }),
   ]
 
+  @available(*, deprecated)
   private static let asynchronousCalls: [Call] = [
     (
       "optimistic",
@@ -135,6 +138,7 @@ struct CollectingHandler: LogHandler {
     ("blpop", { _ = try await $0.blpop(keys: ["none"], timeout: 0.01) }),
   ]
 
+  @available(*, deprecated)
   @Test func `every call on a node that is not running throws notRunning`() async throws {
     let node = try Node()
     for (name, call) in Self.calls { #expect(await code { try await call(node) } == .notRunning, "\(name)") }
@@ -317,6 +321,7 @@ struct CollectingHandler: LogHandler {
     #expect(try node.mget(keys: ["a", "b"]) == ["1", "2"])
   }
 
+  @available(*, deprecated)
   @Test func `a task that is cancelled while its write waits for the disk gets the outcome`() async throws {
     let folder = TemporaryFolder()
     let node = try started(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))

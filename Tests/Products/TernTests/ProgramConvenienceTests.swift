@@ -112,7 +112,7 @@ import Testing
     }
     #expect(collected.all.count == 4)
     #expect(collected.all[0].contains("Shop/main.swift:12 writes without waiting for the quorum"))
-    #expect(collected.all[0].contains("node.write(durability: .configured)"))
+    #expect(collected.all[0].contains("node.transaction {"))
     #expect(collected.all[2].contains("try await node.leader.set(…)"))
   }
 

@@ -183,6 +183,7 @@ private func library(_ name: String = "counts", adding amount: Int) -> String {
     }
   }
 
+  @available(*, deprecated)
   @Test func `a follower that begins to lead brings its program's libraries`() async throws {
     let primary = try started(.init(port: 0, text: "repl-diskless-sync-delay 0"))
     defer { primary.stop() }

@@ -110,6 +110,7 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
   private struct Counter {
     let store: any KeyspaceTransacting
 
+    @available(*, deprecated)
     func count() async throws -> [Int] {
       let inClosure = try store.write { db in try db.increment("n") }
       let durable = try await store.write(durability: .async) { db in try db.increment("n") }
@@ -123,6 +124,7 @@ private func use(_ db: borrowing some KeyspaceWriting & ~Copyable) throws -> [St
     }
   }
 
+  @available(*, deprecated)
   @Test func `a program runs on whatever closures run on`() async throws {
     let node = try started()
     defer { node.stop() }

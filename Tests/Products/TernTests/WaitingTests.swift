@@ -169,6 +169,7 @@ import Testing
     return numbers
   }
 
+  @available(*, deprecated)
   @Test func `elements that a waiting command returns are held by the quorum, or the outcome is unknown`() async throws {
     let folders = [TemporaryFolder(), TemporaryFolder()]
     defer { withExtendedLifetime(folders) {} }

@@ -77,7 +77,7 @@ struct Trial {
 
   /// Runs a closure on the leader. See `outcome`.
   func attempt<Value: Sendable>(_ body: (borrowing Writer) throws -> Value) -> (value: Value?, isUnknown: Bool) {
-    outcome { try cluster.write(durability: .configured, body) }
+    outcome { try cluster.writeAndWait(body) }
   }
 
   /// Returns the value of a write. If it failed, returns nil, and whether it may have been applied.

@@ -54,8 +54,8 @@ router.post("/counters/:name") { request, context -> String in
   let name = try context.parameters.require("name")
   return try await asResponse {
     // Here or on the instance that leads, acknowledged by two of three; a failover is waited for.
-    let (sum, token) = try await node.leader.runWithToken(.incr(counters[name]))
-    return "\(sum) \(token)\n"
+    let (sum, token) = try await ConsistencyToken.ofWrites { try await node.leader.incr(counters[name]) }
+    return "\(sum) \(token?.description ?? "")\n"
   }
 }
 

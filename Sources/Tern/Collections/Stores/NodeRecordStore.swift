@@ -99,13 +99,13 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   }
 
   nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool {
-    try await leader.runWithToken(.command("DEL", try schema.key(id).name)).value.integer == 1
+    try await leader.runWithPosition(.command("DEL", try schema.key(id).name)).value.integer == 1
   }
 
   nonisolated(nonsending) func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
     let key: Bytes = try schema.key(id).name
     let command: KeyspaceCommand<Reply> = lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)
-    return try await leader.runWithToken(command).value.integer == 1
+    return try await leader.runWithPosition(command).value.integer == 1
   }
 
   nonisolated(nonsending) func update(_ query: RecordQuery<Value>, at site: CallSite, _ change: (inout Value) throws -> Void) async throws

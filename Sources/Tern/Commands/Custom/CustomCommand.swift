@@ -85,7 +85,7 @@ extension Writer {
 }
 
 extension KeyspaceCommand {
-  /// A command of the program, for ``Leader/transaction(_:)`` and ``Leader/runWithToken(_:)``.
+  /// A command of the program, for the calls that take a ``KeyspaceCommand``.
   ///
   /// - Throws: ``TernError/Code/notEncodable``.
   @_disfavoredOverload

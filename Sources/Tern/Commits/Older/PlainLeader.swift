@@ -5,7 +5,7 @@ internal import TernEngine
 struct PlainLeader {
   private static let attemptsMax: Int = 64
 
-  let leader: any KeyspaceLeading
+  let leader: any NodeLeading
   /// For a record: the collection's name, and a check of its unique indexes on this instance.
   var collection: (name: String, checkUnique: @Sendable (_ key: Bytes, _ value: Bytes) async throws -> Void)?
 
@@ -50,16 +50,16 @@ struct PlainLeader {
     }
   }
 
-  /// Leaves the checks to the leader, as far as it can make them. With a token, a call waits until this instance shows its effect.
+  /// Leaves the checks to the leader, as far as it can make them.
   private nonisolated(nonsending) func send(_ put: PutRecord) async throws -> Bool {
     guard let collection else { return try await leader.run(put.plain) }
-    do { return try await leader.runWithToken(try .command(put)).value } catch let error as TernError {
+    do { return try await leader.runWithPosition(try .command(put)).value } catch let error as TernError {
       let isUnknown: Bool = TernError.unknownCommand(PutRecord.name, answer: error).code == .unknownCommand
       guard isUnknown || error.code == .noIndex else { throw error }
       if !put.uniqueIndexes.isEmpty { try await collection.checkUnique(put.key, put.value) }
       var checked: PutRecord = put
       checked.uniqueIndexes = ""
-      return try await leader.runWithToken(isUnknown ? put.plain : try .command(checked)).value
+      return try await leader.runWithPosition(isUnknown ? put.plain : try .command(checked)).value
     }
   }
 }

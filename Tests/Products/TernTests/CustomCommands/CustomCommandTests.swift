@@ -76,6 +76,7 @@ private func withShop<Value>(_ configuration: Node.Configuration = .init(port: 0
     }
   }
 
+  @available(*, deprecated)
   @Test func `arguments and results of all kinds arrive as they were`() async throws {
     try await withShop { node in
       let calls = [

@@ -9,8 +9,10 @@ struct Leaderboard<Store: KeyspaceTransacting>: Sendable {
 
   /// Returns the new total, and a token that makes `top` include it.
   @discardableResult
-  func add(_ points: Double, to player: String) async throws -> (sum: Double, token: ConsistencyToken) {
-    let (sum, token) = try await store.leader().runWithToken(.zincrby(name, increment: points, member: player))
+  func add(_ points: Double, to player: String) async throws -> (sum: Double, token: ConsistencyToken?) {
+    let (sum, token) = try await ConsistencyToken.ofWrites {
+      try await store.leader().run(.zincrby(name, increment: points, member: player))
+    }
     return (sum, token)
   }
 
@@ -66,6 +68,7 @@ struct Leaderboard<Store: KeyspaceTransacting>: Sendable {
     let (here, there) = (Leaderboard(store: primary, name: "board"), Leaderboard(store: replica, name: "board"))
     for i in 1...10 {
       let (_, token) = try await (i.isMultiple(of: 2) ? here : there).add(1, to: "ada")
+      #expect(token != nil)
       #expect(try await there.top(1, after: token).first?.points == Double(i))
     }
   }

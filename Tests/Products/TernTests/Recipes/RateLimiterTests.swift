@@ -14,10 +14,11 @@ struct RateLimiter<Store: KeyspaceTransacting>: Sendable {
 
   /// Returns whether the request is within the limit. Works on every instance. The window starts with the first request.
   func allow(_ client: String) async throws -> Bool {
-    let milliseconds = Int(window / .milliseconds(1))
-    let (count, _) = try await store.leader().transaction(
-      .incr(requests[client]), .pexpire(requests[client], milliseconds: milliseconds, condition: .nx))
-    return try count.get() <= limit
+    try await store.transaction { db in
+      let count = try db.increment(requests[client])
+      if count == 1 { db.expire(requests[client], in: window) }
+      return count <= limit
+    }
   }
 
   /// The same with a sliding window. Works on the instance that leads.
