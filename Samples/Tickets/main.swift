@@ -28,8 +28,8 @@ struct Desk: Service {
         let title: String = "Printer \(Int.random(in: 1...999)) jams"
         let ticket: Ticket = try await tickets.insert { id in Ticket(id: id, owner: owner, title: title) }
         logger.info("stored ticket \(ticket.id) in \(Int((.now - began) / .milliseconds(1))) ms: \(owner), \(title)")
-        let count: Int = try tickets.where(\.owner == owner).count()
-        let total: Int = try tickets.count()
+        let count: Int = try await tickets.where(\.owner == owner).count(.local)
+        let total: Int = try await tickets.count(.local)
         logger.info("\(owner) has \(count) of \(total) tickets")
       } catch let error as TernError {
         logger.warning("\(error)")
