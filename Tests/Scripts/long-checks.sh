@@ -141,7 +141,7 @@ check_thread() { Tests/Scripts/sanitizers.sh thread; }
 
 # The tests of the modules in the plain debug build, where the standard library checks unsafe buffers.
 check_debug() { TERN_TEST_DEBUG=1 TERN_TEST_SECONDS_MAX=7200 Tests/run.sh --no-parallel --skip '^InteropTests\.'; }
-check_swiftbuild() { Tests/Scripts/readme.sh --build-system swiftbuild; }
+check_swiftbuild() { Tests/Scripts/readme.sh --path --build-system swiftbuild; }
 
 unstable() { Tests/Scripts/Platforms/unstable.sh "$@"; }
 check_macos() { Tests/Scripts/Platforms/macos.py; }

@@ -1,14 +1,20 @@
 #!/usr/bin/env bash
 # Creates the package of the README's section "In your own process", runs its program twice, and compares the output with the README.
-# It depends on Tern as users do, by a git URL and a version: that of a repository with the files of this checkout.
+# It depends on a repository with the files of this checkout, in one of the README's two ways.
 #
-#   Tests/Scripts/readme.sh [OPTION…]       options go to `swift build`, such as --build-system swiftbuild
+#   Tests/Scripts/readme.sh [OPTION…]           by a git URL and a version; options go to `swift build`, such as --build-system swiftbuild
+#   Tests/Scripts/readme.sh --path [OPTION…]    by the path of a copy without tags
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 . "$root/Samples/setup.sh"
 broken() { fail "error: the README's program: $1" "${@:2}"; }
 origin=$root/.build/readme-origin/tern
 version=$(sed -n 's/.*static let current = "\(.*\)"/\1/p' "$root/Sources/Runtime/Node/TernVersion.swift")
+dependency=".package(url: \"file://$origin\", from: \"$version\")"
+if [ "${1:-}" = --path ]; then
+  dependency=".package(name: \"tern\", path: \"$origin\")"
+  shift
+fi
 
 # block KIND NUMBER: that code block of the section.
 block() {
@@ -28,10 +34,11 @@ write() {
   [ "$(head -n 1 <<<"$manifest")" = '// swift-tools-version: 6.2' ] || broken "the section's first block is not a Package.swift"
   grep -q '^import Tern$' "$folder/Sources/Example/main.swift" || broken "the section's second block is not a program"
   [ -s "$folder/expected" ] || broken "the section does not say what it prints"
-  grep -qE "^    \.package\(url: \"https://[^\"]*/tern(\.git)?\", from: \"$version\"\),$" <<<"$manifest" ||
-    broken "its Package.swift does not depend on version $version of Tern by URL"
+  grep -qxF '    .package(name: "tern", path: "../tern"),' <<<"$manifest" || broken "its Package.swift does not depend on Tern by a path"
+  grep -qE "\.package\(url: \"https://[^\"]*/tern(\.git)?\", from: \"$version\"\)" "$root/README.md" ||
+    broken "the section does not say how to depend on version $version of Tern by URL"
   # The path of this checkout may contain anything but a quote or a line break.
-  ORIGIN=$origin awk -F '"' -v OFS='"' '$2 ~ /\/tern(\.git)?$/ { $2 = "file://" ENVIRON["ORIGIN"] } 1' <<<"$manifest" >"$folder/Package.swift"
+  DEPENDENCY=$dependency awk '/path: "\.\.\/tern"/ { $0 = "    " ENVIRON["DEPENDENCY"] "," } 1' <<<"$manifest" >"$folder/Package.swift"
 
   # Its port, unless it is taken.
   port=$(sed -n 's/.*port: \([0-9][0-9]*\),.*/\1/p' "$folder/Sources/Example/main.swift" | head -n 1)
@@ -54,7 +61,7 @@ release() {
   git -C "$origin" init -q
   git -C "$origin" add -A
   git -C "$origin" -c user.name=Tern -c user.email=tern@localhost -c commit.gpgsign=false commit -q -m "Version $version"
-  git -C "$origin" tag "$version"
+  [[ $dependency == *path:* ]] || git -C "$origin" tag "$version"
 }
 # The tag is another commit each time.
 options=(--scratch-path "$root/.build/readme" --disable-dependency-cache --resolver-fingerprint-checking warn "$@")
