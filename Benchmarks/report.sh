@@ -3,21 +3,22 @@
 #
 #   Benchmarks/report.sh [--quick | --short | --full] [--documentation] [--out DIRECTORY] [--a TERN_SERVER] [--b PEER[,PEER]]
 #
-# Runs most scripts of this folder, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report). If one script fails,
+# Runs the main scripts of this folder, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report). If one script fails,
 # the others still run. Throughput, memory, waits, durable writes and failovers are compared with all peers, and the rest with the first.
+# The writes that are lost under faults need root, for network namespaces.
 #
 # Without --b, micromamba installs the peers and etcd from conda-forge into .build/peers. The rows of Swift need tern-writer, tern-service and
 # tern-budget next to TERN_SERVER, and the service needs Valkey as the first peer. Without --b and --postgres, it also installs PostgreSQL
 # and builds PostgresService.
 #
 #   (no option)      more than an hour
-#   --short          fewer rounds and smaller sizes: about an hour
-#   --full           also 10 million keys and elements in stress.py: half an hour more
+#   --short          fewer rounds and smaller sizes: less than an hour
+#   --full           also the parts that Measurements.md leaves out, and 10 million keys and elements in stress.py: an hour more
 #   --quick          only checks that everything works
 #   --again PATTERN  runs only the parts whose headings match, and keeps the others of an existing report
 #   --postgres PATH  a built PostgresService
 #   --baseline PATH  tern-service with another version of Tern, for the part "A service"
-#   --documentation  also updates Benchmarks/Measurements.md and the table in README.md
+#   --documentation  also updates Benchmarks/Measurements.md and the chart of README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
@@ -71,20 +72,18 @@ first=${b%%,*} programs=$(dirname "$a")
 mkdir -p "$out"
 
 compare=() light=(--pipelines "1 16 64") commands=() memory=() persistence=() replication=(--only fullsync) stress=(--locks --awake --rounds 5) scale=() scripts=()
-large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() service=() sweep=() failover=(--durability quorum)
+large=(--tests "set get" --pipelines "1 16" --sizes "65536 1048576" --keys 200 --rounds 5) loops=() service=() variants=() faults=(--minutes 4) sweep=() failover=(--durability quorum)
 if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
   compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
-  light=(--tests "set get lpush hset zadd" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
   large+=(--seconds 0.3) failover+=(--rounds 3) commands=(--rounds 3) durable+=(--seconds 1.5)
-  service=(--seconds 2 --rounds 3 --rows A B E T) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
-  memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 1) replication+=(--size 256mb --rounds 1)
+  service=(--seconds 1.5 --rounds 5) variants=(--rounds 3) faults=(--minutes 2) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
+  memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 3)
   stress+=(--keys 300000 --elements 300000 --expiring 100000 --idle 1)
-  scale=(--only connections sizes keys replicas locks --minutes 1 --rounds 1 --seconds 0.2)
 fi
 if [ "$quick" = yes ]; then
   compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick --rounds 1) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
-  service=(--rounds 1 --seconds 0.5 --rows A B E T) sweep=(--counts 1 --sizes 65)
+  service=(--rounds 1 --seconds 0.5 --rows A B E T) faults=(--minutes 0.2) sweep=(--counts 1 --sizes 65)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
   large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1) durable+=(--rounds 1 --seconds 1.5) scripts=(--rounds 1)
 fi
@@ -115,29 +114,33 @@ part() { # heading charts command…
 [ -n "$again" ] && [ -e "$out/report.md" ] || printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" \
   "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" >"$out/report.md"
 if [ -x "$programs/tern-service" ]; then
-  service=(python3 Benchmarks/Scripts/service.py --service "$programs/tern-service" --valkey "$first" "${service[@]}")
-  [ -z "$postgres" ] || service+=(--postgres "$postgres")
-  part "A service" "" "${service[@]}" --tenfold ${baseline:+--baseline "$baseline"}
-  part "A service with rich records" "" "${service[@]}" --rich --rows A B E
-  part "A service with uniform keys" "" "${service[@]}" --uniform --rows A B E
+  service=(python3 Benchmarks/Scripts/service.py --service "$programs/tern-service" "${service[@]}")
+  variants=("${service[@]}" --rows A B E "${variants[@]}")
+  part "A service" "" "${service[@]}" --valkey "$first" ${postgres:+--postgres "$postgres"} ${baseline:+--baseline "$baseline"}
+  part "A service with rich records" "" "${variants[@]}" --valkey "$first" --rich
+  part "A service with uniform keys" "" "${variants[@]}" --valkey "$first" --uniform
+  part "A service with ten times the records" "" "${variants[@]}" --no-local --tenfold
 fi
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
-part "Throughput with a client that costs little" compare-light.svg \
-  python3 Benchmarks/Scripts/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"
 part "Large values" "" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" "${large[@]}"
-part "Several event loops" "" python3 Benchmarks/Scripts/loops.py --a "$a" --b "$first" "${loops[@]}"
 part "Every command" "" python3 Benchmarks/Scripts/commands.py --a "$a" --b "$first" --out "$out" "${commands[@]}"
 part "Memory" memory.svg python3 Benchmarks/Scripts/memory.py --a "$a" --b "$b" --out "$out" "${memory[@]}"
 part "Memory of collections" "" python3 Benchmarks/Scripts/sweep.py --a "$a" --b "$b" --out "$out" "${sweep[@]}"
 part "Saving and loading (redis stands for $(basename "$first"))" "" python3 Benchmarks/Scripts/persistence.py --tern "$a" --redis "$first" "${persistence[@]}"
-part "Full sync (redis stands for $(basename "$first"))" "" python3 Benchmarks/Scripts/replication.py --tern "$a" --redis "$first" "${replication[@]}"
 part "Durable writes" "" python3 Benchmarks/Scripts/durable.py --a "$a" --b "$b" "${durable[@]}"
 part "Scripts" "" python3 Benchmarks/Scripts/scripts.py --calls --a "$a" --b "$first" "${scripts[@]}"
 [ ! -x "$programs/tern-budget" ] || part "Threads" "" "$programs/tern-budget" --threads
 part "Failover" "" python3 Benchmarks/Scripts/failover.py --tern "$a" --peers "$b" "${failover[@]}"
 part "What other clients wait" stress.svg python3 Benchmarks/Scripts/stress.py --a "$a" --b "$b" --out "$out" "${stress[@]}"
-# This script adds its charts itself.
-part "Scale" "" python3 Benchmarks/Scripts/scale.py --a "$a" --b "$first" --out "$out" "${scale[@]}"
+[ "$(id -u)" != 0 ] || part "Faults" "" Tests/soak.sh --tern "$a" --modes quorum,redis "${faults[@]}"
+if [ "$full" = yes ] || [ "$quick" = yes ]; then
+  part "Throughput with a client that costs little" compare-light.svg \
+    python3 Benchmarks/Scripts/compare.py --light --a "$a" --b "$b" --out "$out" "${light[@]}"
+  part "Several event loops" "" python3 Benchmarks/Scripts/loops.py --a "$a" --b "$first" "${loops[@]}"
+  part "Full sync (redis stands for $(basename "$first"))" "" python3 Benchmarks/Scripts/replication.py --tern "$a" --redis "$first" "${replication[@]}"
+  # This script adds its charts itself.
+  part "Scale" "" python3 Benchmarks/Scripts/scale.py --a "$a" --b "$first" --out "$out" "${scale[@]}"
+fi
 if [ "$documentation" = yes ]; then
   python3 Benchmarks/Scripts/summary.py "$out"
 fi

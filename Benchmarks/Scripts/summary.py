@@ -1,15 +1,16 @@
 #!/usr/bin/env python3
-"""Puts the main figures of a report by report.sh, and its charts, into Measurements.md, and a few of them into README.md.
+"""Puts the main figures of a report by report.sh, and its charts, into Measurements.md, and the service's chart into README.md.
 
     Benchmarks/Scripts/summary.py benchmark-report
 
-Writes between the two marks there. A section stays as it is if the report lacks its part. README.md gets its figures from those sections.
+Replaces everything between the two marks there, so that all figures come from one run. Fails if the report lacks a part.
 """
 import os
 import re
 import shutil
-import statistics
 import sys
+
+import chart
 
 BENCHMARKS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 PAGE = os.path.join(BENCHMARKS, "Measurements.md")
@@ -18,9 +19,9 @@ CHARTS = os.path.join(BENCHMARKS, "charts")
 BEGIN, END = "<!-- report: begin -->\n", "<!-- report: end -->\n"
 
 
-def sections(text, mark="##"):
+def sections(text):
     """The parts of a text by heading, each with its lines."""
-    parts = re.split(r"^%s (.+)\n" % mark, text, flags=re.M)
+    parts = re.split(r"^## (.+)\n", text, flags=re.M)
     return dict(zip(parts[1::2], (part.split("\n") for part in parts[2::2])))
 
 
@@ -45,8 +46,7 @@ def table(columns, rows):
 
 
 RATE, CPU = "throughput", "CPU per operation"
-MAIN = ("SET", "GET", "LPUSH", "HSET", "ZADD")
-USUAL, LIGHT = "Throughput, CPU and latency", "Throughput with a client that costs little"
+USUAL = "Throughput, CPU and latency"
 
 
 def ratios(row):
@@ -92,60 +92,42 @@ def whole(lines):
     return "\n".join(lines).strip()
 
 
-def headlines(page):
-    """The tables of README.md. They have every wait that is longer with Tern, and losses are bold."""
-    def find(rows, **cells):
-        return next(row for row in rows if all(row[column] == cell for column, cell in cells.items()))
+def retyped(rows):
+    return table(list(rows[0]), [row.values() for row in rows])
 
-    def number(cell):
-        return float(cell.split(" ")[0])
 
-    def marked(ratio, is_more_better=False):
-        is_lost = round(ratio, 2) < 1 if is_more_better else round(ratio, 2) > 1
-        return ("**%.2f**" if is_lost else "%.2f") % ratio
+def first_table(lines):
+    return retyped(tables(lines)[0])
 
-    def line(text, ratio, figures="", is_more_better=False):
-        return [text, marked(ratio, is_more_better), figures]
 
-    def least(text, cells, unit):
-        own, *others = cells
-        best = min(others, key=float)
-        return line(text, float(own) / float(best), "%s and %s %s" % (own, best, unit))
+def last_tables(lines, count):
+    return "\n".join(map(retyped, tables(lines)[-count:]))
 
-    def mean(column):
-        return statistics.geometric_mean(number(row[column]) for row in speeds if row["test"] in MAIN)
 
-    def durable(text, count, writer="tern"):
-        rows = [row for row in tables(page["Durable writes"])[0] if row["connections or tasks"] == count]
-        own, peer = find(rows, writer=writer), find(rows, ratio="1")
-        return line(text, number(own["ratio"]), "%s and %s" % (own["writes a second"], peer["writes a second"]), True)
+def faults(lines):
+    """The closing table of rounds.py, which has fixed columns, and the latencies after it."""
+    rest = lines[next(i for i, line in enumerate(lines) if "ms without: median, max" in line) + 1:]
+    names = {"quorum": "Tern", "redis": "Redis"}
+    words = [line.split() for line in rest if line.startswith(tuple(names))]
+    rows = [[names[row[0]], row[1], row[2], row[4], row[5], row[6], row[7], " and ".join(row[9:])] for row in words if row[1] != "load"]
+    columns = ["store", "fault", "rounds", "additions", "lost", "reads", "stale", "ms without a write: median and greatest"]
+    return table(columns, rows) + "\n" + "".join("- %s, %s\n" % (names[row[0]], " ".join(row[2:])) for row in words if row[1] == "load")
 
-    def service(row):
-        ratio = "" if not row["store"].startswith("Tern") else " (%s ×)" % marked(number(row["ratio"]), True)
-        return "%s%s, %s ms" % (row["operations a second"], ratio, row["p99 ms"])
 
-    mixes = [row for row in tables(page["A service with three instances"])[0] if row["store"] != "baseline"]
-    first = table(["operations a second, and p99", *dict.fromkeys(row["store"] for row in mixes)],
-                  [[mix.split(": ")[1], *(service(row) for row in mixes if row["mix"] == mix)] for mix in dict.fromkeys(row["mix"] for row in mixes)])
-    speeds, memory = tables(page["Throughput"])[0], tables(page["Memory"])[0]
-    pipelines = [column for column in speeds[0] if column.startswith("`-P")]
-    points, mean_size, worst_size = re.search(r"Geometric mean of (\d+) points: (\S+)\. .* the worst is (\S+) ", whole(page["Memory of collections"])).groups()
-    rows = [
-        durable("records inserted a second, synced on two of three nodes, by 50 tasks of the leader", "50", "insert on the leader"),
-        durable("… of a follower", "50", "insert on a follower"),
-        durable("SETs a second, synced likewise, on 50 connections", "50"), durable("… on 500", "500"),
-        line("requests a second (%s), one at a time" % ", ".join(MAIN), mean(pipelines[0]), is_more_better=True),
-        *(line("… in pipelines of " + column[4:-1], mean(column), is_more_better=True) for column in pipelines[1:]),
-        line("processor time of these, one at a time", mean("CPU")),
-        line("… of a SET of 1 MB", number(find(tables(page["Large values"])[0], test="SET, 1024 KB")["CPU"])),
-        least("memory for a key of 16 bytes with a value of 32", list(memory[0].values())[2:-1], "bytes"),
-        line("… for collections of %s types and sizes, geometric mean" % points, float(mean_size)), line("… for the worst of them", float(worst_size)),
-        least("time without writes after kill -9 of the primary; Tern with a quorum", [row["median, ms"] for row in tables(page["A killed primary"])[0]], "ms")]
-    for row in tables(page["The longest wait of another client"])[0]:
-        cells = least("longest wait of other clients: " + row["meanwhile"], list(row.values())[1:-1], "ms")
-        if row["meanwhile"] in ("bgsave", "full sync") or cells[1].startswith("**"):
-            rows.append(cells)
-    return first + "\n" + table(["", "Tern / peer", "Tern and peer"], rows)
+def service_chart(lines):
+    """Draws the ratios to Valkey, and returns the text for README.md, which names every mix with a longer p99."""
+    rows = [row for row in tables(lines)[0] if row["store"] != "baseline"]
+    mixes = {mix: {row["store"]: row for row in rows if row["mix"] == mix} for mix in dict.fromkeys(row["mix"] for row in rows)}
+    bars = [(mix.split(": ")[1], [(store, *map(float, re.findall(r"[\d.]+", row["ratio"]))) for store, row in stores.items() if store != "Valkey"])
+            for mix, stores in mixes.items()]
+    chart.bars(os.path.join(CHARTS, "service.svg"), "A service with three instances",
+               "Medians of the rounds; thin lines span the least to the greatest.", [("operations a second / the same service on Valkey", 1, bars)])
+    own = [stores["Tern, linearizable reads"] for stores in mixes.values()]
+    factors = [float(row["p99 ms"]) / float(mixes[row["mix"]]["Valkey"]["p99 ms"]) for row in own]
+    speeds = [float(row["ratio"].split()[0]) for row in own]
+    return (f"![With linearizable reads, Tern does {min(speeds):.1f} to {max(speeds):.1f} times as many operations as the service on Valkey]"
+            "(Benchmarks/charts/service.svg)\n\n"
+            f"Tern's slowest calls (p99, linearizable reads) take {min(factors):.1f} to {max(factors):.1f} times as long as Valkey's.\n")
 
 
 def replace(path, text):
@@ -167,16 +149,28 @@ PostgreSQL, where listed, is a primary that waits for one of two standbys. Each 
 A row stays locked until its commit is replicated, which limits updates of the hottest record. The first table's ratios are to Valkey.
 
 {whole(parts["A service"])}
+
+Mix A is bound by the two cores, and mostly by the kernel's work for rounds of a few writes each: syncs, sends and wake-ups. The instances take turns
+at the hottest record, which lengthens its p99. In mix B, a follower's linearizable reads wait for a round trip to the leader, whose own tasks
+compete for the same cores. So the leader's instance does most of the operations.
 """,
     "The service with rich records": lambda parts: f"""
 Each record also has two dates, an enum, an array and non-ASCII text.
 
-{whole(parts["A service with rich records"])}
-""",
+{method(parts["A service with rich records"])}
+
+{first_table(parts["A service with rich records"])}""",
     "The service with uniform keys": lambda parts: f"""
 All records are equally likely, so updates rarely conflict.
 
-{whole(parts["A service with uniform keys"])}
+{method(parts["A service with uniform keys"])}
+
+{first_table(parts["A service with uniform keys"])}""",
+    "The service with ten times the records": lambda parts: f"""
+{method(parts["A service with ten times the records"])}
+
+{last_tables(parts["A service with ten times the records"], 2)}
+Bytes per record include the index and a share of fixed costs, so compare equal numbers of records.
 """,
     "Throughput": lambda parts: f"""
 {method(parts[USUAL])}
@@ -187,10 +181,7 @@ nearly all the time with Tern. With *waiting*, neither was. The client is redis-
 {throughput(parts, USUAL)}
 ![Throughput, CPU and latency](charts/compare.svg)
 
-The light client (`compare.sh --light`) leaves more of the processors to the servers:
-
-{throughput(parts, LIGHT)}
-![Throughput with a light client](charts/compare-light.svg)
+One request at a time is bound by the kernel and the client, so the servers differ little there.
 """,
     "Large values": lambda parts: f"""
 {by_pipeline(tables(parts["Large values"])[0], lambda row: row["test"] + ", " + row["value"])}
@@ -201,17 +192,7 @@ the value fits into the processor's cache.
 {whole(parts["Every command"])}
 
 RESTORE always validates every element; Redis does so only with `sanitize-dump-payload yes`. MIGRATE lets other clients
-run while it waits, and so answers each request of a pipeline separately. CONFIG SET applies all settings again, and
-the commands about the server are compiled without optimization.
-""",
-    "Several event loops": lambda parts: f"""
-GETs of the light client on 50 connections. The client needs a core too, so on two cores this shows what a second loop
-costs when it has no core of its own.
-
-{whole(parts["Several event loops"])}
-
-The second table is an **estimate** of the upper limit on larger machines, from the share of a request that runs under the
-lock. It leaves out the time for moving the lock and the data between cores.
+run while it waits, and so answers each request of a pipeline separately. CONFIG SET applies all settings again.
 """,
     "A killed primary": lambda parts: f"""
 {whole(parts["Failover"])}
@@ -259,16 +240,15 @@ The medians of each round's longest wait, with cores that are kept from going id
 
 {waits(parts)}
 """,
-    "Scale": lambda parts: f"""
-{method(parts["Scale"])}
+    "Writes lost under faults": lambda parts: f"""
+`Tests/soak.sh`: three data nodes in network namespaces, with saves, log rewrites and `appendfsync everysec`. Tern has `tern-join`, two event loops,
+and clients on all members. Redis is Debian's 7.0 with three sentinels, through which its clients find the primary. Both suspect a silent primary after
+1500 ms. Every round has one fault of the primary (`rounds.py --help` names them), during which two clients stay connected to it. No client sends `WAIT`,
+and `min-replicas-to-write` is not set. *additions* are acknowledged additions to a set. The latencies are those of further requests that succeeded
+within a second, also during the faults.
 
-![More keys](charts/scale-keys.svg)
-
-![More connections](charts/scale-connections.svg)
-
-![Larger values](charts/scale-sizes.svg)
-
-![More replicas](charts/scale-replicas.svg)
+{faults(parts["Faults"])}
+Where clients still reach a primary that its peers do not, Redis accepts writes without a pause, and loses them. So does Tern without a quorum.
 """,
 }
 
@@ -279,22 +259,16 @@ def main():
         text = file.read()
     parts = {heading.split(" (")[0]: lines for heading, lines in sections(text).items()}
     taken = next(line for line in text.split("\n")[1:] if line)
-    with open(PAGE) as file:
-        page = sections(file.read().split(BEGIN)[1].split(END)[0], "###")
-    os.makedirs(CHARTS, exist_ok=True)
-    for heading, write in SECTIONS.items():
-        try:
-            section = write(parts)
-        except KeyError as missing:
-            print("%s: stays, as the report lacks %s" % (heading, missing), file=sys.stderr)
-            continue
+    try:
         # The sentence and the table under it need an empty line between them.
-        page[heading] = ["*%s*" % taken, *re.sub(r"([^\n|])\n\|", r"\1\n\n|", section).split("\n")]
-        for chart in re.findall(r"\(charts/(.+?)\)", section):
-            if os.path.exists(os.path.join(folder, chart)):
-                shutil.copy(os.path.join(folder, chart), CHARTS)
-    replace(PAGE, "\n" + "".join("### %s\n\n%s\n\n" % (heading, whole(page[heading])) for heading in SECTIONS if heading in page))
-    replace(README, "\n" + headlines(page) + "\n")
+        page = {heading: re.sub(r"([^\n|])\n\|", r"\1\n\n|", write(parts)).strip() for heading, write in SECTIONS.items()}
+    except KeyError as missing:
+        sys.exit("the report lacks %s" % missing)
+    os.makedirs(CHARTS, exist_ok=True)
+    for name in re.findall(r"\(charts/(.+?)\)", "".join(page.values())):
+        shutil.copy(os.path.join(folder, name), CHARTS)
+    replace(PAGE, "\n*%s*\n\n" % taken + "".join("## %s\n\n%s\n\n" % section for section in page.items()))
+    replace(README, "\n" + service_chart(parts["A service"]) + "\n")
 
 
 main()
