@@ -145,6 +145,21 @@ import Testing
     #expect(scene.switchOver())
   }
 
+  @Test func `a switch finishes beside keys that change faster than they are read, and still compares them`() {
+    scene.write("RPUSH {3}l first")
+    scene.time.run(for: 1000)
+    shard.call([words("LSET {3}l 0 wrong")])
+    let command = "MSET " + (0..<4000).map { "{3}\($0) 1" }.joined(separator: " ")
+    for turn in Int64(1)...1500 {
+      scene.time.after(2 * turn) { [scene] in
+        guard scene.status?.phase == .following else { return }
+        for line in [command, "RPUSH {3}l \(turn)"] { scene.write(line) }
+      }
+    }
+    #expect(scene.switchOver(), "\(scene.refusal)")
+    #expect(shard.call([words("LINDEX {3}l 0")]).first?.text == "first")
+  }
+
   @Test func `a switch to a full shard names its memory`() {
     shard.call([words("CONFIG SET maxmemory 1")])
     scene.write("SET {3}more 1")

@@ -223,7 +223,7 @@ final class Forwarder: @unchecked Sendable {
     if effect.changed.contains(where: { $0.database != 0 }), context.isRedisCluster {
       return report("database \(effect.database) was written to, and a cluster has only database 0")
     }
-    for key in effect.changed { audit?.noteChange(of: key) }
+    for key in effect.changed { audit?.noteWrite(of: key) }
     // Records are always copied, as their index entries need the whole value.
     let arePlain: Bool = effect.keys.allSatisfy { if case .plain = context.targetKeys.role(of: $0) { true } else { false } }
     let pipeline: Pipeline? = arePlain ? servers.readyPipeline(for: first.slot) : nil

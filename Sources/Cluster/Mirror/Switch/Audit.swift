@@ -8,7 +8,7 @@ internal import TernSharding
 ///
 /// It is the way back, opened early: a `ReturnPath` reads all keys of the target, and each one again when either side changes it. The
 /// audit compares these values instead of storing them, and has the ones that differ copied again. Writes go on meanwhile. When they are
-/// paused, only the latest changes are left.
+/// paused, only the latest changes and the hot keys are left.
 final class Audit: @unchecked Sendable {
   /// Changes whenever keys are searched for or copied again.
   struct Work: Equatable {
@@ -18,6 +18,8 @@ final class Audit: @unchecked Sendable {
 
   /// A target whose clock is further ahead removes keys too early, so they count as missing.
   private static let skewMillisecondsMax: Int64 = 1000
+  /// About as many as can be read in a third of a second.
+  private static let hotKeysMax: Int = 10_000
 
   let path: ReturnPath
   private let context: MirrorContext
@@ -28,6 +30,8 @@ final class Audit: @unchecked Sendable {
   private var writer: RDBWriter = RDBWriter(options: .init(checksum: false, compression: false))
   /// Keys that have differed, and have not changed since. The first time, a write may just have been on its way.
   private var suspects: Set<MirrorKey> = []
+  /// Keys that change faster than they are read. Comparing them before the pause proves nothing, and large ones would starve the rest.
+  private var hotKeys: Set<MirrorKey> = []
   /// Records that were found outside of their home, by the hash of the node's key. Their removal here does not tell the bucket.
   private var buckets: [UInt64: UInt8] = [:]
   /// How far each index was searched for entries without a record.
@@ -77,7 +81,21 @@ final class Audit: @unchecked Sendable {
   /// The node or the target has changed the key.
   func noteChange(of key: MirrorKey) {
     suspects.remove(key)
-    path.changed.insert(key)
+    if !hotKeys.contains(key) { path.changed.insert(key) }
+  }
+
+  /// The node has changed the key.
+  func noteWrite(of key: MirrorKey) {
+    let isWaiting: Bool = path.changed.contains(key) || path.reading.keys.contains(key)
+    if isWaiting, context.status.phase != .switching, hotKeys.count < Self.hotKeysMax { hotKeys.insert(key) }
+    noteChange(of: key)
+  }
+
+  /// Call this when writes are paused.
+  func readHotKeys() {
+    guard !hotKeys.isEmpty else { return }
+    for key in exchange(&hotKeys, with: []).sorted() { path.changed.insert(key) }
+    path.advance()
   }
 
   /// A script whose reply `compare` needs beside the value. An index is only read by that.
@@ -91,6 +109,7 @@ final class Audit: @unchecked Sendable {
 
   /// Returns whether all were equal. The others are read again.
   func compare(_ values: [TargetValue]) -> Bool {
+    let values: [TargetValue] = values.filter { !hotKeys.contains($0.key) }
     var areEqual: Bool = true
     let isCompared: Bool = context.withWanted(values.map(\.key)) { i, role, entry, wanted in
       let key: MirrorKey = values[i].key

@@ -95,6 +95,7 @@ final class SwitchAttempt: @unchecked Sendable {
       guard !servers.mayBeDeposed else { return }
       if offset >= end { servers.spreadFunctions() }
       guard offset >= end, ledger.openCount == 0 else { return servers.confirm(isUrgent: true) }
+      forwarder.audit?.readHotKeys()
       guard let audit: Audit = forwarder.audit, audit.path.isComplete else { return }
       stage = .asking
       let work: Audit.Work = audit.work
