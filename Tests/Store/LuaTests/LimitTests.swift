@@ -61,6 +61,25 @@ struct LimitTests {
     #expect(machine.lua.collections > 0)
   }
 
+  @Test(arguments: [false, true]) func `a survivor at the end of a full heap does not stop later scripts`(expectsSurvivors: Bool) throws {
+    var settings = LuaSettings()
+    settings.memoryLimit = 32 << 20
+    var machine = try Machine(settings)
+    let fill = "local t for i = 1, 1e9 do t = {t, ('x'):rep(100) .. i} last = t[2] end"
+    // It keeps a quarter of the limit, and makes several times the limit in garbage.
+    let work = "local t = {} for i = 1, 1e6 do t[i % 6e4 + 1] = ('y'):rep(100) .. i end print(#t, last:sub(1, 3), kept[1])"
+    #expect(machine.run("kept = {'old'}") == "")
+    for _ in 0..<3 {
+      #expect(machine.run(fill) == "outOfMemory")
+      for _ in 0..<2 {
+        let script = try machine.compile(Array(work.utf8))
+        if expectsSurvivors { machine.lua.expectSurvivors() }
+        #expect(machine.run(script) == "60000\txxx\told\n")
+        machine.lua.release(script)
+      }
+    }
+  }
+
   @Test func `with little address space scripts have less memory, and with too little there is no interpreter`() throws {
     var settings = LuaSettings()
     settings.addressSpace = 32 << 20

@@ -43,6 +43,13 @@ struct Machine: ~Copyable {
     return String(decoding: output.bytes, as: UTF8.self)
   }
 
+  mutating func run(_ script: LuaReference) -> String {
+    output.bytes.removeAll(keepingCapacity: true)
+    do throws(LuaError) { _ = try lua.run(script) } catch { output.bytes += Array("\(error)".utf8) }
+    lua.finishRun()
+    return String(decoding: output.bytes, as: UTF8.self)
+  }
+
   mutating func compile(_ program: [UInt8], name: String = "=stdin") throws(LuaError) -> LuaReference {
     try program.withUnsafeBufferPointer { (bytes) throws(LuaError) in try lua.compile(UnsafeRawBufferPointer(bytes), name: name) }
   }

@@ -11,14 +11,17 @@ extension LuaInterpreter {
     if isInHole { fill(bump, bumpEnd) } else { heapTop = bump }
     if live < registersEnd { live.update(repeating: .none, count: registersEnd - live) }
     markFloor = hasEscaped ? heapStart : watermark
+    if reuse.isOn, Int(watermark - libraryEnd) > settings.memoryLimit / 2 { reuse.sweepsAll = true }
+    let floor: UInt32 = reuse.sweepsAll ? libraryEnd : watermark
     markRoots(live)
-    if hasEscaped { clearMarks(heapStart, watermark) }
-    let used = sweep(from: watermark)
+    if reuse.sweepsAll { names.removeUnmarked(above: libraryEnd, cage) }
+    if hasEscaped { clearMarks(heapStart, floor) }
+    let used = sweep(from: floor)
     // A script that keeps as much as it may is collected often: it takes steps for that, so that it can be stopped.
     charge(Int(used) >> 4)
     // Until the next collection, the heap may grow by about its present size. So it stays below three times the size in use, apart from
     // gaps that are too small.
-    let room = settings.memoryLimit - Int(heapTop - libraryEnd)
+    let room = settings.memoryLimit - Int(reuse.sweepsAll ? used : heapTop - libraryEnd)
     allowance = min(max(Int(used), settings.collectionThreshold), max(64 << 10, room / 2))
     if !takeHole(16) { startAtTop(0) }
   }
@@ -46,11 +49,16 @@ extension LuaInterpreter {
     }
     mark(globals)
     mark(errorValue)
+    mark(errorOrigin.function)
     if stringMetatable != 0 { mark(Value(tag: Tag.table, stringMetatable)) }
     if hasEscaped || markFloor == heapStart { for value in kept { mark(value) } }
     for input in inputs { mark(cage.get(cage.table(globals), string: input.name)) }
     if coroutine != 0 { markObject(coroutine) }
-    for (closure, _) in changedClosures { markObject(cage.at(closure, as: Closure.self).pointee.prototype) }
+    for (closure, original) in changedClosures {
+      markObject(closure)
+      markObject(original)
+      markObject(cage.at(closure, as: Closure.self).pointee.prototype)
+    }
     var upvalue = openUpvalues
     while upvalue != 0 {
       markObject(upvalue)

@@ -4,7 +4,8 @@
 //   it made much garbage  mark and sweep, from a checkpoint; free neighbours become holes, from which objects are cut again
 //   it grew too large     `outOfMemory` ends it
 //
-// Objects never move: a handle stays true as long as the object can be reached.
+// Objects never move: a handle stays true as long as the object can be reached. So one survivor can hold the watermark near the limit. A run
+// that finds no room above the watermark therefore continues in the gaps below it.
 
 /// Free stretches between objects, as two lists: those below 4 KB, and the others.
 struct Holes {
@@ -17,6 +18,8 @@ struct HoleReuse {
   /// A run has left objects behind since the last collection between runs.
   var isWanted: Bool = false
   var isOn: Bool = false
+  /// The present run's collections also sweep below the watermark, since there is little room above it.
+  var sweepsAll: Bool = false
   var collectionsBefore: Int = 0
   /// The gaps that the present run has begun to fill.
   var stretches: [Range<UInt32>] = []
@@ -34,9 +37,24 @@ extension LuaInterpreter {
     return at
   }
 
-  /// Blocks that do not fit into the free stretch at hand: from a hole that the collector left, else from fresh memory.
+  /// For blocks that do not fit into the free stretch at hand.
   @inline(never)
   private mutating func allocateSlow(_ size: UInt32, _ kind: Kind) throws(LuaError) -> UInt32 {
+    do throws(LuaError) {
+      return try allocateElsewhere(size, kind)
+    } catch {
+      guard !reuse.isOn, tenuredHoles.large != 0 else {
+        // Objects below the watermark may have become garbage, so they are collected after this run.
+        tenuredSinceCollection = Int.max / 2
+        throw error
+      }
+      beginReuse()
+      return try allocate(size, kind)
+    }
+  }
+
+  /// From a hole that the collector left, else from fresh memory.
+  private mutating func allocateElsewhere(_ size: UInt32, _ kind: Kind) throws(LuaError) -> UInt32 {
     if allowance <= 0, !wantsCollection { requestCollection() }
     if size > 1024 {
       // Large ones look for a place of their own, so that small ones stay together.
@@ -227,6 +245,11 @@ extension LuaInterpreter {
   /// Keeps all current objects beyond the run.
   mutating func tenure() {
     if isInHole { fill(bump, bumpEnd) } else { heapTop = bump }
+    if exchange(&reuse.sweepsAll, with: false) {
+      // Blocks no longer begin where the gaps and the watermark did, so the whole heap counts as new.
+      reuse.stretches.removeAll(keepingCapacity: true)
+      watermark = libraryEnd
+    }
     if reuse.isOn { endReuse() }
     reuse.isWanted = true
     markTenured(watermark..<max(watermark, heapTop))
@@ -239,7 +262,7 @@ extension LuaInterpreter {
   /// Allocates from gaps below the watermark for a compilation. Only between runs.
   mutating func beginTenured() {
     forgetRun()
-    holes = tenuredHoles
+    holes = exchange(&tenuredHoles, with: Holes())
     allowance = Int.max / 2
     if !takeHole(16) { startAtTop(0) }
   }
