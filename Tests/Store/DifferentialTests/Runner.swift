@@ -26,6 +26,8 @@ final class Runner {
   private static let listener = 9
   /// The counters of INFO agree only where both were sent the same commands.
   private var countersAgree = true
+  /// The servers have rightly done different things, so the rest of the script cannot be compared.
+  private var hasDiverged = false
 
   static func run(_ script: Script, on real: RealServer, seed: UInt64 = 1, commands: [CommandSpec] = NodeCommands.all) throws -> Mismatch? {
     try real.reset()
@@ -59,6 +61,7 @@ final class Runner {
         if let mismatch = try perform(preparation) { return mismatch }
       }
       if let mismatch = try perform(step) { return mismatch }
+      if hasDiverged { return nil }
     }
     index = script.steps.count
     if countersAgree, let mismatch = try compareCounters(before) { return mismatch }
@@ -136,6 +139,12 @@ final class Runner {
       return rest.prefix(rest.count / 2).map { creation($0, step.words[group + 1], step.words[group + 2]) }
     default: return []
     }
+  }
+
+  /// 7.0 serves a waiting client from the key that has become ready. Since 7.2, its command runs again, and fails on an earlier key that has
+  /// got another type meanwhile.
+  private static func refusesAnotherKey(_ ours: [UInt8], _ theirs: [UInt8]?) -> Bool {
+    ours.starts(with: "-WRONGTYPE".utf8) && theirs?.first == UInt8(ascii: "*") && ServerRelease.current?.isAtLeast(redis: (7, 2)) == false
   }
 
   /// 7.0 sets ids below those of deleted entries.
@@ -228,6 +237,10 @@ final class Runner {
             if case .skip = rule { return theirs.first == ours.first }
             return ReplyComparison.agree(rule, step, theirs, ours, sortsSortedSets: sortsSortedSets)
           } ?? false
+        if client != step.client, Self.refusesAnotherKey(ours, theirs) {
+          hasDiverged = true
+          return nil
+        }
         if !agrees { return mismatch("client \(client) after \(step.line)", theirs, ours) }
         if let theirs, client == step.client { last = (theirs, ours) }
       }
