@@ -16,6 +16,12 @@ final class Audit: @unchecked Sendable {
     let repairs: Int
   }
 
+  struct Tally {
+    var compared: Int = 0
+    /// The keys that had to be copied again.
+    var repairs: (count: Int, last: MirrorKey?) = (0, nil)
+  }
+
   /// A target whose clock is further ahead removes keys too early, so they count as missing.
   private static let skewMillisecondsMax: Int64 = 1000
   /// About as many as can be read in a third of a second.
@@ -38,11 +44,9 @@ final class Audit: @unchecked Sendable {
   private var cursors: [MirrorKey: [UInt8]] = [:]
   /// Records whose ids have hash tags. After a switch, the queries of their collections would fail.
   private(set) var unindexed: Set<MirrorKey> = []
-  private(set) var comparedCount: Int = 0
+  private(set) var tally: Tally = Tally()
   /// How far the target's clocks are ahead. A key that expires within this time may be gone there.
   private var leadMilliseconds: Int64 = 0
-  /// The keys that had to be copied again.
-  private(set) var repairs: (count: Int, last: MirrorKey?) = (0, nil)
   /// The keys that a switch still waits for.
   var awaited: Set<MirrorKey> = []
   /// A switch that has run out of time can continue with this audit until then.
@@ -70,7 +74,7 @@ final class Audit: @unchecked Sendable {
     }
   }
 
-  var work: Work { Work(searches: path.searches, repairs: repairs.count) }
+  var work: Work { Work(searches: path.searches, repairs: tally.repairs.count) }
 
   /// Takes the time from a server's INFO. One that does not tell it may be ahead by the most that is tolerated.
   func noteClock(_ facts: InfoText) {
@@ -120,7 +124,7 @@ final class Audit: @unchecked Sendable {
       path.changed.insert(key)
       guard !suspects.insert(key).inserted else { return }
       suspects.remove(key)
-      repairs = (repairs.count + 1, key)
+      tally.repairs = (tally.repairs.count + 1, key)
       ledger.doubt(key)
     }
     if !isCompared { for value in values { path.changed.insert(value.key) } }
@@ -129,7 +133,7 @@ final class Audit: @unchecked Sendable {
   }
 
   private func settle(_ key: MirrorKey) {
-    comparedCount += 1
+    tally.compared += 1
     suspects.remove(key)
     if !path.changed.contains(key) { awaited.remove(key) }
   }

@@ -123,8 +123,8 @@ final class SwitchAttempt: @unchecked Sendable {
     let cause: String = context.status.problem.map { "\($0); " } ?? ""
     let waiting: String = "\(cause)\(ledger.openCount) commands are open, and \(ledger.refusedCount) keys are refused"
     guard let audit: Audit = forwarder.audit else { return waiting }
-    let repaired: String = audit.repairs.last.map { "; \($0) was the last that differed" } ?? ""
-    return "\(waiting); \(audit.comparedCount) keys were compared, and another switch within a minute continues from there\(repaired)"
+    let repaired: String = audit.tally.repairs.last.map { "; \($0) was the last that differed" } ?? ""
+    return "\(waiting); \(audit.tally.compared) keys were compared, and another switch within a minute continues from there\(repaired)"
   }
 
   /// Both sides are equal, and nothing is written. The mark keeps other mirrors from overwriting the clients' data, even that of a node
