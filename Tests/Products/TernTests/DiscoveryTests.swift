@@ -19,12 +19,14 @@ import VirtualClock
     var all: [Node] { nodes.withLock { $0.sorted { $0.key < $1.key }.map(\.value) } }
 
     @discardableResult
-    func start(_ number: Int, size: Int = 3, password: String = "secret", secondPassword: String? = nil) async throws -> Node {
+    func start(_ number: Int, size: Int = 3, password: String = "secret", secondPassword: String? = nil, portOffset: Int = 0) async throws
+      -> Node
+    {
       var cluster: Node.Configuration.Cluster = .discovering(
         by: .custom { [weak self] in self?.all.compactMap { $0.port.map { "127.0.0.1:\($0)" } } ?? [] }, size: size)
-      cluster.sentinelPort = firstPort + 6 + number
+      cluster.sentinelPort = firstPort + 6 + number + portOffset
       var configuration: Node.Configuration = .init(
-        port: firstPort + number, directory: folder.path + "/\(number)", password: password, cluster: cluster)
+        port: firstPort + number + portOffset, directory: folder.path + "/\(number)", password: password, cluster: cluster)
       configuration.secondPassword = secondPassword
       let node: Node = try await Self.onThread { [clock, configuration] in Result { try clock.startNode(configuration) } }.get()
       nodes.withLock { $0[number] = node }
@@ -33,10 +35,12 @@ import VirtualClock
 
     /// A node without a cluster, in the directory of that member.
     func runAlone(_ number: Int, _ persistence: Node.Configuration.Persistence, _ work: (Node) async throws -> Void) async throws {
-      let configuration: Node.Configuration = .init(directory: folder.path + "/\(number)", persistence: persistence)
+      let configuration: Node.Configuration = .init(
+        port: firstPort + number, directory: folder.path + "/\(number)", persistence: persistence, password: "secret")
       let node: Node = try await Self.onThread { [clock] in Result { try clock.startNode(configuration) } }.get()
+      nodes.withLock { $0[number] = node }
       try await work(node)
-      await Self.onThread { node.stop() }
+      await stop(number)
     }
 
     func stop(_ number: Int) async {
@@ -124,6 +128,25 @@ import VirtualClock
       try await fleet.clock.wait(for: "the records") { (try? await notes.where(\.author == "ada").count(.leader)) == 3 }
     }
     #expect(try await fleet.all[0].collection(Note.self).insert { Note(id: $0, author: "bob") }.id > 3)
+    for number in 0...2 { await fleet.stop(number) }
+  }
+
+  /// The node returns at another address if `isMoved`, as a pod does.
+  @Test(arguments: [false, true]) func `empty instances that start beside a single node wait until it joins them`(isMoved: Bool)
+    async throws
+  {
+    let fleet: Fleet = try Fleet()
+    try await fleet.runAlone(0, .appendOnly(.everySecond)) { node in
+      try await node.leader.set("a", 1)
+      for number in 1...2 {
+        let empty: Node = try await fleet.start(number)
+        try await fleet.clock.wait(for: "the reason") { try empty.health.lines.contains { $0.contains("start it with tern-join") } }
+        #expect(try !empty.health.isReady)
+      }
+    }
+    try await fleet.start(0, portOffset: isMoved ? 3 : 0)
+    try await fleet.settle()
+    #expect(try await fleet.all[1].leader.get("a", as: Int.self) == 1)
     for number in 0...2 { await fleet.stop(number) }
   }
 

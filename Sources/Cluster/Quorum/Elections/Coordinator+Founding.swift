@@ -4,6 +4,8 @@ import TernWire
 struct Founding: Sendable {
   /// The first sign that a cluster exists already. This process never founds another.
   var existing: String?
+  /// Addresses of servers that are not members, such as a single node that is about to become one. A founding waits for their data.
+  var outsiders: Set<ServerAddress> = []
   /// The clusters to which its own discovery has led. It joins no other.
   var named: Set<String> = []
   /// The digest of the present instances, and since when it has been the same.
@@ -30,8 +32,16 @@ extension Coordinator {
 
   /// Notes what the addresses of this instance's own discovery have answered.
   mutating func noteNamed() {
+    // An outsider has returned as a member, at its own address or, with its data, at another.
+    for link in namedLinks where isAlive(link) {
+      if link.status?.state.report.keys ?? 0 > 0 { founding.outsiders = [] } else { founding.outsiders.remove(link.address) }
+    }
     for link in namedLinks {
-      if case .stranger(let reason)? = link.trouble { founding.existing = "\(link.address) has refused this instance: \(reason)" }
+      switch link.trouble {
+      case .stranger(Self.outsiderReason)?: founding.outsiders.insert(link.address)
+      case .stranger(let reason)?: founding.existing = "\(link.address) has refused this instance: \(reason)"
+      default: break
+      }
       guard isAlive(link), let status = link.status, !status.state.isBlank else { continue }
       founding.named.insert(status.state.report.cluster ?? "")
     }
@@ -87,7 +97,12 @@ extension Coordinator {
 
   private var foundingObjection: String? {
     if let existing = founding.existing {
+      guard state.promise == 0 else { return "\(existing). Start its instances with their directories" }
       return "\(existing). If there is no cluster to join, restart this instance to found a new one"
+    }
+    if let outsider: String = founding.outsiders.map(\.description).min() {
+      return "the server at \(outsider) was not a member. To keep its data, start it with tern-join and its directory. "
+        + "To do without them, stop it and restart this instance"
     }
     if state.promise > 0, state.voters.isEmpty {
       return "this instance has joined a cluster that does not answer. If it is gone for good, empty this directory"

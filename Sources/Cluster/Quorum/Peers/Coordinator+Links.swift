@@ -97,11 +97,15 @@ extension Coordinator {
     return own.words
   }
 
+  static let outsiderReason: String = "it has no tern-join, and holds no elections of its own"
+
   private mutating func take(_ reply: RESPValue, _ at: Int) {
     if reply.isError {
       let text: String = printable((reply.text ?? "").utf8, count: 120)
       let isBusy: Bool = Self.meansBusy(text)
-      return drop(at, isBusy ? .busy : .stranger(text), retryIn: isBusy ? 50 : 1000)
+      // REPLCONF counts its arguments before it looks at them.
+      let isOutsider: Bool = text == "ERR syntax error" || text.hasPrefix("ERR Unrecognized REPLCONF option")
+      return drop(at, isBusy ? .busy : .stranger(isOutsider ? Self.outsiderReason : text), retryIn: isBusy ? 50 : 1000)
     }
     if table.links[at].connection?.awaitsLogin == true {
       table.links[at].connection?.awaitsLogin = false

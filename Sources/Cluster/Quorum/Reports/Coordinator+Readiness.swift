@@ -71,7 +71,8 @@ extension Coordinator {
 
   /// There is a cluster with data, or there was one. If a newcomer were ready beside it, a deploy would go on to discard the last copy.
   private var knowsCluster: Bool {
-    founding.existing != nil || state.promise > 0 && state.voters.isEmpty || state.report.owed?.offset ?? 0 > 0
+    founding.existing != nil || !founding.outsiders.isEmpty || state.promise > 0 && state.voters.isEmpty
+      || state.report.owed?.offset ?? 0 > 0
   }
 
   /// Why this instance is not a working part of a cluster.
