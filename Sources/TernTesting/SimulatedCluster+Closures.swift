@@ -24,7 +24,7 @@ extension SimulatedCluster: KeyspaceTransacting {
   /// The same with an explicit durability. `async` reads the leader's current data.
   ///
   /// - Throws: as above; `refused` if this cluster cannot promise the durability.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
+  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
   public func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
@@ -108,7 +108,7 @@ extension SimulatedCluster: KeyspaceTransacting {
   }
 
   /// The same, and also returns the position in the leader's log after the write.
-  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
+  @available(*, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token")
   public func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value

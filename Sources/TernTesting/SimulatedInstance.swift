@@ -76,7 +76,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
   }
 
   /// Reads what no failover can undo. On a follower it throws `refused`.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
+  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
   public func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
@@ -121,7 +121,7 @@ public struct SimulatedInstance: KeyspaceTransacting {
   }
 
   /// The same, and also returns the position in the log after the write.
-  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
+  @available(*, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token")
   public func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value

@@ -25,7 +25,7 @@ public protocol KeyspaceTransacting: KeyspaceWriting, Sendable {
   ) throws -> Value
 
   /// See ``Node/read(database:durability:fileID:line:_:)``.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
+  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
   nonisolated(nonsending) func read<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Reader) throws -> Value
   ) async throws -> Value
@@ -50,7 +50,7 @@ public protocol KeyspaceTransacting: KeyspaceWriting, Sendable {
   ) async throws -> Value
 
   /// See ``Node/writeWithToken(database:durability:fileID:line:_:)``.
-  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
+  @available(*, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token")
   nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int, durability: Node.Durability, fileID: StaticString, line: UInt, _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, token: ConsistencyToken)
@@ -79,7 +79,7 @@ extension KeyspaceTransacting {
   }
 
   /// Reads what no failover can take back. See ``Node/read(database:durability:fileID:line:_:)``.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
+  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
   public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value
@@ -115,7 +115,7 @@ extension KeyspaceTransacting {
   }
 
   /// As the other, and how far the log is behind it. See ``Node/writeWithToken(database:durability:fileID:line:_:)``.
-  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
+  @available(*, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token")
   public nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Node.Durability, calledIn fileID: StaticString = #fileID, at line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value

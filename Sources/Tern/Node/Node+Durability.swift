@@ -38,7 +38,7 @@ extension Node {
 
   /// As ``write(database:durability:fileID:line:_:)``, and also returns the log's position after the write. With
   /// ``ReadConsistency/after(_:)`` any node of the cluster shows what was written.
-  @available(*, deprecated, message: "use transaction { db in … }, within ConsistencyToken.ofWrites if another instance needs a token")
+  @available(*, deprecated, message: "use transaction(durability:), within ConsistencyToken.ofWrites if you need the token")
   public nonisolated(nonsending) func writeWithToken<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Writer) throws -> Value
@@ -72,7 +72,7 @@ extension Node {
   ///
   /// - Throws: the errors of ``read(database:fileID:line:_:)``; ``TernError/Code/refused`` if this node does not lead a quorum,
   ///   ``TernError/Code/outcomeUnknown`` if no quorum has confirmed in time that it still does.
-  @available(*, deprecated, message: "use read(.leader) { db in … }, which also works on a follower")
+  @available(*, deprecated, message: "use read(.leader) { db in … }, or read(.local) instead of .async")
   public nonisolated(nonsending) func read<Value: Sendable>(
     database: Int = 0, durability: Durability, fileID: StaticString = #fileID, line: UInt = #line,
     _ body: (borrowing Reader) throws -> Value

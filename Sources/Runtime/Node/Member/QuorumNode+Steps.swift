@@ -208,7 +208,8 @@ extension QuorumNode {
     following.namedLeader = (leader, epoch)
     let place = leader.map { "it follows \($0.host):\($0.port) in epoch \(epoch)" } ?? "it waits to be fenced into an epoch"
     engine.settings.notLeaderText =
-      "NOLEADER this member is not the leader (\(place)), and a failover may revert its data. Ask the leader, or use CLIENT DURABILITY async"
+      "NOLEADER this member is not the leader (\(place)), and a failover may revert its data. "
+      + "Ask the leader, try again after an election, or use CLIENT DURABILITY async"
   }
 
   // MARK: answers
