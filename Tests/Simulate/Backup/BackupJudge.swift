@@ -120,17 +120,20 @@ final class BackupJudge {
   private func checkMoment(in period: ClosedRange<Int64>, of timeline: String, _ store: ModelStore) {
     func target(_ moment: Int64) -> RestoreTarget { RestoreTarget(moment: moment, timeline: timeline, now: .max) }
     let moment = world.number(max(period.lowerBound, world.chance(50) ? period.upperBound - 10_000 : 0)...period.upperBound)
+    let time = moment - BackupWorld.beginning
+    let isRightClock = (0...world.time).contains(time)
+    // After a restart, a timeline of the right clock can continue with writes that were made under a wrong one.
+    func isLater(_ write: Int) -> Bool { isRightClock ? writes[write].time > time : writes[write].wall > moment }
     do throws(BackupError) {
       let restored = try store.restore(target(moment)).get()
       let (found, last) = (state(of: restored), state(of: try store.restore(target(period.upperBound)).get()))
-      let isTooLate = Self.numbers(in: restored.log).contains { writes.indices.contains($0) && writes[$0].wall > moment }
-      let isTooEarly = last.dropFirst(found.count).first.map { writes[$0].wall <= moment } ?? false
+      let isTooLate = Self.numbers(in: restored.log).contains { writes.indices.contains($0) && isLater($0) }
+      let isTooEarly = last.dropFirst(found.count).first.map { !isLater($0) } ?? false
       if isTooLate || isTooEarly || !last.starts(with: found) {
         report("exact: \(moment) of \(timeline) ends with write \(found.last ?? 0)")
       }
       // A wrong clock says nothing about the age of its moments.
-      let time = moment - BackupWorld.beginning
-      if (0...world.time).contains(time), moment < period.upperBound, !toleratesLoss { kept.append((target(moment), found, time)) }
+      if isRightClock, moment < period.upperBound, !toleratesLoss { kept.append((target(moment), found, time)) }
     } catch {
       report("claimed: \(moment) of \(timeline): \(error)")
     }
