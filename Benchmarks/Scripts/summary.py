@@ -121,7 +121,7 @@ def service_chart(lines):
     bars = [(mix.split(": ")[1], [(store, *map(float, re.findall(r"[\d.]+", row["ratio"]))) for store, row in stores.items() if store != "Valkey"])
             for mix, stores in mixes.items()]
     chart.bars(os.path.join(CHARTS, "service.svg"), "A service with three instances",
-               "Medians of the rounds; thin lines span the least to the greatest.", [("operations a second / the same service on Valkey", 1, bars)])
+               "The dotted line is Valkey. Bars are medians; thin lines span all rounds.", [("operations a second / the same service on Valkey", 1, bars)])
     own = [stores["Tern, linearizable reads"] for stores in mixes.values()]
     factors = [float(row["p99 ms"]) / float(mixes[row["mix"]]["Valkey"]["p99 ms"]) for row in own]
     speeds = [float(row["ratio"].split()[0]) for row in own]
