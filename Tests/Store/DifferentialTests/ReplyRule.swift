@@ -102,6 +102,8 @@ enum ReplyRule: Equatable {
       return "ties would be stored in the order of a table"
     case "hscan" where step.words.contains { String(decoding: $0, as: UTF8.self).lowercased() == "novalues" }:
       return "NOVALUES came with 7.4"
+    case "scan", "hscan", "sscan", "zscan":
+      return step.word(step.name == "scan" ? 1 : 2).hasPrefix("-") ? "7.4 refuses a negative cursor" : nil
     default: return nil
     }
   }
