@@ -60,6 +60,33 @@ import Testing
     #expect(engine.heap.state.pointee.movedBlocks > 1000)
   }
 
+  @Test func `memory that snapshots free and writes use again causes no pass, but lasting gaps do`() {
+    run("SET # @", for: 0..<12_000)
+    var snapshot = engine.takeSnapshot()
+    defer { engine.release(snapshot) }
+    func renewSnapshot() {
+      engine.release(snapshot)
+      snapshot = engine.takeSnapshot()
+      while engine.reclaim(steps: 500) {}
+    }
+    func tick() {
+      engine.compactor.tick()
+      while engine.compactor.step() {}
+    }
+    for _ in 0..<5 {
+      for part in 0..<10 {
+        run("SET # @", for: stride(from: 2 * part, to: 12_000, by: 20))
+        tick()
+      }
+      renewSnapshot()
+      tick()
+      tick()
+      #expect(engine.sparedBytes > 2 << 20 && !engine.compactor.isMoving)
+    }
+    settle()
+    #expect(engine.compactor.isMoving)
+  }
+
   @Test func `freed large blocks are reused or purged`() {
     for i in 0..<100 { server.set("k", String(repeating: "x", count: 100_000 + i)) }
     #expect((100_000..<300_000).contains(engine.heap.state.pointee.large.freedBytes))

@@ -17,6 +17,10 @@ package final class Compactor {
     var positionInCollection: UInt64 = 0
   }
 
+  /// A member's snapshots free their copies about once a second, and the next writes use that memory again. It also has to give up its
+  /// snapshots for a pass. So while there are any, the fragmentation must last this long.
+  private static let patienceTicks: Int = 30
+
   private let heap: Heap
   private let databases: Databases
   /// The size whose free list is being drained; 0 for none.
@@ -25,6 +29,8 @@ package final class Compactor {
   /// The fragmentation that the last pass could not remove. It does not cause another one.
   private var pinnedBytes: Int = 0
   private var ticks: Int = 0
+  /// For how long the fragmentation has been worth a pass.
+  private var fragmentedTicks: Int = 0
 
   init(_ heap: Heap, _ databases: Databases) { (self.heap, self.databases) = (heap, databases) }
 
@@ -36,8 +42,9 @@ package final class Compactor {
     ticks += 1
     if ticks % 10 == 0 { age() }
     pinnedBytes = min(pinnedBytes, fragmentedBytes)
+    fragmentedTicks = pass == nil && fragmentedBytes - pinnedBytes > 1 << 20 + heap.usedBytes / 10 ? fragmentedTicks + 1 : 0
     guard drainedSize == 0 else { return }
-    if pass == nil, fragmentedBytes - pinnedBytes > 1 << 20 + heap.usedBytes / 10 { beginPass() }
+    if fragmentedTicks > (heap.snapshotCount == 0 ? 0 : Self.patienceTicks) { beginPass() }
     if heap.listedBytes > 256 << 10 + heap.usedBytes / 256 { drainedSize = Slabs.blockBytesMax }
   }
 
