@@ -30,6 +30,7 @@ import statistics
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
@@ -89,9 +90,9 @@ Sizes = dict[str, list[float]]
 
 
 def percentile_ms(histograms: Iterable[dict[str, int]], share: float) -> float:
-    counts = sorted((int(time), count) for histogram in histograms for time, count in histogram.items())
+    counts = sorted((int(bucket), count) for histogram in histograms for bucket, count in histogram.items())
     sums = list(itertools.accumulate(count for _, count in counts))
-    return next((time / 1000 for (time, _), done in zip(counts, sums, strict=True) if done >= sums[-1] * share), math.nan)
+    return next((bucket / 1000 for (bucket, _), done in zip(counts, sums, strict=True) if done >= sums[-1] * share), math.nan)
 
 
 class Side(NamedTuple):
@@ -182,6 +183,8 @@ def running(name: str, service: str, workload: Workload, valkey: str | None = No
             side = Side(name, nodes, [])
         empty: int = used_memory(cluster, primary)
         side.load(workload, stack)
+        # Until then, the snapshots of a member keep the old copies of what the load has changed.
+        time.sleep(0 if valkey else 1)
         yield side if valkey else side._replace(bytes_per_record=(used_memory(cluster, primary) - empty) / workload.records)
         side.order(LEADER if valkey else ALL, "audit")
         if cluster.primary() != primary:
