@@ -16,15 +16,13 @@ final class SnapshotReads: Sendable {
     var next: [Waiter] = []
     /// A question is open, or about to be sent.
     var isAsking: Bool = false
-    var watchesDeadlines: Bool = false
     var isClosed: Bool = false
   }
-
-  private static let deadlineCheckInterval: Duration = .milliseconds(20)
 
   private let host: NodeHost
   let board: SnapshotBoard
   private let gatherer: TaskGatherer
+  private let alarm: DeadlineAlarm
   private let openOutcomes: OpenOutcomes
   private let limitMilliseconds: Int64
   private let lastID: Atomic<Int> = Atomic(0)
@@ -33,6 +31,7 @@ final class SnapshotReads: Sendable {
   init(_ host: NodeHost, _ commits: NodeCommitDriver, limit: Duration) {
     self.host = host
     gatherer = commits.gatherer
+    alarm = DeadlineAlarm(host.clock)
     openOutcomes = commits.state.openOutcomes
     board = host.withCore { $0.program.snapshots.board }
     limitMilliseconds = limit.wholeNanoseconds / 1_000_000
@@ -88,15 +87,15 @@ final class SnapshotReads: Sendable {
   }
 
   private func add(_ waiter: Waiter) {
-    let before: (isAsking: Bool, isWatched: Bool)? = state.withLock { state in
+    let wasAsking: Bool? = state.withLock { state in
       guard !state.isClosed, !Task.isCancelled else { return nil }
       state.next.append(waiter)
-      return (exchange(&state.isAsking, with: true), exchange(&state.watchesDeadlines, with: true))
+      return exchange(&state.isAsking, with: true)
     }
-    guard let before else { return waiter.continuation.resume(returning: nil) }
+    guard let wasAsking else { return waiter.continuation.resume(returning: nil) }
     gatherer.noteCaller()
-    if !before.isAsking { gatherer.gather(ask) }
-    if !before.isWatched { Task.detached { await self.watchDeadlines() } }
+    if !wasAsking { gatherer.gather(ask) }
+    alarm.set(for: waiter.deadline, expire)
   }
 
   private func dismiss(where isOver: (Waiter) -> Bool) {
@@ -109,17 +108,9 @@ final class SnapshotReads: Sendable {
     for waiter in dismissed { waiter.continuation.resume(returning: nil) }
   }
 
-  /// A task, because a long script holds up the main loop and its timers.
-  private func watchDeadlines() async {
-    var goesOn: Bool = true
-    while goesOn {
-      try? await TaskClock(host.clock).sleep(for: Self.deadlineCheckInterval)
-      dismiss { [now] in $0.deadline <= now }
-      state.withLock { state in
-        goesOn = !state.asked.isEmpty || !state.next.isEmpty
-        state.watchesDeadlines = goesOn
-      }
-    }
+  @Sendable private func expire() {
+    dismiss { [now] in $0.deadline <= now }
+    if let next: Int64 = state.withLock({ ($0.asked + $0.next).map(\.deadline).min() }) { alarm.set(for: next, expire) }
   }
 
   // MARK: the node

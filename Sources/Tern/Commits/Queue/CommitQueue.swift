@@ -20,6 +20,8 @@ package struct CommitQueue {
   private static let cancellationDelay: Int64 = 10
   /// After the deadline, the link has this long to report whether the request has left.
   private static let giveUpDelay: Int64 = 250
+  /// Calls whose deadlines are close together share one pass of `expire`, which visits all calls.
+  private static let expiryInterval: Int64 = 10
 
   let sender: Int
   var leader: LeaderView = LeaderView()
@@ -211,6 +213,9 @@ package struct CommitQueue {
   package mutating func release(_ calls: [CommitCall]) {
     for call in calls { if case .catchingUp = call.stage { resume(call) } }
   }
+
+  /// When to call `expire` again.
+  var nextExpiry: Int64? { isIdle ? nil : max(earliestDeadline, now + Self.expiryInterval) }
 
   /// Ends the calls whose deadline has passed. The driver calls the results, which end requests that are under way.
   package mutating func expire() -> [@Sendable () -> Void] {

@@ -5,7 +5,6 @@ internal import TernNode
 
 /// Runs the queue of a `Node`. The main loop sends the entries, so those that arrive while it is busy share a batch.
 final class NodeCommitDriver: CommitDriver {
-  private static let deadlineCheckInterval: Duration = .milliseconds(10)
   /// When the node stops, calls that are under way get this long for their answer.
   private static let closingMilliseconds: Int64 = 1000
 
@@ -16,6 +15,7 @@ final class NodeCommitDriver: CommitDriver {
   let coder: any ValueCoder
   let gatherer: TaskGatherer
   private let host: NodeHost
+  private let alarm: DeadlineAlarm
   private let isScheduled: Atomic<Bool> = Atomic(false)
   private let isGathering: Atomic<Bool> = Atomic(false)
   /// The closures that have run on this leader since the main loop's last turn.
@@ -23,14 +23,13 @@ final class NodeCommitDriver: CommitDriver {
   /// The last task has not got the node's lock.
   private let isLockBusy: Atomic<Bool> = Atomic(false)
   private let watchesLog: Atomic<Bool> = Atomic(false)
-  /// Changed under the queue's lock.
-  private let watchesDeadlines: Atomic<Bool> = Atomic(false)
   private let timerTime: Atomic<Int64> = Atomic(.max)
 
   init(_ host: NodeHost, coder: any ValueCoder) {
     self.host = host
     self.coder = coder
     gatherer = TaskGatherer(host)
+    alarm = DeadlineAlarm(host.clock)
   }
 
   var now: Int64 { host.clock.monotonicNanoseconds() / 1_000_000 }
@@ -106,36 +105,29 @@ final class NodeCommitDriver: CommitDriver {
     await withTaskCancellationHandler {
       await withUnsafeContinuation { suspend(call, $0) }
     } onCancel: {
-      update { $0.cancel(call) }
+      let deadline: Int64 = update { queue in
+        queue.cancel(call)
+        return call.times.deadline
+      }
+      alarm.set(for: deadline, expire)
       // Such a write may wait for its result, which need not take until the next regular sync.
       if call.options.durability == .disk { host.requestSync() }
     }
   }
 
   private func suspend(_ call: CommitCall, _ continuation: UnsafeContinuation<Void, Never>) {
-    let isWatched: Bool? = withQueue { _ in
+    let deadline: Int64? = withQueue { _ in
       guard !call.isRunning else { return nil }
       call.continuation = continuation
-      return watchesDeadlines.exchange(true, ordering: .relaxed)
+      return call.times.deadline
     }
-    guard let isWatched else { return continuation.resume() }
-    if !isWatched { Task.detached { await self.watchDeadlines() } }
+    if let deadline { alarm.set(for: deadline, expire) } else { continuation.resume() }
   }
 
-  /// A task, because a long script holds up the main loop and its timers.
-  private func watchDeadlines() async {
-    var goesOn: Bool = true
-    while goesOn {
-      try? await TaskClock(host.clock).sleep(for: Self.deadlineCheckInterval)
-      expire()
-      withQueue { queue in
-        goesOn = !queue.isIdle
-        watchesDeadlines.store(goesOn, ordering: .relaxed)
-      }
-    }
+  @Sendable private func expire() {
+    for giveUp in update({ $0.expire() }) { giveUp() }
+    if let next: Int64 = withQueue({ $0.nextExpiry }) { alarm.set(for: next, expire) }
   }
-
-  private func expire() { for giveUp in update({ $0.expire() }) { giveUp() } }
 
   func proceed(resuming resumptions: [UnsafeContinuation<Void, Never>], hasEntries: Bool) {
     if resumptions.count > 1 { gatherer.resumeTasks { for next in resumptions { next.resume() } } } else { resumptions.first?.resume() }
