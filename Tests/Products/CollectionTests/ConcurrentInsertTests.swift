@@ -38,6 +38,19 @@ import Testing
     #expect(try members.count() == 100)
   }
 
+  @Test func `the leader's tasks give up its reserved ids when a client raises the counter`() async throws {
+    let cluster = SimulatedCluster(seed: 3, instances: 3)
+    let members = try members(in: cluster, onLeader: true)
+    func insert() async throws -> Int { try await members.insert { Member(id: $0, email: "\($0)") }.id }
+    let last = try await concurrently(100) { _ in try await insert() }.map { try $0.get() }.max()
+    let reserved = try #require(try cluster.get("tern:ids:member", as: Int.self))
+    try #require(last == 100 && reserved > 101)
+    #expect(try await insert() == 101)
+    #expect(try cluster.increment("tern:ids:member") == reserved + 1)
+    let ids = try await concurrently(5) { _ in try await insert() }.map { try $0.get() }
+    #expect(ids.sorted() == Array(reserved + 2...reserved + 6))
+  }
+
   @Test(arguments: [true, false]) func `a duplicate fails alone`(onLeader: Bool) async throws {
     let members = try members(in: SimulatedCluster(seed: 2, instances: 3), onLeader: onLeader)
     // Numbers from 50 on repeat an id or an address.

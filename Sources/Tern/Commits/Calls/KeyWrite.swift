@@ -42,6 +42,8 @@ struct KeyWrite {
       guard let id: Int = ids.first else { throw TernError(.other, "the leader gave no id") }
       try use(IDUse(counter: counter, last: id, granted: (id, term)), prepare)
     case (.verdict(.staleIDs), _): change = nil
+    // An older leader has replaced this instance, and cannot confirm the id.
+    case (.unsupported, _) where change?.ids.first?.breaks != nil: change = nil
     case (.verdict(.conflict(let key, _)), _) where key != change?.key: rehearse()
     case (.verdict(.unchecked), _), (.unsupported, _): rehearse()
     default: break
@@ -64,7 +66,7 @@ struct KeyWrite {
     case .nothing: change = try change ?? prepare(nil, 0)
     case .newID(let counter):
       guard change == nil else { break }
-      guard let id: IDUse = try reservedID(of: counter, call, driver) else {
+      guard let id: IDUse = reservedID(of: counter, call) else {
         return .send(CommitEntry(.ids([IDRequest(counter: counter, count: idStep)])))
       }
       try use(id, prepare)
@@ -91,15 +93,10 @@ struct KeyWrite {
     change?.ids = [id]
   }
 
-  /// On the leader, an id from its reserved range needs no entry.
-  private func reservedID(of counter: Bytes, _ call: CommitCall, _ driver: any CommitDriver) throws -> IDUse? {
-    guard call.leader.isHere, call.leader.hasQuorum, idStep == 1 else { return nil }
-    var id: IDUse?
-    _ = try host.withNode(of: driver, at: nil) { pump in
-      id = Referee.current(in: pump.core.engine)?.sequences.takeReserved(counter, in: pump.core.engine.database(0))
-      return nil
-    }
-    return id
+  /// On the leader, the first id comes from its reserved range without an entry. A closure, as with `slotCheck`, would not confirm it.
+  private func reservedID(of counter: Bytes, _ call: CommitCall) -> IDUse? {
+    guard case .none = call.outcome, closure == nil, !host.checksSlots, call.options.database == 0 else { return nil }
+    return call.leader.ids?.take(from: counter)
   }
 
   private mutating func read(_ key: Bytes, into value: inout Bytes?, _ call: CommitCall, _ driver: any CommitDriver) throws

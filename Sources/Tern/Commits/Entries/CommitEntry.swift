@@ -75,6 +75,8 @@ struct IDUse {
   var granted: (id: Int, term: Int)?
   /// The first id that the sender has derived from its own copy of the counter.
   var guessed: Int?
+  /// Only for an id that a task of the leader has taken itself: see `IDRanges`. It is not sent.
+  var breaks: Int?
 }
 
 /// The leader's decision about an entry.

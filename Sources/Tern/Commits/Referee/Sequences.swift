@@ -18,12 +18,12 @@ final class Sequences {
   private static let demandMilliseconds: Int64 = 100
   private static let rangeSizes: ClosedRange<Int> = 16...1024
 
-  /// No other leadership has the same.
-  let term: Int
-  private var ranges: [Bytes: (last: Int, end: Int)] = [:]
+  let ranges: IDRanges
   private var demands: [Bytes: Demand] = [:]
 
-  init(term: Int) { self.term = term }
+  init(term: Int) { ranges = IDRanges(term: term) }
+
+  var term: Int { ranges.term }
 
   /// Sets the last id that was handed out to the result of `next`, unless that is lower. Returns the result.
   ///
@@ -31,33 +31,26 @@ final class Sequences {
   @discardableResult
   func advance(_ counter: Bytes, spare: Int = 0, in db: borrowing Writer, to next: (_ last: Int) -> Int?) throws(TernError) -> Int {
     let stored: Int = try db.counter(counter)
-    let index = db.database.index == 0 && !ranges.isEmpty ? ranges.index(forKey: counter) : nil
-    let last: Int = index.flatMap { ranges.values[$0].end == stored ? ranges.values[$0].last : nil } ?? stored
-    guard let id: Int = next(last) else { throw .noMoreIDs(counter) }
-    if let index, id <= stored, last < stored {
-      ranges.values[index].last = max(last, id)
-      return id
-    }
-    if let index { ranges.remove(at: index) }
+    let hasRanges: Bool = db.database.index == 0
+    guard let id: Int = hasRanges ? ranges.advance(counter, stored: stored, to: next) : next(stored) else { throw .noMoreIDs(counter) }
     guard id > stored else { return id }
-    let end: Int = db.database.index == 0 ? id.adding(spare) ?? id : id
+    let end: Int = hasRanges ? id.adding(spare) ?? id : id
     try db.setCounter(counter, from: stored, to: end)
-    if end > id { ranges[counter] = (id, end) }
+    if end > id { ranges.add(counter, after: id, upTo: end) }
     return id
   }
 
-  /// The next id of the counter's range; nil if there is none left.
-  func takeReserved(_ counter: Bytes, in database: TernEngine.Database) -> IDUse? {
-    guard database.index == 0, let index = ranges.index(forKey: counter), case let range = ranges.values[index], range.last < range.end,
-      case .integer(Int64(range.end))? = database.peek(counter)?.string
-    else { return nil }
-    ranges.values[index].last += 1
-    return IDUse(counter: counter, last: range.last + 1, granted: (range.last + 1, term))
+  private func stored(_ counter: Bytes, in db: borrowing Writer) -> Int? {
+    if case .integer(let value)? = db.database.peek(counter)?.string { Int(value) } else { nil }
   }
 
   /// Returns the last of the ids.
   func grant(_ request: IDRequest, reserves: Bool, in db: borrowing Writer) throws(TernError) -> Int {
-    if request.count == 1, let id: IDUse = takeReserved(request.counter, in: db.database) { return id.last }
+    if request.count == 1, db.database.index == 0, let id: IDUse = ranges.take(from: request.counter),
+      ranges.isIntact(id, stored: stored(request.counter, in: db))
+    {
+      return id.last
+    }
     let spare: Int = reserves ? rangeSize(for: request.counter, now: db.unixMilliseconds) : 0
     // The optimizer of Swift 6.3 crashes if the closure captures `request`.
     let count: Int = max(1, request.count)
@@ -76,16 +69,13 @@ final class Sequences {
 
   /// An entry with these ids was applied. A counter that holds no number stays as it is.
   func keep(_ use: IDUse, in db: borrowing Writer) {
-    if let granted = use.granted, granted == (use.last, term), case .integer(let stored)? = db.database.peek(use.counter)?.string,
-      stored >= use.last
-    {
-      return
-    }
+    if let granted = use.granted, granted == (use.last, term), stored(use.counter, in: db) ?? .min >= use.last { return }
     _ = try? advance(use.counter, in: db) { [last = use.last] _ in last }
   }
 
   /// Whether nobody else can have got these ids.
   func accepts(_ use: IDUse, in db: borrowing Writer) throws(TernError) -> Bool {
+    if use.breaks != nil, use.granted?.term == term { return ranges.isIntact(use, stored: stored(use.counter, in: db)) }
     let foreign: Int? = use.granted.flatMap { $0.term == term ? nil : $0.id }
     guard let first: Int = foreign ?? use.guessed, !TransactionPlants.has(.trustsIDs) else { return true }
     return try advance(use.counter, in: db) { $0 } < first
