@@ -98,7 +98,6 @@ struct Referrer {
 }
 
 extension RecordSchema {
-  var hasReferences: Bool { !references.isEmpty }
   var isReferredTo: Bool { referredNames.withLock { $0.contains(layout.name) } }
 
   func address(_ id: Value.ID) throws(TernError) -> RecordAddress { RecordAddress(schema: self, id: id, key: try key(id).name) }

@@ -32,6 +32,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
   var version: Int { versions.current }
   let fields: [RecordField]
   let references: [Reference<Value>]
+  /// Stored, since each use of `references` looks up the array's type.
+  let hasReferences: Bool
   /// `(email); (owner, title)`, by which instances compare them.
   let uniqueIndexes: String
   /// `DocumentLayout.counterKey`
@@ -77,6 +79,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
     if let key: RecordField = partitionKeys.first, !fields.contains(where: { $0.path == key.path }) { fields.append(key) }
     self.fields = fields
     references = declared.compactMap { $0.reference as? Reference<Value> }
+    hasReferences = !references.isEmpty
     let identities: [FieldIdentity] = fields.map(FieldIdentity.of)
     layout = DocumentLayout(
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
@@ -102,7 +105,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   /// Whether `Writer.check` can refuse a record.
-  var hasRules: Bool { !uniqueIndexes.isEmpty || !references.isEmpty || clusterLayout.partitionField != nil }
+  var hasRules: Bool { !uniqueIndexes.isEmpty || hasReferences || clusterLayout.partitionField != nil }
 
   /// The position among the indexed fields, `SortField.id` or `SortField.unindexed`.
   func position(of field: RecordField) -> Int {
@@ -198,7 +201,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   private func checkEntries(_ fields: FieldValues, id: [UInt8]) throws(DocumentError) {
-    _ = try id.withKeyspaceBytes { (id) throws(DocumentError) in try Postings(fields, id: id, expiry: 0, layout) }
+    try id.withKeyspaceBytes { (id) throws(DocumentError) in try Postings.check(fields, id: id, layout) }
   }
 
   /// Decodes a record that is about to be stored, and keeps the result for the index.

@@ -189,7 +189,7 @@ extension Writer {
     guard let old: Bytes = try reader.strings([key], schema)[0] else { return nil }
     var before: Value?
     let (record, json): (Value, Bytes) = try schema.update(old, at: key, final: schema.versions.final(for: self)) { record in
-      if !schema.references.isEmpty { before = record }
+      if schema.hasReferences { before = record }
       try change(&record)
     }
     try checkReferences(of: record, old: before, schema)
@@ -255,7 +255,7 @@ extension Writer {
   }
 
   private borrowing func checkReferences<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
-    guard !schema.references.isEmpty else { return }
+    guard schema.hasReferences else { return }
     try requireIndexes(ofReferences: schema)
     try reader.coverTargets(of: record, old: old, schema)
     if let error: TernError = try schema.brokenReferences(of: record, old: old, exists: { isPresent($0) }).first { throw error }

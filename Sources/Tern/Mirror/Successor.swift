@@ -162,6 +162,7 @@ extension Leader {
   }
 
   /// Runs `here`, or `there` while a mirror's target has the data. Either throws ``TernError/Code/moved`` if it is the wrong one.
+  @inline(__always)
   package nonisolated(nonsending) func following<Value>(
     _ here: nonisolated(nonsending) () async throws -> Value, there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value
   ) async throws -> Value {

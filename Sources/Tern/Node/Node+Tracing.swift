@@ -22,6 +22,7 @@ extension Node {
   }
 
   /// The same for an entry of the commit queue. Its destination is only known afterwards.
+  @inline(__always)
   nonisolated(nonsending) func withForwardSpan(
     of call: CommitCall, _ request: CommitRequest, _ body: nonisolated(nonsending) () async -> Void
   ) async {

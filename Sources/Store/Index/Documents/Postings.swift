@@ -34,6 +34,13 @@ package struct Postings {
     bytes = Array(try RawPostings(fields, id: id, expiry: expiry, layout, in: room).bytes)
   }
 
+  /// Throws if `init` would. Most documents are so far from the limit that their entries need not be made.
+  package static func check(_ fields: FieldValues, id: RawBytes, _ layout: DocumentLayout) throws(DocumentError) {
+    let bytesMax: Int = layout.indexes.reduce(id.count + 32) { $0 + $1.fields.count * fields.bytes.count + 16 }
+    if fields.hasOneValueEach, fields.fieldWithNaN == nil, bytesMax <= DocumentLayout.entriesBytesMax { return }
+    _ = try Postings(fields, id: id, expiry: 0, layout)
+  }
+
   init(_ raw: RawPostings) { bytes = Array(raw.bytes) }
 
   /// In the order of their trees. The values are valid only during the call.

@@ -1,3 +1,5 @@
+internal import TernEngine
+
 /// Appends to memory that the caller owns, and has made large enough. It takes a fraction of the instructions of an array.
 struct ByteWriter {
   static let integerBytesMax: Int = 9
@@ -40,6 +42,9 @@ struct ByteWriter {
     start.storeBytes(of: digits.bigEndian, toByteOffset: count, as: UInt64.self)
     count &+= length
   }
+
+  @inline(__always)
+  mutating func append(decimal value: Int64) { count &+= Decimal.write(value, to: start + count) }
 
   /// Text as in `FieldValues`, without its end. It may take twice its length.
   mutating func append(text: RawBytes) {

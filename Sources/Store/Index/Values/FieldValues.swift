@@ -15,7 +15,7 @@ package struct FieldValues: Sendable {
   private var field: Int = 0
   private var hasNull: Bool = false
   /// Each field that has ended has exactly one value.
-  private var hasOneValueEach: Bool = true
+  private(set) var hasOneValueEach: Bool = true
   /// The first field with a NaN, which has no place in an order.
   package private(set) var fieldWithNaN: Int?
 

@@ -68,9 +68,7 @@ package enum IDFormat: Sendable {
     case .integer:
       let magnitude: UInt64 = id.after(1).reduce(0) { $0 << 8 | UInt64(tag < 0x80 ? ~$1 : $1) }
       let value: Int64 = Int64(truncatingIfNeeded: tag < 0x80 ? 0 &- magnitude : magnitude)
-      withUnsafeTemporaryAllocation(byteCount: 24, alignment: 8) { digits in
-        key.append(RawBytes(digits).first(digits.baseAddress.map { Decimal.write(value, to: $0) } ?? 0))
-      }
+      key.append(decimal: value)
     case .uuid:
       for (i, byte) in id.after(1).enumerated() {
         if i == 4 || i == 6 || i == 8 || i == 10 { key.append(Self.dash) }

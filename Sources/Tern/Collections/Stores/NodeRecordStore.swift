@@ -85,7 +85,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
           guard let stored else { return KeyChange(key: key.name, action: .nothing) }
           var old: Value?
           let (record, json): (Value, Bytes) = try schema.update(stored, at: key, final: final) { record in
-            if !schema.references.isEmpty { old = record }
+            if schema.hasReferences { old = record }
             try change(&record)
           }
           result = record
@@ -144,6 +144,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   // MARK: entries
 
+  @inline(__always)
   private nonisolated(nonsending) func withFinalVersion<Result>(_ write: nonisolated(nonsending) (_ final: Int) async throws -> Result)
     async throws -> Result
   {
@@ -169,7 +170,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     var change = KeyChange(key: key.name, action: .set(json), uniqueIndexes: schema.uniqueIndexes)
     if schema.hasRules || leader.checksSlots { change.check = { [schema] db in try db.check(record, json, at: key, old: old, schema) } }
     if schema.versions.isReversible { schema.versions.require(final: final, for: &change) }
-    guard !schema.references.isEmpty else { return change }
+    guard schema.hasReferences else { return change }
     change.needsRehearsal = leader.checksSlots
     _ = try schema.brokenReferences(of: record, old: old) { target in
       change.references.append(target)
@@ -179,7 +180,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   }
 
   private var plain: PlainLeader? {
-    schema.references.isEmpty
+    !schema.hasReferences
       ? PlainLeader(leader: leader, collection: (schema.layout.name, { try await checkUniqueHere($1, at: $0) })) : nil
   }
 

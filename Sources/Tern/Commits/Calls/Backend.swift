@@ -26,6 +26,7 @@ enum Backend: Sendable {
     }
   }
 
+  @inline(__always)
   nonisolated(nonsending) func route<Value>(
     _ here: nonisolated(nonsending) (any NodeLeading) async throws -> Value,
     there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value

@@ -23,6 +23,7 @@ extension CommitHost {
   /// The loop of every awaited write.
   ///
   /// - Parameter attempt: looks at the call's outcome, and returns its next request; nil when the call is done
+  @inline(__always)
   nonisolated(nonsending) func commit(_ options: CommitOptions, _ attempt: (CommitCall, any CommitDriver) throws -> CommitRequest?)
     async throws
   {
