@@ -41,7 +41,7 @@ import Testing
   @Test func `the leader's tasks give up its reserved ids when a client raises the counter`() async throws {
     let cluster = SimulatedCluster(seed: 3, instances: 3)
     let members = try members(in: cluster, onLeader: true)
-    func insert() async throws -> Int { try await members.insert { Member(id: $0, email: "\($0)") }.id }
+    @Sendable func insert() async throws -> Int { try await members.insert { Member(id: $0, email: "\($0)") }.id }
     let last = try await concurrently(100) { _ in try await insert() }.map { try $0.get() }.max()
     let reserved = try #require(try cluster.get("tern:ids:member", as: Int.self))
     try #require(last == 100 && reserved > 101)
