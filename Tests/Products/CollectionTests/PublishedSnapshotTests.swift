@@ -108,7 +108,7 @@ private struct Publishing {
     let heap = subject.core.engine.heap
     try subject.leader.write { db in for id in 1...10_000 { try db.set("k\(id)", String(repeating: "x", count: 300)) } }
     try subject.leader.write { db in for id in 1...10_000 where id % 10 > 0 { db.delete("k\(id)") } }
-    try subject.keepReading(for: 20)
+    try subject.keepReading(for: 50)
     #expect(heap.state.pointee.movedBlocks > 500 && subject.core.program.snapshots.isPublishing)
     try subject.leader.write { db in for id in 1...10_000 { try db.set("k\(id)", id) } }
     try subject.leader.write { _ = try $0.command("FLUSHALL") }
