@@ -111,8 +111,13 @@ part() { # heading charts command…
   note "$heading: $((SECONDS - started)) s"
 }
 
-[ -n "$again" ] && [ -e "$out/report.md" ] || printf '# tern-server beside its peers\n\n%s, commit %s.\n' "$(date -u +%F)" \
-  "$(git rev-parse --short HEAD 2>/dev/null || echo unknown)" >"$out/report.md"
+taken="$(date -u +%F), commit $(git rev-parse --short HEAD 2>/dev/null || echo unknown)."
+if [ -n "$again" ] && [ -e "$out/report.md" ]; then
+  addition=" The parts that match \`$again\`: $taken" awk 'NR == 3 { $0 = $0 ENVIRON["addition"] } 1' "$out/report.md" >"$out/part"
+  mv "$out/part" "$out/report.md"
+else
+  printf '# tern-server beside its peers\n\n%s\n' "$taken" >"$out/report.md"
+fi
 if [ -x "$programs/tern-service" ]; then
   service=(python3 Benchmarks/Scripts/service.py --service "$programs/tern-service" "${service[@]}")
   variants=("${service[@]}" --rows A B E "${variants[@]}")

@@ -3,7 +3,7 @@
 
     Benchmarks/Scripts/summary.py benchmark-report
 
-Replaces everything between the two marks there, so that all figures come from one run. Fails if the report lacks a part.
+Replaces everything between the two marks there. Fails if the report lacks a part.
 """
 import os
 import re
@@ -150,9 +150,9 @@ A row stays locked until its commit is replicated, which limits updates of the h
 
 {whole(parts["A service"])}
 
-Mix A is bound by the two cores, and mostly by the kernel's work for rounds of a few writes each: syncs, sends and wake-ups. The instances take turns
-at the hottest record, which lengthens its p99. In mix B, a follower's linearizable reads wait for a round trip to the leader, whose own tasks
-compete for the same cores. So the leader's instance does most of the operations.
+Mix A is bound by the two cores. A third of their time is the kernel's work for rounds of about ten writes: syncs, sends and wake-ups. The instances
+take turns at the hottest record, which lengthens its p99. In mix B, a follower's linearizable reads wait for a round trip to the leader, whose own
+tasks compete for the same cores. So the leader's instance does most of the operations.
 """,
     "The service with rich records": lambda parts: f"""
 Each record also has two dates, an enum, an array and non-ASCII text.
