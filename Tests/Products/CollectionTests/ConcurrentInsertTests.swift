@@ -1,3 +1,5 @@
+import TernNode
+import TernSimulation
 import TestSupport
 import Testing
 
@@ -49,6 +51,21 @@ import Testing
     #expect(try cluster.increment("tern:ids:member") == reserved + 1)
     let ids = try await concurrently(5) { _ in try await insert() }.map { try $0.get() }
     #expect(ids.sorted() == Array(reserved + 2...reserved + 6))
+  }
+
+  @Test func `an id from before a flush raises the new sequence, also within a reserved range`() async throws {
+    let cluster = SimulatedCluster(seed: 4, instances: 3)
+    let members = try members(in: cluster, onLeader: false)
+    let leader = try #require(cluster.instances.first { $0.isLeader })
+    try await members.insert(Member(id: 40, email: "first"))
+    let late = try await members.insert { id in
+      try leader.write { _ = try $0.command("FLUSHALL") }
+      let core = try #require(try cluster.running(leader.name).core)
+      try leader.write { db in _ = try Referee.of(core).sequences.advance("tern:ids:member", spare: 100, in: db) { $0 + 1 } }
+      return Member(id: id, email: "late")
+    }
+    #expect(late.id == 41)
+    #expect(try await members.insert { Member(id: $0, email: "next") }.id == 42)
   }
 
   @Test(arguments: [true, false]) func `a duplicate fails alone`(onLeader: Bool) async throws {

@@ -69,7 +69,8 @@ final class Sequences {
 
   /// An entry with these ids was applied. A counter that holds no number stays as it is.
   func keep(_ use: IDUse, in db: borrowing Writer) {
-    if let granted = use.granted, granted == (use.last, term), stored(use.counter, in: db) ?? .min >= use.last { return }
+    // `accepts` has just confirmed such an id. Any other may be from before the counter was lowered, as by FLUSHALL.
+    if use.breaks != nil, use.granted?.term == term { return }
     _ = try? advance(use.counter, in: db) { [last = use.last] _ in last }
   }
 
