@@ -185,6 +185,9 @@ public final class Node: Service, Sendable {
   /// Stops the node as SHUTDOWN does: gives replicas time to catch up (`shutdown-timeout`), saves according to the persistence settings,
   /// and closes everything. Blocks until that is done. Inside a closure of the node it returns at once, and the node stops after the
   /// closure. A second call waits as well.
+  ///
+  /// Writes that were already sent get a second for their answer, and then throw ``TernError/Code/outcomeUnknown``. All other calls throw
+  /// ``TernError/Code/notRunning``.
   public func stop() {
     guard !host.isInUse(by: HostThread.current) else {
       // Otherwise it would wait for itself.
@@ -201,11 +204,14 @@ public final class Node: Service, Sendable {
     closures.stopWatching()
     switch before {
     case .idle: ending.ended.finish()
-    case .running: if !ending.ended.isFinished { ending.request(now: false) }
-    case .stopped: break
+    case .running where !ending.ended.isFinished:
+      commands.commits.drain()
+      ending.request(now: false)
+    case .running, .stopped: break
     }
     ending.ended.wait()
     ending.close()
+    commands.commits.abandon()
   }
 
   private static let notStartable = TernError(.notStartable, "a node can be started only once; create a new one")

@@ -51,6 +51,7 @@ package struct CommitQueue {
   }
 
   package var isIdle: Bool { calls.count == 0 }
+  var awaitsAnswers: Bool { !catchingUp.isEmpty || flights.contains { !$0.waitingCalls.isEmpty } }
   var awaitsLog: Bool { !catchingUp.isEmpty || !paused.isEmpty || flights.contains(where: \.awaitsReceipt) }
   /// The ready entries should leave at once, so that the node works while further tasks build theirs.
   var hasFullBatch: Bool { ready.count >= 64 }

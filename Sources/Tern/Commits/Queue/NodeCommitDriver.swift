@@ -50,6 +50,24 @@ final class NodeCommitDriver: CommitDriver {
     expire()
   }
 
+  /// Follows `close`, while the node still has its connections. Blocks until the calls that are under way have their answers, or their
+  /// time is over.
+  func drain() {
+    for _ in 0..<Self.closingMilliseconds {
+      guard withQueue({ $0.awaitsAnswers }) else { return }
+      HostThread.sleep(microseconds: 1000)
+    }
+  }
+
+  /// The node has stopped, so no answer can arrive any more.
+  func abandon() {
+    update { queue in
+      queue.close(after: 0)
+      queue.loseFlights("this node has stopped")
+    }
+    expire()
+  }
+
   // MARK: tasks
 
   /// How the ready entries leave after a task has made its request.

@@ -1,0 +1,44 @@
+import Tern
+import TestSupport
+import Testing
+import VirtualClock
+
+@Suite(.timeLimit(.minutes(5))) struct StoppingTests {
+  private struct Note: Record { var id: Int }
+
+  @Test func `a follower that stops knows the outcome of each of its writes`() async throws {
+    let trio = try await VirtualTrio()
+    let leader = try await trio.leader()
+    let notes = trio.all.map { $0.collection(Note.self) }
+    let follower = (leader + 1) % 3
+    var count = 0
+    for _ in 0..<4 {
+      let own = try #require(trio[follower]).collection(Note.self)
+      let (started, signal) = AsyncStream<Void>.makeStream()
+      count += await withTaskGroup(of: Int.self) { group in
+        for _ in 0..<16 {
+          group.addTask {
+            var inserted = 0
+            let error = await failure {
+              while true {
+                try await own.insert { Note(id: $0) }
+                inserted += 1
+                if inserted == 3 { signal.finish() }
+              }
+            }
+            signal.finish()
+            #expect(error.hasPrefix("notRunning"))
+            return inserted
+          }
+        }
+        for await _ in started {}
+        await trio.stop(follower)
+        return await group.reduce(0, +)
+      }
+      try await trio.start(follower)
+      _ = try await trio.leader()
+    }
+    #expect(try await notes[leader].count(.leader) == count)
+    await trio.stopAll()
+  }
+}
