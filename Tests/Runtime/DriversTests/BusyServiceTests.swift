@@ -67,6 +67,8 @@ import Testing
       let text = try client.receive().text
       #expect(text == nil || text?.hasPrefix("BUSY ") == true)
     }
+    // All of them may have been answered before the script began.
+    _ = try #require(try repeated(others[0], ["PING"]) { $0.text?.hasPrefix("BUSY ") == true })
     #expect(try others[0].command("SCRIPT", "KILL").text == "OK")
     #expect(try caller.receive().text?.hasPrefix("ERR Script killed by user") == true)
     for client in others { #expect(try client.command("GET", "k").text == nil) }
