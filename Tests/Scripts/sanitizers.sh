@@ -43,6 +43,8 @@ for sanitizer in ${sanitizers:-address thread}; do
     # These slow suites and further seeds run on one thread, and cannot race. QueryLanguageTests also needs a stack of 512 KB, of which
     # the sanitizer leaves too little.
     skipped+='|^LuaTests\.(Limit|Corpus|RandomProgram)|^EngineTests\.(Script|Compaction)|^QueryLanguageTests\.'
+    # The sanitizer instruments the thunks of key paths, so the names of computed fields cannot be found.
+    skipped+='|^CollectionTests\.IndexIdentityTests|indexes can be of the program|computed fields can be named'
     export TERN_SEEDS=${TERN_SEEDS:-1-1}
   fi
   swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" --skip "$skipped" \
