@@ -53,8 +53,9 @@ package struct CommitQueue {
   package var isIdle: Bool { calls.count == 0 }
   var awaitsAnswers: Bool { !catchingUp.isEmpty || flights.contains { !$0.waitingCalls.isEmpty } }
   var awaitsLog: Bool { !catchingUp.isEmpty || !paused.isEmpty || flights.contains(where: \.awaitsReceipt) }
-  /// The ready entries should leave at once, so that the node works while further tasks build theirs.
-  var hasFullBatch: Bool { ready.count >= 64 }
+  /// The ready entries should leave at once, so that the node works while further tasks build theirs. If all calls left together,
+  /// the tasks and the node would only take turns.
+  var hasFullBatch: Bool { ready.count >= min(64, max(16, calls.count / 2)) }
   var hasLockWaiters: Bool { !awaitingLock.isEmpty }
   /// A task has something to do.
   package var hasRunningCalls: Bool { calls.all.contains { $0.isRunning } }
