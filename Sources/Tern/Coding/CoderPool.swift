@@ -18,6 +18,7 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
     fileprivate let coder: Unmanaged<Coder>
     /// False for at most one of a thread's open loans.
     let mayBeNested: Bool
+    let thread: UInt
     fileprivate let slot: Slot?
 
     @inline(__always)
@@ -65,9 +66,9 @@ struct CoderPool<Coder: PooledCoder>: @unchecked Sendable {
   func lend() -> Loan {
     let thread: UInt = HostThread.current
     let home: Int = Int(truncatingIfNeeded: (UInt64(thread) &* 0x9E37_79B9_7F4A_7C15) >> (64 - Self.slotBits))
-    guard let taken = takeSlot(from: home) else { return Loan(coder: .passRetained(Coder()), mayBeNested: true, slot: nil) }
+    guard let taken = takeSlot(from: home) else { return Loan(coder: .passRetained(Coder()), mayBeNested: true, thread: thread, slot: nil) }
     let coder: Unmanaged<Coder> = taken.coder.pointee.map { .passUnretained($0) } ?? fill(taken)
-    return Loan(coder: coder, mayBeNested: taken != slot(home), slot: taken)
+    return Loan(coder: coder, mayBeNested: taken != slot(home), thread: thread, slot: taken)
   }
 
   @inline(never)

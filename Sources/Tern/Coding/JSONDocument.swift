@@ -20,6 +20,9 @@ final class JSONDocument: PooledCoder {
   @exclusivity(unchecked) private var summary: JSONScanner.Summary = JSONScanner.Summary()
   /// Kept here, since a type may catch the error, and would then be written back without the part that it could not read.
   @exclusivity(unchecked) var newerVersion: TernError?
+  @exclusivity(unchecked) var containers: ContainerCache = ContainerCache()
+  /// The thread that has it from the pool, and may use `containers`; 0 for none.
+  @exclusivity(unchecked) private(set) var borrower: UInt = 0
 
   var bytes: UnsafePointer<UInt8> { UnsafePointer(textMemory.start) }
   var tokens: UnsafeMutablePointer<JSONToken> { tokenMemory.start }
@@ -38,6 +41,23 @@ final class JSONDocument: PooledCoder {
     self.dates = dates
     self.notesKnownFields = notesKnownFields
     try load(text)
+  }
+
+  /// Calls `body` with a document from the pool.
+  @inline(__always)
+  static func withPooled<Value>(_ text: UnsafeRawBufferPointer, _ body: (JSONDocument, _ mayBeNested: Bool) throws -> Value) throws -> Value
+  {
+    let loan: CoderPool<JSONDocument>.Loan = pool.lend()
+    defer { loan.end() }
+    return try loan.withCoder { document in
+      try document.load(text)
+      document.borrower = loan.thread
+      defer {
+        document.borrower = 0
+        document.containers.endCall()
+      }
+      return try body(document, loan.mayBeNested)
+    }
   }
 
   /// Replaces the text. The document has no valid tokens until this succeeds.
@@ -110,12 +130,14 @@ final class JSONDocument: PooledCoder {
 
   /// The same for a document without complex keys.
   @inline(__always)
-  func member(_ name: KeyNames.Name, of object: Int) -> Int? {
-    member(of: object) { [tokens, bytes] key in
-      guard tokens[key].count == name.bytes.count else { return false }
-      let text: UnsafePointer<UInt8> = bytes + Int(tokens[key].start) + 1
-      guard UInt64(littleEndian: UnsafeRawPointer(text).loadUnaligned(as: UInt64.self)) & name.mask == name.head else { return false }
-      return name.bytes.count <= 8 || JSONText.isEqual(text, name.bytes)
+  func member(_ name: UnsafeMutablePointer<KeyNames.Name>, of object: Int) -> Int? {
+    guard name.pointee.bytes.count <= 8 else { return member(long: name.pointee, of: object) }
+    return member(of: object) { [tokens] in name.pointee.begins(like: tokens[$0]) }
+  }
+
+  @inline(never)
+  private func member(long name: KeyNames.Name, of object: Int) -> Int? {
+    member(of: object) { [tokens, bytes] in name.begins(like: tokens[$0]) && JSONText.isEqual(bytes + Int(tokens[$0].start) + 1, name.bytes)
     }
   }
 

@@ -1,3 +1,5 @@
+internal import TernDrivers
+
 /// The `Decoder` of one value. It has three words, as has the container of an array, so that existentials hold them without an allocation.
 struct JSONReader: Decoder, SingleValueDecodingContainer {
   let document: JSONDocument
@@ -12,8 +14,14 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
     guard document.tokens[index].kind == .object else { throw document.mismatch([String: Any].self, at: index, expected: "an object") }
     if document.mayHaveVersions { try document.checkVersion(at: index, for: owner) }
     if document.notesKnownFields { document.noteFields(of: index, knownTo: type) }
-    return KeyPlans.plan(for: type) { KeyPlan(ObjectReader<Key>.self) }._withUnsafeGuaranteedRef { $0.makeContainer(self) }
+    guard document.borrower == HostThread.current else { return newContainer() }
+    return document.containers.container(keyedBy: type, for: self)
   }
+
+  func place(keyedBy type: (some CodingKey).Type) -> ObjectPlace { ObjectPlace(self, names: KeyNames(of: type)) }
+
+  @inline(never)
+  func newContainer<Key>() -> KeyedDecodingContainer<Key> { place(keyedBy: Key.self).newContainer() }
 
   func unkeyedContainer() throws -> any UnkeyedDecodingContainer {
     guard document.tokens[index].kind == .array else { throw document.mismatch([Any].self, at: index, expected: "an array") }
@@ -45,10 +53,15 @@ struct JSONReader: Decoder, SingleValueDecodingContainer {
   }
 }
 
-private struct ObjectReader<Key: CodingKey>: PlannedReader {
-  let reader: JSONReader
-  let names: KeyNames?
+extension ObjectPlace {
+  func newContainer<Key>() -> KeyedDecodingContainer<Key> { KeyedDecodingContainer(ObjectReader(place: self)) }
+}
 
+/// It is one reference, because the standard library copies it for each field.
+private struct ObjectReader<Key: CodingKey>: KeyedDecodingContainerProtocol {
+  let place: ObjectPlace
+
+  @inline(__always) var reader: JSONReader { place.reader }
   var codingPath: [any CodingKey] { reader.codingPath }
 
   var allKeys: [Key] {
@@ -68,15 +81,20 @@ private struct ObjectReader<Key: CodingKey>: PlannedReader {
   }
 
   @inline(__always)
-  private func member(_ key: Key) -> Int? {
-    guard let names, !reader.document.hasComplexKeys else { return reader.member(key) }
-    return reader.document.member(names.name(of: key), of: reader.index)
+  private func member(_ key: Key, in document: JSONDocument) -> Int? {
+    guard let names: KeyNames = place.names, !document.hasComplexKeys else { return unplannedMember(key) }
+    return document.member(names.name(of: key), of: place.index)
   }
+
+  @inline(never)
+  private func unplannedMember(_ key: Key) -> Int? { reader.member(key) }
 
   @inline(__always)
   private func optional<Value: Decodable>(_ type: Value.Type, _ key: Key) throws -> Value? {
-    guard let member = member(key), reader.document.tokens[member].kind != .null else { return nil }
-    return try reader.document.value(type, at: member)
+    try place.document._withUnsafeGuaranteedRef { document in
+      guard let member = member(key, in: document), document.tokens[member].kind != .null else { return nil }
+      return try document.value(type, at: member)
+    }
   }
 
   func contains(_ key: Key) -> Bool { reader.member(key) != nil }
@@ -84,8 +102,10 @@ private struct ObjectReader<Key: CodingKey>: PlannedReader {
 
   @inline(__always)
   func decode<Value: Decodable>(_ type: Value.Type, forKey key: Key) throws -> Value {
-    guard let member = member(key) else { return try missing(type, key) }
-    return try reader.document.value(type, at: member)
+    try place.document._withUnsafeGuaranteedRef { document in
+      guard let member = member(key, in: document) else { return try missing(type, key) }
+      return try document.value(type, at: member)
+    }
   }
   func decode(_ type: Int128.Type, forKey key: Key) throws -> Int128 { try reader.document.value(type, at: reader.required(key)) }
   func decode(_ type: UInt128.Type, forKey key: Key) throws -> UInt128 { try reader.document.value(type, at: reader.required(key)) }

@@ -22,7 +22,7 @@ struct JSONToken {
   var count: Int32 = 0
   /// For an object: the key at which the next search begins. Dictionaries ask for their keys in order, and so take linear time.
   var cursor: Int32 = 0
-  /// For an integer: the lowest 64 bits of its value.
+  /// For an integer: the lowest 64 bits of its value. For a key: the eight bytes after its opening quote.
   var word: UInt64 = 0
 
   /// For a string: it has escapes, or bytes that are not ASCII.
@@ -83,7 +83,7 @@ struct JSONScanner {
       if byte != closer {
         if closer == UInt8(ascii: "}") { byte = try key() }
         if byte == UInt8(ascii: "\"") {
-          try string(isKey: false)
+          try string()
         } else if byte &- UInt8(ascii: "0") < 10 {
           try number(isNegative: false)
         } else if byte | 0x20 == UInt8(ascii: "{") {
@@ -147,11 +147,19 @@ struct JSONScanner {
   private mutating func key() throws -> UInt8 {
     let start: Int = offset
     guard bytes[start] == UInt8(ascii: "\"") else { throw failure("a key") }
-    try string(isKey: true)
-    if _slowPath(offset &- start == VersionField.name.utf8CodeUnitCount &+ 2), bytes[start &+ 5] == UInt8(ascii: ":") {
-      summary.mayHaveVersions = true
+    let length: Int = JSONText.plainPrefix(of: bytes + start + 1)
+    offset = start &+ length &+ 2
+    let head = UInt64(littleEndian: UnsafeRawPointer(bytes + start + 1).loadUnaligned(as: UInt64.self))
+    add(.string, from: start, length: length, word: head)
+    if _slowPath(length == VersionField.name.utf8CodeUnitCount), bytes[start &+ 5] == UInt8(ascii: ":") { summary.mayHaveVersions = true }
+    let quoteAndColon: UInt16 = 0x3A22
+    if _slowPath(UInt16(littleEndian: UnsafeRawPointer(bytes + offset - 1).loadUnaligned(as: UInt16.self)) != quoteAndColon) {
+      if bytes[offset &- 1] != UInt8(ascii: "\"") {
+        summary.hasComplexKeys = true
+        offset = try Self.finishComplex(&tokens[count &- 1], in: bytes, isKey: true)
+      }
+      guard skipSpace() == UInt8(ascii: ":") else { throw failure("a colon") }
     }
-    guard _fastPath(bytes[offset] == UInt8(ascii: ":")) || skipSpace() == UInt8(ascii: ":") else { throw failure("a colon") }
     offset &+= 1
     return skipSpace()
   }
@@ -177,22 +185,22 @@ struct JSONScanner {
   @inline(__always)
   private mutating func number(isNegative: Bool) throws {
     let start: Int = offset
-    var kind: JSONToken.Kind = .integer
     var magnitude: UInt64 = 0
     if isNegative { offset &+= 1 }
     if bytes[offset] == UInt8(ascii: "0") { offset &+= 1 } else { magnitude = try digits(or: "a value") }
+    if _fastPath(bytes[offset] != UInt8(ascii: ".") && bytes[offset] | 0x20 != UInt8(ascii: "e")) {
+      return add(.integer, from: start, word: isNegative ? 0 &- magnitude : magnitude)
+    }
     if bytes[offset] == UInt8(ascii: ".") {
-      kind = .real
       offset &+= 1
       try digits(or: "a digit")
     }
     if bytes[offset] | 0x20 == UInt8(ascii: "e") {
-      kind = .real
       offset &+= 1
       if bytes[offset] == UInt8(ascii: "+") || bytes[offset] == UInt8(ascii: "-") { offset &+= 1 }
       try digits(or: "a digit")
     }
-    add(kind, from: start, word: isNegative ? 0 &- magnitude : magnitude)
+    add(.real, from: start)
   }
 
   /// Returns the lowest 64 bits of their value.
@@ -210,14 +218,13 @@ struct JSONScanner {
   }
 
   @inline(__always)
-  private mutating func string(isKey: Bool) throws {
+  private mutating func string() throws {
     let start: Int = offset
     let length: Int = JSONText.plainPrefix(of: bytes + start + 1)
     offset = start &+ length &+ 2
     add(.string, from: start, length: length)
     if _fastPath(bytes[offset &- 1] == UInt8(ascii: "\"")) { return }
-    if isKey { summary.hasComplexKeys = true }
-    offset = try Self.finishComplex(&tokens[count &- 1], in: bytes, isKey: isKey)
+    offset = try Self.finishComplex(&tokens[count &- 1], in: bytes, isKey: false)
   }
 
   @inline(__always)

@@ -31,9 +31,9 @@ enum JSONText {
   @inline(__always)
   private static func stopBytes(at text: UnsafeRawPointer) -> SIMD2<UInt64> {
     let block: SIMD16<Int8> = text.loadUnaligned(as: SIMD16<Int8>.self)
-    let isQuote: SIMDMask<SIMD16<Int8>> = block .== SIMD16<Int8>(repeating: 0x22)
+    let isControlOrQuote: SIMDMask<SIMD16<Int8>> = block ^ SIMD16<Int8>(repeating: 0x02) .< SIMD16<Int8>(repeating: 0x21)
     let isBackslash: SIMDMask<SIMD16<Int8>> = block .== SIMD16<Int8>(repeating: 0x5C)
-    return unsafeBitCast((block .< SIMD16<Int8>(repeating: 0x20)) .| isQuote .| isBackslash, to: SIMD2<UInt64>.self)
+    return unsafeBitCast(isControlOrQuote .| isBackslash, to: SIMD2<UInt64>.self)
   }
 
   /// - Parameter first: has at least as many bytes as `second`.

@@ -26,22 +26,16 @@ package enum RecordJSON {
   ///
   /// - Throws: `DecodingError`, ``TernError/Code/newerVersion``, or an error of the type. `TernError(reading:at:_:)` words them for users.
   package static func decode<Value: Decodable>(_ type: Value.Type, from bytes: UnsafeRawBufferPointer) throws -> Value {
-    let loan: CoderPool<JSONDocument>.Loan = JSONDocument.pool.lend()
-    defer { loan.end() }
-    return try loan.withCoder { document in
-      try document.load(bytes)
-      return try document.root(type, mayBeNested: loan.mayBeNested)
-    }
+    @inline(__always)
+    func read(_ document: JSONDocument, mayBeNested: Bool) throws -> Value { try document.root(type, mayBeNested: mayBeNested) }
+    return try JSONDocument.withPooled(bytes, read)
   }
 
   /// The same before an update, which needs `encode(_:replacing:)` only if the bytes may have fields that `Value` does not know.
   static func decode<Value: Decodable>(_ type: Value.Type, from bytes: UnsafeRawBufferPointer, hasUnknownFields: inout Bool) throws -> Value
   {
-    let loan: CoderPool<JSONDocument>.Loan = JSONDocument.pool.lend()
-    defer { loan.end() }
-    return try loan.withCoder { document in
-      try document.load(bytes)
-      let value: Value = try document.root(type, mayBeNested: loan.mayBeNested)
+    try JSONDocument.withPooled(bytes) { document, mayBeNested in
+      let value: Value = try document.root(type, mayBeNested: mayBeNested)
       hasUnknownFields = document.hasUnknownFields(in: 0)
       return value
     }
