@@ -205,7 +205,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   /// Decodes a record that is about to be stored, and keeps the result for the index.
-  private func readBack(_ json: [UInt8], id: [UInt8]) throws(DocumentError) -> RecentRecords.Entry {
+  private func readBack(_ json: [UInt8], id: [UInt8]) throws(DocumentError) -> (fields: FieldValues, targets: [Bytes?]) {
     try json.withKeyspaceBytes { (json) throws(DocumentError) in try Self.checkSize(json) }
     let record: Value
     do { record = try json.withUnsafeBytes { try RecordJSON.decode(Value.self, from: $0) } } catch {
@@ -215,14 +215,14 @@ final class RecordSchema<Value: Record>: NamedSchema {
       throw DocumentError("is read back with another id: \(Value.self) must decode its id, which a `let` with an initial value prevents")
     }
     let targets: [Bytes?] = hasReferences ? references.map { try? $0.key(record) } : []
-    let entry = RecentRecords.Entry(id: id, json: json, fields: values(of: record), targets: targets)
-    recent.add(entry)
-    return entry
+    let fields: FieldValues = values(of: record)
+    json.withUnsafeBytes { json in id.withUnsafeBytes { recent.add(json, id: $0, fields: fields, targets: targets) } }
+    return (fields, targets)
   }
 
   /// The keys that a record which is about to be stored refers to; none if it cannot be read.
   func targets(in json: RawBytes, id: [UInt8]) -> [Bytes?] {
-    (id.withUnsafeBytes { recent.find(json, id: $0) } ?? (try? readBack(Array(json), id: id)))?.targets ?? []
+    id.withUnsafeBytes { recent.targets(in: json, id: $0) } ?? (try? readBack(Array(json), id: id))?.targets ?? []
   }
 
   /// Decodes, changes and encodes a record.
@@ -270,7 +270,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError) {
-    if let known: RecentRecords.Entry = recent.find(value, id: id) { return values.fill(from: known.fields) }
+    if recent.readFields(of: value, id: id, into: &values) { return }
     try Self.checkSize(value)
     var record: Value = try read(value, id: id)
     withUnsafePointer(to: &record) { appendFields(at: $0, to: &values) }

@@ -9,9 +9,11 @@
 /// float     02, then the bits, big-endian    fixed    03, then the bytes
 /// ```
 package struct FieldValues: Sendable {
+  typealias Value = (end: Int, field: Int, hasNull: Bool)
+
   package private(set) var bytes: [UInt8] = []
   /// The end of each value, and the number of its field.
-  private(set) var values: [(end: Int, field: Int, hasNull: Bool)] = []
+  private(set) var values: [Value] = []
   private var field: Int = 0
   private var hasNull: Bool = false
   /// Each field that has ended has exactly one value.
@@ -75,13 +77,30 @@ package struct FieldValues: Sendable {
     fieldWithNaN = nil
   }
 
-  /// As an assignment to empty values, but their memory is reused.
-  package mutating func fill(from other: FieldValues) {
-    bytes.append(contentsOf: other.bytes)
-    values.append(contentsOf: other.values)
-    field = other.field
-    hasOneValueEach = other.hasOneValueEach
-    fieldWithNaN = other.fieldWithNaN
+  // MARK: copies in one buffer
+
+  private typealias PackedHead = (valueCount: Int, field: Int, fieldWithNaN: Int, hasOneValueEach: Bool)
+
+  /// Appends a form that only this process can read.
+  package func pack(into output: inout [UInt8]) {
+    let head: PackedHead = (values.count, field, fieldWithNaN ?? -1, hasOneValueEach)
+    withUnsafeBytes(of: head) { output.append(contentsOf: $0) }
+    values.withUnsafeBytes { output.append(contentsOf: $0) }
+    output.append(contentsOf: bytes)
+  }
+
+  /// Reads the result of `pack` into empty values, and reuses their memory.
+  package mutating func fill(fromPacked packed: RawBytes) {
+    let head: PackedHead = packed.loadUnaligned(as: PackedHead.self)
+    var start: Int = MemoryLayout<PackedHead>.size
+    for _ in 0..<head.valueCount {
+      values.append(packed.loadUnaligned(fromByteOffset: start, as: Value.self))
+      start += MemoryLayout<Value>.stride
+    }
+    bytes.append(contentsOf: packed.after(start))
+    field = head.field
+    hasOneValueEach = head.hasOneValueEach
+    fieldWithNaN = head.fieldWithNaN < 0 ? nil : head.fieldWithNaN
   }
 
   // MARK: parts of a value
