@@ -20,9 +20,7 @@ struct CursorSeal {
 
   func append(to bytes: inout [UInt8]) {
     bytes.append(0xFF)
-    withUnsafeBytes(of: meaning.bigEndian) { bytes += $0 }
-    withUnsafeBytes(of: origin.bigEndian) { bytes += $0 }
-    bytes.append(idLength)
+    withUnsafeBytes(of: (meaning.bigEndian, origin.bigEndian, idLength)) { bytes += $0 }
     bytes += Self.mark
   }
 }

@@ -62,9 +62,16 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// nil on a Redis Cluster.
   var hostIfAny: (any RecordHost)? {
     get throws(TernError) {
-      guard state.database == 0 else { throw .collectionOutsideDatabase0 }
-      if let refusal: TernError = state.refusal.error { throw refusal }
+      try state.check()
       return state.instance
+    }
+  }
+
+  /// nil on a Redis Cluster, also after a mirror's switch.
+  var unswitchedQueue: QueueHandle? {
+    get throws(TernError) {
+      try state.check()
+      return state.successor?.cluster == nil ? state.queue : nil
     }
   }
 
@@ -174,8 +181,13 @@ public struct RecordCollection<Value: Record>: Sendable {
   // MARK: queries
 
   /// The records that meet a condition; all of them for ``RecordCondition/all``.
-  public func `where`(_ condition: RecordCondition<Value>) -> RecordSelection<Value> {
-    RecordSelection(collection: self, query: Value.where(condition))
+  @inlinable
+  public func `where`(_ condition: RecordCondition<Value>) -> RecordSelection<Value> { selection(condition) }
+
+  /// A copy of the condition would look up its type here.
+  @usableFromInline
+  func selection(_ condition: consuming RecordCondition<Value>) -> RecordSelection<Value> {
+    RecordSelection(collection: self, query: RecordQuery(condition: condition))
   }
 
   /// All records, sorted by a field: see ``RecordQuery/order(by:_:)``.
@@ -260,6 +272,7 @@ private final class CollectionState: Sendable {
   let backend: Backend
   /// nil on a Redis Cluster.
   let instance: (any RecordHost)?
+  let queue: QueueHandle?
   let successor: Successor?
   let obstacles: ObstacleNotes?
   let database: Int
@@ -273,6 +286,12 @@ private final class CollectionState: Sendable {
     successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
     obstacles = if case .node(let leader, _) = backend { leader.node.closures.obstacles } else { nil }
     database = backend.host?.commitOptions.database ?? 0
+    queue = backend.host.map(QueueHandle.init)
+  }
+
+  func check() throws(TernError) {
+    guard database == 0 else { throw .collectionOutsideDatabase0 }
+    if let error: TernError = refusal.error { throw error }
   }
 }
 

@@ -179,7 +179,8 @@ final class RecordSearch<Value: Record>: Sendable {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(2 + sortKey.count + CursorSeal.byteCount)
     withUnsafeBytes(of: shape.signature) { bytes += $0 }
-    for byte in sortKey { bytes.append(inverting ? ~byte : byte) }
+    bytes += sortKey
+    if inverting { bytes.withUnsafeMutableBufferPointer { for index in 2..<$0.count { $0[index] = ~$0[index] } } }
     if let meaning: UInt32 = shape.meaning {
       CursorSeal(meaning: meaning, origin: shape.origin, idLength: UInt8(clamping: idLength)).append(to: &bytes)
     }

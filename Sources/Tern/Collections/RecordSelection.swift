@@ -7,7 +7,7 @@ internal import TernIndex
 public struct RecordSelection<Value: Record>: Sendable {
   let collection: RecordCollection<Value>
   /// The same for a closure or a snapshot.
-  public let query: RecordQuery<Value>
+  public private(set) var query: RecordQuery<Value>
 
   /// The records that also meet this condition.
   public func `where`(_ condition: RecordCondition<Value>) -> RecordSelection {
@@ -15,8 +15,17 @@ public struct RecordSelection<Value: Record>: Sendable {
   }
 
   /// See ``RecordQuery/order(by:_:)``.
+  @inlinable
   public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordSelection {
-    RecordSelection(collection: collection, query: query.order(by: field, direction))
+    // The caller knows the type, and so makes the copy without looking it up.
+    var sorted: RecordSelection = self
+    sorted.addOrder(by: field, direction)
+    return sorted
+  }
+
+  @usableFromInline
+  mutating func addOrder(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder) {
+    query.order.append((RecordField(field), direction == .descending))
   }
 
   /// See ``RecordQuery/skippingUnreadable()``.

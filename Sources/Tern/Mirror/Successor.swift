@@ -153,6 +153,11 @@ final class Successor: Sendable {
   }
 }
 
+extension TernError {
+  /// The call has done nothing, because the data have moved.
+  var isRedirection: Bool { code == .moved && !isOutcomeUnknown }
+}
+
 extension Leader {
   /// The same leader, whose calls throw ``TernError/Code/moved`` after a switch.
   var staying: Leader {
@@ -175,7 +180,7 @@ extension Leader {
         if node.successor.hasReturned(to: node) { try await node.successor.review(staying, wasOpen: true) }
         try cluster.checkOpen()
         return try await there(cluster)
-      } catch let error as TernError where error.code == .moved && !error.isOutcomeUnknown {
+      } catch let error as TernError where error.isRedirection {
         // A live query may see a switch and, much later, the return. Many in a row mean that this instance has not heard of a return yet.
         redirections = last.map { node.clock.now - $0 < .seconds(1) } == true ? redirections + 1 : 0
         guard Self.redirectionPause * redirections <= limit else { throw error }

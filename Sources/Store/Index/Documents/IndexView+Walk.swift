@@ -20,9 +20,9 @@ extension IndexView {
     defer { pending.deallocate() }
     var last: RawBytes?
     // The tree would copy the view and the source at each of its levels if the closure captured them.
-    withUnsafePointer(to: self) { view in
+    withUnsafePointer(to: self) { [set] view in
       _ = tree(source.tree).walk(source.range, isDescending: source.isDescending) { key in
-        pending.add(key, of: view.pointee.set)
+        pending.add(key, of: set)
         if pending.isFull { last = view.pointee.visit(&pending, body) }
         return last == nil
       }

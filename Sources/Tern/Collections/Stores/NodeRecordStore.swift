@@ -3,13 +3,21 @@ internal import TernIndex
 internal import TernNode
 internal import TernSharding
 
+/// A leader as one word, so that a `NodeRecordStore` needs no allocation.
+final class QueueHandle: Sendable {
+  let leader: any NodeLeading
+
+  init(_ leader: any NodeLeading) { self.leader = leader }
+}
+
 /// The records of a collection on this instance's node. Reads use its own data, and writes are entries of its commit queue.
 struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   private typealias Key = RecordSchema<Value>.Key
 
   let collection: RecordCollection<Value>
-  let leader: any NodeLeading
+  let queue: QueueHandle
 
+  private var leader: any NodeLeading { queue.leader }
   private var schema: RecordSchema<Value> { collection.schema }
 
   // MARK: reads
@@ -71,7 +79,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
         made = record
         return try change(to: record, at: try schema.key(record.id), isNew: true, lifetime, final: final)
       }
-      return try Node.result(made)
+      return try Node.result(made.take())
     }
   }
 
@@ -94,7 +102,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
       } catch {
         throw RecordSchema<Value>.named(error, key)
       }
-      return result
+      return result.take()
     }
   }
 

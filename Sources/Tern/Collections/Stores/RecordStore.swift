@@ -50,9 +50,22 @@ extension RecordCollection {
   nonisolated(nonsending) func withStore<Result>(_ body: nonisolated(nonsending) (any RecordStore<Value>) async throws -> Result)
     async throws -> Result
   {
-    _ = try hostIfAny
-    return try await backend.route { leader in
-      try await body(NodeRecordStore(collection: self, leader: leader))
+    // `route` would begin in the same way, with three more asynchronous frames.
+    if let queue: QueueHandle = try unswitchedQueue {
+      do { return try await body(NodeRecordStore(collection: self, queue: queue)) } catch let error as TernError where error.isRedirection {
+      }
+    }
+    return try await withRoutedStore(body)
+  }
+
+  @inline(never)
+  private nonisolated(nonsending) func withRoutedStore<Result>(
+    _ body: nonisolated(nonsending) (any RecordStore<Value>) async throws -> Result
+  )
+    async throws -> Result
+  {
+    try await backend.route { leader in
+      try await body(NodeRecordStore(collection: self, queue: QueueHandle(leader)))
     } there: { cluster in
       try await body(ClusterRecordStore<Value>(records: try await cluster.records(schema)))
     }

@@ -7,7 +7,7 @@ internal import TernNode
 ///
 /// On the leader, it runs on the real data. A follower rehearses it on its own data, and sends what it has read and written. An error of
 /// the closure is validated like a result, since it may come from old data.
-struct ClosureWrite {
+final class ClosureWrite {
   typealias Body = (borrowing Writer) throws -> Void
 
   private let host: any CommitHost
@@ -26,7 +26,7 @@ struct ClosureWrite {
   }
 
   /// - Throws: the closure's error, when the leader has confirmed it
-  mutating func attempt(_ call: CommitCall, _ driver: any CommitDriver, _ body: Body) throws -> CommitRequest? {
+  func attempt(_ call: CommitCall, _ driver: any CommitDriver, _ body: Body) throws -> CommitRequest? {
     switch call.outcome {
     case .verdict(.applied):
       if let failure { throw failure }
@@ -58,13 +58,13 @@ struct ClosureWrite {
     return request
   }
 
-  private mutating func request(_ needs: [IDRequest]) -> CommitRequest {
+  private func request(_ needs: [IDRequest]) -> CommitRequest {
     ids = RehearsedIDs(requesting: needs)
     return .send(CommitEntry(.ids(needs)))
   }
 
   /// Runs the closure in a transaction that can be undone, and notes its error.
-  private mutating func run(_ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyWatch?, _ growth: GrowthGuard?) {
+  private func run(_ body: Body, _ call: CommitCall, _ pump: CommitPump, watch: inout KeyWatch?, _ growth: GrowthGuard?) {
     let engine: Engine = pump.core.engine
     failure = nil
     do {
@@ -86,7 +86,7 @@ struct ClosureWrite {
 
   // MARK: this node leads
 
-  private mutating func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Turns.Name) throws -> CommitRequest? {
+  private func lead(_ body: Body, _ call: CommitCall, _ pump: CommitPump, as name: Turns.Name) throws -> CommitRequest? {
     let (engine, referee): (Engine, Referee) = (pump.core.engine, Referee.of(pump.core))
     if let reason: String = pump.delay(call.options.durability, since: call.times.began) { return .pause(reason) }
     if let pauser: Turns.Name = referee.turns.pauser?.name, pauser != name { return .send(CommitEntry(.turn)) }
@@ -128,7 +128,7 @@ struct ClosureWrite {
 
   // MARK: another node leads
 
-  private mutating func rehearse(_ body: Body, _ call: CommitCall, _ pump: CommitPump, for dialect: Dialect) throws -> CommitRequest? {
+  private func rehearse(_ body: Body, _ call: CommitCall, _ pump: CommitPump, for dialect: Dialect) throws -> CommitRequest? {
     guard dialect != .plainCommands else { throw TernError.noTransactions }
     let engine: Engine = pump.core.engine
     if let refusal: CommandError = pump.core.hostRefusal(writes: false, now: pump.time) { throw TernError(refusal) }
@@ -157,7 +157,7 @@ extension CommitHost {
   nonisolated(nonsending) func commitClosure<Value>(
     _ options: CommitOptions, at site: CallSite, _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, position: HistoryPosition?) {
-    var write = ClosureWrite(self, at: site)
+    let write = ClosureWrite(self, at: site)
     var value: Value?
     var position: HistoryPosition?
     try await commit(options) { call, driver in

@@ -39,25 +39,38 @@ struct KeyChange {
     guard case .set(let value) = action else {
       return if case .delete = action { RESPCommand.encode([Array("DEL".utf8), key.array]) } else { [] }
     }
-    let option: StaticString? =
+    let option: StaticString =
       switch condition {
-      case .any: nil
-      case .new: "NX"
-      case .equal: "KEEPTTL"
+      case .any: ""
+      case .new: "$2\r\nNX\r\n"
+      case .equal: "$7\r\nKEEPTTL\r\n"
       }
-    var bytes: [UInt8] = []
-    func add(_ word: some KeyspaceBytes) { word.withKeyspaceBytes { RESPCommand.bulk($0, into: &bytes) } }
-    bytes.reserveCapacity(key.count + value.count + 80)
-    RESPCommand.header("*", 3 + (option == nil ? 0 : 1) + (milliseconds > 0 ? 2 : 0), into: &bytes)
-    add("SET")
-    add(key)
-    add(value)
-    option?.withUTF8Buffer { RESPCommand.bulk(UnsafeRawBufferPointer($0), into: &bytes) }
-    if milliseconds > 0 {
-      add("PX")
-      add(milliseconds)
+    // Appending to an array would take as long as encoding a short record.
+    return [UInt8](unsafeUninitializedCapacity: key.count + value.count + 128) { room, count in
+      guard let start: UnsafeMutablePointer<UInt8> = room.baseAddress else { return }
+      @inline(__always)
+      func add(_ text: StaticString) {
+        (start + count).initialize(from: text.utf8Start, count: text.utf8CodeUnitCount)
+        count += text.utf8CodeUnitCount
+      }
+      func add(bulk word: [UInt8]) {
+        add("$")
+        count += Decimal.write(Int64(word.count), to: start + count)
+        add("\r\n")
+        (start + count).initialize(from: word, count: word.count)
+        count += word.count
+        add("\r\n")
+      }
+      add("*")
+      count += Decimal.write(3 + (option.utf8CodeUnitCount > 0 ? 1 : 0) + (milliseconds > 0 ? 2 : 0), to: start + count)
+      add("\r\n$3\r\nSET\r\n")
+      add(bulk: key.array)
+      add(bulk: value.array)
+      add(option)
+      guard milliseconds > 0 else { return }
+      add("$2\r\nPX\r\n")
+      add(bulk: Bytes(milliseconds).array)
     }
-    return bytes
   }
 
   var entry: CommitEntry {
@@ -69,6 +82,7 @@ struct KeyChange {
     if let (key, value) = dependency { entry.footprint.keys.append((key, value.map { .string($0, expiry: nil) } ?? .absent)) }
     entry.uniqueIndexes = uniqueIndexes
     entry.ids = ids
+    guard case .equal = condition else { return entry }
     if case .set(let value) = action { entry.newValue = value }
     if case .delete = action { entry.newValue = .some(nil) }
     return entry

@@ -49,10 +49,9 @@ struct KeyWrite {
     default: break
     }
     if let request: CommitRequest = try prepareChange(call, driver, prepare) { return request }
+    if change?.needsRehearsal == true { rehearse() }
+    guard let write: ClosureWrite = closure else { return change.map { .send($0.entry) } }
     guard let change else { return nil }
-    if change.needsRehearsal { rehearse() }
-    guard var write: ClosureWrite = closure else { return .send(change.entry) }
-    defer { closure = write }
     call.chains = false
     write.usedIDs = change.ids
     return try write.attempt(call, driver) { isWritten = try change.apply(in: $0) }
@@ -71,7 +70,7 @@ struct KeyWrite {
       }
       try use(id, prepare)
     case .value(let key):
-      guard call.line != nil else { return .line(key) }
+      guard call.line != nil || driver.withQueue({ $0.openLine(key, for: call) }) else { return .line(key) }
       var old: Bytes?
       if closure == nil, case .some(let pending) = call.pendingValue {
         old = pending

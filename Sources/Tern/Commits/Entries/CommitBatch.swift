@@ -14,7 +14,7 @@ struct CommitBatch {
 
   var packed: [UInt8] {
     var writer = PackedWriter()
-    writer.bytes.reserveCapacity(entries.reduce(128) { $0 + $1.commands.count + 64 })
+    writer.bytes.reserveCapacity(entries.reduce(128) { $0 + $1.commands.count * ($1.footprint.keys.isEmpty ? 1 : 2) + 64 })
     writer.add(sender)
     writer.add(receipt == nil ? 0 : 1)
     if let receipt {

@@ -15,7 +15,7 @@ struct PackedWriter {
 
   mutating func add(_ string: [UInt8]) {
     add(string.count)
-    bytes += string
+    if !string.isEmpty { bytes += string }
   }
 
   mutating func add(optional number: Int64?) {

@@ -16,9 +16,13 @@ struct Receipt {
 
   /// The verdicts in a stored value. They are empty if the batch can no longer be applied, and nil if it has not arrived.
   func verdicts(in value: [UInt8]?) throws(CommandError) -> [Verdict]? {
-    guard let value, !TransactionPlants.has(.ignoresReceipts) else { return nil }
+    try value?.withKeyspaceBytes(verdicts(inBytes:))
+  }
+
+  private func verdicts(inBytes value: UnsafeRawBufferPointer) throws(CommandError) -> [Verdict]? {
+    guard !TransactionPlants.has(.ignoresReceipts) else { return nil }
     let end: Int = value.firstIndex(of: UInt8(ascii: " ")) ?? value.count
-    guard let stored: Int64 = Decimal.parse(Array(value[..<end])), stored >= number else { return nil }
+    guard let stored: Int64 = Decimal.parse(UnsafeRawBufferPointer(rebasing: value[..<end])), stored >= number else { return nil }
     guard stored == number else { return [] }
     guard end < value.count else { return [.applied([])] }
     var reader = PackedReader(Array(value[(end + 1)...]))
@@ -26,7 +30,9 @@ struct Receipt {
   }
 
   func verdicts(in database: TernEngine.Database) throws(CommandError) -> [Verdict]? {
-    try verdicts(in: database.peek(key).flatMap { $0.type == .string ? $0.withStringBytes { Array($0) } : nil })
+    guard let entry: Entry = database.peek(key), entry.type == .string else { return nil }
+    if case .bytes(let value)? = entry.string { return try verdicts(inBytes: value) }
+    return try entry.withStringBytes(verdicts(inBytes:))
   }
 
   func write(_ verdicts: [Verdict], in db: borrowing Writer) throws(TernError) {

@@ -38,6 +38,10 @@ package final class CommitState: @unchecked Sendable {
 
   /// - Parameter name: no other process may have it, now or later
   package init(name: String) { queue = CommitQueue(name: name) }
+
+  /// For work on a call or a flight that needs neither the queue nor the time.
+  @inline(__always)
+  func locked<Value>(_ body: () -> Value) -> Value { lock.withLock(body) }
 }
 
 extension CommitDriver {

@@ -91,7 +91,7 @@ package struct CommitPump {
     } else {
       giveUp = driver.forward(exchange.commands, to: address, withinMilliseconds: limit, finish)
     }
-    driver.withQueue { _ in if !flight.calls.isEmpty, flight.inquiryTime == nil { flight.giveUp = giveUp } }
+    driver.state.locked { if !flight.calls.isEmpty, flight.inquiryTime == nil { flight.giveUp = giveUp } }
   }
 
   // MARK: this node leads

@@ -24,6 +24,15 @@ final class KeyLine {
 }
 
 extension CommitQueue {
+  /// Spares most updates the request `line`. Returns false if other calls compete for the key.
+  mutating func openLine(_ key: Bytes, for call: CommitCall) -> Bool {
+    guard lines[key] == nil, !isClosed else { return false }
+    call.line = key
+    call.chains = true
+    lines[key] = KeyLine(holder: call)
+    return true
+  }
+
   /// Returns false if the call has no line, or holds it now.
   mutating func joinLine(_ call: CommitCall) -> Bool {
     guard let key: Bytes = call.line else { return false }

@@ -32,17 +32,17 @@ final class Flight: @unchecked Sendable {
 
   let kind: Kind
   /// In the order of the entries; nil for a call that has got its verdict ahead of the others.
-  var calls: [CommitCall?] = []
-  var byteCount: Int = 0
+  @exclusivity(unchecked) var calls: [CommitCall?] = []
+  @exclusivity(unchecked) var byteCount: Int = 0
   var receipt: Receipt?
   /// It must not be applied twice.
-  var hasEffects: Bool = false
+  @exclusivity(unchecked) var hasEffects: Bool = false
   /// It may have conflicts, and its receipt has not arrived with the leader's log yet.
-  var awaitsReceipt: Bool = false
+  @exclusivity(unchecked) var awaitsReceipt: Bool = false
   /// Why its answer is missing. From then on, only inquiries are sent.
-  var doubt: String?
+  @exclusivity(unchecked) var doubt: String?
   /// When the next inquiry is due; nil while a request is under way.
-  var inquiryTime: Int64?
+  @exclusivity(unchecked) var inquiryTime: Int64?
   /// Set if it has no calls, and only overwrites a receipt. It gives up at this time.
   var erasesUntil: Int64?
   var sentAt: Int64 = 0

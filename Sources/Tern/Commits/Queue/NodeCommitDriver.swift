@@ -134,7 +134,7 @@ final class NodeCommitDriver: CommitDriver {
   }
 
   private func suspend(_ call: CommitCall, _ continuation: UnsafeContinuation<Void, Never>) {
-    let deadline: Int64? = withQueue { _ in
+    let deadline: Int64? = state.locked {
       guard !call.isRunning else { return nil }
       call.continuation = continuation
       return call.times.deadline
