@@ -108,8 +108,12 @@ private struct Publishing {
     let heap = subject.core.engine.heap
     try subject.leader.write { db in for id in 1...10_000 { try db.set("k\(id)", String(repeating: "x", count: 300)) } }
     try subject.leader.write { db in for id in 1...10_000 where id % 10 > 0 { db.delete("k\(id)") } }
-    try subject.keepReading(for: 50)
-    #expect(heap.state.pointee.movedBlocks > 500 && subject.core.program.snapshots.isPublishing)
+    for _ in 0..<500 {
+      _ = try subject.memos.get(0)
+      subject.cluster.advance(by: .milliseconds(10))
+      try #require(subject.core.program.snapshots.isPublishing)
+    }
+    #expect(heap.state.pointee.movedBlocks > 500 && !subject.core.engine.compactor.isMoving)
     try subject.leader.write { db in for id in 1...10_000 { try db.set("k\(id)", id) } }
     try subject.leader.write { _ = try $0.command("FLUSHALL") }
     try subject.keepReading(for: 10)

@@ -58,6 +58,21 @@ import Testing
     #expect(count("Full resync from", in: world) == fullSyncs)
   }
 
+  @Test func `a leader that compacts its memory can still undo its last writes there`() throws {
+    let world: World = .discovering(3)
+    let old = try world.settle().leader
+    let client = Terminal(world, to: old)
+    client("MSET " + (0..<2000).map { "k\($0) " + String(repeating: "x", count: 300) }.joined(separator: " "))
+    client("DEL " + (0..<1000).map { "k\(2 * $0)" }.joined(separator: " "))
+    world.run(for: 500)
+    _ = try depose(world, after: ["SET k1 lost", "MEMORY PURGE"])
+    #expect(!Terminal(world, to: old)("INFO stats").contains("active_defrag_hits:0"))
+    world.heal()
+    try expectAgreement(world)
+    let info = Terminal(world, to: old)("INFO replication")
+    #expect(info.contains("tern_log_cuts:1") && info.contains("tern_reloads:0"))
+  }
+
   @Test(arguments: ["BGREWRITEAOF", "CONFIG SET auto-aof-rewrite-min-size 1 auto-aof-rewrite-percentage 1"])
   func `a rewrite does not put an uncommitted write into the base`(order: String) throws {
     let world: World = .discovering(3)

@@ -11,8 +11,9 @@ import Testing
   init() { client = server.connect() }
 
   /// Does what a node and its driver do in three seconds.
-  private func settle(betweenSteps: () -> Void = {}) {
+  private func settle(beforeTick: () -> Void = {}, betweenSteps: () -> Void = {}) {
     for _ in 0..<30 {
+      beforeTick()
       engine.compactor.tick()
       while engine.reclaim(steps: 500) || engine.compactor.step() { betweenSteps() }
       while let pages: IdlePages = engine.compactor.takeIdlePages() {
@@ -20,6 +21,12 @@ import Testing
         engine.compactor.didPurge(pages)
       }
     }
+  }
+
+  private func digest(of snapshot: Snapshot, database: Int, keys: [String]) -> [UInt8] {
+    var digest = DatasetDigest()
+    for key in keys { if let entry = Array(key.utf8).withUnsafeBytes(snapshot.reader(of: database).entry) { digest.mixValue(of: entry) } }
+    return digest.bytes
   }
 
   /// `#` stands for the number, and `@` for a long text with it.
@@ -32,10 +39,12 @@ import Testing
     }
   }
 
-  @Test(arguments: [
+  private static let changes = [
     ("SET # @", "DEL #"), ("SET # @ EX 1000", "SET # short"), ("RPUSH # @", "DEL #"), ("HSET h # @", "HDEL h #"), ("SADD s @", "SREM s @"),
     ("ZADD z # @", "ZREM z @"), ("ZADD z 0 @", "ZREM z @"),
-  ])
+  ]
+
+  @Test(arguments: changes)
   func `the memory of every second element goes back, and the others stay intact`(add: String, remove: String) {
     client.send("SELECT", "3")
     run(add, for: 0..<12_000)
@@ -49,15 +58,37 @@ import Testing
     }
   }
 
-  @Test func `nothing moves while there is a snapshot`() {
-    run("SET # @", for: 0..<12_000)
-    run("DEL #", for: stride(from: 0, to: 12_000, by: 2))
+  @Test(arguments: changes)
+  func `memory also goes back while there always is a snapshot, which stays intact`(add: String, remove: String) {
+    run(add, for: 0..<6000)
+    run(remove, for: stride(from: 0, to: 6000, by: 2))
+    let keys = ["h", "s", "z"] + (0..<6000).map(String.init)
+    var snapshot = engine.takeSnapshot()
+    let expected = digest(of: snapshot, database: 0, keys: keys)
+    let (used, spared) = (engine.usedBytes, engine.sparedBytes)
+    engine.compactor.start()
+    settle(beforeTick: {
+      if engine.retiredBytes > 0 { #expect(digest(of: snapshot, database: 0, keys: keys) == expected) }
+      engine.release(exchange(&snapshot, with: engine.takeSnapshot()))
+    })
+    #expect(spared > 1 << 20 && engine.sparedBytes < spared / 2)
+    #expect(digest(of: snapshot, database: 0, keys: keys) == expected && engine.usedBytes <= used)
+    if let set: Entry = server.withKey("z", in: 0, { $0.peek($1) }) {
+      #expect(LargeSortedSet(set.valueBlock).violation(engine.heap) == nil)
+    }
+    engine.release(snapshot)
+  }
+
+  @Test func `a snapshot that stays costs a few megabytes of copies, and the pass goes on after it`() {
+    run("SET # @", for: 0..<60_000)
+    run("DEL #", for: stride(from: 0, to: 60_000, by: 2))
     let snapshot: Snapshot = engine.takeSnapshot()
+    engine.compactor.start()
     settle()
-    #expect(engine.heap.state.pointee.movedBlocks == 0)
+    #expect((4 << 20..<5 << 20).contains(engine.retiredBytes) && SnapshotSource(engine).delaysCompaction(snapshot))
     engine.release(snapshot)
     settle()
-    #expect(engine.heap.state.pointee.movedBlocks > 1000)
+    #expect(!engine.compactor.isMoving && engine.sparedBytes < 3 << 20)
   }
 
   @Test func `memory that snapshots free and writes use again causes no pass, but lasting gaps do`() {
@@ -105,12 +136,23 @@ import Testing
     for _ in 0..<3 {
       for command in adds + removals { both(command, (0..<1500).map { _ in Int.random(in: 0..<2000, using: &random) }) }
       engine.compactor.start()
-      settle {
-        let choices: [String] = random.next() % 40 == 0 ? ["SWAPDB 0 1", "DEL z", "DEL h"] : adds + removals
-        let snapshot: Snapshot? = random.next() % 4 == 0 ? engine.takeSnapshot() : nil
-        both(choices.randomElement(using: &random) ?? "", [Int.random(in: 0..<2000, using: &random)])
-        snapshot.map(engine.release)
+      var held: (snapshot: Snapshot, digest: [UInt8])?
+      let keys = ["h", "s", "z"] + (0..<2000).map(String.init)
+      func release() {
+        guard let (snapshot, expected) = held.take() else { return }
+        #expect(digest(of: snapshot, database: 0, keys: keys) == expected)
+        engine.release(snapshot)
       }
+      settle(beforeTick: release) {
+        let choices: [String] = random.next() % 40 == 0 ? ["SWAPDB 0 1", "DEL z", "DEL h"] : adds + removals
+        if random.next() % 12 == 0 {
+          release()
+          let snapshot = engine.takeSnapshot()
+          held = (snapshot, digest(of: snapshot, database: 0, keys: keys))
+        }
+        both(choices.randomElement(using: &random) ?? "", [Int.random(in: 0..<2000, using: &random)])
+      }
+      release()
       #expect(engine.datasetDigest() == model.server.engine.datasetDigest())
     }
     #expect(engine.heap.state.pointee.movedBlocks > 1000)

@@ -15,7 +15,7 @@ struct Checkpoint {
 
 /// Keeps a recent committed snapshot of a member, and the next one until that is committed.
 ///
-/// Writes must copy what a snapshot holds. So a busy member takes few, and has none during compaction or after large copies.
+/// Writes must copy what a snapshot holds. So a busy member takes few, and has none after large copies.
 final class Checkpoints {
   /// Bounds the log after a checkpoint, and the values that a `Rollback` copies under the lock.
   static let bytesMax: Int = 16 << 20
@@ -68,8 +68,7 @@ final class Checkpoints {
     guard source.isAtRest else { return }
     let copied: Int = engine.retiredBytes - exchange(&retiredBytes, with: engine.retiredBytes)
     if copied > Self.bytesMax, !kept.isEmpty { pauseEnd = node.steadyTime + Int64(min(copied / Self.copiedBytesPerMillisecond, 60_000)) }
-    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, node.loading == nil, node.steadyTime >= pauseEnd,
-      !source.isCompactionWaiting(for: kept.count + node.program.snapshots.liveCount)
+    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, node.loading == nil, node.steadyTime >= pauseEnd
     else { return removeAll(engine) }
 
     let end: Int64 = engine.log.endOffset
@@ -77,9 +76,8 @@ final class Checkpoints {
       engine.release(kept.removeFirst().snapshot)
     }
     let isQuiet: Bool = exchange(&logEnd, with: end) == end
-    guard kept.isEmpty || isQuiet || node.steadyTime - takenAt >= Self.interval.milliseconds || end - start >= Self.interval.bytes else {
-      return
-    }
+    let isDue: Bool = node.steadyTime - takenAt >= Self.interval.milliseconds || end - start >= Self.interval.bytes
+    guard isDue || isQuiet || kept.last.map({ source.delaysCompaction($0.snapshot) }) != false else { return }
     // A snapshot of the same data still holds the memory that was freed after it was taken.
     guard kept.count < 2, start != end || engine.retiredBytes > 0 else { return }
     takenAt = node.steadyTime

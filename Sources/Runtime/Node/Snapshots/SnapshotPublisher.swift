@@ -14,8 +14,8 @@ internal import TernEngine
 /// Whatever any client has seen is committed. So a version is linearizable if it is committed, and includes the leader's commit offset of
 /// some moment during the read.
 ///
-/// Writes must copy what a snapshot holds. So publishing pauses while nobody reads, after a long value was copied, and for compaction.
-/// Reads take the lock then.
+/// Writes must copy what a snapshot holds. So publishing pauses while nobody reads, and after a long value was copied. Reads take the
+/// lock then.
 package final class SnapshotPublisher: NodePart {
   /// The member's place in its quorum. Offsets are those of the log.
   enum Standing {
@@ -62,7 +62,7 @@ package final class SnapshotPublisher: NodePart {
   /// All questions so far, and those for which no further answer will come through the relay.
   @exclusivity(unchecked) private(set) var counts: (asked: Int64, answered: Int64) = (0, 0)
   /// Also counts the snapshots that only readers still have.
-  private(set) var liveCount: Int = 0
+  private var liveCount: Int = 0
   private var unreadCount: Int = SnapshotPublisher.unreadMax
   private var pauseEnd: Int64 = .min
   /// `SnapshotSource.longValueBytes` after the last `capture`.
@@ -96,7 +96,7 @@ package final class SnapshotPublisher: NodePart {
     if board.settle(in: engine) { unreadCount = 0 }
     guard unreadCount < Self.unreadMax || liveCount > 0 else { return }
     pauseAfterLongCopies(source)
-    if isServing, unreadCount < Self.unreadMax, steadyTime >= pauseEnd, !source.isCompactionWaiting(for: liveCount) {
+    if isServing, unreadCount < Self.unreadMax, steadyTime >= pauseEnd {
       addVersion(source, renews: renews)
     } else {
       withdraw()

@@ -13,8 +13,8 @@ package struct SnapshotSource {
   /// Includes the copies that snapshots have caused.
   package var longValueBytes: Int { engine.heap.state.pointee.large.liveBytes }
 
-  /// Whether compaction could go on if this many snapshots were released.
-  package func isCompactionWaiting(for count: Int) -> Bool { engine.compactor.isMoving && engine.heap.snapshotCount == count }
+  /// Whether compaction waits until this snapshot is replaced.
+  package func delaysCompaction(_ snapshot: Snapshot) -> Bool { engine.compactor.isWaiting(for: snapshot.number) }
 
   /// Whether database 0 and its indexes are still those of a live snapshot. Any change copies a root.
   package func isCurrent(_ snapshot: Snapshot) -> Bool {

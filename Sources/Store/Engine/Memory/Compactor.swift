@@ -1,7 +1,8 @@
 /// Gives memory back to the system after data have shrunk, in short steps:
 ///
 /// 1. Long free lists are drained into their slabs. Slabs that become empty can take blocks of any size.
-/// 2. If many slabs remain partly used, a pass over all keys moves blocks together. It pauses while there is a snapshot.
+/// 2. If many slabs remain partly used, a pass over all keys moves blocks together. Snapshots keep the originals, so after
+///    `retiredBytesMax` the pass waits until those snapshots are gone.
 /// 3. The driver purges memory that has been free for a second (`takeIdlePages`).
 ///
 /// The inner blocks of large lists, streams, module values and indexes do not move.
@@ -15,11 +16,16 @@ package final class Compactor {
     /// The keys of large collections in the last segment. They are looked up at each step, since commands run in between.
     var collections: [[UInt8]] = []
     var positionInCollection: UInt64 = 0
+    /// The originals that it has left to snapshots since its last wait.
+    var retiredBytes: Int = 0
+    /// It waits for the end of all snapshots with lower numbers.
+    var awaitedSnapshot: UInt64?
   }
 
-  /// A member's snapshots free their copies about once a second, and the next writes use that memory again. It also has to give up its
-  /// snapshots for a pass. So while there are any, the fragmentation must last this long.
+  /// A member's snapshots free their copies about once a second, and the next writes use that memory again. So while there are
+  /// any, the fragmentation must last this long.
   private static let patienceTicks: Int = 30
+  private static let retiredBytesMax: Int = 4 << 20
 
   private let heap: Heap
   private let databases: Databases
@@ -35,6 +41,7 @@ package final class Compactor {
   init(_ heap: Heap, _ databases: Databases) { (self.heap, self.databases) = (heap, databases) }
 
   var isMoving: Bool { pass != nil }
+  func isWaiting(for snapshot: UInt64) -> Bool { snapshot < pass?.awaitedSnapshot ?? 0 }
   private var fragmentedBytes: Int { heap.state.pointee.slabs.fragmentedBytes }
 
   /// Call this ten times a second.
@@ -61,6 +68,7 @@ package final class Compactor {
   private func beginPass() {
     // Otherwise blocks would move into sparse slabs.
     drainedSize = Slabs.blockBytesMax
+    heap.state.pointee.isCompacting = true
     pass = Pass(fragmentedBytes: fragmentedBytes, emptiedBytes: heap.state.pointee.slabs.emptiedBytes)
   }
 
@@ -75,21 +83,32 @@ package final class Compactor {
       }
       return true
     }
-    guard heap.snapshotCount == 0, var pass: Pass = pass.take() else { return false }
-    advance(&pass, in: databases.tables[pass.database])
-    if pass.database < databases.tables.count {
-      self.pass = pass
-    } else {
-      let gain: Int = heap.state.pointee.slabs.emptiedBytes &- pass.emptiedBytes
-      pinnedBytes = gain > pass.fragmentedBytes / 4 ? 0 : pass.fragmentedBytes
+    guard pass?.awaitedSnapshot.map(heap.hasReclaimed) != false, var pass: Pass = pass.take() else { return false }
+    if pass.awaitedSnapshot.take() != nil { pass.retiredBytes = 0 }
+    guard pass.database < databases.tables.count else {
+      finish(pass)
+      return true
     }
+    let retiredBefore: Int = heap.state.pointee.retiredBytes
+    advance(&pass, in: databases.tables[pass.database])
+    pass.retiredBytes += heap.state.pointee.retiredBytes - retiredBefore
+    // The gain is only known when the last originals are free.
+    if pass.retiredBytes > (pass.database < databases.tables.count ? Self.retiredBytesMax : 0) {
+      pass.awaitedSnapshot = heap.nextSnapshotNumber
+    }
+    self.pass = pass
     return true
+  }
+
+  private func finish(_ pass: Pass) {
+    heap.state.pointee.isCompacting = false
+    let gain: Int = heap.state.pointee.slabs.emptiedBytes &- pass.emptiedBytes
+    pinnedBytes = gain > pass.fragmentedBytes / 4 ? 0 : pass.fragmentedBytes
   }
 
   private func advance(_ pass: inout Pass, in table: KeyTable) {
     if let name: [UInt8] = pass.collections.last {
-      let reader: KeyReader = KeyReader(tree: table.tree, hash: table.state.pointee.hash, now: 0)
-      let next: UInt64? = name.withUnsafeBytes(reader.entry).flatMap { compactMembers(of: $0, at: pass.positionInCollection) }
+      let next: UInt64? = name.withUnsafeBytes { table.compactMembers(of: $0, at: pass.positionInCollection) }
       pass.positionInCollection = next ?? 0
       if next == nil { pass.collections.removeLast() }
     } else if let position: UInt64 = pass.position {
@@ -97,12 +116,6 @@ package final class Compactor {
     } else {
       (pass.database, pass.position) = (pass.database + 1, 0)
     }
-  }
-
-  private func compactMembers(of entry: Entry, at position: UInt64) -> UInt64? {
-    guard entry.holdsFieldTable else { return nil }
-    if entry.type == .sortedSet { return LargeSortedSet(entry.valueBlock).compact(at: position, heap) }
-    return FieldTable(entry.valueBlock).table.compact(at: position)
   }
 
   // MARK: for the driver

@@ -30,22 +30,35 @@ extension Heap {
     }
   }
 
-  /// Moves a block out of a sparse slab, and returns its present address. There must be no snapshot.
-  ///
-  /// - Parameter willMove: gets the copy while the original is still intact
   @inline(__always)
-  func compacted(_ block: Block, _ kind: BlockKind, willMove: (Block) -> Void = { _ in }) -> Block {
+  func isInSparseSlab(_ block: Block, _ kind: BlockKind) -> Bool {
+    byteCount(block, kind) <= Slabs.blockBytesMax && state.pointee.slabs.isInSparseSlab(block)
+  }
+
+  /// Moves a block out of a sparse slab, and returns its present address. The block that refers to it must be writable.
+  ///
+  /// - Parameters:
+  ///   - thaws: also copies a block that a snapshot holds, so that the result is writable
+  ///   - willMove: gets the copy while the original is still intact
+  @inline(__always)
+  func compacted(_ block: Block, _ kind: BlockKind, thaws: Bool = false, willMove: (Block) -> Void = { _ in }) -> Block {
+    guard thaws && isFrozen(block) || isInSparseSlab(block, kind) else { return block }
     let size: Int = byteCount(block, kind)
-    guard size <= Slabs.blockBytesMax, state.pointee.slabs.isInSparseSlab(block) else { return block }
     let copy: Block = allocate(size)
     copy.copyMemory(from: block, byteCount: size)
-    // A renewal may have passed the new place already.
     copy.storeBytes(of: birthStamp, as: UInt32.self)
     willMove(copy)
-    state.pointee.usedBytes -= size
     state.pointee.movedBlocks += 1
-    state.pointee.slabs.putBack(block, size: size)
+    if isFrozen(block) { discard(block, kind) } else { returnToSlab(block, kind) }
     return copy
+  }
+
+  /// Like `release`, without the free lists.
+  func returnToSlab(_ block: Block, _ kind: BlockKind) {
+    let size: Int = byteCount(block, kind)
+    guard size <= Slabs.blockBytesMax else { return free(block, size) }
+    state.pointee.usedBytes -= size
+    state.pointee.slabs.putBack(block, size: size)
   }
 
   var hasIdlePages: Bool { state.pointee.slabs.hasIdle || state.pointee.large.hasIdle }

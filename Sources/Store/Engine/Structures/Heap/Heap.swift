@@ -1,3 +1,5 @@
+internal import CTern
+
 typealias Block = UnsafeMutableRawPointer
 
 /// The kind of a block on a dead list, which tells how to read its size from its header. Stored in the pointer's low bits (blocks are
@@ -56,6 +58,8 @@ struct Heap {
     var large: LargeBlocks = LargeBlocks()
     /// By compaction, since the statistics were last reset.
     var movedBlocks: Int = 0
+    /// Reclaimed blocks skip the free lists, from where the next copies would move into sparse slabs again.
+    var isCompacting: Bool = false
   }
 
   /// A live snapshot.
@@ -219,6 +223,11 @@ struct Heap {
   var hasGarbage: Bool { !state.pointee.reclaiming.isEmpty || hasDeferredFrees }
   var snapshotCount: Int { state.pointee.snapshots.count }
 
+  /// Whether all blocks are free that were retired before a snapshot with this number could be taken.
+  func hasReclaimed(before number: UInt64) -> Bool {
+    state.pointee.snapshots.first?.number ?? .max >= number && state.pointee.reclaiming.allSatisfy { $0.number >= number }
+  }
+
   /// Processes up to `steps` blocks of dropped snapshots' dead lists. Returns whether there are more.
   @discardableResult
   func reclaim(steps: Int) -> Bool {
@@ -231,12 +240,13 @@ struct Heap {
       let olderEpoch = older.map { state.pointee.snapshots[$0].epoch } ?? 0
       while left > 0, let tagged = state.pointee.reclaiming[last].dead.popLast() {
         left -= 1
+        if let next = state.pointee.reclaiming[last].dead.upcoming.flatMap(Heap.retired) { tern_prefetch(next.block) }
         guard let (block, kind) = Heap.retired(tagged) else { continue }
         if let older, birth(of: block) <= olderEpoch {
           state.pointee.snapshots[older].dead.append(tagged)
         } else {
           state.pointee.retiredBytes &-= byteCount(block, kind)
-          release(block, kind)
+          if state.pointee.isCompacting { returnToSlab(block, kind) } else { release(block, kind) }
         }
       }
       if state.pointee.reclaiming[last].dead.isEmpty {

@@ -1,7 +1,8 @@
 /// A stack of words in linked chunks. Appending never copies earlier words, as the doubling of an array causes stalls of milliseconds. The
 /// first chunk is kept until `deallocate`.
 struct DeadList {
-  private static let chunkWords = 1024
+  /// Each snapshot of a busy member needs a chunk, and allocators have their fast path up to a kilobyte.
+  private static let chunkWords = 120
   /// Word 0 of a chunk is the address of the chunk before it.
   private var chunk: UnsafeMutablePointer<UInt>?
   private var used = 0
@@ -37,6 +38,9 @@ struct DeadList {
     }
     return word
   }
+
+  /// A word that `popLast` returns soon, or nil.
+  @inline(__always) var upcoming: UInt? { used > 4 ? chunk?[used &- 4] : nil }
 
   func forEach(_ body: (UInt) -> Void) {
     var chunk = chunk
