@@ -32,16 +32,31 @@ extension QuorumMachine {
 
   mutating func commit() -> [QuorumAction] {
     guard case .leading(_, let markerEnd?) = role else { return [] }
-    let own = acknowledgedEnd
-    let membership = plants.has(.countsByOldMembership) ? QuorumMembership(configuration) : membership
-    let others = membership.names.filter { $0 != configuration.own }.map { leadership.progress[$0]?.acknowledged ?? 0 }
-    let held = ([own] + others).sorted(by: >)
-    guard held.count >= membership.copies else { return [] }
-    let upTo = plants.has(.acknowledgesBeforeQuorum) ? logEnd : held[membership.copies - 1]
+    func held(by name: MemberName) -> Int64 { leadership.progress[name]?.acknowledged ?? 0 }
+    let counted: QuorumMembership = plants.has(.countsByOldMembership) ? QuorumMembership(configuration) : membership
+    guard let stored: Int64 = quorumValue(in: counted, own: acknowledgedEnd, others: held) else { return [] }
+    let upTo = plants.has(.acknowledgesBeforeQuorum) ? logEnd : stored
     guard upTo >= markerEnd || plants.has(.commitsBeforeMarker), upTo > committed ?? -1 else { return [] }
-    invariant(held.count { $0 >= upTo } >= self.membership.copies, "a quorum has everything that is committed")
+    invariant(
+      counted.names.count { $0 != configuration.own && held(by: $0) >= upTo } + (acknowledgedEnd >= upTo ? 1 : 0) >= membership.copies,
+      "a quorum has everything that is committed")
     leadership.committed = upTo
     return [.release(upTo: upTo)]
+  }
+
+  /// The greatest value that a quorum has reached; nil with too few members. It allocates nothing, since each acknowledgement needs it.
+  @inline(__always)
+  private func quorumValue(in members: QuorumMembership, own: Int64, others: (MemberName) -> Int64) -> Int64? {
+    withUnsafeTemporaryAllocation(of: Int64.self, capacity: members.names.count + 1) { descending in
+      descending[0] = own
+      var count: Int = 1
+      for name in members.names where name != configuration.own {
+        descending[count] = others(name)
+        for index in (0..<count).reversed() where descending[index] < descending[index + 1] { descending.swapAt(index, index + 1) }
+        count += 1
+      }
+      return members.copies <= count ? descending[max(1, members.copies) - 1] : nil
+    }
   }
 
   /// How far each other member has acknowledged, for log messages.
@@ -74,13 +89,10 @@ extension QuorumMachine {
 
   /// Before this time no other leader can exist, since a quorum (including this node) has recently confirmed that it follows.
   package func leaseEnd() -> Int64 {
-    let times = membership.names.filter { $0 != configuration.own }.map { name in
-      leadership.progress[name].map { max($0.confirmedAt, $0.grantedAt) } ?? .min
-    }.sorted(by: >)
-    let needed = membership.copies - 1
-    guard needed > 0 else { return .max }
-    guard times.count >= needed, times[needed - 1] != .min else { return .min }
-    return times[needed - 1] + Self.lessMargin(configuration.leaseMilliseconds)
+    guard membership.copies > 1 else { return .max }
+    let time: Int64? = quorumValue(in: membership, own: .max) { leadership.progress[$0].map { max($0.confirmedAt, $0.grantedAt) } ?? .min }
+    guard let time, time != .min else { return .min }
+    return time + Self.lessMargin(configuration.leaseMilliseconds)
   }
 
   /// Leader: for how long it has not heard from a quorum.

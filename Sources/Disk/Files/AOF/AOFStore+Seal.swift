@@ -54,15 +54,15 @@ extension AOFStore {
   }
 
   private mutating func append(toSeal line: [UInt8]) throws(FileSystemError) {
-    let path: String = configuration.sealPath
     if sealing.byteCount > LogSeal.bytesMax {
+      let path: String = configuration.sealPath
       _ = try fileSystem.replaceContents(of: path, with: line, temporary: path + ".tmp")
       (sealing.file, sealing.byteCount) = (nil, 0)
       return
     }
     var bytes: [UInt8] = line
     if sealing.file == nil {
-      sealing.file = try fileSystem.open(path, for: .append)
+      sealing.file = try fileSystem.open(configuration.sealPath, for: .append)
       sealing.byteCount = try sealing.file?.byteCount() ?? 0
       // The last line may be incomplete.
       if sealing.byteCount > 0 { bytes.insert(10, at: 0) }

@@ -1,3 +1,5 @@
+import TernWire
+
 /// The durable end of the log, recorded apart from it: what each file contained at the last fsync.
 ///
 /// After each fsync one line is appended to the seal's file. The last intact line counts:
@@ -22,9 +24,29 @@ package struct LogSeal: Hashable, Sendable {
   static let bytesMax: Int = 256 << 10
 
   var line: [UInt8] {
-    var text: String = "\(historyEpoch) \(offset)"
-    for file in files { text += " \(file.type.rawValue)\(file.sequence):\(file.byteCount):\(file.digest):\(file.head)" }
-    return Array("\(text) \(XXHash32.hash(text))\n".utf8)
+    // One follows each fsync, where building a string would take as long as writing it.
+    [UInt8](unsafeUninitializedCapacity: 64 + 72 * files.count) { room, count in
+      guard let start: UnsafeMutablePointer<UInt8> = room.baseAddress else { return }
+      func add(_ byte: UInt8) {
+        start[count] = byte
+        count += 1
+      }
+      func add(_ number: Int64, after separator: UInt8) {
+        add(separator)
+        count += Decimal.write(number, to: start + count)
+      }
+      if let epoch = Int64(exactly: historyEpoch) { count = Decimal.write(epoch, to: start) } else { "\(historyEpoch)".utf8.forEach(add) }
+      add(offset, after: UInt8(ascii: " "))
+      for file in files {
+        add(UInt8(ascii: " "))
+        add(file.sequence, after: file.type.rawValue.utf8.first ?? 0)
+        add(Int64(file.byteCount), after: UInt8(ascii: ":"))
+        add(Int64(file.digest), after: UInt8(ascii: ":"))
+        add(Int64(file.head), after: UInt8(ascii: ":"))
+      }
+      add(Int64(XXHash32.hash(UnsafeRawBufferPointer(start: start, count: count))), after: UInt8(ascii: " "))
+      add(UInt8(ascii: "\n"))
+    }
   }
 
   static func read(_ fileSystem: any FileSystem, _ path: String) throws(FileSystemError) -> LogSeal? {

@@ -28,7 +28,7 @@ final class AOFAppender {
       guard core.steady() >= retryAt else { return }
       files.recovery.retryAt = nil
     }
-    guard files.store?.isAppending == true, files.recovery.restartAt == nil else { return }
+    guard files.isAppending, files.recovery.restartAt == nil else { return }
     if files.pending.isEmpty { take() }
     guard !files.pending.isEmpty else {
       // The last bytes may have been taken before `always` was set.
@@ -41,7 +41,7 @@ final class AOFAppender {
 
   /// Appends the log up to its end, but gives up if writers add more than a gigabyte meanwhile.
   func drain() {
-    for _ in 0..<1024 where files.recovery.retryAt == nil && files.recovery.restartAt == nil && files.store?.isAppending == true {
+    for _ in 0..<1024 where files.recovery.retryAt == nil && files.recovery.restartAt == nil && files.isAppending {
       follow()
       if files.pending.isEmpty, isCaughtUp { return }
     }
@@ -84,7 +84,7 @@ final class AOFAppender {
     files.isUnsynced = true
     files.isUnreported = true
     files.solvedIfHealthy()
-    if files.settings.reportsWrites, let offset = files.store?.writtenOffset { core { $0.aofWritten(upTo: offset) } }
+    if files.settings.reportsWrites, let offset = files.inspect({ $0.writtenOffset }) { core { $0.aofWritten(upTo: offset) } }
     return true
   }
 
@@ -110,15 +110,16 @@ final class AOFAppender {
   /// Records in the increment which part of which log follows, at its beginning and when the log has a new name. After a restart, replicas
   /// are served from there. The log before the change is a part of the new one, so the record may come early, but not late.
   func announce() throws(AOFError) {
-    guard files.store != nil else { return }
+    guard files.isOpen else { return }
     if let select = pendingSelect {
       try files.store?.appendUncounted(select)
       pendingSelect = nil
       if syncer.underWay == nil { try files.store?.syncUncounted() }
     }
-    guard let store = files.store, let file = store.currentFileName, !files.logID.isEmpty else { return }
+    guard let file: String = files.inspect({ $0.currentFileName }), !files.logID.isEmpty else { return }
     if let announced, announced.id == files.logID, announced.file == file { return }
-    try files.store?.appendUncounted(AOFLogScan.line(files.logID, store.writtenOffset))
+    let line: [UInt8] = AOFLogScan.line(files.logID, files.inspect { $0.writtenOffset } ?? 0)
+    try files.store?.appendUncounted(line)
     announced = (files.logID, file)
     files.store?.historyEpoch = AOFLogScan.epoch(in: files.logID)
   }

@@ -37,11 +37,13 @@ final class AOFFiles {
   private(set) var settings = Settings()
   /// nil while the append-only file is off.
   var store: AOFStore? {
-    didSet {
-      if store?.index == nil, store != nil { store?.index = index }
-      written.set(store?.writtenOffset ?? .max)
+    _read { yield openStore }
+    _modify {
+      defer { written.set(openStore?.link(to: index) ?? .max) }
+      yield &openStore
     }
   }
+  private var openStore: AOFStore?
   /// The replication id of the log when it was last copied; recorded in the increment.
   private(set) var logID: String = ""
   /// The amount of superseded increments to keep for replicas.
@@ -62,18 +64,25 @@ final class AOFFiles {
     self.index = index
   }
 
+  /// Reads the store without copying it; nil while there is none.
+  @inline(__always)
+  func inspect<Value>(_ read: (borrowing AOFStore) -> Value?) -> Value? { openStore?.inspect(read) }
+
+  var isOpen: Bool { inspect { _ in true } ?? false }
+  var isAppending: Bool { inspect { $0.isAppending } ?? false }
+
   func printNotices() {
     for notice in store?.takeNotices() ?? [] { core.log(notice.level == .notice ? .notice : .warning, notice.text) }
   }
 
   func readSettings(_ node: NodeCore) {
-    settings.fsync = node.configuration.appendfsync
-    eagerness.follow(settings.fsync)
+    settings.fsync = AppendFsync(of: node)
     settings.reportsWrites = node.quorum != nil && settings.fsync != .always
     settings.timestamps = node.configuration.aofTimestampEnabled
     settings.spareDiskOnRewrite = node.configuration.noAppendfsyncOnRewrite && (node.aof.isRewriting || node.persistence.isSaving)
     settings.usesPreamble = node.configuration.aofUseRdbPreamble
     settings.keepsHistory = node.configuration.aofDisableAutoGc
+    eagerness.follow(settings.fsync)
   }
 
   func readLogID(_ node: NodeCore) {
@@ -90,7 +99,7 @@ final class AOFFiles {
   ///
   /// - Parameter syncStart: when the sync that has just ended began, by `FileClock`
   func report(syncStart: Int64? = nil) {
-    guard let store else { return }
+    guard let store = inspect({ (synced: $0.syncedOffset, bytes: $0.currentByteCount, baseBytes: $0.rewriteBaseByteCount) }) else { return }
     let syncMicroseconds: Int64? = syncStart.map { (FileClock.monotonicNanoseconds() - $0) / 1000 }
     isUnreported = false
     let failure = recovery.failure
@@ -99,7 +108,7 @@ final class AOFFiles {
       noteIndex(bounds, $0)
       if let syncMicroseconds { $0.process.vitals.syncs.note(microseconds: syncMicroseconds) }
       $0.aofMoved(
-        syncedOffset: store.syncedOffset, currentBytes: store.currentByteCount, baseBytes: store.rewriteBaseByteCount,
+        syncedOffset: store.synced, currentBytes: store.bytes, baseBytes: store.baseBytes,
         writeFailure: failure, now: core.now())
     }
   }
@@ -141,6 +150,18 @@ final class AOFFiles {
       isUnsynced = false
       restartLater()
     }
+  }
+}
+
+extension AOFStore {
+  /// Swift calls a mutating method in place. For any other, it copies a store that is a property of a class.
+  @inline(__always)
+  fileprivate mutating func inspect<Value>(_ read: (borrowing AOFStore) -> Value) -> Value { read(self) }
+
+  /// Gives a new store its index. Returns `writtenOffset`.
+  fileprivate mutating func link(to new: AOFLogIndex) -> Int64 {
+    if index == nil { index = new }
+    return writtenOffset
   }
 }
 

@@ -128,14 +128,14 @@ final class AOFRewriter {
     // The wait may have failed and scheduled a restart, which happens now.
     files.recovery.restartAt = nil
     // The old files remain a valid prefix of the old log until the new ones are complete.
-    if files.store?.isAppending == true { try? files.store?.close() }
+    if files.isAppending { try? files.store?.close() }
     files.index.reset()
     appender.announced = nil
     appender.pendingSelect = nil
     files.pending = []
     files.isUnsynced = false
     do throws(AOFError) {
-      if files.store == nil { files.store = try AOFStore.open(fileSystem, configuration.aofStore) }
+      if !files.isOpen { files.store = try AOFStore.open(fileSystem, configuration.aofStore) }
     } catch {
       files.store = nil
       core.log(.warning, "Cannot switch on the append-only file: \(error)")
@@ -175,7 +175,7 @@ final class AOFRewriter {
       appender.drain()
       // With `always`, replies already wait for the sync.
       let canWrite =
-        files.settings.fsync != .always && files.store?.isAppending == true && files.pending.isEmpty && files.recovery.retryAt == nil
+        files.settings.fsync != .always && files.isAppending && files.pending.isEmpty && files.recovery.retryAt == nil
         && files.recovery.restartAt == nil && turn < 999
       isOver = core.get(true) { $0.aofFilesChanged(canWrite: canWrite, now: core.now()) }
     }
@@ -310,7 +310,7 @@ final class AOFRewriter {
         $0.aofRewriteFinished(job, failure: failure, isUnwanted: isUnwanted, syncedOffset: 0, canGoOn: true, now: core.now())
       }
     }
-    let canGoOn = files.store?.isAppending == true && files.store?.health.isFailed == false
+    let canGoOn = files.isAppending && files.store?.health.isFailed == false
     core {
       $0.aofRewriteFinished(
         job, failure: failure, isUnwanted: isUnwanted, syncedOffset: files.store?.syncedOffset ?? 0, canGoOn: canGoOn, now: core.now())
@@ -350,7 +350,7 @@ final class AOFRewriter {
   /// Writes and syncs the whole log. `last` runs at the moment when the last bytes are taken.
   func close(_ last: (NodeCore) -> Void = { _ in }) {
     cancelRewrite("the append-only file was closed", isUnwanted: true)
-    guard files.store?.isAppending == true, files.recovery.restartAt == nil else {
+    guard files.isAppending, files.recovery.restartAt == nil else {
       core { last($0) }
       if let failure = files.recovery.failure { core.log(.warning, "Cannot complete the append-only file: \(failure)") }
       files.store = nil

@@ -97,7 +97,7 @@ extension AOFWriter {
   private func writeAtOnce(upTo offset: Int64) -> Bool {
     // While a file is being synced, a write to it may have to wait.
     if syncer.underWay != nil { return false }
-    guard files.store?.isAppending == true, files.settings.fsync != .always, files.recovery.failure == nil, files.recovery.retryAt == nil,
+    guard files.isAppending, files.settings.fsync != .always, files.recovery.failure == nil, files.recovery.retryAt == nil,
       files.recovery.restartAt == nil, !isEnding
     else {
       ring()

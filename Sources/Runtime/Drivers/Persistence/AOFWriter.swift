@@ -100,7 +100,7 @@ final class AOFWriter: @unchecked Sendable {
       let messages = nextMessages(withinMilliseconds: timeout)
       timeout = turnLock.withLock { _ in
         turn(messages)
-        return files.store == nil && files.recovery.restartAt == nil ? nil : sleepMilliseconds()
+        return !files.isOpen && files.recovery.restartAt == nil ? nil : sleepMilliseconds()
       }
       files.eagerness.threadIsFree()
     }
@@ -128,11 +128,11 @@ final class AOFWriter: @unchecked Sendable {
     case .run(let body): body()
     case .start: if !appender.truncateIfRequested() { rewriter.begin() }
     case .stop: rewriter.stop()
-    case .rewrite: if files.store != nil { rewriter.request = .ordered } else { rewriter.rewriteDetached() }
+    case .rewrite: if files.isOpen { rewriter.request = .ordered } else { rewriter.rewriteDetached() }
     case .flush(let outcome):
       appender.drain()
       syncer.syncNow()
-      outcome.set(files.store?.isAppending == true && files.pending.isEmpty && files.recovery.failure == nil && rewriter.rewrite == nil)
+      outcome.set(files.isAppending && files.pending.isEmpty && files.recovery.failure == nil && rewriter.rewrite == nil)
     case .adopt(let store, let database, let outcome): outcome.set(rewriter.adopted(store, database: database))
     case .end:
       isEnding = true
@@ -144,11 +144,9 @@ final class AOFWriter: @unchecked Sendable {
   private func work() {
     if let restartAt = files.recovery.restartAt, core.steady() >= restartAt { rewriter.begin() }
     rewriter.finishRewriteIfWritten(isEnding: false)
-    guard files.store != nil else { return }
+    guard files.isOpen else { return }
     appender.follow()
-    if let store = files.store, store.configuration.keepsHistory != files.settings.keepsHistory {
-      files.store?.keepHistory(files.settings.keepsHistory)
-    }
+    files.store?.keepHistory(files.settings.keepsHistory)
     syncer.syncIfDue(awaitsRewrite: rewriter.request != nil)
     rewriter.rewriteIfRequested()
     files.printNotices()
@@ -163,7 +161,7 @@ final class AOFWriter: @unchecked Sendable {
     if rewriter.rewrite?.outcome.poll != nil { atLatest(core.steady() + 20) }
     if let retryAt = files.recovery.retryAt {
       atLatest(retryAt)
-    } else if files.store?.isAppending == true {
+    } else if files.isAppending {
       doorbell.open()
       if core.get(false, { $0.hasAOFBytes }) {
         doorbell.shut()

@@ -102,7 +102,7 @@ extension NodeCore {
     guard let quorum else { return }
     noteSynced()
     if leads {
-      release(upTo: quorum.machine?.committed ?? -1)
+      release(upTo: quorum.committed ?? -1)
     } else {
       // Only leaders hold replies, and those of an earlier leadership have failed.
       holding.releasedOffset = .max

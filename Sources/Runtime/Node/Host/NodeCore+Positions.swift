@@ -37,7 +37,7 @@ extension NodeCore {
   package static let neverSyncs = CommandError("ERR this node cannot wait for the disk with 'appendfsync no'")
 
   /// `appendfsync always`: acknowledged writes are on disk.
-  package var syncsAlways: Bool { aof.isOn && configuration.appendfsync == .always }
+  package var syncsAlways: Bool { aof.isOn && AppendFsync(of: self) == .always }
 
   package func awaitDisk(until deadline: Int64, _ completion: @escaping (WriteOutcome) -> Void) {
     program.positions.awaitDisk(until: deadline, durable: aof.durableOffset, completion)

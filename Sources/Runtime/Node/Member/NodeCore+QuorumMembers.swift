@@ -33,7 +33,7 @@ extension NodeCore {
 
   /// More of the log is on disk.
   func acknowledgeFile() {
-    guard upstream.isConnected, !isMixed, case .following? = quorum?.machine?.role else { return }
+    guard inPlace(&upstream, { $0.isConnected }), !isMixed, case .following? = quorum?.machine?.role else { return }
     perform(upstream.acknowledgeNow(now: steadyTime))
   }
 
@@ -41,7 +41,7 @@ extension NodeCore {
 
   /// `REPLCONF ACK` was taken.
   func noteAcknowledgement(_ id: Int) {
-    guard let name = quorum?.memberName(id), let replica = downstream.replica(id), replica.isOnline else { return }
+    guard let name = quorum?.memberName(id), let replica = inPlace(&downstream, { $0.replica(id) }), replica.isOnline else { return }
     let offset = replica.acknowledged
     stepQuorum { $0.acknowledged(name, offset, now: steadyTime) }
   }

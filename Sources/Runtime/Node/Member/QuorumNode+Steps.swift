@@ -90,9 +90,9 @@ extension QuorumNode {
   }
 
   func refreshLease() {
-    guard let machine, machine.isLeading else { return }
+    guard machine?.inPlace({ $0.isLeading }) == true else { return }
     // Each read compares the time with the end of the lease.
-    leadership.leaseEnd = machine.committed == nil ? .min : machine.leaseEnd()
+    leadership.leaseEnd = machine?.inPlace { $0.committed == nil ? nil : $0.leaseEnd() } ?? .min
   }
 
   func memberName(_ id: Int) -> MemberName? {
@@ -125,8 +125,8 @@ extension QuorumNode {
 
   /// By the steady clock.
   func nextDeadline(oldestHeld: Int64?, leads: Bool) -> Int64? {
-    guard let machine else { return nil }
-    var next = machine.nextDeadline
+    guard hasStarted else { return nil }
+    var next: Int64? = machine?.inPlace { $0.nextDeadline }
     let clock = steadyTime
     if let oldest = oldestHeld, leads { next = min(next ?? .max, oldest + timeout(at: clock)) }
     if leadership.needsBarrier { next = min(next ?? .max, clock + 1) }
@@ -176,7 +176,7 @@ extension QuorumNode {
 
   /// Acknowledges to the primary what this node guarantees, which also grants a lease.
   func acknowledge(_ applied: Int64, synced: Int64?, on link: Int, isMixed: Bool) {
-    guard machine != nil else { return }
+    guard hasStarted else { return }
     guard !isMixed else { return sendToPrimary(link, "REPLCONF", "ACK", "\(applied)") }
     let clock = steadyTime
     guard let vouched = machine?.acknowledgement(now: clock) else { return }
@@ -197,7 +197,7 @@ extension QuorumNode {
   private func sendToPrimary(_ link: Int, _ words: String...) { sendToPrimary(link, words) }
 
   private func sendToPrimary(_ link: Int, _ words: [String]) {
-    effects.append(.sendPrimary(link: link, RESPCommand.encode(words.map { Array($0.utf8) })))
+    effects.append(.sendPrimary(link: link, RESPCommand.encode(words: words)))
   }
 
   /// The reply of a node that does not lead.

@@ -53,6 +53,9 @@ package final class QuorumNode: NodePart {
     let membership = machine?.membership ?? loaded.membership
     return membership.flatMap { $0.version > .configured ? $0.text : nil }
   }
+  var hasStarted: Bool { machine?.inPlace { _ in true } ?? false }
+  /// `QuorumMachine.committed`
+  var committed: Int64? { machine?.inPlace { $0.committed } }
   package var isUnloaded: Bool { machine?.isUnloaded ?? false }
   package var historyEpoch: UInt64 { machine?.historyEpoch ?? loaded.epoch }
   package func historyEpoch(at offset: Int64) -> UInt64 { markers.epoch(at: offset, newest: historyEpoch) }

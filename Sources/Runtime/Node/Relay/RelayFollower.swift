@@ -156,7 +156,7 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
 
   /// The input of these sessions has ended, so they wait from here on.
   func blockArrivals() {
-    if engine.pubsub.hasChanges, let link = current { subscribers.reportChanges(on: link) }
+    if inPlace(&engine.pubsub, { $0.hasChanges }), let link = current { subscribers.reportChanges(on: link) }
     for session in engine.deferring.arrivals where session.gates.contains(.deferring) {
       session.gates.remove(.deferring)
       engine.block(session, .host(session.deferral?.blocks == true && session.deferral?.kind == .forward ? Relay.endlessWait : "relay"))

@@ -232,7 +232,7 @@ extension NodeCore {
     if process.memory.systemBytes > 0 {
       downstream.configuration.memoryLagBytesMax = min(downstream.configuration.memoryLagBytesMax, Int64(process.memory.systemBytes / 128))
     }
-    return (size, downstream.lowestCursor)
+    return (size, inPlace(&downstream) { $0.lowestCursor })
   }
 
   /// For the simulator, whose replicas never lag by megabytes: the memory keeps only the backlog.

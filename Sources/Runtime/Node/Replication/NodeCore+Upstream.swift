@@ -46,7 +46,7 @@ extension NodeCore {
 
   /// Compressed input is applied in steps, as it may expand 255-fold. The driver calls `continueInput` while this is true, and serves clients
   /// in between. It passes no further input meanwhile.
-  package var hasUnappliedInput: Bool { syncs.staged?.hasMore ?? (stream.hasMore && upstream.isConnected) }
+  package var hasUnappliedInput: Bool { syncs.staged?.hasMore ?? (stream.hasMore && inPlace(&upstream) { $0.isConnected }) }
 
   package func continueInput(now: Int64) {
     guard hasUnappliedInput else { return }
@@ -60,7 +60,7 @@ extension NodeCore {
     updateSource()
     updateGates()
     advanceReclaim()
-    if !upstream.isConnected { coordination?.nextStep = .min }
+    if !inPlace(&upstream, { $0.isConnected }) { coordination?.nextStep = .min }
     advanceFailover()
     advanceShutdown()
     afterEvent()

@@ -35,13 +35,13 @@ package struct SnapshotEvents {
       return publisher.withdraw()
     }
     guard node.leads else { return publisher.publish(as: .follower(committed: follower.committed, canAsk: follower.canAskForSnapshot)) }
-    let committed: Int64 = quorum.machine?.committed ?? -1
+    let committed: Int64 = quorum.committed ?? -1
     publisher.publish(
       as: .leader(committed: committed, required: requiredOffset(committed: committed), leaseEnd: quorum.leadership.leaseEnd))
   }
 
   private var leadership: BusyLease.Standing? {
-    guard let epoch: UInt64 = node.leadingEpoch, let quorum: QuorumNode = node.quorum, let committed: Int64 = quorum.machine?.committed,
+    guard let epoch: UInt64 = node.leadingEpoch, let quorum: QuorumNode = node.quorum, let committed: Int64 = quorum.committed,
       let membership: QuorumMembership = quorum.machine?.membership
     else { return nil }
     return BusyLease.Standing(
@@ -81,7 +81,7 @@ package struct SnapshotEvents {
 
   /// For a follower's question: the epoch, the commit offset, and the offset that a linearizable read must include. nil without a lease.
   var commitReport: [Int64]? {
-    guard let epoch: UInt64 = node.leadingEpoch, let committed: Int64 = node.quorum?.machine?.committed, !node.lacksLease(node.steadyTime)
+    guard let epoch: UInt64 = node.leadingEpoch, let committed: Int64 = node.quorum?.committed, !node.lacksLease(node.steadyTime)
     else { return nil }
     return [Int64(clamping: epoch), committed, requiredOffset(committed: committed)]
   }
