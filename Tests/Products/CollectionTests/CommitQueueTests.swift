@@ -186,6 +186,14 @@ private struct Stamp: CustomCommand {
     #expect("\(other.failure)".contains("goes first"), "waiting for the turn of another call is not a conflict")
   }
 
+  @Test(arguments: [(20, 16), (50, 25), (500, 64)])
+  func `a batch is full when half of the calls are ready, within bounds`(callCount: Int, size: Int) {
+    var queue = CommitQueue(name: "test")
+    let calls = (0..<callCount).map { _ in queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil)) }
+    for call in calls where !queue.hasFullBatch { queue.submit(.send(KeyChange(key: "k", action: .delete).entry), of: call) }
+    #expect(queue.takeDepartures().map(\.batch.entries.count) == [size])
+  }
+
   @Test func `in an outage, each call ends at its own deadline or when it is cancelled`() async throws {
     let trio = try await Trio()
     let left = trio.follower
