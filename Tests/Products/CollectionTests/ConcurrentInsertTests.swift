@@ -53,6 +53,28 @@ import Testing
     #expect(ids.sorted() == Array(reserved + 2...reserved + 6))
   }
 
+  @Test(arguments: [Dialect.batches, .singleCommits])
+  func `a reserved id is given up if another leader takes over before it is sent`(dialect: Dialect) async throws {
+    let cluster = SimulatedCluster(seed: 3, instances: 3)
+    let members = try members(in: cluster, onLeader: true)
+    _ = await concurrently(100) { _ in try await members.insert { Member(id: $0, email: "\($0)") } }
+    let reserved = try #require(try cluster.get("tern:ids:member", as: Int.self))
+    try #require(reserved > 101)
+    cluster.deployments.firstDialect = dialect
+    var ids: [Int] = []
+    let late = try await members.insert { id in
+      if ids.isEmpty {
+        try #require(cluster.isolatePrimary())
+        cluster.advance(by: .seconds(6))
+        cluster.heal()
+      }
+      ids.append(id)
+      return Member(id: id, email: "late")
+    }
+    #expect(ids == [101, reserved + 1] && late.id == reserved + 1)
+    #expect(try members.count() == 101)
+  }
+
   @Test func `an id from before a flush raises the new sequence, also within a reserved range`() async throws {
     let cluster = SimulatedCluster(seed: 4, instances: 3)
     let members = try members(in: cluster, onLeader: false)
