@@ -68,7 +68,7 @@ struct ContainerCache: ~Copyable {
     let place: ObjectPlace = reader.place(keyedBy: type)
     let container: KeyedDecodingContainer<Key> = place.newContainer()
     // A program with many types replaces those that this call has not needed.
-    if count == Self.countMax, used != .max { remove(at: (~used).trailingZeroBitCount) }
+    if count == Self.countMax, used != .max { evict(at: (~used).trailingZeroBitCount) }
     guard count < Self.countMax, let storage = ContainerStorage(of: container) else { return container }
     place.keptDocument = nil
     entries.reserve(count + 1, keeping: count)
@@ -86,13 +86,13 @@ struct ContainerCache: ~Copyable {
     while used != 0 {
       let index: Int = used.trailingZeroBitCount
       used &= used &- 1
-      if _slowPath(!entries.start[index].storage.hasOneCopy) { remove(at: index) }
+      if _slowPath(!entries.start[index].storage.hasOneCopy) { evict(at: index) }
     }
   }
 
-  /// The last entry takes the position. The removed one must not be marked as used.
+  /// The last entry takes the position. The evicted one must not be marked as used.
   @inline(never)
-  private mutating func remove(at index: Int) {
+  private mutating func evict(at index: Int) {
     let entry: Entry = entries.start[index]
     let place: ObjectPlace = entry.place.takeUnretainedValue()
     place.keptDocument = place.document.takeUnretainedValue()
