@@ -49,7 +49,7 @@ for sanitizer in ${sanitizers:-address thread}; do
   fi
   swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" --skip "$skipped" \
     --filter "^(${whole// /|})\\." --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead|Compaction)[A-Za-z]*Tests' \
-    --filter '^TernTests\.Pooled' \
+    --filter '^TernTests\.(Pooled|ContainerCache)' \
     --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads|PlantedRace)Tests' 2>&1 | tee "$log" || status=$?
   # Without the sanitizer's options this suite does not run, and all others would pass as well.
   proof=$([ "$sanitizer" = address ] && echo HeapPoisonTests || echo PlantedRaceTests)
