@@ -26,8 +26,13 @@ public struct RecordQuery<Value: Record>: Sendable {
   /// an order, records come as the index for the condition has them.
   public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordQuery {
     var sorted: RecordQuery = self
-    sorted.order.append((RecordField(field), direction == .descending))
+    sorted.addOrder(by: field, direction)
     return sorted
+  }
+
+  @usableFromInline
+  mutating func addOrder(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder) {
+    order.append((RecordField(field), direction == .descending))
   }
 }
 

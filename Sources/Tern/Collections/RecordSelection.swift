@@ -7,7 +7,7 @@ internal import TernIndex
 public struct RecordSelection<Value: Record>: Sendable {
   let collection: RecordCollection<Value>
   /// The same for a closure or a snapshot.
-  public private(set) var query: RecordQuery<Value>
+  public let query: RecordQuery<Value>
 
   /// The records that also meet this condition.
   public func `where`(_ condition: RecordCondition<Value>) -> RecordSelection {
@@ -18,15 +18,13 @@ public struct RecordSelection<Value: Record>: Sendable {
   @inlinable
   public func order(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder = .ascending) -> RecordSelection {
     // The caller knows the type, and so makes the copy without looking it up.
-    var sorted: RecordSelection = self
+    var sorted: RecordQuery<Value> = query
     sorted.addOrder(by: field, direction)
-    return sorted
+    return replacingQuery(with: sorted)
   }
 
   @usableFromInline
-  mutating func addOrder(by field: KeyPath<Value, some Indexable>, _ direction: RecordOrder) {
-    query.order.append((RecordField(field), direction == .descending))
-  }
+  func replacingQuery(with other: consuming RecordQuery<Value>) -> RecordSelection { RecordSelection(collection: collection, query: other) }
 
   /// See ``RecordQuery/skippingUnreadable()``.
   public func skippingUnreadable() -> RecordSelection { RecordSelection(collection: collection, query: query.skippingUnreadable()) }
