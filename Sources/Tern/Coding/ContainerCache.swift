@@ -131,7 +131,8 @@ private struct ContainerStorage {
   var hasOneCopy: Bool {
     var reference: UnsafeMutableRawPointer = address
     return withUnsafeMutablePointer(to: &reference) { pointer in
-      pointer.withMemoryRebound(to: AnyObject.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }
+      // A debug build would open a plain `AnyObject`, and count the copy that this makes.
+      pointer.withMemoryRebound(to: AnyObject?.self, capacity: 1) { isKnownUniquelyReferenced(&$0.pointee) }
     }
   }
 }
