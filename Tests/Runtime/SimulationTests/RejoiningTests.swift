@@ -30,8 +30,8 @@ import Testing
   private static let data = ["SET s old EX 900", "RPUSH l a b", "HSET h f 1", "XADD x 1-1 f v", "SELECT 2", "ZADD z 1 a", "INCR n"]
   private static let tail = ["SET s new", "LPOP l", "RENAME h g", "XADD x 2-1 f v", "SET fresh 1", "SELECT 2", "MOVE z 3", "INCR n"]
 
-  @Test(arguments: [(tail, false, 0), (tail, true, 0), (["FLUSHALL"], false, 1), (["FLUSHALL"], true, 1), (["SWAPDB 0 2"], false, 1)])
-  func `a deposed leader undoes its last writes, from memory or from its files`(tail: [String], restarts: Bool, reloads: Int) throws {
+  @Test(arguments: [tail, ["FLUSHALL", "SET s new"], ["SWAPDB 0 2"]], [false, true])
+  func `a deposed leader undoes its last writes in memory`(tail: [String], restarts: Bool) throws {
     let world: World = .discovering(3)
     let old = try world.settle().leader
     let client = Terminal(world, to: old)
@@ -49,13 +49,43 @@ import Testing
     world.heal()
     try expectAgreement(world)
     let info = Terminal(world, to: old)("INFO replication")
-    #expect(info.contains("tern_log_cuts:1") && info.contains("tern_reloads:\(reloads)"))
+    #expect(info.contains("tern_log_cuts:1") && info.contains("tern_reloads:0"))
     #expect(old.core?.aof.rewrites == 0)
     world.crash(old.host, losesPower: true)
     world.restart(old.host)
     #expect(old.remembers && old.digest == successor.digest)
     try expectAgreement(world)
     #expect(count("Full resync from", in: world) == fullSyncs)
+  }
+
+  @Test(arguments: [false, true]) func `a change of a large value is undone from the files only if memory is short`(isShort: Bool) throws {
+    let world: World = .discovering(3)
+    let old = try world.settle().leader
+    #expect(Terminal(world, to: old)("SETRANGE large 17000000 x") == "17000001")
+    world.run(for: 500)
+    if isShort { (old.memoryBytes, old.diesWithoutMemory) = (40_000_000, false) }
+    let fullSyncs = count("Full resync from", in: world)
+    _ = try depose(world, after: ["SETRANGE large 17000000 y"])
+    world.heal()
+    _ = try world.settle()
+    let client = Terminal(world, to: old)
+    #expect(client("INFO replication").contains("tern_reloads:\(isShort ? 1 : 0)") && client("GETRANGE large -1 -1") == "x")
+    #expect(count("Full resync from", in: world) == fullSyncs && world.ledger.violations == [])
+  }
+
+  @Test func `a leader without a log file undoes a flush without a full sync`() throws {
+    let world: World = .discovering(0)
+    for node in world.nodes { node.configuration.appendonly = false }
+    for host in 0...2 { world.restart(host) }
+    let old = try world.settle().leader
+    Terminal(world, to: old)("SET k kept")
+    world.run(for: 500)
+    let fullSyncs = count("Full resync from", in: world)
+    _ = try depose(world, after: ["FLUSHALL"])
+    world.heal()
+    try #require(world.run(for: 5000) { _ in old.core?.isConnectedToPrimary == true })
+    try expectAgreement(world)
+    #expect(count("Full resync from", in: world) == fullSyncs && old.contents().count == 1)
   }
 
   @Test func `a leader that compacts its memory can still undo its last writes there`() throws {

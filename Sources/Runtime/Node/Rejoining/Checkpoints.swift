@@ -4,7 +4,7 @@ internal import TernReplication
 
 /// A snapshot that a member can return to, with the state that is needed to continue the log from there.
 struct Checkpoint {
-  let snapshot: Snapshot
+  let point: RestorePoint
   let offset: Int64
   /// The database that the log has selected.
   let database: Int
@@ -14,25 +14,14 @@ struct Checkpoint {
 }
 
 /// Keeps a recent committed snapshot of a member, and the next one until that is committed.
-///
-/// Writes must copy what a snapshot holds. So a busy member takes few, and has none after large copies.
 final class Checkpoints {
-  /// Bounds the log after a checkpoint, and the values that a `Rollback` copies under the lock.
-  static let bytesMax: Int = 16 << 20
-  /// While writes go on, the next one is due after this time or this much log.
-  private static let interval: (milliseconds: Int64, bytes: Int64) = (1000, 4 << 20)
-  /// Larger copies cause a pause that keeps them below this rate.
-  private static let copiedBytesPerMillisecond: Int = 10_000
-
   /// The oldest first.
   private var kept: [Checkpoint] = []
   /// Those of `LoadedCheckpoints`, until the log after them is in memory.
   var loaded: [Checkpoint] = []
-  private var pauseEnd: Int64 = .min
-  private var takenAt: Int64 = .min / 2
-  /// Both as of the last tick.
+  /// As of the first loaded one.
   private var retiredBytes: Int = 0
-  private var logEnd: Int64 = 0
+  private var pace: CheckpointPace = CheckpointPace()
 
   /// The log is needed from here on.
   var start: Int64 { kept.first?.offset ?? .max }
@@ -40,11 +29,11 @@ final class Checkpoints {
   func newest(upTo offset: Int64) -> Checkpoint? { kept.last { $0.offset <= offset } }
 
   func removeAll(_ engine: Engine) {
-    for checkpoint in exchange(&kept, with: []) { engine.release(checkpoint.snapshot) }
+    for checkpoint in exchange(&kept, with: []) { engine.release(checkpoint.point.snapshot) }
     removeLoaded(engine)
   }
 
-  func removeLoaded(_ engine: Engine) { for checkpoint in exchange(&loaded, with: []) { engine.release(checkpoint.snapshot) } }
+  func removeLoaded(_ engine: Engine) { for checkpoint in exchange(&loaded, with: []) { engine.release(checkpoint.point.snapshot) } }
 
   func keepLoaded(last count: Int) {
     kept = loaded.suffix(count)
@@ -55,7 +44,7 @@ final class Checkpoints {
   func limitLoaded(_ engine: Engine) {
     if loaded.isEmpty {
       retiredBytes = engine.retiredBytes
-    } else if engine.retiredBytes - retiredBytes > Self.bytesMax {
+    } else if engine.retiredBytes - retiredBytes > CheckpointPace.allowance {
       removeLoaded(engine)
     }
   }
@@ -66,26 +55,31 @@ final class Checkpoints {
     removeLoaded(engine)
     let source: SnapshotSource = SnapshotSource(engine)
     guard source.isAtRest else { return }
-    let copied: Int = engine.retiredBytes - exchange(&retiredBytes, with: engine.retiredBytes)
-    if copied > Self.bytesMax, !kept.isEmpty { pauseEnd = node.steadyTime + Int64(min(copied / Self.copiedBytesPerMillisecond, 60_000)) }
-    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, node.loading == nil, node.steadyTime >= pauseEnd
-    else { return removeAll(engine) }
-
     let end: Int64 = engine.log.endOffset
-    while kept.count > 1 && kept[1].offset <= quorum.ancestry.committed || end - start > Self.bytesMax {
-      engine.release(kept.removeFirst().snapshot)
+    pace.note(
+      .init(time: node.steadyTime, logEnd: end, usedBytes: engine.usedBytes, retiredBytes: engine.retiredBytes),
+      hasCheckpoint: !kept.isEmpty)
+    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, node.loading == nil, !node.isReceivingSync else {
+      return removeAll(engine)
     }
-    let isQuiet: Bool = exchange(&logEnd, with: end) == end
-    let isDue: Bool = node.steadyTime - takenAt >= Self.interval.milliseconds || end - start >= Self.interval.bytes
-    guard isDue || isQuiet || kept.last.map({ source.delaysCompaction($0.snapshot) }) != false else { return }
+    while shouldDropOldest(node, committed: quorum.ancestry.committed) { engine.release(kept.removeFirst().point.snapshot) }
+    guard pace.isAffordable, pace.isDue || kept.last.map({ source.delaysCompaction($0.point.snapshot) }) != false else { return }
     // A snapshot of the same data still holds the memory that was freed after it was taken.
     guard kept.count < 2, start != end || engine.retiredBytes > 0 else { return }
-    takenAt = node.steadyTime
+    pace.didTake()
     let membership: QuorumMembership? = quorum.machine?.membership
     kept.append(
       Checkpoint(
-        snapshot: engine.takeSnapshot(), offset: end,
+        point: RestorePoint(engine), offset: end,
         database: node.isReplica ? node.stream.databaseIndex : max(0, engine.effects.selectedDatabase),
         membership: membership.flatMap { $0.version > .configured ? $0 : nil }, users: node.users?.snapshot))
+  }
+
+  private func shouldDropOldest(_ node: NodeCore, committed: Int64) -> Bool {
+    guard let oldest: Checkpoint = kept.first else { return false }
+    if kept.count > 1 && kept[1].offset <= committed || !oldest.point.isUsable(in: node.engine) { return true }
+    if kept.count == 1, !pace.isAffordable, committed - oldest.offset > CheckpointPace.allowance { return true }
+    let memory: ProcessMemory = node.process.memory
+    return pace.holdsTooMuch(from: oldest.offset, memory: (max(memory.residentBytes, node.engine.usedMemory), memory.systemBytes))
   }
 }

@@ -24,7 +24,7 @@ package struct LoadedCheckpoints {
   package func take(at offset: Int64, loader: Session) {
     checkpoints.loaded.append(
       Checkpoint(
-        snapshot: node.engine.takeSnapshot(), offset: offset, database: loader.databaseIndex, membership: node.quorum?.loaded.membership,
+        point: RestorePoint(node.engine), offset: offset, database: loader.databaseIndex, membership: node.quorum?.loaded.membership,
         users: node.users?.snapshot))
   }
 

@@ -74,7 +74,7 @@ package struct Rejoining {
   }
 
   private func advance() {
-    guard state.reloadEnd == nil, !node.isReceivingSync, !node.shutdown.isUnderWay else { return }
+    guard state.reloadEnd == nil, !node.isReceivingSync, !node.shutdown.isUnderWay, !engine.isExecutingTransaction else { return }
     // A full sync has failed, and an election may need this member's data.
     if quorum.isUnloaded { return reload(upTo: position) }
     guard let link: Int = state.link, link == node.upstream.link, node.upstream.awaitsData else { return }
@@ -99,17 +99,16 @@ package struct Rejoining {
     guard let checkpoint: Checkpoint = state.checkpoints.newest(upTo: fork.offset) else { return false }
     var fork: QuorumPosition = fork
     if quorum.plants.has(.cutsCommitted) { fork.offset = checkpoint.offset }
-    guard let rollback = Rollback(to: fork.offset, from: checkpoint, in: engine) else { return false }
+    guard let rollback = Rollback(to: fork.offset, from: checkpoint, in: node) else { return false }
     beginReplay(membership: checkpoint.membership)
     node.users?.beginReplay(from: checkpoint.users)
     let session: Session = node.openLoader()
-    var failure: String?
-    for command in rollback.commands where failure == nil { failure = node.load(command, session) }
+    let failure: String? = rollback.run(on: session)
     let database: Int = session.databaseIndex
     node.closeLoader(session)
     endReplay()
     node.users?.endReplay(isComplete: failure == nil)
-    if let failure { giveUp(failure) } else { cut(at: fork, database: database, mayHaveWrites: rollback.undoesWrites) }
+    if let failure { giveUp(failure) } else { cut(at: fork, database: database, mayHaveWrites: rollback.mayUndoWrites) }
     return true
   }
 
@@ -168,7 +167,7 @@ package struct Rejoining {
     state.cuts += 1
     if mayHaveWrites { node.effects.append(.inspect(.setAsideTail(from: fork.offset))) }
     node.perform(node.downstream.disconnectAll(now: node.steadyTime))
-    let start: Int64 = min(fork.offset, max(engine.log.startOffset, fork.offset - Int64(Checkpoints.bytesMax)))
+    let start: Int64 = min(fork.offset, max(engine.log.startOffset, fork.offset - Int64(CheckpointPace.allowance)))
     let backlog: [UInt8] = engine.log.bytes(from: start, limit: Int(fork.offset - start)) ?? []
     engine.log.reset(to: fork.offset - Int64(backlog.count))
     engine.log.append(backlog)

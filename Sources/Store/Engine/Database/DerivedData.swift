@@ -16,6 +16,8 @@ package protocol KeyFollower: AnyObject, Sendable {
   func follow(_ key: UnsafeRawBufferPointer, at place: DerivedPlace)
   /// All keys were replaced, and the value was discarded.
   func keysWereReplaced()
+  /// The keys and the value are those of an earlier time again.
+  func keysWereRestored()
   /// Builds a small part of the value. Returns false if it is complete.
   func build(at place: DerivedPlace) -> Bool
   /// Why the node should get no clients. It is only asked while the node serves, and the value is complete.
@@ -24,6 +26,7 @@ package protocol KeyFollower: AnyObject, Sendable {
 
 extension KeyFollower {
   package var keepsKeys: Bool { false }
+  package func keysWereRestored() {}
   package func unreadiness(at place: DerivedPlace) -> String? { nil }
 }
 
@@ -223,6 +226,15 @@ package final class DerivedData {
   func restore() {
     adopt(saved)
     isIncomplete = !followers.isEmpty
+  }
+
+  /// The keys and the adopted state are those of a `RestorePoint`.
+  func resumeAfterRewind() {
+    generation += 1
+    for (follower, root) in zip(followers, roots) {
+      if root.pointee == nil { follower.keysWereReplaced() } else { follower.keysWereRestored() }
+    }
+    beginBuilding()
   }
 
   var state: State { State(followers: followers, roots: roots.map(\.pointee)) }

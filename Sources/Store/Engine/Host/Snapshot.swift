@@ -65,7 +65,9 @@ extension Engine {
 
   /// Call this at each tick, between commands. Once in two billion snapshots, it takes the steps of `Heap+Renewal.swift`: enough for a
   /// billion blocks in an hour and a half.
-  package func renewEpochsIfNeeded() { if heap.needsRenewal, !hot.pointee.keepsNotices { heap.renewEpochs(steps: 20_000) } }
+  package func renewEpochsIfNeeded() {
+    if heap.needsRenewal, !hot.pointee.keepsNotices, !reclaimer.isRewinding { heap.renewEpochs(steps: 20_000) }
+  }
 
   /// nil while reads are refused, and with an LFU policy, under which each read changes a counter.
   package var sharedKeyspace: SharedKeyspace? {

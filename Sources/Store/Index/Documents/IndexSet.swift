@@ -50,6 +50,8 @@ package final class IndexSet: KeyFollower, @unchecked Sendable {
     watches.noteAll()
   }
 
+  package func keysWereRestored() { watches.noteAll() }
+
   package func unreadiness(at place: DerivedPlace) -> String? {
     guard !hasBeenReady else { return nil }
     let missed: IndexView.Missed? = IndexView(self, place).missed()

@@ -15,8 +15,8 @@ internal import CTern
 /// after      1 … 61      1, 1         61
 /// ```
 ///
-/// A block that a snapshot only seems to reach costs a copy at its next change, and memory until that snapshot is gone. There are no other
-/// effects.
+/// A block that a snapshot only seems to reach costs a copy at its next change, and memory until that snapshot is gone. The heap cannot be
+/// rewound to such a snapshot.
 extension Heap {
   struct Renewal {
     /// The epoch at which it begins. Tests lower it.
@@ -26,6 +26,8 @@ extension Heap {
     /// nil unless a walk is under way.
     var floor: UInt32?
     var nextSlab: Int = 0
+    /// See `canRewind`.
+    var firstExactSnapshot: UInt64 = 0
   }
 
   /// The other half of the epochs lasts for the walk.
@@ -54,6 +56,7 @@ extension Heap {
     let floor: UInt32 = epoch
     renumberSnapshots { _ in floor }
     state.pointee.epoch += 1
+    state.pointee.renewal.firstExactSnapshot = nextSnapshotNumber
     state.pointee.renewal.floor = floor
     state.pointee.renewal.nextSlab = 0
     state.pointee.large.beginWalk()

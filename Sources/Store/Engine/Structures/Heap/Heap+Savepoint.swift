@@ -26,6 +26,8 @@ extension Heap {
     var deferredFreeCount = 0
     /// The size of the blocks that were born and freed since. They stay allocated until it is closed.
     var freedBytes: Int = 0
+    /// See `isRestored`.
+    var restoredEpoch: UInt32?
 
     mutating func destroy() {
       otherFree?.deallocate()

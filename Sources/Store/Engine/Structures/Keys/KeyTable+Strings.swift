@@ -221,9 +221,12 @@ extension KeyTable {
       position = nil
       return
     }
-    Self.forEachEntry(in: segment) { entry in
-      discardValue(of: entry)
-      heap.discard(entry.block, .entry)
+    if !heap.isRestored(segment) {
+      Self.forEachEntry(in: segment) { entry in
+        guard !heap.isRestored(entry.block) else { return }
+        discardValue(of: entry)
+        heap.discard(entry.block, .entry)
+      }
     }
     // All slots that lead here are below `next`, and are skipped.
     heap.discard(segment, .segment)

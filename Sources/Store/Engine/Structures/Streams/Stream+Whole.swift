@@ -27,7 +27,8 @@ extension Heap {
   func dismantleStream(_ root: Block, _ next: inout UInt64?, steps: Int) -> Int {
     let husk: Husk
     if let at = next, at != 0, let block = Block(bitPattern: UInt(at)) {
-      husk = Husk(block: block)
+      // After a rewind, the work starts again from the husk of the snapshot.
+      husk = Husk(block: ValueHeap(self).editable(block))
     } else {
       let view = StreamView(root)
       husk = Husk(block: allocateSized(Husk.bytes))
@@ -36,8 +37,8 @@ extension Heap {
       husk.groups = view.groups?.block
       if let newest = view.newest { discard(newest.block, .sized) }
       discard(root, .sized)
-      next = UInt64(UInt(bitPattern: husk.block))
     }
+    next = UInt64(UInt(bitPattern: husk.block))
     var taken = 0
     while taken < steps, step(husk, &taken) {}
     if husk.nodes == nil, husk.groups == nil {

@@ -1,0 +1,58 @@
+/// Decides when a member takes its next checkpoint, and when it gives them up.
+///
+/// After each checkpoint, writes must copy the blocks that they change. So large copies postpone the next one.
+struct CheckpointPace {
+  /// The member at one tick.
+  struct Sample {
+    /// In steady milliseconds.
+    var time: Int64 = .min / 2
+    var logEnd: Int64 = 0
+    /// Both are of the engine's heap.
+    var usedBytes: Int = 0
+    var retiredBytes: Int = 0
+  }
+
+  /// Checkpoints may always cost this much: in copies, in memory, and in log that a `Rollback` repeats.
+  static let allowance: Int = 16 << 20
+  /// While writes go on, the next one is due after this time or this much log.
+  private static let interval: (milliseconds: Int64, bytes: Int64) = (1000, 4 << 20)
+  /// Copies beyond the allowance stay below one of these rates.
+  private static let copiedBytesMax: (perMillisecond: Int64, perLoggedByte: Int64) = (10_000, 16)
+  private static let delayMillisecondsMax: Int64 = 60_000
+  private static let logBytesMax: Int = 1 << 30
+
+  private var present: Sample = Sample()
+  private var taken: Sample = Sample()
+  private var copiedBytes: Int = 0
+  private var isQuiet: Bool = false
+
+  mutating func note(_ sample: Sample, hasCheckpoint: Bool) {
+    let logged: Int = max(0, Int(sample.logEnd - present.logEnd))
+    // A removal allocates nothing, and a value that replaces another is in the log.
+    let copied: Int = min(sample.retiredBytes - present.retiredBytes, sample.usedBytes - present.usedBytes - logged)
+    if hasCheckpoint { copiedBytes += max(0, copied) }
+    (present, isQuiet) = (sample, logged == 0)
+  }
+
+  var isDue: Bool {
+    isQuiet || present.time - taken.time >= Self.interval.milliseconds || present.logEnd - taken.logEnd >= Self.interval.bytes
+      || present.retiredBytes - taken.retiredBytes > Self.allowance
+  }
+
+  var isAffordable: Bool {
+    let excess: Int64 = Int64(copiedBytes - Self.allowance)
+    return present.time - taken.time >= min(excess / Self.copiedBytesMax.perMillisecond, Self.delayMillisecondsMax)
+      || present.logEnd - taken.logEnd >= excess / Self.copiedBytesMax.perLoggedByte
+  }
+
+  /// Whether checkpoints that need the log from `start` on hold too much memory.
+  ///
+  /// - Parameter memory: that of the process; its limit is 0 if unknown
+  func holdsTooMuch(from start: Int64, memory: (used: Int, limit: Int)) -> Bool {
+    let logged: Int = Int(present.logEnd - start)
+    let isShort: Bool = memory.limit > 0 && memory.used > memory.limit / 4 * 3
+    return isShort ? max(logged, present.retiredBytes - taken.retiredBytes) > Self.allowance : logged > Self.logBytesMax
+  }
+
+  mutating func didTake() { (taken, copiedBytes) = (present, 0) }
+}

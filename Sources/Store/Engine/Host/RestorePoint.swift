@@ -1,0 +1,65 @@
+/// A snapshot that the engine can return to: its keys, indexes and functions. The time for that depends neither on the size of the data nor
+/// on what has changed (`Heap+Rewind.swift`). The log stays as it is.
+package struct RestorePoint {
+  /// An index that began after the snapshot is corrected for this many keys, and otherwise built again.
+  private static let correctedKeysMax: Int = 50_000
+
+  /// Its owner releases it, also after `restore`.
+  package let snapshot: Snapshot
+  private let tables: [KeyTable.State]
+  private let backlog: Reclaimer.Backlog
+  private let libraries: [[UInt8]]
+
+  /// Call this between commands, and while no `StagedKeyspace` has keys.
+  package init(_ engine: Engine) {
+    snapshot = engine.takeSnapshot()
+    tables = engine.tables.map(\.state.pointee)
+    backlog = engine.reclaimer.backlog
+    libraries = engine.scripting.librarySources
+  }
+
+  /// False after any point was restored, and after the renewal of epochs has begun.
+  package func isUsable(in engine: Engine) -> Bool { engine.heap.canRewind(to: snapshot.number) }
+
+  /// Call this between commands. Returns false, and changes nothing, unless the point is usable.
+  package func restore(in engine: Engine) -> Bool {
+    let indexes: RestoredFollowers = RestoredFollowers(present: engine.derived.state, saved: snapshot.derived) { changedKeys(in: engine) }
+    guard engine.reclaimer.rewind(to: snapshot, backlog, abandoning: Array(engine.tables), indexes.abandoned) else { return false }
+    let all: Set<Int> = Set(tables.indices)
+    engine.watches.breakAll(inDatabases: all)
+    engine.derived.adopt(indexes.state)
+    // All changed keys leave the indexes first, so that no two records share a unique value in between.
+    engine.tables[0].becomeUnused()
+    indexes.followChanges(in: engine.derived)
+    for (table, state) in zip(engine.tables, tables) { table.state.pointee = state }
+    indexes.followChanges(in: engine.derived)
+    engine.derived.resumeAfterRewind()
+    // The search for expired fields has moved on, so its present round proves nothing about these tables.
+    for table in engine.tables { table.state.pointee.walkedFieldExpiry = .min }
+    if engine.scripting.librarySources != libraries { engine.scripting.replaceLibraries(libraries) }
+    engine.dirty += 1
+    engine.watches.breakAll(inDatabases: all)
+    engine.tracking.invalidateAll()
+    engine.noteChanges(inDatabases: all)
+    return true
+  }
+
+  /// The keys of database 0 that may differ from the snapshot; nil if there are too many.
+  private func changedKeys(in engine: Engine) -> [[UInt8]]? {
+    let (old, new): (KeyReader, KeyReader) = (snapshot.reader(of: 0), KeyReader(tree: engine.tables[0].tree, hash: snapshot.hash, now: 0))
+    var keys: [[UInt8]] = []
+    for (side, other, wantsReplaced) in [(old, new, true), (new, old, false)] {
+      var next: UInt64? = 0
+      while let position: UInt64 = next, let found: (segment: Block, next: UInt64?) = side.tree.segment(at: position) {
+        next = found.next
+        guard found.segment != other.tree.segment(at: position)?.segment else { continue }
+        KeyTable.forEachEntry(in: found.segment) { entry in
+          let counterpart: Entry? = other.entry(entry.keyBytes)
+          if counterpart == nil || wantsReplaced && counterpart != entry { keys.append(Array(entry.keyBytes)) }
+        }
+        guard keys.count <= Self.correctedKeysMax else { return nil }
+      }
+    }
+    return keys
+  }
+}
