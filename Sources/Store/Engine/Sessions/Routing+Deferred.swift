@@ -8,12 +8,15 @@ extension Routing {
     deferral.run.withUnsafeBytes { parser.append($0) }
     while let words: [[UInt8]] = (try? parser.next())?.elements?.compactMap(\.bytes) {
       guard let command: UnsafeMutablePointer<CommandRecord> = record(for: words) else { continue }
-      var end: Int = 0
-      let places: [Transaction.Queued.Place] = words.map { word in
-        end += word.count
-        return (end - word.count, word.count)
+      let item: Transaction.Queued = Array(words.joined()).withUnsafeBytes { bytes in
+        var end: UnsafeRawPointer = bytes.baseAddress ?? emptyBytes
+        let views: [ArgumentView] = words.map { word in
+          end += word.count
+          return ArgumentView(end - word.count, word.count)
+        }
+        return views.withUnsafeBufferPointer { Transaction.Queued(command, $0) }
       }
-      Transaction.Queued(command: command, bytes: Array(words.joined()), arguments: places).withCall(of: engine, session, body)
+      item.withCall(of: engine, session, body)
     }
   }
 

@@ -1,23 +1,33 @@
 /// The queue of MULTI.
 package struct Transaction {
   struct Queued {
-    typealias Place = (offset: Int, count: Int)
     let command: UnsafeMutablePointer<CommandRecord>
-    let bytes: [UInt8]
-    let arguments: [Place]
+    /// With this entry, and the header of `storage`.
+    let byteCount: Int
+    /// The views of the arguments, and after them the bytes that they point to. The header is the number of views.
+    private let storage: ManagedBuffer<Int, ArgumentView>
+
+    init(_ command: UnsafeMutablePointer<CommandRecord>, _ arguments: UnsafeBufferPointer<ArgumentView>) {
+      let size: Int = arguments.count + arguments.reduce(0) { $0 + $1.count } / MemoryLayout<ArgumentView>.stride + 1
+      (self.command, byteCount) = (command, MemoryLayout<Queued>.stride + 32 + size * MemoryLayout<ArgumentView>.stride)
+      storage = ManagedBuffer.create(minimumCapacity: size) { _ in arguments.count }
+      storage.withUnsafeMutablePointerToElements { first in
+        var next: UnsafeMutableRawPointer = UnsafeMutableRawPointer(first + arguments.count)
+        for (i, argument) in arguments.enumerated() {
+          next.copyMemory(from: argument.bytes, byteCount: argument.count)
+          (first + i).initialize(to: ArgumentView(next, argument.count))
+          next += argument.count
+        }
+      }
+    }
 
     @inline(__always)
     func withCall(of engine: Engine, _ session: Session, reply: ReplyBuffer? = nil, _ body: (Call) -> Void) {
-      bytes.withUnsafeBytes { bytes in
-        let base = bytes.baseAddress ?? emptyBytes
-        let views = arguments.map { ArgumentView(base + $0.offset, $0.count) }
-        views.withUnsafeBufferPointer { views in
-          guard let first = views.baseAddress else { return }
-          let hash = views.count > 1 ? engine.hash(views[1].bytes, views[1].count) : 0
-          let reply: ReplyBuffer = reply ?? session.reply
-          body(
-            Call(engine: engine, session: session, command: command, arguments: first, count: views.count, firstHash: hash, reply: reply))
-        }
+      storage.withUnsafeMutablePointers { header, views in
+        let count: Int = header.pointee
+        let hash: UInt64 = count > 1 ? engine.hash(views[1].bytes, views[1].count) : 0
+        let reply: ReplyBuffer = reply ?? session.reply
+        body(Call(engine: engine, session: session, command: command, arguments: views, count: count, firstHash: hash, reply: reply))
       }
     }
   }
@@ -36,17 +46,16 @@ package struct Transaction {
   static let accountedStep = 4 << 10
   /// The size of the watched keys.
   var watchedBytes = 0
-  /// The size of a queued command's entry, and of the headers of its two arrays.
-  static let queuedOverhead = MemoryLayout<Queued>.stride + 2 * 32
   package var count: Int { queued.count }
   package var watchCount: Int { watched.count }
 
   /// Returns whether the account of memory must be updated.
   mutating func append(_ item: Queued, flags itsFlags: CommandFlags) -> Bool {
+    if queued.isEmpty { queued.reserveCapacity(16) }
     queued.append(item)
     flags.formUnion(itsFlags)
     commonFlags.formIntersection(itsFlags)
-    queuedBytes += item.bytes.count + item.arguments.count * MemoryLayout<Queued.Place>.stride + Transaction.queuedOverhead
+    queuedBytes += item.byteCount
     guard queuedBytes - accountedBytes >= Transaction.accountedStep else { return false }
     accountedBytes = queuedBytes
     return true
@@ -72,16 +81,7 @@ extension Engine {
   func queue(_ call: Call) {
     let session = call.session
     if session.gates.contains(.execAborted) { return call.reply.queued() }
-    var bytes: [UInt8] = []
-    // With the labels of `Queued`. Otherwise each element would be converted.
-    var arguments: [Transaction.Queued.Place] = []
-    bytes.reserveCapacity((0..<call.count).reduce(0) { $0 + call[$1].count })
-    arguments.reserveCapacity(call.count)
-    for i in 0..<call.count {
-      arguments.append((bytes.count, call[i].count))
-      bytes.append(contentsOf: call[i].buffer)
-    }
-    let item = Transaction.Queued(command: call.command, bytes: bytes, arguments: arguments)
+    let item = Transaction.Queued(call.command, UnsafeBufferPointer(start: call.arguments, count: call.count))
     if session.transaction.append(item, flags: scripting.flags(of: call)) { recount(session) }
     call.reply.queued()
   }
