@@ -194,6 +194,25 @@ private struct Stamp: CustomCommand {
     #expect(queue.takeDepartures().map(\.batch.entries.count) == [size])
   }
 
+  @Test func `equal requests for ids travel as one, and each call gets its own share`() async throws {
+    let trio = try await Trio()
+    var queue = CommitQueue(name: "test")
+    queue.leader.observe(
+      try #require(trio.cluster.world.nodes.compactMap(\.core).first { $0.isConnectedToPrimary }), assuming: .batches, now: 0)
+    let (one, both) = ([IDRequest(counter: "a", count: 1)], [IDRequest(counter: "a", count: 2), IDRequest(counter: "b", count: 1)])
+    let calls = [one, one, one, both, both].map { requests in
+      let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
+      queue.submit(.send(CommitEntry(.ids(requests))), of: call)
+      return call
+    }
+    let departure = try #require(queue.takeDepartures().first)
+    let asked: [[Int]] = departure.batch.entries.map { if case .ids(let all) = $0.work { all.map(\.count) } else { [] } }
+    #expect(asked == [[3], [4, 2]])
+    queue.receive(.verdicts([.ids([3], term: 1), .ids([7, 2], term: 1)], nil), for: departure.flight)
+    let granted: [[Int]] = calls.map { if case .verdict(.ids(let last, _)) = $0.outcome { last } else { [] } }
+    #expect(granted == [[1], [2], [3], [5, 1], [7, 2]])
+  }
+
   @Test func `in an outage, each call ends at its own deadline or when it is cancelled`() async throws {
     let trio = try await Trio()
     let left = trio.follower

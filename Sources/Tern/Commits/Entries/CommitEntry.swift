@@ -61,7 +61,7 @@ struct Claim {
   var milliseconds: Int = 0
 }
 
-struct IDRequest {
+struct IDRequest: Equatable {
   let counter: Bytes
   var count: Int
 }

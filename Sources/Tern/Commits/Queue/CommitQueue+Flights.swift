@@ -77,6 +77,7 @@ extension CommitQueue {
     if let entry: CommitEntry = batch.entries.first, leader.keepsReceipt(for: entry), !flight.kind.asksForIDs {
       flight.receipt = receipts.take(for: times.deadline - now, isSingle: leader.dialect != .batches)
     }
+    if flight.kind.asksForIDs, !leader.isHere, batch.entries.count > 1 { flight.sharedIDs = SharedIDRequests(merging: &batch.entries) }
     flight.awaitsReceipt =
       !leader.isHere && leader.hasQuorum && leader.dialect == .batches && batch.entries.contains { !$0.footprint.keys.isEmpty }
     batch.receipt = flight.receipt
@@ -130,7 +131,7 @@ extension CommitQueue {
 
   mutating func receive(_ answer: Flight.Answer, for flight: Flight) {
     flight.giveUp = nil
-    switch (answer, flight.doubt) {
+    switch (flight.sharedIDs?.divide(answer) ?? answer, flight.doubt) {
     case (.verdicts(let verdicts, let position), _) where verdicts.count == flight.calls.count:
       if flight.doubt == nil { roundTrip = now - flight.sentAt }
       for case (let call?, let verdict) in zip(flight.calls, verdicts) where call.isSent {
