@@ -88,7 +88,7 @@ package final class DerivedData {
   @exclusivity(unchecked) private var saved: State = State()
   /// A value may be incomplete.
   @exclusivity(unchecked) fileprivate var isIncomplete: Bool = false
-  /// Counts how often all keys were replaced.
+  /// Counts how often the values had to be built for other keys.
   package private(set) var generation: Int = 0
   let writes: IndexedWrites = IndexedWrites()
   package let checks: RecordChecks = RecordChecks()
@@ -230,11 +230,12 @@ package final class DerivedData {
 
   /// The keys and the adopted state are those of a `RestorePoint`.
   func resumeAfterRewind() {
-    generation += 1
+    let startsAgain: Bool = roots.contains { $0.pointee == nil }
     for (follower, root) in zip(followers, roots) {
       if root.pointee == nil { follower.keysWereReplaced() } else { follower.keysWereRestored() }
     }
     beginBuilding()
+    if startsAgain || isIncomplete { generation += 1 }
   }
 
   var state: State { State(followers: followers, roots: roots.map(\.pointee)) }
