@@ -213,6 +213,43 @@ private struct Stamp: CustomCommand {
     #expect(granted == [[1], [2], [3], [5, 1], [7, 2]])
   }
 
+  @Test func `an update that waits for a turn runs again when its key changes, but only three times`() async throws {
+    var queue = CommitQueue(name: "test")
+    let call = queue.begin(CommitOptions(database: 0, limit: .seconds(5), durability: nil))
+    queue.submit(.line("k"), of: call)
+    for run in 1...4 {
+      queue.submit(.send(KeyChange(key: "k", action: .set("b"), condition: .equal("a")).entry), of: call)
+      #expect(queue.hasFullBatch == (run > 1), "others wait for a rerun, so it leaves at once")
+      let answer = Flight.Answer.verdicts([.wait("k", value: 1)], HistoryPosition(replid: "", offset: 100))
+      for departure in queue.takeDepartures() { queue.receive(answer, for: departure.flight) }
+      queue.rerunAfterChanges(logEnd: 90) { _, _ in 0 }
+      queue.rerunAfterChanges(logEnd: 110) { _, _ in 1 }
+      #expect(!call.isRunning)
+      queue.rerunAfterChanges(logEnd: 120) { _, _ in 2 }
+      #expect(call.isRunning == (run < 4))
+    }
+    #expect(call.claimLevel == .everything)
+  }
+
+  @Test(arguments: [0, 5]) func `updates of one record on all instances commit within five runs`(lag: Int) async throws {
+    let trio = try await Trio()
+    for name in trio.cluster.nodeNames { try trio.cluster.setLag(.milliseconds(lag), of: name) }
+    let tasks = (trio.cluster.instances + trio.cluster.instances).map { instance in
+      Task {
+        for _ in 0..<15 {
+          var runs = 0
+          try await instance.collection(Tally.self).update(1) { tally in
+            runs += 1
+            tally.count += 1
+          }
+          #expect(runs <= 5)
+        }
+      }
+    }
+    for task in tasks { try await task.value }
+    #expect(try await trio.leader.collection(Tally.self).get(1, .leader)?.count == 90)
+  }
+
   @Test func `in an outage, each call ends at its own deadline or when it is cancelled`() async throws {
     let trio = try await Trio()
     let left = trio.follower

@@ -125,7 +125,10 @@ extension PackedWriter {
       case .conflict(let key, let time):
         add(kind: 2, key.array)
         add(optional: time)
-      case .wait(let key): add(kind: 3, key.array)
+      case .wait(let key, nil): add(kind: 3, key.array)
+      case .wait(let key, let value?):
+        add(kind: 7, key.array)
+        add(Int(value))
       case .ids(let ids, let term):
         add(4)
         add(ids.count)
@@ -203,6 +206,7 @@ extension Verdict {
     case 4: self = try .ids(next.list { (next) throws(CommandError) in try next.integer() }, term: next.integer())
     case 5: self = .staleIDs
     case 6: self = .unchecked
+    case 7: self = try .wait(next.bytes(), value: Int64(next.integer()))
     default: throw next.malformed
     }
   }

@@ -87,8 +87,8 @@ enum Verdict {
   /// This key or prefix has changed; it is empty if the leader cannot tell which. If the claim now holds back all writers, `time` is the
   /// time at which to run the next attempt.
   case conflict(Bytes, time: Int64?)
-  /// Another claim goes first. The entry can be sent again as it is.
-  case wait(Bytes)
+  /// Another claim goes first. The entry can be sent again as it is. `value` is the key's `valueHash` at that moment.
+  case wait(Bytes, value: Int64? = nil)
   /// The last id of each request.
   case ids([Int], term: Int)
   /// Its ids may have been given to others.

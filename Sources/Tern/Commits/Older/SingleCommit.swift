@@ -138,7 +138,7 @@ struct SingleCommit {
       if !entry.commands.isEmpty || isInDoubt { try receipt.write([.applied([])], in: db) }
       return reply("done", .integer(Int64(receipt.number)))
     case .failed(let error)?: throw error
-    case .wait(let key)?: return reply("reserved", .bulkString(key.array))
+    case .wait(let key, _)?: return reply("reserved", .bulkString(key.array))
     case .conflict(let key, _)?: return reply("conflict", .bulkString(key.array))
     default: return reply("conflict", .bulkString([]))
     }

@@ -92,7 +92,8 @@ package final class CommitCall: @unchecked Sendable {
   /// The leader's position after the verdict.
   @exclusivity(unchecked) var position: HistoryPosition?
   @exclusivity(unchecked) var obstacle: Obstacle = .unavailable("this node is busy")
-  @exclusivity(unchecked) var counts: (conflicts: Int, pauses: Int) = (0, 0)
+  /// For `earlyRuns`, see `CommitQueue.rerunAfterChanges`.
+  @exclusivity(unchecked) var counts: (conflicts: Int, earlyRuns: Int, pauses: Int) = (0, 0, 0)
   /// The key whose `KeyLine` it joins for each attempt.
   @exclusivity(unchecked) var line: Bytes?
   /// It updates only that key, so it can build on the entry before it.
@@ -112,10 +113,12 @@ package final class CommitCall: @unchecked Sendable {
 
   var isRunning: Bool { if case .running = stage { true } else { false } }
   var isSent: Bool { if case .sent = stage { true } else { false } }
+  var reruns: Int { counts.conflicts + counts.earlyRuns }
   var claimName: Int { line?.stableHash ?? number }
 
-  /// The first attempt of a closure claims nothing, since it has not taken turns with this instance's other calls yet.
-  var claimLevel: Claim.Level { counts.conflicts >= 2 ? .everything : line == nil ? .nothing : .keys }
+  /// The first attempt of a closure claims nothing, since it has not taken turns with this instance's other calls yet. The fourth run
+  /// at the latest claims everything, so that the fifth commits.
+  var claimLevel: Claim.Level { counts.conflicts >= 2 || reruns >= 3 ? .everything : line == nil ? .nothing : .keys }
 
   /// The error for a call that ends while none of its entries is under way.
   var failure: any Error {

@@ -35,6 +35,9 @@ package struct CommitPump {
     let (departures, leader): ([Flight.Departure], LeaderView) = driver.withQueue { queue in
       queue.leader.observe(core, assuming: driver.firstDialect, now: queue.now)
       queue.readReceipts(logEnd: core.engine.log.endOffset, storedVerdicts)
+      queue.rerunAfterChanges(logEnd: core.engine.log.endOffset) {
+        $1 < core.engine.databaseCount ? core.engine.database($1).valueHash($0) : nil
+      }
       queue.endPauses(logEnd: core.engine.log.endOffset)
       let mayLeave: Bool = allowsScripts || !queue.ready.contains { $0.entry?.forwarded?.runsScripts == true }
       return (mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures() : [], queue.leader)

@@ -10,6 +10,8 @@ extension CommitQueue {
   private static let rehearsalAgeMax: Int64 = 1000
   /// An entry that waits for another's turn asks again when the log grows, or after this time.
   private static let pollDelay: Int64 = 2
+  /// The same for one that waits until its key changes, which the other may not do.
+  private static let changeDelay: Int64 = 4
   private static let inquiryDelay: Int64 = 10
   /// The leader keeps a turn for three times as long as an attempt has taken, and for this long besides.
   private static let turnMargin: Int64 = 200
@@ -32,6 +34,7 @@ extension CommitQueue {
       }
     }
     let inquiries: Int = due.count
+    holdsTurn = false
     while !ready.isEmpty {
       for call in exchange(&ready, with: []) {
         guard case .ready = call.stage, let entry: CommitEntry = call.entry else { continue }
@@ -221,10 +224,13 @@ extension CommitQueue {
       } else {
         catchUp(call, with: .failed(error), at: position)
       }
-    case .wait(let key):
+    case .wait(let key, let value):
       if call.counts.conflicts == 0 {
         let mayConflict: Bool = !key.isEmpty && call.entry?.forwarded == nil
         call.note(mayConflict ? .conflict(key) : .unavailable("a transaction that has had conflicts goes first"))
+      }
+      if call.chains, call.line == key, lines[key]?.awaitChange(of: value, from: logEnd) == true {
+        return pause(call, for: Self.changeDelay)
       }
       pause(call, for: Self.pollDelay, orBeyond: logEnd)
     case .conflict(let key, _):

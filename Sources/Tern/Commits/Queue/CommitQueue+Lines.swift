@@ -13,8 +13,16 @@ final class KeyLine {
   @exclusivity(unchecked) fileprivate var pendingValue: Bytes??
   /// Members of the group that need another attempt. They go first.
   @exclusivity(unchecked) fileprivate var retries: [CommitCall] = []
+  /// The group waits for another instance's turn, and the key had this hash at this offset of the log.
+  @exclusivity(unchecked) fileprivate var awaited: (value: Int64, offset: Int64)?
 
   fileprivate init(holder: CommitCall) { self.holder = holder }
+
+  /// Returns false if the group must ask the leader for its turn instead.
+  func awaitChange(of value: Int64?, from offset: Int64) -> Bool {
+    awaited = group.allSatisfy { $0.claimLevel != .everything } ? value.map { ($0, offset) } : nil
+    return awaited != nil
+  }
 
   fileprivate func takes(_ call: CommitCall) -> Bool {
     guard let last: CommitCall = group.last else { return true }
@@ -46,7 +54,7 @@ extension CommitQueue {
     if let index: Int = line.group.firstIndex(where: { $0 === call }) {
       line.retries.append(line.group.remove(at: index))
     } else {
-      if call.counts.conflicts == 0 { call.note(.unavailable("earlier writes of the same key have not ended")) }
+      if call.reruns == 0 { call.note(.unavailable("earlier writes of the same key have not ended")) }
       line.waiting.append(call)
     }
     advance(line, key)
@@ -61,6 +69,22 @@ extension CommitQueue {
     if let entry: CommitEntry = call.entry, case .some = entry.newValue { line.pendingValue = entry.newValue }
     advance(line, key)
     return true
+  }
+
+  /// A change of the key ends another instance's turn. The groups that wait for it run again at once, since the leader would only tell them
+  /// of their conflict, while all others wait for that round trip.
+  mutating func rerunAfterChanges(logEnd: Int64, _ valueHash: (Bytes, _ database: Int) -> Int64?) {
+    for call in paused {
+      guard case .paused = call.stage, let key: Bytes = call.line, let line: KeyLine = lines[key], let (value, offset) = line.awaited,
+        logEnd > offset, valueHash(key, call.options.database) != value
+      else { continue }
+      line.awaited = nil
+      for member in line.group {
+        guard case .paused = member.stage else { continue }
+        member.counts.earlyRuns += 1
+        resume(member)
+      }
+    }
   }
 
   mutating func leaveLine(_ call: CommitCall) {
@@ -95,5 +119,7 @@ extension CommitQueue {
     guard !line.group.isEmpty else { return lines[key] = nil }
     line.isGroupSent = true
     ready += line.group
+    line.awaited = nil
+    if line.group[0].reruns > 0 { holdsTurn = true }
   }
 }

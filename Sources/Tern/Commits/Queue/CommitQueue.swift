@@ -23,11 +23,12 @@ package struct CommitQueue {
   /// Calls whose deadlines are close together share one pass of `expire`, which visits all calls.
   private static let expiryInterval: Int64 = 10
 
-  let sender: Int
   var leader: LeaderView = LeaderView()
   private(set) var calls: CallTable = CallTable()
   var lines: [Bytes: KeyLine] = [:]
   var ready: [CommitCall] = []
+  /// Other instances may be waiting for one of the ready entries.
+  var holdsTurn: Bool = false
   private(set) var paused: [CommitCall] = []
   /// They go on one at a time. Together, all but one would find the node's lock taken again.
   private var awaitingLock: ArraySlice<CommitCall> = []
@@ -45,17 +46,15 @@ package struct CommitQueue {
   var now: Int64 = 0
 
   /// - Parameter name: no other process may have it, now or later
-  init(name: String) {
-    sender = Bytes(name).stableHash
-    receipts = ReceiptPool(name: name)
-  }
+  init(name: String) { receipts = ReceiptPool(name: name) }
 
+  var sender: Int { receipts.sender }
   package var isIdle: Bool { calls.count == 0 }
   var awaitsAnswers: Bool { !catchingUp.isEmpty || flights.contains { !$0.waitingCalls.isEmpty } }
   var awaitsLog: Bool { !catchingUp.isEmpty || !paused.isEmpty || flights.contains(where: \.awaitsReceipt) }
   /// The ready entries should leave at once, so that the node works while further tasks build theirs. If all calls left together,
   /// the tasks and the node would only take turns.
-  var hasFullBatch: Bool { ready.count >= min(64, max(16, calls.count / 2)) }
+  var hasFullBatch: Bool { holdsTurn || ready.count >= min(64, max(16, calls.count / 2)) }
   var hasLockWaiters: Bool { !awaitingLock.isEmpty }
   /// A task has something to do.
   package var hasRunningCalls: Bool { calls.all.contains { $0.isRunning } }

@@ -64,10 +64,12 @@ struct ReceiptPool {
   private static let singleSuffix: [UInt8] = Array(":single".utf8)
 
   private let name: String
+  /// See `CommitBatch.sender`.
+  let sender: Int
   private var count: Int = 0
   private var idle: (batches: [Receipt], singles: [Receipt]) = ([], [])
 
-  init(name: String) { self.name = name }
+  init(name: String) { (self.name, sender) = (name, Bytes(name).stableHash) }
 
   /// - Parameter isSingle: for a `SingleCommit`, whose leader can only read a number
   mutating func take(for milliseconds: Int64, isSingle: Bool) -> Receipt {

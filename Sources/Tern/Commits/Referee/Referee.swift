@@ -132,7 +132,7 @@ final class Referee {
     let reserved: Bytes? = turns.isEmpty ? nil : turns.reserved(among: written, for: name)
     guard let key: Bytes = reserved ?? conflict else { return nil }
     turns.keepPlace(name, for: entry, conflict: conflict)
-    guard reserved == nil else { return .wait(key) }
+    guard reserved == nil else { return .wait(key, value: db.database.valueHash(key)) }
     guard entry.claim.level == .everything else { return .conflict(key, time: nil) }
     return turns.pauseOthers(for: name, entry.claim).map { .conflict(key, time: $0) } ?? .wait(key)
   }
@@ -233,6 +233,14 @@ final class Referee {
       // Only the sender can check a record that this version cannot read.
       guard entry.uniqueIndexes.isEmpty else { throw Unchecked() }
     }
+  }
+}
+
+extension TernEngine.Database {
+  /// Equal on all members; nil unless the key holds a short string.
+  func valueHash(_ key: Bytes) -> Int64? {
+    guard let entry: Entry = peek(key), entry.type == .string else { return nil }
+    return entry.withStringBytes { $0.count <= 16 << 10 ? Int64(truncatingIfNeeded: XXH3.hash($0)) : nil }
   }
 }
 
