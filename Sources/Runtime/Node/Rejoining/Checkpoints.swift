@@ -59,9 +59,8 @@ final class Checkpoints {
     pace.note(
       .init(time: node.steadyTime, logEnd: end, usedBytes: engine.usedBytes, retiredBytes: engine.retiredBytes),
       hasCheckpoint: !kept.isEmpty)
-    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, node.loading == nil, !node.isReceivingSync else {
-      return removeAll(engine)
-    }
+    guard quorum.ancestry.lineage != nil, node.configuration.hasFellowMembers, !node.isMixed, node.loading == nil, !node.isReceivingSync
+    else { return removeAll(engine) }
     while shouldDropOldest(node, committed: quorum.ancestry.committed) { engine.release(kept.removeFirst().point.snapshot) }
     guard pace.isAffordable, pace.isDue || kept.last.map({ source.delaysCompaction($0.point.snapshot) }) != false else { return }
     // A snapshot of the same data still holds the memory that was freed after it was taken.
