@@ -190,7 +190,9 @@ final class Forwarder: @unchecked Sendable {
       guard context.withCore({ $0.engine.log.endOffset - offset > $0.program.feeds.retainedBytes / 2 }) else { return false }
     }
     ledger.isLate = !hasRoom
-    switch context.withCore({ $0.readFeed(feed, limit: limit) }) {
+    // A feed goes on after a cut. The successor's mirror sends that log, and this one only ends at the next tick.
+    switch context.withCore({ $0.leaderPlace == .here ? $0.readFeed(feed, limit: limit) : nil }) {
+    case nil: return false
     case .bytes(let bytes, _, let replid): take(bytes, replid: replid)
     case .nothing: isAtEnd = true
     case .disk(let offset, let limit):
