@@ -5,7 +5,6 @@ internal import TernNode
 /// The file work of `Rejoining`. It runs on the thread of the append-only file, so the files do not change meanwhile.
 extension PersistenceDriver {
   func reloadLog(upTo end: Int64, _ files: AOFFiles) {
-    core.inSlices { $0.engine.reclaim(steps: 500) }
     let configuration: Configuration = core.get(Configuration()) { $0.configuration }
     var loaded: (log: AOFLogScan, databaseIndex: Int) = (AOFLogScan(), 0)
     var failure: String?
@@ -13,6 +12,8 @@ extension PersistenceDriver {
       if let damage: LogAudit.Damage = try LogAudit(fileSystem, configuration.aofStore).damage {
         failure = damage.description
       } else if let plan: AOFLoadPlan = try files.store?.loadPlan() {
+        // After the audit, which has given a cancelled save the time to release its snapshot.
+        core.inSlices { $0.engine.reclaim(steps: 500) }
         loaded = try replay(plan, configuration, from: fileSystem, upTo: end)
       }
     } catch {

@@ -58,6 +58,8 @@ struct Unloading {
     node.perform(node.downstream.disconnectAll(now: node.steadyTime))
     node.loading = LoadingState(startedAt: node.now, totalBytes: node.upstream.transferProgress?.totalBytes ?? 0, isFullSync: true)
     node.updateGates()
+    // Its snapshot would keep all data in memory. It begins again after the load, whereas a save that clients wait for would begin at once.
+    if node.persistence.isSavingInBackground, !node.persistence.isAwaited, !node.persistence.needsFlush { node.persistence.supersedeSave() }
     node.syncs.rejoining.checkpoints.removeAll(node.engine)
     node.snapshotEvents.tick()
     node.engine.install(node.engine.stageKeyspace())
