@@ -88,6 +88,18 @@ import Testing
     #expect(count("Full resync from", in: world) == fullSyncs && old.contents().count == 1)
   }
 
+  @Test(arguments: [true, false]) func `the RDB file is written again if it has an undone write`(hasSaved: Bool) throws {
+    let world: World = .discovering(3)
+    let core = try #require(try world.settle().leader.core)
+    _ = try depose(world, after: ["SET k lost"] + (hasSaved ? ["BGSAVE"] : []))
+    world.run(for: 1000)
+    let saves = count("DB saved on disk", in: world)
+    world.heal()
+    try #require(world.run(for: 5000) { _ in core.isConnectedToPrimary })
+    world.run(for: 1000)
+    #expect(count("DB saved on disk", in: world) == saves + (hasSaved ? 1 : 0))
+  }
+
   @Test func `a leader that compacts its memory can still undo its last writes there`() throws {
     let world: World = .discovering(3)
     let old = try world.settle().leader

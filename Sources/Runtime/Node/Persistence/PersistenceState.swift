@@ -123,6 +123,7 @@ package final class PersistenceState: NodePart {
     }
     engine.dirty = max(0, engine.dirty - save.changes)
     (last.succeeded, last.time, last.bytes) = (true, now / 1000, bytes)
+    last.logOffset = job.snapshot.logOffset
     last.megabytesPerSecond = Double(bytes) / Double(max(1, now - save.startedAt)) / 1000
     if save.kind != .flush { saves += 1 }
     log(.notice, "DB saved on disk")
@@ -173,6 +174,8 @@ package struct LastSave {
   var megabytesPerSecond = 0.0
   /// The most memory that the snapshot held for replaced data.
   var retiredBytes = 0
+  /// The end of the log at its snapshot; 0 if an earlier run has written the file.
+  var logOffset: Int64 = 0
 }
 
 /// The contents of the files at the start.

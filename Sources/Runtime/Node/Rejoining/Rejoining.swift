@@ -185,5 +185,7 @@ package struct Rejoining {
     if canTruncate { node.aof.rewriting.truncation = Truncation(end: fork, database: database) }
     node.quorumDataReplaced(fork.historyEpoch, quorum.loaded.membership)
     if node.configuration.keepsData, !node.configuration.appendonly { node.persistence.isScheduled = true }
+    // People copy that file as a backup, so it must not keep the undone writes.
+    if mayHaveWrites, node.persistence.last.logOffset > fork.offset { node.persistence.isScheduled = true }
   }
 }
