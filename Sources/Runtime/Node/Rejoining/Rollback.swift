@@ -12,7 +12,9 @@ struct Rollback {
   /// nil if the checkpoint cannot be used.
   init?(to offset: Int64, from checkpoint: Checkpoint, in node: NodeCore) {
     guard node.engine.log.startOffset <= checkpoint.offset, checkpoint.point.isUsable(in: node.engine) else { return nil }
-    (self.node, self.checkpoint, self.offset) = (node, checkpoint, offset)
+    self.node = node
+    self.checkpoint = checkpoint
+    self.offset = offset
   }
 
   /// False if the log after the offset has only messages.

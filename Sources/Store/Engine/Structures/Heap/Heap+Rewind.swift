@@ -4,7 +4,7 @@
 /// the snapshot, before or after the rewind, is then sorted by its birth:
 ///
 /// ```
-/// born before the snapshot    belongs to the restored content, and lives again
+/// born before the snapshot    belongs to the restored content, and is kept
 /// born after it               is freed as soon as no later snapshot reaches it
 /// ```
 extension Heap {
@@ -25,7 +25,7 @@ extension Heap {
 
   /// O(snapshots). There must be no open savepoint.
   ///
-  /// - Parameter deferredFrees: as of the snapshot. What they have discarded since then lives again, so they start from there.
+  /// - Parameter deferredFrees: as of the snapshot. The rewind also restores the blocks that they have discarded since.
   func beginRewind(to number: UInt64, deferredFrees: [DeferredFree]) -> Rewind? {
     guard canRewind(to: number), let first: Int = state.pointee.snapshots.firstIndex(where: { $0.number == number }) else { return nil }
     var rewind: Rewind = Rewind(epoch: state.pointee.snapshots[first].epoch, holder: takeSnapshot(), deferredFrees: deferredFrees)
