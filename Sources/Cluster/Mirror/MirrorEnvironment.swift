@@ -9,6 +9,8 @@ package protocol MirrorEnvironment: Sendable {
   var wallMilliseconds: Int64 { get }
   /// Runs `body` under the node's lock. Clients may write between two calls.
   func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value
+  /// See `NodeStatus.hasLed(until:)`.
+  func hasLed(until time: Int64) -> Bool
   /// Runs `body` on the mirror's thread, after the present call. May be called from any thread, also under the node's lock.
   func soon(_ body: @escaping @Sendable () -> Void)
   /// Reads the log from the append-only file. Returns no bytes if the file is briefly behind, and nil if it does not reach back.

@@ -1,9 +1,9 @@
 import TernEngine
-import TernNode
 import TernSharding
 import Testing
 
 @testable import MirrorTrials
+@testable import TernNode
 
 /// Sequences of faults that the trials find in fewer than one of a hundred seeds. Where they can, they look at the target before the
 /// audit of a switch repairs it.
@@ -46,6 +46,30 @@ import Testing
     shard.crash(.failover)
     scene.time.run(for: 1000)
     #expect(scene.targetValue == "2")
+  }
+
+  @Test(arguments: [true, false]) func `a leader writes over a new connection only if it still leads`(isDeposed: Bool) {
+    scene.stall(shard, milliseconds: 500)
+    scene.write("INCR {3}n")
+    scene.time.run(for: 50)
+    // The fence and the write of a successor, of which this node knows nothing.
+    scene.leaseEnd = scene.time.now
+    for connection in shard.connections { connection.endAtServer() }
+    shard.call([words("SET {3}n newer")])
+    #expect(scene.settledValue == "newer")
+    if isDeposed { scene.stopMirror() } else { scene.leaseEnd = .max }
+    #expect(scene.settledValue == (isDeposed ? "newer" : "2"))
+  }
+
+  @Test func `a full copy waits until its snapshot is committed`() {
+    scene.stopMirror()
+    for shard in scene.cluster.shards { shard.call([words("FLUSHALL")]) }
+    scene.source.holding.releasedOffset = scene.source.engine.log.endOffset
+    scene.write("INCR {3}n")
+    scene.restartMirror()
+    #expect(scene.settledValue == nil && scene.status?.phase == .copying)
+    scene.source.holding.releasedOffset = .max
+    #expect(scene.settledValue == "2")
   }
 
   @Test func `a late write of an earlier mirror is not executed`() {

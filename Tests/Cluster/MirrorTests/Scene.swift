@@ -16,6 +16,7 @@ final class Scene: MirrorEnvironment, ServerNetwork, @unchecked Sendable {
   private var hasSucceeded: Bool?
   /// Why the last switch or return has failed.
   private(set) var refusal: String = ""
+  var leaseEnd: Int64 = .max
   var isDiskFull: Bool = false
   /// The value of the key in each snapshot that was saved.
   private(set) var saved: [String?] = []
@@ -90,6 +91,7 @@ final class Scene: MirrorEnvironment, ServerNetwork, @unchecked Sendable {
   var wallMilliseconds: Int64 { time.now }
   var monotonicNanoseconds: Int64 { time.now * 1_000_000 }
   func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try body(source) }
+  func hasLed(until time: Int64) -> Bool { time < leaseEnd }
   func soon(_ body: @escaping @Sendable () -> Void) { time.after(0, body) }
   func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) { time.after(delay, body) }
   func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel { ModelConnection(cluster, to: address) }

@@ -291,6 +291,7 @@ extension MirrorTrial: MirrorEnvironment, ServerNetwork {
     return try body(source)
   }
 
+  package func hasLed(until time: Int64) -> Bool { true }
   package func soon(_ body: @escaping @Sendable () -> Void) { time.after(0, body) }
   package func schedule(inMilliseconds delay: Int64, _ body: @escaping @Sendable () -> Void) { time.after(delay, body) }
   package func connection(to address: ServerAddress, readsReplica: Bool) -> any ServerChannel { ModelConnection(cluster, to: address) }

@@ -90,7 +90,7 @@ final class Forwarder: @unchecked Sendable {
       LogCursor(core, from: nil, now: context.wallMilliseconds).map { ($0, core.engine.takeSnapshot()) }
     }
     guard let (cursor, snapshot) = opened else { return report("the log cannot be read") }
-    sender.begin(snapshot)
+    sender.begin(snapshot, at: cursor)
     context.log(.notice, "copies \(snapshot.keyCount) keys.")
     follow(cursor, phase: .copying, keys: snapshot.keyCount)
   }

@@ -43,6 +43,8 @@ final class KeySender {
   private let servers: TargetServers
   private var copier: KeyCopier = KeyCopier()
   private var walk: SnapshotWalk?
+  /// That of the walk's snapshot, until it is committed. No successor would repair the keys of a write that is undone.
+  private var uncommitted: HistoryPosition?
   private var copies: Copies?
 
   init(_ context: MirrorContext, _ ledger: MirrorLedger, _ servers: TargetServers, avoidsRestore: Bool) {
@@ -133,8 +135,9 @@ final class KeySender {
 
   // MARK: a full copy
 
-  /// - Parameter snapshot: taken at the position of the log that is read next
-  func begin(_ snapshot: Snapshot) {
+  /// - Parameter cursor: at the snapshot's position
+  func begin(_ snapshot: Snapshot, at cursor: LogCursor) {
+    uncommitted = HistoryPosition(replid: cursor.replid, offset: cursor.offset)
     ledger.beginPass()
     walk = SnapshotWalk(snapshot)
   }
@@ -144,6 +147,8 @@ final class KeySender {
     // While a server is missing, its keys would fill the memory.
     guard let snapshot = walk?.snapshot, servers.areReady || snapshot.keyCount == 0 else { return false }
     guard context.targetKeys.placements.isEmpty || ledger.uncertainCount < Self.waitingMax else { return false }
+    if let uncommitted, context.withCore({ $0.hasCommitted(uncommitted) }) != true { return false }
+    uncommitted = nil
     for _ in 0..<context.limits.stepKeys {
       guard let (entry, database) = walk?.next() else {
         walk = nil

@@ -62,6 +62,7 @@ final class Pipeline: @unchecked Sendable {
   /// These tell when everything has been answered that was sent before a moment.
   private(set) var batches: (sent: Int, answered: Int) = (0, 0)
   private let context: MirrorContext
+  private let gate: LeaderGate
   private let report: (Pipeline, Event) -> Void
   private var batch: Batch = Batch()
   private var unconfirmed: Unconfirmed = Unconfirmed()
@@ -74,11 +75,12 @@ final class Pipeline: @unchecked Sendable {
     self.connection = connection
     self.context = context
     self.report = report
+    gate = LeaderGate(connection, context)
     connection.onEnd = { [weak self] in self?.ended($0) }
   }
 
   var address: ServerAddress { connection.address }
-  var hasRoom: Bool { connection.openBytes + batch.bytes.count < context.limits.openBytes }
+  var hasRoom: Bool { connection.openBytes + gate.heldBytes + batch.bytes.count < context.limits.openBytes }
 
   var isReady: Bool {
     !connection.isOver && hasRoom && context.now >= backoffEnd && unconfirmed.writes.count + unconfirmed.askedCount < Self.unconfirmedMax
@@ -106,11 +108,12 @@ final class Pipeline: @unchecked Sendable {
   }
 
   func flush() {
+    gate.openIfSafe()
     guard batch.replyCount > 0 else { return }
     let sent: Batch = batch
     batch = Batch()
     batches.sent += 1
-    connection.send(sent.bytes, replies: sent.replyCount, withinMilliseconds: 1 << 40) { [self, writes = sent.writes] outcome in
+    gate.send(sent.bytes, replies: sent.replyCount, withinMilliseconds: 1 << 40) { [self, writes = sent.writes] outcome in
       batches.answered += 1
       let replies: [RESPValue]? = try? outcome.get()
       for (write, indices) in writes { take(replies?[indices], for: write) }
@@ -138,7 +141,7 @@ final class Pipeline: @unchecked Sendable {
     let (asked, needed): ([PendingWrite], Int) = (unconfirmed.writes, replicas)
     (unconfirmed.writes, unconfirmed.askedCount) = ([], asked.count)
     flush()
-    connection.send(RESPCommand.encode("WAIT", "\(needed)", "100"), replies: 1, withinMilliseconds: 1 << 40) { [self] in
+    gate.send(RESPCommand.encode("WAIT", "\(needed)", "100"), replies: 1, withinMilliseconds: 1 << 40) { [self] in
       unconfirmed.askedCount = 0
       guard let reply = try? $0.get().first else { return asked.forEach { report(self, .failed($0)) } }
       // Some services do not have the command, and keep their promises in another way.
@@ -155,7 +158,7 @@ final class Pipeline: @unchecked Sendable {
   func ask(_ words: [[UInt8]], in database: Int? = nil, _ completion: @escaping @Sendable (RESPValue?) -> Void) {
     if let database { select(database) }
     flush()
-    connection.send(RESPCommand.encode(words), replies: 1, withinMilliseconds: 10_000) { completion(try? $0.get().first) }
+    gate.send(RESPCommand.encode(words), replies: 1, withinMilliseconds: 10_000) { completion(try? $0.get().first) }
   }
 
   /// A connection fails its requests before it reports its end, and their senders may want another pipeline at once.
@@ -166,6 +169,7 @@ final class Pipeline: @unchecked Sendable {
   }
 
   private func ended(_ reason: String) {
+    gate.openIfSafe()
     let lost: [PendingWrite] = unconfirmed.writes + batch.writes.map(\.write)
     (unconfirmed, batch) = (Unconfirmed(), Batch())
     for write in lost { report(self, .failed(write)) }

@@ -22,6 +22,7 @@ package final class MirrorDriver: @unchecked Sendable {
 
     var wallMilliseconds: Int64 { host.clock.wallMilliseconds() }
     func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try host.withCore(body) }
+    func hasLed(until time: Int64) -> Bool { host.withCore { $0.status.hasLed(until: time) } }
     func soon(_ body: @escaping @Sendable () -> Void) { reactor.execute(body) }
     func readLogFile(from offset: Int64, limit: Int) -> [UInt8]? { try? host.persistence?.logIndex?.read(from: offset, limit: limit) }
     func log(_ level: LogLevel, _ text: String) { host.log(level, text) }
