@@ -9,17 +9,13 @@ enum Fence {
   /// - Parameter completion: takes nil, or why a server did not answer
   static func raise(through links: [any ServerChannel], _ completion: @escaping @Sendable (String?) -> Void) {
     let open: Countdown = Countdown(links.count, completion)
-    for link in links { raise(through: link) { open.step(problem: $0) } }
-  }
-
-  private static func raise(through link: any ServerChannel, _ completion: @escaping @Sendable (String?) -> Void) {
-    let problem: String = "\(link.address) did not answer"
-    link.send(RESPCommand.encode("CLIENT", "LIST"), replies: 1, withinMilliseconds: 5000) { outcome in
-      guard let reply = try? outcome.get().first else { return completion(problem) }
-      let others: [Int64] = mirrors(in: reply.text ?? "").filter { $0 != link.clientID }
-      guard !others.isEmpty else { return completion(nil) }
-      link.send(others.flatMap { RESPCommand.encode("CLIENT", "KILL", "ID", "\($0)") }, replies: others.count, withinMilliseconds: 5000) {
-        completion((try? $0.get()) == nil ? problem : nil)
+    for link in links {
+      let problem: String = "\(link.address) did not answer"
+      link.ask([["CLIENT", "LIST"]], withinMilliseconds: 5000) { outcome in
+        guard let reply = try? outcome.get().first else { return open.step(problem: problem) }
+        let kills: [[String]] = mirrors(in: reply.text ?? "").filter { $0 != link.clientID }.map { ["CLIENT", "KILL", "ID", "\($0)"] }
+        guard !kills.isEmpty else { return open.step() }
+        link.ask(kills, withinMilliseconds: 5000) { open.step(problem: (try? $0.get()) == nil ? problem : nil) }
       }
     }
   }

@@ -35,6 +35,8 @@ final class MirrorContext: @unchecked Sendable {
 
   func withCore<Value>(_ body: (NodeCore) throws -> Value) rethrows -> Value { try environment.withCore(body) }
 
+  func select(_ database: Int) -> [[String]] { isRedisCluster ? [] : [["SELECT", "\(database)"]] }
+
   /// Looks for collections that the program has declared. Returns whether records belong elsewhere than before.
   @discardableResult
   func reviewCollections() -> Bool {

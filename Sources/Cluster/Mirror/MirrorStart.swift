@@ -46,8 +46,7 @@ final class MirrorStart: @unchecked Sendable {
   /// Calls `next` only if the server answers and the start is still wanted.
   private func ask(_ server: ServerAddress, _ commands: [[String]], _ next: @escaping @Sendable ([RESPValue]) -> Void) {
     guard completion != nil else { return }
-    let request: [UInt8] = commands.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }
-    context.pool.link(to: server).send(request, replies: commands.count, withinMilliseconds: 5000) { [self] in
+    context.pool.link(to: server).ask(commands, withinMilliseconds: 5000) { [self] in
       switch $0 {
       case .failure(.refused(let line)): finish(.refused("\(server) refuses the connection: \(line)"))
       case .failure(.notSent(let reason)), .failure(.lost(let reason)): finish(.retry(reason))
@@ -146,7 +145,7 @@ final class MirrorStart: @unchecked Sendable {
       return finish(.ready(target, cursor))
     }
     // This comes first, so that the keys which follow are known as those of a mirror.
-    ask(server, [["SET", Self.key, Checkpoint.none]]) { [self] replies in
+    ask(server, [Checkpoint.command(Checkpoint.none)]) { [self] replies in
       if let error = replies.first(where: \.isError)?.text { return finish(.retry("\(server): \(error)")) }
       context.withCore { if $0.hasAbandonedTarget { $0.relocate(to: nil, now: context.wallMilliseconds) } }
       finish(.ready(target, nil))

@@ -30,6 +30,16 @@ package protocol ServerChannel: AnyObject, Sendable {
   func close(_ reason: String)
 }
 
+extension ServerChannel {
+  /// Sends commands that have one reply each.
+  package func ask(
+    _ commands: [[String]], withinMilliseconds limit: Int64,
+    _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void = { _ in }
+  ) {
+    send(commands.flatMap { RESPCommand.encode(words: $0) }, replies: commands.count, withinMilliseconds: limit, completion)
+  }
+}
+
 extension Dictionary where Key == ServerAddress {
   /// The entries in an order that does not depend on hashes.
   package var byAddress: [Element] { sorted { ($0.key.host, $0.key.port) < ($1.key.host, $1.key.port) } }

@@ -26,7 +26,7 @@ final class Checkpoint: @unchecked Sendable {
     return LogPosition(replid: String(parts[1]), offset: offset, database: database)
   }
 
-  static func command(_ text: String) -> [[UInt8]] { [Array("SET".utf8), key, Array(text.utf8)] }
+  static func command(_ text: String) -> [String] { ["SET", String(decoding: key, as: UTF8.self), text] }
 
   private let ledger: MirrorLedger
   private let servers: TargetServers
@@ -53,7 +53,7 @@ final class Checkpoint: @unchecked Sendable {
 
   func write(_ text: String, _ completion: @escaping @Sendable (_ isStored: Bool) -> Void) {
     guard let pipeline = servers.pipeline(for: Self.slot) else { return completion(false) }
-    pipeline.ask(Self.command(text), in: 0) { [self] in
+    pipeline.ask(Self.command(text).map { Array($0.utf8) }, in: 0) { [self] in
       stored = $0?.text == "OK" ? text : nil
       completion(stored != nil)
     }

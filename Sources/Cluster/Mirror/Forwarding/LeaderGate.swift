@@ -16,7 +16,7 @@ final class LeaderGate: @unchecked Sendable {
 
   init(_ connection: any ServerChannel, _ context: MirrorContext) {
     (self.connection, self.context) = (connection, context)
-    connection.send(RESPCommand.encode("PING"), replies: 1, withinMilliseconds: 1 << 40) { [self] _ in
+    connection.ask([["PING"]], withinMilliseconds: 1 << 40) { [self] _ in
       acceptedAt = context.withCore { $0.steadyTime }
       openIfSafe()
     }

@@ -219,7 +219,7 @@ final class TargetServers: @unchecked Sendable {
     let answers: Countdown = Countdown(open.count + replicas.count) { _ in completion() }
     // A replica's policy applies after a failover. Managed services may not let clients reach replicas, so silence is not an obstacle.
     for replica in replicas {
-      context.pool.link(to: replica).send(RESPCommand.encode("INFO", "memory"), replies: 1, withinMilliseconds: 500) { [self] in
+      context.pool.link(to: replica).ask([["INFO", "memory"]], withinMilliseconds: 500) { [self] in
         guard !isClosed else { return }
         context.notePolicy(of: replica, in: InfoText((try? $0.get().first) ?? .null))
         answers.step()
@@ -251,8 +251,7 @@ final class TargetServers: @unchecked Sendable {
   /// A server still has its slots after the connection was lost. It may have restarted, and lost what its replicas were not asked for. If
   /// not, it may still hold commands of the former connection, which must not be executed after later ones.
   private func reconnect(_ server: ServerAddress, formerID: Int64) {
-    let request: [UInt8] = RESPCommand.encode("CLIENT", "KILL", "ID", "\(formerID)") + RESPCommand.encode("INFO", "server")
-    context.pool.link(to: server).send(request, replies: 2, withinMilliseconds: 2000) { [self] in
+    context.pool.link(to: server).ask([["CLIENT", "KILL", "ID", "\(formerID)"], ["INFO", "server"]], withinMilliseconds: 2000) { [self] in
       guard !isClosed, lost[server] != nil else { return }
       guard let id = InfoText((try? $0.get().last?.text) ?? "")["run_id"] else {
         return context.note("\(server) does not answer yet")

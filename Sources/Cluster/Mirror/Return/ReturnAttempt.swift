@@ -88,10 +88,8 @@ final class ReturnAttempt: @unchecked Sendable {
     guard let place, let server = context.pool.map?.primary(of: Checkpoint.slot), let watch = path.watches[server] else {
       return abandon("the target is gone")
     }
-    let text = Checkpoint.text(place, context)
-    let select = context.isRedisCluster ? [] : [["SELECT", "0"]]
-    let store = [["CLIENT", "UNPAUSE"], ["SET", String(decoding: Checkpoint.key, as: UTF8.self), text], Self.pause]
-    watch.ask(select + store) { [self] in
+    let store: [[String]] = [["CLIENT", "UNPAUSE"], Checkpoint.command(Checkpoint.text(place, context)), Self.pause]
+    watch.ask(context.select(0) + store) { [self] in
       guard !isOver else { return }
       if case .failure(let failure) = $0 { return abandon("\(server): \(failure)") }
       guard context.isRedisCluster else { return awaitReports() }
@@ -119,7 +117,7 @@ final class ReturnAttempt: @unchecked Sendable {
 
   private func takeFunctions() {
     guard let watch = path.allWatches.first else { return abandon("the target is gone") }
-    watch.link.send(RESPCommand.encode("FUNCTION", "DUMP"), replies: 1, withinMilliseconds: 60_000) { [self] in
+    watch.link.ask([["FUNCTION", "DUMP"]], withinMilliseconds: 60_000) { [self] in
       guard !isOver else { return }
       if case .failure(let failure) = $0 { return abandon("the functions cannot be read: \(failure.reason)") }
       // A server without functions, as before Redis 7.0, answers with an error.
@@ -138,8 +136,7 @@ final class ReturnAttempt: @unchecked Sendable {
   /// Clients may have created, changed or dropped search indexes there.
   private func takeIndexes(from watch: TargetWatch) {
     guard context.withCore({ $0.modules.haveDefinitions }) else { return complete() }
-    let select: [[String]] = context.isRedisCluster ? [] : [["SELECT", "0"]]
-    watch.ask(select + [["FT._LIST"]]) { [self] in
+    watch.ask(context.select(0) + [["FT._LIST"]]) { [self] in
       guard !isOver else { return }
       let names: [[UInt8]]
       switch $0 {
@@ -215,8 +212,6 @@ final class ReturnAttempt: @unchecked Sendable {
   }
 
   private func unpause(_ link: any ServerChannel, holdingMilliseconds hold: Int64) {
-    let commands: [[String]] = [["CLIENT", "UNPAUSE"]] + (hold > 0 ? [["CLIENT", "PAUSE", "\(hold)", "WRITE"]] : [])
-    let request: [UInt8] = commands.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }
-    link.send(request, replies: commands.count, withinMilliseconds: 5000) { _ in }
+    link.ask([["CLIENT", "UNPAUSE"]] + (hold > 0 ? [["CLIENT", "PAUSE", "\(hold)", "WRITE"]] : []), withinMilliseconds: 5000)
   }
 }

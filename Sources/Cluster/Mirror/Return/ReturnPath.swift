@@ -65,7 +65,7 @@ final class ReturnPath: @unchecked Sendable {
   /// Called often.
   func tick() {
     let now: Int64 = context.now
-    for watch in allWatches { watch.checkTime(now) }
+    for watch in allWatches { watch.link.checkTime(now) }
     if now >= nextLook { look { _ in } }
     advance()
     tendAdoption()
@@ -106,8 +106,7 @@ final class ReturnPath: @unchecked Sendable {
   /// Stores the mark of the switch again.
   func markSwitched() {
     guard let server = context.pool.map?.primary(of: Checkpoint.slot) else { return }
-    let request: [UInt8] = RESPCommand.encode(Checkpoint.command(context.withCore { $0.switchMark }))
-    context.pool.link(to: server).send(request, replies: 1, withinMilliseconds: 10_000) { _ in }
+    context.pool.link(to: server).ask([Checkpoint.command(context.withCore { $0.switchMark })], withinMilliseconds: 10_000)
   }
 
   func lookSoon() { nextLook = 0 }
@@ -241,8 +240,7 @@ final class ReturnPath: @unchecked Sendable {
     guard let search = watch.search, !search.isAsking, changed.count < Self.waitingMax else { return }
     guard let database = search.databases.last else { return endSearch(watch, search) }
     watch.search?.isAsking = true
-    let select = context.isRedisCluster ? [] : [["SELECT", "\(database)"]]
-    watch.ask(select + [["SCAN", search.cursor, "COUNT", "1000"]]) { [self] in
+    watch.ask(context.select(database) + [["SCAN", search.cursor, "COUNT", "1000"]]) { [self] in
       guard !isOver, watch.search?.number == search.number else { return }
       watch.search?.isAsking = false
       guard case .success(let replies) = $0, let parts = replies.last?.elements, parts.count == 2, let next = parts[0].text else {

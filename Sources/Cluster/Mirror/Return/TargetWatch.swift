@@ -59,16 +59,13 @@ final class TargetWatch: @unchecked Sendable {
 
   /// Replies come after the reports of all changes before the command. An error among them is a failure.
   func ask(_ commands: [[String]], _ completion: @escaping @Sendable (Result<[RESPValue], ServerFailure>) -> Void) {
-    let request: [UInt8] = commands.flatMap { RESPCommand.encode($0.map { Array($0.utf8) }) }
-    link.send(request, replies: commands.count, withinMilliseconds: 60_000) { outcome in
+    link.ask(commands, withinMilliseconds: 60_000) { outcome in
       if let error: String = (try? outcome.get())?.first(where: \.isError)?.text {
         return completion(.failure(ServerFailure(description: error)))
       }
       completion(outcome.mapError { ServerFailure(description: $0.reason) })
     }
   }
-
-  func checkTime(_ now: Int64) { link.checkTime(now) }
 
   func close() {
     link.onEnd = nil

@@ -90,7 +90,7 @@ final class Audit: @unchecked Sendable {
 
   /// The node has changed the key.
   func noteWrite(of key: MirrorKey) {
-    let isWaiting: Bool = path.changed.contains(key) || path.reading.keys.contains(key)
+    let isWaiting: Bool = path.changed.keys.contains(key) || path.reading.keys.contains(key)
     if isWaiting, context.status.phase != .switching, hotKeys.count < Self.hotKeysMax { hotKeys.insert(key) }
     noteChange(of: key)
   }
@@ -135,7 +135,7 @@ final class Audit: @unchecked Sendable {
   private func settle(_ key: MirrorKey) {
     tally.compared += 1
     suspects.remove(key)
-    if !path.changed.contains(key) { awaited.remove(key) }
+    if !path.changed.keys.contains(key) { awaited.remove(key) }
   }
 
   /// Compares `others` as a part of `key`.
