@@ -149,8 +149,8 @@ def start_clients(words: Sequence[object], stack: contextlib.ExitStack, environm
     return instances
 
 
-def used_memory(cluster: lab.Cluster, host: str) -> int:
-    return int(fields(cluster.ask(host, "INFO", "memory"))["used_memory"])
+def data_bytes(cluster: lab.Cluster, host: str) -> int:
+    return int(fields(cluster.ask(host, "INFO", "memory"))["used_memory_dataset"])
 
 
 @contextlib.contextmanager
@@ -181,11 +181,11 @@ def running(name: str, service: str, workload: Workload, valkey: str | None = No
             side = Side(name, start_clients([*workload.prefix(), service, "--valkey", cluster.node(primary)[1]], stack), nodes)
         else:
             side = Side(name, nodes, [])
-        empty: int = used_memory(cluster, primary)
+        empty: int = data_bytes(cluster, primary)
         side.load(workload, stack)
         # Until then, the snapshots of a member keep the old copies of what the load has changed.
         time.sleep(0 if valkey else 1)
-        yield side if valkey else side._replace(bytes_per_record=(used_memory(cluster, primary) - empty) / workload.records)
+        yield side if valkey else side._replace(bytes_per_record=(data_bytes(cluster, primary) - empty) / workload.records)
         side.order(LEADER if valkey else ALL, "audit")
         if cluster.primary() != primary:
             sys.exit(f"{name}: there was a failover during the measurement")
@@ -275,7 +275,7 @@ def print_ratios(seen: Samples, title: str, pairs: dict[str, tuple[str, str]]) -
 
 
 def print_sizes(sizes: Sizes) -> None:
-    print_table(["store", "growth of the leader's used_memory during loading, bytes per record"],
+    print_table(["store", "growth of the leader's used_memory_dataset during loading, bytes per record"],
                 [[name, spread_text(values, 1)] for name, values in sizes.items()])
 
 
