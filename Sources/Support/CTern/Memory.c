@@ -3,6 +3,9 @@
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <unistd.h>
+#if defined(__GLIBC__)
+#include <malloc.h>
+#endif
 
 #include "CTern.h"
 #include "CTernSystem.h"
@@ -67,5 +70,16 @@ void tern_keep_freed_buffers(void) {
 #if defined(__GLIBC__)
   void *volatile block = malloc(8 << 20);
   free(block);
+#endif
+}
+
+// malloc_trim leaves the end of each thread's arena alone, where glibc keeps up to 64 MB. Only the limits prevent that.
+void tern_return_freed_buffers(void) {
+#if defined(__GLIBC__)
+  if (getenv("GLIBC_TUNABLES") == NULL && getenv("MALLOC_MMAP_THRESHOLD_") == NULL && getenv("MALLOC_TRIM_THRESHOLD_") == NULL) {
+    mallopt(M_MMAP_THRESHOLD, 4 << 20);
+    mallopt(M_TRIM_THRESHOLD, 4 << 20);
+  }
+  malloc_trim(0);
 #endif
 }

@@ -76,4 +76,7 @@ package enum Allocator {
   /// A setting for the whole process. Long replies need large buffers for a moment, and if their memory goes back to the system at once, each
   /// reply pays for new pages: that doubles the time of a GET of 64 KB.
   package static func keepFreedBuffers() { tern_keep_freed_buffers() }
+
+  /// Returns free memory to the system, and keeps less of it from now on. This affects the whole process, and takes milliseconds.
+  package static func returnFreedBuffers() { tern_return_freed_buffers() }
 }

@@ -133,7 +133,8 @@ extension Node {
     public var coder: any ValueCoder = .json
     /// The default time limit for calls of ``Node/leader``, including the wait for a failover.
     public var leaderTimeout: Duration = .seconds(15)
-    /// The amount of log that is kept in memory for ``Node/changes(matching:from:values:)``, after its first call.
+    /// The amount of log that is kept in memory for ``Node/changes(matching:from:values:)``, after its first call. While less than a
+    /// quarter of the memory is free, the node keeps at most 1/32 of it.
     public var changeLogBytes = 64 << 20
     /// Sources of function libraries (`#!lua name=…`) that the program calls. The leader loads them into its data, so they reach the other
     /// nodes and the disk. A different library with the same name is replaced. See <doc:Scripts>.

@@ -70,7 +70,8 @@ private final class EncodedSnapshot: BackupSnapshot, @unchecked Sendable {
   private let snapshot: Snapshot
   private var encoder: RDBEncoder?
 
-  private static let pieceBytes: Int = 8 << 20
+  /// Writing or verifying a piece needs several copies of it.
+  private static let pieceBytes: Int = min(8 << 20, max(1 << 20, ProcessUsage.current().memory.systemBytes / 256))
 
   init(_ job: RDBJob, version: String, _ core: CoreAccess) {
     self.core = core

@@ -8,6 +8,7 @@ package final class Ticker: @unchecked Sendable {
 
   private unowned let host: NodeHost
   private let purger: PagePurger = PagePurger()
+  private let trimmer: AllocatorTrimmer = AllocatorTrimmer()
   /// Monotonic nanoseconds; 0 before the first tick.
   private let tickedAt: Atomic<Int64> = Atomic(0)
   /// When clients were last answered beside a long script, which stops the ticks.
@@ -106,6 +107,7 @@ package final class Ticker: @unchecked Sendable {
     if isPeriodic {
       host.options.restartWatchdog(watchdogPeriod)
       if hasIdlePages { purger.start(host) }
+      if let usage { trimmer.tick(usage.memory, host) }
       if host.options.encryption.shared == nil, host.security.isCheckDue(now: now) { host.listeners.renewCertificates() }
     }
     tickedAt.store(host.clock.monotonicNanoseconds(), ordering: .relaxed)

@@ -263,10 +263,12 @@ extension NodeCore {
 
   /// Frees the part of the log that no cursor needs.
   package func trimLog() {
-    var keep = min(downstream.retainFrom, syncs.rejoining.checkpoints.start)
-    keep = min(keep, aof.neededFrom)
-    if let retained = program.feeds.retained(end: engine.log.endOffset) { keep = min(keep, retained) }
-    if backup.isOn { keep = min(keep, backup.trim(logEnd: engine.log.endOffset)) }
+    let end: Int64 = engine.log.endOffset
+    var wanted: Int64 = program.feeds.retained(end: end) ?? .max
+    if backup.isOn { wanted = min(wanted, backup.trim(logEnd: end)) }
+    // These readers can continue from the append-only file, or from a snapshot.
+    if process.memory.isShort { wanted = max(wanted, end - Int64(process.memory.systemBytes / 32)) }
+    let keep: Int64 = min(wanted, downstream.retainFrom, syncs.rejoining.checkpoints.start, aof.neededFrom)
     program.willTrimLog?(keep)
     users?.willTrimLog()
     engine.log.trim(to: keep)

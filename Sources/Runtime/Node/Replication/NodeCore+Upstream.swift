@@ -164,7 +164,8 @@ extension NodeCore {
       stream.pending = []
       let consumed = pending.withUnsafeBytes { execute(session, $0) }
       pending.removeFirst(min(consumed, pending.count))
-      stream.pending = pending
+      // An idle replica must not keep the space of a large value.
+      stream.pending = consumed > 4 << 20 ? pending.withUnsafeBytes { Array($0) } : pending
     }
     if quorum != nil, let divergence = syncs.divergence {
       closeStream(because: divergence)

@@ -30,6 +30,7 @@ bool tern_is_address_missing(int code);
 void *tern_reallocate(void *block, size_t bytes);
 void tern_free(void *block);
 void tern_keep_freed_buffers(void);
+void tern_return_freed_buffers(void);
 
 // MARK: files
 
