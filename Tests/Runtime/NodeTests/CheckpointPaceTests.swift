@@ -27,6 +27,11 @@ import Testing
     #expect(pace.isAffordable == isAffordable)
   }
 
+  @Test(arguments: [(5, 8, true), (5, 40, false), (41, 40, true)])
+  func `within a second, large copies need as much log before the next one is due`(logged: Int, copied: Int, isDue: Bool) {
+    #expect(pace(logged: Int64(logged), allocated: logged + copied, retired: copied).0.isDue == isDue)
+  }
+
   @Test(arguments: [(200, 200, 70, false), (20, 0, 80, true), (0, 20, 80, true), (10, 10, 99, false), (1100, 0, 10, true)])
   func `they may hold much memory only while there is room`(logged: Int64, retired: Int, percent: Int, isTooMuch: Bool) {
     let (pace, _) = pace(logged: logged, allocated: 0, retired: retired)

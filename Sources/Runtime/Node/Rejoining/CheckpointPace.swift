@@ -35,8 +35,11 @@ struct CheckpointPace {
   }
 
   var isDue: Bool {
-    isQuiet || present.time - taken.time >= Self.interval.milliseconds || present.logEnd - taken.logEnd >= Self.interval.bytes
-      || present.retiredBytes - taken.retiredBytes > Self.allowance
+    if isQuiet || present.time - taken.time >= Self.interval.milliseconds { return true }
+    // Random writes to a large keyspace copy its whole table each time.
+    let deferral: Int = copiedBytes > Self.allowance ? copiedBytes : 0
+    return present.logEnd - taken.logEnd >= max(Self.interval.bytes, Int64(deferral))
+      || present.retiredBytes - taken.retiredBytes - deferral > Self.allowance
   }
 
   var isAffordable: Bool {

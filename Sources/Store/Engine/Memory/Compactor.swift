@@ -52,7 +52,7 @@ package final class Compactor {
     fragmentedTicks = pass == nil && fragmentedBytes - pinnedBytes > 1 << 20 + heap.usedBytes / 10 ? fragmentedTicks + 1 : 0
     guard drainedSize == 0 else { return }
     if fragmentedTicks > (heap.snapshotCount == 0 ? 0 : Self.patienceTicks) { beginPass() }
-    if heap.listedBytes > 256 << 10 + heap.usedBytes / 256 { drainedSize = Slabs.blockBytesMax }
+    if heap.hasLongLists { drainedSize = Slabs.blockBytesMax }
   }
 
   /// For MEMORY PURGE: begins all steps, however little there is to gain.

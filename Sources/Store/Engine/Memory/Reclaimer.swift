@@ -65,7 +65,7 @@ final class Reclaimer {
   @discardableResult
   func reclaim(steps: Int) -> Bool {
     if isRewinding { continueRewind(steps: steps) }
-    let left: Int = dismantle(&flushed, steps: steps) { noteFreed($0.count) }
+    let left: Int = flushed.isEmpty && !heap.hasDeferredFrees ? steps : dismantle(&flushed, steps: steps) { noteFreed($0.count) }
     if left > 0 { heap.reclaim(steps: left) }
     return !flushed.isEmpty || heap.hasGarbage || isRewinding
   }

@@ -16,6 +16,7 @@ package struct IdlePages: @unchecked Sendable {
 extension Heap {
   /// The blocks on the free lists.
   var listedBytes: Int { state.pointee.slabs.takenBytes - (usedBytes - state.pointee.large.liveBytes) }
+  var hasLongLists: Bool { listedBytes > 256 << 10 + usedBytes / 256 }
   /// Resident memory that is free for new data.
   var sparedBytes: Int {
     listedBytes + state.pointee.slabs.fragmentedBytes + state.pointee.slabs.emptyBytes + state.pointee.large.freedBytes

@@ -238,6 +238,8 @@ struct Heap {
       // The block died when `dropped` was the newest snapshot: only older live ones can reach it, the newest of them first.
       let older = state.pointee.snapshots.lastIndex { $0.number < dropped }
       let olderEpoch = older.map { state.pointee.snapshots[$0].epoch } ?? 0
+      // Draining the lists later would fetch each block into the cache again.
+      let skipsLists: Bool = state.pointee.isCompacting || hasLongLists
       while left > 0, let tagged = state.pointee.reclaiming[last].dead.popLast() {
         left -= 1
         if let next = state.pointee.reclaiming[last].dead.upcoming.flatMap(Heap.retired) { tern_prefetch(next.block) }
@@ -246,7 +248,7 @@ struct Heap {
           state.pointee.snapshots[older].dead.append(tagged)
         } else {
           state.pointee.retiredBytes &-= byteCount(block, kind)
-          if state.pointee.isCompacting { returnToSlab(block, kind) } else { release(block, kind) }
+          if skipsLists { returnToSlab(block, kind) } else { release(block, kind) }
         }
       }
       if state.pointee.reclaiming[last].dead.isEmpty {

@@ -40,7 +40,7 @@ struct DeadList {
   }
 
   /// A word that `popLast` returns soon, or nil.
-  @inline(__always) var upcoming: UInt? { used > 4 ? chunk?[used &- 4] : nil }
+  @inline(__always) var upcoming: UInt? { used > 12 ? chunk?[used &- 12] : nil }
 
   func forEach(_ body: (UInt) -> Void) {
     var chunk = chunk
