@@ -91,6 +91,7 @@ import Testing
   @Test(arguments: [true, false]) func `the RDB file is written again if it has an undone write`(hasSaved: Bool) throws {
     let world: World = .discovering(3)
     let core = try #require(try world.settle().leader.core)
+    Terminal(world, to: try #require(world.workingLeader))("SAVE")
     _ = try depose(world, after: ["SET k lost"] + (hasSaved ? ["BGSAVE"] : []))
     world.run(for: 1000)
     let saves = count("DB saved on disk", in: world)
@@ -98,6 +99,19 @@ import Testing
     try #require(world.run(for: 5000) { _ in core.isConnectedToPrimary })
     world.run(for: 1000)
     #expect(count("DB saved on disk", in: world) == saves + (hasSaved ? 1 : 0))
+  }
+
+  @Test(arguments: ["3600 1", ""]) func `after a restart, a member with save points distrusts its RDB file`(points: String) throws {
+    let world: World = .discovering(3)
+    let old = try world.settle().leader
+    _ = try depose(world, after: ["SET k lost", "BGSAVE"])
+    world.crash(old.host)
+    old.configuration.savePoints = SavePoints(points.isEmpty ? [] : [.init(seconds: 3600, changes: 1)])
+    world.restart(old.host)
+    let saves = count("DB saved on disk", in: world)
+    world.heal()
+    try expectAgreement(world)
+    #expect(count("DB saved on disk", in: world) == saves + (points.isEmpty ? 0 : 1))
   }
 
   @Test func `a leader that compacts its memory can still undo its last writes there`() throws {

@@ -174,8 +174,8 @@ package struct LastSave {
   var megabytesPerSecond = 0.0
   /// The most memory that the snapshot held for replaced data.
   var retiredBytes = 0
-  /// The end of the log at its snapshot; 0 if an earlier run has written the file.
-  var logOffset: Int64 = 0
+  /// The end of the log at its snapshot; nil if only an earlier run can have written the file.
+  var logOffset: Int64?
 }
 
 /// The contents of the files at the start.

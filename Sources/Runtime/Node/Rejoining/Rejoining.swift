@@ -186,6 +186,7 @@ package struct Rejoining {
     node.quorumDataReplaced(fork.historyEpoch, quorum.loaded.membership)
     if node.configuration.keepsData, !node.configuration.appendonly { node.persistence.isScheduled = true }
     // People copy that file as a backup, so it must not keep the undone writes.
-    if mayHaveWrites, node.persistence.last.logOffset > fork.offset { node.persistence.isScheduled = true }
+    let isInFile: Bool = node.persistence.last.logOffset.map { $0 > fork.offset } ?? !node.configuration.savePoints.points.isEmpty
+    if mayHaveWrites, isInFile { node.persistence.isScheduled = true }
   }
 }
