@@ -306,6 +306,11 @@ extension AOFParser {
     }
     let argument = Array(buffer[start..<end])
     advance(count + 2)
+    // A large value must not stay in memory twice while it is applied.
+    if count > max(1 << 20, buffer.count - start) {
+      buffer = Array(buffer[start...])
+      start = 0
+    }
     open?.bulkByteCount = nil
     return argument
   }

@@ -236,6 +236,12 @@ extension PersistenceDriver {
       return notices.isEmpty || put(.notices(notices))
     }
 
+    /// Like `flush`, and waits until all of it is applied.
+    func drain(_ position: LoadingCommands.Position) -> Bool {
+      let passed = LoadSemaphore()
+      return flush(position) && put(.barrier(passed)) && empty.waitUnlessClosed(passed)
+    }
+
     while true {
       let position = replay.position
       if let offset: Int64 = scan.mark(position: position.offset), !flush(position) || !put(.checkpoint(offset: offset)) { return }
@@ -258,14 +264,15 @@ extension PersistenceDriver {
       switch event {
       case .keys, .timestamp, .annotation: continue
       case .fileRead:
-        let passed = LoadSemaphore()
-        guard flush(position), put(.barrier(passed)), empty.waitUnlessClosed(passed) else { return }
+        guard drain(position) else { return }
         continue
       case .command(let arguments): itemBytes += arguments.reduce(64) { $0 + 32 + $1.count }
       case .transaction(let commands): itemBytes += commands.reduce(64) { $1.reduce($0) { $0 + 32 + $1.count } }
       case .file, .rdb, .endOfFile: itemBytes += 1 << 20
       }
       items.append(.init(event: event, position: position))
+      // Several large values must not wait in memory.
+      if itemBytes >= 4 << 20, !drain(position) { return }
       if items.count >= 512 || itemBytes >= 1 << 20, !flush(position) { return }
     }
   }

@@ -13,7 +13,7 @@ extension PersistenceDriver {
         failure = damage.description
       } else if let plan: AOFLoadPlan = try files.store?.loadPlan() {
         // After the audit, which has given a cancelled save the time to release its snapshot.
-        core.inSlices { $0.engine.reclaim(steps: 500) }
+        freeFormerData()
         loaded = try replay(plan, configuration, from: fileSystem, upTo: end)
       }
     } catch {
@@ -21,6 +21,21 @@ extension PersistenceDriver {
     }
     guard !isCancelled.isUp else { return }
     core { Rejoining($0)?.reloaded(upTo: loaded.log.offset, database: loaded.databaseIndex, failure: failure, now: core.now()) }
+  }
+
+  /// The former data may have been larger than the files' data, and the load needs that room for its buffers.
+  private func freeFormerData() {
+    core.inSlices { $0.engine.reclaim(steps: 500) }
+    guard core.get(false, { $0.process.memory.isShort }) else { return }
+    core {
+      $0.trimLog()
+      $0.engine.compactor.skipAging()
+    }
+    while let pages: IdlePages = core.get(nil, { $0.engine.compactor.takeIdlePages() }) {
+      pages.purge()
+      core { $0.engine.compactor.didPurge(pages) }
+    }
+    Allocator.returnFreedBuffers()
   }
 
   func setAsideTail(from start: Int64, _ files: AOFFiles) {

@@ -9,7 +9,7 @@ internal import TernReplication
 struct Unloading {
   enum Files {
     case complete
-    /// They will be complete when a write or a rewrite has ended.
+    /// They will be complete when a write, a save or a rewrite has ended.
     case busy
     case unusable
   }
@@ -24,8 +24,13 @@ struct Unloading {
     if aof.truncation != nil { return .busy }
     guard node.configuration.appendonly, aof.isOn, aof.isFollowing, aof.lastWriteSucceeded else { return .unusable }
     let stored: Int64 = node.configuration.appendfsync == .no ? aof.writtenOffset : aof.syncedOffset
+    // The snapshot of a save would keep all data in memory.
+    if node.persistence.isSaving, !canCancelSave { return .busy }
     return aof.isCurrent && !aof.isRewriting && stored >= node.engine.log.endOffset ? .complete : .busy
   }
+
+  /// Such a save begins again after the load, whereas one that clients wait for would begin at once.
+  private var canCancelSave: Bool { node.persistence.isSavingInBackground && !node.persistence.isAwaited && !node.persistence.needsFlush }
 
   /// Returns why the full sync must be repeated later, if it must.
   func makeRoom(for load: StagedLoad) -> String? {
@@ -58,8 +63,7 @@ struct Unloading {
     node.perform(node.downstream.disconnectAll(now: node.steadyTime))
     node.loading = LoadingState(startedAt: node.now, totalBytes: node.upstream.transferProgress?.totalBytes ?? 0, isFullSync: true)
     node.updateGates()
-    // Its snapshot would keep all data in memory. It begins again after the load, whereas a save that clients wait for would begin at once.
-    if node.persistence.isSavingInBackground, !node.persistence.isAwaited, !node.persistence.needsFlush { node.persistence.supersedeSave() }
+    if canCancelSave { node.persistence.supersedeSave() }
     node.syncs.rejoining.checkpoints.removeAll(node.engine)
     node.snapshotEvents.tick()
     node.engine.install(node.engine.stageKeyspace())

@@ -120,6 +120,12 @@ package final class Compactor {
 
   // MARK: for the driver
 
+  /// All free memory counts as idle at once.
+  package func skipAging() {
+    age()
+    age()
+  }
+
   package var hasIdlePages: Bool { heap.hasIdlePages }
 
   /// About a megabyte, or a few large blocks. Call `purge` on the result, and then `didPurge`.
