@@ -91,6 +91,11 @@ final class Housekeeping: NodePart {
         + "Connection from \(session.address) aborted.")
   }
 
+  func limitValues(to memory: ProcessMemory) {
+    guard memory.systemBytes > 0 else { return }
+    engine.memory.valueLimit = ValueLimit(freeBytes: memory.systemBytes - max(memory.residentBytes, engine.usedMemory))
+  }
+
   /// Ten times a second.
   func measure(_ process: NodeProcess, _ configuration: Configuration, now: Int64) {
     rates.note(engine.statistics, commands: engine.commandsProcessed, now: now)

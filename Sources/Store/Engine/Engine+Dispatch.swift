@@ -232,7 +232,7 @@ extension Engine {
   }
 
   /// Replies with an error to a command that was not executed.
-  private func reject(_ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ error: CommandError) {
+  func reject(_ session: Session, _ record: UnsafeMutablePointer<CommandRecord>?, _ error: CommandError) {
     record?.pointee.rejected &+= 1
     statistics.noteError(error.code)
     if session.gates.contains(.primaryLink) {

@@ -280,7 +280,17 @@ extension Engine {
     var partial = session.partial ?? PartialRequest()
     session.partial = nil
     let limits = requestLimits(session)
-    switch partial.resume(input, limits: limits, bulkBytesMax: max(hot.pointee.bulkBytesMax, limits.bulkBytes)) {
+    let room: ValueLimit = session.gates.isDisjoint(with: [.primaryLink, .loader]) ? memory.valueLimit : ValueLimit()
+    switch partial.resume(input, limits: limits, bulkBytesMax: max(hot.pointee.bulkBytesMax, limits.bulkBytes), room: room) {
+    case .skipped(let consumed, let error):
+      session.neededBytes = 0
+      if let error {
+        reject(session, nil, error)
+        endCommandOfSkippedReply(session, wasSkipped: session.gates.contains(.replySkipped))
+      } else {
+        session.partial = partial
+      }
+      return consumed
     case .failed(let reason):
       protocolError(session, reason)
       return input.count
@@ -333,15 +343,22 @@ extension Engine {
 
   /// Executes a command with copied arguments. The caller has set the time.
   package func execute(_ session: Session, _ arguments: [[UInt8]]) {
+    // One large value is used in place.
+    let large: Int? = arguments.firstIndex { $0.count > ValueLimit.floor }
     var flat: [UInt8] = []
     var offsets: [(Int, Int)] = []
-    for argument in arguments {
+    for (index, argument) in arguments.enumerated() {
       offsets.append((flat.count, argument.count))
-      flat.append(contentsOf: argument)
+      if index != large { flat.append(contentsOf: argument) }
     }
     flat.withUnsafeBytes { bytes in
       let base = bytes.baseAddress ?? emptyBytes
-      executeOne(session, offsets.map { ArgumentView(base + $0.0, $0.1) })
+      var views: [ArgumentView] = offsets.map { ArgumentView(base + $0.0, $0.1) }
+      guard let large else { return executeOne(session, views) }
+      arguments[large].withUnsafeBytes { value in
+        views[large] = ArgumentView(value.baseAddress ?? emptyBytes, value.count)
+        executeOne(session, views)
+      }
     }
   }
 

@@ -142,7 +142,7 @@ package final class Engine {
   package var commandLogs: CommandLogs = CommandLogs()
   @exclusivity(unchecked) package var latency: LatencyMonitor = LatencyMonitor()
   /// Memory outside of the heap: see `measureMemory`.
-  package internal(set) var memory: MemoryUse = MemoryUse()
+  package var memory: MemoryUse = MemoryUse()
 
   @exclusivity(unchecked) package var settings = EngineSettings() {
     didSet {

@@ -103,6 +103,9 @@ extension Node {
 
   /// A snapshot of the whole keyspace, and all changes after it.
   ///
+  /// Like a `.local` read, the snapshot can have writes that are not committed yet. If a failover undoes them, the sequence throws
+  /// ``TernError/Code/tooOld`` before its first change, and you start again.
+  ///
   /// - Throws: as ``changes(matching:from:values:)``.
   public func snapshotWithChanges(
     matching pattern: some KeyspaceBytes = "*", values: Bool = false

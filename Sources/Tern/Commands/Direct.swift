@@ -233,7 +233,10 @@ struct DirectAccess {
   @usableFromInline
   func append(_ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(TernError) -> Int {
     try require(key)
-    return try run { () throws(CommandError) in try database.append(database.key(key), value) }
+    return try run { () throws(CommandError) in
+      try database.checkSize(key, value)
+      return try database.append(database.key(key), value)
+    }
   }
 
   @usableFromInline
@@ -254,7 +257,10 @@ struct DirectAccess {
   func sadd(_ key: UnsafeRawBufferPointer, _ members: PackedElements) throws(TernError) -> Int {
     try require(key)
     return try run { () throws(CommandError) in
-      try members.use("sadd") { (count, member) throws(CommandError) in try database.addToSet(database.key(key), count, member) }
+      try members.use("sadd") { (count, member) throws(CommandError) in
+        for index in 0..<count { try database.checkSize(key, member(index)) }
+        return try database.addToSet(database.key(key), count, member)
+      }
     }
   }
 
@@ -274,7 +280,8 @@ struct DirectAccess {
     try require(key)
     return try run { () throws(CommandError) in
       try elements.use(name) { (count, element) throws(CommandError) in
-        try database.push(database.key(key), at: end, count: count, element)
+        for index in 0..<count { try database.checkSize(key, element(index)) }
+        return try database.push(database.key(key), at: end, count: count, element)
       }
     }
   }

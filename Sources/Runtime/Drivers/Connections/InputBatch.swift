@@ -38,7 +38,9 @@ final class InputBatch: @unchecked Sendable {
     }
     let count = client.take(bytes + byteCount, ClientConnection.readBytes)
     guard count > 0 else { return count }
-    if (bytes + byteCount).load(as: UInt8.self) == Handshake.recordType { return client.refuseTLS() }
+    if (bytes + byteCount).load(as: UInt8.self) == Handshake.recordType, !client.host.lock.withLock({ session.skipsInput }) {
+      return client.refuseTLS()
+    }
     // `clients` retains the connection, and thereby its session, until `run` has finished.
     (inputs + clients.count).initialize(to: Engine.Input(session, bytes + byteCount, count, isTimed: true))
     byteCount += count

@@ -65,7 +65,7 @@ extension Database {
 
   /// Entries store lengths in 32 bits. Input from clients is checked when it is parsed.
   @inline(__always)
-  private func checkSize(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(CommandError) {
-    if name.count | value.count > Engine.valueBytesMax { throw .stringTooLong }
+  package func checkSize(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(CommandError) {
+    if name.count | value.count > ValueLimit.floor { try ValueLimit.check(max(name.count, value.count), in: self) }
   }
 }

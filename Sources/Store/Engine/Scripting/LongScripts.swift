@@ -152,7 +152,7 @@ extension Engine {
     tracking.tracker = tracker
     hot.pointee.accessMode = accessMode
     guard consumed > 0 else {
-      session.partial = nil
+      if !session.skipsInput { session.partial = nil }
       session.neededBytes = 0
       return 0
     }

@@ -180,6 +180,8 @@ package final class Session {
   var partial: PartialRequest? {
     didSet { hot.pointee.hasPartial = partial != nil }
   }
+  /// The next bytes belong to a request that was refused.
+  package var skipsInput: Bool { partial?.refusal != nil }
   /// The number of unconsumed bytes before which another execution is useless.
   @inline(__always) package internal(set) var neededBytes: Int {
     get { hot.pointee.neededBytes }

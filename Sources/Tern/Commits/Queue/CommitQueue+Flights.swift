@@ -43,7 +43,11 @@ extension CommitQueue {
           resume(call)
           continue
         }
-        board(call, entry, &due, from: inquiries)
+        if let refusal: CommandError = leader.valueLimit.refusal(ofCommands: entry.commands) {
+          fail(call, TernError(refusal))
+        } else {
+          board(call, entry, &due, from: inquiries)
+        }
       }
     }
     return due.map { departure(of: $0) }

@@ -1,0 +1,39 @@
+import TernDrivers
+import TernEngine
+import TernNode
+import TestSupport
+import Testing
+
+@testable import Tern
+@testable import TernSimulation
+@testable import TernTesting
+
+@Suite(.timeLimit(.minutes(5))) struct LargeValueTests {
+  @Test func `the rest of a refused value is not taken for a TLS handshake`() throws {
+    let node = try runningNode(Node.Configuration(port: 0))
+    defer { node.stop() }
+    node.host.withCore { $0.engine.memory.valueLimit = ValueLimit(freeBytes: 0) }
+    let client = try TestClient(port: try #require(node.port))
+    #expect(try client.command("SET", "k", String(repeating: "\u{16}", count: 2_000_000)).text?.hasPrefix("OOM a value") == true)
+    try client.expectOK("SET", "k", "short")
+  }
+
+  @Test(arguments: [true, false]) func `no call writes a value that does not fit into memory`(isLeader: Bool) async throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    let instance = try #require(cluster.instances.first { $0.isLeader == isLeader })
+    _ = try await instance.leader().update(Key<String>("own")) { $0 = "short" }
+    try cluster.running(instance.name).memoryBytes = 8 << 20
+    cluster.advance(by: .milliseconds(200))
+    let large = String(repeating: "x", count: 1_100_000)
+    let calls: [() async throws -> Void] = [
+      { _ = try instance.leader().run(.command("SET", "k", large)) },
+      { _ = try await instance.leader().update(Key<String>("own")) { $0 = large } },
+      { try await instance.transaction { try $0.set("k", large) } },
+      { try await instance.transaction { _ = try $0.append("k", large) } },
+      { try await instance.transaction { _ = try $0.rpush("k", elements: ["a", large]) } },
+      { try await instance.transaction { _ = try $0.execute(KeyspaceRequest("SETNX").value("k").value(large)) } },
+    ]
+    for call in calls { #expect(await failure { try await call() }.hasPrefix("refused: OOM a value of 11")) }
+    #expect(try await instance.leader().update(Key<String>("own")) { $0?.append("er") } == "shorter")
+  }
+}

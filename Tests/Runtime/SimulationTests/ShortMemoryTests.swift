@@ -1,0 +1,70 @@
+import TernEngine
+import TernNode
+import TestSupport
+import Testing
+
+@testable import TernSimulation
+
+@Suite struct ShortMemoryTests {
+  private let world: World = .discovering(3)
+
+  private func limit(_ node: SimulatedNode, freeMegabytes: Int) {
+    node.memoryBytes = 32 << 20
+    node.core?.process.memory.residentBytes = (32 - freeMegabytes) << 20
+    world.run(for: 200)
+  }
+
+  /// Short parts arrive a few bytes at a time.
+  private func trickle(_ commands: [String], to client: Terminal, _ random: inout SplitMix64) -> [String] {
+    for part in commands.flatMap({ RESPCommand.encode(words: $0.split(separator: " ").map(String.init)) }).split(separator: 10) {
+      var rest = (part + [10])[...]
+      while !rest.isEmpty {
+        let count = Int.random(in: 1...(rest.count > 20 ? min(rest.count, 500_000) : rest.count), using: &random)
+        client.send(bytes: Array(rest.prefix(count)))
+        rest = rest.dropFirst(count)
+        world.run(for: 2)
+      }
+    }
+    return client.replies(commands.count).map { String($0.prefix(4)) }
+  }
+
+  @Test(arguments: [true, false], testSeeds(1...1))
+  func `a value that does not fit is refused, and its connection goes on`(isLeader: Bool, seed: UInt64) throws {
+    let (leader, others) = try world.settle()
+    var random = SplitMix64(seed: seed)
+    let node = isLeader ? leader : others[0]
+    let client = Terminal(world, to: node)
+    let large = String(repeating: "x", count: 1_100_000)
+    for member in [leader] + others { limit(member, freeMegabytes: 8) }
+    let commands = ["INCR n", "MSET a 1 b \(large) c 2", "INCR n", "MULTI", "INCR n", "SET a \(large)", "EXEC", "DBSIZE", "GET n"]
+    #expect(trickle(commands, to: client, &random) == ["1", "-OOM", "2", "OK", "QUEU", "-OOM", "-EXE", "1", "2"])
+
+    // The other members apply what this one has taken.
+    limit(node, freeMegabytes: 9)
+    #expect(trickle(["SET a \(large)"], to: client, &random) == ["OK"])
+    for member in others { #expect(Terminal(world, to: member)("STRLEN a") == "1100000") }
+  }
+
+  @Test func `large values are loaded from the log`() throws {
+    let (leader, others) = try world.settle()
+    let large = String(repeating: "0123456789", count: 110_000)
+    #expect(Terminal(world, to: leader).pipeline("MSET a 1 b \(large) c 2 d \(large)x", "INCR c") == ["OK", "3"])
+    world.run(for: 1500)
+    world.crash(others[0].host)
+    world.restart(others[0].host)
+    #expect(others[0].digest == leader.digest)
+  }
+
+  @Test func `the log for change feeds shrinks while memory is short`() throws {
+    let leader = try world.settle().leader
+    let core = try #require(leader.core)
+    let start = try #require(core.openFeed(from: nil, now: world.now)).start.offset
+    limit(leader, freeMegabytes: 9)
+    let client = Terminal(world, to: leader)
+    for _ in 0..<3 { client("SET a " + String(repeating: "x", count: 500_000)) }
+    world.run(for: 1500)
+    #expect(core.engine.log.startOffset <= start)
+    limit(leader, freeMegabytes: 7)
+    #expect(core.engine.log.startOffset > start)
+  }
+}
