@@ -26,6 +26,7 @@ balancer      release  tests     3        1       1       any
 libraries     release  tests     4        0       1       any
 cluster       release  tests     5        0       1       any
 deploy        release  tests     6        0       1       root
+memory        release  tests     2        0       1       root
 churn         release  tests     11       0       1       any
 soak          release  tests     8        1       2       root
 address       release  address   8        0       1       any
@@ -127,6 +128,7 @@ check_versions() {
 }
 check_cluster() { Tests/Scripts/cluster.sh; }
 check_deploy() { need_packages python3-yaml iproute2 && Tests/Processes/Faults/deploy.py --tern "$server"; }
+check_memory() { need_packages iproute2 && Tests/Processes/Faults/memory.py "$server"; }
 check_churn() { Benchmarks/Scripts/churn.py --service .build/release/tern-service; }
 check_soak() { TERN_SEED=$1 TERN_MINUTES=2 Tests/soak.sh; }
 # The libraries have an environment of their own, so that the other tests do not wait for their many dependencies.
