@@ -61,6 +61,17 @@ import Testing
     #expect(scene.settledValue == (isDeposed ? "newer" : "2"))
   }
 
+  @Test func `a successor continues a copy to a target that has restarted empty`() {
+    let scene = Scene(shards: 1)
+    defer { scene.end() }
+    scene.time.run(for: 50)
+    scene.cluster.shards[0].crash(.restartEmpty)
+    scene.time.run(for: 3000) { scene.targetValue != nil }
+    scene.restartMirror()
+    scene.write("INCR {3}n")
+    #expect(scene.settledValue == "2")
+  }
+
   @Test func `a full copy waits until its snapshot is committed`() {
     scene.stopMirror()
     for shard in scene.cluster.shards { shard.call([words("FLUSHALL")]) }

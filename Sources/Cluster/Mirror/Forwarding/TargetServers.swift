@@ -72,13 +72,15 @@ final class TargetServers: @unchecked Sendable {
 
   /// Nil while the server is lost: commands of its former connection could overtake new ones.
   private func openPipeline(to address: ServerAddress) -> Pipeline? {
-    guard !isClosed else { return nil }
     pipelines[address]?.endIfClosed()
-    guard lost[address] == nil else { return nil }
+    guard !isClosed, lost[address] == nil else { return nil }
     if let pipeline: Pipeline = pipelines[address] { return pipeline }
     let pipeline: Pipeline = Pipeline(context.pool.link(to: address), context) { [weak self] in self?.handle($1, of: $0) }
     pipeline.replicas = context.pool.map?.shards.first { $0.primary == address }?.replicas.count ?? 0
     pipelines[address] = pipeline
+    // A server that has restarted empty needs the mark before any key, or a successor would take the keys for foreign data.
+    let mark: [[UInt8]] = (Checkpoint.command(Checkpoint.none) + ["NX"]).map { Array($0.utf8) }
+    if context.pool.map?.primary(of: Checkpoint.slot) == address { pipeline.ask(mark) { _ in } }
     sendFunctions(pipeline)
     return pipeline
   }

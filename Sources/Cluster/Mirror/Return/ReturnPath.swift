@@ -46,27 +46,25 @@ final class ReturnPath: @unchecked Sendable {
     adoption = Adoption(context)
     for watch in allWatches { adoption?.record.check(watch) }
     tendAdoption()
-    guard context.status.forbidden.contains("CLIENT TRACKING") else { return }
-    for watch in allWatches { watch.close() }
-    watches = [:]
+    if context.status.forbidden.contains("CLIENT TRACKING") { closeWatches() }
   }
 
   func close() {
     isOver = true
     audit = nil
     adoption = nil
-    for watch in allWatches { watch.close() }
-    watches = [:]
+    closeWatches()
     attempt?.abandon("the mirror has ended")
     context.status.handover = MirrorStatus.Handover()
     context.status.keysWaiting = 0
   }
 
+  private func closeWatches() { for (_, watch) in exchange(&watches, with: [:]).byAddress { watch.close() } }
+
   /// Called often.
   func tick() {
-    let now: Int64 = context.now
-    for watch in allWatches { watch.link.checkTime(now) }
-    if now >= nextLook { look { _ in } }
+    for watch in allWatches { watch.link.checkTime(context.now) }
+    if context.now >= nextLook { look { _ in } }
     advance()
     tendAdoption()
   }
