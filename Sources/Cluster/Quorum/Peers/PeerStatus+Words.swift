@@ -9,6 +9,7 @@ extension PeerStatus {
       ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
       ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
       ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
+      ("pressed", outlook.hasSavePressure),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
     ]
     var words: [String] = [
@@ -93,6 +94,7 @@ extension PeerStatus {
     outlook.isTargetUnsharded = flags.contains("unsharded")
     outlook.lacksProgram = flags.contains("bare")
     outlook.exceedsLimit = flags.contains("exceeding")
+    outlook.hasSavePressure = flags.contains("pressed")
     outlook.caution = text("caution").map { printable($0.utf8, count: 200) }
     if let parts = fields["lockout"]?.split(separator: " ", maxSplits: 1), parts.count == 2 {
       lockout = Lockout(runs: Array(parts[0].parts(",").prefix(PeerTable.linksMax)), reason: printable(parts[1].utf8, count: 200))

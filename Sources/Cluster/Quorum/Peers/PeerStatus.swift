@@ -67,6 +67,8 @@ package struct Outlook: Hashable, Sendable {
   package var settings: String = ""
   /// It has more data than its `maxmemory` allows.
   package var exceedsLimit: Bool = false
+  /// It has no memory for more writes until its save has ended.
+  package var hasSavePressure: Bool = false
   /// A finding that is not a defect yet, as a predicate.
   package var caution: String?
   /// As `CollectionStatus.text` returns them; nil if it does not say.

@@ -7,6 +7,9 @@ extension Coordinator {
   /// The instances that a write needs under the most demanding leader.
   var copiesNeeded: Int { votingStatuses.map(\.instance.copiesMin).reduce(newestMembership.names.count / 2 + 1, max) }
 
+  /// A working follower has no memory for more writes.
+  package var seesSavePressure: Bool { present.contains { $0.status.outlook.hasSavePressure && $0.status.state.isWorking } }
+
   /// Some voter could win an election, and then refuse writes or its followers. One whose disk fails would hand over.
   var mayElectUnfitLeader: Bool { votingStatuses.contains { $0.lockout != nil || $0.state.refusesWrites && !$0.state.isImpaired } }
 

@@ -202,15 +202,15 @@ extension NodeCore {
 
   /// In Redis a slow disk slows down writers, since it writes to the file before it replies. Here a separate thread writes, and the rest of
   /// the log stays in memory. Beyond a limit, writers wait for as long as it takes. They do not wait while writes are refused.
-  /// `SyncPressure` uses the same pause.
+  /// `SyncPressure` and `SavePressure` use the same pause.
   func checkDiskLag() {
     let isBounded = aof.isFollowing && aof.writeFailure == nil && !isReplica
     let lag = isBounded ? engine.log.endOffset - aof.cursor : 0
-    let lacksMemory: Bool = SyncPressure(node: self).relieve()
+    let lacksMemory: Bool = SyncPressure(node: self).relieve() || SavePressure(node: self).holdsWriters
     if engine.pause.isOn(.disk) {
       if lag <= aof.lagBytesMax / 2, !lacksMemory { engine.endPause(.disk) }
     } else if lacksMemory {
-      log(.warning, "Memory is nearly full, so writers wait until a member's full sync has ended. Give the members more memory.")
+      log(.warning, "Memory is nearly full, so writers wait until a member's save or full sync has ended. Give the members more memory.")
       engine.startPause(.disk, until: .max, allCommands: false)
     } else if lag > aof.lagBytesMax {
       log(.warning, "The disk takes less than is written: \(lag) bytes wait for the append only file, and so do writers now.")

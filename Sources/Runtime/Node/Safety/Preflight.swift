@@ -33,6 +33,7 @@ struct Preflight {
 
   mutating func advance(_ node: NodeCore) {
     MirrorObstacles(node).describe(in: &outlook)
+    outlook.hasSavePressure = SavePressure(node: node).isHigh
     if node.steadyTime >= dueAt || followerCount != node.engine.derived.followers.count {
       followerCount = node.engine.derived.followers.count
       outlook.collections = CollectionStatus.text(of: node.status.collections)
