@@ -91,9 +91,9 @@ final class Housekeeping: NodePart {
         + "Connection from \(session.address) aborted.")
   }
 
-  func limitValues(to memory: ProcessMemory) {
+  func limitWrites(to memory: ProcessMemory) {
     guard memory.systemBytes > 0 else { return }
-    engine.memory.valueLimit = ValueLimit(freeBytes: memory.systemBytes - max(memory.residentBytes, engine.usedMemory))
+    engine.memory.writeLimit = WriteLimit(freeBytes: memory.systemBytes - max(memory.residentBytes, engine.usedMemory))
   }
 
   /// Ten times a second.

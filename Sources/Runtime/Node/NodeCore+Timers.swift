@@ -102,7 +102,7 @@ extension NodeCore {
     updateGates()
     if quorum != nil { snapshotEvents.tick() }
     housekeeping.closeIdleClients(after: configuration.timeout, besides: replicas, now: now)
-    if quorum != nil { housekeeping.limitValues(to: process.memory) }
+    if quorum != nil { housekeeping.limitWrites(to: process.memory) }
     housekeeping.measure(process, configuration, now: now)
     loadHostLibrariesIfLeading()
   }

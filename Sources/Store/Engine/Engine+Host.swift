@@ -24,7 +24,7 @@ extension Engine {
       guard mayWrite || !record.pointee.flags.isHostWrite else {
         throw CommandError("READONLY '\(record.pointee.fullName)' writes; this is a read")
       }
-      if let error: CommandError = memory.valueLimit.refusal(ofArguments: arguments) { throw error }
+      if let error: CommandError = memory.writeLimit.refusal(of: arguments.reduce(0) { $0 &+ $1.count }) { throw error }
       if record.pointee.flags.contains([.ofScripting, .write]) { willChangeLibraries() } else { willChange() }
     }
     let session = self.hostSession

@@ -280,7 +280,9 @@ extension Engine {
     var partial = session.partial ?? PartialRequest()
     session.partial = nil
     let limits = requestLimits(session)
-    let room: ValueLimit = session.gates.isDisjoint(with: [.primaryLink, .loader]) ? memory.valueLimit : ValueLimit()
+    // Another member has applied its own limit.
+    let room: WriteLimit =
+      session.origin == nil && session.gates.isDisjoint(with: [.primaryLink, .loader]) ? memory.writeLimit : WriteLimit()
     switch partial.resume(input, limits: limits, bulkBytesMax: max(hot.pointee.bulkBytesMax, limits.bulkBytes), room: room) {
     case .skipped(let consumed, let error):
       session.neededBytes = 0
@@ -344,7 +346,7 @@ extension Engine {
   /// Executes a command with copied arguments. The caller has set the time.
   package func execute(_ session: Session, _ arguments: [[UInt8]]) {
     // One large value is used in place.
-    let large: Int? = arguments.firstIndex { $0.count > ValueLimit.floor }
+    let large: Int? = arguments.firstIndex { $0.count > WriteLimit.floor }
     var flat: [UInt8] = []
     var offsets: [(Int, Int)] = []
     for (index, argument) in arguments.enumerated() {

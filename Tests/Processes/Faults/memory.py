@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Fills three members with a backup to nearly three quarters of their memory. Then come large values, and leaders that are cut off
-during a save. Fails if a member exceeds its limit, or if the cluster is not SAFE afterwards.
+"""Fills three members with a backup to nearly three quarters of their memory. Then come overwrites, large values, and leaders that
+are cut off during a save. Fails if a member exceeds its limit, or if the cluster is not SAFE afterwards.
 
     Tests/Processes/Faults/memory.py TERN_SERVER
 
@@ -46,12 +46,30 @@ def write_large_values(cluster: Cluster, host: str) -> None:
     size = LIMIT
     with Client(cluster.node(host), 60, decodes=True, raises=False) as client:
         while (reply := str(client("SET", "large", os.urandom(size)))) != "OK":
-            if not reply.startswith("OOM a value"):
+            if not reply.startswith("OOM a request"):
                 sys.exit("unexpected reply: " + reply)
             size = min(size * 9 // 10, 20 * MB)
         time.sleep(2)
         client("DEL", "large")
     check(cluster, "a value of %d MB on %s" % (size // MB, host))
+
+
+def overwrite_during_rewrites(cluster: Cluster) -> None:
+    """At about 50 MB a second."""
+    requests = writes(150)
+    with Client(cluster.node(cluster.leader()), 60) as client:
+        for host in NODES:
+            cluster.ask(host, "BGREWRITEAOF")
+        for start in range(0, len(requests), 250):
+            client.batch(requests[start:start + 250])
+            time.sleep(0.02)
+    check(cluster, "overwrites during rewrites")
+
+
+def send_behind_blocked_command(cluster: Cluster) -> None:
+    with Client(cluster.node(cluster.leader()), 60, raises=False) as client:
+        client.batch([encode("BLPOP", "none", 2), encode("SET", "large", bytes(LIMIT // 2))])
+    check(cluster, "a value behind a blocked command")
 
 
 def depose(cluster: Cluster, order: str) -> None:
@@ -85,6 +103,8 @@ def main() -> None:
         cluster.prefix = lambda: ["sh", "-c", 'mount --bind "$0" /sys/fs/cgroup && exec "$@"', group]
         with cluster:
             fill(cluster)
+            overwrite_during_rewrites(cluster)
+            send_behind_blocked_command(cluster)
             for host in NODES:
                 write_large_values(cluster, host)
             for order in ("PING", "BGSAVE", "SAVE", "BGREWRITEAOF"):

@@ -12,9 +12,9 @@ import Testing
   @Test func `the rest of a refused value is not taken for a TLS handshake`() throws {
     let node = try runningNode(Node.Configuration(port: 0))
     defer { node.stop() }
-    node.host.withCore { $0.engine.memory.valueLimit = ValueLimit(freeBytes: 0) }
+    node.host.withCore { $0.engine.memory.writeLimit = WriteLimit(freeBytes: 0) }
     let client = try TestClient(port: try #require(node.port))
-    #expect(try client.command("SET", "k", String(repeating: "\u{16}", count: 2_000_000)).text?.hasPrefix("OOM a value") == true)
+    #expect(try client.command("SET", "k", String(repeating: "\u{16}", count: 2_000_000)).text?.hasPrefix("OOM a request") == true)
     try client.expectOK("SET", "k", "short")
   }
 
@@ -32,8 +32,9 @@ import Testing
       { try await instance.transaction { _ = try $0.append("k", large) } },
       { try await instance.transaction { _ = try $0.rpush("k", elements: ["a", large]) } },
       { try await instance.transaction { _ = try $0.execute(KeyspaceRequest("SETNX").value("k").value(large)) } },
+      { try await instance.transaction { for i in 0..<11 { try $0.set("k\(i)", String(large.prefix(100_000))) } } },
     ]
-    for call in calls { #expect(await failure { try await call() }.hasPrefix("refused: OOM a value of 11")) }
+    for call in calls { #expect(await failure { try await call() }.hasPrefix("refused: OOM a request of at least 11")) }
     #expect(try await instance.leader().update(Key<String>("own")) { $0?.append("er") } == "shorter")
   }
 }

@@ -1,8 +1,8 @@
 import TernEngine
-import TernNode
 import TestSupport
 import Testing
 
+@testable import TernNode
 @testable import TernSimulation
 
 @Suite struct ShortMemoryTests {
@@ -39,10 +39,34 @@ import Testing
     let commands = ["INCR n", "MSET a 1 b \(large) c 2", "INCR n", "MULTI", "INCR n", "SET a \(large)", "EXEC", "DBSIZE", "GET n"]
     #expect(trickle(commands, to: client, &random) == ["1", "-OOM", "2", "OK", "QUEU", "-OOM", "-EXE", "1", "2"])
 
+    let half = large.prefix(600_000)
+    let sums = ["RPUSH l \(half) \(half)", "MULTI", "SET a \(half)", "SET b \(half)", "EXEC"]
+    #expect(trickle(sums, to: client, &random) == ["-OOM", "OK", "QUEU", "-OOM", "-EXE"])
+
     // The other members apply what this one has taken.
     limit(node, freeMegabytes: 9)
     #expect(trickle(["SET a \(large)"], to: client, &random) == ["OK"])
     for member in others { #expect(Terminal(world, to: member)("STRLEN a") == "1100000") }
+  }
+
+  @Test(arguments: [true, false], [true, false])
+  func `writers wait for a save that would overfill a member, unless its disk hangs`(isLeader: Bool, hangs: Bool) throws {
+    let (leader, others) = try world.settle()
+    let node = isLeader ? leader : others[0]
+    let core = try #require(node.core)
+    let client = Terminal(world, to: leader)
+    #expect(client("SETRANGE k 1999999 x") == "2000000")
+    world.run(for: 200)
+    let snapshot = core.engine.takeSnapshot()
+    defer { core.engine.release(snapshot) }
+    _ = core.saveMoved(SaveProgress(.rdb, keysTotal: 1, startedAt: core.now), now: core.now)
+    #expect(client("SET k short") == "OK")
+    limit(node, freeMegabytes: 1)
+    world.run(for: 200)
+    client.send(["INCR n"])
+    #expect(client.replies(1, within: 3000) == [])
+    if !hangs { core.saveOver(.rdb) }
+    #expect(client.replies(1, within: hangs ? 3000 : 500) == ["1"] && world.workingLeader === leader)
   }
 
   @Test func `large values are loaded from the log`() throws {

@@ -357,14 +357,17 @@ final class ClientConnection: StreamSocket, @unchecked Sendable {
 
   // MARK: back-pressure
 
+  /// Input behind a blocked command is not parsed, so `WriteLimit` cannot refuse it yet.
+  private static let blockedBytesMax: Int = ProcessUsage.systemBytes / 32
   /// For a pipeline that waits until its client reads. Small enough not to exceed the client's own limit.
   private var pendingBytesMax: Int { min(Self.inputBytesMax, host.limits.queryBytes / 2) }
 
   /// Reading continues while a client is blocked: otherwise nothing would notice that it has disconnected. `client-query-buffer-limit`
-  /// bounds what it can send.
+  /// and `blockedBytesMax` bound what it can send.
   func watchInput() {
     guard isOpen else { return }
-    let mayRead = !isClosing && !hasInputEnded && (isBlocked || !isOutputFull && !isYielding || pending.count <= pendingBytesMax)
+    let hasRoom: Bool = isBlocked ? pending.count <= Self.blockedBytesMax : !isOutputFull && !isYielding || pending.count <= pendingBytesMax
+    let mayRead = !isClosing && !hasInputEnded && hasRoom
     watch(for: mayRead ? interest.union(.reading) : interest.subtracting(.reading))
   }
 

@@ -17,5 +17,5 @@ package struct ProcessUsage {
   }
 
   /// The machine's memory, or what this process may use of it.
-  private static let systemBytes: Int = min(Machine.physicalBytes, ControlGroupMemory.current()?.limit ?? .max)
+  static let systemBytes: Int = min(Machine.physicalBytes, ControlGroupMemory.current()?.limit ?? .max)
 }

@@ -66,6 +66,6 @@ extension Database {
   /// Entries store lengths in 32 bits. Input from clients is checked when it is parsed.
   @inline(__always)
   package func checkSize(_ name: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer) throws(CommandError) {
-    if name.count | value.count > ValueLimit.floor { try ValueLimit.check(max(name.count, value.count), in: self) }
+    if name.count | value.count > WriteLimit.floor { try WriteLimit.check(max(name.count, value.count), in: self) }
   }
 }

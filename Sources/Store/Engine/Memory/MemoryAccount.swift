@@ -30,7 +30,7 @@ package struct MemoryUse: Sendable {
   /// The memory of the empty engine.
   package internal(set) var startup = 0
   package internal(set) var peak = 0
-  package var valueLimit: ValueLimit = ValueLimit()
+  package var writeLimit: WriteLimit = WriteLimit()
   package init() {}
 
   package var clients: Int { sessions.clients + sessions.sparedClients }

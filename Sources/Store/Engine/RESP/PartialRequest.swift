@@ -43,8 +43,8 @@ struct PartialRequest {
     return (input.count - start > RequestParser.inlineBytesMax ? .tooLong : .partial, start)
   }
 
-  /// - Parameter room: applies to arguments that have not arrived yet
-  mutating func resume(_ input: UnsafeRawBufferPointer, limits: RequestParser.Limits, bulkBytesMax: Int, room: ValueLimit = ValueLimit())
+  /// - Parameter room: applies to a request that has not arrived whole
+  mutating func resume(_ input: UnsafeRawBufferPointer, limits: RequestParser.Limits, bulkBytesMax: Int, room: WriteLimit = WriteLimit())
     -> Outcome
   {
     if bytesToSkip > 0 { return skip(input, from: 0) }
@@ -77,7 +77,7 @@ struct PartialRequest {
       case .value(let count):
         guard count >= 0, count <= min(bulkBytesMax, Int.max / 4) else { return .failed("invalid bulk length") }
         if count > limits.bulkBytes { return .failed("unauthenticated bulk length") }
-        if refusal == nil, input.count - next < count { refusal = room.refusal(ofValue: count) }
+        if refusal == nil, input.count - next < count { refusal = room.refusal(of: next + count) }
         if refusal != nil {
           expected = (expected ?? 0) - arguments.count - 1
           bytesToSkip = count + 2

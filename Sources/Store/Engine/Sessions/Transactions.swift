@@ -82,7 +82,14 @@ extension Engine {
     let session = call.session
     if session.gates.contains(.execAborted) { return call.reply.queued() }
     let item = Transaction.Queued(call.command, UnsafeBufferPointer(start: call.arguments, count: call.count))
-    if session.transaction.append(item, flags: scripting.flags(of: call)) { recount(session) }
+    if session.transaction.append(item, flags: scripting.flags(of: call)) {
+      recount(session)
+      if session.gates.isDisjoint(with: [.primaryLink, .loader, .forwarded]),
+        let error: CommandError = memory.writeLimit.refusal(of: session.transaction.queuedBytes)
+      {
+        return reject(session, call.command, error)
+      }
+    }
     call.reply.queued()
   }
 

@@ -75,6 +75,7 @@ final class ClosureWrite {
         try body(try Writer(engine, call.options.database, coder: pump.driver.coder, watch: watch))
       }
       if let error: CommandError = engine.hostTransactionFailure { throw error }
+      if let error: CommandError = engine.memory.writeLimit.refusal(of: engine.effects.pendingBytes.count) { throw error }
       try growth?.check()
     } catch {
       failure = (error as? CommandError).map(TernError.init) ?? error

@@ -43,7 +43,7 @@ extension CommitQueue {
           resume(call)
           continue
         }
-        if let refusal: CommandError = leader.valueLimit.refusal(ofCommands: entry.commands) {
+        if let refusal: CommandError = leader.writeLimit.refusal(of: entry.commands.count) {
           fail(call, TernError(refusal))
         } else {
           board(call, entry, &due, from: inquiries)

@@ -33,7 +33,7 @@ struct LeaderView {
   /// nil unless this instance leads.
   private(set) var ids: IDRanges?
   /// That of this instance, which also applies each write.
-  private(set) var valueLimit: ValueLimit = ValueLimit()
+  private(set) var writeLimit: WriteLimit = WriteLimit()
   /// When the leader has last denied the commit. The right can be granted at any time, so the queue asks again.
   private var deniedAt: Int64?
 
@@ -42,7 +42,7 @@ struct LeaderView {
   mutating func observe(_ core: NodeCore, assuming newest: Dialect, now: Int64) {
     if let deniedAt, now - deniedAt > Self.denialMilliseconds { dialect = newest }
     hasQuorum = core.offersQuorum
-    valueLimit = core.engine.memory.valueLimit
+    writeLimit = core.engine.memory.writeLimit
     ids = core.leaderPlace == .here ? Referee.current(in: core.engine)?.sequences.ranges : nil
     guard link != core.streamLink || place != core.leaderPlace else { return }
     place = core.leaderPlace
