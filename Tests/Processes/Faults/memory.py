@@ -6,7 +6,13 @@ are cut off during a save. Fails if a member exceeds its limit, or if the cluste
 
 The members read their limit from files that imitate a control group, so the kernel kills none of them. Needs root and iproute2.
 """
-import argparse, contextlib, os, pathlib, sys, tempfile, time
+import argparse
+import contextlib
+import os
+import pathlib
+import sys
+import tempfile
+import time
 
 from lab import Cluster, Network, end_on_signals  # Also puts Benchmarks on the import path.
 from resp import Client, encode
@@ -66,10 +72,10 @@ def overwrite_during_rewrites(cluster: Cluster) -> None:
     check(cluster, "overwrites during rewrites")
 
 
-def send_behind_blocked_command(cluster: Cluster) -> None:
+def send_after_blocked_command(cluster: Cluster) -> None:
     with Client(cluster.node(cluster.leader()), 60, raises=False) as client:
         client.batch([encode("BLPOP", "none", 2), encode("SET", "large", bytes(LIMIT // 2))])
-    check(cluster, "a value behind a blocked command")
+    check(cluster, "a value after a blocked command")
 
 
 def depose(cluster: Cluster, order: str) -> None:
@@ -104,7 +110,7 @@ def main() -> None:
         with cluster:
             fill(cluster)
             overwrite_during_rewrites(cluster)
-            send_behind_blocked_command(cluster)
+            send_after_blocked_command(cluster)
             for host in NODES:
                 write_large_values(cluster, host)
             for order in ("PING", "BGSAVE", "SAVE", "BGREWRITEAOF"):
