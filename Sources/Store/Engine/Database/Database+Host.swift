@@ -31,8 +31,7 @@ extension Database {
   package func setHashField(
     _ name: UnsafeRawBufferPointer, _ field: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer
   ) throws(CommandError) -> Int {
-    try checkSize(name, value)
-    try checkSize(field, value)
+    try checkSize(name.count > field.count ? name : field, value)
     return try setFields(key(name), 1) { _ in (field, value) }
   }
 
