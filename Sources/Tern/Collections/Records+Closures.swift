@@ -269,8 +269,11 @@ extension Writer {
   }
 
   private borrowing func checked<Value>(_ json: Bytes, at key: RecordSchema<Value>.Key, _ schema: RecordSchema<Value>) throws -> Bytes {
-    // A Redis Cluster checks when it applies the closure.
-    guard !schema.uniqueIndexes.isEmpty, !runsOnCopies else { return json }
+    guard !schema.uniqueIndexes.isEmpty else { return json }
+    if runsOnCopies {
+      try reader.checkUniqueOnCopies(json, at: key.name, schema)
+      return json
+    }
     do { try schema.indexes(in: reader).checkUnique(json, id: key.id) } catch let error as DocumentError {
       throw TernError(.notEncodable, "the record for '\(key.name)' \(error.reason)")
     }

@@ -76,9 +76,11 @@ struct ClusterRecords: Sendable {
 
   /// Writes or removes a record whose key is indexed. Returns whether it existed; nil if its id is taken in another bucket, or for `new`.
   func write(_ write: RecordWrite) async throws -> Bool? {
-    guard case .applied(let existed) = try await RecordCommit.perform(SlotCommit(records: [write]), on: cluster, until: cluster.deadline())
-    else { return nil }
-    return existed.first ?? false
+    switch try await RecordCommit.perform(SlotCommit(records: [write]), on: cluster, until: cluster.deadline()) {
+    case .applied(let existed): existed.first ?? false
+    case .duplicate(let duplicate): throw duplicate.error
+    case .changed, .taken: nil
+    }
   }
 
   // MARK: ranges

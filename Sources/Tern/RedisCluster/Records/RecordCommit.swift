@@ -14,6 +14,7 @@ struct RecordCommit {
     case changed(SlotReading)
     /// A record with this key exists.
     case taken([UInt8])
+    case duplicate(Duplicate)
   }
 
   private typealias Claim = RecordPlacement.Claim
@@ -33,13 +34,14 @@ struct RecordCommit {
     // A closure's records may come from wrong guesses, so the script checks those before any claim is taken.
     let new: [Claim] = commit.records.filter { $0.mode == .new && commit.seen.isEmpty || $0.mode == .index }.flatMap(\.record.claims)
     var attempts: RecordCommit = RecordCommit(cluster: cluster, end: end, commit: commit, missing: Set(new.map(\.key)))
-    try attempts.checkAmongThemselves()
+    if let duplicate: Duplicate = attempts.duplicateWithin { return .duplicate(duplicate) }
     for number in 1... {
       var outcome: Outcome?
       do { outcome = try await attempts.attempt() } catch let error as TernError where error.isOutcomeUnknown {
         throw error
       } catch {
         await attempts.giveBack()
+        if let duplicate: Duplicate = error as? Duplicate { return .duplicate(duplicate) }
         guard let taken: IDIsTaken = error as? IDIsTaken else { throw error }
         return .taken(taken.key)
       }
@@ -53,23 +55,16 @@ struct RecordCommit {
   }
 
   /// The script only compares each record with those that it does not write.
-  private func checkAmongThemselves() throws(TernError) {
-    guard commit.records.count > 1 else { return }
-    var holders: [[UInt8]: [UInt8]] = [:]
+  private var duplicateWithin: Duplicate? {
+    guard commit.records.count > 1 else { return nil }
+    var holders: [UniqueValue: [UInt8]] = [:]
     for record in commit.records.filter({ $0.mode != .index }).map(\.record) {
-      for head in record.heads where head.first == UInt8(ascii: "u") {
-        guard let other = holders.updateValue(record.key, forKey: record.placement.layoutKey + head), other != record.key else { continue }
-        throw .duplicate(record.key, other, in: record.placement.uniqueIndexName(ofHead: head))
-      }
-      for claim in record.claims {
-        if let other: [UInt8] = holders.updateValue(record.key, forKey: claim.key) { throw Self.duplicate(claim, of: record, other) }
+      for value in UniqueValue.all(of: record) {
+        guard let other: [UInt8] = holders.updateValue(record.key, forKey: value), other != record.key else { continue }
+        return Duplicate(key: record.key, value: value, holder: Duplicate.Holder(key: other, bucket: record.bucket))
       }
     }
-  }
-
-  private static func duplicate(_ claim: Claim, of record: PlacedRecord, _ other: [UInt8]) -> TernError {
-    let layout: DocumentLayout = record.placement.layout
-    return .duplicate(record.key, other, in: claim.index.map { layout.name(of: layout.indexes[$0]) } ?? "id")
+    return nil
   }
 
   /// nil if another attempt is needed.
@@ -105,7 +100,8 @@ struct RecordCommit {
     case "incomplete": try await cluster.records(placement.schema).complete([record.bucket])
     case "partition": throw TernError.partitionChanges(Bytes(record.key))
     case "duplicate":
-      throw TernError.duplicate(record.key, placement.layout.prefix + (reply[2].bytes ?? ""), in: placement.uniqueIndexName(ofHead: detail))
+      let holder = Duplicate.Holder(key: placement.layout.prefix + (reply[2].bytes ?? ""), bucket: record.bucket)
+      throw Duplicate(key: record.key, value: UniqueValue(head: detail, placement), holder: holder)
     case "rival":
       let claim: Claim = placement.idClaim(record.key)
       guard try await holder(of: claim, ClaimToken(detail), placement) == nil else { throw IDIsTaken(key: record.key) }
@@ -156,7 +152,7 @@ struct RecordCommit {
       if write.mode == .new, try await cluster.records(record.placement.schema).find(record.key, until: end) != nil {
         throw IDIsTaken(key: record.key)
       }
-      throw Self.duplicate(claim, of: record, other)
+      throw Duplicate(key: record.key, value: UniqueValue(claim, record.placement), holder: Duplicate.Holder(key: other, bucket: bucket))
     }
   }
 
@@ -216,10 +212,5 @@ extension TernError {
       .configuration,
       "'\(printable(record.key))' is not written: the Redis Cluster may evict any key, and so cannot keep ids and indexes unique. "
         + "Set its maxmemory-policy to noeviction")
-  }
-
-  /// In the words of a node.
-  fileprivate static func duplicate(_ key: [UInt8], _ other: [UInt8], in index: String) -> TernError {
-    TernError(line: "DUPLICATE '\(printable(key))' has the same \(index) as '\(printable(other))', but the index is unique.")
   }
 }

@@ -199,6 +199,10 @@ struct ClusterTransaction {
       // The id belongs to a record in another bucket.
       locations.buckets[Bytes(key)] = nil
       suspects.insert(Bytes(key))
+    case .duplicate(let duplicate):
+      // The next run gets the error from its write, and can catch it.
+      let isNew: Bool = copies.holders.updateValue(duplicate.holder, forKey: duplicate.value) != duplicate.holder
+      guard isNew, cluster.uptime < end else { throw duplicate.error }
     case .changed(let reading): take(reading, for: attempt, of: run)
     }
     conflicts += isConflict ? 1 : 0

@@ -38,6 +38,9 @@ final class CopyCoverage {
   var overwritten: Set<Bytes> = []
   /// The records that the closure has upserted. A count may include their former values.
   var upserted: [Lack] = []
+  /// The last record that is known to have had each value.
+  var holders: [UniqueValue: Duplicate.Holder]
+  private var schemasWithHolders: Set<ObjectIdentifier> = []
   /// The present reads are Tern's own, and the closure does not see their results.
   var isAssuming: Bool = false
 
@@ -45,6 +48,7 @@ final class CopyCoverage {
     self.copies = copies
     self.referring = referring
     self.trustsCounts = trustsCounts
+    holders = copies.holders
   }
 
   /// - Parameter fields: nil for the whole value
@@ -73,6 +77,15 @@ final class CopyCoverage {
     if !isIndexed, !queried.contains(where: { $0 === schema }) { queried.append(schema) }
     guard isIndexed, states.count == wanted.count else { throw stop(for: "records of '\(schema.layout.name)'") }
     return states
+  }
+
+  /// Adds a collection's copies to `holders`, once.
+  func noteCopiedHolders(_ placement: RecordPlacement) {
+    guard schemasWithHolders.insert(ObjectIdentifier(placement.schema)).inserted else { return }
+    for (place, state) in copies.states where placement.id(of: place.key) != nil {
+      guard let record: PlacedRecord = state.string?.withUnsafeBytes({ placement.place(place.key, $0) }) else { continue }
+      for value in UniqueValue.all(of: record) { holders[value] = Duplicate.Holder(key: record.key, bucket: record.bucket) }
+    }
   }
 
   /// Discards the run.

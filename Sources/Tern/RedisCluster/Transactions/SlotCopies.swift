@@ -23,6 +23,8 @@ struct SlotCopies {
   var newNames: Set<Int> = []
   /// The ranges of referrers that no other bucket has.
   var searchedElsewhere: Set<RangeRead> = []
+  /// The records whose unique values have made a commit fail.
+  var holders: [UniqueValue: Duplicate.Holder] = [:]
 
   mutating func replace(by states: States, ranges: [RangeRead: RangeRead.State] = [:], isFresh: Bool) {
     self.states = states
