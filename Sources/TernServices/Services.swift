@@ -13,9 +13,8 @@ public import Tern
 /// Copies share their state, and a node can have several `Services`. The article Services of the module Tern has an example of each module,
 /// and the guarantees.
 public struct Services: Sendable {
-  /// Nil: the data are on a Valkey or Redis Cluster.
-  package let node: (any KeyspaceTransacting)?
-  let cluster: RedisClusterKeyspace?
+  /// nil for a `KeyspaceLeading` from outside of this package.
+  private let knownStore: (any ServiceStore)?
   let coder: any ValueCoder
   let logger: Logger?
   /// For leases and pauses.
@@ -29,7 +28,8 @@ public struct Services: Sendable {
   ///
   /// - Parameter logger: receives warnings, such as those about failed jobs and lost locks.
   public init(_ store: any KeyspaceTransacting, logger: Logger? = nil) {
-    self.init(node: store, cluster: nil, store.coder, logger)
+    let node: NodeServiceStore = NodeServiceStore(store: store)
+    self.init(node, clock: node.clock, store.coder, logger)
     store.register(
       TakeLock.self, KeepLock.self, FreeLock.self, AddJob.self, SyncJobs.self, ReportJob.self, CountJobs.self, FindJob.self, CancelJob.self,
       ReviveJob.self, ListDeadJobs.self, TickSchedule.self, ReadCache.self, FillCache.self, EmptyCache.self, InvalidateTag.self,
@@ -46,16 +46,22 @@ public struct Services: Sendable {
     if let leader = store as? any NodeLeading {
       self.init(leader.store, logger: logger)
     } else {
-      self.init(node: nil, cluster: store as? RedisClusterKeyspace, store.coder, logger)
+      self.init((store as? RedisClusterKeyspace).map(ClusterServiceStore.init), clock: .system, store.coder, logger)
     }
   }
 
-  private init(node: (any KeyspaceTransacting)?, cluster: RedisClusterKeyspace?, _ coder: any ValueCoder, _ logger: Logger?) {
-    self.node = node
-    self.cluster = cluster
+  private init(_ store: (any ServiceStore)?, clock: TaskClock, _ coder: any ValueCoder, _ logger: Logger?) {
+    knownStore = store
+    self.clock = clock
     self.coder = coder
     self.logger = logger
-    clock = (node as? Node)?.clock ?? .system
+  }
+
+  var store: any ServiceStore {
+    get throws(TernError) {
+      guard let knownStore else { throw TernError(.notRunning, "there is no store") }
+      return knownStore
+    }
   }
 
   /// - Parameter kind: the type of `name`: `queue`, `lock` …
@@ -71,29 +77,8 @@ public struct Services: Sendable {
   package func run<Command: CustomCommand>(
     _ command: Command, within limit: Duration? = nil, durability: Node.Durability? = nil
   ) async throws -> Command.Output {
-    if let cluster { return try await cluster.run(command, within: limit) }
-    guard let node else { throw TernError(.notRunning, "there is no store") }
-    return try await Self.leader(of: node, limit, durability).run(command)
+    try await store.run(command, within: limit, durability: durability)
   }
-
-  /// Runs `here`, which reads this instance's data, or `there` if the data are on a Redis Cluster.
-  nonisolated(nonsending) func routed<Value>(
-    _ here: nonisolated(nonsending) () async throws -> Value, there: nonisolated(nonsending) (RedisClusterKeyspace) async throws -> Value
-  ) async throws -> Value {
-    if let cluster { return try await there(cluster) }
-    guard let node: Node = node as? Node else { return try await here() }
-    return try await node.leader.following(here, there: there)
-  }
-
-  /// Reads this instance's data; nil if it has none. The task is suspended while the node is busy.
-  nonisolated(nonsending) func readLocally<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value? {
-    guard let real: Node = node as? Node else { return try node?.read(database: 0, fileID: #fileID, line: #line, body) }
-    return try await real.whenUnlocked { try real.read(body) }
-  }
-
-  private static func leader(
-    of store: some KeyspaceTransacting, _ limit: Duration?, _ durability: Node.Durability?
-  ) -> any KeyspaceLeading { store.leader(database: 0, within: limit, durability: durability) }
 }
 
 /// Random names that are unique in the cluster.

@@ -12,7 +12,7 @@ package final class TopicChanges: Sendable {
 
   private final class Shared: Sendable { let state: Mutex<State> = Mutex(State()) }
 
-  private let cluster: RedisClusterKeyspace
+  package let cluster: RedisClusterKeyspace
   private let shared: Shared = Shared()
   private let unsubscribe: @Sendable () -> Void
 

@@ -40,7 +40,7 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
     for key: some KeyspaceBytes, tags: [String] = [], @_inheritActorContext compute: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
     let key = Bytes(key)
-    let (entry, now) = try await look(key, tags)
+    let (entry, now) = try await services.store.withCurrent { try await $0.entry(for: key, tags: tags, inCache: name) }
     if let entry, let value = try? services.coder.value(Value.self, in: entry.value, at: key) {
       hits.add()
       // This task gets the old value, and does not wait for the new one.
@@ -57,18 +57,6 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
         }
       }
     }.value
-  }
-
-  /// The value as it is now, and the time.
-  private func look(_ key: Bytes, _ tags: [String]) async throws -> (CacheEntry?, Int64) {
-    try await services.routed {
-      try await services.readLocally { db in (try db.cacheEntry(keys, key), db.unixMilliseconds) } ?? (
-        nil, 0
-      )
-    } there: {
-      let state = try await $0.run(ReadCache(cache: name, key: key, tags: tags.map { ModuleKeys.inner(Bytes($0)) }))
-      return (state.entry, Int64(state.now))
-    }
   }
 
   /// - Returns: `nil` if another task is computing it, unless this one `waits`.

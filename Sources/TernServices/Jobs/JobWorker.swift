@@ -2,12 +2,6 @@ public import ServiceLifecycle
 internal import Synchronization
 internal import Tern
 
-#if canImport(FoundationEssentials)
-  internal import FoundationEssentials
-#else
-  internal import Foundation
-#endif
-
 /// Runs the jobs of one queue on this instance: ``JobQueue/worker(concurrency:lease:grace:_:)`` returns it.
 public struct JobWorker<Work: Job>: Service {
   var queue: JobQueue<Work>
@@ -146,7 +140,8 @@ private final class WorkerRun<Work: Job>: Sendable {
       }
       if isOver { return }
       let room: Int = if let place { turn(in: place, at: now, busyAt: &busyAt) } else { .max }
-      let mayHaveJobs: Bool = place == nil ? await mayHaveJobs() : room > 0
+      // A lane is told of its jobs.
+      let (mayHaveJobs, longest): (Bool, Duration) = place == nil ? await poll() : (room > 0, worker.settings.lease / 10)
       let request = state.withLock { state in
         state.machine.request(at: now, mayHaveJobs: mayHaveJobs, roomMax: room).map { (request: $0, limit: state.machine.timeout(at: now)) }
       }
@@ -156,8 +151,6 @@ private final class WorkerRun<Work: Job>: Sendable {
         await Task.yield()
       } else {
         await bell.wait(for: pause, on: services.clock)
-        // On a cluster, each look at the queue is a request. A lane is told of its jobs.
-        let longest: Duration = place == nil ? .milliseconds(services.cluster == nil ? 20 : 50) : worker.settings.lease / 10
         pause = min(place == nil ? pause * 2 : .milliseconds(250), longest)
       }
     }
@@ -290,16 +283,8 @@ private final class WorkerRun<Work: Job>: Sendable {
     }
   }
 
-  /// Reads this instance's own data, which may be slightly out of date.
-  private func mayHaveJobs() async -> Bool {
+  private func poll() async -> (mayHaveJobs: Bool, interval: Duration) {
     let keys = JobKeys(name)
-    let found: Bool? = try? await services.routed {
-      try await services.readLocally { try $0.hasDueJobs(keys) } ?? false
-    } there: { cluster in
-      // Two requests, since a transaction on both keys would be refused while their slot moves.
-      async let due: Int = cluster.run(.zcount(keys.delayed, min: 0, max: Date().timeIntervalSince1970 * 1000), within: .seconds(1))
-      return try await cluster.run(.exists(keys: [keys.priorities]), within: .seconds(1)) + due > 0
-    }
-    return found ?? false
+    return (try? await services.store.withCurrent { (try await $0.hasDueJobs(keys), $0.pollInterval) }) ?? (false, .milliseconds(50))
   }
 }

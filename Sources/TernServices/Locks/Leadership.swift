@@ -64,8 +64,5 @@ extension Services {
   }
 
   /// Whether this instance's node is the cluster's leader. A follower of a server elsewhere never is.
-  var isLeadingNode: Bool {
-    guard let node = node as? Node, let topology = try? node.topology else { return false }
-    return topology.role == .primary
-  }
+  var isLeadingNode: Bool { (try? store)?.isLeading == true }
 }

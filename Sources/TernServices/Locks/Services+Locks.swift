@@ -74,17 +74,14 @@ extension Services {
     }
   }
 
-  /// Waits until the lock changes in this instance's own data, for at most a second. That needs no requests to the leader.
+  /// Waits until the lock changes, for at most a second. A node reads its own data for that.
   private func wait(_ lock: Bytes, _ mark: LeaseMark, until end: Duration?) async throws {
     let key = LockKeys.held(lock)
     for pause in [2, 5, 10, 20, 40, 60, 80, 100, 120, 140, 160, 180] {
       let left = end.map { max(.zero, $0 - clock.uptime) } ?? .seconds(1)
       try await clock.sleep(for: min(.milliseconds(pause), left))
       if left <= .milliseconds(pause) { return }
-      // Without data of its own, this instance has to ask again.
-      guard node != nil else { if pause < 40 { continue } else { return } }
-      let text = try? await readLocally { db in try db.get(key, as: Bytes.self) }
-      guard let text = text ?? nil, LockRecord(text)?.mark == mark else { return }
+      guard let text: Bytes = try? await store.withCurrent({ try await $0.string(at: key) }), LockRecord(text)?.mark == mark else { return }
     }
   }
 

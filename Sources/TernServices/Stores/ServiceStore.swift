@@ -1,0 +1,37 @@
+internal import Tern
+
+/// Where the services keep their data: in a node, or on a Redis Cluster. Reads may be slightly out of date.
+protocol ServiceStore: Sendable {
+  /// The longest pause of an idle worker between two looks at its queue.
+  var pollInterval: Duration { get }
+  /// Whether this instance's node leads.
+  var isLeading: Bool { get }
+
+  /// Runs `body` on the store that has the data now. A mirror's switch or return makes it run again.
+  nonisolated(nonsending) func withCurrent<Value>(_ body: nonisolated(nonsending) (any ServiceStore) async throws -> Value) async throws
+    -> Value
+
+  func run<Command: CustomCommand>(_ command: Command, within limit: Duration?, durability: Node.Durability?) async throws -> Command.Output
+  nonisolated(nonsending) func string(at key: Bytes) async throws -> Bytes?
+  /// - Returns: also the store's time, in milliseconds since 1970
+  nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (CacheEntry?, Int64)
+  nonisolated(nonsending) func hasDueJobs(_ keys: JobKeys) async throws -> Bool
+
+  /// - Parameters:
+  ///   - isRound: includes every lane, with its delayed jobs and its workers. Otherwise the call waits a moment for new jobs.
+  ///   - changes: the caller keeps it between calls
+  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout TopicChanges?) async throws -> [LaneSight]
+}
+
+/// The state of one lane of a partitioned queue.
+struct LaneSight: Sendable {
+  let lane: Int
+  let hasJobs: Bool
+  let workers: [OtherWorker]
+
+  init(lane: Int, hasJobs: Bool, workers: [Bytes: Bytes] = [:]) {
+    self.lane = lane
+    self.hasJobs = hasJobs
+    self.workers = workers.map { OtherWorker(name: $0.key, mark: LeaseMark(ofWorker: $0.value)) }
+  }
+}
