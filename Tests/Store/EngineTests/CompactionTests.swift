@@ -118,6 +118,27 @@ import Testing
     #expect(engine.compactor.isMoving)
   }
 
+  @Test func `a pass closes scattered gaps while writes open new ones`() {
+    var random = SplitMix64(seed: 1)
+    let value = String(repeating: "x", count: 4000)
+    func overwrite(_ count: Int) { for _ in 0..<count { server.set("\(Int.random(in: 0..<16_000, using: &random))", value) } }
+    for i in 0..<16_000 { server.set("\(i)", value) }
+    var snapshot = engine.takeSnapshot()
+    overwrite(6000)
+    let gaps = engine.retiredBytes
+    engine.release(exchange(&snapshot, with: engine.takeSnapshot()))
+    while engine.reclaim(steps: 500) {}
+    engine.compactor.start()
+    for _ in 0..<2 {
+      settle(beforeTick: {
+        overwrite(200)
+        engine.release(exchange(&snapshot, with: engine.takeSnapshot()))
+      })
+    }
+    engine.release(snapshot)
+    #expect(gaps > 16 << 20 && engine.sparedBytes < gaps / 2)
+  }
+
   @Test func `freed large blocks are reused or purged`() {
     for i in 0..<100 { server.set("k", String(repeating: "x", count: 100_000 + i)) }
     #expect((100_000..<300_000).contains(engine.heap.state.pointee.large.freedBytes))

@@ -45,11 +45,12 @@ package final class Compactor {
   private var fragmentedBytes: Int { heap.state.pointee.slabs.fragmentedBytes }
 
   /// Call this ten times a second.
-  package func tick() {
+  package func tick(isMemoryShort: Bool = false) {
     ticks += 1
     if ticks % 10 == 0 { age() }
     pinnedBytes = min(pinnedBytes, fragmentedBytes)
-    fragmentedTicks = pass == nil && fragmentedBytes - pinnedBytes > 1 << 20 + heap.usedBytes / 10 ? fragmentedTicks + 1 : 0
+    let tolerated: Int = 1 << 20 + heap.usedBytes / (isMemoryShort ? 25 : 10)
+    fragmentedTicks = pass == nil && fragmentedBytes - pinnedBytes > tolerated ? fragmentedTicks + 1 : 0
     guard drainedSize == 0 else { return }
     if fragmentedTicks > (heap.snapshotCount == 0 ? 0 : Self.patienceTicks) { beginPass() }
     if heap.hasLongLists { drainedSize = Slabs.blockBytesMax }
@@ -68,7 +69,7 @@ package final class Compactor {
   private func beginPass() {
     // Otherwise blocks would move into sparse slabs.
     drainedSize = Slabs.blockBytesMax
-    heap.state.pointee.isCompacting = true
+    heap.state.pointee.slabs.isCompacting = true
     pass = Pass(fragmentedBytes: fragmentedBytes, emptiedBytes: heap.state.pointee.slabs.emptiedBytes)
   }
 
@@ -101,7 +102,7 @@ package final class Compactor {
   }
 
   private func finish(_ pass: Pass) {
-    heap.state.pointee.isCompacting = false
+    heap.state.pointee.slabs.isCompacting = false
     let gain: Int = heap.state.pointee.slabs.emptiedBytes &- pass.emptiedBytes
     pinnedBytes = gain > pass.fragmentedBytes / 4 ? 0 : pass.fragmentedBytes
   }

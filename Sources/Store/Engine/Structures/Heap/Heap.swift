@@ -58,8 +58,6 @@ struct Heap {
     var large: LargeBlocks = LargeBlocks()
     /// By compaction, since the statistics were last reset.
     var movedBlocks: Int = 0
-    /// Reclaimed blocks skip the free lists, from where the next copies would move into sparse slabs again.
-    var isCompacting: Bool = false
   }
 
   /// A live snapshot.
@@ -238,8 +236,8 @@ struct Heap {
       // The block died when `dropped` was the newest snapshot: only older live ones can reach it, the newest of them first.
       let older = state.pointee.snapshots.lastIndex { $0.number < dropped }
       let olderEpoch = older.map { state.pointee.snapshots[$0].epoch } ?? 0
-      // Draining the lists later would fetch each block into the cache again.
-      let skipsLists: Bool = state.pointee.isCompacting || hasLongLists
+      // From the lists, a pass would fill sparse slabs again. And draining them later would fetch each block into the cache twice.
+      let skipsLists: Bool = state.pointee.slabs.isCompacting || hasLongLists
       while left > 0, let tagged = state.pointee.reclaiming[last].dead.popLast() {
         left -= 1
         if let next = state.pointee.reclaiming[last].dead.upcoming.flatMap(Heap.retired) { tern_prefetch(next.block) }

@@ -45,6 +45,8 @@ struct Slabs {
   private(set) var fragmentedBytes: Int = 0
   /// The total size of the slabs that have ever become empty.
   private(set) var emptiedBytes: Int = 0
+  /// A pass of `Compactor` is under way.
+  var isCompacting: Bool = false
 
   var emptyBytes: Int { empty.count * Self.slabBytes }
   var hasIdle: Bool { idleCount > 0 }
@@ -153,14 +155,15 @@ struct Slabs {
     unused += (1..<Self.regionBytes / Self.slabBytes).reversed().lazy.map { region + $0 * Self.slabBytes }
   }
 
-  /// Makes the slab the last of its ring.
+  /// Makes the slab the last of its ring. During a pass it becomes the second, so that the gaps which writes leave in full slabs are
+  /// filled first. Otherwise the pass would use up every slab, and empty none.
   private mutating func link(_ slab: Slab) {
     let ring: Int = Int(slab.pointee.stride) / 4
-    let first: Slab = rings[ring] ?? slab
-    let last: Slab = rings[ring]?.pointee.previous ?? slab
-    (slab.pointee.next, slab.pointee.previous) = (first, last)
-    (last.pointee.next, first.pointee.previous) = (slab, slab)
-    rings[ring] = first
+    let next: Slab = (isCompacting ? rings[ring]?.pointee.next : rings[ring]) ?? slab
+    let previous: Slab = rings[ring] == nil ? slab : next.pointee.previous
+    (slab.pointee.next, slab.pointee.previous) = (next, previous)
+    (previous.pointee.next, next.pointee.previous) = (slab, slab)
+    rings[ring] = rings[ring] ?? slab
   }
 
   private mutating func unlink(_ slab: Slab) {
