@@ -96,6 +96,8 @@ package final class BackupMachine {
         session.isOver = true
       }
     }
+    // Writes never wait for the backup, and its store may hang.
+    if !session.isActive || turn?.affordsSnapshot == false { writers.keeper.releaseSnapshot() }
     guard session.isOver else { return }
     writers.keeper.cancel()
     node.journal { $0.endRun() }

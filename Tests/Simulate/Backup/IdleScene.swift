@@ -40,6 +40,19 @@ package final class IdleScene {
   /// Logs an entry that changes nothing, and has no stamp.
   package func ping() { trial.append(Array(".;".utf8), to: trial.owner, isStamped: false) }
 
+  package var holdsSnapshot: Bool { trial.owner.openSnapshot != nil }
+
+  /// Empties the store, which hangs once the next snapshot has begun.
+  package func hangDuringSnapshot() {
+    store.objects = [:]
+    world.run(for: 60_000) { holdsSnapshot }
+    world.weather = .hanging
+  }
+
+  package func repairStore() { world.weather = .fine }
+  package func setMemory(isFull: Bool) { trial.owner.affordsSnapshot = !isFull }
+  package func setMemory(freeBytes: Int) { trial.owner.freeBytes = freeBytes }
+  package func depose() { trial.owner.becomes(leading: false) }
   package func stop() { trial.owner.machine?.stop() }
   package func kill() { trial.owner.kill() }
 

@@ -41,6 +41,9 @@ final class ModelNode: BackupNode {
   var claimsFile = ""
   var clockOffset: Int64 = 0
   var replaces = ""
+  var affordsSnapshot = true
+  var freeBytes = Int.max
+  private(set) weak var openSnapshot: AnyObject?
   /// The folder under a volume that is not mounted yet.
   var mountPoint: ModelStore?
 
@@ -92,6 +95,8 @@ final class ModelNode: BackupNode {
     let origin = BackupOrigin(replid: data.replid, cluster: epoch > 0 ? "c105c105c105c105" : "-")
     var turn = BackupTurn(number: record.turn, origin: origin, logEnd: logEnd, now: now, rules: rules)
     (turn.epoch, turn.committed, turn.formerReplid) = (epoch, committed, former?.replid ?? "")
+    turn.affordsSnapshot = affordsSnapshot
+    turn.freeBytes = freeBytes
     return turn
   }
 
@@ -110,7 +115,9 @@ final class ModelNode: BackupNode {
   }
 
   func beginSnapshot() -> (any BackupSnapshot)? {
-    Snapshot(Array(".;".utf8) + data.base + data.log, at: LogMark(offset: logEnd, time: now))
+    let snapshot = Snapshot(Array(".;".utf8) + data.base + data.log, at: LogMark(offset: logEnd, time: now))
+    openSnapshot = snapshot
+    return snapshot
   }
   func beginCheck() -> any RestoreSink { Restored(refusesPoison: true) }
   func store(_ claims: BackupClaims) { claimsFile = claims.text }

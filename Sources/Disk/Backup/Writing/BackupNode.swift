@@ -48,6 +48,10 @@ package struct BackupTurn: Sendable {
   package var hasLease: Bool = true
   /// A replica's log begins with its full sync, so it can only continue a backup that has got that far.
   package var fullSyncs: Int = 0
+  /// The memory that the process has left.
+  package var freeBytes: Int = .max
+  /// There is memory for the old values that a snapshot holds.
+  package var affordsSnapshot: Bool = true
   /// Milliseconds since 1970.
   package var now: Int64
   package var rules: BackupRules

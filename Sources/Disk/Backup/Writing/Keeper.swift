@@ -8,7 +8,8 @@ final class Keeper {
   private var snapshots: Attempts = Attempts(pauseMax: 600_000)
   private var rounds: Attempts = Attempts(pauseMax: 60_000)
   private var needsSnapshot: Bool
-  private(set) var isWritingSnapshot: Bool = false
+  /// Its calls keep it alive.
+  private weak var snapshotWriter: SnapshotWriter?
   private var isTidying: Bool = false
   private var reader: BackupReader?
   /// The snapshot that the last verification began with, and its times.
@@ -26,6 +27,8 @@ final class Keeper {
   private static let dormantRoundPeriod: Int64 = 600_000
   /// A new snapshot is worthwhile after this much log, or eight times the last snapshot if that is more.
   private static let logBytesMax: Int64 = 256 << 20
+  /// With less free memory, a verification waits for a later round.
+  private static let freeBytesMin: Int = 32 << 20
 
   init(_ node: any BackupNode, _ place: BackupPlace, _ session: BackupSession, plants: BackupPlants) {
     self.node = node
@@ -38,6 +41,7 @@ final class Keeper {
   }
 
   var error: BackupError? { (needsSnapshot ? snapshots.error : nil) ?? rounds.error }
+  var isWritingSnapshot: Bool { snapshotWriter != nil }
   private var steady: Int64 { place.calls.steady }
   private var rules: BackupRules { session.turn.rules }
   /// The run has rested long enough for its last uploads to be checked and merged.
@@ -46,6 +50,10 @@ final class Keeper {
   /// - Parameter isStopping: only the run's first snapshot is still written
   func step(isStopping: Bool) {
     if isStopping { cancel() } else if steady >= watchDueAt, !isDormant, !plants.has(.doesNotWatch) { watch() }
+    if reader != nil, session.turn.freeBytes < Self.freeBytesMin {
+      node.say("There is too little memory to verify the backup, so old snapshots stay. Add memory.", isWarning: true)
+      cancel()
+    }
     guard !isWritingSnapshot, !isTidying || isStopping && !session.hasSnapshot else { return }
     if rules != last.rules { snapshots.hurry() }
     let growth: Int64 = rules.bytesMax > 0 ? min(Self.logBytesMax, Int64(rules.bytesMax / 4)) : Self.logBytesMax
@@ -57,6 +65,8 @@ final class Keeper {
       beginRound()
     }
   }
+
+  func releaseSnapshot() { snapshotWriter?.releaseSnapshot() }
 
   /// Ends a verification.
   func cancel() { reader.take()?.cancel() }
@@ -79,9 +89,8 @@ final class Keeper {
 
   private func writeSnapshot() {
     guard let snapshot = node.beginSnapshot(), node.turn()?.number == session.turn.number else { return }
-    isWritingSnapshot = true
-    SnapshotWriter(snapshot, place, session) { [self] answer in
-      isWritingSnapshot = false
+    let writer: SnapshotWriter = SnapshotWriter(snapshot, place, session) { [self] answer in
+      snapshotWriter = nil
       snapshots.note(answer.failure, at: steady)
       rounds.hurry()
       guard case .success(let written?) = answer else { return }
@@ -90,6 +99,7 @@ final class Keeper {
       node.journal { $0.snapshotWritten(era: session.era) }
       node.say("The backup has a new snapshot at offset \(written.start)", isWarning: false)
     }
+    snapshotWriter = writer
   }
 
   private func isSnapshotDue(_ catalog: BackupCatalog) -> Bool {
@@ -138,7 +148,8 @@ final class Keeper {
       verified.map { $0.snapshot == planned && (rules.verifyMilliseconds == 0 || steady - $0.steady < rules.verifyMilliseconds) } ?? false
     guard !isFresh, catalog.newest != nil, !plants.has(.removesUnverified) else { return next(nil, false) }
     let check: any RestoreSink = node.beginCheck()
-    reader = BackupReader(place, latest, width: 4, into: plants.has(.verifiesSnapshotOnly) ? SnapshotOnly(check: check) : check) {
+    let width: Int = session.turn.freeBytes < 8 * Self.freeBytesMin ? 1 : 4
+    reader = BackupReader(place, latest, width: width, into: plants.has(.verifiesSnapshotOnly) ? SnapshotOnly(check: check) : check) {
       [self] answer in
       guard reader.take() != nil else { return endRound(nil) }
       switch answer {

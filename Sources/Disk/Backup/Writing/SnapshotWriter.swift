@@ -9,7 +9,6 @@ final class SnapshotWriter {
   private let completion: BackupCalls.Completion<BackupObject?>
 
   /// Begins at once. The result is nil if the run has ended meanwhile.
-  @discardableResult
   init(
     _ snapshot: any BackupSnapshot, _ place: BackupPlace, _ session: BackupSession,
     then completion: @escaping BackupCalls.Completion<BackupObject?>
@@ -23,8 +22,14 @@ final class SnapshotWriter {
     writePart()
   }
 
+  /// Frees the old values at once. The completion follows when the present upload has ended.
+  func releaseSnapshot() { snapshot = nil }
+
   private func writePart() {
-    guard session.isActive, let snapshot else { return completion(.success(nil)) }
+    guard session.isActive else { return completion(.success(nil)) }
+    guard let snapshot else {
+      return completion(.failure(BackupError("there is too little memory to keep a snapshot while it is uploaded: add memory")))
+    }
     place.calls.compute { [object] () throws(BackupError) -> [UInt8] in
       snapshot.nextPiece().map(object.pack) ?? []
     } then: { [self] answer in

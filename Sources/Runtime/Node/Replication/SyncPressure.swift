@@ -8,11 +8,13 @@ struct SyncPressure {
   let node: NodeCore
 
   /// The process is nearly full, and snapshots are a considerable part of the reason.
-  var isHigh: Bool {
+  var snapshotsOverfill: Bool {
     let memory: ProcessMemory = node.process.memory
-    return node.leads && memory.systemBytes > 0 && memory.residentBytes > memory.systemBytes / 10 * 9
-      && node.engine.retiredBytes > memory.systemBytes / 16 && node.downstream.replicas.contains { $0.group != nil }
+    return memory.systemBytes > 0 && memory.residentBytes > memory.systemBytes / 10 * 9
+      && node.engine.retiredBytes > memory.systemBytes / 16
   }
+
+  var isHigh: Bool { node.leads && snapshotsOverfill && node.downstream.replicas.contains { $0.group != nil } }
 
   /// Returns whether writers must wait.
   func relieve() -> Bool {
