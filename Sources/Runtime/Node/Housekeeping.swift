@@ -9,17 +9,18 @@ final class Housekeeping: NodePart {
   private var segmentsLeft = 0
   /// When the next HTTP request may be logged, since they often come in series.
   private var nextHTTPWarning: Int64 = 0
+  private var nextMemoryWarning: Int64 = .min
   /// `DerivedData.generation` when the node last served with complete indexes.
   private var indexedGeneration: Int?
   private(set) var rates = ActivityRates()
   private(set) var capacity = Capacity()
 
   /// Called at each tick.
-  func tidyKeyspace(effort: Int, now: Int64) {
+  func tidyKeyspace(effort: Int, isMemoryShort: Bool, now: Int64) {
     ticks += 1
     engine.expireLocalKeys(limit: 2_000)
     segmentsLeft = 6_000 * effort
-    engine.compactor.tick()
+    engine.compactor.tick(isMemoryShort: isMemoryShort)
     removeExpired(now: now)
     engine.renewEpochsIfNeeded()
     engine.measureMemory(inParts: true)
@@ -89,6 +90,13 @@ final class Housekeeping: NodePart {
       .warning,
       "Possible SECURITY ATTACK detected: an HTTP request was sent to this port. A web page may be trying to run commands. "
         + "Connection from \(session.address) aborted.")
+  }
+
+  /// At most once a minute, since such pauses come in series.
+  func warnOfWaitingWriters(steadyTime: Int64) {
+    guard steadyTime >= nextMemoryWarning else { return }
+    nextMemoryWarning = steadyTime + 60_000
+    log(.warning, "Memory is nearly full, so writers wait for a member's files or full sync. Give the members more memory.")
   }
 
   func limitWrites(to memory: ProcessMemory) {

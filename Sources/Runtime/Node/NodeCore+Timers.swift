@@ -83,8 +83,9 @@ extension NodeCore {
     coordination?.observer.examine(self)
     process.vitals.note(historyEpoch: quorum?.machine?.historyEpoch ?? 0)
     housekeeping.noteIndexes(of: status)
-    housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, now: now)
+    housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, isMemoryShort: process.memory.isShort, now: now)
     checkDiskLag()
+    quorum?.following.tickEnd = engine.log.endOffset
     aof.noteBoundary(engine)
     program.positions.checkDisk(durable: aof.durableOffset, now: now)
     program.positions.checkLimits(now: now)

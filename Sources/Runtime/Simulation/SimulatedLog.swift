@@ -27,7 +27,8 @@ final class SimulatedLog {
   /// Why writes are refused.
   private(set) var failure: String?
   private var hasFailed = false
-  private var retryAt: Int64?
+  /// Nothing is appended before this time.
+  var retryAt: Int64?
   private var restartAt: Int64?
   private var restartFailures = 0
   /// nil until `noteBacklog` is called.

@@ -10,6 +10,7 @@ import argparse
 import contextlib
 import os
 import pathlib
+import random
 import sys
 import tempfile
 import time
@@ -72,6 +73,18 @@ def overwrite_during_rewrites(cluster: Cluster) -> None:
     check(cluster, "overwrites during rewrites")
 
 
+def catch_up(cluster: Cluster) -> None:
+    """A follower misses scattered overwrites, which also meet the backup's snapshot."""
+    leader = cluster.leader()
+    follower = next(host for host in NODES if host != leader)
+    requests = random.Random(1).sample(writes(265), 25_000)
+    cluster.network.cut([follower], [host for host in NODES if host != follower])
+    with Client(cluster.node(leader), 60) as client:
+        client.pipeline(requests)
+    cluster.network.heal()
+    check(cluster, "a follower that catches up")
+
+
 def send_after_blocked_command(cluster: Cluster) -> None:
     with Client(cluster.node(cluster.leader()), 60, raises=False) as client:
         client.batch([encode("BLPOP", "none", 2), encode("SET", "large", bytes(LIMIT // 2))])
@@ -109,6 +122,7 @@ def main() -> None:
         cluster.prefix = lambda: ["sh", "-c", 'mount --bind "$0" /sys/fs/cgroup && exec "$@"', group]
         with cluster:
             fill(cluster)
+            catch_up(cluster)
             overwrite_during_rewrites(cluster)
             send_after_blocked_command(cluster)
             for host in NODES:

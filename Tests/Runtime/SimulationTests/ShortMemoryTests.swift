@@ -69,6 +69,49 @@ import Testing
     #expect(client.replies(1, within: hangs ? 3000 : 500) == ["1"] && world.workingLeader === leader)
   }
 
+  @Test(arguments: [true, false])
+  func `a full member bounds the log that waits for its disk, and loses nothing`(isLeader: Bool) throws {
+    let (leader, others) = try world.settle()
+    let node = isLeader ? leader : others[0]
+    let core = try #require(node.core)
+    let client = Terminal(world, to: leader)
+    limit(node, freeMegabytes: 1)
+    node.log?.retryAt = world.now + 1500
+    for number in 0..<12 {
+      client.send(["SET k\(number) " + String(repeating: "x", count: 300_000)])
+      world.run(for: 100)
+    }
+    #expect((1 << 20..<2 << 20).contains(core.engine.log.endOffset - core.aof.cursor))
+    #expect(client.replies(12, within: 3000) == Array(repeating: "OK", count: 12))
+    world.run(for: 1000)
+    #expect(world.workingLeader === leader && others[0].digest == leader.digest)
+  }
+
+  @Test func `a follower catches up after a save that would overfill it, and in steps`() throws {
+    world.servesReplicasFromDisk = true
+    let (leader, others) = try world.settle()
+    let client = Terminal(world, to: leader)
+    client("SETRANGE k 1999999 x")
+    world.run(for: 1500)
+    world.crash(others[0].host)
+    client("SET k short")
+    for _ in 0..<6 { client("APPEND a " + String(repeating: "x", count: 500_000)) }
+    world.restart(others[0].host)
+    let core = try #require(others[0].core)
+    let snapshot = core.engine.takeSnapshot()
+    defer { core.engine.release(snapshot) }
+    _ = core.saveMoved(SaveProgress(.rdb, keysTotal: 1, startedAt: core.now), now: core.now)
+    core.process.memory.systemBytes = 32 << 20
+    limit(others[0], freeMegabytes: 1)
+    world.run(for: 2000)
+    #expect(core.isConnectedToPrimary && others[0].digest != leader.digest)
+    core.saveOver(.rdb)
+    world.run(for: 100)
+    #expect(others[0].digest != leader.digest)
+    world.run(for: 2000)
+    #expect(others[0].digest == leader.digest && world.workingLeader === leader)
+  }
+
   @Test func `large values are loaded from the log`() throws {
     let (leader, others) = try world.settle()
     let large = String(repeating: "0123456789", count: 110_000)

@@ -210,7 +210,7 @@ extension NodeCore {
     if engine.pause.isOn(.disk) {
       if lag <= aof.lagBytesMax / 2, !lacksMemory { engine.endPause(.disk) }
     } else if lacksMemory {
-      log(.warning, "Memory is nearly full, so writers wait until a member's save or full sync has ended. Give the members more memory.")
+      housekeeping.warnOfWaitingWriters(steadyTime: steadyTime)
       engine.startPause(.disk, until: .max, allCommands: false)
     } else if lag > aof.lagBytesMax {
       log(.warning, "The disk takes less than is written: \(lag) bytes wait for the append only file, and so do writers now.")

@@ -121,7 +121,7 @@ extension NodeCore {
     // Input that arrived together with the answer to PSYNC, for a link that was given up.
     if syncs.divergence != nil, !upstream.isConnected { return }
     if isStreamPaused || !stream.held.pieces.isEmpty {
-      if stream.held.add(bytes) { effects.append(.pausePrimary(link: upstream.link)) }
+      if stream.held.add(bytes, isMemoryShort: process.memory.isShort) { effects.append(.pausePrimary(link: upstream.link)) }
       return
     }
     let expander = stream.expander
@@ -225,9 +225,9 @@ extension NodeCore {
     return consumed
   }
 
-  // MARK: CLIENT PAUSE
+  // MARK: CLIENT PAUSE, and short memory
 
-  private var isStreamPaused: Bool { engine.gates.contains(.paused) && engine.pause.isOn(.client) }
+  private var isStreamPaused: Bool { engine.gates.contains(.paused) && engine.pause.isOn(.client) || SavePressure(node: self).holdsStream }
 
   /// Executes the held input when the pause is over.
   func releaseStream() {
@@ -242,7 +242,7 @@ extension NodeCore {
     stream.held = HeldStream()
     var bytes = 0
     var next = 0
-    while next < held.pieces.count, bytes < HeldStream.stepBytes, upstream.link == link, upstream.isConnected {
+    while next < held.pieces.count, bytes < HeldStream.stepBytes, upstream.link == link, upstream.isConnected, !isStreamPaused {
       let piece: [UInt8] = exchange(&held.pieces[next], with: [])
       piece.withUnsafeBytes { apply($0) }
       held.byteCount -= piece.count

@@ -48,6 +48,7 @@ struct PrimaryStream {
 }
 
 /// Input from the primary during CLIENT PAUSE. As in Redis, the data do not change meanwhile, so that they can be inspected or copied.
+/// `SavePressure` also holds it.
 struct HeldStream {
   var pieces: [[UInt8]] = []
   var byteCount = 0
@@ -58,10 +59,10 @@ struct HeldStream {
   static let stepBytes = 1 << 20
 
   /// Returns whether the limit has just been reached.
-  mutating func add(_ bytes: UnsafeRawBufferPointer) -> Bool {
+  mutating func add(_ bytes: UnsafeRawBufferPointer, isMemoryShort: Bool) -> Bool {
     pieces.append(Array(bytes))
     byteCount += bytes.count
-    guard byteCount > Self.bytesMax, !isFull else { return false }
+    guard byteCount > (isMemoryShort ? Self.stepBytes : Self.bytesMax), !isFull else { return false }
     isFull = true
     return true
   }
