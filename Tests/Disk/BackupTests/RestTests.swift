@@ -57,6 +57,13 @@ import Testing
     #expect(scene.restored() == [1, 2] && scene.restored(at: moment) == [1])
   }
 
+  @Test func `a store that lists objects but returns none is not taken for damaged`() {
+    let scene = IdleScene(hasQuorum: true)
+    scene.store.readsNothing = true
+    let error = #expect(throws: BackupError.self) { try scene.store.restore(RestoreTarget(now: scene.now)).get() }
+    #expect(error?.description.contains("the right to get objects") == true)
+  }
+
   @Test func `an emptied place is filled again without waiting for a listing`() {
     let scene = IdleScene(hasQuorum: true)
     scene.store.objects = [:]

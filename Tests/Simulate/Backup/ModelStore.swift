@@ -13,6 +13,7 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
   /// The next write keeps this share of its bytes, and fails.
   var cut: Double?
   package var refusesRemovals = false
+  package var readsNothing = false
 
   package init() {}
 
@@ -35,7 +36,7 @@ package final class ModelStore: ObjectStore, @unchecked Sendable {
 
   package func read(_ name: String) throws(BackupError) -> [UInt8] {
     guard let bytes = objects[name] else { throw BackupError("\(name) is not there") }
-    return bytes
+    return readsNothing ? [] : bytes
   }
 
   package func write(_ name: String, _ bytes: [UInt8]) throws(BackupError) {

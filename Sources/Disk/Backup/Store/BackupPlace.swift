@@ -59,7 +59,12 @@ package final class BackupPlace {
   }
 
   func read(_ object: BackupObject, in catalog: BackupCatalog, then completion: @escaping BackupCalls.Completion<[UInt8]>) {
-    calls.ask(.read(object.name), bytes: catalog.objects[object] ?? 0, completion)
+    let size: Int = catalog.objects[object] ?? 0
+    calls.ask(.read(object.name), bytes: size) { (answer: Result<[UInt8], BackupError>) in
+      // rclone takes an S3 object that it may not get for an empty folder, and succeeds.
+      guard size > 0, (try? answer.get())?.isEmpty == true else { return completion(answer) }
+      completion(.failure(BackupError("the store lists \(object.name), but does not return it: check the right to get objects", .store)))
+    }
   }
 
   /// Reads a segment, and remembers whether it is intact.
