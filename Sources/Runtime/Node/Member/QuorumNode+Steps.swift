@@ -156,7 +156,7 @@ extension QuorumNode {
       + "the others have \(machine.progressText)"
     refusals.latest = text
     refusals.unacknowledgedReplies += count
-    guard refusals.unacknowledgedLoggedAt == .min || steadyTime - refusals.unacknowledgedLoggedAt >= 5000 else { return }
+    guard refusals.unacknowledgedLoggedAt == .min || steadyTime - refusals.unacknowledgedLoggedAt >= 60_000 else { return }
     refusals.unacknowledgedLoggedAt = steadyTime
     log(.warning, text)
   }
