@@ -96,7 +96,7 @@ final class Housekeeping: NodePart {
   func warnOfWaitingWriters(steadyTime: Int64) {
     guard steadyTime >= nextMemoryWarning else { return }
     nextMemoryWarning = steadyTime + 60_000
-    log(.warning, "Memory is nearly full, so writers wait for a member's files or full sync. Give the members more memory.")
+    log(.warning, "Memory is nearly full, so writers have to wait. Give the members more memory.")
   }
 
   func limitWrites(to memory: ProcessMemory) {

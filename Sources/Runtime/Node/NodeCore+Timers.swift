@@ -84,8 +84,8 @@ extension NodeCore {
     process.vitals.note(historyEpoch: quorum?.machine?.historyEpoch ?? 0)
     housekeeping.noteIndexes(of: status)
     housekeeping.tidyKeyspace(effort: configuration.activeExpireEffort, isMemoryShort: process.memory.isShort, now: now)
+    SavePressure(node: self).tick()
     checkDiskLag()
-    quorum?.following.tickEnd = engine.log.endOffset
     aof.noteBoundary(engine)
     program.positions.checkDisk(durable: aof.durableOffset, now: now)
     program.positions.checkLimits(now: now)

@@ -267,7 +267,9 @@ package final class NodeCore {
     if program.feeds.isUsed { program.feeds.wakeAll() }
     if !program.positions.wakes.isEmpty { program.positions.wakeAll() }
     checkBackpressure()
-    if aof.isFollowing, engine.log.endOffset - aof.cursor > aof.lagBytesMax { checkDiskLag() }
+    if aof.isFollowing && engine.log.endOffset - aof.cursor > aof.lagBytesMax || quorum != nil && SavePressure(node: self).writesTooFast {
+      checkDiskLag()
+    }
     if backup.isOn { markForBackup() }
     if quorum != nil { quorumLogGrew() }
   }

@@ -57,6 +57,7 @@ import Testing
     let client = Terminal(world, to: leader)
     #expect(client("SETRANGE k 1999999 x") == "2000000")
     world.run(for: 200)
+    world.crash(others[1].host)
     let snapshot = core.engine.takeSnapshot()
     defer { core.engine.release(snapshot) }
     _ = core.saveMoved(SaveProgress(.rdb, keysTotal: 1, startedAt: core.now), now: core.now)
@@ -110,6 +111,40 @@ import Testing
     #expect(others[0].digest != leader.digest)
     world.run(for: 2000)
     #expect(others[0].digest == leader.digest && world.workingLeader === leader)
+  }
+
+  @Test(arguments: [1, 2])
+  func `one full follower falls behind during its save, but two make writers wait`(count: Int) throws {
+    let (leader, others) = try world.settle()
+    let client = Terminal(world, to: leader)
+    client("SETRANGE k 1999999 x")
+    world.run(for: 200)
+    let cores = others.prefix(count).compactMap(\.core)
+    let snapshots = cores.map { $0.engine.takeSnapshot() }
+    defer { for (core, snapshot) in zip(cores, snapshots) { core.engine.release(snapshot) } }
+    for core in cores { _ = core.saveMoved(SaveProgress(.rdb, keysTotal: 1, startedAt: core.now), now: core.now) }
+    client("SET k short")
+    for node in others.prefix(count) { limit(node, freeMegabytes: 4) }
+    world.run(for: 2000)
+    client.send(["INCR n"])
+    #expect(client.replies(1, within: 500) == (count == 1 ? ["1"] : []))
+    #expect((others[0].digest == leader.digest) == (count == 2))
+    #expect(Terminal(world, to: leader)("TERN DOCTOR").contains(count == 1 ? "it falls behind" : "writers wait"))
+    for core in cores { core.saveOver(.rdb) }
+    world.run(for: 1000)
+    #expect(Terminal(world, to: others[0])("GET n") == "1" && world.workingLeader === leader)
+  }
+
+  @Test func `a nearly full leader takes a burst of writes in steps`() throws {
+    let leader = try world.settle().leader
+    let core = try #require(leader.core)
+    let clients = (0..<12).map { _ in Terminal(world, to: leader) }
+    limit(leader, freeMegabytes: 4)
+    let start = core.engine.log.endOffset
+    for client in clients { client.send(["SET k " + String(repeating: "x", count: 300_000)]) }
+    world.run(for: 300)
+    #expect(core.engine.log.endOffset - start < 2_000_000)
+    for client in clients { #expect(client.replies(1, within: 2000) == ["OK"]) }
   }
 
   @Test func `large values are loaded from the log`() throws {

@@ -10,6 +10,14 @@ extension Coordinator {
   /// A working follower has no memory for more writes.
   package var seesSavePressure: Bool { present.contains { $0.status.outlook.hasSavePressure && $0.status.state.isWorking } }
 
+  /// The other voters are healthy, and are a quorum without this instance.
+  package var othersCanCommit: Bool {
+    let healthy: Int = votingStatuses.count {
+      $0.run != own.run && $0.state.isWorking && $0.state.report.isTrusted && $0.state.defect == nil && !$0.outlook.hasSavePressure
+    }
+    return healthy >= copiesNeeded
+  }
+
   /// Some voter could win an election, and then refuse writes or its followers. One whose disk fails would hand over.
   var mayElectUnfitLeader: Bool { votingStatuses.contains { $0.lockout != nil || $0.state.refusesWrites && !$0.state.isImpaired } }
 

@@ -13,7 +13,7 @@ extension NodeCore {
       quorum.refusals.latest = objection
       return perform(upstream.turnedAway(link: link, reason: objection, now: steadyTime))
     }
-    quorum.following.leaderEnd = leaderEnd
+    SavePressure(node: self).linkBegan(leaderEnd: leaderEnd)
     let request = quorum.requests.open(for: .handshake(link: link))
     stepQuorum { $0.welcomed(epoch: epoch, leaderEnd: leaderEnd, leaseMilliseconds: lease, isLearner: isLearner, request: request) }
   }

@@ -95,10 +95,7 @@ struct Leadership {
 struct Following {
   /// The leader's latest reported commit offset.
   var knownCommit: Int64 = -1
-  /// The end of the leader's log when the link began.
-  var leaderEnd: Int64 = -1
-  /// The end of this member's log at its last tick.
-  var tickEnd: Int64 = 0
+  var pressure: SavePressure.State = SavePressure.State()
   var lastAcknowledgement: (offset: Int64, at: Int64) = (-1, .min)
   /// The latest FACK.
   var lastSynced: (link: Int, offset: Int64) = (-1, -1)

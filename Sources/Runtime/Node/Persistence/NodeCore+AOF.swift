@@ -208,7 +208,7 @@ extension NodeCore {
     let lag = isBounded ? engine.log.endOffset - aof.cursor : 0
     let lacksMemory: Bool = SyncPressure(node: self).relieve() || SavePressure(node: self).holdsWriters
     if engine.pause.isOn(.disk) {
-      if lag <= aof.lagBytesMax / 2, !lacksMemory { engine.endPause(.disk) }
+      if lag <= aof.lagBytesMax / 2, !lacksMemory { engine.endPause(.disk, logBytesMax: SavePressure(node: self).logBytesMax) }
     } else if lacksMemory {
       housekeeping.warnOfWaitingWriters(steadyTime: steadyTime)
       engine.startPause(.disk, until: .max, allCommands: false)

@@ -30,10 +30,12 @@ struct Preflight {
   private var silentRounds: Int?
   private var hasCheckFailed: Bool = false
   private var directoryProblem: String?
+  private var saveProblem: String?
 
   mutating func advance(_ node: NodeCore) {
     MirrorObstacles(node).describe(in: &outlook)
-    outlook.hasSavePressure = SavePressure(node: node).isHigh
+    outlook.hasSavePressure = SavePressure(node: node).asksWritersToWait
+    saveProblem = SavePressure(node: node).defect
     if node.steadyTime >= dueAt || followerCount != node.engine.derived.followers.count {
       followerCount = node.engine.derived.followers.count
       outlook.collections = CollectionStatus.text(of: node.status.collections)
@@ -62,6 +64,7 @@ struct Preflight {
   private var defect: String? {
     if let directoryProblem { return directoryProblem }
     if silentRounds ?? 0 >= Self.silentRoundsMax { return "has a disk that does not answer" }
+    if let saveProblem { return saveProblem }
     return lacksMemory ? "has too little memory to spare. Give it more, or delete keys" : nil
   }
 

@@ -85,7 +85,9 @@ extension Engine {
   }
 
   /// Ends the pause for a purpose. After the last one, waiting commands are executed in order of arrival.
-  package func endPause(_ purpose: Pause.Purpose = .client) {
+  ///
+  /// - Parameter logBytesMax: once the waiting commands have logged more, writers are paused again
+  package func endPause(_ purpose: Pause.Purpose = .client, logBytesMax: Int = .max) {
     guard gates.contains(.paused), pause.isOn(purpose) else { return }
     // Waiting commands must not become part of the present transaction.
     guard hostTransaction.depth == 0 else {
@@ -96,12 +98,18 @@ extension Engine {
     guard !pause.isOn else { return }
     gates.remove(.paused)
     let waiting = pause.waiting
+    let logStart: Int64 = log.endOffset
     pause = Pause()
     // Their changes do not count as those of the client whose command ends the pause.
     let caller = tracking.tracker
     tracking.tracker = nil
     defer { tracking.tracker = caller }
     for (session, arguments) in waiting where session.gates.contains(.blocked) && !session.gates.contains(.closing) {
+      guard log.endOffset - logStart <= logBytesMax else {
+        if !pause.isOn(purpose) { startPause(purpose, until: .max, allCommands: false) }
+        pause.waiting.append((session, arguments))
+        continue
+      }
       session.gates.remove(.blocked)
       session.blocked = nil
       execute(session, arguments)
