@@ -53,6 +53,25 @@ import Testing
     try await expect(answers, asOnNode: seed)
   }
 
+  @Test func `of many partitions that race for the same values, one wins`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let store = try await world.connect().store
+      try await withThrowingTaskGroup(of: Void.self) { group in
+        for event in 0..<10 {
+          group.addTask {
+            do {
+              try await store.transaction { db in
+                for n in 0..<10 { try db.insert(Guest(id: 100 * event + n, event: event, seat: n, badge: n)) }
+              }
+            } catch let error as TernError { #expect(error.code == .duplicate) }
+          }
+        }
+        try await group.waitForAll()
+      }
+      #expect(try await store.collection(Guest.self).count(.leader) == 10)
+    }
+  }
+
   @Test func `on a single server`() async throws {
     let server = try RedisServer(port: try FreePorts.one())
     try await expect(try await Self.answers(seed: 3, on: try await RedisClusterKeyspace(["127.0.0.1:\(server.port)"])), asOnNode: 3)

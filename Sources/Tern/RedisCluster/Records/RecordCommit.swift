@@ -49,7 +49,9 @@ struct RecordCommit {
       await attempts.giveBack()
       if let outcome { return outcome }
       guard cluster.uptime < end else { break }
-      if number > 1 { try await cluster.backOff(after: number) }
+      // Rivals revoke each other's claims, so one of them needs the time for a whole attempt.
+      let pause: Duration = .milliseconds(cluster.random() % (1 << UInt64(min(number, 10))))
+      if number > 1 { try await cluster.pause(for: min(pause, (end - cluster.uptime) / 2)) }
     }
     throw TernError(.conflict, "others have claimed the same unique values during each attempt, and nothing was applied")
   }
