@@ -153,7 +153,7 @@ package final class MirrorMachine: @unchecked Sendable {
     _ completion: @escaping @Sendable (Result<Int64, ServerFailure>) -> Void
   ) {
     func refuse(_ reason: String) { completion(.failure(ServerFailure(description: reason))) }
-    guard case .switched(let path) = state else { return refuse("clients are served here; nothing has to return") }
+    guard case .switched(let path) = state else { return refuse("nothing has to return, or this instance does not lead") }
     if let obstacle = context.returnObstacle { return refuse(obstacle) }
     guard path.attempt == nil else { return refuse("a return is under way") }
     let hold: Int64 = min(hold, Self.millisecondsMax)
