@@ -18,6 +18,15 @@ struct RecordMigration {
   /// Returns when the collection has this program's layout, and whether this call has given it that.
   func run() async throws -> Bool {
     let own: String = Self.mark + String(cluster.random(), radix: 36)
+    do { return try await run(as: own) } catch {
+      // Otherwise all processes would wait for the lease. A cancelled task cannot send anything.
+      let lease: (key: [UInt8], token: ClaimToken) = (placement.layoutKey, ClaimToken(Array(own.utf8)))
+      if Task.isCancelled { Task { [cluster] in await cluster.release([lease]) } } else { await cluster.release([lease]) }
+      throw error
+    }
+  }
+
+  private func run(as own: String) async throws -> Bool {
     while true {
       let text: String? = try await ask(KeyspaceRequest("GET").value(key)).string
       if text == placement.layoutText { return false }
