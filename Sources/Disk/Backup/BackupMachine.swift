@@ -177,7 +177,7 @@ package final class BackupMachine {
       status.idleEnd = writers?.shipper.idleEnd ?? -1
       status.waitingMilliseconds = writers == nil ? seeking.map { (calls.steady - $0.since) / 1000 * 1000 } ?? 0 : 0
       status.error = problem(turn)
-      if let session = writers?.session, session.hasSnapshot, session.wroteAt != nil {
+      if let writers, writers.session.hasSnapshot, writers.shipper.hasReachedMark {
         status.isCurrent = true
         seeking = nil
       }

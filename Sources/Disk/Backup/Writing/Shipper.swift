@@ -6,6 +6,8 @@ final class Shipper {
   private let plants: BackupPlants
   private(set) var attempts: Attempts = Attempts(pauseMax: 5000)
   private(set) var isBusy: Bool = false
+  /// An upload has reached the end of a transaction. The log before that may be older than a restart, so its lag is unknown.
+  private(set) var hasReachedMark: Bool = false
   private var hasDrained: Bool = false
   private var lookedAt: Int64 = .min / 2
   /// As of the last segment.
@@ -180,6 +182,7 @@ final class Shipper {
       session.cursor = object.end
       session.lastTime = max(session.lastTime, object.lastTime)
       session.wroteAt = beganAt
+      if object.form != .open { hasReachedMark = true }
       // Others only see the writes to a timeline that has a snapshot, but they cannot complete a snapshot of their own unseen.
       session.confirmedAt = session.confirmedAt.map { max($0, beganAt) }
       session.isOver = object.isRelease
