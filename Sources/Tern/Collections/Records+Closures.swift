@@ -113,8 +113,10 @@ extension Writer {
   /// See ``RecordCollection/insert(_:expiresIn:)``. A type with a unique index needs its collection, as queries do.
   public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     let schema: RecordSchema<Value> = try reader.schema()
-    let key: RecordSchema<Value>.Key = try reader.key(record.id, schema)
-    guard reader.slotWatch?.isTakenElsewhere(key.name) != true, !exists(key.name) else { throw TernError.exists(key.name) }
+    let key: Bytes = try schema.key(record.id).name
+    if try reader.isTakenElsewhere(key, schema) { throw TernError.exists(key) }
+    reader.note(record: key, schema)
+    if exists(key) { throw TernError.exists(key) }
     try put(withOwnID: record, lifetime, schema)
   }
 
@@ -142,17 +144,13 @@ extension Writer {
 
   /// See ``RecordCollection/upsert(_:expiresIn:)``.
   public borrowing func upsert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
-    let key: RecordSchema<Value>.Key = try put(withOwnID: record, lifetime, try reader.schema())
-    reader.slotWatch?.noteUpserted(key.name)
+    try put(withOwnID: record, lifetime, try reader.schema())
   }
 
-  @discardableResult
-  private borrowing func put<Value>(withOwnID record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws
-    -> RecordSchema<Value>.Key
-  {
+  private borrowing func put<Value>(withOwnID record: Value, _ lifetime: Duration?, _ schema: RecordSchema<Value>) throws {
+    try reader.checkIDOnCopies(of: record, schema)
     let key: RecordSchema<Value>.Key = try put(record, lifetime, schema)
     if let use: IDUse = schema.idUse(of: key) { raise(use.counter, to: use.last) }
-    return key
   }
 
   @discardableResult

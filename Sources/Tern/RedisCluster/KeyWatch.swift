@@ -94,9 +94,6 @@ package final class KeyWatch {
   /// Notes a key that the closure has replaced or removed.
   func noteOverwritten(_ key: UnsafeRawBufferPointer) { coverage?.overwritten.insert(Bytes(Array(key))) }
 
-  /// Notes a record that the closure has written without asking whether it existed.
-  func noteUpserted(_ key: Bytes) { coverage?.upserted.append(CopyCoverage.Lack(position: keys.count, key: key)) }
-
   /// Whether a record in another bucket has this key, so that the closure cannot insert one.
   func isTakenElsewhere(_ key: Bytes) -> Bool { coverage?.copies.takenElsewhere.contains(key.array) == true && !known.contains(key) }
 

@@ -12,34 +12,55 @@ import Testing
     var id: Int, event: Int, seat: Int, badge: Int
   }
 
-  /// Each transaction deletes a guest, and then tries to write three others.
+  private struct Refusal: Error { let results: [String] }
+
+  private static func isWritten(_ write: () throws -> Void) throws -> Bool {
+    do { try write() } catch let error as TernError where error.code == .duplicate { return false }
+    return true
+  }
+
+  /// Each transaction deletes a guest, and then tries to write three. It may remove them again, count, or throw.
   private static func answers(seed: UInt64, on store: any KeyspaceLeading) async throws -> [String] {
     let guests = store.collection(Guest.self)
     var random = SplitMix64(seed: seed)
     var answers: [String] = []
     func number(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
-    for _ in 0..<40 {
+    for _ in 0..<60 {
       let event = number(2)
-      let ids = (1...6).map { 100 * event + $0 }.shuffled(using: &random)
-      let new = ids.suffix(3).map { Guest(id: $0, event: event, seat: number(8), badge: number(16)) }
-      let answer: [String] = try await store.transaction { db in
-        try db.delete(Guest.self, id: ids[0])
-        var results: [String] = []
-        for guest in new {
-          do {
-            if try db.update(Guest.self, id: guest.id, { $0 = guest }) == nil { try db.insert(guest) }
-            results.append("written")
-          } catch let error as TernError where error.code == .duplicate { results.append("duplicate") }
+      let own = Guest.where(\.event == event)
+      let steps = (0..<3).map { _ in (number(5), Guest(id: 1 + number(24), event: event, seat: number(8), badge: number(16))) }
+      let (leaving, isRefused) = (number(8), number(3) == 0)
+      do {
+        answers += try await store.transaction { db in
+          try db.delete(own.where(\.seat == leaving))
+          var results: [String] = []
+          for (kind, guest) in steps {
+            let isWritten = try isWritten {
+              switch kind {
+              case 0: try db.update(own.where(\.seat == guest.seat)) { $0.badge = guest.badge }
+              case 1: try db.upsert(Guest(id: 100 + guest.id % 3 * 2 + event, event: event, seat: guest.seat, badge: guest.badge))
+              default: try db.insert(guest)
+              }
+              if kind == 2 { try db.delete(guest) }
+            }
+            results.append(isWritten ? "written" : "duplicate")
+            guard kind % 2 == 1 else { continue }
+            let count = try db.count(of: own.where(\.seat == guest.seat))
+            #expect(count <= 1, "seed \(seed)")
+            results.append("\(count)")
+          }
+          if isRefused { throw Refusal(results: results) }
+          return results
         }
-        return results
-      }
-      answers += answer
+      } catch let refusal as Refusal { answers += refusal.results }
     }
     return answers + ["\(try await guests.all(.leader))"]
   }
 
   private func expect(_ answers: [String], asOnNode seed: UInt64) async throws {
-    let node = try Node(configuration: Node.Configuration())
+    var configuration = Node.Configuration()
+    configuration.slotCheck = .refuse
+    let node = try Node(configuration: configuration)
     try node.start()
     defer { node.stop() }
     #expect(try await Self.answers(seed: seed, on: node.leader) == answers, "seed \(seed)")
@@ -51,6 +72,38 @@ import Testing
     nonisolated(unsafe) var answers: [String] = []
     try ModelWorld(seed: seed).run { answers = try await Self.answers(seed: seed, on: try await $0.connect().store) }
     try await expect(answers, asOnNode: seed)
+  }
+
+  @Test func `a repeated count does not include a duplicate`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let store = try await world.connect().store
+      try await store.collection(Guest.self).insert(Guest(id: 1, event: 1, seat: 1, badge: 1))
+      for (id, seat, badge) in [(1, 2, 2), (2, 1, 2), (2, 2, 1)] {
+        try await store.transaction { db in
+          for _ in 0..<2 {
+            let count = try db.count(of: Guest.where(\.event == 1))
+            #expect(count == 1)
+            _ = try Self.isWritten { try db.insert(Guest(id: id, event: 1, seat: seat, badge: badge)) }
+          }
+        }
+      }
+    }
+  }
+
+  @Test func `an import learns of all its duplicates in a few runs`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let store = try await world.connect().store
+      for n in 0..<80 where n % 4 < 3 {
+        let rival = Guest(id: n % 4 == 0 ? n : 1000 + n, event: n % 4 == 1 ? 1 : 2, seat: n, badge: n % 4 == 2 ? n : 1000 + n)
+        try await store.collection(Guest.self).insert(rival)
+      }
+      var runs = 0
+      let written = try await store.transaction { db in
+        runs += 1
+        return try (0..<80).filter { n in try Self.isWritten { try db.insert(Guest(id: n, event: 1, seat: n, badge: n)) } }
+      }
+      #expect(written == (0..<80).filter { $0 % 4 == 3 } && runs <= 5)
+    }
   }
 
   @Test func `of many partitions that race for the same values, one wins`() throws {

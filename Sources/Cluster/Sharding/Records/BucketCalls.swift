@@ -20,11 +20,13 @@ extension RecordPlacement {
   }
 
   /// The command and its bounds.
-  func words(of source: Plan.Source) -> [[UInt8]] { words(tree: source.tree, source.range, isDescending: source.isDescending) }
+  func words(of source: Plan.Source) -> [[UInt8]] {
+    Self.words(head: head(tree: source.tree), source.range, isDescending: source.isDescending)
+  }
 
-  func words(tree: Int, _ range: ByteRange, isDescending: Bool) -> [[UInt8]] {
-    let lower: [UInt8] = Array("[".utf8) + head(tree: tree) + range.lower
-    let upper: [UInt8] = Array("(".utf8) + head(tree: tree) + range.upper
+  static func words(head: [UInt8], _ range: ByteRange, isDescending: Bool) -> [[UInt8]] {
+    let lower: [UInt8] = Array("[".utf8) + head + range.lower
+    let upper: [UInt8] = Array("(".utf8) + head + range.upper
     return isDescending ? [Array("ZREVRANGEBYLEX".utf8), upper, lower] : [Array("ZRANGEBYLEX".utf8), lower, upper]
   }
 

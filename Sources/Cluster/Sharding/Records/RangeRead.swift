@@ -26,18 +26,25 @@ package struct RangeRead: Hashable, Sendable {
 
   package let placement: RecordPlacement
   package let bucket: Int
-  /// nil for the records that cannot be read.
+  /// nil unless it belongs to a query's plan.
   package let source: Plan.Source?
   package let extent: Extent
   let words: [[UInt8]]
 
-  package init(_ source: Plan.Source?, _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
+  package init(_ source: Plan.Source, _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
+    self.init(source, bounds: placement.words(of: source), extent, in: bucket, placement)
+  }
+
+  /// The entries with a head: see `BucketScript`.
+  package init(head: [UInt8], _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
+    self.init(nil, bounds: RecordPlacement.words(head: head, .all, isDescending: false), extent, in: bucket, placement)
+  }
+
+  private init(_ source: Plan.Source?, bounds: [[UInt8]], _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
     self.placement = placement
     self.bucket = bucket
     self.source = source
     self.extent = extent
-    let bounds: [[UInt8]] =
-      source.map { placement.words(of: $0) } ?? placement.words(tree: RecordPlacement.unreadableTree, .all, isDescending: false)
     let limit: [UInt8] =
       switch extent {
       case .count: Array("count".utf8)
@@ -48,6 +55,17 @@ package struct RangeRead: Hashable, Sendable {
   }
 
   package var indexKey: [UInt8] { placement.indexKey(bucket) }
+
+  /// Differs between any two ranges.
+  package var name: [UInt8] { Array(words.joined()) }
+
+  /// Its state if it has no entries.
+  package var emptyState: State {
+    State(fingerprint: extent == .count ? ServerScript.text(0) : ServerScript.fingerprint([]), count: 0, lastEntry: [])
+  }
+
+  /// Whether it may have more entries than were read.
+  package func isCut(in state: State) -> Bool { if case .first(let limit) = extent { state.count >= limit } else { false } }
 
   package static func == (a: RangeRead, b: RangeRead) -> Bool { a.words == b.words }
 

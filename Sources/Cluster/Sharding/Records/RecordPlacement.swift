@@ -126,7 +126,7 @@ package struct RecordPlacement: Sendable {
   }
 
   /// Has the records that this version of the program cannot read.
-  static let unreadableTree: Int = 3
+  package static let unreadableTree: Int = 3
 
   package func head(tree: Int) -> [UInt8] { schema.clusterLayout.version + [UInt8(truncatingIfNeeded: tree)] }
 

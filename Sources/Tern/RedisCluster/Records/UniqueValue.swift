@@ -4,19 +4,29 @@ internal import TernSharding
 
 /// A record's values in one unique index.
 struct UniqueValue: Hashable {
-  private let bytes: [UInt8]
+  /// Of its holder's entry: see `BucketScript`.
+  private let head: [UInt8]
+  private let collection: String
   fileprivate let index: String
 
   /// For an index that includes the partition key, or of a collection in one slot.
   init(head: [UInt8], _ placement: RecordPlacement) {
-    bytes = placement.layoutKey + head
+    self.head = head
+    collection = placement.layout.name
     index = placement.uniqueIndexName(ofHead: head)
   }
 
   init(_ claim: RecordPlacement.Claim, _ placement: RecordPlacement) {
-    bytes = claim.key
+    head = Array("c".utf8) + claim.key
+    collection = placement.layout.name
     index = claim.index.map { placement.layout.name(of: placement.layout.indexes[$0]) } ?? "id"
   }
+
+  /// nil if only records of one bucket can have the value.
+  var claimKey: [UInt8]? { head.first == UInt8(ascii: "c") ? Array(head.dropFirst()) : nil }
+
+  /// The records of a bucket that have the value.
+  func holders(in bucket: Int, _ placement: RecordPlacement) -> RangeRead { RangeRead(head: head, .all, in: bucket, placement) }
 
   static func all(of record: PlacedRecord) -> [UniqueValue] {
     record.heads.filter { $0.first == UInt8(ascii: "u") }.map { UniqueValue(head: $0, record.placement) }

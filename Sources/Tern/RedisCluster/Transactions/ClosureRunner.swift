@@ -15,6 +15,9 @@ struct RunRecord {
   fileprivate(set) var messages: [[[UInt8]]] = []
   /// The keys that it has changed, with their new values if these are strings.
   fileprivate(set) var changed: [[UInt8]: SlotCommit.State] = [:]
+
+  /// Whether it has left a value of its own at a record's key.
+  func hasWritten(_ key: Bytes) -> Bool { coverage.isIncomplete ? coverage.overwritten.contains(key) : changed[key.array]?.string != nil }
 }
 
 /// Runs closures and commands of the program for a store that cannot run Swift: on copies of their keys, in this process.

@@ -15,9 +15,9 @@ struct ClusterTransaction {
   private let end: Duration
   private var copies: SlotCopies = SlotCopies()
   private var locations: RecordLocations = RecordLocations()
-  /// Records that the closure adds, and whose ids may belong to another bucket.
-  private var suspects: Set<Bytes> = []
-  private var lastLack: CopyCoverage.Lack?
+  private var readAhead: ReadAhead = ReadAhead()
+  /// The last run, if a reading has followed it.
+  private var last: (run: RunRecord, difference: SlotAttempt.Difference)?
   /// The server's time in the last reply.
   private var now: Int64?
   private var turn: Int?
@@ -34,7 +34,13 @@ struct ClusterTransaction {
       let now: Int64 = if let now = transaction.now { now } else { try await cluster.serverTime(until: transaction.end) }
       let coverage = CopyCoverage(transaction.copies, referring: cluster.referringSchemas, trustsCounts: trustsCounts)
       let run: ClosureRunner.Run<Value> = try cluster.runner.run(coverage, now: now, isRedisCluster: cluster.isRedisCluster, body)
-      if try await transaction.complete(run.record) { return try run.result.get() }
+      let isComplete: Bool
+      do { isComplete = try await transaction.complete(run.record) } catch let error as TernError {
+        // The time limit ends some request, but that server is not at fault.
+        let isTooLong: Bool = error.code == .unavailable && cluster.uptime >= transaction.end && transaction.readAhead.isLong
+        throw isTooLong ? transaction.timeout : error
+      }
+      if isComplete { return try run.result.get() }
     }
   }
 
@@ -65,20 +71,18 @@ struct ClusterTransaction {
   /// Returns false if the closure must run again.
   private nonisolated(nonsending) mutating func complete(_ run: RunRecord) async throws -> Bool {
     if run.watch.hasUnnamedKeys, !run.coverage.isIncomplete { throw TernError.unnamedKeys }
-    if try await openCollections(of: run) || findsNewName(in: run) { return false }
+    let varies: Bool = findsVariation(in: run)
+    if try await openCollections(of: run) || varies { return false }
     try await searchElsewhere(run.coverage.referrerSearches)
-    let found: SlotCopies.States = try await locate(in: run)
+    let unlocated: [Bytes] = run.watch.keys.filter { locations.buckets[$0] == nil && !run.hasWritten($0) }
+    let found: SlotCopies.States = try await locations.locate(unlocated, in: run.watch, until: end)
+    if noteRivals(among: found, of: run) { return false }
     if !found.isEmpty, run.watch.keys.count == 1, run.coverage.ranges.isEmpty {
       copies.replace(by: found, isFresh: true)
       return false
     }
-    copies.taken.formUnion(found.keys.map(\.key))
-    // The next run skips a new id that belongs to a record elsewhere, and refuses one of the closure's own.
-    let rivals: [Place] = found.keys.filter { run.changed[$0.key]?.string != nil }
-    for place in rivals { copies.noteRival(at: place) }
-    if !rivals.isEmpty { return false }
     let hasUnreadRecord: Bool = run.watch.keys.contains { (locations.buckets[$0] ?? nil) != nil && copies.states[Place($0.array)] == nil }
-    let isQuestion: Bool = run.coverage.isIncomplete || hasUnreadRecord
+    let isQuestion: Bool = run.coverage.isIncomplete || !run.coverage.lackedRanges.isEmpty || hasUnreadRecord || readAhead.wantsCollections
     let attempt: SlotAttempt = try SlotAttempt(run, copies, locations, isQuestion: isQuestion, on: cluster)
     if turn == nil, let slot: Int = attempt.slot {
       try await cluster.turns.begin(slot, within: end - cluster.uptime)
@@ -89,7 +93,14 @@ struct ClusterTransaction {
       // The present values may lead the closure to other keys.
       let question: SlotAttempt = attempt.questionInFirstSlot
       guard !question.isConfirmed(by: copies) else { throw conflict }
-      return try await send(question, of: run)
+      _ = try await send(question, of: run)
+      if last?.difference == .nothing { throw conflict }
+      return false
+    }
+    if !isQuestion, !run.coverage.writes.values.isEmpty {
+      // The commit only claims the values that remain.
+      let claimed: Set<UniqueValue> = Set(attempt.commit.records.flatMap { UniqueValue.all(of: $0.record) })
+      if try await findsHolders(of: run.coverage.writes.values.filter { !claimed.contains($0.value) }) { return false }
     }
     if !isQuestion, !attempt.commit.hasCommands, attempt.commit.records.isEmpty, attempt.isConfirmed(by: copies) { return true }
     return try await send(attempt, of: run)
@@ -116,12 +127,15 @@ struct ClusterTransaction {
     return lacked || cluster.referringSchemas.count > run.coverage.referring.count
   }
 
-  /// Notices that the closure lacks another key where the last run's turned out to be absent: see `SlotCopies.newNames`.
-  private mutating func findsNewName(in run: RunRecord) -> Bool {
-    guard let last: CopyCoverage.Lack = exchange(&lastLack, with: run.coverage.firstLack), let lack: CopyCoverage.Lack = lastLack,
-      lack.position == last.position, !run.watch.keys.contains(last.key), copies.states[Place(last.key.array)]?.bytes.isEmpty == true
-    else { return false }
-    return copies.newNames.insert(lack.position).inserted
+  /// Notices that the closure asks for other things than in its last run, although its data are the same.
+  private mutating func findsVariation(in run: RunRecord) -> Bool {
+    guard let (earlier, difference) = exchange(&last, with: nil), difference <= .lackedRanges else { return false }
+    for case .query(let number) in run.coverage.lacks.keys where number < earlier.coverage.queries.count {
+      let old: [RangeRead] = earlier.coverage.queries[number]
+      guard !run.coverage.queries.contains(old) else { continue }
+      if copies.windows.open(between: old, and: run.coverage.queries[number], limit: readAhead.recordsMax) { return true }
+    }
+    return difference == .nothing && copies.newNames.learn(from: earlier, and: run)
   }
 
   /// Throws if a record in another slot refers to a removed one. No such reference can be added, so this need not be part of the script.
@@ -141,25 +155,25 @@ struct ClusterTransaction {
     }
   }
 
-  /// Looks for the records of partitioned collections whose buckets the run does not show. Returns those that it has found.
-  private nonisolated(nonsending) mutating func locate(in run: RunRecord) async throws -> SlotCopies.States {
-    var wanted: [(key: Bytes, records: ClusterRecords)] = []
-    for key in run.watch.keys where locations.buckets[key] == nil {
-      let isWritten: Bool = run.coverage.isIncomplete ? run.coverage.overwritten.contains(key) : run.changed[key.array]?.string != nil
-      guard !isWritten || suspects.remove(key) != nil, let records: ClusterRecords = locations.collection(of: key, in: run.watch) else {
-        continue
-      }
-      if records.placement.isPartitioned { wanted.append((key, records)) }
+  /// Returns whether one of these records has an id that the run has written. The next run skips a new id, and refuses one of its own.
+  private mutating func noteRivals(among found: SlotCopies.States, of run: RunRecord) -> Bool {
+    copies.taken.formUnion(found.keys.map(\.key))
+    let rivals: [Bytes] = found.keys.map { Bytes($0.key) }.filter { key in
+      run.coverage.writes.buckets[key].map { $0 != locations.buckets[key] } ?? run.hasWritten(key)
     }
-    let results: [ClusterRecords.Found?] = try await wanted.concurrentMap { [end] in
-      try await $0.records.find($0.key.array, withExpiry: true, until: end)
+    for key in rivals { copies.noteRival(at: Place(key.array)) }
+    return !rivals.isEmpty
+  }
+
+  /// Returns whether a record in another bucket has one of these values. The next run knows all such records.
+  private nonisolated(nonsending) mutating func findsHolders(of values: [AssumedWrites.Value]) async throws -> Bool {
+    let open: [AssumedWrites.Value] = values.filter { $0.value.claimKey != nil && copies.holders[$0.value] == nil }
+    for value in open { try await locations.collections[ObjectIdentifier(value.range.placement.schema)]?.completeClaims() }
+    let holders: [Duplicate.Holder?] = try await open.concurrentMap { [cluster, end] in
+      try await $0.holderElsewhere(on: cluster, until: end)
     }
-    var states: SlotCopies.States = [:]
-    for (key, found) in zip(wanted.map(\.key), results) {
-      locations.buckets[key] = .some(found?.bucket)
-      if let found { states[Place(key.array)] = SlotCommit.State(bytes: Array("s".utf8) + found.value, expiry: found.expiry) }
-    }
-    return states
+    for (value, holder) in zip(open, holders) { copies.holders[value.value] = holder }
+    return holders.contains { $0 != nil }
   }
 
   /// Returns whether an earlier transaction of this process has left values that the run has not had.
@@ -167,7 +181,7 @@ struct ClusterTransaction {
     var hasNew: Bool = false
     for place in attempt.places where copies.states[place] == nil && run.watch.records[Bytes(place.key)] == nil {
       guard let moment: SlotCopies.States = cluster.guesses.moment(with: place) else { continue }
-      if !copies.isFresh, copies.states.isEmpty, place.key == run.coverage.firstLack?.key.array {
+      if !copies.isFresh, copies.states.isEmpty, place.key == run.coverage.lackedKey {
         copies.replace(by: moment, isFresh: false)
         hasNew = true
       } else if copies.assumed[place] == nil {
@@ -188,48 +202,63 @@ struct ClusterTransaction {
       if records.placement.layout.hasUniqueIndex, !onlyRemoves { throw records.error(key) }
       try await records.note(key)
     }
-    let isConflict: Bool = !attempt.commit.isQuestion && copies.isFresh && attempt.isConfirmed(by: copies)
-    switch try await RecordCommit.perform(attempt.commit, on: cluster, until: end) {
+    var request: SlotAttempt = attempt
+    let collections: [RangeRead] = attempt.commit.isQuestion ? readAhead.extend(&request, of: run, locations) : []
+    var isConflict: Bool = false
+    switch try await RecordCommit.perform(request.commit, on: cluster, until: end) {
     case .applied:
       for (key, records) in unindexed { try? await records.note(key) }
       let keys: [Place] = attempt.places.filter { run.watch.records[Bytes($0.key)] == nil }
       cluster.guesses.note(keys.map { ($0, run.changed[$0.key] ?? copies[$0]) })
       return true
     case .taken(let key):
-      // The id belongs to a record in another bucket.
-      locations.buckets[Bytes(key)] = nil
-      suspects.insert(Bytes(key))
+      // The id belongs to a record in another bucket, and so may those of the other new records.
+      let others: [[UInt8]] = attempt.commit.records.filter { $0.mode == .new && $0.record.key != key }.map(\.record.key)
+      let found: SlotCopies.States = try await locations.locate(([key] + others).map { Bytes($0) }, in: run.watch, until: end)
+      isConflict = !noteRivals(among: found, of: run)
     case .duplicate(let duplicate):
       // The next run gets the error from its write, and can catch it.
       let isNew: Bool = copies.holders.updateValue(duplicate.holder, forKey: duplicate.value) != duplicate.holder
-      guard isNew, cluster.uptime < end else { throw duplicate.error }
-    case .changed(let reading): take(reading, for: attempt, of: run)
+      guard isNew else { throw duplicate.error }
+      _ = try await findsHolders(of: run.coverage.writes.values)
+    case .changed(let reading):
+      let difference: SlotAttempt.Difference = attempt.difference(of: reading, from: run.coverage)
+      isConflict = difference == .conflict && !attempt.commit.isQuestion
+      if !isConflict { readAhead.note(reading, for: attempt, of: run) }
+      last = (run, difference)
+      copies.replace(by: states(in: reading, for: request, of: run), ranges: reading.ranges, collections: collections, isFresh: true)
+      now = reading.time
     }
     conflicts += isConflict ? 1 : 0
-    guard cluster.uptime < end else {
-      if conflicts == 0 { throw TernError(.unavailable, "the closure has not got all its keys in time, and nothing was applied") }
-      throw TernError(.conflict, "the keys of the command changed during each of \(conflicts) attempts")
-    }
+    guard cluster.uptime < end else { throw timeout }
     // Other processes compete for the keys, and some of them come later.
     if isConflict, conflicts > 1 { try await cluster.backOff(after: conflicts) }
     return false
   }
 
-  private mutating func take(_ reading: SlotReading, for attempt: SlotAttempt, of run: RunRecord) {
+  private var timeout: TernError {
+    guard conflicts == 0 else { return TernError(.conflict, "the keys of the command changed during each of \(conflicts) attempts") }
+    let advice: String = readAhead.isLong ? ": read many keys with mget or one query, and choose random values before the closure" : ""
+    return TernError(
+      .unavailable,
+      "the closure has not got all its keys in time, after \(readAhead.readingCount) round trips, and nothing was applied\(advice)")
+  }
+
+  /// Also notes the buckets of the records.
+  private mutating func states(in reading: SlotReading, for attempt: SlotAttempt, of run: RunRecord) -> SlotCopies.States {
     var states: SlotCopies.States = [:]
     for key in run.watch.keys where locations.buckets[key] == .some(nil) { states[Place(key.array)] = .absent(Place(key.array)) }
     for (i, state) in zip(attempt.places.indices, reading.states) {
       let place: Place = attempt.places[i]
       states[place] = state
-      guard !state.bytes.isEmpty, run.watch.records[Bytes(place.key)] != nil else { continue }
+      guard !state.bytes.isEmpty, attempt.commit.seen[i].place != place else { continue }
       if let bucket: Int = Bucket.split(attempt.commit.seen[i].place.key)?.bucket { locations.buckets[Bytes(place.key)] = bucket }
     }
     for record in reading.records where !record.state.bytes.isEmpty {
       states[Place(record.key)] = record.state
       locations.buckets[Bytes(record.key)] = record.bucket
     }
-    copies.replace(by: states, ranges: reading.ranges, isFresh: true)
-    now = reading.time
+    return states
   }
 }
 

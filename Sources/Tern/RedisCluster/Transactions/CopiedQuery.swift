@@ -33,9 +33,8 @@ struct CopiedQuery<Value: Record> {
         _ = try require(plan.sources, .all)
         return 0
       }
-      let unread: [CopyCoverage.Lack] = coverage.takeUnreadUpserts()
-      let counted: [(range: RangeRead, state: RangeRead.State)] = try require(plan.sources, .count)
-      for lack in unread { try coverage.require(lack.key, fields: nil, at: lack.position) }
+      let counted: [CopyCoverage.CopiedRange] = try require(plan.sources, .count)
+      if let bucket { try coverage.requireRivals(in: bucket, placement) }
       return counted.reduce(0) { $0 &+ $1.state.count &- (coverage.copiedCounts[$1.range] ?? 0) }
     }
   }
@@ -46,7 +45,7 @@ struct CopiedQuery<Value: Record> {
     let sources: [Plan.Source] = plan.sources.map { source in after.map { source.part(.after, $0) } ?? source }
     var batch: Int = limit
     while plan.isOrdered, batch < 1 << 20 {
-      let cut: [(range: RangeRead, state: RangeRead.State)] = try require(sources, .first(batch)).filter { $0.state.count >= batch }
+      let cut: [CopyCoverage.CopiedRange] = try require(sources, .first(batch)).filter { $0.state.count >= batch }
       guard !cut.isEmpty else { return }
       let ends: [[UInt8]] = cut.compactMap { part in part.range.source.flatMap { placement.sortKey(ofEntry: part.state.lastEntry, in: $0) }
       }
@@ -59,15 +58,14 @@ struct CopiedQuery<Value: Record> {
   }
 
   /// Also needs the records that cannot be read, any of which may match.
-  private func require(_ sources: [Plan.Source], _ extent: RangeRead.Extent) throws(TernError) -> [(
-    range: RangeRead, state: RangeRead.State
-  )] {
+  private func require(_ sources: [Plan.Source], _ extent: RangeRead.Extent) throws(TernError) -> [CopyCoverage.CopiedRange] {
     var ranges: [RangeRead] = []
     if let bucket {
       ranges = sources.map { RangeRead($0, extent, in: bucket, placement) }
-      ranges.append(RangeRead(nil, search.skipsUnreadable ? .all : .first(1), in: bucket, placement))
+      let unreadable: [UInt8] = placement.head(tree: RecordPlacement.unreadableTree)
+      ranges.append(RangeRead(head: unreadable, search.skipsUnreadable ? .all : .first(1), in: bucket, placement))
     }
-    return zip(ranges, try coverage.require(ranges, of: search.schema)).dropLast().map { (range: $0, state: $1) }
+    return try coverage.require(ranges, of: search.schema).filter { $0.range.source != nil }
   }
 }
 

@@ -7,11 +7,7 @@ internal import TernSharding
 /// The closure is synchronous, and its thread must not wait for the network. So the call throws, the run is discarded whatever the closure
 /// does with the error, and the next run has the copy.
 final class CopyCoverage {
-  struct Lack {
-    /// Among the closure's keys.
-    let position: Int
-    let key: Bytes
-  }
+  typealias CopiedRange = (range: RangeRead, state: RangeRead.State)
 
   /// A search for the records that refer to a removed one.
   struct ReferrerSearch {
@@ -27,20 +23,20 @@ final class CopyCoverage {
   let trustsCounts: Bool
   /// For each range that was only counted, how many of its records had a copy before the run.
   var copiedCounts: [RangeRead: Int] = [:]
-  private(set) var isIncomplete: Bool = false
-  private(set) var firstLack: Lack?
+  /// nil unless the run has been stopped. Otherwise the names whose lack has done that.
+  private var firstLacks: [NewNames.Position: [UInt8]]?
   /// Those that the run has used, in that order.
   private(set) var ranges: [RangeRead] = []
   private var knownRanges: Set<RangeRead> = []
+  /// Those that must be read before the run can count. Other ranges without a copy are taken for empty.
+  private(set) var lackedRanges: Set<RangeRead> = []
+  /// The ranges that each query has asked for.
+  private(set) var queries: [[RangeRead]] = []
   private(set) var queried: [any PlacedSchema] = []
   var referrerSearches: [ReferrerSearch] = []
   /// The keys that the closure has replaced or removed, so that their former values no longer show.
   var overwritten: Set<Bytes> = []
-  /// The records that the closure has upserted. A count may include their former values.
-  var upserted: [Lack] = []
-  /// The last record that is known to have had each value.
-  var holders: [UniqueValue: Duplicate.Holder]
-  private var schemasWithHolders: Set<ObjectIdentifier> = []
+  var writes: AssumedWrites
   /// The present reads are Tern's own, and the closure does not see their results.
   var isAssuming: Bool = false
 
@@ -48,49 +44,67 @@ final class CopyCoverage {
     self.copies = copies
     self.referring = referring
     self.trustsCounts = trustsCounts
-    holders = copies.holders
+    writes = AssumedWrites(holders: copies.holders)
   }
+
+  var isIncomplete: Bool { firstLacks != nil }
+  var lacks: [NewNames.Position: [UInt8]] { firstLacks ?? [:] }
+  var lackedKey: [UInt8]? { lacks.first { if case .key = $0.key { true } else { false } }?.value }
+  /// The names of its queries and unique values, as `lacks` would have them.
+  var rangeNames: [[UInt8]] { queries.map { $0.flatMap(\.name) } + writes.values.map(\.range.name) }
 
   /// - Parameter fields: nil for the whole value
   func require(_ key: Bytes, fields: [Bytes]?, at position: Int) throws(TernError) {
     guard !isAssuming, !overwritten.contains(key) else { return }
     let isKnown: Bool = SlotCommit.Place.all(of: key, fields: fields).allSatisfy { copies.states[$0] != nil }
-    guard !isKnown, !copies.newNames.contains(position) else { return }
-    if !isIncomplete { firstLack = Lack(position: position, key: key) }
-    throw stop(for: "'\(key)'")
+    guard !isKnown, !copies.newNames.includes(key.array, at: .key(position)) else { return }
+    throw stop(for: "'\(key)'", lacking: [.key(position): key.array])
   }
 
-  /// Returns the upserted records whose former values have no copy, and lets the next request read these.
-  func takeUnreadUpserts() -> [Lack] {
-    let unread: [Lack] = exchange(&upserted, with: []).filter {
-      copies.states[SlotCommit.Place($0.key.array)] == nil && !copies.newNames.contains($0.position)
-    }
-    overwritten.subtract(unread.map(\.key))
-    return unread
-  }
-
-  /// Returns the states of a query's ranges.
-  func require(_ wanted: [RangeRead], of schema: any PlacedSchema) throws(TernError) -> [RangeRead.State] {
-    ranges += wanted.filter { knownRanges.insert($0).inserted }
-    let states: [RangeRead.State] = wanted.compactMap { copies.ranges[$0] }
+  /// Returns the parts of a query's ranges that may have records without a copy.
+  func require(_ wanted: [RangeRead], of schema: any PlacedSchema) throws(TernError) -> [CopiedRange] {
+    let position: NewNames.Position = .query(queries.count)
+    queries.append(wanted)
+    let parts: [(windows: [RangeRead], rest: RangeRead?)] = wanted.map(copies.windows.split)
+    let needed: [RangeRead] = parts.flatMap(\.windows) + parts.compactMap(\.rest)
+    ranges += needed.filter { knownRanges.insert($0).inserted }
+    var missing: [RangeRead] = needed.filter { copies.ranges[$0] == nil }
+    var name: [UInt8] { wanted.flatMap(\.name) }
+    if !missing.isEmpty, lackedRanges.isEmpty, copies.newNames.includes(name, at: position) { missing = [] }
+    lackedRanges.formUnion(missing)
     let isIndexed: Bool = copies.indexed.contains { $0 === schema }
     if !isIndexed, !queried.contains(where: { $0 === schema }) { queried.append(schema) }
-    guard isIndexed, states.count == wanted.count else { throw stop(for: "records of '\(schema.layout.name)'") }
-    return states
+    guard isIndexed, missing.allSatisfy({ copies.wholeIndexes.contains($0.indexKey) }) else {
+      throw stop(for: "records of '\(schema.layout.name)'", lacking: [position: name])
+    }
+    return parts.compactMap(\.rest).compactMap { range in copies.ranges[range].map { (range, $0) } }
   }
 
-  /// Adds a collection's copies to `holders`, once.
-  func noteCopiedHolders(_ placement: RecordPlacement) {
-    guard schemasWithHolders.insert(ObjectIdentifier(placement.schema)).inserted else { return }
-    for (place, state) in copies.states where placement.id(of: place.key) != nil {
-      guard let record: PlacedRecord = state.string?.withUnsafeBytes({ placement.place(place.key, $0) }) else { continue }
-      for value in UniqueValue.all(of: record) { holders[value] = Duplicate.Holder(key: record.key, bucket: record.bucket) }
+  /// Makes the commit depend on the records of the same bucket that have this value.
+  func assumeFree(_ value: UniqueValue, for record: PlacedRecord) {
+    let range: RangeRead = value.holders(in: record.bucket, record.placement)
+    guard knownRanges.insert(range).inserted else { return }
+    ranges.append(range)
+    writes.note(AssumedWrites.Value(value: value, range: range))
+  }
+
+  /// Throws while a record without a copy may have an id or a unique value that the run has written. A count would include both.
+  func requireRivals(in bucket: Int, _ placement: RecordPlacement) throws(TernError) {
+    guard !copies.wholeIndexes.contains(placement.indexKey(bucket)) else { return }
+    var names: [NewNames.Position: [UInt8]] = [:]
+    for (position, rival) in writes.takeUncounted(of: placement.schema) {
+      switch rival {
+      case .id(let key): if overwritten.contains(key), copies.states[SlotCommit.Place(key.array)] == nil { names[position] = key.array }
+      case .value(let range): if copies.ranges[range] == nil { names[position] = range.name }
+      }
     }
+    names = names.filter { !copies.newNames.includes($0.value, at: $0.key) }
+    if !names.isEmpty { throw stop(for: "records of '\(placement.layout.name)'", lacking: names) }
   }
 
   /// Discards the run.
-  func stop(for subject: String) -> TernError {
-    isIncomplete = true
+  func stop(for subject: String, lacking names: [NewNames.Position: [UInt8]] = [:]) -> TernError {
+    firstLacks = firstLacks ?? names
     return TernError(.conflict, "the closure needs \(subject) from the Redis Cluster, and will run again: let this error leave the closure")
   }
 }

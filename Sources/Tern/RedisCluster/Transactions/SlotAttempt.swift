@@ -2,19 +2,19 @@ internal import TernEngine
 internal import TernIndex
 internal import TernSharding
 
-/// Where the records of a transaction are.
-struct RecordLocations {
-  var collections: [ObjectIdentifier: ClusterRecords] = [:]
-  /// The buckets of records whose ids do not tell them; nil for one that does not exist.
-  var buckets: [Bytes: Int?] = [:]
-
-  func collection(of key: Bytes, in watch: KeyWatch) -> ClusterRecords? {
-    watch.records[key].flatMap { collections[ObjectIdentifier($0.schema)] }
-  }
-}
-
 /// One run of a closure as a `SlotCommit`, with the names that its keys have on the cluster.
 struct SlotAttempt {
+  /// How a reading differs from what the run has had.
+  enum Difference: Comparable {
+    /// All that it has lacked or assumed is absent.
+    case nothing
+    /// Only the ranges that it has lacked have entries.
+    case lackedRanges
+    case other
+    /// A value that was read during this call has changed.
+    case conflict
+  }
+
   private(set) var commit: SlotCommit = SlotCommit()
   /// Those of `commit.seen`, by the closure's names.
   private(set) var places: [SlotCommit.Place] = []
@@ -28,7 +28,7 @@ struct SlotAttempt {
     commit.isQuestion = isQuestion
     commit.isForRedisCluster = cluster.isRedisCluster
     for key in run.watch.keys { try add(key, of: run, copies, locations) }
-    commit.ranges = run.coverage.ranges.map { ($0, copies.ranges[$0]?.fingerprint ?? []) }
+    commit.ranges = run.coverage.ranges.map { ($0, (copies.ranges[$0] ?? $0.emptyState).fingerprint) }
     if !isQuestion {
       commit.effects = run.effects
       commit.additions = run.additions
@@ -65,13 +65,39 @@ struct SlotAttempt {
     places.allSatisfy { copies.isFresh && copies.states[$0] != nil } && commit.ranges.allSatisfy { copies.ranges[$0.range] != nil }
   }
 
+  func difference(of reading: SlotReading, from coverage: CopyCoverage) -> Difference {
+    let copies: SlotCopies = coverage.copies
+    var found: Difference = .nothing
+    for (place, state) in zip(places, reading.states) where state != copies[place] {
+      found = max(found, copies.isFresh && copies.states[place] != nil ? .conflict : .other)
+    }
+    for (range, fingerprint) in commit.ranges where reading.ranges[range]?.fingerprint != fingerprint {
+      found = max(found, copies.ranges[range] != nil ? .conflict : coverage.lackedRanges.contains(range) ? .lackedRanges : .other)
+    }
+    return found
+  }
+
+  /// Adds to a question, unless that needs another slot.
+  mutating func alsoAsk(for others: [(place: SlotCommit.Place, stored: SlotCommit.Place)], _ ranges: [RangeRead]) {
+    guard let first: [UInt8] = others.first?.stored.key ?? ranges.first?.indexKey else { return }
+    let slot: Int = slot ?? HashSlot.of(first)
+    func isNear(_ key: [UInt8]) -> Bool { !commit.isForRedisCluster || HashSlot.of(key) == slot }
+    let knownPlaces: Set<SlotCommit.Place> = Set(places)
+    for (place, stored) in others where !knownPlaces.contains(place) && isNear(stored.key) {
+      places.append(place)
+      commit.seen.append((stored, .absent(place)))
+    }
+    let knownRanges: Set<RangeRead> = Set(commit.ranges.map(\.range))
+    for range in ranges where !knownRanges.contains(range) && isNear(range.indexKey) { commit.ranges.append((range, [])) }
+  }
+
   private mutating func add(_ key: Bytes, of run: RunRecord, _ copies: SlotCopies, _ locations: RecordLocations) throws(TernError) {
     var name: [UInt8] = key.array
     let new: SlotCommit.State? = commit.isQuestion ? nil : run.changed[key.array]
     if let placement: RecordPlacement = locations.collection(of: key, in: run.watch)?.placement, run.watch.isIndexed(key) {
       let record: PlacedRecord? = new?.string?.withUnsafeBytes { placement.place(key.array, $0) }
       let former: Int? = placement.isPartitioned ? locations.buckets[key] ?? nil : placement.home(of: key.array)
-      guard let bucket: Int = record?.bucket ?? former else { return }
+      guard let bucket: Int = record?.bucket ?? former ?? run.coverage.writes.buckets[key] else { return }
       let existed: Bool = !copies[SlotCommit.Place(key.array)].bytes.isEmpty
       if let former, former != bucket, existed {
         throw .severalSlots(placement.tag(former) + key.array, placement.tag(bucket) + key.array)

@@ -18,18 +18,22 @@ struct SlotCopies {
   private(set) var takenElsewhere: Set<[UInt8]> = []
   /// The collections that the closure queries.
   var indexed: [any PlacedSchema] = []
-  /// The positions among the closure's keys at which each run has a new name, such as one with a UUID or the time. Reading such a key
-  /// would not help the next run, so it counts as absent.
-  var newNames: Set<Int> = []
+  /// The keys of the indexes whose records all have a copy.
+  private(set) var wholeIndexes: Set<[UInt8]> = []
+  var newNames: NewNames = NewNames()
+  var windows: RangeWindows = RangeWindows()
   /// The ranges of referrers that no other bucket has.
   var searchedElsewhere: Set<RangeRead> = []
-  /// The records whose unique values have made a commit fail.
+  /// The records that were found to have unique values which the closure writes.
   var holders: [UniqueValue: Duplicate.Holder] = [:]
 
-  mutating func replace(by states: States, ranges: [RangeRead: RangeRead.State] = [:], isFresh: Bool) {
+  /// - Parameter collections: those among the ranges that have no bounds
+  mutating func replace(by states: States, ranges: [RangeRead: RangeRead.State] = [:], collections: [RangeRead] = [], isFresh: Bool) {
     self.states = states
     self.ranges = ranges
     self.isFresh = isFresh
+    wholeIndexes = Set(collections.filter { ranges[$0].map($0.isCut) == false }.map(\.indexKey))
+    windows.closeCut(in: ranges)
     for (place, state) in states {
       if !state.bytes.isEmpty { taken.insert(place.key) }
       if assumed[place] != nil { assumed[place] = state }

@@ -1,0 +1,67 @@
+internal import TernEngine
+internal import TernIndex
+internal import TernSharding
+
+/// Chooses what a transaction reads beyond the needs of its last run. The commit only depends on the part that the closure uses.
+///
+/// - What earlier runs have needed is read again. A closure that walks a `Set` or a `Dictionary` has another order in each run.
+/// - A closure that reads records one by one would take quadratic time, since each ends a run. So after many runs, it gets all records
+///   that their collections have in the slot. That is tried ever more rarely, and its size is bounded by the work done so far.
+struct ReadAhead {
+  /// A round trip takes about as long as so many copies.
+  private static let roundTripCost: Int = 16
+  private static let records: ClosedRange<Int> = 64...32_768
+  private static let bytesMax: Int = 8 << 20
+
+  /// By the closure's names, and by those on the cluster.
+  private var places: [(place: SlotCommit.Place, stored: SlotCommit.Place)] = []
+  private var knownPlaces: Set<SlotCommit.Place> = []
+  private var ranges: [RangeRead] = []
+  private var knownRanges: Set<RangeRead> = []
+  /// Without those that a conflict has caused.
+  private(set) var readingCount: Int = 0
+  /// In copies.
+  private var cost: Int = 0
+
+  /// The number of records that are worth copying to save further runs.
+  var recordsMax: Int { min(max(2 * cost, Self.records.lowerBound), Self.records.upperBound) }
+
+  var isLong: Bool { readingCount >= 32 }
+  var wantsCollections: Bool { isLong && readingCount.nonzeroBitCount == 1 }
+
+  /// - Parameter attempt: without the additions of `extend`
+  mutating func note(_ reading: SlotReading, for attempt: SlotAttempt, of run: RunRecord) {
+    readingCount += 1
+    cost += Self.roundTripCost + reading.states.count + reading.ranges.count + reading.records.count
+    let lacked: [UInt8]? = run.coverage.lackedKey
+    for (i, place) in attempt.places.enumerated() where !reading.states[i].bytes.isEmpty || place.key == lacked {
+      if knownPlaces.insert(place).inserted { places.append((place, attempt.commit.seen[i].place)) }
+    }
+    for range in attempt.commit.ranges.map(\.range) {
+      let count: Int = range.extent == .count ? 0 : reading.ranges[range]?.count ?? 0
+      guard count < Self.records.lowerBound, count > 0 || run.coverage.lackedRanges.contains(range) else { continue }
+      if knownRanges.insert(range).inserted { ranges.append(range) }
+    }
+  }
+
+  /// Adds to a question. Returns the ranges that are meant to have a whole collection.
+  func extend(_ question: inout SlotAttempt, of run: RunRecord, _ locations: RecordLocations) -> [RangeRead] {
+    var collections: [RangeRead] = []
+    if wantsCollections, let slot: Int = question.slot {
+      let placements: [RecordPlacement] = locations.collections.values.map(\.placement).sorted { $0.layout.name < $1.layout.name }
+      collections = placements.compactMap { allRecords(of: $0, inSlot: slot, for: run) }
+    }
+    question.alsoAsk(for: places, ranges + collections)
+    return collections
+  }
+
+  /// nil for a collection that the run has hardly used.
+  private func allRecords(of placement: RecordPlacement, inSlot slot: Int, for run: RunRecord) -> RangeRead? {
+    let keys: Int = run.watch.records.values.count { $0.schema === placement.schema }
+    let uses: Int = keys + run.coverage.ranges.count { $0.placement.schema === placement.schema }
+    guard uses >= readingCount / 8, let bucket: Int = placement.isSpread ? Bucket.inSlot(slot) : 0 else { return nil }
+    let sizes: [Int] = run.coverage.copies.states.filter { $0.key.key.starts(with: placement.layout.prefix) }.map(\.value.bytes.count)
+    let limit: Int = min(recordsMax, Self.bytesMax / (sizes.filter { $0 > 0 }.max() ?? 1024))
+    return RangeRead(head: placement.head(tree: 0), .first(limit), in: bucket, placement)
+  }
+}
