@@ -33,8 +33,21 @@ extension Services {
     let outcome = await hold(held, body)
     if case .failure(let error as TernError) = outcome, error.code == .lockLost { figures.locksLost.add() }
     // In a task of its own, which also works if this one was cancelled.
-    await Task { [self] in _ = try? await run(FreeLock(lock: held.fence.lock, owner: held.owner)) }.value
+    await Task { [self] in await release(held.fence.lock, owner: held.owner, lease: lease) }.value
     return try outcome.get()
+  }
+
+  /// Repeats a request that a broken connection or a mirror's return has cut off. Otherwise others would wait for the end of the lease.
+  private func release(_ lock: Bytes, owner: Bytes, lease: Duration) async {
+    let end: Duration = clock.uptime + lease
+    for _ in 0..<3 {
+      do {
+        _ = try await run(FreeLock(lock: lock, owner: owner))
+        return
+      } catch {
+        guard (error as? TernError)?.isOutcomeUnknown == true, clock.uptime < end else { return }
+      }
+    }
   }
 
   /// - Throws: `locked`.
@@ -68,7 +81,7 @@ extension Services {
     } catch {
       if isUnknown || error is CancellationError || Task.isCancelled {
         let owner = request.owner
-        Task { [self] in _ = try? await run(FreeLock(lock: lock, owner: owner)) }
+        Task { [self] in await release(lock, owner: owner, lease: lease) }
       }
       throw error
     }
