@@ -77,7 +77,10 @@ extension Reader {
     for key in keys {
       do { values.append(try get(key.name, as: Bytes.self)) } catch { throw RecordSchema<Value>.named(error, key) }
     }
-    if values.contains(nil) { try database.engine.checkFirstSync() }
+    if values.contains(nil) {
+      direct.watch?.singleReadCount += 1
+      try database.engine.checkFirstSync()
+    }
     return values
   }
 

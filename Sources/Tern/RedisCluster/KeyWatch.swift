@@ -17,10 +17,10 @@ package final class KeyWatch {
   private(set) var records: [Bytes: (schema: any PlacedSchema, bucket: Int?)] = [:]
   /// Keys of which only these fields of a hash are copied. They are not read in any other way.
   var fields: [Bytes: [Bytes]] = [:]
-  /// What a Redis Cluster cannot do, whatever the slots are.
-  private(set) var obstacle: String?
-  /// A single server does not have that obstacle.
-  private(set) var isAboutSlots: Bool = false
+  /// What a Redis Cluster cannot do, whatever the slots are. A single server does not have an obstacle that is about slots.
+  private(set) var obstacle: (reason: String, isAboutSlots: Bool)?
+  /// The reads of plain keys and absent records, each of which costs a Redis Cluster another run: see `ReadAhead`.
+  var singleReadCount: Int = 0
   /// The closure belongs to a call of a collection, which takes another way on a Redis Cluster.
   var isExempt: Bool = false
   var isRedisCluster: Bool = true
@@ -49,20 +49,18 @@ package final class KeyWatch {
   }
 
   func note(obstacle: @autoclosure () -> String, isAboutSlots: Bool = false) {
-    guard purpose == .slotCheck, self.obstacle == nil || self.isAboutSlots && !isAboutSlots else { return }
-    self.obstacle = obstacle()
-    self.isAboutSlots = isAboutSlots
+    guard purpose == .slotCheck, self.obstacle == nil || self.obstacle?.isAboutSlots == true && !isAboutSlots else { return }
+    self.obstacle = (obstacle(), isAboutSlots)
   }
 
   /// - Parameter value: the record, which is only needed for its partition
   func note(record key: Bytes, _ schema: any PlacedSchema, value: () -> Bytes?) {
     guard purpose != .footprint else { return }
     let placement: RecordPlacement = RecordPlacement(schema, isRedisCluster: true)
-    var bucket: Int? = placement.isPartitioned ? records[key]?.bucket : placement.home(of: key.array)
+    records[key] = (schema, placement.isPartitioned ? records[key]?.bucket : placement.home(of: key.array))
     if placement.isPartitioned, purpose == .slotCheck, let value: Bytes = value() {
-      bucket = value.withKeyspaceBytes { placement.place(key.array, $0).bucket }
+      records[key]?.bucket = value.withKeyspaceBytes { placement.place(key.array, $0).bucket }
     }
-    records[key] = (schema, bucket)
     guard !placement.isIndexed(key.array), !schema.layout.indexes.isEmpty else { return }
     note(obstacle: "the id in '\(key)' has a hash tag, so a Redis Cluster cannot index it: use a partition key instead", isAboutSlots: true)
   }
@@ -87,6 +85,7 @@ package final class KeyWatch {
 
   /// Notes a key whose value the closure will see. Throws if the copies lack it.
   func require(_ key: Bytes) throws(TernError) {
+    if purpose == .slotCheck, !known.contains(key), records[key] == nil { singleReadCount += 1 }
     note(key)
     try coverage?.require(key, fields: fields[key], at: keys.count)
   }
@@ -139,7 +138,9 @@ extension KeyspaceRequest {
     guard let watch else { return try run(engine, database: database, mayWrite: mayWrite) }
     let (names, spec): ([[UInt8]], CommandSpec?) = keys(in: engine.table)
     var used: [Bytes] = names.map { Bytes($0) }
+    let knownCount: Int = watch.keys.count
     for key in names { key.withUnsafeBytes { watch.note($0) } }
+    if inClosure, watch.keys.count > knownCount { watch.singleReadCount += 1 }
     if let spec {
       watch.note(spec, keyCount: names.count, inClosure: inClosure) { words.dropFirst(2).contains { $0.contains(UInt8(ascii: "*")) } }
     }
@@ -167,7 +168,10 @@ extension Writer {
 
   /// Runs Tern's own reads, whose results the closure does not see. On copies they need no round trip, since the commit checks them.
   borrowing func assuming<Value>(_ body: () throws(TernError) -> Value) throws(TernError) -> Value {
-    guard let coverage: CopyCoverage = reader.direct.watch?.coverage else { return try body() }
+    guard let watch: KeyWatch = reader.slotWatch else { return try body() }
+    let singleReadCount: Int = watch.singleReadCount
+    defer { watch.singleReadCount = singleReadCount }
+    guard let coverage: CopyCoverage = watch.coverage else { return try body() }
     let wasAssuming: Bool = exchange(&coverage.isAssuming, with: true)
     defer { coverage.isAssuming = wasAssuming }
     return try body()

@@ -45,7 +45,7 @@ extension SlotCheck {
     let site: String = site()
     let watch = KeyWatch(.slotCheck)
     let value = try withExtendedLifetime(watch) { try body(watch) }
-    if let obstacle: String = watch.obstacle {
+    if let obstacle: String = watch.obstacle?.reason {
       // A collection's own calls have no place in the program.
       try tell(SlotViolation(message: watch.isExempt ? obstacle : "\(site): \(obstacle)", id: site + obstacle), warn)
     } else if !watch.isExempt, let (first, second) = watch.conflict {

@@ -195,6 +195,25 @@ import Testing
     }
   }
 
+  @Test func `hundreds of single reads are listed, unless one request would fetch them`() async throws {
+    let node = try Self.started()
+    defer { node.stop() }
+    let target = try RedisServer(port: try FreePorts.one())
+    let mirror = try await mirror(node, to: ["127.0.0.1:\(target.port)"])
+    let keys = (0...500).map { "{a}\($0)" }
+    try await node.transaction { db in for id in 0...500 { try db.insert(Ticket(id: id, owner: "ada", rank: 0)) } }
+    try await node.transaction { db in for id in 0...500 { _ = try db.get(Ticket.self, id: id) } }
+    try await node.transaction { db in
+      _ = try db.mget(keys: keys)
+      for key in keys { _ = try db.get(key, as: Int.self) }
+    }
+    #expect(try mirror.status.obstacles == [])
+    try await node.transaction { db in for key in keys { _ = try db.get(key, as: Int.self) } }
+    try await node.transaction { db in for id in 1000...1500 { _ = try db.get(Ticket.self, id: id) } }
+    #expect(try mirror.status.obstacles.map { $0.contains("one by one") } == [true, true])
+    withExtendedLifetime(target) {}
+  }
+
   @Test func `declarations and feeds from before the mirror are listed, and the list is bounded`() async throws {
     let node: Node = try Self.started()
     defer { node.stop() }

@@ -5,6 +5,8 @@ internal import TernIndex
 /// What fails after a switch, and the words for it. Except for declarations, callers ask `isOn` first.
 extension ObstacleNotes {
   private static var ownData: String { "uses this instance's own data" }
+  /// Their time grows with the square of their number, and is some seconds for so many.
+  private static var singleReadsMax: Int { 500 }
 
   // MARK: the node's own data
 
@@ -64,8 +66,13 @@ extension ObstacleNotes {
   /// A closure or a custom command has run.
   func note(_ watch: KeyWatch, of origin: SlotCheck.Origin) {
     let conflict: (Bytes, Bytes)? = watch.obstacle == nil && !watch.isExempt ? watch.conflict : nil
-    guard let reason: String = watch.obstacle ?? conflict.map({ TernError.severalSlots($0.0.array, $0.1.array).message }) else { return }
-    let isAboutSlots: Bool = conflict != nil || watch.isAboutSlots
+    var obstacle: (reason: String, isAboutSlots: Bool)? = watch.obstacle
+    if let (first, second) = conflict { obstacle = (TernError.severalSlots(first.array, second.array).message, true) }
+    if watch.singleReadCount > Self.singleReadsMax, !watch.isExempt, obstacle?.isAboutSlots != false {
+      let reads: String = "more than \(Self.singleReadsMax) keys or absent records are read one by one"
+      obstacle = ("\(reads), which can exceed the time limit after a switch: use mget, a query or a script", false)
+    }
+    guard let (reason, isAboutSlots) = obstacle else { return }
     switch origin {
     case .command(let name): add(at: .named(name), isAboutSlots: isAboutSlots, "\(name): \(reason)")
     case .closure(let site) where site.isInProgram: add(at: Place(site.file, site.line), isAboutSlots: isAboutSlots, "\(site): \(reason)")
