@@ -117,6 +117,29 @@ import Testing
     }
   }
 
+  @Test func `a long loop of queries with moving bounds commits, while another process writes beside them`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let (store, other) = (try await world.connect().store, try await world.connect().store)
+      let day = 1 << 32
+      try await Self.add((0..<60).flatMap { n in (1...4).map { n * day + $0 * day / 8 } }, to: store)
+      try await withThrowingTaskGroup(of: Void.self) { group in
+        group.addTask { while true { try await Self.add([-day], to: other) } }
+        defer { group.cancelAll() }
+        var runs = 0
+        try await store.transaction { db in
+          runs += 1
+          for n in 0..<60 {
+            let query = Visit.here.where(\.time > n * day + runs && \.time < (n + 1) * day)
+            let (count, last) = (try db.count(of: query), try db.first(query.order(by: \.time, .descending))?.time)
+            #expect(count == 4 && last == n * day + day / 2)
+          }
+          try db.increment(Partition("a")["reports"])
+        }
+        #expect(runs < 64)
+      }
+    }
+  }
+
   @Test func `a key that another key names is not taken for a random one`() throws {
     try ModelWorld(seed: 1).run { world in
       let (reader, writer) = (try await world.connect().store, try await world.connect().store)

@@ -18,7 +18,7 @@ extension BucketScript {
       return kind == 'none' and '' or kind == 'string' and 's' .. call('GET', key) or 'd' .. call('DUMP', key), call('PEXPIRETIME', key)
     end
 
-    -- A fingerprint, the number of entries, and the records unless only their number matters.
+    -- A fingerprint, the number of entries, and the records unless only their number matters. BucketCopy computes the same.
     local function stateOfRange(index, prefix, command, from, to, limit)
       if limit == 'count' then
         local number = call('ZLEXCOUNT', index, from, to)

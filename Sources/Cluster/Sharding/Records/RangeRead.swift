@@ -11,7 +11,7 @@ package struct RangeRead: Hashable, Sendable {
 
   /// What the range holds.
   package struct State: Sendable {
-    /// The script's own, which the client only passes back.
+    /// The script compares it with that of the present entries.
     package let fingerprint: [UInt8]
     package let count: Int
     /// Empty if only the count was read.
@@ -29,22 +29,27 @@ package struct RangeRead: Hashable, Sendable {
   /// nil unless it belongs to a query's plan.
   package let source: Plan.Source?
   package let extent: Extent
+  /// Its bounds among the members of the index.
+  let entries: ByteRange
   let words: [[UInt8]]
 
   package init(_ source: Plan.Source, _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
-    self.init(source, bounds: placement.words(of: source), extent, in: bucket, placement)
+    self.init(source, head: placement.head(tree: source.tree), extent, in: bucket, placement)
   }
 
   /// The entries with a head: see `BucketScript`.
   package init(head: [UInt8], _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
-    self.init(nil, bounds: RecordPlacement.words(head: head, .all, isDescending: false), extent, in: bucket, placement)
+    self.init(nil, head: head, extent, in: bucket, placement)
   }
 
-  private init(_ source: Plan.Source?, bounds: [[UInt8]], _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
+  private init(_ source: Plan.Source?, head: [UInt8], _ extent: Extent, in bucket: Int, _ placement: RecordPlacement) {
     self.placement = placement
     self.bucket = bucket
     self.source = source
     self.extent = extent
+    let range: ByteRange = source?.range ?? .all
+    entries = ByteRange(lower: head + range.lower, upper: head + range.upper)
+    let bounds: [[UInt8]] = RecordPlacement.words(head: head, range, isDescending: source?.isDescending == true)
     let limit: [UInt8] =
       switch extent {
       case .count: Array("count".utf8)
@@ -55,6 +60,9 @@ package struct RangeRead: Hashable, Sendable {
   }
 
   package var indexKey: [UInt8] { placement.indexKey(bucket) }
+
+  /// It asks for all records of its bucket, and not for a query.
+  package var isUnbounded: Bool { source == nil && entries.lower == placement.head(tree: 0) }
 
   /// Differs between any two ranges.
   package var name: [UInt8] { Array(words.joined()) }

@@ -16,6 +16,14 @@ struct RunRecord {
   /// The keys that it has changed, with their new values if these are strings.
   fileprivate(set) var changed: [[UInt8]: SlotCommit.State] = [:]
 
+  /// The names that an earlier run has lacked, and that this one has not asked for.
+  func skippedLacks(of earlier: RunRecord) -> [NewNames.Position: [UInt8]] {
+    guard !earlier.coverage.lacks.isEmpty else { return [:] }
+    let ranges: [[UInt8]] = coverage.queries.map { $0.flatMap(\.name) } + coverage.writes.values.map(\.range.name)
+    let used: Set<[UInt8]> = Set(watch.keys.map(\.array) + ranges)
+    return earlier.coverage.lacks.filter { !used.contains($0.value) }
+  }
+
   /// Whether it has left a value of its own at a record's key.
   func hasWritten(_ key: Bytes) -> Bool { coverage.isIncomplete ? coverage.overwritten.contains(key) : changed[key.array]?.string != nil }
 }

@@ -77,12 +77,12 @@ struct ClusterTransaction {
     let unlocated: [Bytes] = run.watch.keys.filter { locations.buckets[$0] == nil && !run.hasWritten($0) }
     let found: SlotCopies.States = try await locations.locate(unlocated, in: run.watch, until: end)
     if noteRivals(among: found, of: run) { return false }
-    if !found.isEmpty, run.watch.keys.count == 1, run.coverage.ranges.isEmpty {
+    if !found.isEmpty, !copies.isFresh, run.watch.keys.count == 1, run.coverage.ranges.isEmpty {
       copies.replace(by: found, isFresh: true)
       return false
     }
     let hasUnreadRecord: Bool = run.watch.keys.contains { (locations.buckets[$0] ?? nil) != nil && copies.states[Place($0.array)] == nil }
-    let isQuestion: Bool = run.coverage.isIncomplete || !run.coverage.lackedRanges.isEmpty || hasUnreadRecord || readAhead.wantsCollections
+    let isQuestion: Bool = run.coverage.isIncomplete || hasUnreadRecord || readAhead.wantsCollections
     let attempt: SlotAttempt = try SlotAttempt(run, copies, locations, isQuestion: isQuestion, on: cluster)
     if turn == nil, let slot: Int = attempt.slot {
       try await cluster.turns.begin(slot, within: end - cluster.uptime)
@@ -92,7 +92,7 @@ struct ClusterTransaction {
     if let conflict: TernError = attempt.conflict {
       // The present values may lead the closure to other keys.
       let question: SlotAttempt = attempt.questionInFirstSlot
-      guard !question.isConfirmed(by: copies) else { throw conflict }
+      guard !question.isConfirmed(by: run.coverage) else { throw conflict }
       _ = try await send(question, of: run)
       if last?.difference == .nothing { throw conflict }
       return false
@@ -102,7 +102,7 @@ struct ClusterTransaction {
       let claimed: Set<UniqueValue> = Set(attempt.commit.records.flatMap { UniqueValue.all(of: $0.record) })
       if try await findsHolders(of: run.coverage.writes.values.filter { !claimed.contains($0.value) }) { return false }
     }
-    if !isQuestion, !attempt.commit.hasCommands, attempt.commit.records.isEmpty, attempt.isConfirmed(by: copies) { return true }
+    if !isQuestion, !attempt.commit.hasCommands, attempt.commit.records.isEmpty, attempt.isConfirmed(by: run.coverage) { return true }
     return try await send(attempt, of: run)
   }
 
@@ -129,13 +129,16 @@ struct ClusterTransaction {
 
   /// Notices that the closure asks for other things than in its last run, although its data are the same.
   private mutating func findsVariation(in run: RunRecord) -> Bool {
-    guard let (earlier, difference) = exchange(&last, with: nil), difference <= .lackedRanges else { return false }
+    guard let (earlier, difference) = exchange(&last, with: nil), difference != .conflict, run.coverage.isIncomplete else { return false }
+    let skipped: [NewNames.Position: [UInt8]] = run.skippedLacks(of: earlier)
+    if !skipped.isEmpty { readAhead.closureVaries = true }
+    guard difference <= .lackedRanges else { return false }
     for case .query(let number) in run.coverage.lacks.keys where number < earlier.coverage.queries.count {
       let old: [RangeRead] = earlier.coverage.queries[number]
       guard !run.coverage.queries.contains(old) else { continue }
       if copies.windows.open(between: old, and: run.coverage.queries[number], limit: readAhead.recordsMax) { return true }
     }
-    return difference == .nothing && copies.newNames.learn(from: earlier, and: run)
+    return difference == .nothing && copies.newNames.learn(from: skipped, and: run.coverage.lacks)
   }
 
   /// Throws if a record in another slot refers to a removed one. No such reference can be added, so this need not be part of the script.
@@ -203,7 +206,7 @@ struct ClusterTransaction {
       try await records.note(key)
     }
     var request: SlotAttempt = attempt
-    let collections: [RangeRead] = attempt.commit.isQuestion ? readAhead.extend(&request, of: run, locations) : []
+    if attempt.commit.isQuestion { readAhead.extend(&request, of: run, locations) }
     var isConflict: Bool = false
     switch try await RecordCommit.perform(request.commit, on: cluster, until: end) {
     case .applied:
@@ -226,7 +229,7 @@ struct ClusterTransaction {
       isConflict = difference == .conflict && !attempt.commit.isQuestion
       if !isConflict { readAhead.note(reading, for: attempt, of: run) }
       last = (run, difference)
-      copies.replace(by: states(in: reading, for: request, of: run), ranges: reading.ranges, collections: collections, isFresh: true)
+      copies.replace(by: states(in: reading, for: request, of: run), ranges: reading.ranges, buckets: reading.buckets, isFresh: true)
       now = reading.time
     }
     conflicts += isConflict ? 1 : 0
@@ -238,7 +241,8 @@ struct ClusterTransaction {
 
   private var timeout: TernError {
     guard conflicts == 0 else { return TernError(.conflict, "the keys of the command changed during each of \(conflicts) attempts") }
-    let advice: String = readAhead.isLong ? ": read many keys with mget or one query, and choose random values before the closure" : ""
+    let advice: String =
+      readAhead.isLong ? ": read many keys with mget or one query, and choose random values and dates before the closure" : ""
     return TernError(
       .unavailable,
       "the closure has not got all its keys in time, after \(readAhead.readingCount) round trips, and nothing was applied\(advice)")

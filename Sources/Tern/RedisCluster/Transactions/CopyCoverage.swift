@@ -27,8 +27,9 @@ final class CopyCoverage {
   private var firstLacks: [NewNames.Position: [UInt8]]?
   /// Those that the run has used, in that order.
   private(set) var ranges: [RangeRead] = []
-  private var knownRanges: Set<RangeRead> = []
-  /// Those that must be read before the run can count. Other ranges without a copy are taken for empty.
+  /// Their states; nil for one without a copy.
+  private var rangeStates: [RangeRead: RangeRead.State?] = [:]
+  /// Those that have stopped the run. Other ranges without a copy are taken for empty.
   private(set) var lackedRanges: Set<RangeRead> = []
   /// The ranges that each query has asked for.
   private(set) var queries: [[RangeRead]] = []
@@ -50,8 +51,6 @@ final class CopyCoverage {
   var isIncomplete: Bool { firstLacks != nil }
   var lacks: [NewNames.Position: [UInt8]] { firstLacks ?? [:] }
   var lackedKey: [UInt8]? { lacks.first { if case .key = $0.key { true } else { false } }?.value }
-  /// The names of its queries and unique values, as `lacks` would have them.
-  var rangeNames: [[UInt8]] { queries.map { $0.flatMap(\.name) } + writes.values.map(\.range.name) }
 
   /// - Parameter fields: nil for the whole value
   func require(_ key: Bytes, fields: [Bytes]?, at position: Int) throws(TernError) {
@@ -65,32 +64,46 @@ final class CopyCoverage {
   func require(_ wanted: [RangeRead], of schema: any PlacedSchema) throws(TernError) -> [CopiedRange] {
     let position: NewNames.Position = .query(queries.count)
     queries.append(wanted)
-    let parts: [(windows: [RangeRead], rest: RangeRead?)] = wanted.map(copies.windows.split)
+    let parts: [(windows: [RangeRead], rest: RangeRead?)] = wanted.map {
+      copies.buckets[$0.indexKey] == nil ? copies.windows.split($0) : ([], $0)
+    }
     let needed: [RangeRead] = parts.flatMap(\.windows) + parts.compactMap(\.rest)
-    ranges += needed.filter { knownRanges.insert($0).inserted }
-    var missing: [RangeRead] = needed.filter { copies.ranges[$0] == nil }
+    for range in needed where rangeStates[range] == nil {
+      let derived: RangeRead.State? = copies.ranges[range] == nil ? copies.buckets[range.indexKey]?.state(of: range) : nil
+      if let derived { copiedCounts[range] = derived.count }
+      use(range, derived ?? copies.ranges[range])
+    }
+    var missing: [RangeRead] = needed.filter { state(of: $0) == nil }
     var name: [UInt8] { wanted.flatMap(\.name) }
-    if !missing.isEmpty, lackedRanges.isEmpty, copies.newNames.includes(name, at: position) { missing = [] }
+    if !missing.isEmpty, copies.newNames.includes(name, at: position) { missing = [] }
     lackedRanges.formUnion(missing)
     let isIndexed: Bool = copies.indexed.contains { $0 === schema }
     if !isIndexed, !queried.contains(where: { $0 === schema }) { queried.append(schema) }
-    guard isIndexed, missing.allSatisfy({ copies.wholeIndexes.contains($0.indexKey) }) else {
+    guard isIndexed, missing.isEmpty else {
       throw stop(for: "records of '\(schema.layout.name)'", lacking: [position: name])
     }
-    return parts.compactMap(\.rest).compactMap { range in copies.ranges[range].map { (range, $0) } }
+    return parts.compactMap(\.rest).compactMap { range in state(of: range).map { (range, $0) } }
+  }
+
+  /// What the run has found in one of its ranges; nil if it had no copy.
+  func state(of range: RangeRead) -> RangeRead.State? { rangeStates[range] ?? nil }
+
+  private func use(_ range: RangeRead, _ state: RangeRead.State?) {
+    ranges.append(range)
+    rangeStates[range] = .some(state)
   }
 
   /// Makes the commit depend on the records of the same bucket that have this value.
   func assumeFree(_ value: UniqueValue, for record: PlacedRecord) {
     let range: RangeRead = value.holders(in: record.bucket, record.placement)
-    guard knownRanges.insert(range).inserted else { return }
-    ranges.append(range)
+    guard rangeStates[range] == nil else { return }
+    use(range, copies.ranges[range])
     writes.note(AssumedWrites.Value(value: value, range: range))
   }
 
   /// Throws while a record without a copy may have an id or a unique value that the run has written. A count would include both.
   func requireRivals(in bucket: Int, _ placement: RecordPlacement) throws(TernError) {
-    guard !copies.wholeIndexes.contains(placement.indexKey(bucket)) else { return }
+    guard copies.buckets[placement.indexKey(bucket)] == nil else { return }
     var names: [NewNames.Position: [UInt8]] = [:]
     for (position, rival) in writes.takeUncounted(of: placement.schema) {
       switch rival {

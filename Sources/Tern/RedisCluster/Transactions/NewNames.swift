@@ -18,12 +18,13 @@ struct NewNames {
 
   /// Compares two runs on the same data, and returns whether it has found a position.
   ///
-  /// - Parameter earlier: all that it has lacked is absent
-  mutating func learn(from earlier: RunRecord, and run: RunRecord) -> Bool {
+  /// - Parameters:
+  ///   - absent: the names that only the first run has asked for
+  ///   - lacks: those that have stopped the second
+  mutating func learn(from absent: [Position: [UInt8]], and lacks: [Position: [UInt8]]) -> Bool {
     var isFound: Bool = false
-    lazy var used: Set<[UInt8]> = Set(run.watch.keys.map(\.array) + run.coverage.rangeNames)
-    for (position, name) in run.coverage.lacks {
-      guard let other: [UInt8] = earlier.coverage.lacks[position], !used.contains(other) else { continue }
+    for (position, name) in lacks {
+      guard let other: [UInt8] = absent[position] else { continue }
       // Two random names may begin alike by chance, so the prefix only gets shorter.
       prefixes[position] = name.prefix(sharedWith: other).prefix(sharedWith: prefixes[position] ?? name)
       isFound = true

@@ -13,6 +13,9 @@ internal import TernSharding
 /// later   [------- rest -------)[ window )
 /// ```
 struct RangeWindows {
+  /// For a window that is wider than two runs have shown to be necessary.
+  private static let wideRecordsMax: Int = 64
+
   /// The lower bound of each is its prefix. They do not overlap.
   private var windows: [RangeRead] = []
   /// The windows that were too large, with the number of their entries that were read.
@@ -34,12 +37,12 @@ struct RangeWindows {
     var isOpened: Bool = false
     for (old, new) in zip(earlier, ranges) where old.isInTree(of: new) {
       for (from, to) in [(old.bounds.lower, new.bounds.lower), (old.bounds.upper, new.bounds.upper)] where from != to {
+        guard window(at: to, of: new) == nil else { continue }
         let prefix: [UInt8] = from.prefix(sharedWith: to)
-        let bounds = ByteRange(lower: prefix, upper: Self.end(of: prefix))
-        guard window(at: to, of: new) == nil, limit >= 4 * closed[new.with(bounds, .all), default: 0] else { continue }
-        windows.removeAll { $0.isInTree(of: new) && $0.bounds.lower.starts(with: prefix) }
-        windows.append(new.with(bounds, .first(limit)))
-        isOpened = true
+        // A closure with many such queries takes long, and the clock would leave the first windows before the last ones are open.
+        let margins: [Int] = windows.count < 4 ? [] : [2, 1]
+        let isWide: Bool = margins.contains { add(prefix.dropLast($0), of: new, limit: Self.wideRecordsMax) }
+        if isWide || add(prefix, of: new, limit: limit) { isOpened = true }
       }
     }
     return isOpened
@@ -52,6 +55,15 @@ struct RangeWindows {
       closed[window.with(window.bounds, .all)] = state.count
       windows.removeAll { $0 == window }
     }
+  }
+
+  /// Returns false if the window has had too many records before.
+  private mutating func add(_ prefix: [UInt8], of range: RangeRead, limit: Int) -> Bool {
+    let bounds = ByteRange(lower: prefix, upper: Self.end(of: prefix))
+    guard limit >= 4 * closed[range.with(bounds, .all), default: 0] else { return false }
+    windows.removeAll { $0.isInTree(of: range) && $0.bounds.lower.starts(with: prefix) }
+    windows.append(range.with(bounds, .first(limit)))
+    return true
   }
 
   private func window(at bound: [UInt8], of range: RangeRead) -> RangeRead? {

@@ -22,6 +22,10 @@ struct ReadAhead {
   private(set) var readingCount: Int = 0
   /// In copies.
   private var cost: Int = 0
+  /// The indexes whose buckets have been small enough.
+  private var copiedIndexes: Set<[UInt8]> = []
+  /// The needs of one run say little about the next, so it gets those buckets again whenever it lacks records.
+  var closureVaries: Bool = false
 
   /// The number of records that are worth copying to save further runs.
   var recordsMax: Int { min(max(2 * cost, Self.records.lowerBound), Self.records.upperBound) }
@@ -33,6 +37,7 @@ struct ReadAhead {
   mutating func note(_ reading: SlotReading, for attempt: SlotAttempt, of run: RunRecord) {
     readingCount += 1
     cost += Self.roundTripCost + reading.states.count + reading.ranges.count + reading.records.count
+    copiedIndexes.formUnion(reading.buckets.keys)
     let lacked: [UInt8]? = run.coverage.lackedKey
     for (i, place) in attempt.places.enumerated() where !reading.states[i].bytes.isEmpty || place.key == lacked {
       if knownPlaces.insert(place).inserted { places.append((place, attempt.commit.seen[i].place)) }
@@ -44,22 +49,25 @@ struct ReadAhead {
     }
   }
 
-  /// Adds to a question. Returns the ranges that are meant to have a whole collection.
-  func extend(_ question: inout SlotAttempt, of run: RunRecord, _ locations: RecordLocations) -> [RangeRead] {
+  func extend(_ question: inout SlotAttempt, of run: RunRecord, _ locations: RecordLocations) {
     var collections: [RangeRead] = []
-    if wantsCollections, let slot: Int = question.slot {
+    if isLong, let slot: Int = question.slot {
       let placements: [RecordPlacement] = locations.collections.values.map(\.placement).sorted { $0.layout.name < $1.layout.name }
       collections = placements.compactMap { allRecords(of: $0, inSlot: slot, for: run) }
     }
     question.alsoAsk(for: places, ranges + collections)
-    return collections
   }
 
-  /// nil for a collection that the run has hardly used.
+  /// nil unless it is worth asking for them now.
   private func allRecords(of placement: RecordPlacement, inSlot slot: Int, for run: RunRecord) -> RangeRead? {
-    let keys: Int = run.watch.records.values.count { $0.schema === placement.schema }
-    let uses: Int = keys + run.coverage.ranges.count { $0.placement.schema === placement.schema }
-    guard uses >= readingCount / 8, let bucket: Int = placement.isSpread ? Bucket.inSlot(slot) : 0 else { return nil }
+    guard let bucket: Int = placement.isSpread ? Bucket.inSlot(slot) : 0 else { return nil }
+    let lacksRecords: Bool = run.coverage.lackedKey.map { run.watch.records[Bytes($0)] != nil } ?? true
+    let isRepeated: Bool = closureVaries && lacksRecords && copiedIndexes.contains(placement.indexKey(bucket))
+    var uses: Int {
+      places.count { $0.place.key.starts(with: placement.layout.prefix) }
+        + (ranges + run.coverage.ranges).count { $0.placement.schema === placement.schema }
+    }
+    guard isRepeated || wantsCollections && uses >= readingCount / 8 else { return nil }
     let sizes: [Int] = run.coverage.copies.states.filter { $0.key.key.starts(with: placement.layout.prefix) }.map(\.value.bytes.count)
     let limit: Int = min(recordsMax, Self.bytesMax / (sizes.filter { $0 > 0 }.max() ?? 1024))
     return RangeRead(head: placement.head(tree: 0), .first(limit), in: bucket, placement)

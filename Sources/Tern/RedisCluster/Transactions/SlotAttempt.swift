@@ -28,7 +28,7 @@ struct SlotAttempt {
     commit.isQuestion = isQuestion
     commit.isForRedisCluster = cluster.isRedisCluster
     for key in run.watch.keys { try add(key, of: run, copies, locations) }
-    commit.ranges = run.coverage.ranges.map { ($0, (copies.ranges[$0] ?? $0.emptyState).fingerprint) }
+    commit.ranges = run.coverage.ranges.map { ($0, (run.coverage.state(of: $0) ?? $0.emptyState).fingerprint) }
     if !isQuestion {
       commit.effects = run.effects
       commit.additions = run.additions
@@ -61,8 +61,10 @@ struct SlotAttempt {
   }
 
   /// Whether one reply during this call has shown all that the run has seen.
-  func isConfirmed(by copies: SlotCopies) -> Bool {
-    places.allSatisfy { copies.isFresh && copies.states[$0] != nil } && commit.ranges.allSatisfy { copies.ranges[$0.range] != nil }
+  func isConfirmed(by coverage: CopyCoverage) -> Bool {
+    let copies: SlotCopies = coverage.copies
+    return places.allSatisfy { copies.isFresh && copies.states[$0] != nil }
+      && commit.ranges.allSatisfy { coverage.state(of: $0.range) != nil }
   }
 
   func difference(of reading: SlotReading, from coverage: CopyCoverage) -> Difference {
@@ -72,7 +74,7 @@ struct SlotAttempt {
       found = max(found, copies.isFresh && copies.states[place] != nil ? .conflict : .other)
     }
     for (range, fingerprint) in commit.ranges where reading.ranges[range]?.fingerprint != fingerprint {
-      found = max(found, copies.ranges[range] != nil ? .conflict : coverage.lackedRanges.contains(range) ? .lackedRanges : .other)
+      found = max(found, coverage.state(of: range) != nil ? .conflict : coverage.lackedRanges.contains(range) ? .lackedRanges : .other)
     }
     return found
   }

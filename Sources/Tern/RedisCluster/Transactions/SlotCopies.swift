@@ -18,8 +18,8 @@ struct SlotCopies {
   private(set) var takenElsewhere: Set<[UInt8]> = []
   /// The collections that the closure queries.
   var indexed: [any PlacedSchema] = []
-  /// The keys of the indexes whose records all have a copy.
-  private(set) var wholeIndexes: Set<[UInt8]> = []
+  /// The collections whose records in this slot all have a copy, by the keys of their indexes.
+  private(set) var buckets: [[UInt8]: BucketCopy] = [:]
   var newNames: NewNames = NewNames()
   var windows: RangeWindows = RangeWindows()
   /// The ranges of referrers that no other bucket has.
@@ -27,12 +27,12 @@ struct SlotCopies {
   /// The records that were found to have unique values which the closure writes.
   var holders: [UniqueValue: Duplicate.Holder] = [:]
 
-  /// - Parameter collections: those among the ranges that have no bounds
-  mutating func replace(by states: States, ranges: [RangeRead: RangeRead.State] = [:], collections: [RangeRead] = [], isFresh: Bool) {
+  mutating func replace(by states: States, ranges: [RangeRead: RangeRead.State] = [:], buckets: [[UInt8]: BucketCopy] = [:], isFresh: Bool)
+  {
     self.states = states
     self.ranges = ranges
     self.isFresh = isFresh
-    wholeIndexes = Set(collections.filter { ranges[$0].map($0.isCut) == false }.map(\.indexKey))
+    self.buckets = buckets
     windows.closeCut(in: ranges)
     for (place, state) in states {
       if !state.bytes.isEmpty { taken.insert(place.key) }
@@ -57,6 +57,8 @@ struct SlotReading {
   private(set) var ranges: [RangeRead: RangeRead.State] = [:]
   /// The records in the ranges.
   private(set) var records: [(key: [UInt8], bucket: Int, state: SlotCommit.State)] = []
+  /// From the ranges without bounds, unless these were cut.
+  private(set) var buckets: [[UInt8]: BucketCopy] = [:]
   /// In milliseconds since 1970.
   let time: Int64
 
@@ -71,6 +73,8 @@ struct SlotReading {
       ranges[range] = RangeRead.State(
         fingerprint: answer[0].bytes?.array ?? [], count: answer[1].integer ?? 0, lastEntry: rows.last?[2].bytes?.array ?? [])
       for row in rows { records.append((range.placement.key(inEntry: row[2].bytes?.array ?? []), range.bucket, Self.state(row))) }
+      guard range.isUnbounded, ranges[range].map(range.isCut) == false else { continue }
+      buckets[range.indexKey] = BucketCopy(records.suffix(rows.count).map { ($0.key, $0.state) }, range.placement)
     }
   }
 
