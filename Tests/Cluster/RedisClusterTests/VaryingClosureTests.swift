@@ -86,6 +86,31 @@ import Testing
     }
   }
 
+  @Test func `a random query does not return a record that is deleted before the commit`() throws {
+    try ModelWorld(seed: 1).run { world in
+      let (store, process) = try await world.connect()
+      let other = try await world.connect().store
+      let id = try await Self.add((100..<500).map { 1000 * $0 }, to: other)[100]
+      // The first run copies the record, and the next ones find nothing, until a run no longer asks. That one meets the record again.
+      var lastRun = Int.max
+      for _ in 0..<2 {
+        var runs = 0
+        let isFound = try await store.transaction { db in
+          runs += 1
+          let time = runs == 1 ? 200_000 : runs >= lastRun ? 199_999 : 100_000 + runs % 2 * 300_000 + runs
+          if runs == lastRun {
+            process.delay = (process.requestsLeft, 2000)
+            Task(executorPreference: world) { _ = try? await other.collection(Visit.self).delete(id) }
+          }
+          try db.set(Partition("a")["seen \(lastRun)"], 1)
+          return try db.exists(Visit.here.where(\.time >= time && \.time < time + 2))
+        }
+        #expect(!isFound)
+        lastRun = runs
+      }
+    }
+  }
+
   @Test func `keys that each run reads in another order cost one round trip each`() throws {
     try ModelWorld(seed: 1).run { world in
       let (store, process) = try await world.connect()

@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernIndex
 
-/// All records that a collection has in one bucket at one moment.
+/// The records that a collection has in one bucket at one moment.
 ///
 /// It gives a range the state that `stateOfRange` in `BucketScript` would have given it. So any query can run without a round trip, and
 /// its commit still only depends on its own range.

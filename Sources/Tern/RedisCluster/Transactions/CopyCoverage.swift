@@ -31,6 +31,8 @@ final class CopyCoverage {
   private var rangeStates: [RangeRead: RangeRead.State?] = [:]
   /// Those that have stopped the run. Other ranges without a copy are taken for empty.
   private(set) var lackedRanges: Set<RangeRead> = []
+  /// A cache for `hasCopies`, by the key of the index.
+  private var partialBuckets: [[UInt8]: BucketCopy] = [:]
   /// The ranges that each query has asked for.
   private(set) var queries: [[RangeRead]] = []
   private(set) var queried: [any PlacedSchema] = []
@@ -75,7 +77,7 @@ final class CopyCoverage {
     }
     var missing: [RangeRead] = needed.filter { state(of: $0) == nil }
     var name: [UInt8] { wanted.flatMap(\.name) }
-    if !missing.isEmpty, copies.newNames.includes(name, at: position) { missing = [] }
+    if !missing.isEmpty, copies.newNames.includes(name, at: position) { missing = missing.filter(hasCopies) }
     lackedRanges.formUnion(missing)
     let isIndexed: Bool = copies.indexed.contains { $0 === schema }
     if !isIndexed, !queried.contains(where: { $0 === schema }) { queried.append(schema) }
@@ -87,6 +89,16 @@ final class CopyCoverage {
 
   /// What the run has found in one of its ranges; nil if it had no copy.
   func state(of range: RangeRead) -> RangeRead.State? { rangeStates[range] ?? nil }
+
+  /// Such a range must not be taken for empty: the query would find the copy, and the commit would succeed once its record is gone.
+  private func hasCopies(in range: RangeRead) -> Bool {
+    let placement: RecordPlacement = range.placement
+    let known: BucketCopy =
+      partialBuckets[range.indexKey]
+      ?? BucketCopy(copies.states.filter { placement.id(of: $0.key.key) != nil }.map { ($0.key.key, $0.value) }, placement)
+    partialBuckets[range.indexKey] = known
+    return known.state(of: range).count > 0
+  }
 
   private func use(_ range: RangeRead, _ state: RangeRead.State?) {
     ranges.append(range)
