@@ -153,6 +153,7 @@ import Testing
         var runs = 0
         try await store.transaction { db in
           runs += 1
+          try #require(runs < 64)
           for n in 0..<60 {
             let query = Visit.here.where(\.time > n * day + runs && \.time < (n + 1) * day)
             let (count, last) = (try db.count(of: query), try db.first(query.order(by: \.time, .descending))?.time)
@@ -160,7 +161,6 @@ import Testing
           }
           try db.increment(Partition("a")["reports"])
         }
-        #expect(runs < 64)
       }
     }
   }
