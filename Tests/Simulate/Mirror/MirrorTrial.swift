@@ -260,7 +260,14 @@ package final class MirrorTrial: @unchecked Sendable {
         if move == "rest", name.starts(with: "owned:".utf8), here["\(printable(name)) in \(database)"] != value { return }
         // A record hides something else that the source had under its name.
         if isReturn, cluster.isRedisCluster, key.starts(with: "plain:".utf8) { return _ = hidden.insert("\(printable(key)) in 0") }
-        there["\(printable(name)) in \(database)"] = value
+        let place: String = "\(printable(name)) in \(database)"
+        if let other: String = there[place], name.starts(with: "owned:".utf8) {
+          // A loss can leave one id in two partitions. The node then keeps either record, and says so.
+          let isReported: Bool = time.transcript.contains { $0.contains("'\(printable(name))' in two partitions") }
+          if !(isReturn && stay.hasLostData && isReported) { fail("after the \(move), \(place) is in two buckets") }
+          if other == here[place] { return }
+        }
+        there[place] = value
       }
       // A server that has lost its functions differs from the others.
       if core.functions != source.functions, !(isReturn && stay.hasLostData) {

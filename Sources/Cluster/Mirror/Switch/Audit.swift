@@ -152,6 +152,15 @@ final class Audit: @unchecked Sendable {
     add([MirrorKey(placement.tag(Int(bucket)) + key.name)], for: key)
   }
 
+  /// A record's new bucket may be compared before its change here. The former one must not be forgotten, as it may still have a copy.
+  private func noteBucket(of record: PlacedRecord) {
+    let former: UInt8? = buckets.updateValue(UInt8(record.bucket), forKey: record.key.withUnsafeBytes { XXH3.hash($0) })
+    guard let former, former != record.bucket else { return }
+    let key = MirrorKey(record.placement.tag(Int(former)) + record.key)
+    noteChange(of: key)
+    awaited.insert(key)
+  }
+
   private func takeOrphans(_ value: TargetValue, _ placement: RecordPlacement, _ bucket: Int) {
     let names: [[UInt8]] = value.answer.first?.elements?.compactMap(\.bytes) ?? []
     add(names.map { MirrorKey(placement.tag(bucket) + placement.layout.prefix + $0) }, for: value.key)
@@ -163,9 +172,7 @@ final class Audit: @unchecked Sendable {
     switch wanted {
     case .value(let entry): return isEqual(value, entry)
     case .record(let record, let entry):
-      if entry != nil, record.bucket != record.placement.home(of: record.key) {
-        buckets[record.key.withUnsafeBytes { XXH3.hash($0) }] = UInt8(record.bucket)
-      }
+      if entry != nil, record.bucket != record.placement.home(of: record.key) { noteBucket(of: record) }
       // The entries of a record that has just expired there may stay.
       let hasExpired: Bool = entry != nil && value.payload == nil
       return isEqual(value, entry) && (hasExpired || record.matches(heads: value.answer.first?.elements?.compactMap(\.bytes) ?? []))
