@@ -95,6 +95,8 @@ package final class MirrorTrial: @unchecked Sendable {
     time.every(50...600) { [self] in if !isAttempting, time.now >= nextAttempt { attempt() } }
     source.program.onSwitch = { [unowned self] in
       stay = Stay(unsaved: $0.takeSnapshot(), began: attemptBegan, harmsLeft: time.pick(from: [0, 1, 1, .max]))
+      // A crash after the servers' last answers is one after the switch.
+      stay.hasLostData = cluster.shards.contains(where: \.isLosingData)
     }
     startMirror()
     if checksForwarding { checkForwarding() }

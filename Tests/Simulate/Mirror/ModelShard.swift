@@ -8,6 +8,8 @@ final class ModelShard {
   private(set) var address: ServerAddress
   /// Nil while the primary is down.
   private(set) var core: NodeCore?
+  /// The primary is down, and will come back without some of its writes.
+  private(set) var isLosingData: Bool = false
   /// The addresses of its servers that have crashed.
   private var crashed: Set<ServerAddress> = []
   var replica: ServerAddress?
@@ -34,6 +36,7 @@ final class ModelShard {
     core.closeSession(loader, now: time.now)
     feed = core.openFeed(from: nil, now: time.now)?.id ?? 0
     self.core = core
+    isLosingData = false
   }
 
   /// Collects the log, and sends replies and invalidations.
@@ -89,6 +92,7 @@ final class ModelShard {
     let lost: Int = kind == .restart ? 0 : kind == .restartEmpty ? log.count : log.count - safe
     time.note("\(address): \(kind), which loses \(lost) entries of the log")
     log.removeLast(lost)
+    isLosingData = lost > 0
     crashed.insert(address)
     replicateAll()
     time.after(time.pick(50...600)) { [self] in
