@@ -185,19 +185,17 @@ final class MirrorStart: @unchecked Sendable {
     }
     let timed = snapshot.holdsFieldExpiries && target.unknown.contains("HPEXPIRETIME")
     guard timed || !target.takesPayloads || !missingTypes.isEmpty else { return nil }
-    for tree in snapshot.databases {
-      var walk = TableWalk(tree)
-      while let entry = walk.next() {
-        if timed, entry.nextFieldExpiry != nil {
-          return "the hash '\(printable(entry.keyBytes))' has fields that expire, which need Redis 7.4 or Valkey 9; the target is \(name)"
-        }
-        if entry.type == .module, let missing = missingTypes.first(where: { $0.type == entry.moduleValue?.type }) {
-          return "the key '\(printable(entry.keyBytes))' needs the module '\(missing.module)'; the target is \(name), without it"
-        }
-        if !target.takesPayloads, entry.type == .stream {
-          let need: String = target.knowsPayloads ? "RESTORE, which the target forbids" : "Redis 7.0 or later; the target is \(name)"
-          return "the stream '\(printable(entry.keyBytes))' needs \(need)"
-        }
+    var walk = SnapshotWalk(snapshot)
+    while let (entry, _) = walk.next() {
+      if timed, entry.nextFieldExpiry != nil {
+        return "the hash '\(printable(entry.keyBytes))' has fields that expire, which need Redis 7.4 or Valkey 9; the target is \(name)"
+      }
+      if entry.type == .module, let missing = missingTypes.first(where: { $0.type == entry.moduleValue?.type }) {
+        return "the key '\(printable(entry.keyBytes))' needs the module '\(missing.module)'; the target is \(name), without it"
+      }
+      if !target.takesPayloads, entry.type == .stream {
+        let need: String = target.knowsPayloads ? "RESTORE, which the target forbids" : "Redis 7.0 or later; the target is \(name)"
+        return "the stream '\(printable(entry.keyBytes))' needs \(need)"
       }
     }
     return nil

@@ -17,14 +17,9 @@ final class ShadowKeyspace {
 
   init(_ base: Snapshot) {
     self.base = base
-    var configuration = TernNode.Configuration()
-    configuration.databases = base.databaseCount
-    // FLUSHALL would save a file.
-    configuration.savePoints = SavePoints([])
-    core = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)),
-      commands: base.node.host.modules.scratchCommands,
-      random: SystemRandomNumberGenerator(), now: base.unixMilliseconds, monotonicNanoseconds: HostClock.system.monotonicReader)
+    core = base.node.host.modules.scratchCore(
+      databases: base.databaseCount, random: SystemRandomNumberGenerator(), now: base.unixMilliseconds,
+      clock: HostClock.system.monotonicReader)
     // Expired keys are removed by the log's DEL, in its order.
     core.engine.expiresKeys = false
   }

@@ -57,13 +57,7 @@ final class Audit: @unchecked Sendable {
     self.onProgress = onProgress
     self.context = context
     self.ledger = ledger
-    var configuration: Configuration = Configuration()
-    configuration.savePoints = SavePoints([])
-    configuration.databases = 1
-    scratch = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)),
-      commands: context.withCore { $0.modules }.scratchCommands, random: SplitMix64(seed: 0), now: context.wallMilliseconds,
-      monotonicNanoseconds: { 0 })
+    scratch = context.withCore { $0.modules }.scratchCore(random: SplitMix64(seed: 0), now: context.wallMilliseconds, clock: { 0 })
     // A key whose time runs out meanwhile is compared, too.
     scratch.engine.expiresKeys = false
     path = ReturnPath(context)

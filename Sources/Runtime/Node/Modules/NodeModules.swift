@@ -21,8 +21,18 @@ package struct NodeModules: Sendable {
   /// The table of a node with these modules.
   package var nodeCommands: [CommandSpec] { NodeCommands.all + commands }
 
-  /// The table of a scratch node that holds values of this one, and has no use for indexes.
-  package var scratchCommands: [CommandSpec] { NodeCommands.all + commands.filter { $0.module?.definitions == nil } }
+  /// A node without files that holds values of this one, and has no use for search indexes.
+  package func scratchCore(
+    databases: Int = 1, random: some RandomNumberGenerator & Sendable, now: Int64, clock: @escaping @Sendable () -> Int64
+  ) -> NodeCore {
+    var configuration = Configuration()
+    configuration.databases = databases
+    // FLUSHALL would save a file.
+    configuration.savePoints = SavePoints([])
+    return NodeCore(
+      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)),
+      commands: NodeCommands.all + commands.filter { $0.module?.definitions == nil }, random: random, now: now, monotonicNanoseconds: clock)
+  }
 }
 
 extension CommandSpec {

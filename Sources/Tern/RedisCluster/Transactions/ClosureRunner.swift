@@ -147,12 +147,7 @@ final class ClosureRunner: Sendable {
   }
 
   private func make(_ now: Int64) throws(TernError) -> Scratch {
-    var configuration = TernNode.Configuration()
-    configuration.databases = 1
-    configuration.savePoints = SavePoints([])
-    let core = NodeCore(
-      configuration: configuration, identity: .init(runID: String(repeating: "0", count: 40)), commands: modules.scratchCommands,
-      random: SystemRandomNumberGenerator(), now: now, monotonicNanoseconds: HostClock.system.monotonicReader)
+    let core: NodeCore = modules.scratchCore(random: SystemRandomNumberGenerator(), now: now, clock: HostClock.system.monotonicReader)
     guard let feed = core.openFeed(from: nil, now: now) else { throw TernError(.other, "there is no log") }
     return Scratch(core: core, feed: feed.id)
   }
