@@ -1,12 +1,11 @@
 import Foundation
 import Synchronization
 import Tern
-import TernEngine
 import TernServices
 import TestSupport
 import Testing
 
-/// A program continues with the records and jobs that commit 929bcfcd left: Tests/Compatibility/DataFiles/orders.swift wrote them.
+/// A program continues with the records and jobs that earlier versions left: Tests/Compatibility/DataFiles/orders.swift wrote them.
 @Suite(.timeLimit(.minutes(5))) struct OlderOrdersTests {
   private struct Customer: Record {
     var id: Int, email: String, city: String
@@ -24,6 +23,8 @@ import Testing
   }
 
   private struct Mail: Job { var to: String }
+
+  private static let versions = ["929bcfcd", "c48d2730"]
 
   private func continueWork(on store: any KeyspaceLeading) async throws {
     let (customers, orders, services) = (store.collection(Customer.self), store.collection(Order.self), Services(store))
@@ -54,20 +55,14 @@ import Testing
     #expect(delivered.withLock { $0 } == Set(ids))
   }
 
-  @Test func `records, their indexes and jobs go on in a Redis Cluster`() async throws {
-    let cluster = try RedisCluster(hasReplicas: false)
-    let saved = try RedisServer(in: TemporaryDirectory(dataFiles: "929bcfcd/redis-cluster"))
-    for key in try #require(try saved.call("KEYS", "*").elements).compactMap(\.bytes) {
-      let value = try #require(try saved.call(bytes: [Array("DUMP".utf8), key]).bytes)
-      let shard = try #require(try cluster.server(ofSlot: HashSlot.of(key)))
-      try #require(try shard.call(bytes: [Array("RESTORE".utf8), key, Array("0".utf8), value]).text == "OK")
-    }
+  @Test(arguments: versions) func `records, their indexes and jobs go on in a Redis Cluster`(version: String) async throws {
+    let cluster = try RedisCluster.restoring(dataFiles: "\(version)/redis-cluster")
     try await continueWork(on: RedisClusterKeyspace(cluster.addresses))
     withExtendedLifetime(cluster) {}
   }
 
-  @Test func `three instances go on from logs with filler and receipts`() async throws {
-    let folders = try (0..<3).map { try TemporaryDirectory(dataFiles: "929bcfcd/crashed-\($0)") }
+  @Test(arguments: versions) func `three instances go on from logs with filler and receipts`(version: String) async throws {
+    let folders = try (0..<3).map { try TemporaryDirectory(dataFiles: "\(version)/crashed-\($0)") }
     let ports = try FreePorts.find(6)
     var nodes: [Node] = []
     defer { withExtendedLifetime(folders) { for node in nodes { node.stop() } } }

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
 # Writes the files of small servers into a folder, from where OlderFilesTests start servers again.
 #
-#   Tests/Compatibility/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS [ORDERS]]]
+#   Tests/Compatibility/DataFiles/make.sh TERN_SERVER FOLDER [SERVICES [RECORDS [ORDERS [ACCOUNTS]]]]
 #
 # Each folder was written by the programs of its commit. SERVICES is services.swift, built there as the main file of Samples/Trio. Without it,
 # only the files that b95f921 had are written. RECORDS is records.swift, built as the main file of Samples/Embedding. Without it, only the
 # files that 0161af38 had are written. ORDERS is orders.swift, built like SERVICES, for the files that 929bcfcd has added.
+# ACCOUNTS is accounts.swift, built like SERVICES, for those that c48d2730 has added.
 #
 #   git worktree add ../old 2de9dd34
 #   cp Tests/Compatibility/DataFiles/services.swift ../old/Samples/Trio/main.swift && cp Tests/Compatibility/DataFiles/records.swift ../old/Samples/Embedding/main.swift
@@ -15,6 +16,7 @@ set -euo pipefail
 services=${3:+$(realpath "$3")}
 records=${4:+$(realpath "$4")}
 orders=${5:+$(realpath "$5")}
+accounts=${6:+$(realpath "$6")}
 server=$(realpath "$1")
 mkdir -p "$2"
 folder=$(cd "$2" && pwd)
@@ -85,6 +87,16 @@ change_modules() {
   must ft.alter shops schema add owner tag
   must hset shop:1 owner ada
   must bf.add seen later
+}
+
+# The last member has some of these changes in its snapshot. The others have all in their logs.
+share_users() {
+  must acl setuser shop on '>secret' '~shop:*' +@all
+  must acl setuser gone on '>secret' +@all
+  must bgrewriteaof
+  until ask info persistence | grep -q 'aof_rewrite_in_progress:0'; do sleep 0.1; done
+  must acl deluser gone
+  must acl setuser late on '>secret' +@all
 }
 
 start rdb $'save ""\nenable-debug-command local'
@@ -189,6 +201,7 @@ if [ -n "$records" ]; then
     start "discovered-$number" $'save ""\nappendonly yes\nappendfsync always\ntern-forward yes\nenable-debug-command local' --tern-join "${members[@]}"
   done
   until [ "$(ask set founded 1)" = OK ]; do sleep 0.1; done
+  [ -z "$accounts" ] || share_users
   fill
   sleep 2
   ask debug digest >"$folder/discovered-0/digest"
@@ -224,9 +237,16 @@ if [ -n "$orders" ]; then
   must cluster addslotsrange 0 16383
   until ask cluster info | grep -q cluster_state:ok; do sleep 0.1; done
   "$orders" "127.0.0.1:$port"
+  [ -z "$accounts" ] || "$accounts" "127.0.0.1:$port"
   must shutdown save
   wait "${pids[-1]}" || true
   rm nodes.conf server.conf
+fi
+
+if [ -n "$accounts" ]; then
+  rm -rf "$folder/accounts"
+  mkdir "$folder/accounts"
+  (cd "$folder/accounts" && "$accounts")
 fi
 cd "$folder"
 # With its origin, a member would notice that the tests have copied its directory. They start it as an upgrade in place does.

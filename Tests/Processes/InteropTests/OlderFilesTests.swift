@@ -6,11 +6,13 @@ import Testing
 
 /// Servers start from the files that earlier versions wrote: Tests/Compatibility/DataFiles/make.sh wrote them.
 @Suite struct OlderFilesTests {
-  private static let versions: [String] = ["b95f921", "0161af38", "2de9dd34", "929bcfcd"]
+  private static let versions: [String] = ["b95f921", "0161af38", "2de9dd34", "929bcfcd", "c48d2730"]
   /// Those with users, mirrors and names.
   private static let laterVersions: [String] = Array(versions.dropFirst())
   /// Those with checksums, modules, backups and discovery.
   private static let recentVersions: [String] = Array(versions.dropFirst(2))
+  /// Those whose discovered members share users.
+  private static let sharingVersions: [String] = Array(versions.dropFirst(4))
 
   private func start(_ directory: TemporaryDirectory) async throws -> ServerProcess {
     try await ServerProcess.start(.tern, configuration: ["dir \(directory.path)"], in: directory)
@@ -175,8 +177,15 @@ import Testing
     #expect(try await earlier.ask("DEBUG", "DIGEST").text == line("digest-at-moment", in: backup))
   }
 
+  /// What `share_users` of make.sh wrote.
+  private func expectSharedUsers(_ member: ServerProcess) async throws {
+    let commands = [["AUTH", "gone", "secret"], ["AUTH", "late", "secret"], ["AUTH", "shop", "secret"], ["GET", "other"]]
+    let codes = try await member.connect().pipeline(commands).map { ($0.text ?? "").prefix { $0 != " " } }
+    #expect(codes == ["WRONGPASS", "OK", "OK", "NOPERM"])
+  }
+
   @Test(arguments: recentVersions)
-  func `discovered members find each other at new addresses, and keep their ids and data`(version: String) async throws {
+  func `discovered members find each other at new addresses, and keep their ids, data and users`(version: String) async throws {
     let directories = try (0..<3).map { try TemporaryDirectory(dataFiles: "\(version)/discovered-\($0)") }
     let ids = try directories.map { try line("tern-quorum.state", in: $0, after: "member ") }
     let ports = try FreePorts.find(3)
@@ -198,6 +207,7 @@ import Testing
         let reply = try await member.ask("SET", "later", "1").text
         return reply == "OK" ? nil : reply ?? "no text"
       }
+      if Self.sharingVersions.contains(version) { try await expectSharedUsers(member) }
     }
     try await ServerProcess.kill(members)
   }

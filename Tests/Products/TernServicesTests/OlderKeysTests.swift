@@ -11,15 +11,15 @@ import VirtualClock
     var to: String
   }
 
-  private static let versions: [String] = ["0161af38", "2de9dd34", "929bcfcd"]
+  private static let versions: [String] = ["0161af38", "2de9dd34", "929bcfcd", "c48d2730"]
 
   private let clock: VirtualClock = VirtualClock()
   /// Keeps the files until the test has ended.
   private let folder: Shared<TemporaryDirectory?> = Shared(nil)
 
   /// A node with that version's keys, at the time when they were written.
-  private func start(_ version: String) throws -> (node: Node, services: Services) {
-    let folder: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/services")
+  private func start(_ version: String, folder name: String = "services") throws -> (node: Node, services: Services) {
+    let folder: TemporaryDirectory = try TemporaryDirectory(dataFiles: "\(version)/\(name)")
     self.folder.change { $0 = folder }
     let node: Node = try clock.startNode(.init(directory: folder.path, persistence: .appendOnly(.everySecond)))
     let services: Services = Services(node)
@@ -42,6 +42,23 @@ import VirtualClock
     defer { task.cancel() }
     try await clock.wait(for: "the jobs") { try await mails.counts() == JobCounts(dead: 1) }
     #expect(done.value == ["urgent", "waiting", "running", "delayed"])
+  }
+
+  /// accounts.swift ended during the slot at `written-at`.
+  @Test func `a recurring task repeats its interrupted slot, and runs those that it has missed`() async throws {
+    let (node, services) = try start("c48d2730", folder: "accounts")
+    defer { node.stop() }
+    let interrupted = try #require(try node.get("written-at", as: Int.self))
+    // The lease of the interrupted run is over.
+    clock.moveWallClock(by: .seconds(20))
+    let slots = Shared<[Int]>([])
+    let interest = services.recurring("interest", .every(.seconds(1)), missed: .runAll) { slot, _ in
+      slots.change { $0.append(Int(slot.timeIntervalSince1970) - interrupted) }
+    }
+    let task = Task { try await interest.run() }
+    defer { task.cancel() }
+    try await clock.wait(for: "the slots") { slots.value.contains(0) && slots.value.contains(6) }
+    #expect(slots.value.filter { $0 <= 6 }.sorted() == Array(0...6))
   }
 
   @Test(arguments: versions) func `a lock is respected for its lease, and the next token is greater`(version: String) async throws {
