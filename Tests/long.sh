@@ -2,6 +2,7 @@
 # The checks that take too long for every commit, in two tiers. They run in slices with fresh seeds, and LongChecks.md has the last result of each.
 #
 #   Tests/long.sh short                  for every issue: at most 15 minutes, on the build of .ci/run
+#   Tests/long.sh due                    each sanitizer that has not passed within the last 100 commits
 #   Tests/long.sh release                before a release: platforms, sanitizers, planted bugs and soaks, for many hours
 #   Tests/long.sh [NAME…]                these checks, or both tiers
 #   Tests/long.sh --minutes N [NAME…]    those that passed longest ago, for at most N minutes
@@ -54,6 +55,14 @@ by_age() {
     [ "$(recorded "$name" 5)" != passed ] || passed=$(recorded "$name" 3 | tr -d ' :-')
     echo "$passed $name"
   done | sort -s -n -k 1,1 | cut -d ' ' -f 2
+}
+
+# A commit that this checkout lacks, as after a rebase, proves nothing.
+is_due() {
+  local age
+  [ "$(recorded "$1" 5)" = passed ] || return 0
+  age=$(git rev-list --count "$(recorded "$1" 2 | tr -d +)..HEAD" 2>/dev/null) || return 0
+  [ "$age" -gt "$period_commits" ]
 }
 
 # MARK: the budget
@@ -199,7 +208,7 @@ run_until_deadline() {
 # MARK: arguments
 
 names=$(awk 'NF { printf "%s ", $1 }' <<<"$checks")
-selected='' deadline='' seed='' built='' broken='' finished='' job='' is_cut='' outcome=''
+selected='' deadline='' seed='' built='' broken='' finished='' job='' is_cut='' outcome='' wants_due=''
 while [ $# -gt 0 ]; do
   case $1 in
     --list)
@@ -209,6 +218,9 @@ while [ $# -gt 0 ]; do
       case ${2:-} in '' | *[!0-9]* | 0*) fail "$1 needs a positive whole number." ;; esac
       if [ "$1" = --seed ]; then seed=$2; else deadline=$(($2 * 60 - 3 * grace_seconds)); fi
       shift ;;
+    due)
+      wants_due=1
+      for name in $periodic; do has "$selected" "$name" || ! is_due "$name" || selected="$selected $name"; done ;;
     *)
       found=$(awk -v name="$1" 'NF && ($1 == name || $2 == name) { print $1 }' <<<"$checks")
       [ -n "$found" ] || fail "There is no check '$1'. These exist: $names"
@@ -216,6 +228,10 @@ while [ $# -gt 0 ]; do
   esac
   shift
 done
+if [ -n "$wants_due" ] && [ -z "$selected" ]; then
+  note "no check is due"
+  exit 0
+fi
 selected=${selected:-$names}
 
 commit=$(git rev-parse --short=8 HEAD 2>/dev/null || echo unknown)

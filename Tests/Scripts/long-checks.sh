@@ -15,6 +15,7 @@ services      short    tests     1        10      1       any
 collections   short    tests     2        4       1       any
 places        short    tests     1        2       1       any
 rounds        short    tests     2        1       1       any
+compile62     short    none      5        0       1       root
 plants        release  tests     15       1       1       any
 differential  release  tests     4        1       1       any
 fuzz          release  tests     3        500000  1       any
@@ -44,6 +45,10 @@ arm64_faults  release  arm64     55       0       1       root
 arm64_api     release  arm64     40       0       1       root
 arm64_rest    release  arm64     40       0       1       root
 '
+
+# `long.sh due` runs these when they have not passed within that many commits.
+periodic='address thread'
+period_commits=100
 
 # `build NAME` takes about `minutes`, unless its product is newer than the sources.
 #
@@ -149,6 +154,7 @@ check_swiftbuild() { Tests/Scripts/readme.sh --path --build-system swiftbuild; }
 
 unstable() { Tests/Scripts/Platforms/unstable.sh "$@"; }
 check_macos() { Tests/Scripts/Platforms/macos.py; }
+check_compile62() { unstable Tests/Scripts/Platforms/oldest-swift.py; }
 check_swift62() { unstable Tests/run.sh && unstable Tests/Scripts/Platforms/macos.py; }
 check_arm64_cluster() { unstable Tests/Scripts/Platforms/arm64.sh failover --down-after 5000; }
 # qemu is ten times slower, so random tests take one seed. One test starts its own program again, which qemu cannot follow. ArchitectureTests

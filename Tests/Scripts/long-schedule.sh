@@ -33,6 +33,8 @@ builds='
 quick  0   product
 slow   20  product
 '
+periodic='large cold'
+period_commits=2
 now() { cat clock; }
 need_tools() { :; }
 build() { [ ! -e unbuildable ]; }
@@ -95,4 +97,22 @@ reset
 touch unbuildable
 run pair
 expect "a broken build is not the failure of a check" "$result $ran / $(rows)" "1  / "
+
+reset
+git init -q
+commit() { git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -q --allow-empty -m step; }
+commit
+run due
+expect "a periodic check without a row is due" "$result $ran" "0 large cold"
+commit && commit
+run due
+expect "nothing is due within the period" "$result $ran" "0 "
+run cold
+commit
+run due
+expect "only the older row is due" "$result $ran" "0 large"
+reset
+printf '| %s | %s | 2020-01-01 00:00:00 | none | %s |\n' large 12345678 passed cold "$(git rev-parse HEAD)" FAILED >>Tests/LongChecks.md
+run due
+expect "a failure and an unknown commit are due" "$result $ran" "0 large cold"
 note "long.sh keeps its schedule"

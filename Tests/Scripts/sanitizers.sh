@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs tests under AddressSanitizer and then under ThreadSanitizer: those of the script interpreter and the engine's side of it, event loops,
-# compaction, readers on several threads, the data structures, JSON, indexes, search and vectors.
+# compaction, readers on several threads, the data structures, JSON, indexes, search, vectors and the public API.
 #
 #   Tests/Scripts/sanitizers.sh [address | thread] [--build]        --build: no tests
 #
@@ -24,8 +24,8 @@ for argument in "$@"; do
   esac
 done
 
-whole="LuaTests StructuresTests DocumentTests CollectionTests QueryLanguageTests SearchTests VectorTests TernSearchTests"
-export TERN_TEST_TARGETS="$whole EngineTests DriversTests TernTests"
+whole="LuaTests StructuresTests DocumentTests CollectionTests QueryLanguageTests SearchTests VectorTests TernSearchTests TernTests"
+export TERN_TEST_TARGETS="$whole EngineTests DriversTests"
 # Swift's own metadata is never freed, which the leak checker would report.
 export ASAN_OPTIONS="detect_leaks=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}"
 log=$(mktemp)
@@ -49,7 +49,6 @@ for sanitizer in ${sanitizers:-address thread}; do
   fi
   swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" --skip "$skipped" \
     --filter "^(${whole// /|})\\." --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead|Compaction)[A-Za-z]*Tests' \
-    --filter '^TernTests\.(Pooled|ContainerCache)' \
     --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads|PlantedRace)Tests' 2>&1 | tee "$log" || status=$?
   # Without the sanitizer's options this suite does not run, and all others would pass as well.
   proof=$([ "$sanitizer" = address ] && echo HeapPoisonTests || echo PlantedRaceTests)

@@ -7,13 +7,13 @@ Tern's Swift is the same on every system, so what can fail on a Mac is an API th
 availability on Linux too. This copies those of the build and of the toolchain, changes the target in their headers, and runs the compiler
 for macOS against them. So the dependencies, Foundation and Dispatch are the real ones as built for Linux, and not Apple's builds of them.
 """
-import concurrent.futures, json, os, pathlib, re, subprocess, sys, tempfile
+import concurrent.futures, json, os, pathlib, subprocess, sys, tempfile
+
+from modules import frontend_arguments, planned
 
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 BUILD = (ROOT / ".build/release").resolve()
 TARGET = "arm64-apple-macosx15.0"
-# Options of the build that have a value, and matter to the type checker.
-OPTIONS = {"-swift-version", "-enable-upcoming-feature", "-package-name", "-D", "-Xcc"}
 
 
 def retarget(source, destination, triple):
@@ -55,20 +55,8 @@ def errors(compiler, *arguments):
     return found or ([done.stderr[-2000:]] if done.returncode else [])
 
 
-def check(compiler, command):
-    words, options = iter(command["otherArguments"]), []
-    for word in words:
-        if word in OPTIONS:
-            options += [word, next(words)]
-        elif re.match(r"-D.|-parse-as-library$", word):
-            options.append(word)
-    if command["isLibrary"]:
-        options.append("-parse-as-library")
-    return errors(compiler, "-module-name", command["moduleName"], *command["sources"], *options)
-
-
 def main():
-    commands = json.loads((BUILD / "description.json").read_text())["swiftCommands"].values()
+    commands = planned(BUILD).values()
     ours = [command for command in commands if command["sources"][0].startswith((f"{ROOT}/Sources/", f"{ROOT}/Samples/"))]
     chosen = [command for command in ours if command["moduleName"] in sys.argv[1:] or len(sys.argv) == 1]
     if not chosen:
@@ -83,7 +71,7 @@ def main():
             sys.exit("\n".join(["error: an API of macOS 26 went unnoticed", *seen]))
         is_right = True
         with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("TERN_JOBS", "2"))) as pool:
-            for command, found in zip(chosen, pool.map(lambda command: check(compiler, command), chosen)):
+            for command, found in zip(chosen, pool.map(lambda command: errors(compiler, *frontend_arguments(command)), chosen)):
                 print(f"{command['moduleName']}: {len(found)} errors", *found[:20], sep="\n  ", flush=True)
                 is_right = is_right and not found
     sys.exit(0 if is_right else 1)

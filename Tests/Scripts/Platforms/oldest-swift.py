@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""Compiles every product, trait and sample with the oldest supported Swift, which must be in PATH.
+
+    Tests/Scripts/Platforms/unstable.sh Tests/Scripts/Platforms/oldest-swift.py
+
+It emits modules without machine code. Unlike a type check, that includes the diagnostics of ownership, initialization and data races.
+Function bodies of other packages are skipped, and a module is compiled again only if its inputs have changed.
+"""
+import concurrent.futures
+import graphlib
+import hashlib
+import os
+import pathlib
+import re
+import subprocess
+import sys
+
+from modules import frontend_arguments, planned
+
+ROOT = pathlib.Path(__file__).resolve().parents[3]
+SCRATCH = ROOT / ".build/oldest-swift"
+MODULES = SCRATCH / "modules"
+
+
+def is_ours(command):
+    return command["sources"][0].startswith((f"{ROOT}/Sources/", f"{ROOT}/Samples/"))
+
+
+def imports(command):
+    return [path.stem for path in (pathlib.Path(entry["name"]) for entry in command["inputs"]) if path.suffix == ".swiftmodule"]
+
+
+def compile_module(command, version):
+    """Returns the compiler's errors."""
+    module = MODULES / f"{command['moduleName']}.swiftmodule"
+    stamp = module.with_suffix(".stamp")
+    line = ["swiftc", "-frontend", "-emit-module", "-o", module, "-I", MODULES, "-module-cache-path", SCRATCH / "cache",
+            "-suppress-warnings", "-diagnostic-style", "llvm", "-sil-verify-none", *frontend_arguments(command)]
+    headers = sorted(ROOT.glob("Sources/**/*.h")) if is_ours(command) else []
+    # SwiftPM lists the traits in another order each time.
+    digest = hashlib.sha256(repr((version, sorted(map(str, line)))).encode())
+    for path in [*command["sources"], *headers, *(MODULES / f"{name}.swiftmodule" for name in imports(command))]:
+        digest.update(pathlib.Path(path).read_bytes())
+    if stamp.exists() and stamp.read_text() == digest.hexdigest():
+        return ""
+    stamp.unlink(missing_ok=True)
+    if not is_ours(command):
+        line.append("-experimental-skip-all-function-bodies")
+    done = subprocess.run(line, capture_output=True, text=True)
+    if done.returncode != 0:
+        return done.stderr[-8000:] or f"the compiler ended with status {done.returncode}"
+    stamp.write_text(digest.hexdigest())
+    return ""
+
+
+def main():
+    promised = re.search(r"swift-tools-version: (\S+)", (ROOT / "Package.swift").read_text())[1]
+    version = subprocess.run(["swiftc", "--version"], capture_output=True, text=True, check=True).stdout
+    if f"Swift version {promised}" not in version:
+        sys.exit(f"error: this check needs Swift {promised}, and found {version}")
+    # This option plans the build without running it.
+    subprocess.run(["swift", "build", "--quiet", "--package-path", ROOT, "--scratch-path", SCRATCH, "--enable-all-traits",
+                    "--print-manifest-job-graph"], stdout=subprocess.DEVNULL, check=True)
+    MODULES.mkdir(exist_ok=True)
+    commands = planned(next(SCRATCH.glob("*/debug")))
+    ours = [name for name, command in commands.items() if is_ours(command)]
+    graph, wanted = {}, list(ours)
+    while wanted:
+        name = wanted.pop()
+        graph[name] = imports(commands[name])
+        wanted += set(graph[name]) - graph.keys()
+
+    order = graphlib.TopologicalSorter(graph)
+    order.prepare()
+    running, failed = {}, []
+    with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("TERN_JOBS", "2"))) as pool:
+        while running := running | {pool.submit(compile_module, commands[name], version): name for name in order.get_ready()}:
+            future = next(concurrent.futures.as_completed(running))
+            name = running.pop(future)
+            if future.result():
+                print(future.result(), flush=True)
+                failed.append(name)
+            else:
+                order.done(name)
+    if failed or not ours:
+        sys.exit(f"error: Swift {promised} rejects {', '.join(failed) or 'the plan'}; the modules above were not compiled")
+    print(f"Swift {promised} compiles all {len(ours)} modules")
+
+
+main()
