@@ -31,6 +31,10 @@ final class LoadingCommands {
 
   var databaseIndex: Int { core.get(0) { _ in session?.session.databaseIndex ?? 0 } }
 
+  private var storedKeyCount: Int {
+    core.get(0) { node in (0..<node.engine.databaseCount).reduce(0) { $0 + node.engine.database($1).count } }
+  }
+
   func takeCheckpoint(at offset: Int64) { if let session { core { LoadedCheckpoints($0)?.take(at: offset, loader: session.session) } } }
 
   func close() {
@@ -55,6 +59,8 @@ final class LoadingCommands {
   }
 
   func take(_ items: [Item]) throws(AOFError) {
+    // The keys of a preamble reach the engine only at its end.
+    defer { if keys == nil { keyCount = storedKeyCount } }
     var i = 0
     while i < items.count {
       switch items[i].event {

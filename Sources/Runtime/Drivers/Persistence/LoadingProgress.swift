@@ -18,9 +18,9 @@ final class LoadingProgress {
     loggedAt = startedAt
   }
 
-  /// - Parameter commands: the number of commands of an append-only file since the last call
-  func moved(to bytes: Int, keys: Int, commands: Int = 0) {
-    delay(keys - self.keys + commands)
+  /// - Parameter commands: the number of commands of an append-only file since the last call; nil for the keys of a snapshot
+  func moved(to bytes: Int, keys: Int, commands: Int? = nil) {
+    delay(commands ?? max(0, keys - self.keys))
     self.keys = keys
     let now = FileClock.monotonicNanoseconds()
     if bytes != self.bytes {
