@@ -15,6 +15,13 @@ let plants: [SwiftSetting] = [
 let hot: [SwiftSetting] = plain + poison + when("TERN_TEST_BUILD", .unsafeFlags(["-Xfrontend", "-O", "-Xfrontend", "-enable-default-cmo"]))
 /// Without this, a debug build needs four times as long to index its records at the start.
 let alwaysHot: [SwiftSetting] = hot + [.unsafeFlags(["-Xfrontend", "-O"], .when(configuration: .debug))]
+// In Swift 6.3, this pass lets a `nonisolated(nonsending)` function throw without returning to its caller's actor,
+// also in debug builds (swiftlang/swift#88259). The caller would then use its actor's state from another thread.
+#if compiler(>=6.3) && compiler(<6.4)
+  let keepsActor: [SwiftSetting] = [.unsafeFlags(["-Xllvm", "-sil-disable-pass=optimize-hop-to-executor"])]
+#else
+  let keepsActor: [SwiftSetting] = []
+#endif
 
 /// The products of other packages, and the trait that each needs.
 let external: [String: (package: String, trait: String?)] = [
@@ -35,8 +42,10 @@ func uses(_ names: String) -> [Target.Dependency] {
 func folder(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 /// `Store/Engine` is the module TernEngine.
 func module(_ path: String, _ names: String, _ settings: [SwiftSetting] = plain, exclude: [String] = []) -> Target {
-  let name: String = path.contains("/") ? "Tern" + folder(path) : path
-  return .target(name: name, dependencies: uses(names), path: "Sources/" + path, exclude: exclude, swiftSettings: settings)
+  let isProduct: Bool = !path.contains("/")
+  return .target(
+    name: isProduct ? path : "Tern" + folder(path), dependencies: uses(names), path: "Sources/" + path, exclude: exclude,
+    swiftSettings: isProduct ? settings + keepsActor : settings)
 }
 func library(_ name: String, _ path: String, _ names: String, _ settings: [SwiftSetting] = plain) -> Target {
   .target(name: name, dependencies: uses(names), path: path, swiftSettings: settings)
