@@ -13,8 +13,8 @@ public import Tern
 /// Copies share their state, and a node can have several `Services`. The article Services of the module Tern has an example of each module,
 /// and the guarantees.
 public struct Services: Sendable {
-  /// nil for a `KeyspaceLeading` from outside of this package.
-  private let knownStore: (any ServiceStore)?
+  /// A failure for a `KeyspaceLeading` from outside of this package, and for the queue of a refused type.
+  private var knownStore: Result<any ServiceStore, TernError>
   let coder: any ValueCoder
   let logger: Logger?
   /// For leases and pauses.
@@ -51,17 +51,21 @@ public struct Services: Sendable {
   }
 
   private init(_ store: (any ServiceStore)?, clock: TaskClock, _ coder: any ValueCoder, _ logger: Logger?) {
-    knownStore = store
+    knownStore = store.map { .success($0) } ?? .failure(TernError(.notRunning, "there is no store"))
     self.clock = clock
     self.coder = coder
     self.logger = logger
   }
 
   var store: any ServiceStore {
-    get throws(TernError) {
-      guard let knownStore else { throw TernError(.notRunning, "there is no store") }
-      return knownStore
-    }
+    get throws(TernError) { try knownStore.get() }
+  }
+
+  /// A copy whose calls all throw.
+  func refusing(with error: TernError) -> Services {
+    var copy: Services = self
+    copy.knownStore = .failure(error)
+    return copy
   }
 
   /// - Parameter kind: the type of `name`: `queue`, `lock` …

@@ -43,8 +43,6 @@ struct SimulatedRecordHost: RecordHost {
 
   func string(at key: Bytes) throws -> Bytes? { try read { try $0.get(key, as: Bytes.self) } }
 
-  var mixesVersions: Bool { true }
-
   private var instance: SimulatedInstance? { name.map { SimulatedInstance(cluster: cluster, name: $0) } }
 
   var localSnapshot: RecordSnapshot? { instance?.snapshot(.local).snapshot }

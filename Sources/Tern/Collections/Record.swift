@@ -9,7 +9,7 @@
 /// ```
 ///
 /// Each record is one key with JSON: `ticket:7`. The node decodes it under its lock to index it, so the type's `init(from:)` and its indexed
-/// properties must be quick, and must not call the node.
+/// properties must be quick, and must not call the node. Their values must depend on nothing but the stored record, so not on the clock.
 public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
   /// `Int`, `Int64`, `String`, `UUID`, or a wrapper of one: see ``RecordID``.
   associatedtype ID: RecordID
@@ -30,13 +30,10 @@ public protocol Record: Codable, Sendable, _CheckedRecordDeclarations {
 
 extension Record {
   /// `ticket` for the type `Ticket`.
-  public static var collectionName: String {
-    DefaultNameProbe.current?.isUsed = true
-    return String(describing: Self.self).lowercased()
-  }
+  public static var collectionName: String { DefaultNameProbe.name(of: Self.self).lowercased() }
 
-  /// None.
-  public static var indexes: [RecordIndex<Self>] { [] }
+  /// None, unless the type declares a single index or an optional list.
+  public static var indexes: [RecordIndex<Self>] { otherwiseDeclaredIndexes ?? [] }
 
   /// False.
   public static var isEvictable: Bool { false }
@@ -55,29 +52,6 @@ extension Record {
     RecordIndex(fields: index(repeat each fields).fields, isUnique: true)
   }
 }
-
-/// Finds out whether a type has left its `collectionName` to the default.
-final class DefaultNameProbe: @unchecked Sendable {
-  @TaskLocal fileprivate static var current: DefaultNameProbe?
-  fileprivate var isUsed: Bool = false
-
-  static func isDefault(for type: (some Record).Type) -> Bool {
-    let probe: DefaultNameProbe = DefaultNameProbe()
-    $current.withValue(probe) { _ = type.collectionName }
-    return probe.isUsed
-  }
-}
-
-/// The properties of a ``Record`` with the types that the program gave them: see `_CommandDeclarations`.
-public protocol _RecordDeclarations {
-  /// The type of `collectionName`.
-  associatedtype _CollectionName = String
-  /// As declared.
-  static var collectionName: _CollectionName { get }
-}
-
-/// Rejects declarations of a record that have an unusable type.
-public protocol _CheckedRecordDeclarations: _RecordDeclarations where _CollectionName: _MustBeString {}
 
 /// One of a record type's ``Record/indexes``.
 public struct RecordIndex<Value>: Sendable {

@@ -35,13 +35,15 @@ public struct RecordCollection<Value: Record>: Sendable {
   var backend: Backend { state.backend }
 
   init(_ backend: Backend) {
-    state = CollectionState(backend)
+    backend.types?.warn(Value.nearMisses)
+    do { try backend.types?.claim(Value.collectionName, as: .collection, for: Value.self) } catch {
+      state = CollectionState(backend, refusal: error)
+      return
+    }
+    state = CollectionState(backend, refusal: nil)
     state.obstacles?.noteDeclarations(of: schema)
-    let host: (any RecordHost)? = state.instance
     backend.declare(schema)
-    let checksName: Bool = host?.mixesVersions == false
-    host?.declare(Value.self, commands: [PutRecord.self]) { [schema, refusal = state.refusal] engine in
-      do throws(TernError) { if checksName { try schema.checkName(in: engine) } } catch { return refusal.note(error) }
+    state.instance?.declare(Value.self, commands: [PutRecord.self]) { [schema] engine in
       IndexSet.declare(schema, in: engine)
       schema.search?.declare(in: engine)
       (engine.delegate as? NodeCore)?.program.describeCollections = CollectionStatus.all
@@ -155,7 +157,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// nil if the read must take the lock, or go to a Redis Cluster.
   @inline(__always)
   nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, _ timeLeft: inout Duration?) async -> RecordSnapshot? {
-    guard state.database == 0, state.refusal.error == nil, schema.isUsable, state.successor?.cluster == nil else { return nil }
+    guard state.database == 0, state.refusal == nil, schema.isUsable, state.successor?.cluster == nil else { return nil }
     return await state.instance?.snapshot(consistency, timeLeft: &timeLeft)
   }
 
@@ -249,7 +251,9 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// violates a unique index (``TernError/Code/duplicate``) or refers to a missing one (``TernError/Code/reference``); a thousand at most. Each names the key. Such data come from Redis clients, from
   /// a newer version of the program, or from before an index was added.
   ///
-  /// It reads a snapshot. With a unique index or a reference, that takes time in proportion to the records.
+  /// It also lists records whose indexed properties no longer give the values in the index (``TernError/Code/staleIndex``).
+  ///
+  /// It reads a snapshot. If the type has indexes, that takes time in proportion to the records.
   ///
   /// - Throws: as ``RecordSelection/count()``.
   public func problems() throws -> [TernError] {
@@ -278,9 +282,11 @@ private final class CollectionState: Sendable {
   let database: Int
   /// The instance is past its first sync.
   let hasData: Atomic<Bool> = Atomic(false)
-  let refusal: CollectionRefusal = CollectionRefusal()
+  /// Why the collection was not declared.
+  let refusal: TernError?
 
-  init(_ backend: Backend) {
+  init(_ backend: Backend, refusal: TernError?) {
+    self.refusal = refusal
     self.backend = backend
     instance = backend.host?.recordHost
     successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
@@ -291,20 +297,7 @@ private final class CollectionState: Sendable {
 
   func check() throws(TernError) {
     guard database == 0 else { throw .collectionOutsideDatabase0 }
-    if let error: TernError = refusal.error { throw error }
-  }
-}
-
-/// Why the node has not declared a collection.
-private final class CollectionRefusal: Sendable {
-  private let isRefused: Atomic<Bool> = Atomic(false)
-  private let reason: Mutex<TernError?> = Mutex(nil)
-
-  var error: TernError? { isRefused.load(ordering: .acquiring) ? reason.withLock { $0 } : nil }
-
-  func note(_ error: TernError) {
-    reason.withLock { $0 = error }
-    isRefused.store(true, ordering: .releasing)
+    if let refusal { throw refusal }
   }
 }
 

@@ -16,8 +16,6 @@ package protocol RecordHost: Sendable {
   /// As the first, but the task is suspended while the node is busy.
   nonisolated(nonsending) func readWhenUnlocked<Value>(_ body: (borrowing Reader) throws -> Value) async throws -> Value
   func string(at key: Bytes) throws -> Bytes?
-  /// Whether the types of several versions of the program meet on one node, as they do in a simulation.
-  var mixesVersions: Bool { get }
 
   /// The instance's present data; nil if the read must take the lock.
   var localSnapshot: RecordSnapshot? { get }
@@ -78,8 +76,6 @@ struct NodeRecordHost: RecordHost {
     // A mirror's notes would show `get` as a call of the program.
     node.closures.obstacles.isOn ? try node.read { try $0.get(key, as: Bytes.self) } : try node.get(key, as: Bytes.self)
   }
-
-  var mixesVersions: Bool { false }
 
   var leads: Bool { (try? node.enterCoreTyped(refuses: false) { $0.leaderPlace == .here }) ?? false }
 

@@ -5,8 +5,6 @@ internal import TernSharding
 
 /// A `RecordSchema` without its type.
 protocol NamedSchema: PlacedSchema {
-  /// `Chat.Message`; nil if the type has chosen its collection's name, and so may share it on purpose.
-  var defaultNamedType: String? { get }
   /// The same on two instances if their indexes have the same entries, as far as declarations tell.
   var fingerprint: Int64 { get }
   var uniqueIndexes: String { get }
@@ -24,7 +22,6 @@ protocol NamedSchema: PlacedSchema {
 
 /// What a ``Record`` type declares, in the form that the indexes need, and the conversions between its values and keys.
 final class RecordSchema<Value: Record>: NamedSchema {
-  let defaultNamedType: String? = DefaultNameProbe.isDefault(for: Value.self) ? String(reflecting: Value.self) : nil
   let layout: DocumentLayout
   let clusterLayout: ClusterLayout
   let fingerprint: Int64
@@ -61,7 +58,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   }
 
   private init() {
-    let (name, declared): (String, [RecordIndex<Value>]) = (Value.collectionName, Value.indexes)
+    let (name, declared): (String, [RecordIndex<Value>]) = (Value.collectionName, Value.declaredIndexes)
     let version: Int = versions.current
     var fields: [RecordField] = []
     var indexes: [DocumentLayout.Index] = []
@@ -93,7 +90,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
       partitionField: fields.firstIndex { $0.path == partitionKeys.first?.path })
     uniqueIndexes = layout.uniqueIndexNames.joined(separator: "; ")
     counterKey = layout.counterKey
-    var reason: String?
+    var reason: String? = Value.ignoredIndexes
     if name.isEmpty { reason = "an empty collectionName" }
     if declared.count > DocumentLayout.indexesMax { reason = "more than \(DocumentLayout.indexesMax) indexes" }
     if Set(partitionKeys.map(\.path)).count > 1 { reason = "more than one partition key" }
@@ -295,15 +292,6 @@ final class RecordSchema<Value: Record>: NamedSchema {
     if view.isEmpty { try db.database.engine.checkFirstSync() }
     view.reads = db.direct.watch?.ranges
     return view
-  }
-
-  /// Throws if another type of the engine has the same name by accident.
-  func checkName(in engine: Engine) throws(TernError) {
-    guard let own: String = defaultNamedType else { return }
-    for case let set as IndexSet in engine.derived.followers where set.schema !== self && set.layout.name == layout.name {
-      guard let other: String = (set.schema as? any NamedSchema)?.defaultNamedType else { continue }
-      throw TernError(.configuration, "\(own) and \(other) would share the keys '\(layout.name):…': give one of them a collectionName")
-    }
   }
 
   var isUsable: Bool { problem == nil }

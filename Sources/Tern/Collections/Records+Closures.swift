@@ -62,6 +62,7 @@ extension Reader {
 
   borrowing func schema<Value>() throws(TernError) -> RecordSchema<Value> {
     guard database.index == 0 else { throw .collectionOutsideDatabase0 }
+    try types?.claim(Value.collectionName, as: .collection, for: Value.self)
     return .shared
   }
 

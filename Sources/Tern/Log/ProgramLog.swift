@@ -18,11 +18,16 @@ final class ProgramLog: LogSink {
   /// Without a logger, warnings go to standard error: nothing else would show that a setting has no effect.
   static func report(_ slips: [SettingSlip], to logger: Logger?) {
     for slip in slips {
-      if let logger {
-        logger.log(level: slip.reaction == .warn ? .warning : .info, "\(slip.text)")
-      } else if slip.reaction == .warn {
-        try? Descriptor.writeAll(Descriptor.standardError, Array("Tern: warning: \(slip.text)\n".utf8))
-      }
+      if slip.reaction == .warn { warn(slip.text, to: logger) } else { logger?.info("\(slip.text)") }
+    }
+  }
+
+  /// Without a logger, the warning goes to the standard error.
+  static func warn(_ text: String, to logger: Logger?) {
+    if let logger {
+      logger.warning("\(text)")
+    } else {
+      try? Descriptor.writeAll(Descriptor.standardError, Array("Tern: warning: \(text)\n".utf8))
     }
   }
 

@@ -66,7 +66,7 @@ final class Successor: Sendable {
   private func connect(to server: ServerAddress, for node: Node) async throws {
     let cluster: RedisClusterKeyspace = try await RedisClusterKeyspace(
       MirrorDriver.client(of: node.host, knowing: server), modules: node.host.withCore { $0.modules }, limit: node.leaderTimeout,
-      coder: node.coder)
+      coder: node.coder, types: node.types)
     let inboxes: [MessageInbox] = state.withLock { state in
       state.cluster = cluster
       return state.inboxes.values.map(\.inbox)

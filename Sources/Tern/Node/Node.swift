@@ -37,6 +37,7 @@ public final class Node: Service, Sendable {
   private let log: ProgramLog?
   let closures: ClosureWatch
   let commands: CommandRegistry
+  package var types: TypeRegistry { commands.types }
   /// Set in a cluster with a quorum.
   let unwaited: UnwaitedWrites?
   let waiters = Waiters()
@@ -88,6 +89,7 @@ public final class Node: Service, Sendable {
     closures.obstacles.setAnnouncer { [host] in host.soon { MirrorObstacles($0).announce() } }
     host.withCore { core in
       core.program.feeds.retainedBytes = retained
+      core.program.types = types
       core.program.obstacles = closures.obstacles
       _ = try? core.engine.register(CommitCommand.definition(for: commands))
     }

@@ -40,6 +40,7 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   let isRedisCluster: Bool
   let table: CommandTable
   let runner: ClosureRunner
+  package var types: TypeRegistry { runner.types }
   let turns = SlotTurns()
   let cursors: RedisClusterCursors = RedisClusterCursors()
   let guesses: Guesses = Guesses()
@@ -89,16 +90,17 @@ public final class RedisClusterKeyspace: KeyspaceLeading {
   /// - Parameters:
   ///   - seed: for pauses and tokens
   ///   - warn: by default, warnings go to swift-log
+  ///   - types: the registry of the node that this cluster succeeds
   package init(
     _ client: ServerClient, modules: NodeModules, reads: Reads = .primary, limit: Duration, coder: any ValueCoder,
-    seed: UInt64 = .random(in: 0 ... .max), warn: (@Sendable (String) -> Void)? = nil
+    seed: UInt64 = .random(in: 0 ... .max), warn: (@Sendable (String) -> Void)? = nil, types: TypeRegistry? = nil
   ) async throws {
     self.client = client
     self.coder = coder
     self.limit = limit
     self.reads = reads
     table = CommandTable(modules.nodeCommands)
-    runner = ClosureRunner(coder: coder, modules: modules)
+    runner = ClosureRunner(coder: coder, modules: modules, types: types ?? TypeRegistry(log: warn ?? { ProgramLog.warn($0, to: nil) }))
     state = Mutex((SplitMix64(seed: seed), false))
     eviction = EvictionWatch(warn: warn)
     isRedisCluster = try await Self.firstMap(of: client, within: limit).isRedisCluster

@@ -11,7 +11,8 @@ public import Tern
 ///
 /// ``Services/jobs(_:)`` returns its queue, and `db.enqueue(Mail(…))` adds a job as part of a transaction.
 public protocol Job: Codable, Sendable, _CheckedJobDeclarations {
-  /// The queue's name, by default the type's. The keyspace contains it, so keep it when you rename the type.
+  /// The queue's name, by default the type's. The keyspace contains it, so keep it when you rename the type. A second type with
+  /// the same default name is refused: its calls and its worker throw `configuration`.
   static var queue: String { get }
   /// How often a job is tried, and when. ``JobRetries/init(attempts:first:longest:)`` has the defaults. An `Int` is the number of
   /// attempts after the first: with `static let retries = 1`, a job is tried twice.
@@ -22,9 +23,9 @@ public protocol Job: Codable, Sendable, _CheckedJobDeclarations {
 
 extension Job {
   /// The type's name.
-  public static var queue: String { "\(Self.self)" }
+  public static var queue: String { DefaultNameProbe.name(of: Self.self) }
   /// Ten attempts within about ten minutes, unless the type declares a number of retries.
-  public static var retries: JobRetries { retriesDeclaredAsInt.map { JobRetries(attempts: min($0, .max - 1) + 1) } ?? JobRetries() }
+  public static var retries: JobRetries { retriesDeclaredAsInt ?? JobRetries() }
   /// No limit, unless the type declares one as an `Int`.
   public static var limit: Int? { limitDeclaredAsInt }
 }

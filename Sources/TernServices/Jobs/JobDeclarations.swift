@@ -20,7 +20,7 @@ public protocol _JobDeclarations: _MustBeString, _MustBeIntOrJobRetries, _MustBe
 }
 
 /// Rejects settings of a job that have an unusable type.
-public protocol _CheckedJobDeclarations: _JobDeclarations
+public protocol _CheckedJobDeclarations: _JobDeclarations, _JobNearMisses
 where _Queue: _MustBeString, _Retries: _MustBeIntOrJobRetries, _Limit: _MustBeIntOrOptionalInt {}
 
 /// Named for the compiler's error message.
@@ -35,6 +35,51 @@ extension Int?: _MustBeIntOrOptionalInt {}
 
 // The type is checked first: with the requirement's type, the property is the default, which is the caller.
 extension _JobDeclarations {
-  static var retriesDeclaredAsInt: Int? { _Retries.self == Int.self ? retries as? Int : nil }
+  static var retriesDeclaredAsInt: JobRetries? {
+    _Retries.self == Int.self ? (retries as? Int).map { JobRetries(attempts: min($0, .max - 1) + 1) } : nil
+  }
   static var limitDeclaredAsInt: Int? { _Limit.self == Int.self ? limit as? Int : nil }
+}
+
+/// The types of properties that look like settings of a ``Job``: see NearMiss.swift in the module Tern.
+public protocol _JobNearMisses {
+  /// The type of an instance's `queue`.
+  associatedtype _InstanceQueue = Never
+  /// The type of an instance's `retries`.
+  associatedtype _InstanceRetries = Never
+  /// The type of an instance's `limit`.
+  associatedtype _InstanceLimit = Never
+
+  /// Never called.
+  @_disfavoredOverload var queue: _InstanceQueue { get throws }
+  /// Never called.
+  @_disfavoredOverload var retries: _InstanceRetries { get throws }
+  /// Never called.
+  @_disfavoredOverload var limit: _InstanceLimit { get throws }
+}
+
+extension _JobNearMisses {
+  /// A placeholder.
+  @_implements(_JobNearMisses,queue)
+  public var _instanceQueue: _InstanceQueue { get throws { throw NearMiss() } }
+  /// A placeholder.
+  @_implements(_JobNearMisses,retries)
+  public var _instanceRetries: _InstanceRetries { get throws { throw NearMiss() } }
+  /// A placeholder.
+  @_implements(_JobNearMisses,limit)
+  public var _instanceLimit: _InstanceLimit { get throws { throw NearMiss() } }
+}
+
+extension Job {
+  // A number may hide a setting of a protocol's extension, which would then be the witness instead of the default.
+  static var declaredLimit: Int? { limitDeclaredAsInt ?? limit }
+  static var declaredRetries: JobRetries { retriesDeclaredAsInt ?? retries }
+
+  static var nearMisses: [String] {
+    [
+      NearMiss.warning(forInstance: "queue", _InstanceQueue.self, of: self),
+      NearMiss.warning(forInstance: "retries", _InstanceRetries.self, of: self),
+      NearMiss.warning(forInstance: "limit", _InstanceLimit.self, of: self),
+    ].compactMap { $0 }
+  }
 }

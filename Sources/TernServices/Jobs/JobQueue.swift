@@ -17,7 +17,8 @@ public struct JobQueue<Work: Job>: Sendable {
   let retries: JobRetries
   let limit: Int?
 
-  init(_ services: Services, name: Bytes = Bytes(Work.queue), retries: JobRetries = Work.retries, limit: Int? = Work.limit) {
+  init(_ services: Services, name: Bytes = Bytes(Work.queue), retries: JobRetries = Work.declaredRetries, limit: Int? = Work.declaredLimit)
+  {
     self.services = services
     self.name = name
     self.retries = retries
@@ -121,7 +122,12 @@ public struct JobQueue<Work: Job>: Sendable {
 
 extension Services {
   /// The queue of a type of jobs.
-  public func jobs<Work: Job>(_ type: Work.Type) -> JobQueue<Work> { JobQueue(self) }
+  public func jobs<Work: Job>(_ type: Work.Type) -> JobQueue<Work> {
+    let types: TypeRegistry? = try? store.types
+    types?.warn(Work.nearMisses)
+    do { try types?.claim(Work.queue, as: .queue, for: Work.self) } catch { return JobQueue(refusing(with: error)) }
+    return JobQueue(self)
+  }
 }
 
 /// One queue's metrics on this instance.

@@ -11,7 +11,10 @@ public struct JobWorker<Work: Job>: Service {
 
   /// Runs jobs until the service shuts down. Running jobs then have a grace period, after which they are cancelled and returned to the
   /// queue. If the task is cancelled, this happens at once.
+  ///
+  /// - Throws: `configuration` if the job's type cannot be used.
   public func run() async throws {
+    _ = try queue.services.store
     guard queue.isPartitioned else { return await run(nil, Bell()) }
     guard settings.limit == nil else { throw Lanes.noLimit(Work.self) }
     var survey: LaneSurvey<Work> = LaneSurvey(self)

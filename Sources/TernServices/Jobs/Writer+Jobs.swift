@@ -19,7 +19,8 @@ extension Writer {
   public borrowing func enqueue<Work: Job>(
     _ job: Work, delay: Duration = .zero, priority: Int = 0, unique: String? = nil
   ) throws -> Int {
-    try addJob(
+    try reader.types?.claim(Work.queue, as: .queue, for: Work.self)
+    return try addJob(
       JobKeys(try Lanes.name(for: job, in: Bytes(Work.queue))), try coder.bytes(of: job), delay: delay.wholeMilliseconds,
       priority: priority,
       unique: unique.map { Bytes($0) })

@@ -11,6 +11,7 @@ internal import TernSharding
 struct ClusterServiceStore: ServiceStore {
   let cluster: RedisClusterKeyspace
 
+  var types: TypeRegistry? { cluster.types }
   var pollInterval: Duration { .milliseconds(50) }
   var isLeading: Bool { false }
 

@@ -8,6 +8,7 @@ struct NodeServiceStore: ServiceStore {
   private var node: Node? { store as? Node }
 
   var clock: TaskClock { node?.clock ?? .system }
+  var types: TypeRegistry? { node?.types }
   var pollInterval: Duration { .milliseconds(20) }
   var isLeading: Bool { (try? node?.topology)?.role == .primary }
 

@@ -6,6 +6,8 @@ protocol ServiceStore: Sendable {
   var pollInterval: Duration { get }
   /// Whether this instance's node leads.
   var isLeading: Bool { get }
+  /// nil in a simulation.
+  var types: TypeRegistry? { get }
 
   /// Runs `body` on the store that has the data now. A mirror's switch or return makes it run again.
   nonisolated(nonsending) func withCurrent<Value>(_ body: nonisolated(nonsending) (any ServiceStore) async throws -> Value) async throws

@@ -14,6 +14,8 @@ package struct EmbeddingProgram {
   package var versions: [String: Int] = [:]
   /// Set by a program with collections.
   package var describeCollections: ((Engine) -> [CollectionStatus])?
+  /// The `TypeRegistry` of the module Tern; nil in a server and in a simulation.
+  package var types: AnyObject?
   /// nil in a server of its own.
   package var obstacles: (any ObstacleSource)?
   /// Called after a mirror has sent the clients to its target.

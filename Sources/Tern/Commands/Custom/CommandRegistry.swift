@@ -3,7 +3,7 @@ internal import TernDrivers
 internal import TernEngine
 internal import TernNode
 
-/// The program's custom commands on one node, and the queue that carries its writes.
+/// The program's custom commands and types on one node, and the queue that carries its writes.
 final class CommandRegistry: CommandHost {
   private struct Record: @unchecked Sendable {
     /// Valid as long as the node's engine.
@@ -14,12 +14,18 @@ final class CommandRegistry: CommandHost {
   private let closures: ClosureWatch
   package let coder: any ValueCoder
   let commits: NodeCommitDriver
+  let types: TypeRegistry
 
   init(host: NodeHost, coder: any ValueCoder, closures: ClosureWatch) {
     self.host = host
     self.coder = coder
     self.closures = closures
     commits = NodeCommitDriver(host, coder: coder)
+    types = TypeRegistry { [weak host, logger = closures.logger] text in
+      // The logger is the program's, and may call the node.
+      guard let host, host.isInUse(by: HostThread.current) else { return ProgramLog.warn(text, to: logger) }
+      host.elsewhere { ProgramLog.warn(text, to: logger) }
+    }
   }
 
   /// Why one of the commands cannot be called.

@@ -13,6 +13,7 @@ extension Node {
   public func register(_ commands: any CustomCommand.Type...) {
     host.withCore { core in _ = try? core.engine.register(OnceRecord.definition(for: self.commands)) }
     for command in commands {
+      types.warn(command.nearMisses)
       guard let problem = self.commands.add(command), host.isServing.load(ordering: .relaxed) else { continue }
       closures.logger?.error("\(problem.message)")
     }

@@ -26,6 +26,15 @@ enum Backend: Sendable {
     }
   }
 
+  /// nil in a simulation, where several versions of a program meet on one node.
+  var types: TypeRegistry? {
+    switch self {
+    case .node(let leader, _): leader.node.types
+    case .cluster(let cluster): cluster.types
+    case .simulated, .foreign: nil
+    }
+  }
+
   @inline(__always)
   nonisolated(nonsending) func route<Value>(
     _ here: nonisolated(nonsending) (any NodeLeading) async throws -> Value,

@@ -40,13 +40,18 @@ final class ClosureRunner: Sendable {
     let feed: Int
   }
 
+  let types: TypeRegistry
   private let coder: any ValueCoder
   private let modules: NodeModules
   /// Those that no call uses at the moment.
   private let idle = Mutex<[Scratch]>([])
   private static let idleMax = 8
 
-  init(coder: any ValueCoder, modules: NodeModules) { (self.coder, self.modules) = (coder, modules) }
+  init(coder: any ValueCoder, modules: NodeModules, types: TypeRegistry) {
+    self.coder = coder
+    self.modules = modules
+    self.types = types
+  }
 
   /// - Parameter now: the store's time, in milliseconds since 1970.
   func run<Value>(_ coverage: CopyCoverage, now: Int64, isRedisCluster: Bool, _ body: (borrowing Writer) throws -> Value) throws
@@ -148,6 +153,7 @@ final class ClosureRunner: Sendable {
 
   private func make(_ now: Int64) throws(TernError) -> Scratch {
     let core: NodeCore = modules.scratchCore(random: SystemRandomNumberGenerator(), now: now, clock: HostClock.system.monotonicReader)
+    core.program.types = types
     guard let feed = core.openFeed(from: nil, now: now) else { throw TernError(.other, "there is no log") }
     return Scratch(core: core, feed: feed.id)
   }
