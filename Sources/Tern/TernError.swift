@@ -77,6 +77,8 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let noIndex = Code(rawValue: "noIndex")
     /// A query compares with NaN, asks for an empty page, or has a cursor of another query.
     public static let invalidQuery = Code(rawValue: "invalidQuery")
+    /// An indexed property no longer gives the value that the index has for a record, for example because it reads the clock.
+    public static let staleIndex = Code(rawValue: "staleIndex")
     /// Any other error. The message describes it, and ``TernError/serverCode`` holds the server's code.
     public static let other = Code(rawValue: "other")
 

@@ -94,7 +94,7 @@ final class QueryObserver<Value: Record>: @unchecked Sendable {
         isOutdated = true
         guard let (rows, changed) = try evaluate(reading) else { continue }
         (pending, isOutdated) = ((rows, changed, position), false)
-        try search.checkOrder()
+        try search.checkEntries()
         if isCommitted, let update: Update = try deliver() { return update }
       case .deliver:
         if let update: Update = try deliver() { return update }

@@ -56,15 +56,17 @@ package struct RecordAccess<Value: Record>: Sendable {
     for condition: RecordCondition<Value>, entriesMax: Int, in view: IndexView, proceed: () -> Bool
   ) throws(TernError) -> (keys: [[UInt8]], isExact: Bool)? {
     try RawOrder.check(condition.compared)
-    let plan: Plan = try RecordSearch(Value.where(condition), schema).plan(limit: .max, isOrdered: false, in: view)
+    let search: RecordSearch<Value> = try RecordSearch(Value.where(condition), schema)
+    let plan: Plan = search.plan(limit: .max, isOrdered: false, in: view)
     guard plan.isExact || !plan.scans, plan.entryCount(in: view) <= entriesMax else { return nil }
     var keys: [[UInt8]] = []
     for source in plan.sources {
-      view.walk(source, batch: .max) { hit in
+      search.walk(source, batch: .max, in: view) { hit in
         keys.append(layout.key(of: hit.id))
         return proceed()
       }
     }
+    try search.checkEntries()
     return (keys, plan.isExact)
   }
 

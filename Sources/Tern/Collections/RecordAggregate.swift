@@ -129,7 +129,7 @@ extension RecordSearch {
     var run: (bytes: [UInt8], value: Field)?
     var seen: Set<[UInt8]> = []
     for source in plan.sources where budget >= 0 {
-      view.walk(source, batch: .max) { hit in
+      walk(source, batch: .max, in: view) { hit in
         budget -= 1 + hit.value.count >> 10
         guard budget >= 0, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted else { return budget >= 0 }
         let bytes: Slice<RawBytes>? = hasRuns ? hit.sortKey?.dropLast(hit.id.count) : nil

@@ -28,6 +28,8 @@ final class RecordSchema<Value: Record>: NamedSchema {
   let versions: RecordVersions = RecordVersions(Value.self)
   var version: Int { versions.current }
   let fields: [RecordField]
+  /// The trees of indexes with a computed property, whose entries queries verify.
+  let computedTrees: [Int]
   let references: [Reference<Value>]
   /// Stored, since each use of `references` looks up the array's type.
   let hasReferences: Bool
@@ -82,6 +84,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
       name, prefix: Array("\(name):".utf8), ids: Value.ID.recordIDFormat.format,
       fields: zip(identities, fields).map { DocumentLayout.Field($0.name, isArray: $1.isArray) }, indexes: indexes,
       isEvictable: Value.isEvictable)
+    computedTrees = indexes.indices.filter { indexes[$0].fields.contains { identities[$0].isDerived } }.map(DocumentLayout.tree)
     let types: [String] = identities.map { $0.stored.entries + $0.code }
     let declaration: String = "\(name) \(Value.ID.self) \(version) \(types) \(indexes.map(\.fields))"
     fingerprint = declaration.withKeyspaceBytes { Int64(truncatingIfNeeded: XXH3.hash($0)) }
@@ -157,7 +160,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
 
   func counterKey(of bucket: Int) -> Bytes { Bytes(Bucket.tag(bucket) + counterKey.array) }
 
-  private func values(of record: Value) -> FieldValues {
+  func values(of record: Value) -> FieldValues {
     var values = FieldValues(capacity: fields.count + 2)
     withUnsafePointer(to: record) { appendFields(at: $0, to: &values) }
     return values

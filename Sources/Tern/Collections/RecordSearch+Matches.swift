@@ -7,7 +7,7 @@ extension RecordSearch {
     var seen: Set<[UInt8]> = []
     var goesOn: Bool = true
     for source in plan.sources where goesOn {
-      view.walk(source, batch: .max) { hit in
+      walk(source, batch: .max, in: view) { hit in
         budget -= 1 + hit.value.count >> 10
         goesOn = budget >= 0
         if goesOn, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted, let record: Value = match(hit.value) {

@@ -1,3 +1,4 @@
+internal import Synchronization
 internal import TernEngine
 internal import TernIndex
 internal import TernSharding
@@ -18,6 +19,8 @@ final class RecordSearch<Value: Record>: Sendable {
   nonisolated(unsafe) private let compared: [AnyKeyPath]
   private let steps: [QueryShape.Step]
   let skipsUnreadable: Bool
+  /// Set once the search has met one: see StaleEntries.swift.
+  let staleEntry: Mutex<TernError?> = Mutex(nil)
 
   init(_ query: borrowing RecordQuery<Value>, _ schema: RecordSchema<Value>) throws(TernError) {
     if let field: String = query.condition.invalidField {
@@ -52,10 +55,12 @@ final class RecordSearch<Value: Record>: Sendable {
   /// Throws if a result may be incomplete, or in another order than Swift's. It follows the search, which may reveal the latter.
   func checkResult(in view: IndexView, isOrdered: Bool = true) throws(TernError) {
     if !skipsUnreadable { try view.checkReadable() }
-    try checkOrder(isOrdered: isOrdered)
+    try checkEntries(isOrdered: isOrdered)
   }
 
-  func checkOrder(isOrdered: Bool = true) throws(TernError) {
+  /// Throws if the index has turned out to disagree with the program's type.
+  func checkEntries(isOrdered: Bool = true) throws(TernError) {
+    if !schema.computedTrees.isEmpty, let error: TernError = staleEntry.withLock({ $0 }) { throw error }
     try RawOrder.check(isOrdered ? compared + steps.map(\.field.path) : compared)
   }
 
@@ -126,7 +131,7 @@ final class RecordSearch<Value: Record>: Sendable {
       var wanted: Int = source.isOrdered ? limit : .max
       // All entries with the beginning of a cut one have to be read, as any of them may be the next.
       var lastCut: [UInt8]?
-      view.walk(after.map { source.part(.after, $0) } ?? source, batch: plan.isExact ? wanted : .max) { hit in
+      walk(after.map { source.part(.after, $0) } ?? source, batch: plan.isExact ? wanted : .max, in: view) { hit in
         guard wanted > 0 || hit.cut.map(Array.init) == lastCut else { return false }
         lastCut = hit.cut.map(Array.init)
         if lastCut != nil { needsSorting = true }
@@ -159,11 +164,14 @@ final class RecordSearch<Value: Record>: Sendable {
   private func uncheckedCount(budget: inout Int, in view: IndexView) -> Int? {
     let plan: Plan = plan(limit: .max, isOrdered: false, in: view)
     review(plan, limit: .max, in: view)
-    if let count: Int = view.count(plan, budget: &budget) { return budget >= 0 ? count : nil }
+    if let count: Int = view.count(plan, budget: &budget) {
+      verifySamples(of: plan, in: view)
+      return budget >= 0 ? count : nil
+    }
     var count: Int = 0
     var seen: Set<[UInt8]> = []
     for source in plan.sources where budget >= 0 {
-      view.walk(source, batch: .max) { hit in
+      walk(source, batch: .max, in: view) { hit in
         budget -= 1 + hit.value.count >> 10
         let holds: Bool = plan.isExact || match(hit.value) != nil
         if holds, !plan.mayRepeat || seen.insert(Array(hit.id)).inserted { count += 1 }
@@ -257,6 +265,7 @@ final class RecordSearch<Value: Record>: Sendable {
     var hasMore: Bool = false
     var needsRows: Bool = false
     let capacity: Int = size <= 64 ? size : min(size, source.entryCount(in: view))
+    let computedTree: Int? = schema.computedTrees.contains(source.tree) ? source.tree : nil
     // Each `append` would look up the array's type.
     let records = [Value](unsafeUninitializedCapacity: capacity) { room, count in
       guard let first: UnsafeMutablePointer<Value> = room.baseAddress else { return }
@@ -271,6 +280,7 @@ final class RecordSearch<Value: Record>: Sendable {
           return false
         }
         count += 1
+        if let computedTree, !verify(first[count - 1], id: hit.id, inTree: computedTree, of: view) { return false }
         if count == size { next = makeCursor(key, idLength: hit.id.count, inverting: isDescending) }
         return true
       }

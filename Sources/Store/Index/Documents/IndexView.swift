@@ -78,7 +78,7 @@ package struct IndexView {
   package var progress: Int? { root.map { IndexRoot($0).phase.progress } ?? 0 }
 
   func tree(_ number: Int) -> ByteTree { root.map { IndexRoot($0).trees[number] } ?? ByteTree() }
-  func postings(of id: RawBytes) -> Postings { root.map { IndexRoot($0).postings(of: id) } ?? Postings() }
+  package func postings(of id: RawBytes) -> Postings { root.map { IndexRoot($0).postings(of: id) } ?? Postings() }
 
   /// Logs something about a query, once.
   package func warn(_ text: String) {

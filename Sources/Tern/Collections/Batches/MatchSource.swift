@@ -75,7 +75,7 @@ struct MatchSource<Value: Record>: BatchSource {
       window.items.sort { $0.position.precedes($1.position) }
     } else if let source: Plan.Source = (isInOrder ? plan.sources : allIDs(in: view, isDescending: false)).first {
       var left: Int = RecordSearch<Value>.lockedBudget
-      view.walk(start.isEmpty ? source : source.part(.after, start), batch: .max) { hit in
+      search.walk(start.isEmpty ? source : source.part(.after, start), batch: .max, in: view) { hit in
         let id: [UInt8] = Array(hit.id)
         guard start.precedes(id) else { return true }
         guard !lastID.precedes(id) else { return false }

@@ -18,10 +18,12 @@ extension RecordSchema {
     var found: [RecordProblem] = view.problems(limit: RecordProblem.countMax).map {
       RecordProblem(key: $0.key, error: TernError($0.error?.code ?? .duplicate, $0.message))
     }
-    for source in everything.plan(limit: .max, in: view).sources where !references.isEmpty {
+    let trees: [Int] = layout.indexes.indices.map(DocumentLayout.tree)
+    for source in everything.plan(limit: .max, in: view).sources where hasReferences || !trees.isEmpty {
       view.walk(source, batch: .max) { hit in
         guard let record: Value = everything.match(hit.value) else { return true }
-        let broken: [TernError] = (try? brokenReferences(of: record) { $0.withKeyspaceBytes(view.exists) }) ?? []
+        var broken: [TernError] = (try? brokenReferences(of: record) { $0.withKeyspaceBytes(view.exists) }) ?? []
+        if let stale: TernError = staleEntry(of: record, id: hit.id, inTrees: trees, of: view) { broken.append(stale) }
         found += broken.map { RecordProblem(key: layout.key(of: hit.id), error: $0) }
         return found.count < RecordProblem.countMax
       }

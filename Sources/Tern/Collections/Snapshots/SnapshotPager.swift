@@ -31,7 +31,7 @@ struct SnapshotPager<Value: Record>: Sendable {
     if plan.isOrdered, plan.sources.count <= (plan.isExact ? mergedSourcesMax : 1) { return .index(plan, after: nil) }
     var rows: [RecordRow] = []
     for source in search.plan(limit: .max, isOrdered: false, in: view).sources {
-      view.walk(source, batch: .max) { hit in
+      search.walk(source, batch: .max, in: view) { hit in
         if let row: RecordRow = search.row(id: hit.id, json: hit.value) {
           rows.append(RecordRow(sortKey: row.sortKey, id: row.id, json: []))
         }

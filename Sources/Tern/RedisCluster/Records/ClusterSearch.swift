@@ -48,7 +48,7 @@ struct ClusterSearch<Value: Record>: Sendable {
       let readings: [ClusterRecords.Reading] = try await read(plan.sources, .count, limit: nil, in: buckets)
       // The records that this version cannot read are among the ids.
       if readings.allSatisfy({ $0.unreadableCount == 0 && (policy == .keepsKeys || $0.nextExpiry == nil) }) {
-        try search.checkOrder()
+        try search.checkEntries()
         return readings.flatMap(\.results).reduce(0) { $0 &+ ($1.integer ?? 0) }
       }
     }
@@ -64,7 +64,7 @@ struct ClusterSearch<Value: Record>: Sendable {
       var seen: Set<[UInt8]> = []
       for row in rows(in: reading) where seen.insert(row.id).inserted { try body(try search.record(in: row)) }
     }
-    try search.checkOrder(isOrdered: false)
+    try search.checkEntries(isOrdered: false)
   }
 
   /// The first `limit` rows after a sort key.
@@ -101,7 +101,7 @@ struct ClusterSearch<Value: Record>: Sendable {
       start = end
       batch = max(batch, min(batch * 4, 1000))
     }
-    try search.checkOrder()
+    try search.checkEntries()
     return found
   }
 
@@ -179,7 +179,20 @@ struct ClusterSearch<Value: Record>: Sendable {
     if !search.skipsUnreadable, let record = readings.compactMap(\.firstUnreadable).first, let error: DocumentError = record.error {
       throw TernError(error.code, "a query of '\(search.schema.layout.name)' may lack '\(printable(record.key))', which \(error.reason)")
     }
+    if case .records = wanted { for reading in readings { try verifyEntries(in: reading, of: sources) } }
     return readings
+  }
+
+  /// See StaleEntries.swift.
+  private func verifyEntries(in reading: ClusterRecords.Reading, of sources: [Plan.Source]) throws(TernError) {
+    for (source, result) in zip(sources, reading.results) where search.schema.computedTrees.contains(source.tree) {
+      for case (let entry, let value?) in result.pairs {
+        let key: [UInt8] = records.placement.key(inEntry: entry)
+        let current: PlacedRecord = value.withUnsafeBytes { records.placement.place(key, $0) }
+        guard current.error == nil, !current.heads.contains(where: { entry.starts(with: $0) }) else { continue }
+        throw search.schema.staleIndex(inTree: source.tree, key: key)
+      }
+    }
   }
 
   private func rows(in reading: ClusterRecords.Reading) -> [RecordRow] {

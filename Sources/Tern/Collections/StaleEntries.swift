@@ -1,0 +1,66 @@
+internal import Synchronization
+internal import TernEngine
+internal import TernIndex
+
+// An index has the values that a record's properties gave when it was indexed. A getter that reads the clock or other state gives others
+// later, and the index then finds the wrong records.
+
+extension RecordSchema {
+  /// Compares a record's stored entries in some trees with the entries that it would get now.
+  func staleEntry(of record: Value, id: RawBytes, inTrees trees: [Int], of view: IndexView) -> TernError? {
+    let stored: Postings = view.postings(of: id)
+    let current: Postings? = try? Postings(values(of: record), id: id, expiry: nil, layout)
+    return trees.first { stored.values(inTree: $0) != current?.values(inTree: $0) }.map { staleIndex(inTree: $0, key: layout.key(of: id)) }
+  }
+
+  func staleIndex(inTree tree: Int, key: [UInt8]) -> TernError {
+    let index: String = layout.name(of: layout.indexes[tree - DocumentLayout.tree(ofIndex: 0)])
+    return TernError(
+      .staleIndex,
+      "'\(printable(key))' no longer has the values of its entry in the index \(index). An indexed property of \(Value.self) must depend only "
+        + "on the stored record, and not on the clock or other state")
+  }
+}
+
+extension Postings {
+  /// Sorted, since the elements of a set come in any order.
+  fileprivate func values(inTree tree: Int) -> [[UInt8]] {
+    var all: [[UInt8]] = []
+    forEach { if $0.tree == tree { all.append(Array($0.values)) } }
+    return all.sorted { $0.precedes($1) }
+  }
+}
+
+extension RecordSearch {
+  /// A count from the trees reads no records, so it verifies only this many at each end of its range.
+  private static var sampleCount: Int { 4 }
+
+  /// As `IndexView.walk`, but it ends at a stale entry, and `checkResult` then throws.
+  func walk(_ source: Plan.Source, batch: Int, in view: IndexView, _ body: (IndexView.Hit) -> Bool) {
+    guard schema.computedTrees.contains(source.tree) else { return view.walk(source, batch: batch, body) }
+    view.walk(source, batch: batch) { hit in
+      let record: Value? = try? RecordJSON.decode(Value.self, from: hit.value)
+      return record.map { verify($0, id: hit.id, inTree: source.tree, of: view) } != false && body(hit)
+    }
+  }
+
+  func verifySamples(of plan: Plan, in view: IndexView) {
+    for var source in plan.sources.prefix(Self.sampleCount) where schema.computedTrees.contains(source.tree) {
+      for isDescending in [false, true] {
+        source.isDescending = isDescending
+        var left: Int = Self.sampleCount
+        walk(source, batch: left, in: view) { _ in
+          left -= 1
+          return left > 0
+        }
+      }
+    }
+  }
+
+  /// Returns false if the record's entries are stale.
+  func verify(_ record: Value, id: RawBytes, inTree tree: Int, of view: IndexView) -> Bool {
+    guard let error: TernError = schema.staleEntry(of: record, id: id, inTrees: [tree], of: view) else { return true }
+    staleEntry.withLock { $0 = error }
+    return false
+  }
+}
