@@ -1,15 +1,16 @@
-internal import Synchronization
 public import Tern
 
 /// Values that are expensive to compute, and that all instances share: ``Services/cache(_:of:lifetime:refresh:)`` returns it.
 ///
 /// A value is computed by one task at a time in the whole cluster, and is not kept if it was invalidated meanwhile.
 public struct Cache<Value: Codable & Sendable>: Sendable {
+  private typealias Outcome = CacheFlights<Value>.Outcome
+
   let services: Services
   let name: Bytes
   let lifetime: Duration
   let early: Duration
-  private let flights = Flights<Value>()
+  private let flights: CacheFlights<Value> = CacheFlights()
   private let hits: Tally
   private let misses: Tally
   private var keys: CacheKeys { CacheKeys(name) }
@@ -26,6 +27,8 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   }
 
   /// The value at `key`. If there is none, one task in the cluster computes it, and all others wait for the result.
+  ///
+  /// A call that begins after an invalidation has returned on this instance never gets the result of an earlier computation.
   ///
   /// Reads this instance's own data: on a follower, an invalidation takes effect a few milliseconds later. On a `RedisClusterKeyspace`, each call
   /// asks the server.
@@ -44,48 +47,58 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
     if let entry, let value = try? services.coder.value(Value.self, in: entry.value, at: key) {
       hits.add()
       // This task gets the old value, and does not wait for the new one.
-      if now >= entry.refresh { _ = flights.task(for: key) { try await fill(key, tags, waits: false, compute) ?? value } }
+      if now >= entry.refresh { _ = flights.join(key) { try await fill(key, tags, waits: false, compute) } }
       return value
     }
     misses.add()
-    return try await flights.task(for: key) {
-      while true {
-        do {
-          if let value = try await fill(key, tags, waits: true, compute) { return value }
-        } catch let error as TernError where error.code == .lockLost {
-          // The value was removed, or no leader answered for a whole lease, so the result may be outdated.
-        }
-      }
-    }.value
+    let ticket: Int = flights.takeTicket()
+    while true {
+      let outcome: Outcome? = try await flights.join(key) { try await fill(key, tags, waits: true, compute) }.value
+      if let outcome, ticket <= outcome.lastTicket { return try outcome.result.get() }
+    }
   }
 
-  /// - Returns: `nil` if another task is computing it, unless this one `waits`.
+  /// - Returns: nil if another task is computing the value and this one does not wait. Also nil if the lock was lost: the value was removed,
+  ///   or no leader answered for a whole lease, so the result may be outdated.
   private func fill(
     _ key: Bytes, _ tags: [String], waits: Bool, _ compute: @escaping @Sendable () async throws -> Value
-  ) async throws -> Value? {
-    let tags = tags.map { ModuleKeys.inner(Bytes($0)) }
+  ) async throws -> Outcome? {
+    let read = ReadCache(cache: name, key: key, tags: tags.map { ModuleKeys.inner(Bytes($0)) })
     do {
       return try await services.withLock(keys.lock(key), lease: Self.lease, waiting: waits ? nil : .zero) { fence in
-        let state = try await services.run(ReadCache(cache: name, key: key, tags: tags))
+        let beforeRead: Int = flights.lastTicket
+        let state: ReadCache.Answer = try await services.run(read)
         if let entry = state.entry, state.now < entry.refresh,
           let value = try? services.coder.value(Value.self, in: entry.value, at: key)
         {
-          return value
+          return Outcome(result: .success(value), lastTicket: beforeRead)
         }
-        let value = try await compute()
-        let bytes = try services.coder.bytes(of: value)
-        let command = FillCache(
-          cache: name, key: key, value: bytes, lifetime: Int(lifetime.wholeMilliseconds), early: Int(early.wholeMilliseconds), tags: tags,
-          versions: state.versions, fence: fence)
-        _ = try await services.run(command)
-        return value
+        let beforeComputing: Int = flights.lastTicket
+        let result: Result<Value, any Error>
+        do { result = .success(try await compute()) } catch { result = .failure(error) }
+        let beforeStoring: Int = flights.lastTicket
+        let isCurrent: Bool = try await store(result, for: read, versions: state.versions, fence)
+        return Outcome(result: result, lastTicket: isCurrent ? beforeStoring : beforeComputing)
       }
-    } catch let error as TernError where error.code == .locked {
+    } catch let error as TernError where error.code == .locked || error.code == .lockLost {
       return nil
     }
   }
 
-  /// Removes the value at `key`, so that the next request computes it. One that is being computed is computed again.
+  /// Returns false if the value was invalidated or removed during its computation. An error is not stored, but can be outdated too.
+  private func store(_ result: Result<Value, any Error>, for read: ReadCache, versions: [Int], _ fence: Fence) async throws -> Bool {
+    guard case .success(let value) = result else {
+      guard (try? await services.run(read))?.versions == versions else { return false }
+      let lock: Bytes? = try? await services.store.withCurrent { try await $0.string(at: LockKeys.held(fence.lock)) }
+      return lock.flatMap { LockRecord($0) }?.token == fence.token
+    }
+    let command = FillCache(
+      cache: name, key: read.key, value: try services.coder.bytes(of: value), lifetime: Int(lifetime.wholeMilliseconds),
+      early: Int(early.wholeMilliseconds), tags: read.tags, versions: versions, fence: fence)
+    return try await services.run(command)
+  }
+
+  /// Removes the value at `key`, so that the next request computes it. One that is being computed is not kept.
   public func remove(_ key: some KeyspaceBytes) async throws { _ = try await services.run(EmptyCache(cache: name, key: Bytes(key))) }
 
   /// Invalidates all values with this tag, including those that are being computed. O(1), however many there are.
@@ -111,22 +124,5 @@ extension Services {
     _ name: some KeyspaceBytes, of type: Value.Type, lifetime: Duration, refresh: Duration? = nil
   ) -> Cache<Value> {
     Cache(self, Bytes(name), lifetime: lifetime, early: min(max(.zero, refresh ?? lifetime / 5), lifetime))
-  }
-}
-
-/// The computations of this process, so that concurrent requests for a value share one.
-private final class Flights<Value: Sendable>: Sendable {
-  private let tasks = Mutex<[Bytes: Task<Value, any Error>]>([:])
-
-  func task(for key: Bytes, _ body: @escaping @Sendable () async throws -> Value) -> Task<Value, any Error> {
-    tasks.withLock { tasks in
-      if let task = tasks[key] { return task }
-      let task = Task {
-        defer { self.tasks.withLock { $0[key] = nil } }
-        return try await body()
-      }
-      tasks[key] = task
-      return task
-    }
   }
 }

@@ -9,6 +9,8 @@ package struct CacheKeys: Sendable {
   package init(_ cache: Bytes) { inner = ModuleKeys.inner(cache) }
   package func value(_ key: Bytes) -> Bytes { Self.keys.key("value:" + inner, key) }
   func tag(_ name: some StringProtocol) -> Bytes { Self.keys.key("tag:" + inner, Bytes(String(name))) }
+  /// A time by which all values with tags will have expired. Instances may differ in their lifetimes, as during a deploy.
+  var horizon: Bytes { Self.keys.key("horizon", Bytes(inner)) }
   /// The lock under which a value is computed. It is in the slot of the value.
   package func lock(_ key: Bytes) -> Bytes { Bytes(Array("{tern:cache}:\(inner):".utf8) + key.array) }
 }
@@ -99,12 +101,18 @@ package struct FillCache: AssumingCommand {
     let keys = CacheKeys(cache)
     guard try db.lockRecord(LockKeys.held(fence.lock))?.token == fence.token, tags.count == versions.count else { return false }
     for (tag, version) in zip(tags, versions) where try db.get(keys.tag(tag), as: Int.self) ?? 0 != version { return false }
+    let lifetime: Int = lifetime.clampedAsMilliseconds
     let name = keys.value(key)
     db.delete(name)
     try db.hset(name, field: "value", value: value)
-    try db.hset(name, field: "refresh", value: Int(db.unixMilliseconds) + lifetime - early)
+    try db.hset(name, field: "refresh", value: Int(db.unixMilliseconds) + lifetime - early.clampedAsMilliseconds)
     if !tags.isEmpty { try db.hset(name, field: "tags", value: zip(tags, versions).map { "\($1):\($0)" }.joined(separator: " ")) }
     db.expire(name, in: .milliseconds(lifetime))
+    let now = Int(db.unixMilliseconds)
+    if !tags.isEmpty, try db.get(keys.horizon, as: Int.self) ?? 0 < now + lifetime {
+      // Twice the lifetime, so that few fills have to write it.
+      try db.set(keys.horizon, now + 2 * lifetime, expiresIn: .milliseconds(max(1, 2 * lifetime)))
+    }
     return true
   }
 }
@@ -148,8 +156,15 @@ package struct InvalidateTag: AssumingCommand, RunsWhenMemoryIsFull {
 
   package func run(_ db: borrowing Writer) throws -> Int {
     let number = try db.increment(CacheKeys.number)
+    let horizon: Int = try db.get(CacheKeys(cache).horizon, as: Int.self) ?? 0
+    let longest: Int = max(2 * lifetime.clampedAsMilliseconds, horizon.clampedAsMilliseconds - Int(db.unixMilliseconds))
     // By the time this expires, all values that were computed before it have expired.
-    try db.set(CacheKeys(cache).tag(tag), number, expiresIn: .milliseconds(2 * lifetime + 60_000))
+    try db.set(CacheKeys(cache).tag(tag), number, expiresIn: .milliseconds(longest + 60_000))
     return number
   }
+}
+
+extension Int {
+  /// A client may send any number, and sums of these must not overflow.
+  fileprivate var clampedAsMilliseconds: Int { Swift.min(Swift.max(0, self), 1 << 60) }
 }
