@@ -16,6 +16,7 @@ package import Tern
 /// | `progress`, `errors` | hashes: number → text |
 /// | `dead` | a sorted set: number by the time when it was given up |
 /// | `slot` | of a recurring task: the last slot, in milliseconds since 1970 |
+/// | `schedule` | of a recurring task: the schedule that an instance has run last |
 package struct JobKeys: Sendable {
   private static let keys = ModuleKeys("jobs")
   let queue: Bytes
@@ -35,6 +36,7 @@ package struct JobKeys: Sendable {
   var progress: Bytes { Self.keys.key("progress", inSlotOf: queue) }
   var errors: Bytes { Self.keys.key("errors", inSlotOf: queue) }
   var slot: Bytes { Self.keys.key("slot", inSlotOf: queue) }
+  var schedule: Bytes { Self.keys.key("schedule", inSlotOf: queue) }
   var dead: Bytes { Self.keys.key("dead", inSlotOf: queue) }
 
   /// For ACL rules: the keys with fixed names. Those of single priorities and workers end with the queue's name, too.

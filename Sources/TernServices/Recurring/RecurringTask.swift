@@ -33,7 +33,7 @@ public struct RecurringTask: Service {
     while !Task.isCancelled {
       let began = services.clock.uptime
       let answer = try? await services.run(clock.request)
-      let pause = answer.map { clock.answered($0, after: Int((services.clock.uptime - began).wholeMilliseconds)) } ?? 100
+      let pause = answer.map { clock.answered($0, after: Int((services.clock.uptime - began).wholeMilliseconds)) } ?? clock.failed()
       if pause > 0 { try? await services.clock.sleep(for: .milliseconds(pause)) }
     }
   }
@@ -57,7 +57,8 @@ extension Services {
   ///
   /// - Parameters:
   ///   - name: any bytes; the same on every instance.
-  ///   - missed: what happens to slots that no instance could run in time.
+  ///   - missed: what happens to slots that no instance could run in time. After a change of `schedule`, only the slots that the
+  ///     previous schedule also had count as missed.
   ///   - retries: how often a slot is tried before it becomes a dead letter, or ``JobRetries/atMostOnce``. The same on every instance.
   ///   - lease: how long it takes until another instance repeats the run of one that has died.
   ///   - body: receives the slot's time, and a context. With its ticket, writes can complete the run in one transaction (`db.complete`).

@@ -61,6 +61,22 @@ public struct Schedule: Hashable, Sendable {
   }
 }
 
+extension Schedule {
+  /// As stored: `every 900000`, or `cron Europe/Berlin 0 6 * * *`.
+  var text: String {
+    switch kind {
+    case .interval(let length): "every \(length)"
+    case .calendar(let expression): "cron \(expression.timeZone.identifier) \(expression)"
+    }
+  }
+
+  static func parse(_ text: String) -> Schedule? {
+    let words: [String] = text.split(separator: " ", maxSplits: 2).map(String.init)
+    if words.count == 2, words[0] == "every" { return Int64(words[1]).map { every(.milliseconds($0)) } }
+    return words.count == 3 && words[0] == "cron" ? try? cron(words[2], in: words[1]) : nil
+  }
+}
+
 /// The treatment of slots that were missed, because all instances were down or none led.
 public enum MissedSlots: Hashable, Sendable {
   /// Only the last one is run, unless it is older than this.
@@ -92,6 +108,8 @@ package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
   package var slots: [Int] = []
   /// Whether a slot is skipped while the previous run continues.
   package var isExclusive = true
+  /// Replaces the stored `Schedule.text`. The caller has no slots left to handle.
+  package var schedule: String?
 
   package init(task: Bytes) { self.task = task }
 
@@ -99,6 +117,8 @@ package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
     package var last: Int
     /// The leader's clock, in milliseconds since 1970.
     package var now: Int
+    /// The stored `Schedule.text`, or an empty text. nil if the leader is of an older release, which refuses that argument.
+    package var schedule: String?
   }
 
   static let queue = "schedule:"
@@ -112,19 +132,22 @@ package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
   package func run(_ db: borrowing Writer) throws -> Answer {
     let key = JobKeys(Self.queue(of: task)).slot
     let now = Int(db.unixMilliseconds)
+    let scheduleKey: Bytes = JobKeys(Self.queue(of: task)).schedule
+    if let schedule { try db.set(scheduleKey, schedule) }
+    let text: String = try db.get(scheduleKey, as: Bytes.self).map { String($0) } ?? ""
     let stored = try db.get(key, as: Int.self)
     guard let stored, stored >= 0, stored <= now + Self.setBackMax else {
       // Slots before the first start count as handled. A client may have stored any number.
       try db.set(key, now)
-      return Answer(last: now, now: now)
+      return Answer(last: now, now: now, schedule: text)
     }
-    guard next > stored, last == stored, next <= now else { return Answer(last: stored, now: now) }
+    guard next > stored, last == stored, next <= now else { return Answer(last: stored, now: now, schedule: text) }
     try db.set(key, next)
     for slot in slots {
       let payload = Bytes(try db.coder.encode(ScheduledSlot(time: slot)))
       _ = try db.addJob(JobKeys(Self.queue(of: task)), payload, delay: 0, priority: 0, unique: isExclusive ? "slot" : nil)
     }
-    return Answer(last: next, now: now)
+    return Answer(last: next, now: now, schedule: text)
   }
 }
 

@@ -1,9 +1,15 @@
 package import Tern
 
 /// One instance's side of `TickSchedule`, without clocks, tasks or a network: what to send next, and when.
+///
+/// A deploy may have changed the schedule. So a slot from before this instance's start counts as missed only if the stored schedule has it
+/// too. The instance stores its own schedule once those slots are handled, or another one that starts with it would take them for missed.
 package struct ScheduleClock: Sendable {
   private let schedule: Schedule
   private let missed: MissedSlots
+  /// The leader's time at the first request.
+  private var start: Int = .max
+  private var hasOfferedSchedule: Bool = false
   package private(set) var request: TickSchedule
 
   package init(_ task: Bytes, _ schedule: Schedule, _ missed: MissedSlots) {
@@ -21,11 +27,30 @@ package struct ScheduleClock: Sendable {
     request.last = answer.last
     let slots = Self.due(schedule, after: answer.last, until: answer.now)
     request.next = slots.last ?? 0
-    request.slots = missed.chosen(from: slots, at: answer.now)
+    start = min(start, answer.now - elapsed)
+    request.slots = missed.chosen(from: wereDue(slots, storedSchedule: answer.schedule), at: answer.now)
+    request.schedule = slots.isEmpty && answer.schedule != nil && answer.schedule != schedule.text ? schedule.text : nil
     guard slots.isEmpty else { return 0 }
+    // Only the first offer is immediate, since instances with different schedules replace each other's during a deploy.
+    if request.schedule != nil, !hasOfferedSchedule {
+      hasOfferedSchedule = true
+      return 0
+    }
     // Never for long, as the leader's clock may be set, and the next leader's may differ.
     let wait = schedule.next(after: answer.last).map { $0 - answer.now - elapsed } ?? .max
     return min(max(1, wait), 10_000)
+  }
+
+  /// Handles an error instead of an answer, and returns the pause in milliseconds.
+  package mutating func failed() -> Int {
+    // The leader may now be of an older release.
+    request.schedule = nil
+    return 100
+  }
+
+  private func wereDue(_ slots: [Int], storedSchedule text: String?) -> [Int] {
+    guard let text, text != schedule.text, let stored = Schedule.parse(text) else { return slots }
+    return slots.filter { $0 > start || stored.next(after: $0 - 1) == $0 }
   }
 
   /// The slots in a time span, but at most the last thousand.
