@@ -39,7 +39,7 @@ import Testing
       try node.start()
     }
     #expect(node.contents == expected)
-    #expect(node.hasLogged("DB loaded from append only file: "))
+    #expect(node.hasLogged("DB loaded from append only file: ") && node.hasLogged(", 402 keys"))
     #expect(node.hasLogged("DB loaded from incr file appendonly.aof.2.incr.aof: "))
     #expect(try disk.logFiles().count == 3)
   }

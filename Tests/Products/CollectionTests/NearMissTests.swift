@@ -1,0 +1,104 @@
+import Tern
+import TernServices
+import Testing
+
+private protocol Mailed: Record where ID == Int { init(id: Int, email: String) }
+private protocol Unindexed: Mailed {}
+extension Unindexed { static var indexes: [RecordIndex<Self>] { [] } }
+
+private protocol Idle: CustomCommand {}
+extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
+
+/// Declarations that the compiler accepts, although they do not match a requirement.
+@Suite struct NearMissTests {
+  private func insertTwice<Value: Mailed>(_ type: Value.Type) async throws -> String {
+    let node = try runningNode()
+    defer { node.stop() }
+    return await failure { for id in 1...2 { try await node.collection(type).insert(Value(id: id, email: "same")) } }
+  }
+
+  @Test func `indexes work without brackets, as an optional, and nested`() async throws {
+    struct Bare: Mailed {
+      var id: Int, email: String
+      static let indexes = unique(\.email)
+    }
+    struct Hiding: Unindexed {
+      var id: Int, email: String
+      static let indexes = unique(\.email)
+    }
+    struct Maybe: Mailed {
+      var id: Int, email: String
+      static let indexes: [RecordIndex<Self>]? = [unique(\.email)]
+    }
+    struct Nested: Mailed {
+      var id: Int, email: String
+      static let indexes = [[unique(\.email)]]
+    }
+    for type: any Mailed.Type in [Bare.self, Hiding.self, Maybe.self, Nested.self] {
+      #expect(try await insertTwice(type).hasPrefix("duplicate"), "\(type)")
+    }
+  }
+
+  @Test func `indexes that cannot take effect are refused`() async throws {
+    struct Latin: Mailed {
+      var id: Int, email: String
+      static let indices = [unique(\.email)]
+    }
+    struct Instance: Mailed {
+      var id: Int, email: String
+      var indexes: [RecordIndex<Self>] { [Self.unique(\.email)] }
+    }
+    struct Tuple: Mailed {
+      var id: Int, email: String
+      static let indexes = (unique(\.email), index(\.id))
+    }
+    struct Borrowed: Mailed {
+      var id: Int, email: String
+      static let indexes = Account.indexes
+    }
+    for type: any Mailed.Type in [Latin.self, Instance.self, Tuple.self, Borrowed.self] {
+      #expect(try await insertTwice(type).hasPrefix("configuration: \(type) has `ind"))
+    }
+  }
+
+  @Test func `other ignored settings are logged once`() throws {
+    struct Page: Record {
+      var id: Int
+      var collectionName: String { "pages" }
+      static let isEvictable: Bool? = true
+      private static let indexes = ["id"]
+    }
+    struct Send: Job {
+      var queue: String { "mail" }
+      var retries: Int { 1 }
+      var limit: Int { 1 }
+    }
+    struct Take: Idle {
+      var name: String { "SHOP.TAKE" }
+      var keys: String { "stock" }
+    }
+    struct Give: Idle { static let keys = "stock" }
+    let log = LogLines()
+    let node = try Node(logger: log.logger)
+    for _ in 0..<2 { _ = (node.collection(Page.self), Services(node).jobs(Send.self), node.register(Take.self, Give.self)) }
+    let names = log.containing("because").map { $0.prefix { $0 != " " } }.joined(separator: " ")
+    #expect(names == "Page.indexes Page.isEvictable Page.collectionName Send.queue Send.retries Send.limit Take.name Take.keys Give.keys")
+  }
+
+  @Test func `data with the names of settings compile, and are not reported`() async throws {
+    struct Album: Record {
+      var id = 1
+      private var indexes = [1], collectionName = "", isEvictable = false
+      private static let indices = 0..<3
+    }
+    struct Search: Job { private var queue = "", limit = 0, retries = 0 }
+    struct Play: Idle { private var name = "", summary = "", keys = 88 }
+    enum Show: Idle { case name, keys }
+    let log = LogLines()
+    let node = try runningNode(log: log)
+    defer { node.stop() }
+    _ = (Services(node).jobs(Search.self), node.register(Play.self, Show.self), node.collection(Ticket.self))
+    try await node.collection(Album.self).insert(Album())
+    #expect(log.containing("because") == [])
+  }
+}
