@@ -53,15 +53,14 @@ enum CustomCommandSnippets {
 
   static func catching(_ node: Node) async throws {
     do {
-      try node.set("user:7", "Ada")
-    } catch {
-      guard error.code == .readOnly else { throw error }
-      try await node.leader.set("user:7", "Ada")
+      try await node.leader.increment("visits")
+    } catch let error as TernError where error.code == .unavailable {
+      print("there is no leader, and the visit was not counted")
     }
     do throws(any Error) {
-      try node.increment("visits")
-    } catch let error as TernError where error.code == .readOnly {
-      try await node.leader.increment("visits")
+      print(try node.get("visits", as: Int.self) ?? 0)
+    } catch let error as TernError where error.code == .notConvertible {
+      print("not a number")
     }
   }
 }
