@@ -6,7 +6,10 @@ enum JSONFields {
     defer { withExtendedLifetime(document) {} }
     var fields: [String: [UInt8]] = [:]
     for member in document.children(of: 0) {
-      fields[document.name(of: member)] = Array(document.text(at: member - 1)) + [UInt8(ascii: ":")] + document.text(at: member)
+      var text: [UInt8] = Array(document.text(at: member - 1))
+      text.append(UInt8(ascii: ":"))
+      text.append(contentsOf: document.text(at: member))
+      fields[document.name(of: member)] = text
     }
     return fields
   }

@@ -9,6 +9,7 @@ Function bodies of other packages are skipped, and a module is compiled again on
 import concurrent.futures
 import graphlib
 import hashlib
+import json
 import os
 import pathlib
 import re
@@ -30,11 +31,12 @@ def imports(command):
     return [path.stem for path in (pathlib.Path(entry["name"]) for entry in command["inputs"]) if path.suffix == ".swiftmodule"]
 
 
-def compile_module(command, version):
+def compile_module(command, version, plugins):
     """Returns the compiler's errors."""
     module = MODULES / f"{command['moduleName']}.swiftmodule"
     stamp = module.with_suffix(".stamp")
     line = ["swiftc", "-frontend", "-emit-module", "-o", module, "-I", MODULES, "-module-cache-path", SCRATCH / "cache",
+            "-plugin-path", plugins / "plugins", "-in-process-plugin-server-path", plugins / "libSwiftInProcPluginServer.so",
             "-suppress-warnings", "-diagnostic-style", "llvm", "-sil-verify-none", *frontend_arguments(command)]
     headers = sorted(ROOT.glob("Sources/**/*.h")) if is_ours(command) else []
     # SwiftPM lists the traits in another order each time.
@@ -55,7 +57,9 @@ def compile_module(command, version):
 
 def main():
     promised = re.search(r"swift-tools-version: (\S+)", (ROOT / "Package.swift").read_text())[1]
-    version = subprocess.run(["swiftc", "--version"], capture_output=True, text=True, check=True).stdout
+    toolchain = json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))
+    version = toolchain["compilerVersion"]
+    plugins = pathlib.Path(toolchain["paths"]["runtimeResourcePath"]) / "host"
     if f"Swift version {promised}" not in version:
         sys.exit(f"error: this check needs Swift {promised}, and found {version}")
     # This option plans the build without running it.
@@ -74,7 +78,8 @@ def main():
     order.prepare()
     running, failed = {}, []
     with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("TERN_JOBS", "2"))) as pool:
-        while running := running | {pool.submit(compile_module, commands[name], version): name for name in order.get_ready()}:
+        while running := running | {pool.submit(compile_module, commands[name], version, plugins): name
+                                    for name in order.get_ready()}:
             future = next(concurrent.futures.as_completed(running))
             name = running.pop(future)
             if future.result():

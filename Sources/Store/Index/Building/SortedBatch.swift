@@ -22,11 +22,12 @@ struct SortedBatch: ~Copyable {
   /// Larger groups are distributed by one byte.
   private static let insertionSortMax: Int = 24
 
-  private let bytes: UnsafeMutableRawPointer
-  private let items: UnsafeMutablePointer<Item>
+  // Swift 6.2 does not let the initializer call a mutating method if one of these is a `let`.
+  private var bytes: UnsafeMutableRawPointer
+  private var items: UnsafeMutablePointer<Item>
   private(set) var count: Int = 0
   /// The number of the pile's chunks that it covers.
-  let chunkCount: Int
+  private(set) var chunkCount: Int
 
   /// Reads chunks from the top until it has `bytesMin` bytes, and at least two chunks.
   init(_ pile: KeyPile, bytesMin: Int) {
