@@ -26,6 +26,8 @@ done
 
 whole="LuaTests StructuresTests DocumentTests CollectionTests QueryLanguageTests SearchTests VectorTests TernSearchTests TernTests"
 export TERN_TEST_TARGETS="$whole EngineTests DriversTests"
+# Otherwise SwiftPM passes the traits in another order each time, and builds everything again.
+export SWIFT_DETERMINISTIC_HASHING=1
 # Swift's own metadata is never freed, which the leak checker would report.
 export ASAN_OPTIONS="detect_leaks=0${ASAN_OPTIONS:+:$ASAN_OPTIONS}"
 log=$(mktemp)
@@ -33,7 +35,8 @@ trap 'rm -f "$log"' EXIT
 status=0
 for sanitizer in ${sanitizers:-address thread}; do
   if [ "$sanitizer" = address ]; then export TERN_POISON_HEAP=1; else unset TERN_POISON_HEAP; fi
-  flags=(--sanitize "$sanitizer" --scratch-path ".build/sanitize-$sanitizer" -j 2 -Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2)
+  flags=(--sanitize "$sanitizer" --scratch-path ".build/sanitize-$sanitizer" -j 2 -Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2
+    -Xswiftc -no-emit-module-separately-wmo --disable-index-store -Xswiftc -gline-tables-only)
   note "building for the $sanitizer sanitizer"
   swift build --product ternPackageTests "${flags[@]}"
   [ -z "$builds_only" ] || continue
