@@ -5,7 +5,7 @@
 #
 # Runs the main scripts of this folder, and writes report.md, charts and CSV files to DIRECTORY (default: benchmark-report). If one script fails,
 # the others still run. Throughput, memory, waits, durable writes and failovers are compared with all peers, and the rest with the first.
-# The writes that are lost under faults need root, for network namespaces.
+# The writes that are lost under faults and the service's zones need root, for network namespaces. Otherwise the service runs on loopback.
 #
 # Without --b, micromamba installs the peers and etcd from conda-forge into .build/peers. The rows of Swift need tern-writer, tern-service and
 # tern-budget next to TERN_SERVER, and the service needs Valkey as the first peer. Without --b and --postgres, it also installs PostgreSQL
@@ -17,14 +17,15 @@
 #   --quick          only checks that everything works
 #   --again PATTERN  runs only the parts whose headings match, and keeps the others of an existing report
 #   --postgres PATH  a built PostgresService
-#   --baseline PATH  tern-service with another version of Tern, for the part "A service"
-#   --documentation  also updates Benchmarks/Measurements.md and the chart of README.md
+#   --baseline PATH  tern-service with another version of Tern, for the parts "A service" and "A service on loopback"
+#   --remark TEXT    follows the date and commit of each part, such as "test build"
+#   --documentation  also updates these parts in Benchmarks/Measurements.md, and the figures of README.md
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 . Samples/setup.sh
 answer_help "${1:-}" "$tern_root/Benchmarks/report.sh"
 
-quick=no short=no full=no documentation=no out=benchmark-report a="" b="" again="" postgres="" baseline=""
+quick=no short=no full=no documentation=no out=benchmark-report a="" b="" again="" postgres="" baseline="" remark=""
 while [ $# -gt 0 ]; do
   case "$1" in
     --quick) quick=yes && shift ;;
@@ -34,6 +35,7 @@ while [ $# -gt 0 ]; do
     --again) again=$2 && shift 2 ;;
     --postgres) postgres=$2 && shift 2 ;;
     --baseline) baseline=$2 && shift 2 ;;
+    --remark) remark=$2 && shift 2 ;;
     --out) out=$2 && shift 2 ;;
     --a) a=$2 && shift 2 ;;
     --b) b=$2 && shift 2 ;;
@@ -77,13 +79,13 @@ if [ "$full" = yes ]; then stress+=(--keys 10000000 --elements 10000000); fi
 if [ "$short" = yes ]; then
   compare=(--tests "set get incr lpush rpop sadd hset spop zadd zpopmin xadd lrange_100 mset" --pipelines "1 16 64" --rounds 5 --seconds 0.3)
   large+=(--seconds 0.3) failover+=(--rounds 3) commands=(--rounds 3) durable+=(--seconds 1.5)
-  service=(--seconds 1.5 --rounds 5) variants=(--rounds 3) faults=(--minutes 2) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
+  service=(--seconds 1.5 --rounds 3) variants=(--seconds 1) faults=(--minutes 2) sweep=(--counts 1 4 16 128 129 513 10000 --sizes 1 16 65 1000 4096)
   memory=(--elements 1000000) persistence=(--keys 1000000 --rounds 3)
   stress+=(--keys 300000 --elements 300000 --expiring 100000 --idle 1)
 fi
 if [ "$quick" = yes ]; then
   compare=(--quick) light=(--quick --tests "set get" --pipelines 16) stress+=(--quick --rounds 1) scale=(--quick) memory=(--only "string, 16 + 32 B" "small hash") persistence=(--keys 50000 --rounds 1)
-  service=(--rounds 1 --seconds 0.5 --rows A B E T) faults=(--minutes 0.2) sweep=(--counts 1 --sizes 65)
+  service=(--rounds 1 --seconds 0.5 --rows A B E T --records 2000) faults=(--minutes 0.2) sweep=(--counts 1 --sizes 65)
   replication+=(--size 32mb --rounds 1) commands=(--only "^[GS]ET " --rounds 1)
   large+=(--rounds 1 --seconds 0.1) loops=(--rounds 1) failover+=(--rounds 1) durable+=(--rounds 1 --seconds 1.5) scripts=(--rounds 1)
 fi
@@ -102,7 +104,7 @@ part() { # heading charts command…
     printf '\n(This part failed.)\n' >>"$out/part"
   fi
   {
-    printf '\n## %s\n\n' "$heading"
+    printf '\n## %s\n\n*%s*\n\n' "$heading" "$taken"
     for chart in $charts; do [ ! -e "$out/$chart" ] || printf '![%s](%s)\n\n' "$heading" "$chart"; done
   } >>"$out/report.md"
   # Tables are Markdown; other output is shown unchanged.
@@ -111,20 +113,20 @@ part() { # heading charts command…
   note "$heading: $((SECONDS - started)) s"
 }
 
-taken="$(date -u +%F), commit $(git rev-parse --short HEAD 2>/dev/null || echo unknown)."
-if [ -n "$again" ] && [ -e "$out/report.md" ]; then
-  addition=" The parts that match \`$again\`: $taken" awk 'NR == 3 { $0 = $0 ENVIRON["addition"] } 1' "$out/report.md" >"$out/part"
-  mv "$out/part" "$out/report.md"
-else
-  printf '# tern-server beside its peers\n\n%s\n' "$taken" >"$out/report.md"
-fi
+taken="$(date -u +%F), commit $(git rev-parse --short HEAD 2>/dev/null || echo unknown)${remark:+, $remark}."
+if [ -z "$again" ] || [ ! -e "$out/report.md" ]; then printf '# tern-server beside its peers\n' >"$out/report.md"; fi
 if [ -x "$programs/tern-service" ]; then
   service=(python3 Benchmarks/Scripts/service.py --service "$programs/tern-service" "${service[@]}")
-  variants=("${service[@]}" --rows A B E "${variants[@]}")
-  part "A service" "" "${service[@]}" --valkey "$first" ${postgres:+--postgres "$postgres"} ${baseline:+--baseline "$baseline"}
+  zones=() peers=(--valkey "$first" ${postgres:+--postgres "$postgres"})
+  if [ "$(id -u)" = 0 ]; then need_packages iproute2 && zones=(--round-trip 1); fi
+  variants=("${service[@]}" --no-local "${variants[@]}")
+  part "A service" "" "${service[@]}" "${zones[@]}" "${peers[@]}" --rows A B E T --rate 1000 ${baseline:+--baseline "$baseline"}
+  [ "$(id -u)" != 0 ] || part "A service's round trips" "" "${service[@]}" "${peers[@]}" --counts --records 10000
+  part "A service on loopback" "" "${variants[@]}" --valkey "$first" ${baseline:+--baseline "$baseline"}
+  variants+=("${zones[@]}" --rows A B E)
   part "A service with rich records" "" "${variants[@]}" --valkey "$first" --rich
   part "A service with uniform keys" "" "${variants[@]}" --valkey "$first" --uniform
-  part "A service with ten times the records" "" "${variants[@]}" --no-local --tenfold
+  part "A service with ten times the records" "" "${variants[@]}" --tenfold
 fi
 part "Throughput, CPU and latency" "compare.svg compare-settings.svg" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" --out "$out" "${compare[@]}"
 part "Large values" "" python3 Benchmarks/Scripts/compare.py --a "$a" --b "$b" "${large[@]}"

@@ -14,7 +14,8 @@ import time
 from typing import Any
 
 from servers import exit_on_sigterm, machine
-from service import ALL, FOLLOWER, Side, Workload, percentile_ms, print_table, running
+from service import print_table
+from sides import ALL, FOLLOWER, Side, Workload, percentile_ms, running
 
 KINDS: dict[str, tuple[str, ...]] = {"all": ("gets", "updates"), "gets": ("gets",), "updates": ("updates",)}
 

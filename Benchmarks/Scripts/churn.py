@@ -13,7 +13,8 @@ import sys
 
 from backfill import megabytes
 from servers import exit_on_sigterm
-from service import ALL, Workload, print_table, running
+from service import print_table
+from sides import ALL, Workload, running
 
 PERIODS: int = 10
 GROWTH_MAX: float = 1.1

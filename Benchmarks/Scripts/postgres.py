@@ -1,4 +1,4 @@
-"""A temporary PostgreSQL cluster on loopback: a primary and two standbys. A commit returns when the primary and one standby have synced."""
+"""A temporary PostgreSQL primary and two standbys, one in each zone. A commit returns when the primary and one standby have synced."""
 
 import contextlib
 import os
@@ -13,10 +13,10 @@ from pathlib import Path
 from typing import Any
 
 from servers import free_port, kill, output_of, spawn, wait_until
+from zones import NAMES, Zones
 
 STANDBYS: tuple[str, ...] = ("standby1", "standby2")
 SETTINGS: str = f"""
-listen_addresses = '127.0.0.1'
 unix_socket_directories = ''
 synchronous_standby_names = 'ANY 1 ({", ".join(STANDBYS)})'
 synchronous_commit = on
@@ -45,8 +45,8 @@ def version() -> str:
     return str(output_of([program("postgres"), "--version"]).split()[2])
 
 
-def address_of(port: int) -> str:
-    return f"hostaddr=127.0.0.1 port={port} user=service dbname=postgres sslmode=disable gssencmode=disable"
+def address_of(host: str, port: int) -> str:
+    return f"hostaddr={host} port={port} user=service dbname=postgres sslmode=disable gssencmode=disable"
 
 
 def stop(server: subprocess.Popen[bytes]) -> None:
@@ -61,10 +61,11 @@ def stop(server: subprocess.Popen[bytes]) -> None:
 class Cluster:
     """Clients need the primary's `address`, and `environment`, which has the password."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, zones: Zones) -> None:
+        self.zones: Zones = zones
         self.folder: Path = folder
         self.port: int = free_port()
-        self.address: str = address_of(self.port)
+        self.address: str = address_of(zones.hosts[NAMES[0]].address, self.port)
         # The caller's variables could select another server, or change its settings.
         self.environment: dict[str, str] = {name: value for name, value in os.environ.items() if not name.startswith("PG")}
         self.environment["PGPASSWORD"] = secrets.token_hex(16)
@@ -76,7 +77,8 @@ class Cluster:
             self.options.update(user=user.pw_uid, group=user.pw_gid, extra_groups=[])
 
     def run(self, name: str, *words: str) -> str:
-        return str(output_of([program(name), *words], **self.options).strip())
+        with self.zones.inside():
+            return str(output_of([program(name), *words], **self.options).strip())
 
     def create(self, connections: int) -> None:
         # Only the folder's owner can reach the file.
@@ -85,13 +87,17 @@ class Cluster:
         self.run("initdb", "-D", "primary", "-U", "service", "--auth=scram-sha-256", "--pwfile=password", "--encoding=UTF8", "--locale=C")
         with open(self.folder / "primary/postgresql.conf", "a") as file:
             print(f"{SETTINGS}max_connections = {connections + 10}", file=file)
+        with open(self.folder / "primary/pg_hba.conf", "a") as file:
+            file.writelines(f"host all,replication service {host.address}/32 scram-sha-256\n" for host in self.zones.hosts.values())
 
-    def start(self, name: str, port: int, stack: contextlib.ExitStack) -> None:
+    def start(self, name: str, zone: str, port: int, stack: contextlib.ExitStack) -> None:
+        host: str = self.zones.hosts[zone].address
         log: Path = self.folder / f"{name}.log"
-        words: list[object] = [program("postgres"), "-D", name, "-p", port, f"--cluster_name={name}"]
-        server: subprocess.Popen[bytes] = spawn(words, log, **self.options)
+        words: list[object] = [program("postgres"), "-D", name, "-h", host, "-p", port, f"--cluster_name={name}"]
+        with self.zones.inside(zone):
+            server: subprocess.Popen[bytes] = spawn(words, log, **self.options)
         stack.callback(stop, server)
-        is_over: object = wait_until(lambda: server.poll() is not None or self.run("pg_isready", "-d", address_of(port)), 60,
+        is_over: object = wait_until(lambda: server.poll() is not None or self.run("pg_isready", "-d", address_of(host, port)), 60,
                                      ignoring=subprocess.CalledProcessError)
         if not is_over or server.poll() is not None:
             sys.exit(f"PostgreSQL's {name} does not start:\n{log.read_text()[-4000:]}")
@@ -103,14 +109,14 @@ class Cluster:
 
 
 @contextlib.contextmanager
-def running(connections: int) -> Iterator[Cluster]:
+def running(connections: int, zones: Zones) -> Iterator[Cluster]:
     with tempfile.TemporaryDirectory(prefix="tern-postgres-") as folder, contextlib.ExitStack() as stack:
-        cluster = Cluster(Path(folder))
+        cluster = Cluster(Path(folder), zones)
         cluster.create(connections)
-        cluster.start("primary", cluster.port, stack)
-        for name in STANDBYS:
+        cluster.start("primary", NAMES[0], cluster.port, stack)
+        for name, zone in zip(STANDBYS, NAMES[1:], strict=True):
             cluster.run("pg_basebackup", "-d", cluster.address, "-D", name, "--write-recovery-conf", "--checkpoint=fast")
-            cluster.start(name, free_port(), stack)
+            cluster.start(name, zone, free_port(), stack)
         cluster.await_standbys()
         yield cluster
         cluster.await_standbys()

@@ -43,10 +43,10 @@ def need(program):
     return path
 
 
-def compiled(source, folder):
+def compiled(source, folder, *flags):
     """Compiles a C file of Benchmarks/Clients into `folder`."""
     program = os.path.join(folder, os.path.splitext(source)[0])
-    subprocess.run(["cc", "-O2", "-o", program, os.path.join(ROOT, "Benchmarks/Clients", source)], check=True)
+    subprocess.run(["cc", "-O2", *flags, "-o", program, os.path.join(ROOT, "Benchmarks/Clients", source)], check=True)
     return program
 
 

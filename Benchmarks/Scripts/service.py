@@ -3,10 +3,12 @@
 
   Benchmarks/Scripts/service.py --service TERN_SERVICE [--baseline OTHER_TERN_SERVICE] [--valkey VALKEY_SERVER] [--rows ROW…]
                                 [--postgres POSTGRES_SERVICE] [--tenfold] [--rich] [--uniform]
+                                [--shares equal|free] [--round-trip MS] [--rate CALLS] [--counts]
 
 The instances are Benchmarks/Programs/Service, with the same code and the same JSON on all sides. Writes count when two of three nodes have
-synced them. On Valkey, reads go to the primary, the index is a sorted set for each owner, and an update or a transfer is one script, sent
-together with its WAITAOF. Benchmarks/PostgresService runs the same mixes on a PostgreSQL primary with two standbys.
+synced them. On Valkey, reads go to the primary, the index is a sorted set for each owner, and a write is one script, sent
+together with its WAIT. Benchmarks/PostgresService runs the same mixes on a PostgreSQL primary with two standbys.
+Each instance makes a third of the calls. Benchmarks/README.md explains the method.
 The rows, of which Valkey and PostgreSQL run the first four:
 
   A, B, E              as in YCSB, with Zipf's distribution; `--tasks` tasks on each instance
@@ -23,41 +25,34 @@ import argparse
 import collections
 import contextlib
 import itertools
-import json
 import math
 import os
 import statistics
-import subprocess
 import sys
-import tempfile
 import time
 from collections.abc import Iterable, Iterator, Sequence
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../Tests/Processes/Faults"))
-import lab
 import postgres
-from resp import fields
-from servers import TICK, exit_on_sigterm, kill, machine, raise_file_limit, spawn, spread_text, version_of
+from servers import exit_on_sigterm, machine, raise_file_limit, spread_text, version_of
+from sides import ALL, FOLLOWER, LEADER, Side, Workload, percentile_ms, processor_seconds, running, running_on_postgres
 
-Process = subprocess.Popen[str]
 MIXES = {"A": "half gets, half updates", "B": "gets, 5 % updates", "E": "pages of 1 to 20, 5 % inserts", "T": "transfers between wallets"}
 VALKEY, LINEARIZABLE, LOCAL, BASELINE = "Valkey", "Tern, linearizable reads", "Tern, local reads", "baseline"
-ALL, LEADER, FOLLOWER = slice(0, 3), slice(0, 1), slice(1, 2)
 POSTGRES, TENFOLD, TENFOLD_LOCAL = "PostgreSQL", "Tern, ten times the records", "Tern, ten times the records, local reads"
+# The sides of --rate and --counts.
+COMPARED: tuple[str, ...] = (LINEARIZABLE, BASELINE, VALKEY, POSTGRES)
 READING_MIXES: tuple[str, ...] = ("A", "B", "E")
 # The other sides run all rows.
 ROWS_OF_SIDE: dict[str, Iterable[str]] = {VALKEY: MIXES, POSTGRES: MIXES, **dict.fromkeys((LOCAL, TENFOLD, TENFOLD_LOCAL), READING_MIXES)}
-
-
-class Workload(NamedTuple):
-    records: int = 100_000
-    is_rich: bool = False
-    is_uniform: bool = False
-
-    def prefix(self) -> list[str]:
-        """The words before an instance's command."""
-        return ["env", "TERN_WORKLOAD=" + json.dumps(dict(recordCount=self.records, isRich=self.is_rich, isUniform=self.is_uniform))]
+# A round trip this long dwarfs everything else that a call does.
+COUNTING_MS: int = 40
+# By title: the call whose round trips are counted, and the third instance's call.
+COMMON_CALLS: dict[str, tuple[str, str]] = {**{call: (call, "T") for call in ("get", "page", "update", "insert")}, "transfer": ("T", "T")}
+EMBEDDED_CALLS: dict[str, tuple[str, str]] = {
+    "read closure": ("closure", "T"), "use of a session": ("session", "T"), "cache miss": ("miss", "T"), "rate limiter": ("limiter", "T"),
+    "get beside a rate limiter": ("get", "limiter"),
+}
 
 
 class Row(NamedTuple):
@@ -79,9 +74,12 @@ ROWS = {
 class Sample(NamedTuple):
     rate: float
     instance_rates: list[float]
+    p50_ms: float
     p99_ms: float
+    slowest_ms: float
     hottest_p99_ms: float
     processor_us: float
+    relay_cores: float
 
 
 Samples = dict[tuple[str, str], list[Sample]]
@@ -89,133 +87,72 @@ Samples = dict[tuple[str, str], list[Sample]]
 Sizes = dict[str, list[float]]
 
 
-def percentile_ms(histograms: Iterable[dict[str, int]], share: float) -> float:
-    counts = sorted((int(bucket), count) for histogram in histograms for bucket, count in histogram.items())
-    sums = list(itertools.accumulate(count for _, count in counts))
-    return next((bucket / 1000 for (bucket, _), done in zip(counts, sums, strict=True) if done >= sums[-1] * share), math.nan)
+def measure(side: Side, row: Row, arguments: argparse.Namespace, is_linearizable: bool, offered: float = 0) -> Sample:
+    count: int = len(side.instances[row.instances])
+    is_equal: bool = arguments.shares == "equal" and row.instances == ALL and not offered
+    run: int = next(side.runs)
+    relays = [side.zones.relay] if side.zones.relay else []
+    began, before, relay_before = time.monotonic(), processor_seconds(side.instances + side.servers), processor_seconds(relays)
+    for number, instance in enumerate(side.instances[row.instances]):
+        pace: Sequence[object] = ("offered", offered / count) if offered else ("equal", run, number) if is_equal else ()
+        print(row.mix, (row.tasks or 3 * arguments.tasks) // count, arguments.seconds, int(is_linearizable), *pace, file=instance.stdin)
+    answers = side.answers(row.instances, row.mix)
+    rates = [sum(answer["all"].values()) / arguments.seconds for answer in answers]
+    if not all(rates):
+        sys.exit(f"{side.name}, {row.mix}: an instance has begun no call in {arguments.seconds:g} s; raise --seconds")
+    p50, p99, slowest = (percentile_ms((answer["all"] for answer in answers), share) for share in (0.5, 0.99, 1))
+    return Sample(
+        rate=count * min(rates) if is_equal else sum(rates), instance_rates=rates, p50_ms=p50, p99_ms=p99, slowest_ms=slowest,
+        hottest_p99_ms=percentile_ms((answer["hottest"] for answer in answers), 0.99),
+        processor_us=(processor_seconds(side.instances + side.servers) - before) * 1e6 / sum(answer["operations"] for answer in answers),
+        relay_cores=(processor_seconds(relays) - relay_before) / (time.monotonic() - began))
 
 
-class Side(NamedTuple):
-    name: str
-    instances: list[Process]  # The leader is the first.
-    servers: list[Process]
-    bytes_per_record: float | None = None
-
-    def load(self, workload: Workload, stack: contextlib.ExitStack) -> None:
-        # In memory, so that it does not compete with the logs for the disk.
-        tally: str = stack.enter_context(tempfile.NamedTemporaryFile(prefix="tern-tally-", dir="/dev/shm")).name
-        for instance in self.instances:
-            print(tally, file=instance.stdin)
-        if workload != Workload():
-            # An older program fails here, instead of measuring the default workload.
-            self.order(ALL, "workload")
-        self.order(LEADER, "load")
-
-    def order(self, instances: slice, *words: object) -> list[dict[str, Any]]:
-        for instance in self.instances[instances]:
-            print(*words, file=instance.stdin)
-        return self.answers(instances, words[0])
-
-    def answers(self, instances: slice, order: object) -> list[dict[str, Any]]:
-        answers = []
-        for instance in self.instances[instances]:
-            assert instance.stdout
-            answers.append(json.loads(instance.stdout.readline() or sys.exit(f"{self.name}: an instance has ended")))
-            if "error" in answers[-1]:
-                sys.exit(f"{self.name}, {order}: {answers[-1]['error']}")
-        return answers
-
-    def processor_seconds(self) -> float:
-        ticks = 0
-        for process in self.instances + self.servers:
-            with open(f"/proc/{process.pid}/stat") as stat:
-                ticks += sum(map(int, stat.read().rsplit(")", 1)[1].split()[11:13]))
-        return ticks / TICK
-
-    def measure(self, row: Row, tasks: int, seconds: float, is_linearizable: bool) -> Sample:
-        each = (row.tasks or 3 * tasks) // len(self.instances[row.instances])
-        before = self.processor_seconds()
-        answers = self.order(row.instances, row.mix, each, seconds, int(is_linearizable))
-        processor_us = (self.processor_seconds() - before) * 1e6 / sum(answer["operations"] for answer in answers)
-        rates = [sum(answer["all"].values()) / seconds for answer in answers]
-        overall, hottest = (percentile_ms((answer[kind] for answer in answers), 0.99) for kind in ("all", "hottest"))
-        return Sample(sum(rates), rates, overall, hottest, processor_us)
+def count_round_trips(side: Side, call: str, beside: str, seconds: float) -> str:
+    """In the leader's zone and in a second one, while the third instance makes 100 calls of `beside` a second."""
+    for instance in side.instances[:2]:
+        print(call, 1, seconds, 1, "paused", COUNTING_MS, file=instance.stdin)
+    side.order(slice(2, 3), beside, 16, seconds, 1, "offered", 100)
+    return " / ".join(f"{percentile_ms([answer['all']], 0.5) / COUNTING_MS:.1f}" for answer in side.answers(slice(0, 2), call))
 
 
-def start_clients(words: Sequence[object], stack: contextlib.ExitStack, environment: dict[str, str] | None = None) -> list[Process]:
-    options: dict[str, Any] = dict(stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=None, text=True, bufsize=1, env=environment)
-    instances: list[Process] = [spawn(words, **options) for _ in range(3)]
-    stack.callback(kill, *instances)
-    return instances
+def start_sides(arguments: argparse.Namespace, stack: contextlib.ExitStack) -> dict[str, Side]:
+    workload = Workload(arguments.records, arguments.rich, arguments.uniform)
+    delay: float = COUNTING_MS if arguments.counts else arguments.round_trip
 
+    def start(name: str, service: str, valkey: str | None = None, scale: int = 1) -> Side:
+        return stack.enter_context(running(name, service, workload._replace(records=scale * workload.records), valkey, round_trip_ms=delay))
 
-def data_bytes(cluster: lab.Cluster, host: str) -> int:
-    return int(fields(cluster.ask(host, "INFO", "memory"))["used_memory_dataset"])
-
-
-@contextlib.contextmanager
-def running_on_postgres(service: str, workload: Workload, tasks: int) -> Iterator[Side]:
-    with postgres.running(3 * tasks) as cluster, contextlib.ExitStack() as stack:
-        side = Side(POSTGRES, start_clients([*workload.prefix(), service, cluster.address], stack, cluster.environment), [])
-        side.load(workload, stack)
-        # Opens the connections, which can take longer than the warm-up of a row.
-        side.order(ALL, "B", tasks, 0.1, 1)
-        cluster.await_standbys()
-        yield side
-        side.order(LEADER, "audit")
-
-
-@contextlib.contextmanager
-def running(name: str, service: str, workload: Workload, valkey: str | None = None, port: int | None = None) -> Iterator[Side]:
-    """Starts a side and loads its records. Audits them after the block."""
-    with contextlib.ExitStack() as stack:
-        # A rewrite would fall into one of the short runs, and not into the others.
-        cluster = lab.Cluster(
-            valkey or service, "redis" if valkey else "swift", member=None if valkey else service,
-            down_after=5000, failover_timeout=10000, base=port, lines=["auto-aof-rewrite-percentage 0"])
-        cluster.prefix = workload.prefix
-        stack.enter_context(cluster)
-        primary = cluster.leader()
-        nodes = [cluster.processes["node", host] for host in sorted(cluster.nodes, key=lambda host: host != primary)]
-        if valkey:
-            side = Side(name, start_clients([*workload.prefix(), service, "--valkey", cluster.node(primary)[1]], stack), nodes)
-        else:
-            side = Side(name, nodes, [])
-        empty: int = data_bytes(cluster, primary)
-        side.load(workload, stack)
-        # Until then, the snapshots of a member keep the old copies of what the load has changed.
-        time.sleep(0 if valkey else 1)
-        yield side if valkey else side._replace(bytes_per_record=(data_bytes(cluster, primary) - empty) / workload.records)
-        side.order(LEADER if valkey else ALL, "audit")
-        if cluster.primary() != primary:
-            sys.exit(f"{name}: there was a failover during the measurement")
-
-
-def run_round(number: int, arguments: argparse.Namespace, seen: Samples, sizes: Sizes) -> None:
-    workload = Workload(is_rich=arguments.rich, is_uniform=arguments.uniform)
-    with contextlib.ExitStack() as stack:
-        sides = {LINEARIZABLE: stack.enter_context(running("Tern", arguments.service, workload))}
+    sides = {LINEARIZABLE: start("Tern", arguments.service)}
+    if not arguments.no_local:
+        sides[LOCAL] = sides[LINEARIZABLE]
+    if arguments.tenfold:
+        sides[TENFOLD] = start(TENFOLD, arguments.service, scale=10)
         if not arguments.no_local:
-            sides[LOCAL] = sides[LINEARIZABLE]
-        if arguments.tenfold:
-            sides[TENFOLD] = stack.enter_context(running(TENFOLD, arguments.service, workload._replace(records=10 * workload.records)))
-            if not arguments.no_local:
-                sides[TENFOLD_LOCAL] = sides[TENFOLD]
-        if arguments.baseline:
-            sides[BASELINE] = stack.enter_context(running(BASELINE, arguments.baseline, workload))
-        if arguments.valkey and MIXES.keys() & arguments.rows:
-            sides[VALKEY] = stack.enter_context(running(VALKEY, arguments.service, workload, arguments.valkey))
-        if arguments.postgres and MIXES.keys() & arguments.rows:
-            sides[POSTGRES] = stack.enter_context(running_on_postgres(arguments.postgres, workload, arguments.tasks))
+            sides[TENFOLD_LOCAL] = sides[TENFOLD]
+    if arguments.baseline:
+        sides[BASELINE] = start(BASELINE, arguments.baseline)
+    if arguments.valkey and MIXES.keys() & arguments.rows:
+        sides[VALKEY] = start(VALKEY, arguments.service, arguments.valkey)
+    if arguments.postgres and MIXES.keys() & arguments.rows:
+        sides[POSTGRES] = stack.enter_context(running_on_postgres(POSTGRES, arguments.postgres, workload, arguments.tasks, delay))
+    return sides
+
+
+def run_round(number: int, arguments: argparse.Namespace, seen: Samples, offered: Samples, sizes: Sizes) -> None:
+    with contextlib.ExitStack() as stack:
+        sides = start_sides(arguments, stack)
         for name, side in sides.items():
             if side.bytes_per_record is not None and name not in (LOCAL, TENFOLD_LOCAL):
                 sizes[side.name].append(side.bytes_per_record)
         for row, name in itertools.product(ROWS, reversed(sides) if number % 2 else sides):
             if row not in arguments.rows or row not in ROWS_OF_SIDE.get(name, ROWS):
                 continue
-            sample = sides[name].measure(ROWS[row], arguments.tasks, arguments.seconds, name not in (LOCAL, TENFOLD_LOCAL))
+            sample = measure(sides[name], ROWS[row], arguments, name not in (LOCAL, TENFOLD_LOCAL))
             seen[row, name].append(sample)
             print(f"{row}, {name}: {sample.rate:.0f} a second ({instance_rates([sample])}), p99 {sample.p99_ms:.1f} ms", file=sys.stderr)
+            if arguments.rate and row in MIXES and name in COMPARED:
+                offered[row, name].append(measure(sides[name], ROWS[row], arguments, True, arguments.rate))
 
 
 def instance_rates(samples: list[Sample]) -> str:
@@ -233,17 +170,35 @@ def print_table(columns: Sequence[str], rows: Sequence[Sequence[str]]) -> None:
         print("", head, "|" + "---|" * len(columns), *body, sep="\n")
 
 
-def print_mixes(seen: Samples) -> None:
+def median_of(samples: list[Sample], figure: str, digits: int) -> str:
+    return f"{statistics.median(getattr(sample, figure) for sample in samples):.{digits}f}"
+
+
+def ratio_of(samples: list[Sample], valkey: list[Sample], figure: str) -> str:
+    values = ratios(*([getattr(sample, figure) for sample in side] for side in (samples, valkey)))
+    return "1" if samples is valkey else spread_text(values) if values else ""
+
+
+def print_mixes(seen: Samples, has_relay: bool) -> None:
     rows = []
     for (mix, text), name in itertools.product(MIXES.items(), (LINEARIZABLE, LOCAL, BASELINE, VALKEY, POSTGRES)):
         # T reads only in transactions, so one measurement stands for both kinds of reads.
-        samples = seen[mix, LINEARIZABLE if (mix, name) == ("T", LOCAL) and seen["A", LOCAL] else name]
-        if samples:
-            rates, p99 = [sample.rate for sample in samples], statistics.median(sample.p99_ms for sample in samples)
-            to_valkey = ratios(rates, [sample.rate for sample in seen[mix, VALKEY]])
-            ratio = "1" if name == VALKEY else spread_text(to_valkey) if to_valkey else ""
-            rows.append([f"{mix}: {text}", name, f"{statistics.median(rates):.0f}", instance_rates(samples), f"{p99:.1f}", ratio])
-    print_table(["mix", "store", "operations a second", "by instance, leader first", "p99 ms", "ratio"], rows)
+        if samples := seen[mix, LINEARIZABLE if (mix, name) == ("T", LOCAL) and seen["A", LOCAL] else name]:
+            rows.append([f"{mix}: {text}", name, median_of(samples, "rate", 0), instance_rates(samples), median_of(samples, "p99_ms", 1),
+                         *(ratio_of(samples, seen[mix, VALKEY], figure) for figure in ("rate", "p99_ms")),
+                         *([median_of(samples, "relay_cores", 2)] if has_relay else [])])
+    columns = ["mix", "store", "operations a second", "by instance, leader first", "p99 ms", "ratio", "p99 ratio"]
+    print_table([*columns, "relay, cores"] if has_relay else columns, rows)
+
+
+def print_offered(offered: Samples, rate: float) -> None:
+    rows = []
+    for (mix, text), name in itertools.product(MIXES.items(), COMPARED):
+        if samples := offered[mix, name]:
+            rows.append([f"{mix}: {text}", name, f"{rate:g}", median_of(samples, "p50_ms", 2), median_of(samples, "p99_ms", 1),
+                         f"{max(sample.slowest_ms for sample in samples):.1f}",
+                         *(ratio_of(samples, offered[mix, VALKEY], figure) for figure in ("p50_ms", "p99_ms"))])
+    print_table(["mix", "store", "offered a second", "p50 ms", "p99 ms", "slowest of all rounds, ms", "p50 ratio", "p99 ratio"], rows)
 
 
 def figures(seen: Samples, name: str) -> Iterator[tuple[str, int, list[float]]]:
@@ -279,6 +234,42 @@ def print_sizes(sizes: Sizes) -> None:
                 [[name, spread_text(values, 1)] for name, values in sizes.items()])
 
 
+def setting(arguments: argparse.Namespace) -> str:
+    peers = f"Valkey {version_of(arguments.valkey)}; " if arguments.valkey else ""
+    peers += f"PostgreSQL {postgres.version()}; " if arguments.postgres else ""
+    return f"{peers}{arguments.records} {'rich ' if arguments.rich else ''}records{'; uniform keys' if arguments.uniform else ''}"
+
+
+def report_counts(arguments: argparse.Namespace) -> None:
+    rows: list[list[str]] = []
+    with contextlib.ExitStack() as stack:
+        sides = [side for name, side in start_sides(arguments, stack).items() if name in COMPARED]
+        for title, (call, beside) in (COMMON_CALLS | EMBEDDED_CALLS).items():
+            absent = (VALKEY, POSTGRES) if title in EMBEDDED_CALLS else ()
+            rows.append([title, *("" if side.name in absent else count_round_trips(side, call, beside, arguments.seconds)
+                                  for side in sides)])
+    print(f"{setting(arguments)}; round trips of {COUNTING_MS} ms. Medians of {arguments.seconds:g} s. {machine()}.")
+    print_table(["round trips in the leader's zone / in another", *(side.name for side in sides)], rows)
+
+
+def report_rows(arguments: argparse.Namespace) -> None:
+    seen: Samples = collections.defaultdict(list)
+    offered: Samples = collections.defaultdict(list)
+    sizes: Sizes = collections.defaultdict(list)
+    for number in range(arguments.rounds):
+        run_round(number, arguments, seen, offered, sizes)
+    network: str = f"three zones, round trips of {arguments.round_trip:g} ms" if arguments.round_trip else "loopback"
+    print(f"{setting(arguments)}; {arguments.shares} shares; {network}; {arguments.tasks} tasks on each instance.",
+          f"{arguments.rounds} rounds of {arguments.seconds:g} s; medians (least-greatest). {machine()}.")
+    print_mixes(seen, arguments.round_trip > 0)
+    print_offered(offered, arguments.rate)
+    print_figures(seen, bool(arguments.baseline))
+    print_ratios(seen, "Tern / PostgreSQL", {"linearizable": (LINEARIZABLE, POSTGRES), "local": (LOCAL, POSTGRES)})
+    tenfold: str = f"{10 * arguments.records:,} / {arguments.records:,} records".replace(",", " ")
+    print_ratios(seen, tenfold, {"linearizable": (TENFOLD, LINEARIZABLE), "local": (TENFOLD_LOCAL, LOCAL)})
+    print_sizes(sizes)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--service", type=os.path.abspath, required=True)
@@ -293,7 +284,16 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=3)
     parser.add_argument("--tasks", type=int, default=16, help="of each instance")
+    parser.add_argument("--records", type=int, default=Workload().records, help="a multiple of 500")
+    parser.add_argument("--shares", choices=("equal", "free"), default="equal", help="with free, a faster instance makes more of the calls")
+    parser.add_argument("--round-trip", type=float, default=0, metavar="MS", help="between three zones; needs root. By default, loopback")
+    parser.add_argument("--rate", type=float, default=0, metavar="CALLS", help="adds the mixes' latencies at so many calls a second in all")
+    parser.add_argument("--counts", action="store_true", help="counts each call's round trips, instead of running the rows; needs root")
     arguments = parser.parse_args()
+    if not (0 <= arguments.round_trip < math.inf and 0 <= arguments.rate < math.inf):
+        parser.error("--round-trip and --rate must be finite and not negative")
+    if arguments.records <= 0 or arguments.records % 500:
+        parser.error("--records must be a positive multiple of 500")
     if min(arguments.rounds, arguments.seconds, arguments.tasks) <= 0:
         parser.error("--rounds, --seconds and --tasks must be positive")
     for path in filter(None, (arguments.service, arguments.baseline, arguments.valkey, arguments.postgres)):
@@ -301,20 +301,7 @@ def main() -> None:
             parser.error(f"{path} is not a program")
     exit_on_sigterm()
     raise_file_limit()
-    seen: Samples = collections.defaultdict(list)
-    sizes: Sizes = collections.defaultdict(list)
-    for number in range(arguments.rounds):
-        run_round(number, arguments, seen, sizes)
-    peer = f"Valkey {version_of(arguments.valkey)}; " if arguments.valkey else ""
-    peer += f"PostgreSQL {postgres.version()}; " if arguments.postgres else ""
-    variant: str = ("rich records; " if arguments.rich else "") + ("uniform keys; " if arguments.uniform else "")
-    print(f"{peer}{variant}{arguments.tasks} tasks on each instance. {arguments.rounds} rounds of {arguments.seconds:g} s;",
-          f"medians (least-greatest). {machine()}.")
-    print_mixes(seen)
-    print_figures(seen, bool(arguments.baseline))
-    print_ratios(seen, "Tern / PostgreSQL", {"linearizable": (LINEARIZABLE, POSTGRES), "local": (LOCAL, POSTGRES)})
-    print_ratios(seen, "1 000 000 / 100 000 records", {"linearizable": (TENFOLD, LINEARIZABLE), "local": (TENFOLD_LOCAL, LOCAL)})
-    print_sizes(sizes)
+    (report_counts if arguments.counts else report_rows)(arguments)
 
 
 if __name__ == "__main__":

@@ -3,7 +3,7 @@
 
     Benchmarks/Scripts/summary.py benchmark-report
 
-Replaces everything between the two marks there. Fails if the report lacks a part.
+Writes between the two marks there. A section whose part is not in the report stays as it is. Writes nothing if a part has failed.
 """
 import os
 import re
@@ -46,6 +46,7 @@ def table(columns, rows):
 
 
 RATE, CPU = "throughput", "CPU per operation"
+ROUND_TRIPS = "A service's round trips"
 USUAL = "Throughput, CPU and latency"
 
 
@@ -115,19 +116,25 @@ def faults(lines):
 
 
 def service_chart(lines):
-    """Draws the ratios to Valkey, and returns the text for README.md, which names every mix with a longer p99."""
+    """Draws the ratios to Valkey, and returns the text for README.md, with a row for every mix."""
     rows = [row for row in tables(lines)[0] if row["store"] != "baseline"]
     mixes = {mix: {row["store"]: row for row in rows if row["mix"] == mix} for mix in dict.fromkeys(row["mix"] for row in rows)}
     bars = [(mix.split(": ")[1], [(store, *map(float, re.findall(r"[\d.]+", row["ratio"]))) for store, row in stores.items() if store != "Valkey"])
             for mix, stores in mixes.items()]
     chart.bars(os.path.join(CHARTS, "service.svg"), "A service with three instances",
                "The dotted line is Valkey. Bars are medians; thin lines span all rounds.", [("operations a second / the same service on Valkey", 1, bars)])
-    own = [stores["Tern, linearizable reads"] for stores in mixes.values()]
-    factors = [float(row["p99 ms"]) / float(mixes[row["mix"]]["Valkey"]["p99 ms"]) for row in own]
+    own, offered = ([row for row in found if row["store"] == "Tern, linearizable reads"] for found in tables(lines)[:2])
     speeds = [float(row["ratio"].split()[0]) for row in own]
+    rate = offered[0]["offered a second"]
+    columns = ["Tern / Valkey, linearizable reads", "greatest rate", "p99 at that rate", f"p50 at {rate} calls a second", f"p99 at {rate}"]
+    cells = [[full["mix"].split(": ")[1], *(cell.split()[0] for cell in (full["ratio"], full["p99 ratio"], fixed["p50 ratio"], fixed["p99 ratio"]))]
+             for full, fixed in zip(own, offered)]
+    delay = re.search(r"round trips of (\S+ ms)", method(lines))
+    network = f"The instances are in three simulated zones, with round trips of {delay[1]}" if delay else "They talk over loopback"
     return (f"![With linearizable reads, Tern does {min(speeds):.1f} to {max(speeds):.1f} times as many operations as the service on Valkey]"
-            "(Benchmarks/charts/service.svg)\n\n"
-            f"Tern's slowest calls (p99, linearizable reads) take {min(factors):.1f} to {max(factors):.1f} times as long as Valkey's.\n")
+            f"(Benchmarks/charts/service.svg)\n\n{table(columns, cells)}\n"
+            "Tern loses where a rate is below 1, or a latency (p50, p99) above 1. Each instance gets a third of the calls, as behind a load balancer.\n"
+            f"{network}.\n")
 
 
 def replace(path, text):
@@ -140,19 +147,31 @@ def replace(path, text):
 # The text of each section in Measurements.md.
 SECTIONS = {
     "A service with three instances": lambda parts: f"""
-Each instance is the same Swift program (`Service`), with 100 000 records. Writes return when two of three nodes have synced them. On Valkey,
+Each instance is the same Swift program (`Service`), and makes a third of the calls. Writes return when two of three nodes have synced them. On Valkey,
 reads go to the primary, and may see writes that a failover undoes; Tern's linearizable reads see only what is committed. A twelfth of the
-operations go to one record. On Valkey, an update or a transfer is one script, sent together with its `WAITAOF`. A transfer changes two wallets, inserts a
-ledger row with a new id, and enqueues a job.
+operations go to one record. A transfer changes two wallets, inserts a ledger row with a new id, and enqueues a job.
+[README.md](README.md#how-the-service-is-measured) has the method.
 
 PostgreSQL, where listed, is a primary that waits for one of two standbys. Each operation is one prepared statement on the task's own connection.
-A row stays locked until its commit is replicated, which limits updates of the hottest record. The first table's ratios are to Valkey.
+A row stays locked until its commit is replicated, which limits updates of the hottest record.
+
+The first table has the greatest rate that the tasks reach, and the second the latency at a fixed rate. Their ratios are to Valkey in the same round.
 
 {whole(parts["A service"])}
 
-Mix A is bound by the two cores. A third of their time is the kernel's work for rounds of about ten writes: syncs, sends and wake-ups. The instances
-take turns at the hottest record, which lengthens its p99. In mix B, a follower's linearizable reads wait for a round trip to the leader, whose own
-tasks compete for the same cores. So the leader's instance does most of the operations.
+With equal shares, the slowest instance sets the rate. A follower's linearizable read waits for a round trip to the leader, as a read from
+Valkey does. The instances take turns at the hottest record, which lengthens its p99.
+""",
+    "The service's round trips": lambda parts: f"""
+The time of a call, divided by a long round trip. Meanwhile the third instance makes 100 transfers a second, or in the last row 100 calls of a
+rate limiter. Syncs and rounding add a tenth or two; larger fractions are waits for other calls. Tern's reads are linearizable.
+
+{whole(parts[ROUND_TRIPS])}
+""",
+    "The service on loopback": lambda parts: f"""
+There is no delay and no relay. A row that names the leader or a follower has all its tasks on that instance.
+
+{whole(parts["A service on loopback"])}
 """,
     "The service with rich records": lambda parts: f"""
 Each record also has two dates, an enum, an array and non-ASCII text.
@@ -253,22 +272,47 @@ Where clients still reach a primary that its peers do not, Redis accepts writes 
 }
 
 
+class MissingPart(Exception):
+    pass
+
+
+class Parts:
+    """The lines of a report's parts, by heading. `taken` is the date and commit of the part that was read last."""
+
+    def __init__(self, text):
+        self.lines = {heading.split(" (")[0]: lines for heading, lines in sections(text).items()}
+        self.taken = None
+
+    def __getitem__(self, heading):
+        if heading not in self.lines:
+            raise MissingPart
+        _, self.taken, *rest = self.lines[heading]
+        if "(This part failed.)" in rest or not self.taken.startswith("*"):
+            sys.exit('the part "%s" has failed, or has no date: run it again' % heading)
+        return rest
+
+
 def main():
     folder = sys.argv[1] if len(sys.argv) > 1 else "benchmark-report"
     with open(os.path.join(folder, "report.md")) as file:
-        text = file.read()
-    parts = {heading.split(" (")[0]: lines for heading, lines in sections(text).items()}
-    taken = next(line for line in text.split("\n")[1:] if line)
-    try:
-        # The sentence and the table under it need an empty line between them.
-        page = {heading: re.sub(r"([^\n|])\n\|", r"\1\n\n|", write(parts)).strip() for heading, write in SECTIONS.items()}
-    except KeyError as missing:
-        sys.exit("the report lacks %s" % missing)
+        parts = Parts(file.read())
+    with open(PAGE) as file:
+        page = {heading: whole(lines) for heading, lines in sections(file.read().split(END)[0]).items()}
+    new = {}
+    for heading, write in SECTIONS.items():
+        try:
+            # The sentence and the table under it need an empty line between them.
+            text = re.sub(r"([^\n|])\n\|", r"\1\n\n|", write(parts)).strip()
+            new[heading] = parts.taken + "\n\n" + text
+        except MissingPart:
+            print("not in the report, and unchanged:", heading, file=sys.stderr)
     os.makedirs(CHARTS, exist_ok=True)
-    for name in re.findall(r"\(charts/(.+?)\)", "".join(page.values())):
+    for name in re.findall(r"\(charts/(.+?)\)", "".join(new.values())):
         shutil.copy(os.path.join(folder, name), CHARTS)
-    replace(PAGE, "\n*%s*\n\n" % taken + "".join("## %s\n\n%s\n\n" % section for section in page.items()))
-    replace(README, "\n" + service_chart(parts["A service"]) + "\n")
+    if "A service" in parts.lines:
+        replace(README, "\n" + service_chart(parts["A service"]) + "\n")
+    page.update(new)
+    replace(PAGE, "\n" + "".join("## %s\n\n%s\n\n" % (heading, page[heading]) for heading in SECTIONS if heading in page))
 
 
 main()

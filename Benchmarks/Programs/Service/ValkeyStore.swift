@@ -13,6 +13,14 @@ private let library: String = """
     return new
   end
   redis.register_function('edit', function(keys) return add(keys[1], '"edits":()(%d+)()', 1) end)
+  redis.register_function('insert', function(keys, args)
+    local text, draft_id, draft_opened = unpack(args)
+    local id = redis.call('INCR', 'tickets')
+    local key, opened = 'ticket:' .. id, draft_opened - draft_id + id
+    redis.call('SET', key, (text:gsub(draft_id, id):gsub(draft_opened, opened, 1)))
+    redis.call('ZADD', keys[1], opened, key)
+    return id
+  end)
   redis.register_function('transfer', function(keys, args)
     add(keys[1], '"balance":()(%-?%d+)()', -args[1])
     add(keys[2], '"balance":()(%-?%d+)()', args[1])
@@ -24,43 +32,36 @@ private let library: String = """
   end)
   """
 
-private let waitForQuorum: [UInt8] = RESPCommand.encode("WAITAOF", "1", "1", "0")
+/// WAITAOF would wait for a later write, or up to a second. With `appendfsync always`, a server syncs before it sends its replies anyway.
+private let waitForQuorum: [UInt8] = RESPCommand.encode("WAIT", "1", "0")
 
-/// The same on a Valkey primary, with a sorted set for each owner, and as few round trips as that allows.
+/// The same on a Valkey primary, with a sorted set for each owner. Each call is one round trip to the primary.
 struct ValkeyStore<Item: ServiceTicket>: TicketStore {
   /// All tasks of the instance pipeline their reads on it.
   let reads: ServerConnection
-  /// The task's own, since WAITAOF blocks it.
+  /// The task's own, since WAIT blocks it.
   let writes: ServerConnection
 
   private let coder: JSONValueCoder = JSONValueCoder()
 
-  static func connection(to port: Int) -> ServerConnection {
-    ServerConnection(ServerAddress(host: "127.0.0.1", port: port), onPush: { _ in }, onEnd: { _ in })
+  static func connection(to address: ServerAddress) -> ServerConnection {
+    ServerConnection(address, onPush: { _ in }, onEnd: { _ in })
   }
 
   func get(_ id: Int) async throws -> Item? { try await stored(id).map { try coder.decode(Item.self, from: $0) } }
 
   func page(of owner: String, size: Int) async throws -> [Item] {
-    let keys: [RESPValue] =
-      try await send([RESPCommand.encode("ZRANGE", "owner:\(owner)", "0", "\(size - 1)", "REV")], on: reads)[0].elements ?? []
-    let values: RESPValue = try await send([RESPCommand.encode([Array("MGET".utf8)] + keys.compactMap(\.bytes))], on: reads)[0]
+    let sort: [UInt8] = RESPCommand.encode("SORT_RO", "owner:\(owner)", "BY", "nosort", "LIMIT", "0", "\(size)", "GET", "*", "DESC")
+    let values: RESPValue = try await send([sort], on: reads)[0]
     return try (values.elements ?? []).compactMap(\.bytes).map { try coder.decode(Item.self, from: $0) }
   }
 
   func insert(for owner: String) async throws -> Int {
-    let id: Int64? = try await send([RESPCommand.encode("INCR", "tickets")], on: reads)[0].integerValue
-    try await insert([Item(id: Int(id ?? 0), owner: owner)], waits: true)
-    return Int(id ?? 0)
-  }
-
-  private func insert(_ tickets: [Item], waits: Bool) async throws {
-    var commands: [[UInt8]] = [RESPCommand.encode("MULTI")]
-    for ticket in tickets {
-      commands.append(RESPCommand.encode([Array("SET".utf8), Array("ticket:\(ticket.id)".utf8), try coder.encode(ticket)]))
-      commands.append(RESPCommand.encode("ZADD", "owner:\(ticket.owner)", "\(ticket.opened)", "ticket:\(ticket.id)"))
-    }
-    _ = try await send(commands + [RESPCommand.encode("EXEC")] + (waits ? [waitForQuorum] : []), on: writes)
+    // The script replaces this id, whose digits occur nowhere else in the text.
+    let draft = Item(id: 7_654_321_987, owner: owner)
+    let text = String(decoding: try coder.encode(draft), as: UTF8.self)
+    let call: [UInt8] = RESPCommand.encode("FCALL", "insert", "1", "owner:\(owner)", text, "\(draft.id)", "\(draft.opened)")
+    return Int(try await send([call, waitForQuorum], on: writes)[0].integerValue ?? 0)
   }
 
   func edit(_ id: Int) async throws -> Int? {
@@ -76,15 +77,20 @@ struct ValkeyStore<Item: ServiceTicket>: TicketStore {
   func beginLoading() async throws { _ = try await send([RESPCommand.encode("FUNCTION", "LOAD", "REPLACE", library)], on: writes) }
 
   func load(_ new: [Item]) async throws {
-    _ = try await send([RESPCommand.encode("INCRBY", "tickets", "\(new.count)")], on: writes)
-    // Without other writes, each WAITAOF would take a second.
-    try await insert(new, waits: false)
+    var commands: [[UInt8]] = [RESPCommand.encode("MULTI"), RESPCommand.encode("INCRBY", "tickets", "\(new.count)")]
+    for ticket in new {
+      commands.append(RESPCommand.encode([Array("SET".utf8), Array("ticket:\(ticket.id)".utf8), try coder.encode(ticket)]))
+      commands.append(RESPCommand.encode("ZADD", "owner:\(ticket.owner)", "\(ticket.opened)", "ticket:\(ticket.id)"))
+    }
+    _ = try await send(commands + [RESPCommand.encode("EXEC")], on: writes)
   }
 
   func load(_ new: [Wallet]) async throws {
     let pairs: [[UInt8]] = try new.flatMap { [Array("wallet:\($0.id)".utf8), try coder.encode($0)] }
     _ = try await send([RESPCommand.encode([Array("MSET".utf8)] + pairs)], on: writes)
   }
+
+  func finishLoading() async throws { _ = try await send([RESPCommand.encode("WAIT", "2", "0")], on: writes) }
 
   func inventory() async throws -> Inventory {
     try await Inventory(

@@ -2,14 +2,15 @@ import Foundation
 import Tern
 import TernDrivers
 import TernServices
+import TernWire
 
 // One instance of a service, for Benchmarks/Scripts/service.py and backfill.py. Shared/Orders.swift and Backfill.swift describe its input.
 //
-//   tern-service REDIS_CONF | --valkey PORT
+//   tern-service REDIS_CONF | --valkey [HOST] PORT
 
-func serveOnValkey<Item: ServiceTicket>(_ type: Item.Type, port: Int) throws {
-  let shared: ServerConnection = ValkeyStore<Item>.connection(to: port)
-  try serve { _, _ in ValkeyStore<Item>(reads: shared, writes: ValkeyStore<Item>.connection(to: port)) }
+func serveOnValkey<Item: ServiceTicket>(_ type: Item.Type, at address: ServerAddress) throws {
+  let shared: ServerConnection = ValkeyStore<Item>.connection(to: address)
+  try serve { _, _ in ValkeyStore<Item>(reads: shared, writes: ValkeyStore<Item>.connection(to: address)) }
 }
 
 func serveEmbedded<Item: IndexedTicket>(_ type: Item.Type, file: String?) throws {
@@ -24,6 +25,9 @@ func serveEmbedded<Item: IndexedTicket>(_ type: Item.Type, file: String?) throws
   try serve { _, isLinearizable in
     isLinearizable ? linearizable : local
   } ownOrders: { order, tally in
+    if let run = Run(order, tally: tally), let call = EmbeddedCall(rawValue: run.name) {
+      return try await call.measure(run, of: Item.self, node: node, services: services)
+    }
     let store = CheckedStore(store: linearizable, tally: tally, isLinearizable: true)
     return try await Backfill(tickets: linearizable.tickets, store: store).answer(order)
   }
@@ -31,7 +35,8 @@ func serveEmbedded<Item: IndexedTicket>(_ type: Item.Type, file: String?) throws
 
 let arguments: [String] = Array(CommandLine.arguments.dropFirst())
 if arguments.first == "--valkey", let port: Int = arguments.last.flatMap({ Int($0) }) {
-  try Workload.current.isRich ? serveOnValkey(RichTicket.self, port: port) : serveOnValkey(Ticket.self, port: port)
+  let address = ServerAddress(host: arguments.count > 2 ? arguments[1] : "127.0.0.1", port: port)
+  try Workload.current.isRich ? serveOnValkey(RichTicket.self, at: address) : serveOnValkey(Ticket.self, at: address)
 } else {
   try Workload.current.isRich ? serveEmbedded(RichTicket.self, file: arguments.first) : serveEmbedded(Ticket.self, file: arguments.first)
 }

@@ -13,13 +13,8 @@ enum Mix: String {
   case insert
   /// Updates of records that are chosen uniformly.
   case update
-
-  struct Timings {
-    /// Includes the operations before and after the period.
-    var operationCount: Int = 0
-    var all: [Duration] = []
-    var hottestUpdates: [Duration] = []
-  }
+  /// Reads of records that are chosen uniformly.
+  case get, page
 
   static let recordCount: Int = Workload.current.recordCount
   static let ownerCount: Int = recordCount / 100
@@ -44,34 +39,22 @@ enum Mix: String {
     }
   }
 
-  /// The time of each operation that ends in the period.
-  func run(on store: CheckedStore<some TicketStore>, during period: Range<ContinuousClock.Instant>) async throws -> Timings {
-    let isUniform: Bool = Workload.current.isUniform || self == .update || self == .insert
-    var random: Generator = Generator()
-    var timings: Timings = Timings()
-    var sent: ContinuousClock.Instant = .now
-    while sent < period.upperBound {
-      let id: Int = isUniform ? .random(in: 1...Self.recordCount, using: &random) : Self.id(using: &random)
-      var isHottestUpdate: Bool = false
-      switch (self, Int.random(in: 0..<100, using: &random)) {
-      case (.a, ..<50), (.b, ..<5), (.update, _):
-        try await store.edit(id)
-        isHottestUpdate = id == Self.id(ofRank: 1)
-      case (.a, _), (.b, _): try await store.get(id)
-      case (.e, ..<5), (.insert, _): try await store.insert(forOwnerOf: id)
-      case (.e, _): try await store.page(forOwnerOf: id, size: .random(in: 1...20, using: &random))
-      case (.t, let share):
-        let payer: Int = .random(in: 1...Wallet.count, using: &random)
-        let payee: Int = 1 + (payer + .random(in: 0..<Wallet.count - 1, using: &random)) % Wallet.count
-        try await store.transfer(1 + share, from: payer, to: payee)
-      }
-      let done: ContinuousClock.Instant = .now
-      timings.operationCount += 1
-      if period.contains(done) { timings.all.append(done - sent) }
-      // An update that starves until the load ends must count, too.
-      if isHottestUpdate, done >= period.lowerBound { timings.hottestUpdates.append(done - sent) }
-      sent = done
+  /// Makes one call. Returns whether it has updated the hottest record.
+  func call(on store: CheckedStore<some TicketStore>, using random: inout Generator) async throws -> Bool {
+    let isSkewed: Bool = !Workload.current.isUniform && (self == .a || self == .b || self == .e)
+    let id: Int = isSkewed ? Self.id(using: &random) : .random(in: 1...Self.recordCount, using: &random)
+    switch (self, Int.random(in: 0..<100, using: &random)) {
+    case (.a, ..<50), (.b, ..<5), (.update, _):
+      try await store.edit(id)
+      return id == Self.id(ofRank: 1)
+    case (.a, _), (.b, _), (.get, _): try await store.get(id)
+    case (.e, ..<5), (.insert, _): try await store.insert(forOwnerOf: id)
+    case (.e, _), (.page, _): try await store.page(forOwnerOf: id, size: .random(in: 1...20, using: &random))
+    case (.t, let share):
+      let payer: Int = .random(in: 1...Wallet.count, using: &random)
+      let payee: Int = 1 + (payer + .random(in: 0..<Wallet.count - 1, using: &random)) % Wallet.count
+      try await store.transfer(1 + share, from: payer, to: payee)
     }
-    return timings
+    return false
   }
 }

@@ -5,7 +5,7 @@ import Foundation
 //   < PATH                              the first line, without an answer: the file of the `Tally`
 //   < workload                          does nothing; builds that would ignore the `Workload` answer with an error
 //   < load                              stores the records
-//   < MIX TASKS SECONDS LINEARIZABLE    runs a `Mix`; the last is 1 or 0
+//   < MIX TASKS SECONDS LINEARIZABLE    runs a `Mix`; the last is 1 or 0, and a `Pace` may follow
 //   < audit                             checks that each write was applied once
 
 struct Answer: Encodable {
@@ -17,7 +17,7 @@ struct Answer: Encodable {
   var gets: [Int: Int] = [:], updates: [Int: Int] = [:], batches: Int = 0
   var error: String?
 
-  mutating func add(_ timings: Mix.Timings) {
+  mutating func add(_ timings: Run.Timings) {
     operations += timings.operationCount
     for time in timings.all { all[Self.bucket(of: time), default: 0] += 1 }
     for time in timings.hottestUpdates { hottest[Self.bucket(of: time), default: 0] += 1 }
@@ -26,16 +26,6 @@ struct Answer: Encodable {
   static func bucket(of time: Duration) -> Int {
     let microseconds: Int = Int(time / .microseconds(1))
     return (microseconds | (1 << max(0, 59 - microseconds.leadingZeroBitCount) - 1)) + 1
-  }
-}
-
-func measure(_ mix: Mix, on stores: [CheckedStore<some TicketStore>], seconds: Double) async throws -> Answer {
-  let begin: ContinuousClock.Instant = .now + .milliseconds(500)
-  return try await withThrowingTaskGroup(of: Mix.Timings.self) { group in
-    for store in stores { group.addTask { try await mix.run(on: store, during: begin..<begin + .seconds(seconds)) } }
-    var all: [Mix.Timings] = []
-    for try await timings in group { all.append(timings) }
-    return all.reduce(into: Answer()) { $0.add($1) }
   }
 }
 
@@ -55,19 +45,19 @@ func load<Store: TicketStore>(_ store: Store) async throws {
 typealias StoreProvider<Store> = @Sendable (_ task: UInt, _ isLinearizable: Bool) -> Store
 
 func answer<Store: TicketStore>(_ order: [Substring], tally: Tally, store: StoreProvider<Store>) async throws -> Answer {
-  let isLinearizable: Bool = order.last != "0"
-  func checked(task: UInt) -> CheckedStore<Store> {
+  func checked(task: UInt, isLinearizable: Bool) -> CheckedStore<Store> {
     CheckedStore(store: store(task, isLinearizable), tally: tally, isLinearizable: isLinearizable)
   }
   switch order {
   case ["workload"]: break
   case ["load"]: try await load(store(0, true))
-  case ["audit"]: try await checked(task: 0).audit()
+  case ["audit"]: try await checked(task: 0, isLinearizable: true).audit()
   default:
-    guard order.count == 4, let mix: Mix = Mix(rawValue: String(order[0])), let tasks: UInt = UInt(order[1]),
-      let seconds: Double = Double(order[2]), seconds > 0
-    else { throw Failure(reason: "the order is not valid") }
-    return try await measure(mix, on: (0..<tasks).map(checked), seconds: seconds)
+    guard let run = Run(order, tally: tally), let mix = Mix(rawValue: run.name) else { throw Failure(reason: "the order is not valid") }
+    return try await run.measure { task in
+      let own: CheckedStore<Store> = checked(task: task, isLinearizable: run.isLinearizable)
+      return { try await mix.call(on: own, using: &$0) }
+    }
   }
   return Answer()
 }

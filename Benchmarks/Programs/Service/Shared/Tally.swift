@@ -12,9 +12,11 @@ struct Tally: @unchecked Sendable {
     case balanceChange
     /// Totals, in row 0.
     case inserts, transfers, backfills
+    /// By run and instance, for `EqualShare`.
+    case callsBegun
   }
 
-  private static let rowCount: Int = max(Mix.recordCount, Wallet.count) + 1
+  static let rowCount: Int = max(Mix.recordCount, Wallet.count) + 1
   /// Stays mapped until the process ends.
   private let cells: UnsafeMutablePointer<Atomic<Int>>
 
