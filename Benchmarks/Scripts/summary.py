@@ -115,7 +115,7 @@ def faults(lines):
     return table(columns, rows) + "\n" + "".join("- %s, %s\n" % (names[row[0]], " ".join(row[2:])) for row in words if row[1] == "load")
 
 
-def service_chart(lines):
+def service_chart(lines, taken):
     """Draws the ratios to Valkey, and returns the text for README.md, with a row for every mix."""
     rows = [row for row in tables(lines)[0] if row["store"] != "baseline"]
     mixes = {mix: {row["store"]: row for row in rows if row["mix"] == mix} for mix in dict.fromkeys(row["mix"] for row in rows)}
@@ -130,11 +130,11 @@ def service_chart(lines):
     cells = [[full["mix"].split(": ")[1], *(cell.split()[0] for cell in (full["ratio"], full["p99 ratio"], fixed["p50 ratio"], fixed["p99 ratio"]))]
              for full, fixed in zip(own, offered)]
     delay = re.search(r"round trips of (\S+ ms)", method(lines))
-    network = f"The instances are in three simulated zones, with round trips of {delay[1]}" if delay else "They talk over loopback"
+    network = f"The instances are in three simulated zones, with round trips of {delay[1]}" if delay else "The instances talk over loopback"
     return (f"![With linearizable reads, Tern does {min(speeds):.1f} to {max(speeds):.1f} times as many operations as the service on Valkey]"
             f"(Benchmarks/charts/service.svg)\n\n{table(columns, cells)}\n"
             "Tern loses where a rate is below 1, or a latency (p50, p99) above 1. Each instance gets a third of the calls, as behind a load balancer.\n"
-            f"{network}.\n")
+            f"{network}. {taken}\n")
 
 
 def replace(path, text):
@@ -238,8 +238,8 @@ In this table, *redis* stands for the first peer.
 {whole(parts["Saving and loading"])}
 """,
     "Durable writes": lambda parts: f"""
-Three nodes with `appendfsync always` share the cores and the disk with the client. The peers get `SET` and `WAITAOF 1 1 0`; with `WAIT 1 0`
-the replica need not have synced. On a single connection their `WAITAOF` takes up to a second, so that ratio is to `WAIT`. The rows of Swift
+Three nodes with `appendfsync always` share the cores and the disk with the client. The peers get `SET` and `WAITAOF 1 1 0`; `WAIT 1 0`
+does not promise that the replica has synced. On a single connection their `WAITAOF` takes up to a second, so that ratio is to `WAIT`. The rows of Swift
 call `node.leader.set`, those of inserts `insert {{ id in … }}` with one index, and all others have the same client.
 
 {whole(parts["Durable writes"])}
@@ -310,7 +310,7 @@ def main():
     for name in re.findall(r"\(charts/(.+?)\)", "".join(new.values())):
         shutil.copy(os.path.join(folder, name), CHARTS)
     if "A service" in parts.lines:
-        replace(README, "\n" + service_chart(parts["A service"]) + "\n")
+        replace(README, "\n" + service_chart(parts["A service"], parts.taken) + "\n")
     page.update(new)
     replace(PAGE, "\n" + "".join("## %s\n\n%s\n\n" % (heading, page[heading]) for heading in SECTIONS if heading in page))
 
