@@ -144,7 +144,10 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
   package var mayPass: Bool { serverCode == "MISCONF" || serverCode == "NOREPLICAS" }
 
   /// The same error, marked as having occurred after a write.
-  func after(write: Bool) -> TernError { write ? TernError(code, message, serverCode, followsWrite: true) : self }
+  func after(write: Bool) -> TernError {
+    guard write else { return self }
+    return TernError(code, message.replacing("nothing was applied", with: "the last request had no effect"), serverCode, followsWrite: true)
+  }
 
   /// From a server's error reply.
   package init(line: String) { self.init(CommandError(line)) }

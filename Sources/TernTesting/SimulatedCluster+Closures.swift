@@ -236,9 +236,7 @@ extension SimulatedCluster {
         case .notHere: break
         }
       }
-      guard world.now < end else {
-        throw TernError(.unavailable, "no leader took it within \(limit), and nothing was applied: \(reason)")
-      }
+      guard world.now < end else { throw TernError.notApplied("no leader took it within \(limit)", reason) }
       world.run(for: min(20, end - world.now))
     }
   }

@@ -31,8 +31,7 @@ extension SimulatedCluster: KeyspaceWriting {
       if let node = leadingNode { crashUnacknowledged(node) }
       throw TernError(.outcomeUnknown, "UNCERTAIN the connection was lost; the write may or may not have been applied")
     case .reply(let value): return Reply(value)
-    case .notSent(let reason):
-      throw TernError(.unavailable, "no primary took it within \(commandLimit), and nothing was applied: \(reason)")
+    case .notSent(let reason): throw TernError.notApplied("no primary took it within \(commandLimit)", reason)
     case .unknown(let reason): throw TernError(.outcomeUnknown, "UNCERTAIN \(reason); the write may or may not have been applied")
     }
   }

@@ -94,6 +94,17 @@ extension SimulatedCluster {
     world.lags[try process(name).host] = min(lag.wholeMilliseconds, 60_000)
   }
 
+  /// Sets the time of day of a process forward, or back if `step` is negative, by ten years at most. Keys expire by the leader's time of
+  /// day. Timeouts and ``elapsed`` do not change.
+  ///
+  /// - Throws: `other` if there is no process with that name.
+  public func moveClock(of name: String, by step: Duration) throws(TernError) {
+    turn.lock()
+    defer { turn.unlock() }
+    let length: Int64 = min(step < .zero ? .zero - step : step, .seconds(3650 * 86_400)).wholeMilliseconds
+    world.moveWallClock(of: try process(name).host, by: step < .zero ? -length : length)
+  }
+
   /// Suspends a process, as SIGSTOP does, until ``wake(_:)`` or ``wakeAll()``. Returns false if it is down, or already suspended.
   ///
   /// - Throws: `other` if there is no process with that name.

@@ -46,8 +46,10 @@ extension SimulatedCluster {
     public var slowDiskPeriod: Duration?
     /// How much faster or slower a host's clock may run: 0.04 is 4 %. Leases allow for a tenth between two clocks.
     public var clockDriftMax = 0.0
-    /// The time between jumps of a host's wall clock, by up to 30 s either way.
+    /// The time between jumps of a host's wall clock, by up to ``clockJumpMax`` either way.
     public var clockJumpPeriod: Duration?
+    /// The longest jump of a wall clock, 30 days at most.
+    public var clockJumpMax: Duration = .seconds(30)
     /// The time between failovers that an operator requests.
     public var failoverPeriod: Duration?
     /// The time that a message takes.
@@ -105,6 +107,8 @@ extension SimulatedCluster {
       model.slowDiskPeriod = slowDiskPeriod?.wholeMilliseconds ?? 0
       model.clockDriftMax = min(max(0, clockDriftMax), 0.5)
       model.clockJumpPeriod = clockJumpPeriod?.wholeMilliseconds ?? 0
+      let jump: Int64 = min(max(.zero, clockJumpMax), .seconds(30 * 86_400)).wholeMilliseconds
+      model.clockJump = -jump...jump
       model.failoverPeriod = failoverPeriod?.wholeMilliseconds ?? 0
       model.latency = range(latency)
       model.sparesQuorum = sparesQuorum

@@ -11,6 +11,8 @@ package enum TransactionPlants {
     case ignoresOwnBatch
     /// An inquiry does not look at the receipt.
     case ignoresReceipts
+    /// Receipts expire by the time of day, and a missing one counts as proof.
+    case expiresReceipts
     /// An update has no condition.
     case ignoresOldValues
     /// The queue sends a batch again without an inquiry.

@@ -14,6 +14,8 @@ package struct ForwardedBatch: Sendable {
   var isRelayed: Bool = false
   /// The leader runs it at most once, even if it is sent several times.
   var isRepeatable = false
+  /// How long the leader remembers a call with an id.
+  private(set) var onceLifetime: Duration?
   /// Once it is sent, a cancelled task still waits for the reply, which may hold the only copy of an element.
   var outlivesCancellation: Bool = false
   /// A slot of a cluster is being moved to the server, which takes commands for it only after `ASKING`.
@@ -62,6 +64,7 @@ package struct ForwardedBatch: Sendable {
     let words: [Bytes] = try command.words()
     self.init([KeyspaceRequest(words: once?.words(words) ?? words)], table)
     isRepeatable = once != nil
+    onceLifetime = once?.lifetime
     if let invalid { throw invalid }
   }
 

@@ -100,9 +100,7 @@ extension RedisClusterKeyspace {
       }
       let pause = Duration.milliseconds(Self.pauses[min(attempts, Self.pauses.count - 1)])
       attempts += 1
-      guard uptime + pause < end else {
-        throw TernError(.unavailable, "no server took it in time, and nothing was applied: \(reason)")
-      }
+      guard uptime + pause < end else { throw TernError.notApplied("no server took it in time", reason) }
       try await self.pause(for: pause)
     }
   }

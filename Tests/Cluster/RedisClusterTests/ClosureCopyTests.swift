@@ -140,6 +140,30 @@ import Testing
     }
   }
 
+  @Test(arguments: [false, true]) func `a transaction is not repeated if its id may have expired or been evicted`(evicts: Bool) throws {
+    try ModelWorld(seed: 1).run { world in
+      if evicts { world.everywhere("CONFIG SET maxmemory-policy volatile-lru") }
+      let (store, process) = try await world.connect()
+      try await store.transaction { try $0.increment("{a}first") }
+      var codes: Set<TernError.Code> = []
+      for call in 1...12 {
+        process.requestsLeft = 1 + call % 4
+        world.time.after(2000) {
+          let key = Array("__tern:once:{a}\(call)".utf8)
+          if evicts { world.cluster.holder(of: key).call([words("DEL") + [key]]) }
+          process.requestsLeft = .max
+        }
+        do {
+          let lifetime: Duration = .seconds(evicts ? 3600 : 1)
+          let count = try await store.transaction(once: "{a}\(call)", rememberedFor: lifetime) { try $0.increment("{a}count\(call)") }
+          #expect(count == 1)
+        } catch let error as TernError { codes.insert(error.code) }
+        await world.wait(milliseconds: 2100)
+      }
+      #expect(codes == [.outcomeUnknown])
+    }
+  }
+
   @Test func `a closure that needs all keys throws, and one may only publish`() throws {
     try ModelWorld(seed: 1).run { world in
       let store = try await world.connect().store

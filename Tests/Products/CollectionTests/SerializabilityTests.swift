@@ -129,7 +129,7 @@ private struct Missing: Error {}
 
   @Test(
     .enabled(if: TransactionPlants.areCompiledIn),
-    arguments: TransactionPlants.Plant.allCases.filter { $0 != .skipsUnreadable })
+    arguments: TransactionPlants.Plant.allCases.filter { ![.skipsUnreadable, .expiresReceipts].contains($0) })
   func `the test finds a planted bug`(plant: TransactionPlants.Plant) async throws {
     let bookings = [.ignoresPhantoms, .ignoresRemovals, .trustsErrors].contains(plant) ? 100 : 0
     // The rarest bugs show in about one run of five.

@@ -1,8 +1,11 @@
 package import TernEngine
+internal import TernNode
 
-/// The answer of a call that must run at most once. It is stored in the transaction of the call, so it is there exactly if the call has run.
+/// The answer of a call that must run at most once. It is stored in the transaction of the call, so it is there exactly if the call has run,
+/// until it expires. `RecentOnceIDs` notices an early expiry.
 package struct OnceRecord: Sendable {
   package static let command = "TERN.ONCE"
+  static let prefix: String = "__tern:once:"
   let id: Bytes
   let lifetime: Duration
   /// A hash of the call's words: an id belongs to one call.
@@ -17,7 +20,7 @@ package struct OnceRecord: Sendable {
     fingerprint = RESPCommand.encode([name] + words.dropFirst().map(\.array)).withUnsafeBytes { XXH3.hash($0) }
   }
 
-  var key: Bytes { Bytes(Array("__tern:once:".utf8) + id.array) }
+  var key: Bytes { Bytes(Array(Self.prefix.utf8) + id.array) }
 
   /// The stored answer, or that of `body`, which is stored.
   package func answer(in db: borrowing Writer, _ body: () throws -> RESPValue) throws -> RESPValue {
@@ -33,7 +36,11 @@ package struct OnceRecord: Sendable {
       }
       return answer
     }
+    // The copies of a Redis Cluster's keys belong to no node.
+    let core: NodeCore? = db.runsOnCopies ? nil : db.database.engine.delegate as? NodeCore
+    if let core { try CommitMemory.of(core).onceIDs.checkAbsence(of: key, database: db.database.index, on: core) }
     let answer = try body()
+    if let core { CommitMemory.of(core).onceIDs.note(key, database: db.database.index, milliseconds: lifetime.wholeMilliseconds, on: core) }
     let text = ReplyBuffer(capacity: 64)
     defer { text.destroy() }
     text.isRESP3 = true

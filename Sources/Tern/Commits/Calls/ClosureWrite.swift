@@ -107,8 +107,8 @@ final class ClosureWrite {
       referee.turns.endBatch()
       if failure != nil, call.options.runsOnce { return nil }
       if let unreadiness { return .pause(unreadiness) }
-      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects) }
-      try departure?.batch.receipt?.write([.applied([])], in: db)
+      departure = pump.driver.withQueue { $0.adopt(call, hasEffects: hasEffects, pump.holds) }
+      try referee.keep([.applied([])], as: departure?.batch.receipt, in: db)
       return .commit
     }
     if let departure {

@@ -135,7 +135,7 @@ struct SingleCommit {
     if let attempt: Int = try db.get(receipt.key, as: Int.self), attempt >= first { return reply("done", .integer(Int64(attempt))) }
     switch try CommitCommand.judge(CommitBatch(sender: receipt.key.stableHash, entries: [entry]), for: call, in: db, of: core).first {
     case .applied?:
-      if !entry.commands.isEmpty || isInDoubt { try receipt.write([.applied([])], in: db) }
+      if !entry.commands.isEmpty || isInDoubt { try Referee.of(core).keep([.applied([])], as: receipt, in: db) }
       return reply("done", .integer(Int64(receipt.number)))
     case .failed(let error)?: throw error
     case .wait(let key, _)?: return reply("reserved", .bulkString(key.array))

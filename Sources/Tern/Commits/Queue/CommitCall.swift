@@ -125,8 +125,7 @@ package final class CommitCall: @unchecked Sendable {
     switch obstacle {
     case .doubt(let reason): return TernError.uncertain(reason)
     case _ where isCancelled: return CancellationError()
-    case .unavailable(let reason):
-      return TernError(.unavailable, "no leader took it within \(options.limit), and nothing was applied: \(reason)")
+    case .unavailable(let reason): return TernError.notApplied("no leader took it within \(options.limit)", reason)
     case .conflict(let key):
       let cause: String = key.isEmpty ? "this instance's data were out of date" : "others wrote '\(key)'"
       return TernError(.conflict, "the transaction did not commit within \(options.limit), and nothing was applied: \(cause)")
@@ -140,6 +139,13 @@ package final class CommitCall: @unchecked Sendable {
 }
 
 extension TernError {
+  /// - Parameter reason: why the last attempt has failed. A doubt in it has been settled since, or was about a read, and is left out.
+  package static func notApplied(_ summary: String, _ reason: String) -> TernError {
+    let clauses: [Substring] = reason.split(separator: ";").filter { !$0.contains("may or may not") }
+    let cause: String = clauses.joined(separator: ";").split(separator: " ").filter { $0 != "UNCERTAIN" }.joined(separator: " ")
+    return TernError(.unavailable, "\(summary), and nothing was applied: \(cause)")
+  }
+
   static func uncertain(_ reason: String) -> TernError {
     TernError(.outcomeUnknown, reason.hasPrefix("UNCERTAIN") ? reason : "UNCERTAIN \(reason); the write may or may not have been applied")
   }

@@ -77,7 +77,9 @@ struct CommitExchange: Sendable {
     case .commands: return .replies(outcome.replies, position)
     case .increments: return .verdicts([.ids(try outcome.replies.compactMap { try $0.get().integer }, term: 0)], nil)
     case .singleCommit: return .verdicts([try SingleCommit.verdict(in: first())], position)
-    case .inquiry(let receipt): return .verdicts(try receipt.verdicts(in: first().bytes?.array) ?? [], position)
+    case .inquiry(let receipt):
+      if try first().bytes == nil { try receipt.checkAbsence() }
+      return .verdicts(try receipt.verdicts(in: first().bytes?.array) ?? [], position)
     }
   }
 }

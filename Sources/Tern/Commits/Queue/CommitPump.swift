@@ -40,7 +40,7 @@ package struct CommitPump {
       }
       queue.endPauses(logEnd: core.engine.log.endOffset)
       let mayLeave: Bool = allowsScripts || !queue.ready.contains { $0.entry?.forwarded?.runsScripts == true }
-      return (mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures() : [], queue.leader)
+      return (mayLeave && (!expectsMore || queue.hasFullBatch) ? queue.takeDepartures(holds) : [], queue.leader)
     }
     for departure in departures {
       switch obstacle.map(NodeCore.LeaderPlace.unknown) ?? leader.place {
@@ -57,6 +57,10 @@ package struct CommitPump {
   /// After a full sync or two failovers, the position's replication id is no longer known. The current history continues it.
   private func includes(_ position: HistoryPosition) -> Bool {
     core.isConnectedToPrimary && core.engine.log.endOffset >= position.offset || core.leaderPlace == .here || core.includes(position)
+  }
+
+  func holds(_ key: Bytes, database: Int) -> Bool {
+    database < core.engine.databaseCount && core.engine.database(database).peek(key) != nil
   }
 
   // MARK: another node leads

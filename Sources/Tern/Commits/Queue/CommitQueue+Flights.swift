@@ -22,7 +22,7 @@ extension CommitQueue {
   // MARK: departures
 
   /// Inquiries that are due, and all ready entries.
-  mutating func takeDepartures() -> [Flight.Departure] {
+  mutating func takeDepartures(_ holds: ReceiptPool.Lookup = { _, _ in false }) -> [Flight.Departure] {
     var due: [Flight] = []
     for flight in flights where flight.inquiryTime ?? .max <= now {
       // Its callers have given up, so the size of its receipt is unknown.
@@ -45,12 +45,20 @@ extension CommitQueue {
         }
         if let refusal: CommandError = leader.writeLimit.refusal(of: entry.commands.count) {
           fail(call, TernError(refusal))
+        } else if mayHaveOutlivedOnceRecord(call, entry) {
+          fail(call, call.failure)
         } else {
           board(call, entry, &due, from: inquiries)
         }
       }
     }
-    return due.map { departure(of: $0) }
+    return due.map { departure(of: $0, holds) }
+  }
+
+  /// Without a receipt, only its `OnceRecord` keeps a call from running twice after a lost answer.
+  private func mayHaveOutlivedOnceRecord(_ call: CommitCall, _ entry: CommitEntry) -> Bool {
+    guard case .doubt = call.obstacle, let lifetime: Duration = entry.forwarded?.onceLifetime else { return false }
+    return (now - call.times.began) &+ (leader.clock.total &- call.leader.clock.total) >= lifetime.wholeMilliseconds
   }
 
   private mutating func board(_ call: CommitCall, _ entry: CommitEntry, _ due: inout [Flight], from first: Int) {
@@ -72,7 +80,7 @@ extension CommitQueue {
     if !entry.commands.isEmpty || entry.localWork != nil { flight.hasEffects = true }
   }
 
-  private mutating func departure(of flight: Flight) -> Flight.Departure {
+  private mutating func departure(of flight: Flight, _ holds: ReceiptPool.Lookup) -> Flight.Departure {
     var batch = CommitBatch(sender: sender, entries: [])
     var times: (began: Int64, deadline: Int64) = (now, flight.erasesUntil ?? now)
     var wantsToken: Bool = false
@@ -82,19 +90,19 @@ extension CommitQueue {
       if call.options.wantsToken { wantsToken = true }
     }
     if let entry: CommitEntry = batch.entries.first, leader.keepsReceipt(for: entry), !flight.kind.asksForIDs {
-      flight.receipt = receipts.take(for: times.deadline - now, isSingle: leader.dialect != .batches)
+      flight.receipt = receipts.take(isSingle: leader.dialect != .batches, database: flight.kind.database, holds)
     }
     if flight.kind.asksForIDs, !leader.isHere, batch.entries.count > 1 { flight.sharedIDs = SharedIDRequests(merging: &batch.entries) }
     flight.awaitsReceipt =
       !leader.isHere && leader.hasQuorum && leader.dialect == .batches && batch.entries.contains { !$0.footprint.keys.isEmpty }
     batch.receipt = flight.receipt
     flight.inquiryTime = nil
-    flight.sentAt = now
+    if flight.doubt == nil { flight.sentAt = now }
     return Flight.Departure(flight: flight, batch: batch, wantsToken: wantsToken, times: times)
   }
 
   /// A closure has run on the leader. The caller writes the receipt in the same transaction.
-  mutating func adopt(_ call: CommitCall, hasEffects: Bool) -> Flight.Departure {
+  mutating func adopt(_ call: CommitCall, hasEffects: Bool, _ holds: ReceiptPool.Lookup) -> Flight.Departure {
     let flight = Flight(
       Flight.Kind(database: call.options.database, durability: call.options.durability, asksForIDs: false))
     call.stage = .sent
@@ -103,11 +111,11 @@ extension CommitQueue {
     flight.calls = [call]
     flight.hasEffects = hasEffects || call.options.runsOnce
     if hasEffects, leader.hasQuorum, !call.options.runsOnce {
-      flight.receipt = receipts.take(for: call.times.deadline - now, isSingle: false)
+      flight.receipt = receipts.take(isSingle: false, database: flight.kind.database, holds)
     }
     flights.append(flight)
     leaveLine(call)
-    return departure(of: flight)
+    return departure(of: flight, holds)
   }
 
   // MARK: answers
@@ -141,15 +149,22 @@ extension CommitQueue {
     switch (flight.sharedIDs?.divide(answer) ?? answer, flight.doubt) {
     case (.verdicts(let verdicts, let position), _) where verdicts.count == flight.calls.count:
       if flight.doubt == nil { roundTrip = now - flight.sentAt }
+      // For the next batch with this key. Other answers do not wait for a commit.
+      if flight.kind.durability != .async, verdicts.isEmpty || verdicts.contains(where: \.isFinal) {
+        flight.receipt?.replacesEarlier = true
+      }
       for case (let call?, let verdict) in zip(flight.calls, verdicts) where call.isSent {
         take(verdict, for: call, at: position, logEnd: position?.offset ?? .max)
       }
       if flight.receipt != nil, verdicts.reduce(0, { $0 + $1.replyByteCount }) > Self.keptReplyBytesMax { return erase(flight) }
+    case (.verdicts, let doubt?) where now - flight.sentAt > ReceiptSweeper.safeMilliseconds:
+      for call in flight.waitingCalls { fail(call, TernError.uncertain("\(doubt), and its receipt may have been removed since")) }
     case (.verdicts, let doubt): repeatAll(of: flight, after: doubt ?? "the batch has arrived late")
     case (.replies(let replies, let position), _):
       for call in flight.waitingCalls { catchUp(call, with: .replies(replies), at: position) }
     case (.failed(let error), let doubt?) where !error.mayPass:
-      for call in flight.waitingCalls { fail(call, TernError.uncertain("\(doubt), and its receipt cannot be read: \(error)")) }
+      let failure: TernError = .uncertain("\(doubt), and its receipt cannot be read: \(error.after(write: true))")
+      for call in flight.waitingCalls { fail(call, failure) }
     case (_, _?): return flight.inquiryTime = now + Self.inquiryDelay
     case (.lost(let reason), nil) where flight.hasEffects && !TransactionPlants.has(.repeatsLostBatches):
       if lose(flight, reason) { return }
@@ -171,6 +186,7 @@ extension CommitQueue {
       copy.receipt = flight.receipt.take()
       copy.hasEffects = flight.hasEffects
       copy.doubt = flight.doubt
+      copy.sentAt = flight.sentAt
       flight.giveUp = nil
       land(flight)
       flights.append(copy)
@@ -196,6 +212,7 @@ extension CommitQueue {
   private mutating func erase(_ flight: Flight) {
     flight.calls = []
     flight.receipt?.number += 1
+    flight.receipt?.replacesEarlier = false
     flight.doubt = "the receipt is no longer needed"
     flight.inquiryTime = now
     flight.erasesUntil = now + Self.erasingMillisecondsMax

@@ -47,6 +47,7 @@ final class Flight: @unchecked Sendable {
   @exclusivity(unchecked) var inquiryTime: Int64?
   /// Set if it has no calls, and only overwrites a receipt. It gives up at this time.
   var erasesUntil: Int64?
+  /// When the batch has left. Inquiries do not change it.
   var sentAt: Int64 = 0
   /// Ends the request that is under way, as not sent or as lost.
   var giveUp: (@Sendable (_ reason: String) -> Void)?
@@ -59,8 +60,9 @@ final class Flight: @unchecked Sendable {
 
 /// The keys for the receipts of one process.
 struct ReceiptPool {
-  /// Covers a request that is still on its way when its callers have given up.
-  private static let marginMilliseconds: Int = 600_000
+  /// Whether this instance's data have the key.
+  typealias Lookup = (_ key: Bytes, _ database: Int) -> Bool
+
   private static let singleSuffix: [UInt8] = Array(":single".utf8)
 
   private let name: String
@@ -72,11 +74,13 @@ struct ReceiptPool {
   init(name: String) { (self.name, sender) = (name, Bytes(name).stableHash) }
 
   /// - Parameter isSingle: for a `SingleCommit`, whose leader can only read a number
-  mutating func take(for milliseconds: Int64, isSingle: Bool) -> Receipt {
+  mutating func take(isSingle: Bool, database: Int, _ holds: Lookup) -> Receipt {
     let last: Receipt? = isSingle ? idle.singles.popLast() : idle.batches.popLast()
     if last == nil { count += 1 }
     let key: Bytes = last?.key ?? Bytes(Array("\(Receipt.prefix)\(name):\(count)".utf8) + (isSingle ? Self.singleSuffix : []))
-    return Receipt(key: key, number: (last?.number ?? 0) + 1, milliseconds: Int(milliseconds) + Self.marginMilliseconds)
+    var receipt = Receipt(key: key, number: (last?.number ?? 0) + 1)
+    receipt.replacesEarlier = last?.replacesEarlier == true && holds(key, database)
+    return receipt
   }
 
   mutating func giveBack(_ receipt: Receipt, afterInquiry: Bool) {

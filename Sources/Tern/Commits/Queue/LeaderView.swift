@@ -34,6 +34,7 @@ struct LeaderView {
   private(set) var ids: IDRanges?
   /// That of this instance, which also applies each write.
   private(set) var writeLimit: WriteLimit = WriteLimit()
+  private(set) var clock: ClockSteps = ClockSteps()
   /// When the leader has last denied the commit. The right can be granted at any time, so the queue asks again.
   private var deniedAt: Int64?
 
@@ -41,6 +42,7 @@ struct LeaderView {
 
   mutating func observe(_ core: NodeCore, assuming newest: Dialect, now: Int64) {
     if let deniedAt, now - deniedAt > Self.denialMilliseconds { dialect = newest }
+    clock.observe(core, steadyTime: now)
     hasQuorum = core.offersQuorum
     writeLimit = core.engine.memory.writeLimit
     ids = core.leaderPlace == .here ? Referee.current(in: core.engine)?.sequences.ranges : nil

@@ -17,6 +17,9 @@ final class Referee {
   let session: Session = NestedCommands.programSession()
   @exclusivity(unchecked) private var scan: CommandScan = CommandScan()
   @exclusivity(unchecked) private var references: LeaderReferences = LeaderReferences()
+  /// By database.
+  private var sweepers: [Int: ReceiptSweeper] = [:]
+  private var expectsRehearsals: Bool = false
   private(set) var isJudging: Bool = false
 
   private init(_ core: NodeCore) {
@@ -31,22 +34,28 @@ final class Referee {
 
   /// nil before the first entry of this leadership.
   static func current(in engine: Engine) -> Referee? {
-    guard let referee: Referee = engine.referee.map({ unsafeDowncast($0, to: Referee.self) }), referee.isCurrent else { return nil }
+    guard let referee: Referee = CommitMemory.existing(in: engine)?.referee, referee.isCurrent else { return nil }
     return referee
   }
 
   static func of(_ core: NodeCore) -> Referee {
     if let referee: Referee = current(in: core.engine) { return referee }
     let referee = Referee(core)
-    core.engine.referee = referee
-    core.program.willTrimLog = nil
+    CommitMemory.of(core).referee = referee
     return referee
   }
 
   /// Other instances write, so the journal must not miss a part of the log.
-  func expectRehearsals() {
-    guard core.program.willTrimLog == nil else { return }
-    core.program.willTrimLog = { [self] in if isCurrent { journal.willTrim(to: $0) } }
+  func expectRehearsals() { expectsRehearsals = true }
+
+  func willTrimLog(to offset: Int64) { if expectsRehearsals, isCurrent { journal.willTrim(to: offset) } }
+
+  /// Writes the receipt, if there is one, and removes idle ones.
+  func keep(_ verdicts: [Verdict], as receipt: Receipt?, in db: borrowing Writer) throws(TernError) {
+    guard let receipt else { return }
+    try receipt.write(verdicts, in: db)
+    let start = UInt64(truncatingIfNeeded: sequences.term)
+    sweepers[db.database.index, default: ReceiptSweeper(cursor: start)].step(in: db, now: core.steadyTime)
   }
 
   // MARK: batches
@@ -54,12 +63,13 @@ final class Referee {
   /// Returns a verdict for each entry, and whether the batch has written its receipt, or would have if it had one.
   func judge(_ batch: CommitBatch, from session: Session, in db: borrowing Writer) throws -> (verdicts: [Verdict], hasWritten: Bool) {
     if let known: [Verdict] = try batch.receipt?.verdicts(in: db.database) { return (known, true) }
+    var verdicts: [Verdict] = []
+    if batch.entries.isEmpty, let receipt: Receipt = batch.receipt { verdicts = try receipt.recoverVerdicts(in: db.database) }
     let commands = NestedCommands(core.engine, session)
     let changes: Int64 = core.engine.dirty
     isJudging = true
     references.update(from: core.engine)
     journal.beginTransaction()
-    var verdicts: [Verdict] = []
     verdicts.reserveCapacity(batch.entries.count)
     for (index, entry) in batch.entries.enumerated() {
       // It builds on the entry before it. Its condition could hold by chance, and it would then use up that entry's turn.
@@ -76,7 +86,7 @@ final class Referee {
     turns.endBatch()
     isJudging = false
     let hasWritten: Bool = batch.entries.isEmpty || core.engine.dirty != changes || core.engine.effects.isPending
-    if hasWritten { try batch.receipt?.write(verdicts, in: db) }
+    if hasWritten { try keep(verdicts, as: batch.receipt, in: db) }
     return (verdicts, hasWritten)
   }
 
@@ -198,6 +208,7 @@ final class Referee {
         var deleted: [RecordAddress] = []
         try forEach(bytes) {
           let record: UnsafeMutablePointer<CommandRecord> = try commands.check(scan.arguments, isEffect: true)
+          if scan.arguments.count == 5, record.pointee.fullName == "set" { try admitOnceRecord(scan.arguments, of: entry, in: db.database) }
           if commands.session.databaseIndex == 0, record.pointee.fullName == "set" {
             try references.check(set: scan.arguments, in: db.database)
             try checkUnique(scan.arguments, for: entry)
@@ -219,6 +230,16 @@ final class Referee {
       }
       return entry.footprint.rehearsal == nil && reply.first == UInt8(ascii: "_") ? reply : []
     }
+  }
+
+  /// For `SET key value PXAT time`. The first call with that id may have come from another instance.
+  private func admitOnceRecord(_ set: [ArgumentView], of entry: CommitEntry, in database: TernEngine.Database) throws {
+    guard set[1].buffer.starts(with: OnceRecord.prefix.utf8), let expiry: Int64 = Decimal.parse(set[4].buffer),
+      let time: Int64 = entry.footprint.rehearsal?.time, case let key = Bytes(keyspaceBytes: set[1].buffer), database.peek(key) == nil
+    else { return }
+    let memory: CommitMemory = CommitMemory.of(core)
+    try memory.onceIDs.checkAbsence(of: key, database: database.index, on: core)
+    memory.onceIDs.note(key, database: database.index, milliseconds: expiry &- time, on: core)
   }
 
   /// The unique indexes of the leader also hold for a sender that lacks them.

@@ -26,16 +26,27 @@ struct ClusterTransaction {
   static nonisolated(nonsending) func perform<Value>(
     on cluster: RedisClusterKeyspace, within limit: Duration? = nil, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
+    var lost: LostOnceCommit?
+    return try await perform(on: cluster, within: limit, after: &lost, body)
+  }
+
+  /// - Parameter lost: the first commit of this call whose reply was lost
+  private static nonisolated(nonsending) func perform<Value>(
+    on cluster: RedisClusterKeyspace, within limit: Duration?, after lost: inout LostOnceCommit?, _ body: (borrowing Writer) throws -> Value
+  ) async throws -> Value {
     var transaction: ClusterTransaction = ClusterTransaction(cluster: cluster, end: cluster.deadline(after: limit))
     defer { transaction.turn.map(cluster.turns.end) }
     let trustsCounts: Bool = await cluster.eviction.policy(of: cluster) == .keepsKeys
     while true {
       try Task.checkCancellation()
       let now: Int64 = if let now = transaction.now { now } else { try await cluster.serverTime(until: transaction.end) }
+      let uptime: Duration = cluster.uptime
+      try lost?.check(transaction.copies, serverTime: now, uptime: uptime, mayEvict: !trustsCounts)
       let coverage = CopyCoverage(transaction.copies, referring: cluster.referringSchemas, trustsCounts: trustsCounts)
       let run: ClosureRunner.Run<Value> = try cluster.runner.run(coverage, now: now, isRedisCluster: cluster.isRedisCluster, body)
       let isComplete: Bool
       do { isComplete = try await transaction.complete(run.record) } catch let error as TernError {
+        if error.isOutcomeUnknown, lost == nil { lost = LostOnceCommit(run.record, serverTime: now, uptime: uptime) }
         // The time limit ends some request, but that server is not at fault.
         let isTooLong: Bool = error.code == .unavailable && cluster.uptime >= transaction.end && transaction.readAhead.isLong
         throw isTooLong ? transaction.timeout : error
@@ -44,15 +55,18 @@ struct ClusterTransaction {
     }
   }
 
-  /// For a closure that stores its result with its effects, and returns that if it runs again. So a lost reply leaves no doubt.
+  /// For a closure that stores its result with its effects, and returns that if it runs again. So it is repeated after a lost reply.
   static nonisolated(nonsending) func performOnce<Value>(
     on cluster: RedisClusterKeyspace, within limit: Duration? = nil, _ body: (borrowing Writer) throws -> Value
   ) async throws -> Value {
     let end: Duration = cluster.deadline(after: limit)
     var doubt: TernError?
+    var lost: LostOnceCommit?
     while true {
       do {
-        return try await perform(on: cluster, within: end - cluster.uptime, body)
+        return try await perform(on: cluster, within: end - cluster.uptime, after: &lost, body)
+      } catch is LostOnceCommit.Inconclusive {
+        throw TernError.uncertain("the reply was lost, and the result stored for the id may have expired or been evicted")
       } catch let error as TernError where error.code == .outcomeUnknown && !error.isPartial && cluster.uptime < end && !Task.isCancelled {
         doubt = error
       } catch let error as TernError where error.code == .unavailable || cluster.uptime >= end {
