@@ -7,7 +7,7 @@ import Testing
 @Suite struct RecipeDocumentationSnippets {
   struct Invoice: Record {
     var id: Int, customer: String, cents: Int
-    var currency: String?
+    var currency: String?, issued: Date?
     static let indexes = [index(\.customer), index(\.currency)]
   }
 
@@ -18,9 +18,9 @@ import Testing
     let rows: [(customer: String, cents: Int)] = [("bob", 200)]
     for _ in 0..<2 {
       let (lines, input) = AsyncStream<String>.makeStream()
-      input.yield(#"{"id":7,"customer":"ada","cents":100}"#)
+      input.yield(#"{"id":7,"customer":"ada","cents":100,"issued":"2026-03-01T13:00:00+01:00"}"#)
       input.finish()
-      let records = lines.map { try JSONDecoder().decode(Invoice.self, from: Data($0.utf8)) }
+      let records = lines.map { try JSONValueCoder().decode(Invoice.self, from: Array($0.utf8)) }
       try await invoices.insertInBatches(records, migration: "import-invoices") { progress in
         print(progress.completed, "imported")
       }
@@ -37,14 +37,23 @@ import Testing
     let pipe = Pipe()
     let file: FileHandle = pipe.fileHandleForWriting
     for try await invoice in invoices.where(\.customer == "ada") {
-      try file.write(contentsOf: JSONEncoder().encode(invoice) + Data("\n".utf8))
+      try file.write(contentsOf: JSONValueCoder().encode(invoice) + Array("\n".utf8))
     }
     try file.close()
-    #expect(try JSONDecoder().decode(Invoice.self, from: pipe.fileHandleForReading.availableData).cents == 150)
+    let exported = String(decoding: pipe.fileHandleForReading.availableData, as: UTF8.self)
+    #expect(exported == #"{"cents":150,"currency":"EUR","customer":"ada","id":7,"issued":"2026-03-01T12:00:00Z"}"# + "\n")
     let removed = try await invoices.where(\.customer == "ada").deleteInBatches { progress in
       print(progress.completed, "of", progress.total as Any)
     }
     #expect(try removed == 1 && invoices.all().map(\.id) == [8])
+  }
+
+  @Test func `a Unix time is only imported with its unit`() throws {
+    let line = #"{"id":1,"customer":"ada","cents":1,"issued":86400}"#
+    #expect(throws: DecodingError.self) { try JSONValueCoder().decode(Invoice.self, from: Array(line.utf8)) }
+    let decoder = JSONDecoder()
+    decoder.dateDecodingStrategy = .secondsSince1970
+    #expect(try decoder.decode(Invoice.self, from: Data(line.utf8)).issued == Date(timeIntervalSince1970: 86400))
   }
 
   @Test func `a repeated request bills once`() async throws {
