@@ -5,7 +5,11 @@ internal import TernEngine
 /// Foundation's parser takes at most nine digits of a fraction. They represent every `Date` exactly, except within 97 days of the start of
 /// 2001. Like Foundation, this uses the Julian calendar before 15 October 1582, which `Date.distantPast` depends on.
 enum JSONDate {
-  enum Format { case iso8601, secondsSince1970 }
+  enum Format {
+    case iso8601, secondsSince1970
+    /// For `ExactForm`: ISO 8601, and `2` is only an integer, while `2.0` is not.
+    case exact
+  }
 
   /// Foundation writes times outside of this range as its bounds.
   private static var range: ClosedRange<Double> { -211_845_067_200...15_927_175_497_600 }
@@ -13,6 +17,14 @@ enum JSONDate {
   private static var referenceDay: Int { 2_451_911 }
   private static var firstDayOf1970: Int { 2_440_588 }
   private static var firstGregorianDay: Int { 2_299_161 }
+
+  /// The time that is read back after this one was written.
+  @inline(__always)
+  static func stored(_ time: Double) -> Double {
+    guard time.magnitude < 0x1p23 else { return time.isNaN ? time : min(max(time, range.lowerBound), range.upperBound) }
+    let whole: Double = time.rounded(.down)
+    return Self.time(Int(whole), nanoseconds: Int((time - whole) * 1e9 + 0.5))
+  }
 
   /// - Parameter time: not NaN.
   static func write(_ time: Double, to buffer: inout JSONBuffer) {

@@ -79,6 +79,7 @@ extension JSONDocument {
   @inline(never)
   private func unusualInteger<Value: FixedWidthInteger>(_ type: Value.Type, at index: Int) throws -> Value {
     let text: String = try number(type, at: index)
+    if dates == .exact, tokens[index].kind == .real { throw unfit(type, at: index) }
     // Other programs write whole numbers as `3.0` or `3e2`.
     let fraction: Substring = text.drop { $0 != "." }
     if fraction.dropFirst().allSatisfy({ $0 == "0" }), let value = Value(text.dropLast(fraction.count)) { return value }
@@ -108,6 +109,7 @@ extension JSONDocument {
   }
 
   private func double(at index: Int) throws -> Double {
+    if tokens[index].kind == .integer, dates == .exact { throw unfit(Double.self, at: index) }
     // Zero may have a sign.
     if let short = shortInteger(at: index), short != 0 { return Double(short) }
     if let short = shortReal(at: index) { return short }
@@ -128,7 +130,7 @@ extension JSONDocument {
 
   @inline(never)
   private func date<Value>(at index: Int, as type: Value.Type) throws -> Value {
-    guard dates == .iso8601 else {
+    guard dates != .secondsSince1970 else {
       let seconds: Double = try double(at: index)
       return unsafeBitCast(UnixTime.date(exactText: text(at: index)) ?? Date(timeIntervalSince1970: seconds), to: type)
     }

@@ -44,14 +44,14 @@ extension JSONTree {
   private func setReal(_ index: Int, to value: some BinaryFloatingPoint & LosslessStringConvertible) throws {
     guard value.isFinite else { throw invalid(value, at: index, "JSON cannot represent \(value)") }
     var text: String = value.description
-    if text.utf8.reversed().starts(with: "0.".utf8) { text.removeLast(2) }
+    if text.utf8.reversed().starts(with: "0.".utf8), dates != .exact { text.removeLast(2) }
     set(index, verbatim: text)
   }
 
   @inline(never)
   private func setDate(_ index: Int, to value: some Any) throws {
     let date: Date = unsafeBitCast(value, to: Date.self)
-    guard dates == .iso8601 else {
+    guard dates != .secondsSince1970 else {
       guard let text: String = UnixTime.exactText(of: date) else { return try setReal(index, to: date.timeIntervalSince1970) }
       return set(index, verbatim: text)
     }

@@ -30,7 +30,7 @@ extension RedisClusterKeyspace {
     }
     let answer = try await ClusterTransaction.perform(on: self, within: limit) { db in
       db.reader.direct.watch?.coverage?.isAssuming = command is any AssumingCommand
-      return try Self.converting { try CommandValue.encode(try command.run(db)) }
+      return try Self.converting { try ExactForm.answer(try command.run(db)) }
     }
     return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
   }
@@ -45,7 +45,7 @@ extension RedisClusterKeyspace {
   ) async throws -> Command.Output {
     let once = try OnceRecord(id, lifetime: lifetime, words: try command.words())
     let answer: RESPValue = try await ClusterTransaction.performOnce(on: self) { db in
-      try Self.converting { try once.answer(in: db) { try CommandValue.encode(try command.run(db)) } }
+      try Self.converting { try once.answer(in: db) { try ExactForm.answer(try command.run(db)) } }
     }
     return try CommandValue.output(Command.Output.self, in: Reply(answer), of: Command.name)
   }

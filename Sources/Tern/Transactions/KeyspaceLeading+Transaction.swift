@@ -31,7 +31,7 @@ extension KeyspaceLeading {
       let answer: RESPValue = try once.answer(in: db) {
         let value: Value = try body(db)
         first = value
-        return try CommandValue.encode(value)
+        return try ExactForm.answer(value)
       }
       if let first { return first }
       return try CommandValue.output(Value.self, in: Reply(answer), of: "the transaction '\(once.id)'")

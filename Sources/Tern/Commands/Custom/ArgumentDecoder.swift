@@ -35,7 +35,10 @@ final class ArgumentDecoder: Decoder {
   }
 
   fileprivate func value<Value: Decodable>(_ type: Value.Type, in bytes: Bytes, _ key: some CodingKey) throws -> Value {
-    do { return try CommandValue.decode(type, from: .bytes(bytes)) } catch {
+    do {
+      if case .some(let exact) = try ExactForm.value(type, in: bytes.array) { return exact }
+      return try CommandValue.decode(type, from: .bytes(bytes))
+    } catch {
       if let error: TernError = error as? TernError, error.code == .newerVersion {
         throw TernError(.newerVersion, "\(name) cannot read \(key.stringValue): \(error.message)")
       }

@@ -12,28 +12,45 @@ final class ArgumentEncoder: Encoder {
   /// The places in `words` of properties with a default.
   fileprivate var defaulted: [Int] = []
   fileprivate var isStructure = true
+  /// An argument has a type that may need its `ExactForm`.
+  private var mayBeMisread: Bool = false
+  /// Such arguments get that form.
+  private let isExact: Bool
   var codingPath: [any CodingKey] { [] }
   var userInfo: [CodingUserInfoKey: Any] { [:] }
 
-  private init(_ name: String) { words = [Bytes(name)] }
+  private init(_ name: String, isExact: Bool) {
+    words = [Bytes(name)]
+    self.isExact = isExact
+  }
 
   /// The call as a client sends it, the name first.
   static func words<Command: CustomCommand>(of command: Command) throws(TernError) -> [Bytes] {
-    let encoder: ArgumentEncoder = try encoded(command)
+    func isReadBack(_ encoder: ArgumentEncoder) -> Bool {
+      ExactForm.restores(command) {
+        try ArgumentDecoder.decode(Command.self, name: Command.name, Array(encoder.words.prefix(encoder.neededCount).dropFirst()))
+      }
+    }
+    var encoder: ArgumentEncoder = try encoded(command, isExact: false)
+    if encoder.mayBeMisread, ExactForm.isChecked(Command.self), !isReadBack(encoder),
+      let exact: ArgumentEncoder = try? encoded(command, isExact: true), isReadBack(exact)
+    {
+      encoder = exact
+    }
     var words: [Bytes] = Array(encoder.words.prefix(encoder.neededCount))
     guard !encoder.defaulted.isEmpty else { return words }
     // Only decoding reveals the initial values.
     while encoder.defaulted.contains(words.count - 1) || words.count > 1 && words.last == "",
       let shorter = try? ArgumentDecoder.decode(Command.self, name: Command.name, Array(words.dropFirst().dropLast())),
-      try encoded(shorter).words == encoder.words
+      try encoded(shorter, isExact: encoder.isExact).words == encoder.words
     {
       words.removeLast()
     }
     return words
   }
 
-  private static func encoded<Command: CustomCommand>(_ command: Command) throws(TernError) -> ArgumentEncoder {
-    let encoder = ArgumentEncoder(Command.name)
+  private static func encoded<Command: CustomCommand>(_ command: Command, isExact: Bool) throws(TernError) -> ArgumentEncoder {
+    let encoder = ArgumentEncoder(Command.name, isExact: isExact)
     do { try command.encode(to: encoder) } catch { throw TernError(encoding: Command.self, error) }
     guard encoder.isStructure else {
       throw TernError(.notEncodable, "\(Command.self) must be a structure whose properties are its arguments")
@@ -60,7 +77,9 @@ final class ArgumentEncoder: Encoder {
     let wrapsOptional: Bool = Defaults.wrapsOptional(Value.self)
     var isOptional: Bool = isOptional || wrapsOptional
     var bytes: [UInt8]
-    switch try CommandValue.encode(value) {
+    let isPlain: Bool = Value.self is any PlainValue.Type
+    if !isPlain { mayBeMisread = true }
+    switch try isExact && !isPlain ? .bulkString(ExactForm.bytes(of: value)) : CommandValue.encode(value) {
     case .null: (bytes, isOptional) = ([], isOptional && !wrapsOptional)
     case .integer(let value): bytes = Array(String(value).utf8)
     case .double(let number):

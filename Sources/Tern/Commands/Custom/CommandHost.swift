@@ -23,6 +23,7 @@ extension CustomCommand {
   /// The command as an engine knows it.
   package static func definition(for host: some CommandHost) -> CustomCommandSpec {
     let name = Self.name
+    let isChecked: Bool = ExactForm.isChecked(Self.self)
     let (arguments, arity) = ArgumentProbe.examine(Self.self)
     return CustomCommandSpec(
       name, summary: summary, arguments: arguments, arity: arity, identity: ObjectIdentifier(Self.self),
@@ -34,7 +35,8 @@ extension CustomCommand {
           return try call.engine.runCustom(name, for: call.session) {
             try host.checkingSlots(name) { watch in
               let db = try Writer(call.engine, call.session.databaseIndex, coder: host.coder, watch: watch)
-              return try CommandValue.encode(try host.running(name) { try command.runWithinMemory(db) })
+              let output: Output = try host.running(name) { try command.runWithinMemory(db) }
+              return try isChecked && call.isFromSwift ? ExactForm.answer(output) : CommandValue.encode(output)
             }
           }
         }
@@ -79,7 +81,7 @@ extension CustomCommand {
     // The answer has to be in the slot of the command's keys.
     let answer = try host.checkingSlots(Self.name) { watch in
       try once.answer(in: try Writer(engine, database, coder: host.coder, watch: watch)) {
-        try CommandValue.encode(try perform(in: engine, database: database, record, for: host, watch: watch))
+        try ExactForm.answer(try perform(in: engine, database: database, record, for: host, watch: watch))
       }
     }
     return try CommandValue.output(Output.self, in: Reply(answer), of: Self.name)

@@ -27,7 +27,7 @@ enum CommandValue {
 
   /// A result that another node has sent.
   static func output<Value: Decodable>(_ type: Value.Type, in reply: Reply, of command: String) throws(TernError) -> Value {
-    do { return try decode(type, from: reply) } catch {
+    do { return try ExactForm.result(type, in: reply) } catch {
       let code: TernError.Code = (error as? TernError)?.code == .newerVersion ? .newerVersion : .notConvertible
       throw TernError(code, "\(command): the reply cannot be read as \(type): \(RecordJSON.explain(error))")
     }

@@ -7,7 +7,7 @@ internal import TernEngine
 #endif
 
 /// A type that is a number or a string for Redis clients, whatever its `Codable` form is.
-protocol PlainValue {
+protocol PlainValue: Unambiguous {
   var respValue: RESPValue { get }
   /// Returns nil if the reply or the argument is not such a value.
   init?(plain reply: Reply)
