@@ -160,8 +160,10 @@ extension Decimal: Indexable {
 }
 
 extension Date: Indexable {
-  /// The moment.
-  public func encode(forIndex encoder: inout IndexEncoder) { encoder.values.append(seconds: timeIntervalSinceReferenceDate) }
+  /// The moment, as precisely as a record stores it.
+  public func encode(forIndex encoder: inout IndexEncoder) {
+    encoder.values.append(seconds: JSONDate.stored(timeIntervalSinceReferenceDate))
+  }
 }
 
 extension String: Indexable {
@@ -194,6 +196,8 @@ extension UUID: Indexable {
 
 /// The type of a record's id: `Int`, `Int64`, `UUID`, or `String` with at most 250 bytes. A wrapper of one only names the protocol:
 /// `struct TicketID: RawRepresentable, Codable, RecordID { var rawValue: Int }`.
+///
+/// Strings that are equal in Swift are the same id. A new record's id is stored with composed characters (Unicode's normalization form C).
 public protocol RecordID: Indexable, Hashable {
   /// How the id is written in a key.
   @_documentation(visibility: internal)

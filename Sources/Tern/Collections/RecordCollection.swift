@@ -89,7 +89,13 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// - Throws: ``TernError/Code/notEncodable`` if the id is too long.
   public func key(of id: Value.ID) throws(TernError) -> Bytes {
-    backend.storedKey(of: try schema.key(id).name, schema)
+    let key: RecordSchema<Value>.Key = try schema.key(id)
+    guard let spellings: IDSpellings = schema.spellings(of: key) else { return backend.storedKey(of: key.name, schema) }
+    let found: Bytes? = try? state.instance?.read { db in
+      db.exemptCall(of: schema)
+      return spellings.find(in: db)
+    }
+    return backend.storedKey(of: found ?? spellings.likeliest, schema)
   }
 
   // MARK: by id
@@ -113,7 +119,8 @@ public struct RecordCollection<Value: Record>: Sendable {
       state.hasData.store(true, ordering: .releasing)
       return record
     }
-    return try schema.naming(key) { try host.string(at: key.name) }.map { try schema.decode($0.array, id: key.id) }
+    if let json: Bytes = try schema.naming(key, { try host.string(at: key.name) }) { return try schema.decode(json.array, id: key.id) }
+    return schema.spellings(of: key) == nil ? nil : try get([id], fileID: fileID, line: line)[0]
   }
 
   /// The records with these ids at one moment, in their order, and nil for each that does not exist.
@@ -129,7 +136,7 @@ public struct RecordCollection<Value: Record>: Sendable {
     let keys: [RecordSchema<Value>.Key] = try ids.map(schema.key)
     let values: [Bytes?] = try localData.read { db in
       db.exemptCall(of: schema, isSynchronous: true)
-      return try db.strings(keys, schema)
+      return try db.strings(locating: keys, schema)
     }
     return try decode(values, keys)
   }

@@ -50,9 +50,11 @@ struct Reference<Value: Record>: @unchecked Sendable {
   let rule: RecordRemovalRule
   /// The name of the other collection.
   let target: String
-  /// The key that a record refers to.
+  /// The key that a record refers to, in that record's spelling.
   let key: (Value) throws -> Bytes?
   let targetSchema: () -> any PlacedSchema
+  /// The length of the other collection's prefix; nil unless its ids are texts.
+  private let idStart: Int?
   /// Sets the field to nil, if that is possible.
   fileprivate(set) var clear: ((inout Value) -> Void)?
 
@@ -66,8 +68,23 @@ struct Reference<Value: Record>: @unchecked Sendable {
     self.rule = rule
     target = Target.collectionName
     key = { try id($0).map { try RecordSchema<Target>.shared.key($0).name } }
+    idStart = Target.ID.recordIDFormat.format == .text ? target.utf8.count + 1 : nil
     targetSchema = { RecordSchema<Target>.shared }
     referredNames.withLock { _ = $0.insert(Target.collectionName) }
+  }
+
+  func spellings(of key: Bytes) -> IDSpellings? { idStart.flatMap { IDSpellings.of(key, idStart: $0) } }
+
+  /// Whether two keys of the other collection have equal ids.
+  func isSame(_ key: Bytes, _ other: Bytes?) -> Bool {
+    key == other || idStart != nil && other.map { IDSpellings.areEquivalent(key, $0) } == true
+  }
+
+  /// Whether a key means this record, and not another one with an equal id. The record may already be gone.
+  fileprivate func leads(from key: Bytes, to record: RecordAddress, in db: borrowing Reader) throws -> Bool {
+    guard key != record.key, let idStart else { return key == record.key }
+    let rivals = IDSpellings(keys: [key, IDSpellings.composed(key, idStart: idStart)], fallback: record.key)
+    return try rivals.find(in: db, record.schema) == record.key
   }
 
   /// The records whose field equals the id.
@@ -128,17 +145,20 @@ extension RecordSchema {
       let search: RecordSearch<Value> = try RecordSearch(query, self)
       try db.cover(search, referringTo: target)
       let rows: FoundRows = try db.search(self) { try search.find(.max, after: nil, budget: &$1, in: $0) }
-      for record in try search.page(.max, of: rows).records where try reference.key(record) == target.key {
+      for record in try search.page(.max, of: rows).records {
+        guard let key: Bytes = try reference.key(record), try reference.leads(from: key, to: target, in: db) else { continue }
         let id: Value.ID = record.id
-        found.append(Referrer(record: try address(id), rule: reference.rule) { try self.clearReferences(of: id, to: $0, in: $1) })
+        found.append(Referrer(record: try address(id), rule: reference.rule) { try self.clearReferences(of: id, to: $0, or: key, in: $1) })
       }
     }
     return found
   }
 
-  private func clearReferences(of id: Value.ID, to keys: Set<Bytes>, in db: borrowing Writer) throws {
+  private func clearReferences(of id: Value.ID, to keys: Set<Bytes>, or spelling: Bytes, in db: borrowing Writer) throws {
     try db.update(Value.self, id: id) { record in
-      for reference in references where try reference.key(record).map(keys.contains) == true { reference.clear?(&record) }
+      for reference in references where try reference.key(record).map({ $0 == spelling || keys.contains($0) }) == true {
+        reference.clear?(&record)
+      }
     }
   }
 
@@ -157,11 +177,19 @@ extension RecordSchema {
 
   /// An error for each reference of the record to a key that does not exist.
   ///
-  /// - Parameter old: the record before an update. A reference that stays the same is not checked.
-  func brokenReferences(of record: Value, old: Value? = nil, exists: (Bytes) -> Bool) throws -> [TernError] {
+  /// - Parameters:
+  ///   - old: the record before an update. A reference that stays the same is not checked.
+  ///   - candidates: the keys to try for an id with several spellings
+  func brokenReferences(
+    of record: Value, old: Value? = nil, exists: (Bytes) -> Bool,
+    candidates: (IDSpellings, any PlacedSchema) throws -> [Bytes] = { spellings, _ in spellings.keys }
+  ) throws -> [TernError] {
     let own: Bytes = try key(record.id).name
     return try references.compactMap { reference in
-      guard let key: Bytes = try reference.key(record), key != own, try old.flatMap(reference.key) != key, !exists(key) else { return nil }
+      guard let key: Bytes = try reference.key(record), !reference.isSame(key, own), !reference.isSame(key, try old.flatMap(reference.key))
+      else { return nil }
+      let keys: [Bytes]? = try reference.spellings(of: key).map { try candidates($0, reference.targetSchema()) }
+      guard !(keys?.contains(where: exists) ?? exists(key)) else { return nil }
       return TernError(line: "REFERENCE '\(own)' refers to '\(key)' by its \(reference.name), but there is no such record")
     }
   }

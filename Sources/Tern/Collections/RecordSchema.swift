@@ -128,7 +128,7 @@ final class RecordSchema<Value: Record>: NamedSchema {
   @inline(__always)
   static func integer(_ id: Value.ID) -> Int? { Value.ID.self == Int.self ? unsafeBitCast(id, to: Int.self) : nil }
 
-  private static func indexID(of id: Value.ID) -> [UInt8] {
+  static func indexID(of id: Value.ID) -> [UInt8] {
     if let number: Int = integer(id) { return FieldValues.encoding(of: number) }
     var encoder: IndexEncoder = .forID
     id.encode(forIndex: &encoder)
@@ -141,11 +141,13 @@ final class RecordSchema<Value: Record>: NamedSchema {
     return FieldValues.isEncoding(bytes, of: number)
   }
 
+  /// A text id keeps its spelling here. `locate` finds the record's own.
   func key(_ id: Value.ID) throws(TernError) -> Key {
     if let problem { throw problem }
     let encoded: [UInt8] = Self.indexID(of: id)
     let key = Key(id: encoded, name: Bytes(encoded.withUnsafeBytes { layout.key(of: $0) }))
     guard key.id.count <= IDFormat.bytesMax else {
+      if let shorter: Bytes = spellings(of: key)?.fallback { return self.key(named: shorter) }
       throw TernError(.notEncodable, "the id in '\(key.name)' is longer than \(IDFormat.bytesMax - 1) bytes")
     }
     return key
@@ -185,14 +187,20 @@ final class RecordSchema<Value: Record>: NamedSchema {
   {
     do throws(DocumentError) {
       if let reason: String = search?.problem(of: record) { throw DocumentError(reason) }
-      let json: [UInt8]
+      var json: [UInt8]
       do {
         json = try versions.json(of: record, final: final, replacing: old, hasUnknownFields: hasUnknownFields)
       } catch {
         try checkEntries(values(of: record), id: key.id)
         throw DocumentError("cannot be encoded: \(RecordJSON.explain(error))", cause: error)
       }
-      try checkEntries(try readBack(json, id: key.id).fields, id: key.id)
+      let fields: FieldValues
+      do throws(DocumentError) { fields = try readBack(json, id: key.id).fields } catch {
+        guard layout.ids == .text else { throw error }
+        json = respelled(json, for: key)
+        fields = try readBack(json, id: key.id).fields
+      }
+      try checkEntries(fields, id: key.id)
       return Bytes(json)
     } catch {
       throw TernError(
@@ -265,11 +273,13 @@ final class RecordSchema<Value: Record>: NamedSchema {
     do throws(DocumentError) {
       return try id.withUnsafeBufferPointer { (id) throws(DocumentError) in try read(value, id: RawBytes(id)) }
     } catch {
+      if let record: Value = record(in: value, withIDEqualTo: id) { return record }
       throw TernError(error.code, "'\(Bytes(id.withUnsafeBytes(layout.key)))' \(error.reason)")
     }
   }
 
   func readFields(of value: RawBytes, id: RawBytes, into values: inout FieldValues) throws(DocumentError) {
+    if layout.ids == .text { IDSpellings.note(id: id, layout) }
     if recent.readFields(of: value, id: id, into: &values) { return }
     try Self.checkSize(value)
     var record: Value = try read(value, id: id)

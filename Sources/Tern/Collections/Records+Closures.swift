@@ -68,9 +68,14 @@ extension Reader {
 
   /// Also tells the watch that the key is that of a record.
   borrowing func key<Value>(_ id: Value.ID, _ schema: RecordSchema<Value>) throws(TernError) -> RecordSchema<Value>.Key {
-    let key: RecordSchema<Value>.Key = try schema.key(id)
+    let key: RecordSchema<Value>.Key = try schema.locate(schema.key(id), in: self)
     note(record: key.name, schema)
     return key
+  }
+
+  /// As `strings`, for keys that have the caller's spelling.
+  borrowing func strings<Value>(locating keys: [RecordSchema<Value>.Key], _ schema: RecordSchema<Value>) throws -> [Bytes?] {
+    try strings(schema.layout.ids == .text ? keys.map { try schema.locate($0, in: self) } : keys, schema)
   }
 
   borrowing func strings<Value>(_ keys: [RecordSchema<Value>.Key], _ schema: RecordSchema<Value>) throws -> [Bytes?] {
@@ -117,7 +122,7 @@ extension Writer {
   /// See ``RecordCollection/insert(_:expiresIn:)``. A type with a unique index needs its collection, as queries do.
   public borrowing func insert<Value: Record>(_ record: Value, expiresIn lifetime: Duration? = nil) throws {
     let schema: RecordSchema<Value> = try reader.schema()
-    let key: Bytes = try schema.key(record.id).name
+    let key: Bytes = try schema.locate(schema.key(record.id), in: reader).name
     if try reader.isTakenElsewhere(key, schema) { throw TernError.exists(key) }
     reader.note(record: key, schema)
     if exists(key) { throw TernError.exists(key) }
@@ -215,7 +220,7 @@ extension Writer {
   @discardableResult
   public borrowing func delete<Value: Record>(_ type: Value.Type, id: Value.ID) throws -> Bool {
     let schema: RecordSchema<Value> = try reader.schema()
-    let record: RecordAddress = try schema.address(id)
+    let record = RecordAddress(schema: schema, id: id, key: try schema.locate(schema.key(id), in: reader).name)
     try reader.require(record: record.key, schema)
     guard schema.isReferredTo, exists(record.key) else { return delete(record.key) }
     try requireIndexes(ofReferences: schema)
@@ -245,7 +250,7 @@ extension Writer {
   @discardableResult
   public borrowing func expire<Value: Record>(_ type: Value.Type, id: Value.ID, in lifetime: Duration?) throws -> Bool {
     let schema: RecordSchema<Value> = try reader.schema()
-    let key: Bytes = try schema.key(id).name
+    let key: Bytes = try schema.locate(schema.key(id), in: reader).name
     try reader.require(record: key, schema)
     guard let lifetime else { return persist(key) }
     return expire(key, in: lifetime)
@@ -260,7 +265,9 @@ extension Writer {
     guard schema.hasReferences else { return }
     try requireIndexes(ofReferences: schema)
     try reader.coverTargets(of: record, old: old, schema)
-    if let error: TernError = try schema.brokenReferences(of: record, old: old, exists: { isPresent($0) }).first { throw error }
+    let broken: [TernError] = try schema.brokenReferences(
+      of: record, old: old, exists: { isPresent($0) }, candidates: { [try $0.find(in: reader, $1)] })
+    if let error: TernError = broken.first { throw error }
   }
 
   /// As `exists`, but a follower's transaction does not depend on the key's value.

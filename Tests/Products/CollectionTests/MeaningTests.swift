@@ -129,8 +129,7 @@ private struct ReadAccount: CustomCommand {
     try await accounts.insert(Account(id: decomposed, email: decomposed))
     #expect(await failure { try await accounts.insert(Account(id: "b", email: composed)) }.hasPrefix("duplicate"))
     #expect(try accounts.where(\.email == composed).count() == 1 && accounts.where(.hasPrefix(\.email, "cafe")).count() == 0)
-    // The key keeps its bytes.
-    #expect(try node.read { $0.exists("account:" + decomposed) } && accounts.where(\.id == decomposed).count() == 1)
+    #expect(try node.read { $0.exists("account:" + composed) } && accounts.where(\.id == decomposed).count() == 1)
     for ending in ["1", "2"] { try await accounts.insert(Account(id: ending, email: long + ending)) }
     #expect(await failure { try await accounts.insert(Account(id: "3", email: long + "2")) }.hasPrefix("duplicate"))
   }

@@ -102,7 +102,9 @@ extension RecordSchema: InspectedSchema {
     return records.map { record in
       .map(
         zip(names, references).compactMap { name, reference in
-          (try? reference.key(record)).map { RESPValue.KeyValue(key: .words(name), value: .bulkString($0.array)) }
+          (try? reference.key(record)).map {
+            RESPValue.KeyValue(key: .words(name), value: .bulkString((reference.spellings(of: $0)?.likeliest ?? $0).array))
+          }
         })
     }
   }

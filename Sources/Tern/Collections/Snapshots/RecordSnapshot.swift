@@ -60,7 +60,8 @@ package struct RecordSnapshot {
     }
     let key: RecordSchema<Value>.Key = try schema.key(id)
     if schema.layout.isEvictable, !board.add({ [name = key.name.array] in SnapshotSource($0).noteAccess(to: name) }) { return nil }
-    return key.name.array.withUnsafeBytes { find($0, indexID: key.id) }
+    let stored: Stored? = key.name.array.withUnsafeBytes { find($0, indexID: key.id) }
+    return stored?.bytes == nil && schema.spellings(of: key) != nil ? nil : stored
   }
 
   /// The arrays of a `RecordSchema.Key` would be a tenth of the read.

@@ -27,7 +27,7 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   {
     try await collection.host.read(consistency, within: limit) { [schema] db in
       db.exemptCall(of: schema)
-      return try db.strings(keys, schema)
+      return try db.strings(locating: keys, schema)
     }
   }
 
@@ -61,9 +61,10 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   // MARK: writes
 
   nonisolated(nonsending) func put(_ record: Value, isNew: Bool, _ lifetime: Duration?) async throws -> Bool {
-    try await withFinalVersion { final in
+    var key: Key = try schema.key(record.id)
+    if let spellings: IDSpellings = schema.spellings(of: key) { key = try await locate(spellings) }
+    return try await withFinalVersion { final in
       try await leader.commitChange(of: .nothing, plain: plain) { _, _ in
-        let key: Key = try schema.key(record.id)
         var change: KeyChange = try change(to: record, at: key, isNew: isNew, lifetime, final: final)
         if let use: IDUse = schema.idUse(of: key) { change.ids = [use] }
         return change
@@ -84,7 +85,8 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   }
 
   nonisolated(nonsending) func update(_ id: Value.ID, _ change: (inout Value) throws -> Void) async throws -> Value? {
-    let key: Key = try schema.key(id)
+    var key: Key = try schema.key(id)
+    if let spellings: IDSpellings = schema.spellings(of: key) { key = try await locate(spellings) }
     return try await withFinalVersion { final in
       var result: Value?
       do {
@@ -107,12 +109,16 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
   }
 
   nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool {
-    try await leader.runWithPosition(.command("DEL", try schema.key(id).name)).value.integer == 1
+    var key: Key = try schema.key(id)
+    if let spellings: IDSpellings = schema.spellings(of: key) { key = try await locate(spellings) }
+    return try await leader.runWithPosition(.command("DEL", key.name)).value.integer == 1
   }
 
   nonisolated(nonsending) func expire(_ id: Value.ID, in lifetime: Duration?) async throws -> Bool {
-    let key: Bytes = try schema.key(id).name
-    let command: KeyspaceCommand<Reply> = lifetime.map { .command("PEXPIRE", key, $0.wholeMilliseconds) } ?? .command("PERSIST", key)
+    var key: Key = try schema.key(id)
+    if let spellings: IDSpellings = schema.spellings(of: key) { key = try await locate(spellings) }
+    let command: KeyspaceCommand<Reply> =
+      lifetime.map { .command("PEXPIRE", key.name, $0.wholeMilliseconds) } ?? .command("PERSIST", key.name)
     return try await leader.runWithPosition(command).value.integer == 1
   }
 
@@ -152,6 +158,14 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
 
   // MARK: entries
 
+  /// Callers test for spellings themselves, which spares all other writes an asynchronous frame.
+  private nonisolated(nonsending) func locate(_ spellings: IDSpellings) async throws -> Key {
+    try await collection.host.read(.leader) { [schema] db in
+      db.exemptCall(of: schema)
+      return schema.key(named: spellings.find(in: db))
+    }
+  }
+
   @inline(__always)
   private nonisolated(nonsending) func withFinalVersion<Result>(_ write: nonisolated(nonsending) (_ final: Int) async throws -> Result)
     async throws -> Result
@@ -183,6 +197,10 @@ struct NodeRecordStore<Value: Record>: RecordStore, Sendable {
     _ = try schema.brokenReferences(of: record, old: old) { target in
       change.references.append(target)
       return true
+    } candidates: { _, _ in
+      // Only a rehearsal can tell which of the keys has to exist.
+      change.needsRehearsal = true
+      return []
     }
     return change
   }

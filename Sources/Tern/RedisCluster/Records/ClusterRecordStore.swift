@@ -11,13 +11,18 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
 
   private var cluster: RedisClusterKeyspace { records.cluster }
 
+  private nonisolated(nonsending) func locate(_ key: Key) async throws -> Key {
+    guard let spellings: IDSpellings = schema.spellings(of: key) else { return key }
+    return schema.key(named: try await spellings.find(in: records, until: cluster.deadline()))
+  }
+
   // MARK: reads
 
   nonisolated(nonsending) func values(at keys: [RecordSchema<Value>.Key], _ consistency: ReadConsistency, within limit: Duration?)
     async throws -> [Bytes?]
   {
     try await keys.concurrentMap { key in
-      do { return try await records.find(key.name.array, until: cluster.deadline()).map { Bytes($0.value) } } catch {
+      do { return try await records.find(locate(key).name.array, until: cluster.deadline()).map { Bytes($0.value) } } catch {
         throw RecordSchema<Value>.named(error, key)
       }
     }
@@ -55,7 +60,7 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
   // MARK: writes
 
   nonisolated(nonsending) func put(_ record: Value, isNew: Bool, _ lifetime: Duration?) async throws -> Bool {
-    let key: Key = try schema.key(record.id)
+    let key: Key = try await locate(schema.key(record.id))
     guard records.placement.isIndexed(key.name.array), schema.references.isEmpty else {
       return try await ClusterTransaction.perform(on: cluster) { db in
         if isNew, db.exists(try db.reader.key(record.id, schema).name) { return false }
@@ -88,7 +93,7 @@ struct ClusterRecordStore<Value: Record>: RecordStore, Sendable {
 
   nonisolated(nonsending) func delete(_ id: Value.ID) async throws -> Bool {
     let placement: RecordPlacement = records.placement
-    let name: [UInt8] = try schema.key(id).name.array
+    let name: [UInt8] = try await locate(schema.key(id)).name.array
     guard placement.isIndexed(name) else { return try await cluster.delete(Bytes(name)) }
     if try await delete(name, in: placement.home(of: name)) { return true }
     guard placement.isPartitioned, let found = try await records.find(name, until: cluster.deadline()) else { return false }

@@ -27,6 +27,8 @@ struct AssumedWrites {
   private(set) var values: [Value] = []
   /// The last record that is known to have had each value.
   var holders: [UniqueValue: Duplicate.Holder]
+  /// The ids for which the run has used the fallback, without asking whether a record has another spelling.
+  var spellings: [(IDSpellings, any PlacedSchema)] = []
   private var schemasWithHolders: Set<ObjectIdentifier> = []
 
   init(holders: [UniqueValue: Duplicate.Holder]) { self.holders = holders }

@@ -87,6 +87,7 @@ struct ClusterTransaction {
     if run.watch.hasUnnamedKeys, !run.coverage.isIncomplete { throw TernError.unnamedKeys }
     let varies: Bool = findsVariation(in: run)
     if try await openCollections(of: run) || varies { return false }
+    if try await findsOtherSpellings(for: run) { return false }
     try await searchElsewhere(run.coverage.referrerSearches)
     let unlocated: [Bytes] = run.watch.keys.filter { locations.buckets[$0] == nil && !run.hasWritten($0) }
     let found: SlotCopies.States = try await locations.locate(unlocated, in: run.watch, until: end)
@@ -153,6 +154,17 @@ struct ClusterTransaction {
       if copies.windows.open(between: old, and: run.coverage.queries[number], limit: readAhead.recordsMax) { return true }
     }
     return difference == .nothing && copies.newNames.learn(from: skipped, and: run.coverage.lacks)
+  }
+
+  /// Returns whether a record's key has another spelling than the run has assumed.
+  private nonisolated(nonsending) mutating func findsOtherSpellings(for run: RunRecord) async throws -> Bool {
+    var differs: Bool = false
+    for (spellings, schema) in run.coverage.writes.spellings where copies.spellings[spellings] == nil {
+      let key: Bytes = try await spellings.find(in: cluster.records(schema), until: end)
+      copies.spellings[spellings] = key
+      if key != spellings.fallback { differs = true }
+    }
+    return differs
   }
 
   /// Throws if a record in another slot refers to a removed one. No such reference can be added, so this need not be part of the script.

@@ -111,12 +111,13 @@ extension Reader {
   borrowing func coverTargets<Value>(of record: Value, old: Value?, _ schema: RecordSchema<Value>) throws {
     guard let watch: KeyWatch = slotWatch else { return }
     for reference in schema.references {
-      guard let key: Bytes = try reference.key(record), try old.flatMap(reference.key) != key else { continue }
+      guard let key: Bytes = try reference.key(record), !reference.isSame(key, try old.flatMap(reference.key)) else { continue }
       if watch.isRedisCluster, let obstacle: String = schema.clusterObstacle {
         if watch.coverage != nil { throw TernError(.severalSlots, obstacle) }
         watch.note(obstacle: obstacle, isAboutSlots: true)
       }
-      try require(record: key, reference.targetSchema())
+      let target: any PlacedSchema = reference.targetSchema()
+      try require(record: reference.spellings(of: key)?.find(in: self, target) ?? key, target)
     }
   }
 

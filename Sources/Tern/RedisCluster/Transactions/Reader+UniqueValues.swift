@@ -11,7 +11,7 @@ extension Reader {
   /// Comes before each write of a record whose id the closure has chosen.
   borrowing func checkIDOnCopies<Value>(of record: Value, _ schema: RecordSchema<Value>) throws(TernError) {
     guard let watch: KeyWatch = slotWatch, let coverage: CopyCoverage = watch.coverage else { return }
-    let key: Bytes = try schema.key(record.id).name
+    let key: Bytes = try schema.locate(schema.key(record.id), in: self).name
     if watch.isTakenElsewhere(key) { throw .partitionChanges(key) }
     coverage.writes.note(id: key, partition: schema.partition(of: record), RecordPlacement(schema, isRedisCluster: watch.isRedisCluster))
   }

@@ -26,6 +26,8 @@ struct SlotCopies {
   var searchedElsewhere: Set<RangeRead> = []
   /// The records that were found to have unique values which the closure writes.
   var holders: [UniqueValue: Duplicate.Holder] = [:]
+  /// The keys that were found for ids with several spellings.
+  var spellings: [IDSpellings: Bytes] = [:]
 
   mutating func replace(by states: States, ranges: [RangeRead: RangeRead.State] = [:], buckets: [[UInt8]: BucketCopy] = [:], isFresh: Bool)
   {
