@@ -14,7 +14,9 @@ private struct Town: Record, Equatable {
 private struct Road: Record {
   static let collectionName = "{map}road"
   static let indexes = [reference(\.from, to: Town.self, onDelete: .cascade), reference(\.to, to: Town.self, onDelete: .setNull)]
-  var id: Int, from: String?, to: String?
+  var id: Int
+  var from: String?
+  var to: String?
 }
 
 /// On a Redis Cluster, each spelling of its id has another slot.

@@ -7,7 +7,8 @@ import Testing
 @Suite struct RecipeDocumentationSnippets {
   struct Invoice: Record {
     var id: Int, customer: String, cents: Int
-    var currency: String?, issued: Date?
+    var currency: String?
+    var issued: Date?
     static let indexes = [index(\.customer), index(\.currency)]
   }
 
