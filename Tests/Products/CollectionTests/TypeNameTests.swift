@@ -28,7 +28,7 @@ private enum Later {
     let second = Services(node).jobs(Files.Purge.self)
     for text in [
       await failure { try await second.enqueue(Files.Purge()) }, await failure { try await second.cancel(1) },
-      await failure { try await node.transaction { try $0.enqueue(Files.Purge()) } },
+      await failure { _ = try await node.transaction { try $0.enqueue(Files.Purge()) } },
       await failure { try await node.transaction { try $0.upsert(Files.Purge()) } },
       await failure { _ = try node.read { try $0.get(Files.Purge.self, id: 1) } },
       await failure { try await node.collection(Files.Purge.self).delete(1) },
