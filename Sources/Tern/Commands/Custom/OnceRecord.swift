@@ -65,9 +65,10 @@ package struct OnceRecord: Sendable {
           try CommandError.converting {
             guard let host else { throw Node.notRunning }
             let once = try OnceRecord(Bytes(call.bytes(1)), lifetime: .milliseconds(milliseconds), words: inner.words(from: 0))
-            return try call.engine.runCustom(command, for: call.session) {
+            let answer: RESPValue = try call.engine.runCustom(command, for: call.session) {
               try once.answer(in: try Writer(call.engine, call.session.databaseIndex, coder: host.coder)) { try custom.answer(inner) }
             }
+            return ExactForm.reply(answer, to: call)
           }
         }
       })
