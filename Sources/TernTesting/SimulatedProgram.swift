@@ -47,6 +47,7 @@ public struct SimulatedProgram: Sendable {
   /// Registers everything on a node, which has just been created or is running. Names that are taken keep their meaning.
   func install(in core: NodeCore, for cluster: SimulatedCluster) {
     for definition in definitions(for: cluster) { _ = try? core.engine.register(definition) }
+    ReplicatedOnceIDs.install(in: core)
     for collection in collections { collection.declare(core.engine) }
   }
 

@@ -90,6 +90,7 @@ public final class Node: Service, Sendable {
     host.withCore { core in
       core.program.feeds.retainedBytes = retained
       core.program.types = types
+      ReplicatedOnceIDs.install(in: core)
       core.program.obstacles = closures.obstacles
       _ = try? core.engine.register(CommitCommand.definition(for: commands))
     }

@@ -169,4 +169,23 @@ private let days: Duration = .seconds(3 * 86_400)
     }
     #expect(try result == expected && scene.count == 1)
   }
+
+  @Test(arguments: [false, true]) func `a next leader whose clock is ahead knows the ids of its predecessor`(wasAlwaysAhead: Bool)
+    async throws
+  {
+    let scene = try Scene()
+    func setClocksAhead() throws {
+      for follower in scene.followers { try scene.cluster.moveClock(of: follower.name, by: days) }
+      scene.cluster.advance(by: .seconds(3))
+    }
+    if wasAlwaysAhead { try setClocksAhead() }
+    try await scene.leader.transaction(once: "a") { try $0.increment("count") }
+    if !wasAlwaysAhead { try setClocksAhead() }
+    try scene.cluster.crash(scene.leader.name)
+    scene.cluster.advance(by: .seconds(10))
+    for follower in scene.followers {
+      #expect(await failure { _ = try await follower.transaction(once: "a") { try $0.increment("count") } }.hasPrefix("outcomeUnknown"))
+    }
+    #expect(try scene.count == 1)
+  }
 }

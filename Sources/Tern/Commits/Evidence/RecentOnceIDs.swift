@@ -1,7 +1,7 @@
 internal import TernEngine
 internal import TernNode
 
-/// The ids of the last `once:` calls that this node has run, rehearsed or applied.
+/// The ids of the last `once:` calls that this node has run, rehearsed or received.
 ///
 /// A `OnceRecord` expires by the time of day. After a step of the clock, a call whose record has gone early must not run again, but new
 /// ids must still work. This table tells them apart.
@@ -33,8 +33,9 @@ struct RecentOnceIDs {
     throw TernError(line: "UNCERTAIN the clock was set forward, so '\(key)' has expired early; an earlier call may have been applied")
   }
 
-  /// Follows `checkAbsence`, when the record is written.
+  /// Called when the record is written.
   mutating func note(_ key: Bytes, database: Int, milliseconds: Int64, on core: NodeCore) {
+    clock.observe(core, steadyTime: core.steadyTime)
     if uses.newer.count >= Self.generationCount { uses = ([:], uses.newer) }
     uses.newer[key.stableHash &+ database] = Use(end: core.steadyTime &+ milliseconds, steps: clock.total)
   }
