@@ -50,7 +50,10 @@ for sanitizer in ${sanitizers:-address thread}; do
     skipped+='|^CollectionTests\.IndexIdentityTests|indexes can be of the program|computed fields can be named'
     export TERN_SEEDS=${TERN_SEEDS:-1-1}
   fi
-  swift test --skip-build --disable-xctest --no-parallel "${flags[@]}" --skip "$skipped" \
+  # On Linux the bundle is a program, and `swift test` would plan the build again.
+  run=(".build/sanitize-$sanitizer/debug/ternPackageTests.xctest" --testing-library swift-testing)
+  [ -f "${run[0]}" ] || run=(swift test --skip-build --disable-xctest "${flags[@]}")
+  "${run[@]}" --no-parallel --skip "$skipped" \
     --filter "^(${whole// /|})\\." --filter '^EngineTests\.[A-Za-z]*(Script|Function|LongRead|Compaction)[A-Za-z]*Tests' \
     --filter '^DriversTests\.(ClientLoop|BusyService|SharedReads|PlantedRace)Tests' 2>&1 | tee "$log" || status=$?
   # Without the sanitizer's options this suite does not run, and all others would pass as well.
