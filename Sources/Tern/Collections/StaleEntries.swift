@@ -9,9 +9,12 @@ extension RecordSchema {
   /// Compares a record's stored entries in some trees with the entries that it would get now.
   func staleEntry(of record: Value, id: RawBytes, inTrees trees: [Int], of view: IndexView) -> TernError? {
     let stored: Postings = view.postings(of: id)
-    let current: Postings? = try? Postings(values(of: record), id: id, expiry: nil, layout)
+    let current: Postings? = currentPostings(of: record, id: id)
     return trees.first { stored.values(inTree: $0) != current?.values(inTree: $0) }.map { staleIndex(inTree: $0, key: layout.key(of: id)) }
   }
+
+  /// Calls the getters, whereas `readFields` may answer from `RecentRecords`.
+  func currentPostings(of record: Value, id: RawBytes) -> Postings? { try? Postings(values(of: record), id: id, expiry: nil, layout) }
 
   func staleIndex(inTree tree: Int, key: [UInt8]) -> TernError {
     let index: String = layout.name(of: layout.indexes[tree - DocumentLayout.tree(ofIndex: 0)])
@@ -24,7 +27,7 @@ extension RecordSchema {
 
 extension Postings {
   /// Sorted, since the elements of a set come in any order.
-  fileprivate func values(inTree tree: Int) -> [[UInt8]] {
+  func values(inTree tree: Int) -> [[UInt8]] {
     var all: [[UInt8]] = []
     forEach { if $0.tree == tree { all.append(Array($0.values)) } }
     return all.sorted { $0.precedes($1) }

@@ -188,8 +188,12 @@ struct ClusterSearch<Value: Record>: Sendable {
     for (source, result) in zip(sources, reading.results) where search.schema.computedTrees.contains(source.tree) {
       for case (let entry, let value?) in result.pairs {
         let key: [UInt8] = records.placement.key(inEntry: entry)
-        let current: PlacedRecord = value.withUnsafeBytes { records.placement.place(key, $0) }
-        guard current.error == nil, !current.heads.contains(where: { entry.starts(with: $0) }) else { continue }
+        guard let id: [UInt8] = records.placement.id(of: key), let record: Value = try? search.schema.decode(value, id: id) else {
+          continue
+        }
+        let head: [UInt8] = records.placement.head(tree: source.tree)
+        let current: [[UInt8]] = id.withUnsafeBytes { search.schema.currentPostings(of: record, id: $0) }?.values(inTree: source.tree) ?? []
+        if current.contains(where: { entry.starts(with: head + $0) }) { continue }
         throw search.schema.staleIndex(inTree: source.tree, key: key)
       }
     }
