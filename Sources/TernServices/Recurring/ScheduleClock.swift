@@ -9,7 +9,6 @@ package struct ScheduleClock: Sendable {
   private let missed: MissedSlots
   /// The leader's time at the first request.
   private var start: Int = .max
-  private var hasOfferedSchedule: Bool = false
   package private(set) var request: TickSchedule
 
   package init(_ task: Bytes, _ schedule: Schedule, _ missed: MissedSlots) {
@@ -30,12 +29,7 @@ package struct ScheduleClock: Sendable {
     start = min(start, answer.now - elapsed)
     request.slots = missed.chosen(from: wereDue(slots, storedSchedule: answer.schedule), at: answer.now)
     request.schedule = slots.isEmpty && answer.schedule != nil && answer.schedule != schedule.text ? schedule.text : nil
-    guard slots.isEmpty else { return 0 }
-    // Only the first offer is immediate, since instances with different schedules replace each other's during a deploy.
-    if request.schedule != nil, !hasOfferedSchedule {
-      hasOfferedSchedule = true
-      return 0
-    }
+    guard slots.isEmpty, request.schedule == nil else { return 0 }
     // Never for long, as the leader's clock may be set, and the next leader's may differ.
     let wait = schedule.next(after: answer.last).map { $0 - answer.now - elapsed } ?? .max
     return min(max(1, wait), 10_000)
