@@ -260,7 +260,7 @@ public struct RecordCollection<Value: Record>: Sendable {
   ///
   /// It also lists records whose indexed properties no longer give the values in the index (``TernError/Code/staleIndex``).
   ///
-  /// It reads a snapshot. If the type has indexes, that takes time in proportion to the records.
+  /// It reads a snapshot. If the type has indexes or text ids, that takes time in proportion to the records.
   ///
   /// - Throws: as ``RecordSelection/count()``.
   public func problems() throws -> [TernError] {

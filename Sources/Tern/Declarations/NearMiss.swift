@@ -12,7 +12,7 @@ package struct NearMiss: Error {
   static func warning(forTypeOf name: String, _ found: Any.Type, of owner: Any.Type, expected: String, accepted: Any.Type) -> String? {
     // An enum's case counts as a static property of the enum's type.
     guard found != accepted, found != Never.self, found != owner else { return nil }
-    return "\(owner).\(name) is ignored, because its type is \(found): declare it as \(expected)"
+    return "\(owner).\(name) cannot be used, because its type is \(found): declare it as \(expected)"
   }
 
   /// - Parameter found: the type of the instance property, or `Never`

@@ -185,4 +185,12 @@ private struct ReadAccount: CustomCommand {
     }
     await trio.stopAll()
   }
+
+  @Test func `stored records with equal ids are listed as problems`() throws {
+    let node = try runningNode()
+    defer { node.stop() }
+    let accounts = node.collection(PlainAccount.self)
+    for id in ["z\u{E9}", "ze\u{301}", "ye\u{301}"] { try node.set("account:" + id, #"{"id":"\#(id)"}"#) }
+    #expect(try accounts.problems().map(\.code) == [.duplicate, .duplicate])
+  }
 }
