@@ -219,14 +219,19 @@ extension SimulatedCluster {
       return db.unixMilliseconds + 200
     }
     cluster.advance(by: .milliseconds(end - (try cluster.read(on: instance.name) { $0.unixMilliseconds }) - Int64(1 + draw(4))))
-    let resale = Task { [cluster] in
+    func resell() async throws -> Bool {
       cluster.advance(by: .milliseconds(4))
       return try await cluster.transaction { db in
         try db.first(held) == nil && !db.exists("confirmed:\(seat)") && db.increment("resold:\(seat)") > 0
       }
     }
-    let isConfirmed = try? await instance.transaction { db in try db.first(held) != nil && db.increment("confirmed:\(seat)") > 0 }
-    if try await resale.value, isConfirmed == true { violations.append("seat \(seat) was confirmed and sold again") }
+    var resale: Task<Bool, any Error>?
+    let isConfirmed = try? await instance.transaction { db in
+      // It begins here, so that it falls between the first run and its commit.
+      resale = resale ?? Task { try await resell() }
+      return try db.first(held) != nil && db.increment("confirmed:\(seat)") > 0
+    }
+    if try await resale?.value == true, isConfirmed == true { violations.append("seat \(seat) was confirmed and sold again") }
   }
 
   /// Compares the data with the calls that have returned.
