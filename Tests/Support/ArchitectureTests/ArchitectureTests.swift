@@ -3,11 +3,13 @@ import TestSupport
 import Testing
 
 @Suite struct ArchitectureTests {
+  private static let parsed = Result { try Repository.files(in: "Sources").map { SourceText(path: $0, text: try Repository.text($0)) } }
+
   private func sources() throws -> [SourceText] {
-    let files = Repository.files(in: "Sources")
+    let sources = try Self.parsed.get()
     // Were the path wrong, no file would be found, and every rule would hold.
-    try #require(files.contains("Sources/Support/Wire/RESPValue.swift"))
-    return try files.map { SourceText(path: $0, text: try Repository.text($0)) }
+    try #require(sources.map(\.path).contains("Sources/Support/Wire/RESPValue.swift"))
+    return sources
   }
 
   @Test func `imports in Sources point down only`() throws {

@@ -64,13 +64,15 @@ enum SizeRules {
     var complete: [TypeSize] = []
     var depth = 0
     for line in source.lines {
-      let declaration = line.code.split(whereSeparator: \.isWhitespace).drop { isModifier($0) }
+      let mayBeType = line.code.contains("struct") || line.code.contains("class") || line.code.contains("actor")
+      let declaration = mayBeType ? line.code.split(whereSeparator: \.isWhitespace).drop { isModifier($0) } : []
       if let kind = declaration.first, ["struct", "class", "actor"].contains(kind), declaration.count > 1, line.code.contains("{") {
         let name = declaration[declaration.startIndex + 1].prefix { $0.isLetter || $0.isNumber || $0 == "_" }
         open.append((TypeSize(name: String(name), line: line.number), depth))
       } else if let last = open.last, depth == last.depth + 1, declaresStoredProperty(line.code) {
         open[open.count - 1].type.properties += 1
       }
+      guard line.code.contains("{") || line.code.contains("}") else { continue }
       for character in line.code {
         if character == "{" { depth += 1 }
         if character == "}" { depth -= 1 }
@@ -84,6 +86,7 @@ enum SizeRules {
   }
 
   static func declaresStoredProperty(_ code: String) -> Bool {
+    guard code.contains("var") || code.contains("let") else { return false }
     let words = code.split(whereSeparator: \.isWhitespace)
     return ["var", "let"].contains(words.first { !isModifier($0) }) && !words.contains("static") && !hasAccessors(code)
   }

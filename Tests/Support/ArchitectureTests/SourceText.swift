@@ -1,3 +1,10 @@
+import Foundation
+
+extension String {
+  /// Hides the generic method, which compares characters and would take most of these tests' time.
+  func contains(_ part: String) -> Bool { strstr(self, part) != nil }
+}
+
 /// A source file, line by line. It recognizes comments and string literals, but does not parse Swift.
 struct SourceText {
   struct Line {
@@ -9,16 +16,18 @@ struct SourceText {
 
   let path: String
   let lines: [Line]
+  /// The folder whose rules apply: `Engine` for `Sources/Store/Engine/Commands/Strings.swift`.
+  let folder: String
 
   init(path: String, text: String) {
     self.path = path
-    lines = text.split(separator: "\n", omittingEmptySubsequences: false).enumerated().map { index, line in
-      Line(number: index + 1, text: String(line), code: Self.code(of: line))
+    folder = Self.folder(of: path)
+    lines = text.components(separatedBy: "\n").enumerated().map { index, line in
+      Line(number: index + 1, text: line, code: Self.code(of: line))
     }
   }
 
-  /// The folder whose rules apply: `Engine` for `Sources/Store/Engine/Commands/Strings.swift`.
-  var folder: String {
+  private static func folder(of path: String) -> String {
     var folders = path.split(separator: "/").dropFirst().dropLast().map(String.init)[...]
     if ImportRules.groups.contains(folders.first ?? "") { folders.removeFirst() }
     if folders.starts(with: ["Engine", "RESP"]) || folders.starts(with: ["Engine", "Structures"]) { folders.removeFirst() }
@@ -29,7 +38,7 @@ struct SourceText {
   var imports: [(line: Int, module: String)] {
     let kinds: Set<Substring> = ["struct", "class", "enum", "func", "protocol", "typealias", "var", "let", "actor"]
     var found: [(Int, String)] = []
-    for line in lines {
+    for line in lines where line.code.contains("import") {
       for statement in line.code.split(separator: ";") {
         let words = statement.split(whereSeparator: \.isWhitespace)
         guard let keyword = words.firstIndex(of: "import") else { continue }
@@ -45,7 +54,8 @@ struct SourceText {
     return found
   }
 
-  private static func code(of line: Substring) -> String {
+  private static func code(of line: String) -> String {
+    guard line.contains("\"") || line.contains("//") else { return line }
     var code = ""
     var isInString = false
     var isEscaped = false
