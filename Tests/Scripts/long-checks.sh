@@ -15,6 +15,7 @@ services      short    tests     1        10      1       any
 collections   short    tests     2        4       1       any
 places        short    tests     1        2       1       any
 rounds        short    tests     2        1       1       any
+seeds         short    tests     3        0       1       any
 compile62     short    none      5        0       1       root
 plants        release  tests     15       1       1       any
 differential  release  tests     4        1       1       any
@@ -106,6 +107,16 @@ collection_tests() {
     --filter '^(Collection|Search|Document)Tests\.(QueryModel|MissingReceipt|Serializability|SnapshotLinearizability|PublishedSnapshot|IndexBuild|Deploy|ByteTree|ScanModel|EditModel|Parser)Tests'
 }
 check_collections() { in_halves collection_tests "$@"; }
+# The fixed seeds that Tests/run.sh leaves out, in two halves.
+other_seeds() {
+  if [ "$1" = 0 ]; then
+    TERN_SEEDS=1-1 Tests/run.sh --no-parallel --filter 'a trial finds the mistakes'
+  else
+    TERN_SEEDS=2-9 Tests/run.sh --no-parallel --filter 'whatever crashes and is cut off' &&
+      TERN_SEEDS=16-60 Tests/run.sh --filter 'random scripts get the replies'
+  fi
+}
+check_seeds() { in_halves other_seeds 0 1; }
 check_places() { TERN_SEEDS=$1-$2 Tests/run.sh --filter EveryPlaceTests; }
 check_differential() { Tests/Scripts/differential.sh 3 "$1"; }
 check_fuzz() { Tests/Scripts/fuzz.sh $(($2 - $1 + 1)) "$1"; }

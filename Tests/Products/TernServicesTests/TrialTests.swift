@@ -1,10 +1,11 @@
+import Foundation
 import ServiceTrials
 import TestSupport
 import Testing
 
 /// Each module's guarantee, on clusters with random faults. `Tests/long.sh services` runs more seeds.
 @Suite struct TrialTests {
-  private static let seeds: [UInt64] = testSeeds(1...3)
+  private static let seeds: [UInt64] = testSeeds(1...1)
 
   @Test(arguments: ServiceTrial.allCases)
   func `a module keeps its promise, whatever happens`(trial: ServiceTrial) {
@@ -14,7 +15,8 @@ import Testing
     }
   }
 
-  @Test(arguments: ServiceTrial.allCases)
+  @Test(
+    .enabled(if: ProcessInfo.processInfo.environment["TERN_SEEDS"] != nil, "run by Tests/long.sh seeds"), arguments: ServiceTrial.allCases)
   func `a trial finds the mistakes that are planted for it`(trial: ServiceTrial) throws {
     var seeds: Set<UInt64> = []
     for plant in trial.plants { seeds.insert(try #require(trial.find(plant, within: 12), "\(plant)").seed) }

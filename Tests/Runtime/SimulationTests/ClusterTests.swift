@@ -1,4 +1,5 @@
 import TernNode
+import TestSupport
 import Testing
 
 @testable import TernSimulation
@@ -55,7 +56,7 @@ import Testing
     #expect(world.run(for: 10_000) { $0.divergences().isEmpty }, describe(world))
   }
 
-  @Test(arguments: 0..<10 as Range<UInt64>)
+  @Test(arguments: testSeeds(0...1))
   func `whatever crashes and is cut off, the cluster converges when all is well again`(seed: UInt64) {
     var faults = FaultModel()
     faults.crashPeriod = 6_000

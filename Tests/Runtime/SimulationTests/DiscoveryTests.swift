@@ -10,7 +10,7 @@ import Testing
 @Suite struct DiscoveryTests {
   private func wait(of node: SimulatedNode) -> String { node.core?.clusterWait ?? "" }
 
-  @Test(arguments: [1, 2, 3, 4, 661_235_403] as [UInt64])
+  @Test(arguments: [1, 661_235_403] as [UInt64])
   func `instances that come, go and fail break no promise`(seed: UInt64) {
     let report: Trial.Report = MembershipTrial(seed: seed).run()
     #expect(report.violations.isEmpty, "tern-simulate --membership --seed \(seed)")

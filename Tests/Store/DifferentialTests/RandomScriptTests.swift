@@ -43,7 +43,7 @@ struct RandomScriptTests {
     let deadline = Self.environment["TERN_DIFFERENTIAL_MINUTES"].flatMap(Double.init).map { Date().addingTimeInterval($0 * 60) }
     let range = (Self.environment["TERN_SEEDS"] ?? "").split(separator: "-").compactMap { UInt64($0) }
     let first = range.first ?? (deadline == nil ? 1 : UInt64(Date().timeIntervalSince1970) * 1000)
-    let last = deadline == nil ? range.last ?? 60 : .max
+    let last = deadline == nil ? range.last ?? 15 : .max
     var seed = first
     var found: [String: Int] = [:]
     while seed <= last, deadline.map({ $0 > Date() }) ?? true {
