@@ -146,9 +146,16 @@ public struct RecordCollection<Value: Record>: Sendable {
   /// - Throws: as above; ``TernError/Code/stale``.
   public func get(_ id: Value.ID, _ consistency: ReadConsistency) async throws -> Value? {
     var timeLeft: Duration?
-    if let stored: RecordSnapshot.Stored = try await snapshot(consistency, &timeLeft)?.find(id, schema) {
-      return try stored.record(id, schema)
+    var found: RecordSnapshot?
+    if usesSnapshots, let reads: SnapshotReads = state.snapshots, let freshness = consistency.freshness {
+      // The steps of `snapshot`, whose asynchronous calls would be a sixth of this read.
+      var needsLeader: Bool = false
+      found = reads.ready(freshness, needsLeader: &needsLeader)
+      if needsLeader { found = await reads.confirmedByLeader(timeLeft: &timeLeft) }
+    } else {
+      found = await snapshot(consistency, &timeLeft)
     }
+    if let stored: RecordSnapshot.Stored = try found.take()?.find(id, schema) { return try stored.record(id, schema) }
     return try await get([schema.key(id)], consistency, within: timeLeft)[0]
   }
 
@@ -161,10 +168,13 @@ public struct RecordCollection<Value: Record>: Sendable {
     return try await get(ids.map(schema.key), consistency, within: timeLeft)
   }
 
+  @inline(__always)
+  private var usesSnapshots: Bool { state.database == 0 && state.refusal == nil && schema.isUsable && state.successor?.cluster == nil }
+
   /// nil if the read must take the lock, or go to a Redis Cluster.
   @inline(__always)
   nonisolated(nonsending) func snapshot(_ consistency: ReadConsistency, _ timeLeft: inout Duration?) async -> RecordSnapshot? {
-    guard state.database == 0, state.refusal == nil, schema.isUsable, state.successor?.cluster == nil else { return nil }
+    guard usesSnapshots else { return nil }
     return await state.instance?.snapshot(consistency, timeLeft: &timeLeft)
   }
 
@@ -285,6 +295,7 @@ private final class CollectionState: Sendable {
   let instance: (any RecordHost)?
   let queue: QueueHandle?
   let successor: Successor?
+  let snapshots: SnapshotReads?
   let obstacles: ObstacleNotes?
   let database: Int
   /// The instance is past its first sync.
@@ -297,6 +308,7 @@ private final class CollectionState: Sendable {
     self.backend = backend
     instance = backend.host?.recordHost
     successor = if case .node(let leader, _) = backend { leader.node.successor } else { nil }
+    snapshots = if case .node(let leader, _) = backend { leader.node.reads.snapshots } else { nil }
     obstacles = if case .node(let leader, _) = backend { leader.node.closures.obstacles } else { nil }
     database = backend.host?.commitOptions.database ?? 0
     queue = backend.host.map(QueueHandle.init)

@@ -56,17 +56,28 @@ final class SnapshotReads: Sendable {
   /// See `RecordHost.snapshot(_:timeLeft:)`. If `timeLeft` is set, it replaces the node's limit.
   @inline(__always)
   nonisolated(nonsending) func snapshot(_ freshness: SnapshotBoard.Freshness, timeLeft: inout Duration?) async -> RecordSnapshot? {
+    var needsLeader: Bool = false
+    let found: RecordSnapshot? = ready(freshness, needsLeader: &needsLeader)
+    return needsLeader ? await confirmedByLeader(timeLeft: &timeLeft) : found
+  }
+
+  /// The first step of `snapshot`, which does not wait.
+  @inline(__always)
+  func ready(_ freshness: SnapshotBoard.Freshness, needsLeader: inout Bool) -> RecordSnapshot? {
     guard mayRead, !Task.isCancelled, openOutcomes.isEmpty || freshness != .linearizable else { return nil }
-    let start: Int64 = now
-    switch board.find(freshness, at: start) {
+    switch board.find(freshness, at: now) {
     case .found(let published): return reading(published, isLocal: freshness == .local)
-    case .needsLock: return nil
-    case .needsLeader:
-      let deadline: Int64 = start + (timeLeft.map { $0.wholeNanoseconds / 1_000_000 } ?? limitMilliseconds)
-      let published: PublishedSnapshot? = await askLeader(until: deadline)
-      timeLeft = .milliseconds(deadline - now)
-      return published.map { reading($0, isLocal: false) }
+    case .needsLock: break
+    case .needsLeader: needsLeader = true
     }
+    return nil
+  }
+
+  nonisolated(nonsending) func confirmedByLeader(timeLeft: inout Duration?) async -> RecordSnapshot? {
+    let deadline: Int64 = now + (timeLeft.map { $0.wholeNanoseconds / 1_000_000 } ?? limitMilliseconds)
+    let published: PublishedSnapshot? = await askLeader(until: deadline)
+    timeLeft = .milliseconds(deadline - now)
+    return published.map { reading($0, isLocal: false) }
   }
 
   /// The node stops.
