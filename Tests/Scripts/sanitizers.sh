@@ -36,7 +36,7 @@ status=0
 for sanitizer in ${sanitizers:-address thread}; do
   if [ "$sanitizer" = address ]; then export TERN_POISON_HEAP=1; else unset TERN_POISON_HEAP; fi
   flags=(--sanitize "$sanitizer" --scratch-path ".build/sanitize-$sanitizer" -j 2 -Xswiftc -whole-module-optimization -Xswiftc -num-threads -Xswiftc 2
-    -Xswiftc -no-emit-module-separately-wmo --disable-index-store -Xswiftc -gline-tables-only)
+    -Xswiftc -no-emit-module-separately-wmo -Xswiftc -gline-tables-only)
   note "building for the $sanitizer sanitizer"
   swift build --product ternPackageTests "${flags[@]}"
   [ -z "$builds_only" ] || continue
