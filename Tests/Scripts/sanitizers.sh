@@ -46,6 +46,12 @@ for sanitizer in ${sanitizers:-address thread}; do
     # These slow suites and further seeds run on one thread, and cannot race. QueryLanguageTests also needs a stack of 512 KB, of which
     # the sanitizer leaves too little.
     skipped+='|^LuaTests\.(Limit|Corpus|RandomProgram)|^EngineTests\.(Script|Compaction)|^QueryLanguageTests\.'
+    skipped+='|^(Structures|Document|Search|Vector)Tests\.|^TernTests\.(Rollback|RecordJSON|EpochRenewal)Tests'
+    # So do simulated clusters.
+    skipped+='|^CollectionTests\.(CommitQueue|ConcurrentInsert|Deploy|FinalVersion|MissingReceipt|Rollback|Serializability|SnapshotLinearizability)Tests'
+    skipped+='|^TernTests\.(SessionCache|RateLimiter|Leaderboard)Tests'
+    # Unoptimized and instrumented, a change feed needs six seconds for a megabyte, and these would exceed their time limits.
+    skipped+='|changes that have left the memory|a command of many parts'
     # The sanitizer instruments the thunks of key paths, so the names of computed fields cannot be found.
     skipped+='|^CollectionTests\.IndexIdentityTests|indexes can be of the program|computed fields can be named'
     export TERN_SEEDS=${TERN_SEEDS:-1-1}
