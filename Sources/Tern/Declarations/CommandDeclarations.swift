@@ -26,7 +26,7 @@ public protocol _CommandDeclarations: _MustBeString {
 }
 
 /// Rejects declarations of a command that have an unusable type.
-public protocol _CheckedCommandDeclarations: _CommandDeclarations, _CommandNearMisses
+public protocol _CheckedCommandDeclarations: _CommandDeclarations, _CommandNearMisses, _CommandFunctions
 where _Name: _MustBeString, _Summary: _MustBeString {}
 
 /// Named for the compiler's error message. Commands and jobs conform too, as an enum's `case name` counts as a static property of its type.
@@ -90,6 +90,28 @@ extension _CommandNearMisses {
   public var _instanceSummary: _InstanceSummary { get throws { throw NearMiss() } }
 }
 
+/// The results of functions that look like settings of a ``CustomCommand``. One protocol cannot have a function and a property of one name.
+public protocol _CommandFunctions {
+  /// The type of `name()`.
+  associatedtype _NameResult: _MustBeString = Never
+  /// The type of `keys()`.
+  associatedtype _KeysResult: _KeyList = [Never]
+
+  /// Never called.
+  @_disfavoredOverload static func name() throws -> _NameResult
+  /// Never called.
+  @_disfavoredOverload func keys() throws -> _KeysResult
+}
+
+extension _CommandFunctions {
+  /// A placeholder.
+  @_implements(_CommandFunctions,name())
+  public static func _nameFunction() throws -> _NameResult { throw NearMiss() }
+  /// A placeholder.
+  @_implements(_CommandFunctions,keys())
+  public func _keysFunction() throws -> _KeysResult { throw NearMiss() }
+}
+
 extension CustomCommand {
   static var nearMisses: [String] {
     let list: String = "an array of keys"
@@ -97,6 +119,8 @@ extension CustomCommand {
       NearMiss.warning(forTypeOf: "keys", _AnyKeys.self, of: self, expected: list, accepted: _StaticKeys.self),
       NearMiss.warning(forInstance: "name", _InstanceName.self, of: self),
       NearMiss.warning(forInstance: "summary", _InstanceSummary.self, of: self),
+      NearMiss.warning(forFunction: "name", _NameResult.self, of: self),
+      NearMiss.warning(forFunction: "keys", _KeysResult.Element.self, of: self),
     ]
     if _InstanceKeys.self != _Keys.self, !NearMiss.isField("keys", of: self) {
       warnings.append(NearMiss.warning(forTypeOf: "keys", _InstanceKeys.self, of: self, expected: list, accepted: _Keys.self))

@@ -21,6 +21,11 @@ package struct NearMiss: Error {
     return "\(owner).\(name) is not used as a setting, because it is not static"
   }
 
+  /// - Parameter found: the type of the function's result, or `Never`
+  package static func warning(forFunction name: String, _ found: Any.Type, of owner: Any.Type) -> String? {
+    found == Never.self ? nil : "\(owner).\(name)() is not used as a setting, because it is not a property"
+  }
+
   /// Whether the type stores data under that name. Decoding ends before the first value.
   static func isField(_ name: String, of owner: any Decodable.Type) -> Bool {
     do { _ = try owner.init(from: KeyProbe(name: name)) } catch { return (error as? KeyProbe.Answer)?.isKey ?? true }

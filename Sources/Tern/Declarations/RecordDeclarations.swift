@@ -12,7 +12,7 @@ public protocol _RecordDeclarations {
 }
 
 /// Rejects declarations of a record that have an unusable type.
-public protocol _CheckedRecordDeclarations: _RecordDeclarations, _RecordNearMisses where _CollectionName: _MustBeString {}
+public protocol _CheckedRecordDeclarations: _RecordDeclarations, _RecordNearMisses, _RecordFunctions where _CollectionName: _MustBeString {}
 
 /// A value that may hold indexes.
 public protocol _IndexList {}
@@ -84,6 +84,40 @@ extension _RecordNearMisses {
   public var _instanceIsEvictable: _InstanceIsEvictable { get throws { throw NearMiss() } }
 }
 
+/// The results of functions that look like settings of a ``Record``. One protocol cannot have a function and a property of one name.
+public protocol _RecordFunctions {
+  /// The type of `indexes()`.
+  associatedtype _IndexesResult: _IndexList = Never
+  /// The type of `collectionName()`.
+  associatedtype _CollectionNameResult: _MustBeString = Never
+  /// The type of `isEvictable()`.
+  associatedtype _IsEvictableResult: _MustBeBool = Never
+
+  /// Never called.
+  @_disfavoredOverload static func indexes() throws -> _IndexesResult
+  /// Never called.
+  @_disfavoredOverload static func collectionName() throws -> _CollectionNameResult
+  /// Never called.
+  @_disfavoredOverload static func isEvictable() throws -> _IsEvictableResult
+}
+
+/// Keeps functions with other results apart.
+public protocol _MustBeBool {}
+extension Bool: _MustBeBool {}
+extension Never: _IndexList, _MustBeBool, _MustBeString {}
+
+extension _RecordFunctions {
+  /// A placeholder.
+  @_implements(_RecordFunctions,indexes())
+  public static func _indexesFunction() throws -> _IndexesResult { throw NearMiss() }
+  /// A placeholder.
+  @_implements(_RecordFunctions,collectionName())
+  public static func _collectionNameFunction() throws -> _CollectionNameResult { throw NearMiss() }
+  /// A placeholder.
+  @_implements(_RecordFunctions,isEvictable())
+  public static func _isEvictableFunction() throws -> _IsEvictableResult { throw NearMiss() }
+}
+
 extension Record {
   /// Also finds a single index that hides the list of a protocol's extension.
   static var declaredIndexes: [RecordIndex<Self>] { otherwiseDeclaredIndexes ?? indexes }
@@ -93,6 +127,7 @@ extension Record {
     guard declaredIndexes.isEmpty else { return nil }
     var forms: [(text: String, type: Any.Type)] = [
       ("`indices`", _AnyIndices.self), ("`indexes` that are not static", _InstanceIndexes.self),
+      ("`indexes()` as a function", _IndexesResult.self),
     ]
     if _AnyIndexes.self != [RecordIndex<Self>].self, otherwiseDeclaredIndexes == nil {
       forms.append(("`indexes` of the type \(_AnyIndexes.self)", _AnyIndexes.self))
@@ -106,6 +141,8 @@ extension Record {
       NearMiss.warning(forTypeOf: "isEvictable", _AnyIsEvictable.self, of: self, expected: "a Bool", accepted: Bool.self),
       NearMiss.warning(forInstance: "collectionName", _InstanceCollectionName.self, of: self),
       NearMiss.warning(forInstance: "isEvictable", _InstanceIsEvictable.self, of: self),
+      NearMiss.warning(forFunction: "collectionName", _CollectionNameResult.self, of: self),
+      NearMiss.warning(forFunction: "isEvictable", _IsEvictableResult.self, of: self),
     ].compactMap { $0 }
   }
 }

@@ -20,7 +20,7 @@ public protocol _JobDeclarations: _MustBeString, _MustBeIntOrJobRetries, _MustBe
 }
 
 /// Rejects settings of a job that have an unusable type.
-public protocol _CheckedJobDeclarations: _JobDeclarations, _JobNearMisses
+public protocol _CheckedJobDeclarations: _JobDeclarations, _JobNearMisses, _JobFunctions
 where _Queue: _MustBeString, _Retries: _MustBeIntOrJobRetries, _Limit: _MustBeIntOrOptionalInt {}
 
 /// Named for the compiler's error message.
@@ -70,6 +70,37 @@ extension _JobNearMisses {
   public var _instanceLimit: _InstanceLimit { get throws { throw NearMiss() } }
 }
 
+/// The results of functions that look like settings of a ``Job``. One protocol cannot have a function and a property of one name.
+public protocol _JobFunctions {
+  /// The type of `queue()`.
+  associatedtype _QueueResult: _MustBeString = Never
+  /// The type of `retries()`.
+  associatedtype _RetriesResult: _MustBeIntOrJobRetries = Never
+  /// The type of `limit()`.
+  associatedtype _LimitResult: _MustBeIntOrOptionalInt = Never
+
+  /// Never called.
+  @_disfavoredOverload static func queue() throws -> _QueueResult
+  /// Never called.
+  @_disfavoredOverload static func retries() throws -> _RetriesResult
+  /// Never called.
+  @_disfavoredOverload static func limit() throws -> _LimitResult
+}
+
+extension Never: _MustBeIntOrJobRetries, _MustBeIntOrOptionalInt {}
+
+extension _JobFunctions {
+  /// A placeholder.
+  @_implements(_JobFunctions,queue())
+  public static func _queueFunction() throws -> _QueueResult { throw NearMiss() }
+  /// A placeholder.
+  @_implements(_JobFunctions,retries())
+  public static func _retriesFunction() throws -> _RetriesResult { throw NearMiss() }
+  /// A placeholder.
+  @_implements(_JobFunctions,limit())
+  public static func _limitFunction() throws -> _LimitResult { throw NearMiss() }
+}
+
 extension Job {
   // A number may hide a setting of a protocol's extension, which would then be the witness instead of the default.
   static var declaredLimit: Int? { limitDeclaredAsInt ?? limit }
@@ -77,6 +108,9 @@ extension Job {
 
   static var nearMisses: [String] {
     [
+      NearMiss.warning(forFunction: "queue", _QueueResult.self, of: self),
+      NearMiss.warning(forFunction: "retries", _RetriesResult.self, of: self),
+      NearMiss.warning(forFunction: "limit", _LimitResult.self, of: self),
       NearMiss.warning(forInstance: "queue", _InstanceQueue.self, of: self),
       NearMiss.warning(forInstance: "retries", _InstanceRetries.self, of: self),
       NearMiss.warning(forInstance: "limit", _InstanceLimit.self, of: self),

@@ -56,7 +56,11 @@ extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
       var id: Int, email: String
       static let indexes = Account.indexes
     }
-    for type: any Mailed.Type in [Latin.self, Instance.self, Tuple.self, Borrowed.self] {
+    struct Function: Mailed {
+      var id: Int, email: String
+      static func indexes() -> [RecordIndex<Self>] { [unique(\.email)] }
+    }
+    for type: any Mailed.Type in [Latin.self, Instance.self, Tuple.self, Borrowed.self, Function.self] {
       #expect(try await insertTwice(type).hasPrefix("configuration: \(type) has `ind"))
     }
   }
@@ -83,6 +87,29 @@ extension Idle { func run(_ db: borrowing Writer) -> Bool { true } }
     for _ in 0..<2 { _ = (node.collection(Page.self), Services(node).jobs(Send.self), node.register(Take.self, Give.self)) }
     let names = log.containing("because").map { $0.prefix { $0 != " " } }.joined(separator: " ")
     #expect(names == "Page.indexes Page.isEvictable Page.collectionName Send.queue Send.retries Send.limit Take.name Take.keys Give.keys")
+  }
+
+  @Test func `functions in place of settings are logged, and can still be called`() throws {
+    struct Page: Record {
+      var id: Int
+      static func collectionName() -> String { "pages" }
+      private static func isEvictable() -> Bool { true }
+    }
+    struct Send: Job {
+      static func queue() -> String { "mail" }
+      static func retries() -> Int { 1 }
+      static func limit() -> Int { retries() + 1 }
+    }
+    struct Take: Idle {
+      static func name() -> String { "SHOP.TAKE" }
+      func keys() -> [Bytes] { ["stock"] }
+    }
+    let log = LogLines()
+    let node = try Node(logger: log.logger)
+    _ = (node.collection(Page.self), Services(node).jobs(Send.self), node.register(Take.self))
+    let names = log.containing("because").map { $0.prefix { $0 != "(" } }.joined(separator: " ")
+    #expect(names == "Page.collectionName Page.isEvictable Send.queue Send.retries Send.limit Take.name Take.keys")
+    #expect(Send.limit() == 2 && Take().keys() == ["stock"])
   }
 
   @Test func `data with the names of settings compile, and are not reported`() async throws {
