@@ -133,7 +133,7 @@ check_crash() { Tests/Scripts/crash.sh 34 "$1"; }
 check_restore() { Tests/Processes/Faults/restore.py --tern "$server" --seed "$1"; }
 # The older release is built once, by its own scripts. TERN_OLDER_TICKETS names an existing build instead.
 check_versions() {
-  local release=929bcfcd
+  local release=c48d2730
   local folder=.build/older/$release
   local older=${TERN_OLDER_TICKETS:-$folder/.build/release/Tickets}
   if [ -z "${TERN_OLDER_TICKETS:-}" ] && [ ! -x "$older" ]; then
