@@ -110,7 +110,7 @@ check_collections() { in_halves collection_tests "$@"; }
 # The fixed seeds that Tests/run.sh leaves out, in two halves.
 other_seeds() {
   if [ "$1" = 0 ]; then
-    TERN_SEEDS=1-1 Tests/run.sh --no-parallel --filter 'a trial finds the mistakes'
+    TERN_SEEDS=1-1 Tests/run.sh --no-parallel --filter 'a trial finds the mistakes|SerializabilityTests.*the test finds'
   else
     TERN_SEEDS=2-9 Tests/run.sh --no-parallel --filter 'whatever crashes and is cut off' &&
       TERN_SEEDS=16-60 Tests/run.sh --filter 'random scripts get the replies'

@@ -13,7 +13,7 @@ import Testing
   }
 
   static func noise(_ count: Int, _ generator: inout SplitMix64) -> [UInt8] {
-    (0..<count).map { _ in UInt8.random(in: 0...255, using: &generator) }
+    (0...count / 8).map { _ in generator.next() }.withUnsafeBytes { Array(UnsafeRawBufferPointer(rebasing: $0[..<count])) }
   }
 
   static func expand(_ expander: LinkExpander, _ wire: [UInt8], pieces: Int) throws -> [UInt8] {

@@ -1,3 +1,4 @@
+import Foundation
 import Tern
 import TernTesting
 import TernWire
@@ -129,6 +130,7 @@ private struct Missing: Error {}
 
   @Test(
     .enabled(if: TransactionPlants.areCompiledIn),
+    .enabled(if: ProcessInfo.processInfo.environment["TERN_SEEDS"] != nil, "run by Tests/long.sh seeds"),
     arguments: TransactionPlants.Plant.allCases.filter { ![.skipsUnreadable, .expiresReceipts].contains($0) })
   func `the test finds a planted bug`(plant: TransactionPlants.Plant) async throws {
     let bookings = [.ignoresPhantoms, .ignoresRemovals, .trustsErrors].contains(plant) ? 100 : 0

@@ -1,3 +1,4 @@
+import Foundation
 import TernEngine
 import TernNode
 import TestSupport
@@ -58,22 +59,29 @@ final class TestHost {
     try await waitUntil("the purge") { server.host.withCore { $0.engine.usedBytes + $0.engine.sparedBytes } == 0 }
   }
 
+  /// Its period is a prime, so a misplaced buffer shows. Unoptimized code takes seconds to visit each byte, also in an array's `==`.
+  private func pattern(count: Int) -> [UInt8] {
+    var bytes = (0..<4099).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ $0 >> 8 &+ count) }
+    while bytes.count < count { bytes += bytes }
+    return Array(bytes[..<count])
+  }
+
   @Test func `a value of many reads arrives whole, and so does what follows it`() throws {
     let server = try TestHost()
     let client = try TestClient(port: server.port)
-    let value = [UInt8]((0..<9_000_000).map { UInt8(truncatingIfNeeded: $0 &* 31) })
+    let value = pattern(count: 9_000_000)
     try client.send(RESPCommand.encode([Array("SET".utf8), Array("big".utf8), value]) + RESPCommand.encode("STRLEN", "big"))
     #expect(try client.receive().text == "OK")
     #expect(try client.receive() == .integer(9_000_000))
     try client.send("GET", "big")
-    #expect(try client.receive().bytes == value)
+    #expect(try client.receive().bytes.map { Data($0) } == Data(value))
   }
 
   @Test(arguments: [20_000, 65_536, 300_000, 3_000_000])
   func `consecutive long values, split anywhere, keep their bytes`(count: Int) throws {
     let server = try TestHost()
     let client = try TestClient(port: server.port)
-    let values = (0..<6).map { n in [UInt8]((0..<count + n).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ n) }) }
+    let values = (0..<6).map { n in pattern(count: count + n) }
     var bytes: [UInt8] = []
     for (n, value) in values.enumerated() { bytes += RESPCommand.encode([Array("SET".utf8), Array("v\(n)".utf8), value]) }
     var at = 0
@@ -85,7 +93,7 @@ final class TestHost {
     for _ in values { #expect(try client.receive().text == "OK") }
     for (n, value) in values.enumerated() {
       try client.send("GET", "v\(n)")
-      #expect(try client.receive().bytes == value)
+      #expect(try client.receive().bytes.map { Data($0) } == Data(value))
     }
   }
 
@@ -109,7 +117,7 @@ final class TestHost {
     let server = try TestHost()
     server.host.limits.readingLooksMax = .max
     let client = try TestClient(port: server.port)
-    let value = [UInt8]((0..<10_000_000).map { UInt8(truncatingIfNeeded: $0 &* 31 &+ $0 >> 8) })
+    let value = pattern(count: 10_000_000)
     try client.send(RESPCommand.encode([Array("SET".utf8), Array("big".utf8), value]))
     #expect(try client.receive().text == "OK")
     let count = 20
@@ -124,7 +132,7 @@ final class TestHost {
     #expect(memory > 0 && memory < 5 * value.count, "\(line)")
     #expect(try other.command("PUBLISH", "news", "early") == .integer(0), "not subscribed yet")
     for i in 0..<count {
-      #expect(try client.receive().bytes == value)
+      #expect(try client.receive().bytes.map { Data($0) } == Data(value))
       #expect(try client.receive().text == "\(i)")
     }
     #expect(try client.receive().elements?.first?.text == "subscribe")

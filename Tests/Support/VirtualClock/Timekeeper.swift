@@ -48,10 +48,11 @@ final class Timekeeper: Sendable {
       return awakeThreads() == 1 && contextSwitches() == switches
     }
 
+    /// Leaves out preemptions. A preempted thread stays awake, and on a busy machine this thread's own would stop the time.
     private static func contextSwitches() -> Int {
       var usage: rusage = rusage()
       getrusage(RUSAGE_SELF.rawValue, &usage)
-      return usage.ru_nvcsw + usage.ru_nivcsw
+      return usage.ru_nvcsw
     }
 
     /// Includes the caller.

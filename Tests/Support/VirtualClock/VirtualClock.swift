@@ -32,14 +32,14 @@ package struct VirtualClock: Sendable {
 
   package func sleep(for duration: Duration) async throws { try await tasks.sleep(for: duration) }
 
-  /// Checks the condition every 10 ms.
+  /// Checks the condition every 10 ms, and after two seconds at 0.5 % of the time waited, since each step of the clock is costly.
   ///
   /// - Throws: `Timeout`, and errors of the condition
   package func wait(for what: String, within limit: Duration = .seconds(120), until condition: () async throws -> Bool) async throws {
-    let end: Duration = now + limit
+    let began: Duration = now
     while try await !condition() {
-      guard now < end else { throw Timeout(description: "waited \(limit) of virtual time for \(what)") }
-      try await sleep(for: .milliseconds(10))
+      guard now < began + limit else { throw Timeout(description: "waited \(limit) of virtual time for \(what)") }
+      try await sleep(for: max(.milliseconds(10), (now - began) / 200))
     }
   }
 
