@@ -88,7 +88,9 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   /// Returns false if the value was invalidated or removed during its computation. An error is not stored, but can be outdated too.
   private func store(_ result: Result<Value, any Error>, for read: ReadCache, versions: [Int], _ fence: Fence) async throws -> Bool {
     guard case .success(let value) = result else {
-      guard (try? await services.run(read))?.versions == versions else { return false }
+      guard (try? await services.run(read))?.versions.elementsEqual(versions, by: { max(0, $0) == max(0, $1) }) == true else {
+        return false
+      }
       let lock: Bytes? = try? await services.store.withCurrent { try await $0.string(at: LockKeys.held(fence.lock)) }
       return lock.flatMap { LockRecord($0) }?.token == fence.token
     }

@@ -53,6 +53,7 @@ package struct ReadCache: AssumingCommand {
 
   package struct Answer: Codable, Hashable, Sendable {
     package var entry: CacheEntry?
+    /// A tag without an invalidation has the negated time of this read, since one may come and expire before the value is stored.
     package var versions: [Int]
     package var now: Int
   }
@@ -61,9 +62,8 @@ package struct ReadCache: AssumingCommand {
 
   package func run(_ db: borrowing Writer) throws -> Answer {
     let keys = CacheKeys(cache)
-    return Answer(
-      entry: try db.cacheEntry(keys, key), versions: try tags.map { try db.get(keys.tag($0), as: Int.self) ?? 0 },
-      now: Int(db.unixMilliseconds))
+    let now = Int(db.unixMilliseconds)
+    return Answer(entry: try db.cacheEntry(keys, key), versions: try tags.map { try db.get(keys.tag($0), as: Int.self) ?? -now }, now: now)
   }
 }
 
@@ -100,15 +100,17 @@ package struct FillCache: AssumingCommand {
   package func run(_ db: borrowing Writer) throws -> Bool {
     let keys = CacheKeys(cache)
     guard try db.lockRecord(LockKeys.held(fence.lock))?.token == fence.token, tags.count == versions.count else { return false }
-    for (tag, version) in zip(tags, versions) where try db.get(keys.tag(tag), as: Int.self) ?? 0 != version { return false }
     let lifetime: Int = lifetime.clampedAsMilliseconds
+    let now = Int(db.unixMilliseconds)
+    guard !versions.contains(where: { $0 < 0 && now + $0 >= 2 * lifetime + InvalidateTag.marginMilliseconds }) else { return false }
+    let numbers: [Int] = versions.map { max(0, $0) }
+    for (tag, version) in zip(tags, numbers) where try db.get(keys.tag(tag), as: Int.self) ?? 0 != version { return false }
     let name = keys.value(key)
     db.delete(name)
     try db.hset(name, field: "value", value: value)
-    try db.hset(name, field: "refresh", value: Int(db.unixMilliseconds) + lifetime - early.clampedAsMilliseconds)
-    if !tags.isEmpty { try db.hset(name, field: "tags", value: zip(tags, versions).map { "\($1):\($0)" }.joined(separator: " ")) }
+    try db.hset(name, field: "refresh", value: now + lifetime - early.clampedAsMilliseconds)
+    if !tags.isEmpty { try db.hset(name, field: "tags", value: zip(tags, numbers).map { "\($1):\($0)" }.joined(separator: " ")) }
     db.expire(name, in: .milliseconds(lifetime))
-    let now = Int(db.unixMilliseconds)
     if !tags.isEmpty, try db.get(keys.horizon, as: Int.self) ?? 0 < now + lifetime {
       // Twice the lifetime, so that few fills have to write it.
       try db.set(keys.horizon, now + 2 * lifetime, expiresIn: .milliseconds(max(1, 2 * lifetime)))
@@ -140,6 +142,8 @@ package struct EmptyCache: AssumingCommand, RunsWhenMemoryIsFull {
 /// Invalidates all values with a tag. O(1).
 package struct InvalidateTag: AssumingCommand, RunsWhenMemoryIsFull {
   package static let name = "CACHE.INVALIDATE"
+  /// An invalidation is kept this much longer than two lifetimes.
+  static let marginMilliseconds: Int = 60_000
   package var cache: Bytes
   /// As `ModuleKeys/inner(_:)` writes it.
   package var tag: String
@@ -159,7 +163,7 @@ package struct InvalidateTag: AssumingCommand, RunsWhenMemoryIsFull {
     let horizon: Int = try db.get(CacheKeys(cache).horizon, as: Int.self) ?? 0
     let longest: Int = max(2 * lifetime.clampedAsMilliseconds, horizon.clampedAsMilliseconds - Int(db.unixMilliseconds))
     // By the time this expires, all values that were computed before it have expired.
-    try db.set(CacheKeys(cache).tag(tag), number, expiresIn: .milliseconds(longest + 60_000))
+    try db.set(CacheKeys(cache).tag(tag), number, expiresIn: .milliseconds(longest + Self.marginMilliseconds))
     return number
   }
 }

@@ -45,6 +45,19 @@ import VirtualClock
     #expect(try await cache.value(for: "k", tags: ["t"]) { 2 } == 2)
   }
 
+  @Test func `a computation that outlasts its invalidation is not stored`() async throws {
+    let node = try clock.startNode()
+    defer { node.stop() }
+    let cache = Services(node).cache("c", of: Int.self, lifetime: .seconds(60))
+    let first = try await cache.value(for: "k", tags: ["t"]) {
+      try await cache.invalidate(tag: "t")
+      clock.moveWallClock(by: .seconds(720))
+      return 1
+    }
+    #expect(first == 1)
+    #expect(try await cache.value(for: "k", tags: ["t"]) { 2 } == 2)
+  }
+
   @Test func `an invalidation is not evicted`() async throws {
     let node = try clock.startNode(Node.Configuration(text: "maxmemory 4mb\nmaxmemory-policy volatile-ttl"))
     defer { node.stop() }
