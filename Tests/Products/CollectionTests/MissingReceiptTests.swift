@@ -188,4 +188,17 @@ private let days: Duration = .seconds(3 * 86_400)
     }
     #expect(try scene.count == 1)
   }
+
+  @Test(arguments: [false, true]) func `a call just after its instance's clock was set back runs once`(onLeader: Bool) async throws {
+    let scene = try Scene()
+    let caller = onLeader ? scene.leader : scene.followers[0]
+    try scene.cluster.moveClock(of: caller.name, by: .zero - days)
+    try await caller.transaction(once: "a") { try $0.increment("count") }
+    scene.cluster.advance(by: .seconds(2))
+    try scene.cluster.crash(caller.name)
+    scene.cluster.advance(by: .seconds(10))
+    let repeated = try? await scene.followers[1].transaction(once: "a") { try $0.increment("count") }
+    #expect(repeated == (onLeader ? nil : 1))
+    #expect(try scene.count == 1)
+  }
 }

@@ -7,13 +7,14 @@ internal import TernNode
 /// ids must still work. This table tells them apart.
 struct RecentOnceIDs {
   private struct Use {
-    /// The steady time at which the record's lifetime ends.
+    /// The steady times at which the record's lifetime begins and ends.
+    let start: Int64
     let end: Int64
     /// `ClockSteps.total` when the record was written.
     let steps: Int64
   }
 
-  /// Bounds the memory at about 3 MB.
+  /// Bounds the memory at about 4 MB.
   private static let generationCount: Int = 48_000
 
   private var clock: ClockSteps = ClockSteps()
@@ -29,7 +30,9 @@ struct RecentOnceIDs {
   mutating func checkAbsence(of key: Bytes, database: Int, on core: NodeCore) throws(TernError) {
     let (name, now): (Int, Int64) = (key.stableHash &+ database, core.steadyTime)
     clock.observe(core, steadyTime: now)
-    guard let use: Use = uses.newer[name] ?? uses.older[name], now < use.end, clock.total &- use.steps >= use.end - now else { return }
+    guard let use: Use = uses.newer[name] ?? uses.older[name] else { return }
+    let remaining: Int64 = use.end &+ clock.unseenStepBack(at: use.start, total: use.steps) &- now
+    guard remaining > 0, clock.total &- use.steps >= remaining else { return }
     throw TernError(line: "UNCERTAIN the clock was set forward, so '\(key)' has expired early; an earlier call may have been applied")
   }
 
@@ -37,6 +40,6 @@ struct RecentOnceIDs {
   mutating func note(_ key: Bytes, database: Int, milliseconds: Int64, on core: NodeCore) {
     clock.observe(core, steadyTime: core.steadyTime)
     if uses.newer.count >= Self.generationCount { uses = ([:], uses.newer) }
-    uses.newer[key.stableHash &+ database] = Use(end: core.steadyTime &+ milliseconds, steps: clock.total)
+    uses.newer[key.stableHash &+ database] = Use(start: core.steadyTime, end: core.steadyTime &+ milliseconds, steps: clock.total)
   }
 }

@@ -107,8 +107,9 @@ final class Referee {
     if let verdict: Verdict = obstacle(to: entry, as: name, in: db.reader) { return verdict }
     turns.leave(name)
     guard case .effects = entry.work else { return .applied(try run(entry, commands, in: db)) }
+    let now: Int64 = db.unixMilliseconds
     let reply: [UInt8] = try Rehearsal.replay(in: core.engine, at: entry.footprint.rehearsal?.time ?? .max) {
-      try apply(entry, commands, in: db)
+      try apply(entry, commands, in: db, now: now)
     }
     for use in entry.ids { sequences.keep(use, in: db) }
     return .applied(reply)
@@ -200,7 +201,8 @@ final class Referee {
     }
   }
 
-  private func apply(_ entry: CommitEntry, _ commands: NestedCommands, in db: borrowing Writer) throws -> [UInt8] {
+  /// - Parameter now: the leader's time of day, while `db` has that of the rehearsal
+  private func apply(_ entry: CommitEntry, _ commands: NestedCommands, in db: borrowing Writer, now: Int64) throws -> [UInt8] {
     try entry.commands.withUnsafeBytes { bytes in
       let growth: GrowthGuard? = GrowthGuard(core.engine)
       var reply: [UInt8] = []
@@ -208,7 +210,9 @@ final class Referee {
         var deleted: [RecordAddress] = []
         try forEach(bytes) {
           let record: UnsafeMutablePointer<CommandRecord> = try commands.check(scan.arguments, isEffect: true)
-          if scan.arguments.count == 5, record.pointee.fullName == "set" { try admitOnceRecord(scan.arguments, of: entry, in: db.database) }
+          if scan.arguments.count == 5, record.pointee.fullName == "set", try storeOnceRecord(scan.arguments, of: entry, in: db, now: now) {
+            return
+          }
           if commands.session.databaseIndex == 0, record.pointee.fullName == "set" {
             try references.check(set: scan.arguments, in: db.database)
             try checkUnique(scan.arguments, for: entry)
@@ -233,13 +237,19 @@ final class Referee {
   }
 
   /// For `SET key value PXAT time`. The first call with that id may have come from another instance.
-  private func admitOnceRecord(_ set: [ArgumentView], of entry: CommitEntry, in database: TernEngine.Database) throws {
+  ///
+  /// - Returns: true if the sender's clock is behind, so that the record was stored here, for its full lifetime
+  private func storeOnceRecord(_ set: [ArgumentView], of entry: CommitEntry, in db: borrowing Writer, now: Int64) throws -> Bool {
+    let database: TernEngine.Database = db.database
     guard set[1].buffer.starts(with: OnceRecord.prefix.utf8), let expiry: Int64 = Decimal.parse(set[4].buffer),
       let time: Int64 = entry.footprint.rehearsal?.time, case let key = Bytes(keyspaceBytes: set[1].buffer), database.peek(key) == nil
-    else { return }
+    else { return false }
     let memory: CommitMemory = CommitMemory.of(core)
     try memory.onceIDs.checkAbsence(of: key, database: database.index, on: core)
     memory.onceIDs.note(key, database: database.index, milliseconds: expiry &- time, on: core)
+    guard now &- time > ClockSteps.millisecondsMin else { return false }
+    try db.set(key, Bytes(keyspaceBytes: set[2].buffer), expiresIn: .milliseconds(expiry &- time &+ now &- db.unixMilliseconds))
+    return true
   }
 
   /// The unique indexes of the leader also hold for a sender that lacks them.
