@@ -205,6 +205,7 @@ let testTargets: [Target] = [
   program("tern-backup-trials", "Tests/Simulate/BackupRun", "TernBackup BackupTrials"),
   program("tern-service-trials", "Tests/Simulate/ServiceRun", "ServiceTrials"),
   program("tern-member", "Tests/Processes/Member", "Tern Logging ServiceLifecycle UnixSignals"),
+  program("tern-worker", "Tests/Processes/Worker", "Tern TernServices Logging ServiceLifecycle UnixSignals"),
   program("NextShop", "Tests/Processes/NextShop", "Tern TernServices TernHummingbird Hummingbird Logging ServiceLifecycle"),
 ]
 

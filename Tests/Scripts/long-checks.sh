@@ -15,6 +15,7 @@ services      short    tests     1        10      1       any
 collections   short    tests     2        4       1       any
 places        short    tests     1        2       1       any
 rounds        short    tests     2        1       1       any
+program       short    tests     3        1       1       any
 seeds         short    tests     3        0       1       any
 compile62     short    none      5        0       1       root
 plants        release  tests     15       1       1       any
@@ -129,6 +130,7 @@ check_rounds() {
   need_packages redis-server redis-sentinel iproute2 && need_python_client .build/python &&
     "$python" Tests/Processes/Faults/rounds.py --tern "$server" --seed "$1" --modes quorum,swift --rounds 5
 }
+check_program() { Tests/Processes/Faults/program.py --worker .build/release/tern-worker --seed "$1"; }
 check_crash() { Tests/Scripts/crash.sh 34 "$1"; }
 check_restore() { Tests/Processes/Faults/restore.py --tern "$server" --seed "$1"; }
 # The older release is built once, by its own scripts. TERN_OLDER_TICKETS names an existing build instead.
