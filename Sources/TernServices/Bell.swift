@@ -20,10 +20,7 @@ final class Bell: Sendable {
 
   /// Returns when the bell rings, if it has rung since the last call, or after `limit`.
   func wait(for limit: Duration, on clock: TaskClock) async {
-    let timer = Task { [self] in
-      guard (try? await clock.sleep(for: limit)) != nil else { return }
-      ring()
-    }
+    let timer: TaskClock.Timer = clock.schedule(after: limit) { self.ring() }
     await withCheckedContinuation { continuation in
       let isRung = state.withLock { state -> Bool in
         if !state.isRung { state.waiter = continuation }

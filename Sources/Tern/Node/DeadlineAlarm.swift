@@ -1,11 +1,11 @@
 internal import Synchronization
 internal import TernDrivers
 
-/// Wakes the owner of waiting calls at their earliest deadline. It uses a task, because a long script holds up the main loop and its timers.
+/// Wakes the owner of waiting calls at their earliest deadline. It needs neither the main loop nor the program's pool.
 ///
 /// Most calls end long before their deadline, so they share one sleep and do not cancel it. Times are steady milliseconds.
 final class DeadlineAlarm: Sendable {
-  /// The task keeps the node alive, so it does not sleep for longer.
+  /// The timer keeps the node alive, so it does not sleep for longer.
   private static let sleepMax: Int64 = 250
 
   private let clock: HostClock
@@ -24,9 +24,8 @@ final class DeadlineAlarm: Sendable {
 
   private func start(until time: Int64, _ ring: @escaping @Sendable () -> Void) {
     guard time < due.min(time, ordering: .sequentiallyConsistent).oldValue else { return }
-    Task.detached { [self] in
-      try? await TaskClock(clock).sleep(for: .milliseconds(max(0, time - now)))
-      if due.compareExchange(expected: time, desired: .max, ordering: .sequentiallyConsistent).exchanged { ring() }
+    TaskClock(clock).schedule(after: .milliseconds(max(0, time - now))) { [self] in
+      if due.compareExchange(expected: time, desired: .max, ordering: .sequentiallyConsistent).exchanged { OwnThreads.shared.run(ring) }
     }
   }
 }

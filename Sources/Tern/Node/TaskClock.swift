@@ -18,13 +18,23 @@ package struct TaskClock: Sendable {
   /// The end of a time limit, which may be negative or huge.
   func after(_ limit: Duration) -> ContinuousClock.Instant { now + max(.zero, min(limit, .longest)) }
 
+  /// A call that waits for its time.
+  package struct Timer: Sendable { package let cancel: @Sendable () -> Void }
+
+  /// - Parameter body: runs on the thread of all timers, so it must not block, take a node's lock or call the program
+  @discardableResult
+  package func schedule(after duration: Duration, _ body: @escaping @Sendable () -> Void) -> Timer {
+    Timer(cancel: OwnTimer(on: HostClock(virtual), nanoseconds: max(.zero, min(duration, .longest)).wholeNanoseconds, body).cancel)
+  }
+
+  /// A task on `OwnThreads` wakes up without the program's pool.
+  ///
   /// - Throws: `CancellationError`
   package func sleep(for duration: Duration) async throws {
-    guard let virtual else { return try await Task.sleep(for: duration) }
+    guard virtual != nil || OwnThreads.isCurrent else { return try await Task.sleep(for: duration) }
     let (ringing, bell) = AsyncStream<Void>.makeStream()
-    let due: Int64 = virtual.nanoseconds + max(.zero, min(duration, .longest)).wholeNanoseconds
-    let alarm: VirtualTime.Alarm = virtual.setAlarm(atNanoseconds: due) { bell.finish() }
-    defer { virtual.cancel(alarm) }
+    let timer: Timer = schedule(after: duration) { bell.finish() }
+    defer { timer.cancel() }
     // Cancellation also ends the stream.
     for await _ in ringing {}
     try Task.checkCancellation()

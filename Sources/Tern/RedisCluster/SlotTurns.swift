@@ -20,9 +20,7 @@ final class SlotTurns: Sendable {
       return true
     }
     guard !isFree else { return }
-    let timer: Task<Void, Never> = Task {
-      if (try? await clock.sleep(for: min(limit, .longest))) != nil { withdraw(waiter, from: slot) }
-    }
+    let timer: TaskClock.Timer = clock.schedule(after: limit) { OwnThreads.shared.run { self.withdraw(waiter, from: slot) } }
     defer { timer.cancel() }
     let hasTurn: Bool = await withTaskCancellationHandler {
       await withCheckedContinuation { waiter.resume($0) }
