@@ -35,7 +35,7 @@ final class Successor: Sendable {
     node.host.withCore { core in
       core.program.onSwitch = { [self] engine in
         for case let set as IndexSet in engine.derived.followers { set.watches.noteAll() }
-        Task { self.watchForSubscriptions() }
+        OwnThreads.shared.run { self.watchForSubscriptions() }
       }
     }
   }
@@ -50,6 +50,11 @@ final class Successor: Sendable {
   ///   - leader: one that does not follow a switch
   ///   - wasOpen: what the caller has seen. If that has changed, another task has just asked.
   func review(_ leader: Leader, wasOpen: Bool = false) async throws {
+    // Renewals of leases may wait for this turn.
+    try await withTaskExecutorPreference(OwnThreads.shared) { try await reviewInTurn(leader, wasOpen: wasOpen) }
+  }
+
+  private func reviewInTurn(_ leader: Leader, wasOpen: Bool) async throws {
     try await turns.begin(0, within: leader.limit, on: leader.node.clock)
     defer { turns.end(0) }
     guard wasOpen == (cluster != nil) else { return }
@@ -98,7 +103,7 @@ final class Successor: Sendable {
   /// Runs as long as the client is open, or subscriptions wait for it.
   private func watch(_ node: Node) {
     guard state.withLock({ !exchange(&$0.isWatching, with: true) }) else { return }
-    Task { [weak node, clock = node.clock] in
+    OwnThreads.start { [weak node, clock = node.clock] in
       while await look(at: node) { try? await clock.sleep(for: .milliseconds(20)) }
     }
   }

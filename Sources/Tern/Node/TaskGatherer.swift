@@ -4,7 +4,8 @@ internal import TernDrivers
 /// Resumes the program's tasks in groups, and passes their next requests to the main loop together. Reads and writes then share a wake-up
 /// and a packet.
 ///
-/// It works in a task of its own. That runs after the tasks that are ready, so a request waits for those, and never for a timer.
+/// It works in a task of its own. That runs after the tasks that are ready, so a request waits for those, and never for a timer. If
+/// the pool keeps that task waiting, Tern's own threads do its work.
 final class TaskGatherer: Sendable {
   typealias Work = @Sendable () -> Void
 
@@ -12,7 +13,12 @@ final class TaskGatherer: Sendable {
     var resumptions: [Work] = []
     var requests: [Work] = []
     var isRunning: Bool = false
+    /// Counts the task's starts and rounds.
+    var progress: Int = 0
+    var isWatched: Bool = false
   }
+
+  private static let stallLimit: Duration = .milliseconds(5)
 
   private let host: NodeHost
   private let state: Mutex<State> = Mutex(State())
@@ -34,11 +40,13 @@ final class TaskGatherer: Sendable {
   var isGathering: Bool { state.withLock { $0.isRunning } }
 
   private func add(_ change: (inout State) -> Void) {
-    let wasRunning: Bool = state.withLock { state in
+    let (wasRunning, unwatched): (Bool, Int?) = state.withLock { state in
       change(&state)
-      return exchange(&state.isRunning, with: true)
+      if !state.isRunning { state.progress &+= 1 }
+      return (exchange(&state.isRunning, with: true), exchange(&state.isWatched, with: true) ? nil : state.progress)
     }
     if !wasRunning { Task.detached(priority: TaskPriority(rawValue: priority.load(ordering: .relaxed))) { await self.run() } }
+    if let unwatched { watch(from: unwatched) }
   }
 
   private func run() async {
@@ -50,14 +58,35 @@ final class TaskGatherer: Sendable {
       let requests: [Work] = state.withLock { state in
         goesOn = !state.resumptions.isEmpty
         state.isRunning = goesOn
+        state.progress &+= 1
         return exchange(&state.requests, with: [])
       }
-      if !requests.isEmpty {
-        host.onMainLoop { [host] in
-          host.effects.postponed { for request in requests { request() } }
-          host.logAdvanced()
-        }
-      }
+      send(requests)
     }
+  }
+
+  private func send(_ requests: [Work]) {
+    guard !requests.isEmpty else { return }
+    host.onMainLoop { [host] in
+      host.effects.postponed { for request in requests { request() } }
+      host.logAdvanced()
+    }
+  }
+
+  private func watch(from progress: Int) {
+    TaskClock(host.clock).schedule(after: Self.stallLimit) { [self] in
+      let present: Int? = state.withLock { state in
+        state.isWatched = !state.resumptions.isEmpty || !state.requests.isEmpty
+        return state.isWatched ? state.progress : nil
+      }
+      guard let present else { return }
+      if present == progress { OwnThreads.shared.run { self.takeOver() } }
+      watch(from: present)
+    }
+  }
+
+  private func takeOver() {
+    for resume in state.withLock({ exchange(&$0.resumptions, with: []) }) { resume() }
+    send(state.withLock { exchange(&$0.requests, with: []) })
   }
 }

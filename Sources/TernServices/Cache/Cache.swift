@@ -65,7 +65,7 @@ public struct Cache<Value: Codable & Sendable>: Sendable {
   ) async throws -> Outcome? {
     let read = ReadCache(cache: name, key: key, tags: tags.map { ModuleKeys.inner(Bytes($0)) })
     do {
-      return try await services.withLock(keys.lock(key), lease: Self.lease, waiting: waits ? nil : .zero) { fence in
+      return try await services.whileLocked(keys.lock(key), Self.lease, waits ? nil : .zero, reportsRemoval: false) { fence in
         let beforeRead: Int = flights.lastTicket
         let state: ReadCache.Answer = try await services.run(read)
         if let entry = state.entry, state.now < entry.refresh,

@@ -10,36 +10,18 @@ public struct Leadership: Service {
 
   /// Runs the task whenever this instance leads, until the service is shut down or cancelled.
   public func run() async throws {
-    await cancelWhenGracefulShutdown {
-      while !Task.isCancelled { await term() }
-    }
+    await cancelWhenGracefulShutdown { await LeadershipRun(self).run() }
   }
 
-  private func term() async {
-    let isAtHome = services.isLeadingNode
-    // The cluster's leader goes first, as it has the data: it waits for the lock, and the others only check from time to time.
-    if !isAtHome, (try? await services.clock.sleep(for: min(lease, .seconds(2)))) == nil { return }
-    do {
-      try await services.withLock(name, lease: lease, waiting: isAtHome ? .seconds(1) : .zero) { fence in
-        guard isAtHome else { return try await body(fence) }
-        // The task follows the leadership of the cluster.
-        try await withThrowingTaskGroup(of: Void.self) { group in
-          group.addTask { try await body(fence) }
-          group.addTask {
-            while services.isLeadingNode { try await services.clock.sleep(for: .milliseconds(100)) }
-          }
-          defer { group.cancelAll() }
-          try await group.next()
-        }
-      }
-    } catch let error as TernError where error.code == .locked {
-      return
-    } catch is CancellationError {
-    } catch {
-      services.warn("the task '\(name)' ended: \(error)", "leadership", name)
-    }
-    // A task that ends immediately must not restart in a tight loop.
-    try? await services.clock.sleep(for: .seconds(1))
+  /// Lets the task start again after it was stopped for crashing its instances, or while it waits for a cluster that can lose one. Any
+  /// instance may call this. The task then counts as innocent.
+  ///
+  /// - Returns: false if the task was neither stopped nor waiting.
+  /// - Throws: errors of `node.leader`.
+  @discardableResult
+  public func resume() async throws -> Bool {
+    guard let record: LockRecord = try await services.holder(of: name), Suspicion(owner: record.owner).isParked else { return false }
+    return try await services.run(FreeLock(lock: name, owner: record.owner))
   }
 }
 
@@ -54,13 +36,16 @@ extension Services {
   ///
   /// The instance whose node leads the cluster is preferred. If it ceases to lead, the task ends there, and starts where the next leader is.
   ///
+  /// If its instance dies, the task may be the cause. It then runs only while the cluster can lose another instance, and is stopped if it keeps
+  /// dying: see ``Leadership/resume()``.
+  ///
   /// - Parameters:
   ///   - name: any bytes. It is also the name of a lock, see ``withLock(_:lease:waiting:_:)``.
   ///   - lease: how long it takes until another instance notices that this one has died.
   public func leading(
     _ name: some KeyspaceBytes, lease: Duration = .seconds(15), _ body: @escaping @Sendable (Fence) async throws -> Void
   ) -> Leadership {
-    Leadership(services: self, name: Bytes(name), lease: lease, body: body)
+    Leadership(services: self, name: Bytes(name), lease: lease.clampedAsLease, body: body)
   }
 
   /// Whether this instance's node is the cluster's leader. A follower of a server elsewhere never is.

@@ -1,4 +1,3 @@
-internal import Synchronization
 public import Tern
 
 extension Services {
@@ -6,6 +5,9 @@ extension Services {
   ///
   /// The lock is renewed while `body` runs. If that fails for a whole `lease`, the task of `body` is cancelled, and others can take the
   /// lock a quarter of a lease later. Clock jumps do not matter. ``Fence`` protects against late writes of a suspended process.
+  ///
+  /// Tern's own threads renew and cancel, so `body` may compute or block. They stop renewing when Swift's pool has had no free thread for ten
+  /// minutes.
   ///
   /// - Parameters:
   ///   - name: any bytes.
@@ -22,34 +24,81 @@ extension Services {
     return try await BorrowedBody.lend(body, on: #isolation) { body in try await whileLocked(lock, lease, limit, body) }
   }
 
-  /// Runs outside the caller's actor, so that a busy actor delays neither the renewals nor the cancellation of `body`.
+  /// - Parameter reportsRemoval: also throws `lockLost` if the lock was deleted after its last renewal
   @concurrent
-  private func whileLocked<Value: Sendable>(
-    _ lock: Bytes, _ lease: Duration, _ limit: Duration?, _ body: @escaping @Sendable (Fence) async throws -> Value
+  func whileLocked<Value: Sendable>(
+    _ lock: Bytes, _ lease: Duration, _ limit: Duration?, reportsRemoval: Bool = true,
+    _ body: @escaping @Sendable (Fence) async throws -> Value
   ) async throws -> Value {
-    let lease = min(max(lease, .milliseconds(100)), .seconds(3600))
-    let held = try await take(lock, lease, limit)
-    figures.locksTaken.add()
-    let outcome = await hold(held, body)
-    if case .failure(let error as TernError) = outcome, error.code == .lockLost { figures.locksLost.add() }
-    // In a task of its own, which also works if this one was cancelled.
-    await Task { [self] in await release(held.fence.lock, owner: held.owner, lease: lease) }.value
-    return try outcome.get()
+    let held: HeldLock = try await take(lock, lease.clampedAsLease, limit)
+    return try await held.run(body) { await release(lock, owner: held.owner, lease: held.lease) || !reportsRemoval }
   }
 
   /// Repeats a request that a broken connection or a mirror's return has cut off. Otherwise others would wait for the end of the lease.
-  private func release(_ lock: Bytes, owner: Bytes, lease: Duration) async {
+  ///
+  /// - Returns: false if it is certain that the owner did not have the lock
+  @discardableResult
+  func release(_ lock: Bytes, owner: Bytes, lease: Duration) async -> Bool {
     let end: Duration = clock.uptime + lease
-    for _ in 0..<3 {
+    for attempt in 0..<3 {
       do {
-        _ = try await run(FreeLock(lock: lock, owner: owner))
-        return
+        return try await run(FreeLock(lock: lock, owner: owner)) || attempt > 0
       } catch {
-        guard (error as? TernError)?.isOutcomeUnknown == true, clock.uptime < end else { return }
+        guard (error as? TernError)?.isOutcomeUnknown == true, clock.uptime < end else { break }
       }
+    }
+    return true
+  }
+
+  /// Admits code that is suspected of crashing its process: one suspect at a time in the cluster, until the result is released.
+  ///
+  /// - Returns: nil while the cluster needs this instance
+  /// - Throws: `locked` during the trial of another suspect
+  func beginTrial() async throws -> HeldLock? {
+    guard try await !store.isInstanceNeeded() else { return nil }
+    let held: HeldLock = try await take("tern:suspects", .seconds(10), .zero)
+    if try await !store.isInstanceNeeded() { return held }
+    await held.release()
+    return nil
+  }
+
+  /// The committed state of a lock. A mark that a failover can undo might return later, and would then seem older than it is.
+  func holder(of lock: Bytes) async throws -> LockRecord? {
+    try await store.keyspace.get(LockKeys.held(lock), as: Bytes.self).flatMap { LockRecord($0) }
+  }
+
+  enum LockAttempt: Sendable {
+    case taken(HeldLock)
+    case refused(LockState)
+  }
+
+  /// Runs on Tern's own threads, so that the renewals begin even if the pool has become busy meanwhile.
+  func attempt(_ request: TakeLock) async throws -> LockAttempt {
+    try await withTaskExecutorPreference(OwnThreads.shared) {
+      var began: Duration = clock.uptime
+      var state: LockState = try await run(request)
+      // A failover has used up much of the lease. Asking again renews it.
+      if state.isYours, clock.uptime - began > .milliseconds(request.lease / 2) {
+        began = clock.uptime
+        state = try await run(request)
+      }
+      guard state.isYours else { return .refused(state) }
+      leases.forget(request.lock)
+      figures.locksTaken.add()
+      return .taken(HeldLock(request, token: state.mark.token, began: began, self))
     }
   }
 
+  /// Only reads while another holds the lock, since even a refused command can leave a receipt in the log.
+  private func attemptUnlessHeld(_ request: TakeLock) async throws -> LockAttempt {
+    guard request.abandoned == nil, try await store.hasLocally(LockKeys.held(request.lock)),
+      let record: LockRecord = try await holder(of: request.lock), record.owner != request.owner
+    else { return try await attempt(request) }
+    return .refused(LockState(isYours: false, mark: record.mark, lease: record.lease))
+  }
+
+  /// Waits in the program's pool, so that a task that cannot run does not ask for the lock.
+  ///
   /// - Throws: `locked`.
   private func take(_ lock: Bytes, _ lease: Duration, _ limit: Duration?) async throws -> HeldLock {
     var request = TakeLock(lock: lock, owner: Names.unique(), lease: Int(lease.wholeMilliseconds))
@@ -57,38 +106,35 @@ extension Services {
     var isUnknown = false
     do {
       while true {
-        let began = clock.uptime
         let state: LockState
         do {
-          state = try await run(request)
+          switch try await attemptUnlessHeld(request) {
+          case .taken(let held):
+            if request.abandoned != nil { figures.locksAbandoned.add() }
+            return held
+          case .refused(let found): state = found
+          }
         } catch let error as TernError where error.isOutcomeUnknown && !Task.isCancelled {
           // The same owner may ask again.
           isUnknown = true
           continue
         }
-        if state.isYours {
-          if request.abandoned != nil { figures.locksAbandoned.add() }
-          leases.forget(lock)
-          let fence = Fence(lock: lock, token: state.mark.token)
-          return HeldLock(fence: fence, owner: request.owner, lease: lease, began: began, clock: clock)
-        }
         let isAbandoned = leases.isAbandoned(lock, state.mark, lease: .milliseconds(state.lease), at: clock.uptime)
         request.abandoned = isAbandoned ? state.mark : nil
         if isAbandoned { continue }
         if let end, clock.uptime >= end { throw TernError(.locked, "another task holds the lock '\(lock)'") }
-        try await wait(lock, state.mark, until: end)
+        try await waitForChange(of: lock, state.mark, until: end)
       }
     } catch {
       if isUnknown || error is CancellationError || Task.isCancelled {
-        let owner = request.owner
-        Task { [self] in await release(lock, owner: owner, lease: lease) }
+        OwnThreads.start { [owner = request.owner] in await release(lock, owner: owner, lease: lease) }
       }
       throw error
     }
   }
 
   /// Waits until the lock changes, for at most a second. A node reads its own data for that.
-  private func wait(_ lock: Bytes, _ mark: LeaseMark, until end: Duration?) async throws {
+  func waitForChange(of lock: Bytes, _ mark: LeaseMark, until end: Duration?) async throws {
     let key = LockKeys.held(lock)
     for pause in [2, 5, 10, 20, 40, 60, 80, 100, 120, 140, 160, 180] {
       let left = end.map { max(.zero, $0 - clock.uptime) } ?? .seconds(1)
@@ -97,86 +143,8 @@ extension Services {
       guard let text: Bytes = try? await store.withCurrent({ try await $0.string(at: key) }), LockRecord(text)?.mark == mark else { return }
     }
   }
-
-  /// Runs `body`, renews the lock, and cancels `body` if that has not succeeded for a lease.
-  private func hold<Value: Sendable>(
-    _ held: HeldLock, _ body: @escaping @Sendable (Fence) async throws -> Value
-  ) async -> Result<Value, any Error> {
-    await withTaskGroup(of: HoldEvent<Value>.self) { group in
-      group.addTask {
-        do { return .ended(.success(try await body(held.fence))) } catch { return .ended(.failure(error)) }
-      }
-      group.addTask { await renew(held) ? .lost : .stopped }
-      group.addTask { await held.runsOut() ? .lost : .stopped }
-      var outcome: Result<Value, any Error>?
-      for await event in group {
-        switch event {
-        case .ended(let result):
-          if outcome == nil { outcome = result }
-          group.cancelAll()
-        case .lost:
-          if outcome == nil {
-            outcome = .failure(TernError(.lockLost, "the lock '\(held.fence.lock)' was lost, as it could not be renewed"))
-            warn("a lock was lost while its task was running", "lock", held.fence.lock)
-          }
-          group.cancelAll()
-        case .stopped: break
-        }
-      }
-      return outcome ?? .failure(CancellationError())
-    }
-  }
-
-  /// Returns true if the lock was lost, and false if the task was cancelled.
-  private func renew(_ held: HeldLock) async -> Bool {
-    var pause = held.lease / 5
-    while true {
-      guard (try? await clock.sleep(for: pause)) != nil else { return false }
-      let began = clock.uptime
-      let isKept = try? await run(KeepLock(lock: held.fence.lock, owner: held.owner), within: held.left)
-      if Task.isCancelled { return false }
-      // Without an answer, time is short.
-      pause = held.lease / (isKept == nil ? 50 : 5)
-      guard let isKept else { continue }
-      guard isKept else { return true }
-      held.renewed(at: began)
-    }
-  }
 }
 
-private enum HoldEvent<Value: Sendable>: Sendable {
-  case ended(Result<Value, any Error>)
-  case lost
-  /// A task that watches the lock was cancelled.
-  case stopped
-}
-
-/// A lock that this process holds.
-private final class HeldLock: Sendable {
-  let fence: Fence
-  let owner: Bytes
-  let lease: Duration
-  private let clock: TaskClock
-  private let deadline: Mutex<Duration>
-
-  /// - Parameter began: when the request was sent that took the lock.
-  init(fence: Fence, owner: Bytes, lease: Duration, began: Duration, clock: TaskClock) {
-    self.clock = clock
-    self.fence = fence
-    self.owner = owner
-    self.lease = lease
-    deadline = Mutex(began + lease)
-  }
-
-  var left: Duration { max(.milliseconds(1), deadline.withLock { $0 } - clock.uptime) }
-  func renewed(at began: Duration) { deadline.withLock { $0 = max($0, began + lease) } }
-
-  /// Returns true when the lease has run out.
-  func runsOut() async -> Bool {
-    while true {
-      let end = deadline.withLock { $0 }
-      if clock.uptime >= end { return true }
-      guard (try? await clock.sleep(for: end - clock.uptime)) != nil else { return false }
-    }
-  }
+extension Duration {
+  var clampedAsLease: Duration { min(max(self, .milliseconds(100)), .seconds(3600)) }
 }

@@ -1,7 +1,7 @@
 internal import Tern
 
 /// Where the services keep their data: in a node, or on a Redis Cluster. Reads may be slightly out of date.
-protocol ServiceStore: Sendable {
+protocol ServiceStore: LockStore {
   /// The longest pause of an idle worker between two looks at its queue.
   var pollInterval: Duration { get }
   /// Whether this instance's node leads.

@@ -1,0 +1,28 @@
+internal import Synchronization
+
+/// Cancels a child task from any thread. Its group could only do that from the parent, which needs the program's pool, and an unstructured
+/// task would not inherit the caller's executor.
+final class BodyCanceller: @unchecked Sendable {
+  /// Held during the cancellation, so that the task cannot end meanwhile.
+  private let isCancelled: Mutex<Bool> = Mutex(false)
+  /// Guarded by the lock of `isCancelled`.
+  private var task: UnsafeCurrentTask?
+
+  /// The calling task must call `detach` before it ends.
+  func attach() {
+    isCancelled.withLock { isCancelled in
+      withUnsafeCurrentTask { task = $0 }
+      if isCancelled { task?.cancel() }
+    }
+  }
+
+  func detach() { isCancelled.withLock { _ in task = nil } }
+
+  /// Runs the task's cancellation handlers.
+  func cancel() {
+    isCancelled.withLock { isCancelled in
+      isCancelled = true
+      task?.cancel()
+    }
+  }
+}
