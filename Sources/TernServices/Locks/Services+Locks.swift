@@ -56,7 +56,7 @@ extension Services {
   /// - Throws: `locked` during the trial of another suspect
   func beginTrial() async throws -> HeldLock? {
     guard try await !store.isInstanceNeeded() else { return nil }
-    let held: HeldLock = try await take("tern:suspects", .seconds(10), .zero)
+    let held: HeldLock = try await take("tern:suspect", .seconds(10), .zero)
     if try await !store.isInstanceNeeded() { return held }
     await held.release()
     return nil
@@ -78,9 +78,10 @@ extension Services {
       var began: Duration = clock.uptime
       var state: LockState = try await run(request)
       // A failover has used up much of the lease. Asking again renews it.
-      if state.isYours, clock.uptime - began > .milliseconds(request.lease / 2) {
-        began = clock.uptime
-        state = try await run(request)
+      let now: Duration = clock.uptime
+      if state.isYours, now - began > .milliseconds(request.lease / 2), let renewed: LockState = try? await run(request) {
+        began = now
+        state = renewed
       }
       guard state.isYours else { return .refused(state) }
       leases.forget(request.lock)

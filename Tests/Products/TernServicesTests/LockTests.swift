@@ -76,6 +76,28 @@ func code(_ body: () async throws -> Void) async -> TernError.Code? {
     #expect(outcome == .lockLost && wasCancelled.value)
   }
 
+  @Test func `a body that ends before a renewal has noticed the loss does not succeed`() async throws {
+    let node = try clock.startNode()
+    defer { node.stop() }
+    #expect(await code { try await Services(node).withLock("a") { _ in _ = try node.delete(LockKeys.held("a")) } } == .lockLost)
+  }
+
+  @Test func `waiting for a lock or for leadership sends no write`() async throws {
+    let trio = try await VirtualTrio()
+    let leader = try await trio.leader()
+    let everyone = trio.all.map { Services($0) }
+    let follower = everyone[(leader + 1) % 3]
+    try await everyone[leader].withLock("a", lease: .seconds(3600)) { _ in
+      let candidate = Task { try await follower.leading("a") { _ in }.run() }
+      #expect(await code { try await follower.withLock("a", waiting: .seconds(5)) { _ in } } == .locked)
+      candidate.cancel()
+      try await candidate.value
+    }
+    let counts = try await trio[leader]?.leader.run(.command("INFO", "commandstats")).string ?? ""
+    #expect(counts.split(whereSeparator: \.isNewline).contains { $0.hasPrefix("cmdstat_lock.take:calls=1,") }, "\(counts)")
+    await trio.stopAll()
+  }
+
   @Test func `a lock whose holder died is taken over after a lease and a quarter`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
