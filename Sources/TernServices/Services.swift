@@ -33,7 +33,7 @@ public struct Services: Sendable {
     store.register(
       TakeLock.self, KeepLock.self, FreeLock.self, AddJob.self, SyncJobs.self, ReportJob.self, CountJobs.self, FindJob.self, CancelJob.self,
       ReviveJob.self, ListDeadJobs.self, TickSchedule.self, ReadCache.self, FillCache.self, EmptyCache.self, InvalidateTag.self,
-      TakeRate.self, UseSession.self, WriteSession.self, EndSession.self)
+      TakeRate.self, UseSession.self, WriteSession.self, EndSession.self, PauseJobs.self, ResumeJobs.self, FindPause.self)
   }
 
   /// Services on a `RedisClusterKeyspace`, or on the node of a `node.leader`, so that a program can choose.
@@ -72,6 +72,9 @@ public struct Services: Sendable {
   func warn(_ message: String, _ kind: String, _ name: Bytes) {
     logger?.warning("\(message)", metadata: ["tern.\(kind)": "\(name)"])
   }
+
+  /// Whether the cluster that has the data can lose this instance.
+  func expendability() async -> Expendability { (try? await store.withCurrent { try await $0.expendability() }) ?? .needed }
 
   /// Runs one of the modules' commands on the leader.
   ///

@@ -51,7 +51,7 @@ package struct ReportJob: RunsWhenMemoryIsFull {
 public struct JobCounts: Codable, Hashable, Sendable {
   /// Ready to run, including some that were cancelled a moment ago.
   public var waiting = 0
-  /// To be run later: because of their delay, or after a failure.
+  /// To be run later: because of their delay, after a failure, or after the death of their worker.
   public var delayed = 0
   /// On all instances.
   public var running = 0
@@ -116,14 +116,14 @@ package struct FindJob: CustomCommand {
       return .dead(error: try db.hget(keys.errors, field: id, as: Bytes.self).map { String($0) } ?? "")
     }
     if try db.zscore(keys.delayed, member: id) != nil { return .delayed }
-    if try db.isRunning(id, keys) {
+    if try db.worker(of: id, keys) != nil {
       return .running(progress: try db.hget(keys.progress, field: id, as: Bytes.self).map { String($0) })
     }
     return .waiting
   }
 }
 
-/// Removes a job that is not running. Returns false if it is running, or does not exist.
+/// Removes a job, and tells its worker if it is running. Returns false if it does not exist.
 package struct CancelJob: RunsWhenMemoryIsFull {
   package static let name = "JOBS.CANCEL"
   package var queue: Bytes
@@ -134,11 +134,17 @@ package struct CancelJob: RunsWhenMemoryIsFull {
     self.id = id
   }
 
-  package var keys: [Bytes] { JobKeys(queue).all }
+  /// A client names a partitioned queue, and not the lane.
+  var lane: Bytes { JobKeys(queue).numbering.first == 0 ? Lanes.name(holding: id, of: queue) : queue }
+  package var keys: [Bytes] { JobKeys(lane).all }
 
   package func run(_ db: borrowing Writer) throws -> Bool {
-    let keys = JobKeys(queue)
-    guard try db.hexists(keys.data, field: id) > 0, try !db.isRunning(id, keys) else { return false }
+    let keys = JobKeys(lane)
+    guard try db.hexists(keys.data, field: id) > 0 else { return false }
+    if let worker: Bytes = try db.worker(of: id, keys) {
+      try db.hdel(keys.running(worker), fields: [id])
+      try db.hset(keys.cancelled, field: id, value: worker)
+    }
     for key in [keys.delayed, keys.dead] where db.exists(key) { try db.zrem(key, members: [id]) }
     try db.forgetJobs([id], keys)
     return true
@@ -206,8 +212,8 @@ package struct ListDeadJobs: CustomCommand {
 
 extension Writer {
   /// O(workers).
-  borrowing func isRunning(_ id: Int, _ keys: JobKeys) throws -> Bool {
-    for worker in try hkeys(keys.workers) where try hexists(keys.running(worker), field: id) > 0 { return true }
-    return false
+  borrowing func worker(of id: Int, _ keys: JobKeys) throws -> Bytes? {
+    for worker in try hkeys(keys.workers) where try hexists(keys.running(worker), field: id) > 0 { return worker }
+    return nil
   }
 }

@@ -9,12 +9,15 @@ package import Tern
 /// | `waiting:PRIORITY` | a list of numbers, for each priority that has any |
 /// | `priorities` | a sorted set of these priorities, the greatest first |
 /// | `delayed` | a sorted set: number by the time when it is due |
-/// | `workers` | a hash: worker → a number that grows with every report, and the lease in milliseconds |
+/// | `workers` | a hash, only of workers with jobs: worker → a number that grows with every report, and the lease in milliseconds |
 /// | `running:WORKER` | a hash: number → attempt |
 /// | `notes` | a hash, only of jobs that have any: `attempts priority unique-name` |
 /// | `unique` | a hash: unique name → number |
 /// | `progress`, `errors` | hashes: number → text |
 /// | `dead` | a sorted set: number by the time when it was given up |
+/// | `suspects` | a hash: number → the worker that got it as a suspect, or nothing. The field `all` stands for every job. |
+/// | `cancelled` | a hash: number → the worker whose handler has yet to end |
+/// | `paused` | exists while no job may start |
 /// | `slot` | of a recurring task: the last slot, in milliseconds since 1970 |
 /// | `schedule` | of a recurring task: the schedule that an instance has run last |
 package struct JobKeys: Sendable {
@@ -38,8 +41,17 @@ package struct JobKeys: Sendable {
   var slot: Bytes { Self.keys.key("slot", inSlotOf: queue) }
   var schedule: Bytes { Self.keys.key("schedule", inSlotOf: queue) }
   var dead: Bytes { Self.keys.key("dead", inSlotOf: queue) }
+  var suspects: Bytes { Self.keys.key("suspects", inSlotOf: queue) }
+  var cancelled: Bytes { Self.keys.key("cancelled", inSlotOf: queue) }
+  var paused: Bytes { Self.keys.key("paused", inSlotOf: queue) }
+  /// A field of `suspects`.
+  static let everyJob: Bytes = "all"
 
-  /// For ACL rules: the keys with fixed names. Those of single priorities and workers end with the queue's name, too.
+  var isRecurring: Bool { queue.starts(with: TickSchedule.queue.utf8) }
+  /// Changes of these wake the workers.
+  var watched: [Bytes] { [priorities, delayed, paused, cancelled] }
+
+  /// For ACL rules: the main keys. All others end with the queue's name, too.
   var all: [Bytes] { [number, data, priorities, delayed, workers, notes, unique, progress, errors, dead] }
 }
 

@@ -74,6 +74,30 @@ public struct JobQueue<Work: Job>: Sendable {
     return JobWorker(queue: self, settings: settings, grace: grace, handler: handler)
   }
 
+  /// Like ``worker(concurrency:lease:grace:_:)``, with a limit on the time of each attempt.
+  ///
+  /// After `timeLimit`, the task of `handler` is cancelled and the attempt fails. If `handler` has not ended one `lease` later, the job becomes
+  /// a dead letter, and the worker stops waiting for it.
+  public func worker(
+    concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(20), timeLimit: Duration,
+    _ handler: @escaping @Sendable (Work, JobContext) async throws -> Void
+  ) -> JobWorker<Work> {
+    var limited: JobWorker<Work> = worker(concurrency: concurrency, lease: lease, grace: grace, handler)
+    limited.timeLimit = timeLimit
+    return limited
+  }
+
+  /// Keeps the workers of all instances from starting jobs until ``resume()``. Running jobs continue, and jobs can still be added.
+  ///
+  /// - Throws: errors of `node.leader`; `unknownCommand` while an earlier release of Tern leads.
+  public func pause() async throws { _ = try await services.run(PauseJobs(queue: name)) }
+
+  /// Ends a ``pause()``.
+  public func resume() async throws { _ = try await services.run(ResumeJobs(queue: name)) }
+
+  /// Whether the queue is paused.
+  public func isPaused() async throws -> Bool { try await services.run(FindPause(queue: name)) }
+
   /// How many jobs there are. O(workers).
   public func counts() async throws -> JobCounts {
     try await lanes.concurrentMap { try await services.run(CountJobs(queue: $0)) }.reduce(into: JobCounts()) { sum, counts in
@@ -87,7 +111,10 @@ public struct JobQueue<Work: Job>: Sendable {
   /// The state of a job; `nil` if it is finished, was cancelled, or never existed.
   public func state(of id: Int) async throws -> JobState? { try await services.run(FindJob(queue: lane(of: id), id: id)) }
 
-  /// Removes a job that is not running, including a dead letter. Returns false if it is running, or does not exist.
+  /// Removes a job or a dead letter. Returns false if it does not exist.
+  ///
+  /// The task of a running job is cancelled within three seconds, and its `db.complete` throws from now on. It counts for ``Job/limit`` until
+  /// it ends. While an earlier release of Tern leads, a running job is left alone, and the result is false.
   @discardableResult
   public func cancel(_ id: Int) async throws -> Bool { try await services.run(CancelJob(queue: lane(of: id), id: id)) }
 

@@ -3,7 +3,7 @@ package import TernSharding
 
 /// The commands of jobs, for a Redis Cluster. They follow those in Swift step by step, and `ServiceScriptTests` compares both.
 private let script: ServerScript = ServerScript(ScriptWords.prelude + helpers + syncing + operations)
-/// For a worker's requests, since only they can empty the queue of a full server.
+/// For the requests that control or empty the queue of a full server.
 private let workerScript: ServerScript = ServerScript(ScriptWords.allowsFullMemory + ScriptWords.prelude + helpers + syncing + operations)
 
 private let helpers: String = """
@@ -14,6 +14,7 @@ private let helpers: String = """
   end
   local data, priorities, delayed, workers, dead = key('data'), key('priorities'), key('delayed'), key('workers'), key('dead')
   local noted, unique, errors = key('notes'), key('unique'), key('errors')
+  local suspects, cancelled, paused = key('suspects'), key('cancelled'), key('paused')
 
   -- Redis never undoes a script, so a missing right must show before the first write. Each command has the number of its arguments.
   local function refusalOf(commands)
@@ -47,8 +48,8 @@ private let helpers: String = """
     call('HSET', errors, id, problem)
     call('ZADD', dead, text(now), id)
   end
-  local function isRunning(id)
-    for _, worker in ipairs(call('HKEYS', workers)) do if call('HEXISTS', running(worker), id) == 1 then return true end end
+  local function workerOf(id)
+    for _, worker in ipairs(call('HKEYS', workers)) do if call('HEXISTS', running(worker), id) == 1 then return worker end end
   end
   local function countRunning()
     local count = 0
@@ -78,10 +79,14 @@ private let syncing: String = """
 
   local function settle(worker, waitMax)
     local id, attempt, ending, pause, hasProblem, problem = word(), word(), word(), number(), word() == '1', word()
+    if call('HGET', cancelled, id) == worker then call('HDEL', cancelled, id) end
+    local isSuspect = call('HGET', suspects, id) == worker
+    if ending ~= 'returned' and ending ~= 'unreadable' then call('HDEL', suspects, 'all', isSuspect and id or 'all') end
     if call('HGET', running(worker), id) ~= attempt then return end
     call('HDEL', running(worker), id)
     if ending == 'done' then return forget(id) end
     local notes = notesOf(id)
+    if ending == 'returned' and isSuspect then return call('ZADD', delayed, text(now), id) end
     if ending == 'returned' then return lineUp(id, notes.priority, 'LPUSH') end
     if ending == 'unreadable' then return postpone(id, notes, problem, waitMax) end
     notes.attempts = tonumber(attempt)
@@ -91,16 +96,22 @@ private let syncing: String = """
     call('ZADD', delayed, text(now + pause), id)
   end
 
-  local function takeAway(attempts, first, longest)
+  local suspected, givenUp = {}, {}
+  local function takeAway(attempts, first, longest, isRecurring)
     local other, beat, lease = word(), number(), number()
     local lastBeat, lastLease = markOf(other)
     if lastBeat ~= beat or lastLease ~= lease then return end
     for _, id in ipairs(assigned(other)) do
       local notes, attempt = notesOf(id), tonumber(call('HGET', running(other), id))
       notes.attempts = attempt
-      if attempt >= attempts then
+      if isRecurring then call('HSET', suspects, 'all', '') end
+      if attempt >= attempts or call('HGET', suspects, id) == other then
+        givenUp[#givenUp + 1] = id
+        call('HDEL', suspects, id)
         markFailed(id, notes, 'the process ended while the job was running, in attempt ' .. attempt)
       else
+        suspected[#suspected + 1] = id
+        call('HSET', suspects, id, '')
         setNotes(id, notes)
         local share = (id % 1009 * 619 + attempt * 257) % 1009 / 1009
         local pause = attempt == 1 and 0 or math.min(longest, first * 2 ^ math.min(attempt - 2, 60)) * (0.75 + share / 2)
@@ -111,11 +122,25 @@ private let syncing: String = """
     call('HDEL', workers, other)
   end
 
-  local function claim(worker, room, batchMax, jobs)
-    for _, id in ipairs(call('ZRANGEBYSCORE', delayed, 0, text(now), 'LIMIT', 0, batchMax)) do
-      lineUp(id, notesOf(id).priority)
-      call('ZREM', delayed, id)
+  local function removeStaleMarks()
+    for _, id in ipairs(call('HKEYS', suspects)) do
+      if id ~= 'all' and not call('HGET', data, id) then call('HDEL', suspects, id) end
     end
+    for _, id in ipairs(call('HKEYS', cancelled)) do
+      if not markOf(call('HGET', cancelled, id)) then call('HDEL', cancelled, id) end
+    end
+  end
+
+  local function assign(worker, id, jobs)
+    local payload = call('HGET', data, id)
+    if not payload then return 0 end
+    local attempt = notesOf(id).attempts + 1
+    call('HSET', running(worker), id, text(attempt))
+    jobs[#jobs + 1] = {id, attempt, payload}
+    return 1
+  end
+
+  local function claim(worker, room, batchMax, jobs)
     local looks = 0
     while room > 0 and looks < 2 * batchMax do
       local priority = call('ZRANGE', priorities, 0, 0)[1]
@@ -124,56 +149,90 @@ private let syncing: String = """
       local ids = call('LPOP', list, room) or {}
       if call('EXISTS', list) == 0 then call('ZREM', priorities, priority) end
       looks = looks + math.max(1, #ids)
-      for _, id in ipairs(ids) do
-        local payload = call('HGET', data, id)
-        if payload then
-          local attempt = notesOf(id).attempts + 1
-          call('HSET', running(worker), id, text(attempt))
-          jobs[#jobs + 1], room = {id, attempt, payload}, room - 1
-        end
+      for _, id in ipairs(ids) do room = room - assign(worker, id, jobs) end
+    end
+  end
+
+  local function deliver(worker, room, batchMax, takesSuspect, jobs)
+    if room <= 0 then return false end
+    local names, marked, due = takesSuspect ~= '' and call('HKEYS', suspects) or {}, {}, {}
+    for _, id in ipairs(names) do marked[id] = true end
+    for _, id in ipairs(call('ZRANGEBYSCORE', delayed, 0, text(now), 'LIMIT', 0, batchMax + #names)) do
+      if marked[id] then
+        due[#due + 1] = id
+      else
+        lineUp(id, notesOf(id).priority)
+        call('ZREM', delayed, id)
       end
     end
+    if takesSuspect == '1' then
+      local place, id = #jobs + 1, table.remove(due, 1)
+      if id then
+        call('ZREM', delayed, id)
+        assign(worker, id, jobs)
+      elseif marked.all then
+        claim(worker, 1, batchMax, jobs)
+      end
+      if jobs[place] then
+        call('HSET', suspects, jobs[place][1], worker)
+        jobs[place][4] = 1
+      end
+    elseif not marked.all then
+      claim(worker, room, batchMax, jobs)
+    end
+    return #due > 0 or marked.all and call('EXISTS', priorities) == 1
   end
 
   local function sync()
     local worker, lease, joins, leaves, asks = word(), word(), word() == '1', word() == '1', word() == '1'
+    local takesSuspect, isRecurring = word(), word() == '1'
     local wanted, limit, batchMax, waitMax = number(), number(), number(), number()
     local attempts, first, longest = number(), number(), number()
     local beat, jobs, others = markOf(worker), {}, {}
     if not beat and not joins then return {1} end
     for _ = 1, number() do settle(worker, waitMax) end
-    for _ = 1, number() do takeAway(attempts, first, longest) end
-    if leaves then
-      call('HDEL', workers, worker)
-      return {0}
-    end
-    if word() == '1' then
+    for _ = 1, number() do takeAway(attempts, first, longest, isRecurring) end
+    if asks then removeStaleMarks() end
+    if not leaves and word() == '1' then
       local known = {}
       while at < #ARGV do known[word()] = true end
       for _, id in ipairs(assigned(worker)) do
         local payload = not known[id] and call('HGET', data, id)
-        if payload then jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload} end
+        if payload then jobs[#jobs + 1] = {id, call('HGET', running(worker), id), payload, call('HGET', suspects, id) == worker} end
       end
     end
-    call('HSET', workers, worker, text((beat or now) + 1) .. ' ' .. lease)
-    if wanted > #jobs then
-      claim(worker, math.min(math.min(wanted, batchMax) - #jobs, limit and limit - countRunning() or batchMax), batchMax, jobs)
+    local hasSuspect, ended = false, {}
+    if not leaves and wanted > #jobs and call('EXISTS', paused) == 0 then
+      local allowed = limit and limit - countRunning() - call('HLEN', cancelled) or batchMax
+      hasSuspect = deliver(worker, math.min(math.min(wanted, batchMax) - #jobs, allowed), batchMax, takesSuspect, jobs)
+    end
+    for _, id in ipairs(leaves and {} or call('HKEYS', cancelled)) do
+      if call('HGET', cancelled, id) == worker then ended[#ended + 1] = id end
+    end
+    local isListed = not leaves and (takesSuspect == '' or #ended > 0 or call('EXISTS', running(worker)) == 1)
+    if isListed then
+      call('HSET', workers, worker, text((beat or now) + 1) .. ' ' .. lease)
+    elseif beat then
+      call('HDEL', workers, worker)
     end
     for _, name in ipairs(asks and call('HKEYS', workers) or {}) do
       if name ~= worker then others[#others + 1] = {name, markOf(name)} end
     end
-    return {0, jobs, others}
+    return {0, jobs, others, isListed and 1 or 0, hasSuspect and 1 or 0, ended, suspected, givenUp}
   end
 
   """
 
 private let operations: String = """
   local needs = {
-    add = 'HSET3 RPUSH2 ZADD3', revive = 'HGET2 HSET3 RPUSH2 ZADD3', cancel = 'HGET2 HDEL2',
+    add = 'HSET3 RPUSH2 ZADD3', revive = 'HGET2 HSET3 RPUSH2 ZADD3', cancel = 'HGET2 HDEL2 HSET3 ZREM2',
     sync = 'HGET2 HSET3 HDEL2 HKEYS1 HLEN1 LPUSH2 RPUSH2 LPOP1 ZADD3 ZREM2 ZRANGE3 ZRANGEBYSCORE3 EXISTS1 DEL1'}
   local refusal = refusalOf(needs[operation] or '')
   if refusal then return refusal end
   if operation == 'sync' then return sync() end
+  if operation == 'pause' then return call('SET', paused, '1', 'NX') and 1 or 0 end
+  if operation == 'resume' then return call('DEL', paused) end
+  if operation == 'paused' then return call('EXISTS', paused) end
   if operation == 'add' then
     local payload, delay, priority, first, step, name = word(), number(), word(), number(), number(), word()
     local id = name and call('HGET', unique, name)
@@ -217,7 +276,11 @@ private let operations: String = """
   end
   if call('HEXISTS', data, id) == 0 then return 0 end
   if operation == 'cancel' then
-    if isRunning(id) then return 0 end
+    local worker = workerOf(id)
+    if worker then
+      call('HDEL', running(worker), id)
+      call('HSET', cancelled, id, worker)
+    end
     call('ZREM', delayed, id)
     call('ZREM', dead, id)
     forget(id)
@@ -225,13 +288,14 @@ private let operations: String = """
   end
   if call('ZSCORE', dead, id) then return {'dead', call('HGET', errors, id)} end
   if call('ZSCORE', delayed, id) then return {'delayed'} end
-  return isRunning(id) and {'running', call('HGET', key('progress'), id)} or {'waiting'}
+  return workerOf(id) and {'running', call('HGET', key('progress'), id)} or {'waiting'}
   """
 
 private func call(_ operation: String, _ queue: Bytes, _ words: ScriptWords = ScriptWords()) -> ServerScript.Call {
   let keys: JobKeys = JobKeys(queue)
   let arguments: [[UInt8]] = ScriptWords(operation, keys.prefix, queue).all + words.all
-  return ServerScript.Call(["sync", "report"].contains(operation) ? workerScript : script, inSlotOf: keys.data.array, arguments)
+  let isUrgent: Bool = ["sync", "report", "pause", "cancel"].contains(operation)
+  return ServerScript.Call(isUrgent ? workerScript : script, inSlotOf: keys.data.array, arguments)
 }
 
 extension AddJob: ScriptedCommand {
@@ -248,6 +312,7 @@ extension AddJob: ScriptedCommand {
 extension SyncJobs: ScriptedCommand {
   package var scriptCall: ServerScript.Call {
     var words: ScriptWords = ScriptWords(worker, lease, joins ? 1 : 0, leaves ? 1 : 0, asksForWorkers ? 1 : 0)
+    words.add(takesSuspect.map { $0 ? "1" : "0" } ?? "", JobKeys(queue).isRecurring ? 1 : 0)
     words.add(wanted, limit.map { "\($0)" } ?? "", Self.batchMax, UnreadableJobs.waitMax)
     words.add(retries.attempts, retries.first, retries.longest, results.count)
     for result in results {
@@ -263,8 +328,13 @@ extension SyncJobs: ScriptedCommand {
 
   package func output(of reply: Reply) -> Answer {
     var answer: Answer = Answer(isForgotten: reply[0].integer == 1)
+    guard !answer.isForgotten else { return answer }
+    func ids(_ place: Int) -> [Int] { reply[place].elements?.compactMap(\.integer) ?? [] }
+    answer.news = News(
+      isListed: reply[3].integer == 1, hasSuspect: reply[4].integer == 1, cancelled: ids(5).sorted(), suspected: ids(6), givenUp: ids(7))
     for job in reply[1].elements ?? [] {
-      answer.jobs.append(JobDelivery(id: job[0].integer ?? 0, attempt: job[1].integer ?? 1, payload: job[2].bytes ?? ""))
+      let isSuspect: Bool? = job[3].integer == 1 ? true : nil
+      answer.jobs.append(JobDelivery(id: job[0].integer ?? 0, attempt: job[1].integer ?? 1, payload: job[2].bytes ?? "", isSuspect: isSuspect))
     }
     for other in reply[2].elements ?? [] {
       answer.workers.append(
@@ -302,7 +372,22 @@ extension FindJob: ScriptedCommand {
 }
 
 extension CancelJob: ScriptedCommand {
-  package var scriptCall: ServerScript.Call { call("cancel", queue, ScriptWords(id)) }
+  package var scriptCall: ServerScript.Call { call("cancel", lane, ScriptWords(id)) }
+  package func output(of reply: Reply) -> Bool { reply.integer == 1 }
+}
+
+extension PauseJobs: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("pause", queue) }
+  package func output(of reply: Reply) -> Bool { reply.integer == 1 }
+}
+
+extension ResumeJobs: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("resume", queue) }
+  package func output(of reply: Reply) -> Bool { reply.integer == 1 }
+}
+
+extension FindPause: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("paused", queue) }
   package func output(of reply: Reply) -> Bool { reply.integer == 1 }
 }
 

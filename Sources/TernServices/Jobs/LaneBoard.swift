@@ -19,8 +19,9 @@ final class LaneBoard: Sendable {
     var lanes: [Lane]
     var free: Int
     var line: [Int] = []
+    var isHeld: Bool = false
 
-    var next: Int? { free > 0 ? line.first { !lanes[$0].isAsking } : nil }
+    var next: Int? { free > 0 && !isHeld ? line.first { !lanes[$0].isAsking } : nil }
 
     mutating func hold(_ count: Int, in lane: Int) {
       free += lanes[lane].held - count
@@ -39,6 +40,9 @@ final class LaneBoard: Sendable {
     return value
   }
 
+  /// No lane gets room while the queue is held.
+  func setHeld(_ isHeld: Bool) { change { $0.isHeld = isHeld } }
+
   /// Returns a bell if the lane needs a new run.
   func note(hasJobs: Bool, abandoned: [OtherWorker], in lane: Int) -> Bell? {
     guard hasJobs || !abandoned.isEmpty else { return nil }
@@ -52,7 +56,7 @@ final class LaneBoard: Sendable {
     }
   }
 
-  /// What a run may ask for now. It must call `answered` if it then sends a request.
+  /// What a run may ask for now. It must then call `answered`, with or without a request.
   ///
   /// - Returns: `isWaiting` if the lane has jobs, but not its turn
   func turn(of lane: Int, running: Int) -> (room: Int, isWaiting: Bool, abandoned: [OtherWorker]) {
@@ -60,7 +64,7 @@ final class LaneBoard: Sendable {
       state.hold(running, in: lane)
       let abandoned: [OtherWorker] = state.lanes[lane].abandoned
       state.lanes[lane].abandoned = []
-      guard state.next == lane else { return (0, state.lanes[lane].hasJobs, abandoned) }
+      guard state.next == lane else { return (0, state.lanes[lane].hasJobs && !state.isHeld, abandoned) }
       let room: Int = max(1, state.free / state.line.count)
       state.hold(running + room, in: lane)
       state.line.removeAll { $0 == lane }

@@ -2,13 +2,18 @@ internal import ServiceLifecycle
 internal import Tern
 
 /// Looks for work in the lanes of a partitioned queue, and starts a run of the worker in each that has some. A run ends when its lane has
-/// been empty for a second, so an idle worker writes nothing.
+/// been empty for a second.
 struct LaneSurvey<Work: Job> {
   private let worker: JobWorker<Work>
   private let lanes: [JobKeys]
   private let board: LaneBoard
   private var leases: [LeaseWatch]
-  private var changes: TopicChanges?
+  private var changes: LaneChanges = LaneChanges()
+  private var caution: CrashCaution = CrashCaution()
+  /// Those of all lanes, in the latest round.
+  private var workers: [OtherWorker] = []
+  /// The queue is paused, or `caution` holds its jobs.
+  private var isHeld: Bool = false
   /// When all lanes are looked at next, with their delayed jobs and their workers.
   private var nextRound: Duration = .zero
 
@@ -32,7 +37,7 @@ struct LaneSurvey<Work: Job> {
         }
         for sight in sights {
           let abandoned: [OtherWorker] = isRound ? abandoned(in: sight) : []
-          guard let bell: Bell = board.note(hasJobs: sight.hasJobs, abandoned: abandoned, in: sight.lane) else { continue }
+          guard let bell: Bell = board.note(hasJobs: sight.hasJobs && !isHeld, abandoned: abandoned, in: sight.lane) else { continue }
           group.addTask { [worker = worker.inLane(lanes[sight.lane].queue), board] in
             await worker.run(LanePlace(board: board, lane: sight.lane), bell)
             board.ended(sight.lane)
@@ -49,7 +54,25 @@ struct LaneSurvey<Work: Job> {
   }
 
   private mutating func look(_ isRound: Bool) async throws -> [LaneSight] {
-    try await services.store.withCurrent { [lanes] in try await $0.survey(lanes, isRound: isRound, changes: &changes) }
+    let sights: [LaneSight] = try await services.store.withCurrent { [lanes] in
+      try await $0.survey(lanes, isRound: isRound, changes: &changes)
+    }
+    if isRound { workers = sights.flatMap(\.workers) }
+    if !sights.isEmpty { await reviewHold() }
+    return sights
+  }
+
+  /// The lanes are in other slots than the queue's pause, so the leader cannot check it. It is read after them: a job that was added during
+  /// a pause must not start.
+  private mutating func reviewHold() async {
+    caution.observe(await services.expendability(), busy: workers)
+    let key: Bytes = JobKeys(worker.queue.name).paused
+    let isPaused: Bool? = try? await services.store.withCurrent { try await $0.string(at: key) != nil }
+    let holds: Bool = caution.holdsJobs || isPaused ?? isHeld
+    guard holds != isHeld else { return }
+    isHeld = holds
+    board.setHeld(holds)
+    nextRound = .zero
   }
 }
 

@@ -27,6 +27,10 @@ package struct JobResult: Codable, Hashable, Sendable {
     self.pause = pause
     self.error = error
   }
+
+  init(_ job: JobTicket, _ ending: Ending, _ error: String? = nil, pause: Int = 0) {
+    self.init(id: job.id, attempt: job.attempt, ending: ending, pause: pause, error: error.map { Bytes(String($0.prefix(1000))) })
+  }
 }
 
 /// A worker, as others see it.
@@ -40,10 +44,13 @@ package struct JobDelivery: Codable, Hashable, Sendable {
   package var id: Int
   package var attempt: Int
   package var payload: Bytes
+  package var isSuspect: Bool?
 }
 
 /// The only command that a worker sends to its queue: it reports results, renews the lease, and fetches jobs. A worker sends one at a time,
 /// and may repeat it. A lost answer loses no job, as the next request lists the jobs that the worker knows.
+///
+/// Suspects wait among the delayed jobs, where the leaders and workers of an older release take them for ordinary ones.
 package struct SyncJobs: RunsWhenMemoryIsFull {
   package static let name = "JOBS.SYNC"
   package var queue: Bytes
@@ -68,6 +75,8 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
   package var retries = JobRetries()
   /// Whether the worker is stopping.
   package var leaves = false
+  /// Whether the worker has the `SuspectTurn`. nil from the worker of an older release, and for its leader, which refuses the argument.
+  package var takesSuspect: Bool?
 
   /// Larger batches would block the node for too long.
   static let batchMax = 1000
@@ -84,6 +93,21 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     package var jobs: [JobDelivery] = []
     /// The other workers, if requested. The token of a worker's mark is its lease in milliseconds.
     package var workers: [OtherWorker] = []
+    /// nil from the leader of an older release.
+    package var news: News?
+  }
+
+  package struct News: Codable, Hashable, Sendable {
+    /// Whether the worker has a lease now. It needs none without jobs.
+    var isListed: Bool = false
+    /// The worker would get a suspect if it had the turn.
+    var hasSuspect: Bool = false
+    /// The worker's jobs that were cancelled.
+    var cancelled: [Int] = []
+    /// The jobs of abandoned workers that became suspects.
+    var suspected: [Int] = []
+    /// The jobs of abandoned workers that became dead letters.
+    var givenUp: [Int] = []
   }
 
   package var keys: [Bytes] { JobKeys(queue).all }
@@ -97,37 +121,69 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
       answer.isForgotten = true
       return answer
     }
+    var news = News()
     try settle(db, keys, running)
-    for other in abandoned { try takeAway(db, keys, from: other.name, other.mark) }
-    if leaves {
-      try db.hdel(keys.workers, fields: [worker])
-      return answer
-    }
-    if let known {
-      let known = Set(known)
-      for (id, attempt) in try db.assigned(running) where !known.contains(id) {
-        guard let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { continue }
-        answer.jobs.append(JobDelivery(id: id, attempt: attempt, payload: payload))
+    for other in abandoned { try takeAway(db, keys, from: other.name, other.mark, &news) }
+    if asksForWorkers { try removeStaleMarks(db, keys) }
+    if !leaves {
+      if let known { answer.jobs = try undelivered(db, keys, running, known: Set(known)) }
+      if wanted > answer.jobs.count, !db.exists(keys.paused) { news.hasSuspect = try deliver(db, keys, running, &answer.jobs) }
+      if db.exists(keys.cancelled) {
+        news.cancelled = try db.hgetall(keys.cancelled).compactMap { $0.value == worker ? $0.key.as(Int.self) : nil }.sorted()
       }
+      news.isListed = takesSuspect == nil || !news.cancelled.isEmpty || db.exists(running)
     }
-    // A worker may join again after others took it for dead. With a mark that they have seen before, it would still look dead to them.
-    try db.hset(keys.workers, field: worker, value: Bytes("\((beat ?? Int(db.unixMilliseconds)) + 1) \(lease)"))
-    if wanted > answer.jobs.count {
-      try promote(db, keys)
-      try claim(db, keys, running, &answer.jobs)
+    if news.isListed {
+      // A worker may join again after others took it for dead. With a mark that they have seen before, it would still look dead to them.
+      try db.hset(keys.workers, field: worker, value: Bytes("\((beat ?? Int(db.unixMilliseconds)) &+ 1) \(lease)"))
+    } else if beat != nil {
+      try db.hdel(keys.workers, fields: [worker])
     }
     if asksForWorkers {
       for name in try db.hkeys(keys.workers) where name != worker {
         if let mark = try db.workerMark(keys, name) { answer.workers.append(OtherWorker(name: name, mark: mark)) }
       }
     }
+    answer.news = news
     return answer
   }
 
+  private func undelivered(_ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, known: Set<Int>) throws -> [JobDelivery] {
+    var jobs: [JobDelivery] = []
+    for (id, attempt) in try db.assigned(running) where !known.contains(id) {
+      guard let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { continue }
+      let isSuspect: Bool = try db.hget(keys.suspects, field: id, as: Bytes.self) == worker
+      jobs.append(JobDelivery(id: id, attempt: attempt, payload: payload, isSuspect: isSuspect ? true : nil))
+    }
+    return jobs
+  }
+
+  /// They remain after `db.complete`, a worker's death, and the work of an older leader.
+  private func removeStaleMarks(_ db: borrowing Writer, _ keys: JobKeys) throws {
+    for id in try db.hkeys(keys.suspects) where try id != JobKeys.everyJob && db.hexists(keys.data, field: id) == 0 {
+      try db.hdel(keys.suspects, fields: [id])
+    }
+    for id in try db.hkeys(keys.cancelled) {
+      guard let owner = try db.hget(keys.cancelled, field: id, as: Bytes.self), try db.workerMark(keys, owner) == nil else { continue }
+      try db.hdel(keys.cancelled, fields: [id])
+    }
+  }
+
   private func settle(_ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes) throws {
+    guard !results.isEmpty else { return }
+    let hasSuspects: Bool = db.exists(keys.suspects)
+    let hasCancelled: Bool = db.exists(keys.cancelled)
     var ended: [Int] = []
     var done: [Int] = []
     for result in results {
+      if hasCancelled, try db.hget(keys.cancelled, field: result.id, as: Bytes.self) == worker {
+        try db.hdel(keys.cancelled, fields: [result.id])
+      }
+      let isSuspect: Bool = try hasSuspects && db.hget(keys.suspects, field: result.id, as: Bytes.self) == worker
+      if hasSuspects, result.ending != .returned, result.ending != .failed || result.isUnreadable != true {
+        // The process has survived a whole attempt.
+        try db.hdel(keys.suspects, fields: isSuspect ? [JobKeys.everyJob, Bytes(result.id)] : [JobKeys.everyJob])
+      }
       // Otherwise the job completed in its own transaction, or this report is a repetition.
       guard try db.hget(running, field: result.id, as: Int.self) == result.attempt, !ended.contains(result.id) else { continue }
       ended.append(result.id)
@@ -138,6 +194,7 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
       var notes = try db.notes(of: result.id, keys)
       switch result.ending {
       case .done: break
+      case .returned where isSuspect: try db.zadd(keys.delayed, score: Double(db.unixMilliseconds), member: result.id)
       case .returned: try db.lineUp(result.id, notes.priority, isFirst: true, keys)
       case .dead:
         notes.attempts = result.attempt
@@ -154,17 +211,22 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     try db.forgetJobs(done, keys)
   }
 
-  /// Returns the jobs of a dead worker to the queue. One of them may have killed it, and may do so again. They return at different times,
-  /// so that this one eventually runs alone.
-  private func takeAway(_ db: borrowing Writer, _ keys: JobKeys, from other: Bytes, _ mark: LeaseMark) throws {
+  /// Makes suspects of the jobs of a dead worker. A job that it ran as a suspect becomes a dead letter.
+  private func takeAway(_ db: borrowing Writer, _ keys: JobKeys, from other: Bytes, _ mark: LeaseMark, _ news: inout News) throws {
     guard try db.workerMark(keys, other) == mark else { return }
     let running = keys.running(other)
     for (id, attempt) in try db.assigned(running) {
       var notes = try db.notes(of: id, keys)
       notes.attempts = attempt
-      if attempt >= retries.attempts {
+      // The next slot runs the same code.
+      if keys.isRecurring { try db.hset(keys.suspects, field: JobKeys.everyJob, value: "") }
+      if try attempt >= retries.attempts || db.hget(keys.suspects, field: id, as: Bytes.self) == other {
+        news.givenUp.append(id)
+        try db.hdel(keys.suspects, fields: [id])
         try db.markFailed(id, notes, Bytes("the process ended while the job was running, in attempt \(attempt)"), keys)
       } else {
+        news.suspected.append(id)
+        try db.hset(keys.suspects, field: id, value: "")
         try db.hset(keys.notes, field: id, value: notes.text)
         let pause = attempt == 1 ? 0 : retries.pause(after: attempt - 1, of: id)
         try db.zadd(keys.delayed, score: Double(db.unixMilliseconds + Int64(pause)), member: id)
@@ -174,44 +236,73 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     try db.hdel(keys.workers, fields: [other])
   }
 
-  /// Moves jobs that are due to the lists of waiting ones.
-  private func promote(_ db: borrowing Writer, _ keys: JobKeys) throws {
-    guard db.exists(keys.delayed) else { return }
+  /// Adds either ordinary jobs or one suspect. Returns whether a suspect is left.
+  private func deliver(_ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, _ jobs: inout [JobDelivery]) throws -> Bool {
+    var room: Int = min(wanted, Self.batchMax) - jobs.count
+    if let limit {
+      var busy: Int = try db.hlen(keys.cancelled)
+      for worker in try db.hkeys(keys.workers) { busy += try db.hlen(keys.running(worker)) }
+      room = min(room, max(0, limit) - busy)
+    }
+    guard room > 0 else { return false }
+    let marked: Set<Bytes> = takesSuspect != nil && db.exists(keys.suspects) ? Set(try db.hkeys(keys.suspects)) : []
+    var suspects: ArraySlice<Int> = try promote(db, keys, except: marked)[...]
+    let areAllSuspects: Bool = marked.contains(JobKeys.everyJob)
+    if takesSuspect == true {
+      var chosen: [JobDelivery] = []
+      if let id: Int = suspects.popFirst() {
+        try db.zrem(keys.delayed, members: [id])
+        try assign(id, db, keys, running, hasNotes: true, &chosen)
+      } else if areAllSuspects {
+        try claim(1, db, keys, running, &chosen)
+      }
+      if var job: JobDelivery = chosen.first {
+        try db.hset(keys.suspects, field: job.id, value: worker)
+        job.isSuspect = true
+        jobs.append(job)
+      }
+    } else if !areAllSuspects {
+      try claim(room, db, keys, running, &jobs)
+    }
+    if areAllSuspects, db.exists(keys.priorities) { return true }
+    return !suspects.isEmpty
+  }
+
+  /// Moves jobs that are due to the lists of waiting ones. Returns the suspects that are due.
+  private func promote(_ db: borrowing Writer, _ keys: JobKeys, except suspects: Set<Bytes>) throws -> [Int] {
+    guard db.exists(keys.delayed) else { return [] }
     let now = Double(db.unixMilliseconds)
-    let due = try db.zrangebyscore(keys.delayed, min: 0, max: now, limit: .init(offset: 0, count: Self.batchMax)).members
-    guard !due.isEmpty else { return }
+    let due = try db.zrangebyscore(keys.delayed, min: 0, max: now, limit: .init(offset: 0, count: Self.batchMax + suspects.count)).members
+    let ordinary: [Bytes] = due.filter { !suspects.contains($0) }
     let hasNotes = db.exists(keys.notes)
-    for member in due {
+    for member in ordinary {
       guard let id = member.as(Int.self) else { continue }
       try db.lineUp(id, hasNotes ? try db.notes(of: id, keys).priority : 0, keys)
     }
-    try db.zrem(keys.delayed, members: due)
+    if !ordinary.isEmpty { try db.zrem(keys.delayed, members: ordinary) }
+    return due.filter(suspects.contains).compactMap { $0.as(Int.self) }
   }
 
-  private func claim(_ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, _ jobs: inout [JobDelivery]) throws {
-    var room = min(wanted, Self.batchMax) - jobs.count
-    if let limit {
-      var busy = 0
-      for worker in try db.hkeys(keys.workers) { busy += try db.hlen(keys.running(worker)) }
-      room = min(room, limit - busy)
-    }
+  private func claim(_ count: Int, _ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, _ jobs: inout [JobDelivery]) throws {
+    let total: Int = jobs.count + count
     // The numbers of cancelled jobs stay in the lists. They count here, as there may be many.
     var looks = 0
-    while room > 0, looks < Self.batchMax * 2 {
+    while jobs.count < total, looks < Self.batchMax * 2 {
       guard let priority = try db.zrange(keys.priorities, start: 0, stop: 0).members.first else { return }
       let list = keys.waiting(priority.as(Int.self) ?? 0)
-      let ids = try db.lpop(list, count: room)
+      let ids = try db.lpop(list, count: total - jobs.count)
       if !db.exists(list) { try db.zrem(keys.priorities, members: [priority]) }
       let hasNotes = db.exists(keys.notes)
       looks += max(1, ids.count)
-      for id in ids {
-        guard let id = id.as(Int.self), let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { continue }
-        let attempt = hasNotes ? try db.notes(of: id, keys).attempts + 1 : 1
-        try db.hset(running, field: id, value: attempt)
-        jobs.append(JobDelivery(id: id, attempt: attempt, payload: payload))
-        room -= 1
-      }
+      for id in ids.compactMap({ $0.as(Int.self) }) { try assign(id, db, keys, running, hasNotes: hasNotes, &jobs) }
     }
+  }
+
+  private func assign(_ id: Int, _ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, hasNotes: Bool, _ jobs: inout [JobDelivery]) throws {
+    guard let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { return }
+    let attempt = hasNotes ? try db.notes(of: id, keys).attempts + 1 : 1
+    try db.hset(running, field: id, value: attempt)
+    jobs.append(JobDelivery(id: id, attempt: attempt, payload: payload))
   }
 }
 

@@ -15,22 +15,31 @@ package struct WorkerMachine: Sendable {
     package init(queue: Bytes) { self.queue = queue }
   }
 
+  /// What is known about the other workers of the queue.
+  private struct Others {
+    var leases: LeaseWatch
+    /// When the latest answered request for their states was sent. A busy worker must also watch them.
+    var looked: Duration?
+    var abandoned: [OtherWorker] = []
+    var caution: CrashCaution = CrashCaution()
+  }
+
   private let settings: Settings
   package private(set) var worker: Bytes
   /// The unfinished jobs of this worker, with their attempts.
   package private(set) var running: [Int: Int] = [:]
   /// Results that the leader has not acknowledged.
   private var results: [JobResult] = []
-  /// How many of them the current request contains.
-  private var sent = 0
+  /// The queue lists this worker. It does so while the worker has jobs; under the leader of an older release, always.
   private var hasJoined = false
   private var isAnswerLost = false
   /// When the last answered request was sent. The jobs are this worker's for one lease from then.
   private var confirmed: Duration = .zero
-  private var others: LeaseWatch
-  /// When the latest answered request for the states of the others was sent. A busy worker must also watch them.
-  private var looked: Duration?
-  private var abandoned: [OtherWorker] = []
+  private var others: Others
+  private var isLeaderOlder: Bool = false
+  /// The cancelled jobs that this instance's data showed last.
+  private var cancelled: [Int] = []
+  package var turn: SuspectTurn = SuspectTurn()
   /// The worker takes no further jobs.
   package var isEnding = false
   /// The queue knows that this worker has ended.
@@ -39,7 +48,7 @@ package struct WorkerMachine: Sendable {
   package init(_ settings: Settings, worker: Bytes) {
     self.settings = settings
     self.worker = worker
-    others = LeaseWatch(expiryFactor: settings.expiryFactor)
+    others = Others(leases: LeaseWatch(expiryFactor: settings.expiryFactor))
   }
 
   /// Whether the leader has yet to learn how some jobs have ended.
@@ -53,25 +62,51 @@ package struct WorkerMachine: Sendable {
     hasJoined ? max(.milliseconds(1), confirmed + settings.lease - now) : settings.lease
   }
 
+  /// The longest time between two requests. Those of a worker without jobs write nothing.
+  private var interval: Duration { min(settings.lease / 5, .seconds(3)) }
+
+  /// How long the worker may sleep if nothing happens.
+  func rest(at now: Duration, afterFailure: Bool) -> Duration {
+    if afterFailure || hasLeft { return interval / 20 }
+    return min(others.looked.map { $0 + interval - now } ?? .zero, others.caution.holdsJobs ? .milliseconds(100) : interval)
+  }
+
+  package mutating func observe(_ sight: QueueSight, _ expendability: Expendability) {
+    others.caution.observe(expendability, busy: sight.busy.filter { $0.name != worker })
+    // The sight may not be committed, so the leader has to confirm it.
+    if sight.cancelled != cancelled, sight.cancelled.contains(where: { running[$0] != nil }) { others.looked = nil }
+    cancelled = sight.cancelled
+    if sight.isPaused { turn.isWanted = false }
+  }
+
+  /// Returns whether to try the lock of suspects now. Tell `turn` the outcome.
+  package mutating func seeksTurn(at now: Duration) -> Bool {
+    !isEnding && !others.caution.isNeeded && running.count < settings.room && turn.seek(at: now)
+  }
+
   /// - Parameter mayHaveJobs: whether the queue may have jobs.
   /// - Returns: `nil` if no request is needed yet.
   package mutating func request(at now: Duration, mayHaveJobs: Bool, roomMax: Int = .max) -> SyncJobs? {
-    let isDue = looked.map { now >= $0 + settings.lease / 5 } ?? true
-    let room = isEnding ? 0 : min(roomMax, max(0, settings.room - running.count))
+    let isDue = others.looked.map { now >= $0 + interval } ?? true
+    // Room is kept for the suspect, or a long queue would starve it.
+    let free: Int = max(0, settings.room - running.count - (turn.isSeeking ? 1 : 0))
+    let room = isEnding || others.caution.holdsJobs ? 0 : min(roomMax, free)
+    if turn.isGranted(at: now), isEnding || isLeaderOlder || others.caution.isNeeded { turn.giveUp() }
+    let takesSuspect: Bool = room > 0 && turn.isGranted(at: now)
     // A lost answer may have had jobs. Nobody would take them over from a worker that has left.
     let leaves = isEnding && running.isEmpty && !isAnswerLost
-    if hasLeft || !isDue && results.isEmpty && !isAnswerLost && !leaves && !(mayHaveJobs && room > 0) { return nil }
+    if hasLeft || !isDue && results.isEmpty && !isAnswerLost && !leaves && !takesSuspect && !(mayHaveJobs && room > 0) { return nil }
     var request = SyncJobs(queue: settings.queue, worker: worker, lease: Int(settings.lease.wholeMilliseconds))
     request.joins = !hasJoined
-    sent = min(results.count, SyncJobs.batchMax)
-    request.results = Array(results.prefix(sent))
-    request.wanted = room
+    request.results = Array(results.prefix(SyncJobs.batchMax))
+    request.wanted = takesSuspect ? 1 : room
     request.limit = settings.limit
     request.known = isAnswerLost ? running.keys.sorted() : nil
     request.asksForWorkers = isDue
-    request.abandoned = abandoned
+    request.abandoned = others.abandoned
     request.retries = settings.retries
-    request.leaves = leaves && sent == results.count
+    request.leaves = leaves && request.results.count == results.count
+    request.takesSuspect = isLeaderOlder ? nil : takesSuspect
     return request
   }
 
@@ -80,37 +115,56 @@ package struct WorkerMachine: Sendable {
   /// - Returns: jobs to begin; `nil` if others gave this worker up, and its jobs are lost.
   package mutating func answered(_ answer: SyncJobs.Answer, to request: SyncJobs, sentAt: Duration, at now: Duration) -> [JobDelivery]? {
     guard !answer.isForgotten else { return nil }
-    results.removeFirst(min(sent, results.count))
-    sent = 0
-    (hasJoined, isAnswerLost, hasLeft) = (true, false, request.leaves)
+    results.removeFirst(min(request.results.count, results.count))
+    hasJoined = answer.news?.isListed ?? true
+    isAnswerLost = false
+    hasLeft = request.leaves
+    isLeaderOlder = answer.news == nil
     confirmed = max(confirmed, sentAt)
-    abandoned = []
+    others.abandoned = []
     if request.asksForWorkers {
-      looked = sentAt
-      others.forget(allBut: Set(answer.workers.map(\.name)))
-      abandoned = answer.workers.filter { others.isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now) }
+      others.leases.forget(allBut: Set(answer.workers.map(\.name)))
+      others.abandoned = answer.workers.filter { others.leases.isAbandoned($0.name, $0.mark, lease: .milliseconds($0.mark.token), at: now) }
+      others.looked = others.abandoned.isEmpty || !request.abandoned.isEmpty ? sentAt : nil
     }
-    for job in answer.jobs { running[job.id] = job.attempt }
-    return answer.jobs
+    // The delivery of such a job was lost. Any result ends the leader's wait for it.
+    for id in answer.news?.cancelled ?? [] where running[id] == nil { results.append(JobResult(id: id, attempt: 0, ending: .returned)) }
+    let jobs: [JobDelivery] = answer.jobs.filter { admit($0, at: now) }
+    if request.takesSuspect == true, turn.isGranted(at: now) { turn.giveUp() }
+    if request.wanted > 0 { turn.isWanted = answer.news?.hasSuspect == true }
+    return jobs
+  }
+
+  /// A suspect goes back if it arrives after the end of its turn.
+  private mutating func admit(_ job: JobDelivery, at now: Duration) -> Bool {
+    guard job.isSuspect != true || turn.admit(job.id, at: now) else {
+      results.append(JobResult(id: job.id, attempt: job.attempt, ending: .returned))
+      return false
+    }
+    running[job.id] = job.attempt
+    return true
   }
 
   /// Has the next request, at once, take the jobs from workers that were found abandoned in another way.
-  mutating func report(abandoned others: [OtherWorker]) {
-    abandoned = others
-    looked = nil
+  mutating func report(abandoned: [OtherWorker]) {
+    others.abandoned = abandoned
+    others.looked = nil
   }
 
   /// - Parameter isOutcomeUnknown: whether the request may have had its effect.
   package mutating func failed(isOutcomeUnknown: Bool) {
-    sent = 0
     if isOutcomeUnknown { isAnswerLost = true }
   }
+
+  /// Requests have the older form from now on, until a newer leader answers one.
+  package mutating func refusedByOlderLeader() { isLeaderOlder = true }
 
   /// Records the end of an attempt, unless its job was already lost.
   package mutating func ended(_ result: JobResult, as worker: Bytes) {
     guard worker == self.worker, running[result.id] == result.attempt else { return }
     running[result.id] = nil
     results.append(result)
+    turn.ended(result.id)
   }
 
   /// Continues as a new worker without jobs.
@@ -119,6 +173,8 @@ package struct WorkerMachine: Sendable {
     next.isEnding = isEnding
     // Without jobs to return, it may simply end.
     next.hasLeft = isEnding
+    next.turn = turn
+    next.turn.giveUp()
     self = next
   }
 }

@@ -28,7 +28,7 @@ extension Writer {
 
   /// Completes a job as part of this transaction, so that the writes in it happen exactly once.
   ///
-  /// - Throws: `jobLost` if the job is finished, or another worker has it by now. Let the error leave the closure, so that the transaction
+  /// - Throws: `jobLost` if the job has ended, or another worker has it by now. Let the error leave the closure, so that the transaction
   ///   is undone. For a command of yours, `node.leader` throws an error with the `serverCode` `JOBLOST`.
   public borrowing func complete(_ job: JobTicket) throws {
     let keys = JobKeys(job.queue)
@@ -100,14 +100,5 @@ extension Writer {
     try hset(keys.notes, field: id, value: notes.text)
     try hset(keys.errors, field: id, value: error)
     try zadd(keys.dead, score: Double(unixMilliseconds), member: id)
-  }
-}
-
-extension Reader {
-  /// Whether a worker would get a job.
-  borrowing func hasDueJobs(_ keys: JobKeys) throws -> Bool {
-    if exists(keys.priorities) { return true }
-    guard exists(keys.delayed), let next = try zrange(keys.delayed, start: 0, stop: 0, withscores: true).scored?.first else { return false }
-    return next.score <= Double(unixMilliseconds)
   }
 }

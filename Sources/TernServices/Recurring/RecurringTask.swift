@@ -14,12 +14,12 @@ public struct RecurringTask: Service {
   let name: Bytes
   let schedule: Schedule
   let missed: MissedSlots
-  let worker: JobWorker<ScheduledSlot>
+  var worker: JobWorker<ScheduledSlot>
 
   /// Runs until the service shuts down. A slot that is running then has a grace period.
   public func run() async throws {
     // It is not waited for: without a quorum, its last request takes seconds.
-    let clock: Task<Void, Never> = Task { await watchClock() }
+    let clock: Task<Void, Never> = OwnThreads.start { await watchClock() }
     defer { clock.cancel() }
     try await withTaskCancellationOrGracefulShutdownHandler {
       try await worker.run()
@@ -27,6 +27,21 @@ public struct RecurringTask: Service {
       clock.cancel()
     }
   }
+
+  /// Keeps all instances from starting slots until ``resume()``. A running slot continues. The slots of the pause count as missed.
+  ///
+  /// - Throws: as ``JobQueue/pause()``.
+  public func pause() async throws { try await worker.queue.pause() }
+
+  /// Ends a ``pause()``.
+  public func resume() async throws { try await worker.queue.resume() }
+
+  /// Whether the task is paused.
+  public func isPaused() async throws -> Bool { try await worker.queue.isPaused() }
+
+  /// Cancels the slot with this ``JobContext/id``, as ``JobQueue/cancel(_:)`` does.
+  @discardableResult
+  public func cancel(_ id: Int) async throws -> Bool { try await worker.queue.cancel(id) }
 
   private func watchClock() async {
     var clock = ScheduleClock(name, schedule, missed)
@@ -73,5 +88,17 @@ extension Services {
       try await body(Date(timeIntervalSince1970: Double(slot.time) / 1000), job)
     }
     return RecurringTask(services: self, name: Bytes(name), schedule: schedule, missed: missed, worker: worker)
+  }
+
+  /// Like ``recurring(_:_:missed:retries:lease:_:)``, with a limit on the time of each attempt. It works as in
+  /// ``JobQueue/worker(concurrency:lease:grace:timeLimit:_:)``.
+  public func recurring(
+    _ name: some KeyspaceBytes, _ schedule: Schedule, missed: MissedSlots = .runLatest,
+    retries: JobRetries = JobRetries(attempts: 3, longest: .seconds(60)), lease: Duration = .seconds(15), timeLimit: Duration,
+    _ body: @escaping @Sendable (Date, JobContext) async throws -> Void
+  ) -> RecurringTask {
+    var task: RecurringTask = recurring(name, schedule, missed: missed, retries: retries, lease: lease, body)
+    task.worker.timeLimit = timeLimit
+    return task
   }
 }

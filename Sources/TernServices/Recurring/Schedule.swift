@@ -119,6 +119,7 @@ package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
     package var now: Int
     /// The stored `Schedule.text`, or an empty text. nil if the leader is of an older release, which refuses that argument.
     package var schedule: String?
+    package var isPaused: Bool?
   }
 
   static let queue = "schedule:"
@@ -141,7 +142,9 @@ package struct TickSchedule: AssumingCommand, RunsWhenMemoryIsFull {
       try db.set(key, now)
       return Answer(last: now, now: now, schedule: text)
     }
-    guard next > stored, last == stored, next <= now else { return Answer(last: stored, now: now, schedule: text) }
+    guard next > stored, last == stored, next <= now else {
+      return Answer(last: stored, now: now, schedule: text, isPaused: db.exists(JobKeys(Self.queue(of: task)).paused))
+    }
     try db.set(key, next)
     for slot in slots {
       let payload = Bytes(try db.coder.encode(ScheduledSlot(time: slot)))

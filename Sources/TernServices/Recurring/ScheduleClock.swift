@@ -24,6 +24,11 @@ package struct ScheduleClock: Sendable {
   /// - Returns: the time until `request` should be sent, in milliseconds.
   package mutating func answered(_ answer: TickSchedule.Answer, after elapsed: Int) -> Int {
     request.last = answer.last
+    guard answer.isPaused != true else {
+      request.next = 0
+      request.schedule = nil
+      return 1000
+    }
     let slots = Self.due(schedule, after: answer.last, until: answer.now)
     request.next = slots.last ?? 0
     start = min(start, answer.now - elapsed)

@@ -35,12 +35,18 @@ struct ClusterServiceStore: ServiceStore {
     return (state.entry, Int64(state.now))
   }
 
-  nonisolated(nonsending) func hasDueJobs(_ keys: JobKeys) async throws -> Bool { try await hasDueJobs(keys, within: .seconds(1)) }
+  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight {
+    QueueSight(hasJobs: try await hasDueJobs(keys, within: .seconds(1)))
+  }
+
+  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws -> KeyChanges? { nil }
+
+  nonisolated(nonsending) func expendability() async throws -> Expendability { .expendable }
 
   /// The servers report the lanes that get jobs.
-  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout TopicChanges?) async throws -> [LaneSight] {
-    if changes?.cluster !== cluster { changes = TopicChanges(lanes.map { .key($0.priorities.array) }, on: cluster) }
-    let changed: Set<Int> = try await changes?.next(within: isRound ? .zero : .milliseconds(100)) ?? []
+  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws -> [LaneSight] {
+    if changes.topics?.cluster !== cluster { changes.topics = TopicChanges(lanes.map { .key($0.priorities.array) }, on: cluster) }
+    let changed: Set<Int> = try await changes.topics?.next(within: isRound ? .zero : .milliseconds(100)) ?? []
     // A shard that is down must not hide the jobs of the others.
     let limit: Duration = .milliseconds(250)
     return try await (isRound ? Array(lanes.indices) : changed.sorted()).concurrentMap { lane -> LaneSight? in

@@ -9,7 +9,7 @@ struct NodeServiceStore: ServiceStore {
 
   var clock: TaskClock { node?.clock ?? .system }
   var types: TypeRegistry? { node?.types }
-  var pollInterval: Duration { .milliseconds(20) }
+  var pollInterval: Duration { node == nil ? .milliseconds(20) : .seconds(1) }
   var isLeading: Bool { (try? node?.topology)?.role == .primary }
 
   nonisolated(nonsending) func withCurrent<Value>(_ body: nonisolated(nonsending) (any ServiceStore) async throws -> Value) async throws
@@ -30,18 +30,30 @@ struct NodeServiceStore: ServiceStore {
     try await read { db in (try db.cacheEntry(CacheKeys(name), key), db.unixMilliseconds) }
   }
 
-  nonisolated(nonsending) func hasDueJobs(_ keys: JobKeys) async throws -> Bool { try await read { try $0.hasDueJobs(keys) } }
+  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight {
+    try await read { try QueueSight(keys, withWorkers: withWorkers, in: $0) }
+  }
 
-  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout TopicChanges?) async throws -> [LaneSight] {
-    changes = nil
-    if !isRound { try await clock.sleep(for: pollInterval) }
+  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws -> KeyChanges? {
+    guard let node else { return nil }
+    return try await node.whenUnlocked { try KeyChanges(keys, on: node, changed: changed) }
+  }
+
+  nonisolated(nonsending) func expendability() async throws -> Expendability {
+    guard let node else { return (store as? any ClusterInstance)?.expendability ?? .expendable }
+    return try await node.whenUnlocked { node.expendability }
+  }
+
+  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws -> [LaneSight] {
+    changes.topics = nil
     // One read for each lane, as `slotCheck` demands.
     var sights: [LaneSight] = []
-    for (lane, keys) in lanes.enumerated() {
-      let sight: LaneSight = try await read { db in
-        LaneSight(lane: lane, hasJobs: try db.hasDueJobs(keys), workers: isRound ? try db.hgetall(keys.workers) : [:])
+    for lane in isRound ? Array(lanes.indices) : try await changes.next(of: lanes, in: self) {
+      let (sight, workers): (QueueSight, [Bytes: Bytes]) = try await read { db in
+        (try QueueSight(lanes[lane], withWorkers: false, in: db), isRound ? try db.hgetall(lanes[lane].workers) : [:])
       }
-      sights.append(sight)
+      changes.dueTimes[lane] = sight.dueIn.map { clock.uptime + $0 }
+      sights.append(LaneSight(lane: lane, hasJobs: sight.hasJobs, workers: workers))
     }
     return sights
   }

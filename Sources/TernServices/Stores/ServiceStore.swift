@@ -17,12 +17,15 @@ protocol ServiceStore: Sendable {
   nonisolated(nonsending) func string(at key: Bytes) async throws -> Bytes?
   /// - Returns: also the store's time, in milliseconds since 1970
   nonisolated(nonsending) func entry(for key: Bytes, tags: [String], inCache name: Bytes) async throws -> (CacheEntry?, Int64)
-  nonisolated(nonsending) func hasDueJobs(_ keys: JobKeys) async throws -> Bool
+  nonisolated(nonsending) func sight(of keys: JobKeys, withWorkers: Bool) async throws -> QueueSight
+  /// Returns nil if the keys must be polled.
+  nonisolated(nonsending) func watch(_ keys: [Bytes], changed: @escaping @Sendable (Int) -> Void) async throws -> KeyChanges?
+  nonisolated(nonsending) func expendability() async throws -> Expendability
 
   /// - Parameters:
   ///   - isRound: includes every lane, with its delayed jobs and its workers. Otherwise the call waits a moment for new jobs.
   ///   - changes: the caller keeps it between calls
-  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout TopicChanges?) async throws -> [LaneSight]
+  nonisolated(nonsending) func survey(_ lanes: [JobKeys], isRound: Bool, changes: inout LaneChanges) async throws -> [LaneSight]
 }
 
 /// The state of one lane of a partitioned queue.

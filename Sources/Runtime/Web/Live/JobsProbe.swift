@@ -16,6 +16,7 @@ package struct WatchedQueue: Sendable {
 struct JobFigures: Sendable {
   var name: String
   var isRecurring = false
+  var isPaused: Bool = false
   var waiting = 0
   var delayed = 0
   var running = 0
@@ -27,7 +28,7 @@ struct JobFigures: Sendable {
   var json: JSON {
     [
       "name": .string(name), "isRecurring": .bool(isRecurring), "waiting": JSON(waiting), "delayed": JSON(delayed),
-      "running": JSON(running),
+      "running": JSON(running), "isPaused": .bool(isPaused),
       "dead": JSON(dead), "lastSlot": JSON(lastSlot), "nextSlot": JSON(nextSlot),
     ]
   }
@@ -49,7 +50,7 @@ enum JobsProbe {
         command("ZRANGE", key("priorities", queue), "0", "-1"), command("HKEYS", key("workers", queue)),
         command("ZCARD", key("delayed", queue)),
         command("ZCARD", key("dead", queue)),
-        command("GET", key("slot", queue)),
+        command("GET", key("slot", queue)), command("EXISTS", key("paused", queue)),
       ]
     }
     guard let replies = await ask(commands), replies.count == commands.count else { return [] }
@@ -57,10 +58,11 @@ enum JobsProbe {
     // The lists of single priorities and workers, and whose they are.
     var parts: [(queue: Int, isWaiting: Bool, command: [[UInt8]])] = []
     for (i, queue) in queues.enumerated() {
-      let replies = replies[5 * i..<5 * i + 5].map { $0 }
+      let replies = replies[6 * i..<6 * i + 6].map { $0 }
       let isRecurring = queue.starts(with: recurringPrefix)
       var entry = JobFigures(name: String(decoding: isRecurring ? queue.dropFirst(recurringPrefix.count) : queue[...], as: UTF8.self))
       entry.isRecurring = isRecurring
+      entry.isPaused = replies[5].integerValue == 1
       entry.delayed = Int(clamping: replies[2].integerValue ?? 0)
       entry.dead = Int(clamping: replies[3].integerValue ?? 0)
       if isRecurring {

@@ -4,7 +4,7 @@
 
 import { batch, pairs, run, session } from "./api.js";
 import { plain } from "./bytes.js";
-import { notify } from "./dialog.js";
+import { ask, notify } from "./dialog.js";
 import { h } from "./dom.js";
 import { ago, count, duration, number, time } from "./format.js";
 import { live } from "./live.js";
@@ -32,7 +32,7 @@ export const jobsView = {
       h("section", { class: "card" }, h("h2", null, "Queues"),
         others.length === 0 ? h("p", { class: "empty" }, "No jobs have been enqueued yet.") : table(others, false)),
       tasks.length > 0 && h("section", { class: "card" }, h("h2", null, "Recurring tasks"), table(tasks, true)),
-      chosen && lists && details(),
+      chosen && lists && details(queues.find((queue) => queueName(queue) === chosen)),
     ];
   },
 };
@@ -51,7 +51,7 @@ function table(queues, areTasks) {
     h("tbody", null, queues.map((queue) => h("tr", { key: queue.name },
       h("th", { scope: "row" }, h("button", {
         class: "cell", "aria-expanded": String(chosen === queueName(queue)), onclick: () => choose(queueName(queue)),
-      }, queue.name.replace(recurring, ""))),
+      }, queue.name.replace(recurring, ""), queue.isPaused && " (paused)")),
       areTasks
         ? [clock(queue.nextSlot), clock(queue.lastSlot), condition(queue)].map((text) => h("td", null, text))
         : figures.map((figure) => h("td", null, h("span", { class: kind(queue, figure) }, number(queue[figure]))))))));
@@ -94,10 +94,11 @@ async function load() {
     const all = Object.values(found).flat();
     if (all.length > 0) {
       const ids = all.map((job) => job.id);
-      const kinds = ["data", "errors", "notes", "progress"];
-      const [data, errors, notes, progress] = await batch(0, kinds.map((kind) => ["HMGET", key(kind, name), ...ids]));
+      const kinds = ["data", "errors", "notes", "progress", "suspects"];
+      const [data, errors, notes, progress, suspects] = await batch(0, kinds.map((kind) => ["HMGET", key(kind, name), ...ids]));
       all.forEach((job, index) => Object.assign(job, {
         data: data[index], error: errors[index], attempts: Number(notes[index]?.split(" ")[0] ?? 0), progress: progress[index],
+        isSuspect: suspects[index] !== null,
       }));
     }
     if (name === chosen) lists = found;
@@ -107,9 +108,11 @@ async function load() {
   changed();
 }
 
-function details() {
+function details(queue) {
   const titles = { running: "Running", waiting: "Waiting", delayed: "Scheduled", dead: "Failed" };
   return h("section", { class: "card" }, h("h2", null, chosen.replace(recurring, "")),
+    queue && session.canWrite && h("p", { class: "buttons" },
+      h("button", { onclick: () => act(queue.isPaused ? "RESUME" : "PAUSE") }, queue.isPaused ? "Resume" : "Pause")),
     Object.values(lists).every((list) => list.length === 0) && h("p", { class: "empty" }, "There are no jobs now."),
     Object.entries(titles).map(([kind, title]) => lists[kind].length > 0 && h("div", { key: kind },
       h("h3", null, title),
@@ -117,15 +120,18 @@ function details() {
         h("strong", null, `#${job.id}`), h("code", null, job.data === null ? "cancelled" : plain(job.data)),
         h("span", { class: "dim" }, state(kind, job)),
         job.error && h("span", { class: "bad" }, plain(job.error)),
+        kind !== "dead" && job.data !== null && session.canWrite && h("span", { class: "buttons" },
+          h("button", { class: "danger", onclick: () => cancel(job) }, "Cancel")),
         kind === "dead" && session.canWrite && h("span", { class: "buttons" },
-          h("button", { onclick: () => act("REVIVE", job) }, "Try again"),
-          h("button", { class: "danger", onclick: () => act("CANCEL", job) }, "Remove"))))))));
+          h("button", { onclick: () => act("REVIVE", job.id) }, "Try again"),
+          h("button", { class: "danger", onclick: () => act("CANCEL", job.id) }, "Remove"))))))));
 }
 
 function state(kind, job) {
   switch (kind) {
     case "running": return [`attempt ${job.attempt}`, job.progress && plain(job.progress)].filter(Boolean).join(", ");
     case "delayed": {
+      if (job.isSuspect) return "its worker died; it waits for an instance that the cluster can lose";
       const due = job.due > Date.now() ? `in ${duration(Math.ceil((job.due - Date.now()) / 1000) * 1000)}` : "now";
       return job.attempts > 0 ? `${due}, after ${count(job.attempts, "attempt")}` : due;
     }
@@ -134,9 +140,14 @@ function state(kind, job) {
   }
 }
 
-async function act(command, job) {
+async function cancel(job) {
+  const text = "It is stopped if it is running, and is not tried again.";
+  if (await ask({ title: `Cancel job #${job.id}?`, text, action: "Cancel the job", isDangerous: true })) await act("CANCEL", job.id);
+}
+
+async function act(command, ...rest) {
   try {
-    await run(0, `JOBS.${command}`, chosen, job.id);
+    await run(0, `JOBS.${command}`, chosen, ...rest);
     loadedAt = 0;
     changed();
   } catch (error) {
