@@ -34,6 +34,7 @@ public final class Node: Service, Sendable {
   package var clock: TaskClock { TaskClock(host.clock) }
   private let phase = Mutex(Phase.idle)
   let ending: NodeEnding
+  package var stopNotice: StopNotice { ending.notice }
   private let log: ProgramLog?
   let closures: ClosureWatch
   let commands: CommandRegistry

@@ -7,6 +7,7 @@ internal import TernDrivers
 /// more instructions.
 final class NodeEnding: Sendable {
   let ended: Ended
+  let notice: StopNotice = StopNotice()
   /// A second request would interrupt the first, and the save that it has started.
   let isRequested = Atomic(false)
   private let host: NodeHost
