@@ -7,7 +7,7 @@ internal import TernNode
 /// It waits as a blocking command does, but is never served. Its session is not one of the clients, so a change of role does not end it.
 package final class KeyChanges: Sendable {
   /// Only used under the node's lock.
-  private struct Waiter: @unchecked Sendable { let session: Session }
+  private struct Waiter: @unchecked Sendable { let state: BlockedState? }
 
   private let host: NodeHost
   private let waiter: Waiter
@@ -25,17 +25,19 @@ package final class KeyChanges: Sendable {
         core.engine.block(
           session, on: words.map { keyspace.key($0.buffer) }, in: 0, for: .sortedSet, wakesOnRemoval: true, deadline: nil,
           attempt: { key in
+            // The wait owns its session, so the engine frees both if the node stops first.
+            withExtendedLifetime(session) {}
             if let position: Int = positions[Bytes(keyspaceBytes: key.buffer)] { changed(position) }
             return false
           })
       }
-      return Waiter(session: session)
+      return Waiter(state: session.blocked.take())
     }
   }
 
   deinit {
     host.soon { [waiter] core in
-      if case .keys(let wait)? = waiter.session.blocked { core.engine.end(wait, .closed) }
+      if case .keys(let wait)? = waiter.state { core.engine.end(wait, .closed) }
     }
   }
 }

@@ -33,7 +33,7 @@ package struct JobKeys: Sendable {
   var priorities: Bytes { Self.keys.key("priorities", inSlotOf: queue) }
   package var delayed: Bytes { Self.keys.key("delayed", inSlotOf: queue) }
   var workers: Bytes { Self.keys.key("workers", inSlotOf: queue) }
-  func running(_ worker: Bytes) -> Bytes { Self.keys.key("running:" + ModuleKeys.inner(worker), inSlotOf: queue) }
+  package func running(_ worker: Bytes) -> Bytes { Self.keys.key("running:" + ModuleKeys.inner(worker), inSlotOf: queue) }
   var notes: Bytes { Self.keys.key("notes", inSlotOf: queue) }
   var unique: Bytes { Self.keys.key("unique", inSlotOf: queue) }
   var progress: Bytes { Self.keys.key("progress", inSlotOf: queue) }

@@ -63,7 +63,7 @@ public struct JobQueue<Work: Job>: Sendable {
   ///   - lease: how long other instances wait before they run the jobs of one that died. It should be longer than a failover.
   ///   - grace: how long running jobs may continue after a graceful shutdown has begun.
   public func worker(
-    concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(20),
+    concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(15),
     _ handler: @escaping @Sendable (Work, JobContext) async throws -> Void
   ) -> JobWorker<Work> {
     var settings = WorkerMachine.Settings(queue: name)
@@ -79,7 +79,7 @@ public struct JobQueue<Work: Job>: Sendable {
   /// After `timeLimit`, the task of `handler` is cancelled and the attempt fails. If `handler` has not ended one `lease` later, the job becomes
   /// a dead letter, and the worker stops waiting for it.
   public func worker(
-    concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(20), timeLimit: Duration,
+    concurrency: Int = 4, lease: Duration = .seconds(15), grace: Duration = .seconds(15), timeLimit: Duration,
     _ handler: @escaping @Sendable (Work, JobContext) async throws -> Void
   ) -> JobWorker<Work> {
     var limited: JobWorker<Work> = worker(concurrency: concurrency, lease: lease, grace: grace, handler)

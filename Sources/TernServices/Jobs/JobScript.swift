@@ -334,7 +334,8 @@ extension SyncJobs: ScriptedCommand {
       isListed: reply[3].integer == 1, hasSuspect: reply[4].integer == 1, cancelled: ids(5).sorted(), suspected: ids(6), givenUp: ids(7))
     for job in reply[1].elements ?? [] {
       let isSuspect: Bool? = job[3].integer == 1 ? true : nil
-      answer.jobs.append(JobDelivery(id: job[0].integer ?? 0, attempt: job[1].integer ?? 1, payload: job[2].bytes ?? "", isSuspect: isSuspect))
+      answer.jobs.append(
+        JobDelivery(id: job[0].integer ?? 0, attempt: job[1].integer ?? 1, payload: job[2].bytes ?? "", isSuspect: isSuspect))
     }
     for other in reply[2].elements ?? [] {
       answer.workers.append(

@@ -16,10 +16,12 @@ public struct JobWorker<Work: Job>: Service {
   public func run() async throws {
     _ = try queue.services.store
     if queue.isPartitioned, settings.limit != nil { throw Lanes.noLimit(Work.self) }
-    await withTaskExecutorPreference(OwnThreads.shared) {
-      guard queue.isPartitioned else { return await run(nil, Bell()) }
-      var survey: LaneSurvey<Work> = LaneSurvey(self)
-      await survey.run()
+    await StopOrder.serve(queue.services) { order in
+      await withTaskExecutorPreference(OwnThreads.shared) {
+        guard queue.isPartitioned else { return await run(nil, Bell(), order) }
+        var survey: LaneSurvey<Work> = LaneSurvey(self)
+        await survey.run(until: order)
+      }
     }
   }
 
@@ -31,7 +33,7 @@ public struct JobWorker<Work: Job>: Service {
   }
 
   /// - Parameter place: nil for a queue that is not partitioned
-  func run(_ place: LanePlace?, _ bell: Bell) async {
+  func run(_ place: LanePlace?, _ bell: Bell, _ order: StopOrder) async {
     let run = WorkerRun(self, place, bell)
     let (ended, end): (AsyncStream<Void>, AsyncStream<Void>.Continuation) = AsyncStream.makeStream()
     // In tasks of their own, which can still return the jobs after this one is cancelled.
@@ -48,10 +50,10 @@ public struct JobWorker<Work: Job>: Service {
       }
     }
     await withTaskCancellationHandler {
-      await withGracefulShutdownHandler {
+      await order.during {
         await waiter.value
-      } onGracefulShutdown: {
-        stop(grace)
+      } onStop: { [grace] elapsed in
+        stop(max(.zero, grace - elapsed))
       }
     } onCancel: {
       stop(.zero)
@@ -96,7 +98,8 @@ public struct JobWorker<Work: Job>: Service {
   private func failed(_ job: JobTicket, _ problem: String, isPermanent: Bool) -> JobResult {
     let isLast: Bool = isPermanent || job.attempt >= queue.retries.attempts
     (isLast ? queue.figures.dead : queue.figures.failed).add()
-    queue.services.warn("job \(job.id) failed in attempt \(job.attempt)\(isLast ? ", and is given up" : ""): \(problem)", "queue", job.queue)
+    queue.services.warn(
+      "job \(job.id) failed in attempt \(job.attempt)\(isLast ? ", and is given up" : ""): \(problem)", "queue", job.queue)
     return JobResult(job, isLast ? .dead : .failed, problem, pause: queue.retries.pause(after: job.attempt, of: job.id))
   }
 }

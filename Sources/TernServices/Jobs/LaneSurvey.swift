@@ -1,4 +1,3 @@
-internal import ServiceLifecycle
 internal import Tern
 
 /// Looks for work in the lanes of a partitioned queue, and starts a run of the worker in each that has some. A run ends when its lane has
@@ -26,9 +25,9 @@ struct LaneSurvey<Work: Job> {
     leases = lanes.map { _ in LeaseWatch() }
   }
 
-  mutating func run() async {
+  mutating func run(until order: StopOrder) async {
     await withDiscardingTaskGroup { group in
-      while !Task.isCancelled, !Task.isShuttingDownGracefully {
+      while !Task.isCancelled, !order.isGiven {
         let isRound: Bool = services.clock.uptime >= nextRound
         if isRound { nextRound = services.clock.uptime + min(.seconds(1), worker.settings.lease / 5) }
         guard let sights: [LaneSight] = try? await look(isRound) else {
@@ -39,7 +38,7 @@ struct LaneSurvey<Work: Job> {
           let abandoned: [OtherWorker] = isRound ? abandoned(in: sight) : []
           guard let bell: Bell = board.note(hasJobs: sight.hasJobs && !isHeld, abandoned: abandoned, in: sight.lane) else { continue }
           group.addTask { [worker = worker.inLane(lanes[sight.lane].queue), board] in
-            await worker.run(LanePlace(board: board, lane: sight.lane), bell)
+            await worker.run(LanePlace(board: board, lane: sight.lane), bell, order)
             board.ended(sight.lane)
           }
         }

@@ -22,7 +22,7 @@ package struct SuspectTurn: Sendable {
   /// The queue had a suspect for this worker.
   var isWanted: Bool = false
 
-  var isIdle: Bool { if case .idle = phase { true } else { false } }
+  package var isIdle: Bool { if case .idle = phase { true } else { false } }
   var isSeeking: Bool { phase == .seeking }
 
   func isGranted(at now: Duration) -> Bool { if case .granted(let end) = phase { now < end } else { false } }
@@ -41,7 +41,10 @@ package struct SuspectTurn: Sendable {
   }
 
   /// The lock was freed, lost or refused.
-  package mutating func lockEnded(at now: Duration) { phase = .idle(until: phase == .over ? now : now + .milliseconds(500)) }
+  package mutating func lockEnded(at now: Duration) {
+    if phase != .over { isWanted = false }
+    phase = .idle(until: phase == .over ? now : now + .milliseconds(500))
+  }
 
   /// Returns whether the suspect may run.
   mutating func admit(_ id: Int, at now: Duration) -> Bool {

@@ -298,7 +298,9 @@ package struct SyncJobs: RunsWhenMemoryIsFull {
     }
   }
 
-  private func assign(_ id: Int, _ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, hasNotes: Bool, _ jobs: inout [JobDelivery]) throws {
+  private func assign(_ id: Int, _ db: borrowing Writer, _ keys: JobKeys, _ running: Bytes, hasNotes: Bool, _ jobs: inout [JobDelivery])
+    throws
+  {
     guard let payload = try db.hget(keys.data, field: id, as: Bytes.self) else { return }
     let attempt = hasNotes ? try db.notes(of: id, keys).attempts + 1 : 1
     try db.hset(running, field: id, value: attempt)

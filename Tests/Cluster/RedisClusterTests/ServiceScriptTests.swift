@@ -36,7 +36,7 @@ import Testing
 
   private func advance(_ milliseconds: Int) { for node in [native, scripted] { node.advance(by: .milliseconds(milliseconds)) } }
 
-  @Test(arguments: ["mails", "{t}mails", String(Partition("pen")["mails"])])
+  @Test(arguments: ["mails", "schedule:report", "{t}mails", String(Partition("pen")["mails"])])
   func `jobs`(name: String) throws {
     var random = SplitMix64(seed: UInt64(name.utf8.count))
     func pick(_ count: Int) -> Int { .random(in: 0..<count, using: &random) }
@@ -68,6 +68,7 @@ import Testing
           result.isUnreadable = pick(3) == 0
           return result
         }
+        sync.takesSuspect = [nil, false, false, true][pick(4)]
         sync.leaves = pick(20) == 0
         let answer = try both(sync)
         held[worker] = ((held[worker] ?? []) + answer.jobs).suffix(8)
@@ -77,7 +78,10 @@ import Testing
         try both(FindJob(queue: queue, id: id))
       case 9: try both(CancelJob(queue: queue, id: id))
       case 10: try both(ReviveJob(queue: queue, id: try both(ListDeadJobs(queue: queue, count: pick(3))).last?.id ?? id))
-      default: try both(CountJobs(queue: queue))
+      default:
+        try both(CountJobs(queue: queue))
+        if pick(5) == 0 { try both(PauseJobs(queue: queue)) } else { try both(ResumeJobs(queue: queue)) }
+        try both(FindPause(queue: queue))
       }
     }
   }

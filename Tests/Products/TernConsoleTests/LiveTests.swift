@@ -61,11 +61,12 @@ import Testing
     let queue = services.jobs(Mail.self)
     for i in 0..<3 { try await queue.enqueue(Mail(to: "ada"), priority: i) }
     try await queue.enqueue(Mail(to: "bob"), delay: .seconds(1000))
+    try await queue.pause()
     let counts = try await queue.counts()
     let watched = services.queueNames.all.map { name, _ in WatchedQueue(name: name.array) { _ in nil } }
     let figures = try #require(await JobsProbe.look(watched, now: 0) { await site.site.feed.sources.ask(site.site.host, $0) }.first)
     #expect(JobCounts(waiting: figures.waiting, delayed: figures.delayed, running: figures.running, dead: figures.dead) == counts)
-    #expect(counts == JobCounts(waiting: 3, delayed: 1, running: 0, dead: 0))
+    #expect(counts == JobCounts(waiting: 3, delayed: 1, running: 0, dead: 0) && figures.isPaused)
   }
 }
 

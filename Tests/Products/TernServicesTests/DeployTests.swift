@@ -34,7 +34,7 @@ private enum V2 {
   }
 }
 
-private struct Lines: LogHandler {
+struct Lines: LogHandler {
   let lines: Shared<[String]>
   var metadata: Logger.Metadata = [:]
   var logLevel: Logger.Level = .warning

@@ -65,6 +65,9 @@ import VirtualClock
     try await tasks.waitForSlots(1)
     await trio.stop(lost)
     running.cancel()
+    // The slots are suspects, and wait until the cluster can lose an instance again.
+    try await trio.start(lost)
+    _ = Services(try #require(trio[lost]))
     try await tasks.expectGuarantees(continuingOn: everyone[(lost + 1) % 3])
     await running.value
     await trio.stopAll()

@@ -30,8 +30,8 @@ package struct JobTrial {
   private var trial: Trial
   private var instances: [Instance] = []
   private var orders = 0
-  /// How often the process died that had an order's job.
-  private var deaths: [Int: Int] = [:]
+  /// By job: the dead workers that had it, perhaps without knowing.
+  private var deaths: [Int: Set<Bytes>] = [:]
   private var names = 0
   private var retries = JobRetries(attempts: 8, first: .milliseconds(100), longest: .seconds(1))
 
@@ -104,7 +104,6 @@ package struct JobTrial {
   }
 
   private mutating func die(_ i: Int) {
-    for task in instances[i].tasks.values { deaths[task.order, default: 0] += 1 }
     instances[i].machine = machine()
     instances[i].tasks = [:]
   }
@@ -114,7 +113,12 @@ package struct JobTrial {
     if instances[i].machine.isLost(at: now) { return die(i) }
     for (id, task) in instances[i].tasks.sorted(by: { $0.key < $1.key }) where now >= task.end { end(i, id, task.ticket, task.order) }
     let sent = instances[i].clock.time(trial.cluster)
+    // Only workers die here, and no nodes. `CrashTrial` has the lock of suspects.
+    let turn: SuspectTurn = instances[i].machine.turn
+    if !turn.isIdle, !turn.needsLock(at: sent) { instances[i].machine.turn.lockEnded(at: sent) }
+    if instances[i].machine.seeksTurn(at: sent) { instances[i].machine.turn.lockTaken(.expendable, at: sent) }
     guard !instances[i].machine.isLost(at: sent), let request = instances[i].machine.request(at: sent, mayHaveJobs: true) else { return }
+    for other in request.abandoned { noteJobs(of: other.name) }
     var (answer, isUnknown) = trial.send(request, from: i)
     // The connection to the leader broke before the answer arrived.
     if trial.dice.chance(10) { (answer, isUnknown) = (nil, true) }
@@ -130,6 +134,13 @@ package struct JobTrial {
       instances[i].tasks[job.id] = (ticket, answered + .milliseconds(trial.dice.below(600)), order)
     }
     if instances[i].tasks.values.contains(where: { $0.order == Self.poison }) { die(i) }
+  }
+
+  private mutating func noteJobs(of worker: Bytes) {
+    let key: Bytes = JobKeys(Self.queue).running(worker)
+    for instance in trial.cluster.instances {
+      for id in (try? instance.read { try $0.hkeys(key) }) ?? [] { deaths[id.as(Int.self) ?? 0, default: []].insert(worker) }
+    }
   }
 
   private mutating func end(_ i: Int, _ id: Int, _ ticket: JobTicket, _ order: Int) {
@@ -180,11 +191,11 @@ package struct JobTrial {
       (
         Set(try db.smembers("orders").compactMap { $0.as(Int.self) }),
         Dictionary(uniqueKeysWithValues: try db.hgetall("handled").map { ($0.key.as(Int.self) ?? 0, $0.value.as(Int.self) ?? 0) }),
-        try ListDeadJobs(queue: queue, count: 10).run(db)
+        try ListDeadJobs(queue: queue, count: 1000).run(db)
       )
     }
-    // A job can share its process with the one that kills it. Two of its attempts may have failed by themselves.
-    let unlucky = dead.compactMap { $0.job.as(Int.self) }.filter { deaths[$0, default: 0] >= retries.attempts - 2 }
+    // A suspect's process can die for another reason.
+    let unlucky = dead.filter { deaths[$0.id, default: []].count >= 2 }.compactMap { $0.job.as(Int.self) }
     let excused = Set(unlucky + [Self.poison])
     let missing = orders.symmetricDifference(handled.keys).subtracting(excused)
     trial.expect(missing.isEmpty, "not handled, or never ordered: \(missing.sorted())")
@@ -193,6 +204,6 @@ package struct JobTrial {
     let wronged = dead.filter { !excused.contains($0.job.as(Int.self) ?? 0) }
     trial.expect(wronged.isEmpty, "a job was given up that did nothing wrong: \(wronged)")
     trial.expect(poisons.count == (orders.contains(Self.poison) ? 1 : 0), "the job that kills its process is not a dead letter")
-    trial.expect(poisons.allSatisfy { $0.attempts == retries.attempts }, "attempts of the job that kills its process: \(poisons)")
+    trial.expect(poisons.allSatisfy { $0.attempts == 2 }, "attempts of the job that kills its process: \(poisons)")
   }
 }

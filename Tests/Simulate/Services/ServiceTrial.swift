@@ -4,6 +4,7 @@ import TernQuorum
 package enum ServiceTrial: String, CaseIterable, Sendable {
   case locks
   case jobs
+  case crashes
   case schedule
   case cache
   case clients
@@ -13,6 +14,7 @@ package enum ServiceTrial: String, CaseIterable, Sendable {
     switch self {
     case .locks: LockTrial.Plant.allCases.map(\.rawValue)
     case .jobs: JobTrial.Plant.allCases.map(\.rawValue)
+    case .crashes: CrashTrial.Plant.allCases.map(\.rawValue)
     case .schedule: ScheduleTrial.Plant.allCases.map(\.rawValue)
     case .cache: CacheTrial.Plant.allCases.map(\.rawValue)
     case .clients: ClientTrial.Plant.allCases.map(\.rawValue)
@@ -31,6 +33,7 @@ package enum ServiceTrial: String, CaseIterable, Sendable {
       switch self {
       case .locks: return try LockTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
       case .jobs: return try JobTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
+      case .crashes: return try CrashTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
       case .schedule: return try ScheduleTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
       case .cache: return try CacheTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
       case .clients: return try ClientTrial.run(seed, plant.flatMap { .init(rawValue: $0) })
