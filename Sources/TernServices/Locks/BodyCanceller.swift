@@ -18,11 +18,13 @@ final class BodyCanceller: @unchecked Sendable {
 
   func detach() { isCancelled.withLock { _ in task = nil } }
 
-  /// Runs the task's cancellation handlers.
+  /// Returns at once, since the task's cancellation handlers may block.
   func cancel() {
-    isCancelled.withLock { isCancelled in
-      isCancelled = true
-      task?.cancel()
+    OwnThreads.callProgram { [self] in
+      isCancelled.withLock { isCancelled in
+        isCancelled = true
+        task?.cancel()
+      }
     }
   }
 }

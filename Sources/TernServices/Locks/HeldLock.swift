@@ -66,7 +66,7 @@ final class HeldLock: Sendable {
   }
 
   /// The lock stays held until the body ends.
-  func cancelBody() { OwnThreads.callProgram { self.body.cancel() } }
+  func cancelBody() { body.cancel() }
 
   /// Frees a lock that has no body. Works in a cancelled task.
   func release() async {

@@ -10,7 +10,20 @@ public struct Leadership: Service {
 
   /// Runs the task whenever this instance leads, until the service is shut down or cancelled.
   public func run() async throws {
-    await cancelWhenGracefulShutdown { await LeadershipRun(self).run() }
+    await StopOrder.serve(services) { order in
+      let canceller = BodyCanceller()
+      await order.during {
+        await withDiscardingTaskGroup { group in
+          group.addTask {
+            canceller.attach()
+            if !order.isGiven { await LeadershipRun(self).run() }
+            canceller.detach()
+          }
+        }
+      } onStop: { _ in
+        canceller.cancel()
+      }
+    }
   }
 
   /// Lets the task start again after it was stopped for crashing its instances, or while it waits for a cluster that can lose one. Any

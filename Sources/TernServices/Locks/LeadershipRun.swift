@@ -119,7 +119,7 @@ final class LeadershipRun: Sendable {
     while (try? await clock.sleep(for: .seconds(1))) != nil {
       if clock.uptime - began >= Suspicion.trial { await trial.take()?.release() }
       if clock.uptime - began >= Suspicion.probation { return clear() }
-      guard !isInterrupted, (try? await services.store.isInstanceNeeded()) == true else { continue }
+      guard !isInterrupted, await services.expendability() == .needed else { continue }
       isInterrupted = true
       held.cancelBody()
     }

@@ -6,8 +6,6 @@ protocol LockStore: Sendable {
   var keyspace: any KeyspaceLeading { get }
   /// Whether this instance's own data have the key; false if it cannot tell at once.
   func hasLocally(_ key: Bytes) async -> Bool
-  /// Whether the cluster would lose its majority with this instance, and waiting can change that.
-  func isInstanceNeeded() async -> Bool
 }
 
 extension NodeServiceStore {
@@ -19,11 +17,6 @@ extension NodeServiceStore {
     return (try? await node.whenUnlocked(until: clock.now + .milliseconds(100), look)) ?? false
   }
 
-  func isInstanceNeeded() async -> Bool {
-    guard let node = store as? Node else { return (store as? any ClusterInstance)?.expendability == .needed }
-    return (try? await node.whenUnlocked { node.expendability == .needed }) ?? true
-  }
-
   private static func keyspace(of store: some KeyspaceTransacting) -> any KeyspaceLeading {
     store.leader(database: 0, within: nil, durability: nil)
   }
@@ -32,5 +25,4 @@ extension NodeServiceStore {
 extension ClusterServiceStore {
   var keyspace: any KeyspaceLeading { cluster }
   func hasLocally(_ key: Bytes) async -> Bool { false }
-  func isInstanceNeeded() async -> Bool { false }
 }

@@ -55,9 +55,9 @@ extension Services {
   /// - Returns: nil while the cluster needs this instance
   /// - Throws: `locked` during the trial of another suspect
   func beginTrial() async throws -> HeldLock? {
-    guard try await !store.isInstanceNeeded() else { return nil }
-    let held: HeldLock = try await take("tern:suspect", .seconds(10), .zero)
-    if try await !store.isInstanceNeeded() { return held }
+    guard await expendability() != .needed else { return nil }
+    let held: HeldLock = try await take(SuspectTurn.lock, .seconds(10), .zero)
+    if await expendability() != .needed { return held }
     await held.release()
     return nil
   }

@@ -25,7 +25,8 @@ private func withStuckPool(_ scene: @escaping @Sendable () async throws -> Void)
 }
 
 /// A test that stops the pool runs in a process of its own.
-@Suite(.timeLimit(.minutes(3))) struct BusyPoolTests {
+@Suite(.timeLimit(.minutes(3)), .disabled(if: CommandLine.arguments[0].hasSuffix(".arm64"), "qemu cannot start that process"))
+struct BusyPoolTests {
   @Test func `locks of a leader and a follower are renewed without the pool, also through a handover`() async {
     await #expect(processExitsWith: .success) { try await BusyPoolTests.holdThroughHandover() }
   }
