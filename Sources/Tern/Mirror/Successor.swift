@@ -103,7 +103,7 @@ final class Successor: Sendable {
   /// Runs as long as the client is open, or subscriptions wait for it.
   private func watch(_ node: Node) {
     guard state.withLock({ !exchange(&$0.isWatching, with: true) }) else { return }
-    OwnThreads.start { [weak node, clock = node.clock] in
+    OwnThreads.start { [self, weak node, clock = node.clock] in
       while await look(at: node) { try? await clock.sleep(for: .milliseconds(20)) }
     }
   }
