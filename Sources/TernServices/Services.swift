@@ -33,7 +33,7 @@ public struct Services: Sendable {
     store.register(
       TakeLock.self, KeepLock.self, FreeLock.self, AddJob.self, SyncJobs.self, ReportJob.self, CountJobs.self, FindJob.self, CancelJob.self,
       ReviveJob.self, ListDeadJobs.self, TickSchedule.self, ReadCache.self, FillCache.self, EmptyCache.self, InvalidateTag.self,
-      TakeRate.self, UseSession.self, WriteSession.self, EndSession.self, PauseJobs.self, ResumeJobs.self, FindPause.self)
+      TakeRate.self, UseSession.self, WriteSession.self, EndSession.self, PauseJobs.self, ResumeJobs.self, FindPause.self, AbortJob.self)
   }
 
   /// Services on a `RedisClusterKeyspace`, or on the node of a `node.leader`, so that a program can choose.

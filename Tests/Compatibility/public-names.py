@@ -8,7 +8,7 @@ documentation.sh calls it. Each line of PublicNames.txt has a name and, after a 
 have none, and APITests calls their old forms. These are errors:
 
 - a name or a conformance is missing
-- a declaration has changed, other than by more parameters with default values
+- a declaration has changed, other than by more parameters with default values, or by the number in a default duration
 - a recorded enum has a new case, or a recorded protocol a new requirement without a default
 - a public name, overload or conformance is not in the record
 
@@ -72,6 +72,7 @@ def is_subsequence(older, newer):
 
 
 def accepts_old_calls(older, newer, added_parameters):
+    older, newer = (re.sub(r"= \.(milli)?seconds\(\d+\)", "= duration", text) for text in (older, newer))
     if not older or older == newer:
         return True
     old, new = (re.findall(r"\w+|\S", text) for text in (older, newer))

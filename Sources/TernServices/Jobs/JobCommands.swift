@@ -123,9 +123,31 @@ package struct FindJob: CustomCommand {
   }
 }
 
-/// Removes a job, and tells its worker if it is running. Returns false if it does not exist.
+/// Removes a job that is not running. Returns false if it is running, or does not exist.
 package struct CancelJob: RunsWhenMemoryIsFull {
   package static let name = "JOBS.CANCEL"
+  package var queue: Bytes
+  package var id: Int
+
+  package init(queue: Bytes, id: Int) {
+    self.queue = queue
+    self.id = id
+  }
+
+  package var keys: [Bytes] { JobKeys(queue).all }
+
+  package func run(_ db: borrowing Writer) throws -> Bool {
+    let keys = JobKeys(queue)
+    guard try db.hexists(keys.data, field: id) > 0, try db.worker(of: id, keys) == nil else { return false }
+    for key in [keys.delayed, keys.dead] where db.exists(key) { try db.zrem(key, members: [id]) }
+    try db.forgetJobs([id], keys)
+    return true
+  }
+}
+
+/// Removes a job, and has its worker cancel it if it is running. Returns false if it does not exist.
+package struct AbortJob: RunsWhenMemoryIsFull {
+  package static let name = "JOBS.ABORT"
   package var queue: Bytes
   package var id: Int
 
@@ -145,9 +167,7 @@ package struct CancelJob: RunsWhenMemoryIsFull {
       try db.hdel(keys.running(worker), fields: [id])
       try db.hset(keys.cancelled, field: id, value: worker)
     }
-    for key in [keys.delayed, keys.dead] where db.exists(key) { try db.zrem(key, members: [id]) }
-    try db.forgetJobs([id], keys)
-    return true
+    return try CancelJob(queue: lane, id: id).run(db)
   }
 }
 

@@ -111,12 +111,18 @@ public struct JobQueue<Work: Job>: Sendable {
   /// The state of a job; `nil` if it is finished, was cancelled, or never existed.
   public func state(of id: Int) async throws -> JobState? { try await services.run(FindJob(queue: lane(of: id), id: id)) }
 
-  /// Removes a job or a dead letter. Returns false if it does not exist.
-  ///
-  /// The task of a running job is cancelled within three seconds, and its `db.complete` throws from now on. It counts for ``Job/limit`` until
-  /// it ends. While an earlier release of Tern leads, a running job is left alone, and the result is false.
+  /// Removes a job that is not running, including a dead letter. Returns false if it is running, or does not exist.
   @discardableResult
   public func cancel(_ id: Int) async throws -> Bool { try await services.run(CancelJob(queue: lane(of: id), id: id)) }
+
+  /// Removes a job even if it is running, so a part of its work may be done. Returns false if it does not exist.
+  ///
+  /// The task of a running job is cancelled within three seconds, and its `db.complete` throws from now on. It counts for ``Job/limit`` until
+  /// it ends, for one lease at most.
+  ///
+  /// - Throws: as ``pause()``.
+  @discardableResult
+  public func abort(_ id: Int) async throws -> Bool { try await services.run(AbortJob(queue: lane(of: id), id: id)) }
 
   /// A job that was given up.
   public struct DeadLetter: Sendable {

@@ -225,7 +225,7 @@ private let syncing: String = """
 
 private let operations: String = """
   local needs = {
-    add = 'HSET3 RPUSH2 ZADD3', revive = 'HGET2 HSET3 RPUSH2 ZADD3', cancel = 'HGET2 HDEL2 HSET3 ZREM2',
+    add = 'HSET3 RPUSH2 ZADD3', revive = 'HGET2 HSET3 RPUSH2 ZADD3', cancel = 'HGET2 HDEL2', abort = 'HGET2 HDEL2 HSET3 ZREM2',
     sync = 'HGET2 HSET3 HDEL2 HKEYS1 HLEN1 LPUSH2 RPUSH2 LPOP1 ZADD3 ZREM2 ZRANGE3 ZRANGEBYSCORE3 EXISTS1 DEL1'}
   local refusal = refusalOf(needs[operation] or '')
   if refusal then return refusal end
@@ -275,9 +275,10 @@ private let operations: String = """
     return 1
   end
   if call('HEXISTS', data, id) == 0 then return 0 end
-  if operation == 'cancel' then
+  if operation == 'cancel' or operation == 'abort' then
     local worker = workerOf(id)
     if worker then
+      if operation == 'cancel' then return 0 end
       call('HDEL', running(worker), id)
       call('HSET', cancelled, id, worker)
     end
@@ -294,7 +295,7 @@ private let operations: String = """
 private func call(_ operation: String, _ queue: Bytes, _ words: ScriptWords = ScriptWords()) -> ServerScript.Call {
   let keys: JobKeys = JobKeys(queue)
   let arguments: [[UInt8]] = ScriptWords(operation, keys.prefix, queue).all + words.all
-  let isUrgent: Bool = ["sync", "report", "pause", "cancel"].contains(operation)
+  let isUrgent: Bool = ["sync", "report", "pause", "abort"].contains(operation)
   return ServerScript.Call(isUrgent ? workerScript : script, inSlotOf: keys.data.array, arguments)
 }
 
@@ -373,7 +374,12 @@ extension FindJob: ScriptedCommand {
 }
 
 extension CancelJob: ScriptedCommand {
-  package var scriptCall: ServerScript.Call { call("cancel", lane, ScriptWords(id)) }
+  package var scriptCall: ServerScript.Call { call("cancel", queue, ScriptWords(id)) }
+  package func output(of reply: Reply) -> Bool { reply.integer == 1 }
+}
+
+extension AbortJob: ScriptedCommand {
+  package var scriptCall: ServerScript.Call { call("abort", lane, ScriptWords(id)) }
   package func output(of reply: Reply) -> Bool { reply.integer == 1 }
 }
 

@@ -39,9 +39,9 @@ public struct RecurringTask: Service {
   /// Whether the task is paused.
   public func isPaused() async throws -> Bool { try await worker.queue.isPaused() }
 
-  /// Cancels the slot with this ``JobContext/id``, as ``JobQueue/cancel(_:)`` does.
+  /// Ends the slot with this ``JobContext/id``, as ``JobQueue/abort(_:)`` does.
   @discardableResult
-  public func cancel(_ id: Int) async throws -> Bool { try await worker.queue.cancel(id) }
+  public func abort(_ id: Int) async throws -> Bool { try await worker.queue.abort(id) }
 
   private func watchClock() async {
     var clock = ScheduleClock(name, schedule, missed)

@@ -76,7 +76,9 @@ import Testing
       case 8:
         try both(ReportJob(job: JobTicket(queue: queue, id: id, attempt: 1, worker: worker), progress: "half"))
         try both(FindJob(queue: queue, id: id))
-      case 9: try both(CancelJob(queue: queue, id: id))
+      case 9:
+        try both(CancelJob(queue: queue, id: id))
+        try both(AbortJob(queue: queue, id: pick(2) == 0 ? id : held[worker]?.last?.id ?? id))
       case 10: try both(ReviveJob(queue: queue, id: try both(ListDeadJobs(queue: queue, count: pick(3))).last?.id ?? id))
       default:
         try both(CountJobs(queue: queue))

@@ -62,7 +62,7 @@ import VirtualClock
   }
 
   @Test(arguments: [false, true])
-  func `a client pauses and resumes a queue, and cancels a running job`(isPartitioned: Bool) async throws {
+  func `a client pauses and resumes a queue, and aborts a running job`(isPartitioned: Bool) async throws {
     if isPartitioned { try await control(Parcel()) } else { try await control(Render()) }
   }
 
@@ -85,14 +85,14 @@ import VirtualClock
     #expect(try node.command("JOBS.RESUME", Work.queue).integer == 1)
     try await clock.wait(for: "the start") { try await queue.state(of: id) == .running(progress: nil) }
     try await clock.sleep(for: .milliseconds(10))
-    #expect(try node.command("JOBS.CANCEL", Work.queue, id).integer == 1)
+    #expect(try node.command("JOBS.ABORT", Work.queue, id).integer == 1)
     try await clock.wait(for: "only the counter to stay") { try node.keys(pattern: "*").count == 1 }
     #expect(completions.value == [.jobLost])
     task.cancel()
     try await task.value
   }
 
-  @Test func `a cancelled job counts for the limit until it has ended`() async throws {
+  @Test func `an aborted job counts for the limit until it has ended`() async throws {
     let node = try clock.startNode()
     defer { node.stop() }
     let queue = Services(node).jobs(Render.self)
@@ -105,7 +105,8 @@ import VirtualClock
     }
     let task = Task { try await worker.run() }
     try await clock.wait(for: "the start") { events.value == [1] }
-    #expect(try await queue.cancel(1))
+    #expect(try await !queue.cancel(1))
+    #expect(try await queue.abort(1))
     try await clock.wait(for: "both") { events.value.count == 4 }
     #expect(events.value == [1, -1, 2, -2])
     task.cancel()

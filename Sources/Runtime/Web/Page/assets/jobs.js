@@ -121,7 +121,7 @@ function details(queue) {
         h("span", { class: "dim" }, state(kind, job)),
         job.error && h("span", { class: "bad" }, plain(job.error)),
         kind !== "dead" && job.data !== null && session.canWrite && h("span", { class: "buttons" },
-          h("button", { class: "danger", onclick: () => cancel(job) }, "Cancel")),
+          h("button", { class: "danger", onclick: () => abort(job) }, "Abort")),
         kind === "dead" && session.canWrite && h("span", { class: "buttons" },
           h("button", { onclick: () => act("REVIVE", job.id) }, "Try again"),
           h("button", { class: "danger", onclick: () => act("CANCEL", job.id) }, "Remove"))))))));
@@ -140,9 +140,9 @@ function state(kind, job) {
   }
 }
 
-async function cancel(job) {
+async function abort(job) {
   const text = "It is stopped if it is running, and is not tried again.";
-  if (await ask({ title: `Cancel job #${job.id}?`, text, action: "Cancel the job", isDangerous: true })) await act("CANCEL", job.id);
+  if (await ask({ title: `Abort job #${job.id}?`, text, action: "Abort", isDangerous: true })) await act("ABORT", job.id);
 }
 
 async function act(command, ...rest) {
