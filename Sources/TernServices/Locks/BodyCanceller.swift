@@ -1,4 +1,5 @@
 internal import Synchronization
+internal import Tern
 
 /// Cancels a child task from any thread. Its group could only do that from the parent, which needs the program's pool, and an unstructured
 /// task would not inherit the caller's executor.

@@ -31,7 +31,7 @@ struct BusyPoolTests {
     await #expect(processExitsWith: .success) { try await BusyPoolTests.holdThroughHandover() }
   }
 
-  private static func holdThroughHandover() async throws {
+  static func holdThroughHandover() async throws {
     let trio = try await VirtualTrio()
     let leader = try await trio.leader()
     let everyone = trio.all.map { Services($0) }
@@ -55,7 +55,7 @@ struct BusyPoolTests {
     await #expect(processExitsWith: .success) { try await BusyPoolTests.stayStuck() }
   }
 
-  private static func stayStuck() async throws {
+  static func stayStuck() async throws {
     let clock = VirtualClock()
     let node = try clock.startNode()
     defer { node.stop() }
