@@ -33,9 +33,11 @@ import VirtualClock
       Task { try await often.run() }, Task { try await services.recurring("rare", .every(.seconds(1 << 32))) { _, _ in }.run() },
     ]
     try await trio.clock.sleep(for: .seconds(1))
-    let offset = try leader.snapshot().logOffset
+    var changes = try leader.changes().makeAsyncIterator()
     try await trio.clock.sleep(for: .seconds(11))
-    #expect(try leader.snapshot().logOffset == offset && runs.value == 0)
+    try await leader.leader.set("end", 1)
+    let first = try await changes.next()
+    #expect(first?.key == "end" && runs.value == 0)
     try await often.resume()
     try await trio.clock.wait(for: "a slot") { runs.value > 0 }
     for task in tasks { task.cancel() }
