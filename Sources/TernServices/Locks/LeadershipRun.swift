@@ -29,7 +29,7 @@ final class LeadershipRun: Sendable {
       } catch let error as TernError where error.code == .locked {
       } catch is CancellationError {
       } catch {
-        warn("ended: \(error)")
+        services.warn("the task '\(name)' ended: \(error)", "leadership", name)
       }
       // A task that ends immediately must not restart in a tight loop.
       try? await clock.sleep(for: .seconds(1))
@@ -88,7 +88,7 @@ final class LeadershipRun: Sendable {
       }
       throw error
     }
-    if suspicion.isSuspect { warn("ran on an instance that died, and starts again here") }
+    if suspicion.isSuspect { alert("ran on an instance that died, and starts again here") }
     let helpers: [Task<Void, Never>] = [
       OwnThreads.start { if isAtHome { await self.followLeader(held) } },
       OwnThreads.start { if let trial { await self.supervise(held, trial: trial) } },
@@ -154,8 +154,13 @@ final class LeadershipRun: Sendable {
 
   private func report(_ state: String, _ mark: LeaseMark) {
     guard reported.exchange(mark.token, ordering: .relaxed) != mark.token else { return }
-    warn("\(state). To start it now, call its resume(), or delete the key '\(LockKeys.held(name))'")
+    alert("\(state). To start it now, call its resume(), or delete the key '\(LockKeys.held(name))'")
   }
 
-  private func warn(_ text: String) { services.warn("the task '\(name)' \(text)", "leadership", name) }
+  /// Goes to the node's log if the services have none.
+  private func alert(_ text: String) {
+    let line: String = "the task '\(name)' \(text)"
+    guard services.logger == nil else { return services.warn(line, "leadership", name) }
+    (try? services.store)?.types?.warn([line])
+  }
 }
