@@ -8,7 +8,7 @@ x-server: &server
   image: ${TERN_IMAGE:-tern}
   # redis-0 builds the image. Several builds of one tag would collide.
   pull_policy: never
-  stop_grace_period: 1m
+  stop_grace_period: 30s
 
 services:
   redis-0:

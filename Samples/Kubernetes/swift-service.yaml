@@ -18,7 +18,8 @@ spec:
     metadata:
       labels: {app: counter}
     spec:
-      terminationGracePeriodSeconds: 60
+      # Enough for Tern's defaults. Raise it if your requests or a worker's grace period take longer.
+      terminationGracePeriodSeconds: 30
       # Kubernetes would add variables such as TERN_PORT for a service that is called tern.
       enableServiceLinks: false
       securityContext:

@@ -19,7 +19,7 @@ spec:
       labels: {app: tern}
     spec:
       # A handover takes up to shutdown-timeout, which is 10 seconds. The files are synced after it.
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 30
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true

@@ -70,12 +70,13 @@ router.get("waiting") { _, _ in
   let lines = orders.where(\.deliveries == 0).observe(limit: 20).map { ByteBuffer(string: "\($0.map(\.id))\n") }
   return Response(status: .ok, body: ResponseBody(asyncSequence: lines.cancelOnGracefulShutdown()))
 }
-router.get("health") { _, _ in
+router.get("health") { [node = background.first as? Node] _, _ in
+  guard try node?.health.isReady != false else { throw HTTPError(.serviceUnavailable) }
   _ = try await store.exists("health")
   return "ok\n"
 }
 
 let address = BindAddress.hostname(environment["HTTP_HOST"] ?? "127.0.0.1", port: Int(environment["HTTP_PORT"] ?? "") ?? 8001)
-// They stop in reverse order: first the web server, then the worker, and last the node, which hands over its leadership.
+// On SIGTERM, the node hands over its leadership at once, and serves until the web server and the worker have ended.
 let app = Application(router: router, configuration: .init(address: address), services: background + [worker], logger: logger)
 try await app.runService()

@@ -45,7 +45,7 @@ public struct TernError: Error, Hashable, Sendable, CustomStringConvertible {
     public static let storage = Code(rawValue: "storage")
     /// ``Node/start()`` was called on a node that has been started or stopped already.
     public static let notStartable = Code(rawValue: "notStartable")
-    /// The node has not been started, or has been stopped.
+    /// The node has not been started, or has been stopped. An awaited call first waits for the start, until its deadline.
     public static let notRunning = Code(rawValue: "notRunning")
     /// A method of the node was called inside a closure of the same node, on the same thread. It would wait for itself.
     public static let reentrant = Code(rawValue: "reentrant")

@@ -93,6 +93,7 @@ extension NodeCore {
     if loading == nil {
       reviewRelocation()
       saveIfDue()
+      Leaving(self).tick()
       rewriteAOFIfDue()
       advanceChecks()
     }

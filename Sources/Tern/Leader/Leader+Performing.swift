@@ -74,8 +74,7 @@ extension Leader {
   }
 
   private func place(wantsToken: Bool) throws(TernError) -> (place: NodeCore.LeaderPlace, isRelayed: Bool) {
-    if node.isStarting { return (.unknown("this node is still starting"), false) }
-    return try node.enterCoreTyped(refuses: false) { core in
+    try node.enterCoreTyped(refuses: false) { core in
       let place = core.leaderPlace
       // The position of its log is not final until the first follower connects.
       if wantsToken, case .at = place, !core.leaderLogs { return (.unknown("this node is not connected to its leader"), false) }

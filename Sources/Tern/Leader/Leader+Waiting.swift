@@ -28,6 +28,7 @@ extension Leader {
     var command: WaitingCommand = try WaitingCommand(request)
     try node.checkSlots([request])
     let end: ContinuousClock.Instant = node.clock.after(command.timeout ?? .longest)
+    try await node.awaitStart(until: node.clock.after(limit))
     try await command.resolveIDs(on: self)
     if let reply: Reply = try await takeIfReady(command) { return reply }
 

@@ -83,6 +83,7 @@ extension Leader: MessageSource {
   package func subscriber(for inbox: MessageInbox) async throws -> Subscriber {
     // The first sync of a follower would skip a message that the caller publishes next.
     let end: ContinuousClock.Instant = node.clock.after(limit)
+    try await node.awaitStart(until: end)
     while node.clock.now < end, try await !node.whenUnlocked(receivesMessages) { try await node.clock.sleep(for: .milliseconds(10)) }
     try Task.checkCancellation()
     if try await node.whenUnlocked({ node.host.withCore { $0.engine.relocation != nil } }) { try await node.successor.review(staying) }
@@ -104,7 +105,6 @@ extension Leader: MessageSource {
   }
 
   private func receivesMessages() throws(TernError) -> Bool {
-    guard !node.isStarting else { return false }
-    return try node.enterCoreTyped(refuses: false) { core in core.leaderPlace == .here || core.isConnectedToPrimary }
+    try node.enterCoreTyped(refuses: false) { core in core.leaderPlace == .here || core.isConnectedToPrimary }
   }
 }

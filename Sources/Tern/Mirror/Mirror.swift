@@ -99,6 +99,7 @@ extension Node {
     /// - Throws: ``TernError/Code/refused``, with the reason: then writes continue here.
     @discardableResult
     public func switchOver(within limit: Duration = .seconds(30), force: Bool = false) async throws -> Switch {
+      try await node.awaitStart()
       let outcome = await withCheckedContinuation { continuation in
         node.host.companions.mirror.switchOver(withinMilliseconds: max(1, limit.wholeMilliseconds), isForced: force) {
           continuation.resume(returning: $0)
@@ -124,6 +125,7 @@ extension Node {
     public func returnHere(
       within limit: Duration = .seconds(30), holding hold: Duration = .seconds(60), acceptingLoss: Bool = false
     ) async throws -> Duration {
+      try await node.awaitStart()
       let outcome = await withCheckedContinuation { continuation in
         node.host.companions.mirror.returnHere(
           withinMilliseconds: max(1, limit.wholeMilliseconds), holdingMilliseconds: max(0, hold.wholeMilliseconds),
@@ -140,6 +142,7 @@ extension Node {
     ///
     /// - Throws: ``TernError/Code/refused`` if clients are served here.
     public func returnWithoutTarget() async throws {
+      try await node.awaitStart()
       let outcome = await withCheckedContinuation { continuation in
         node.host.companions.mirror.abandonTarget(node.host) { continuation.resume(returning: $0) }
       }
@@ -166,6 +169,7 @@ extension Node {
   /// - Throws: ``TernError/Code/configuration`` if an address is not valid, ``TernError/Code/notRunning``.
   @discardableResult
   public func mirror(to addresses: [String], user: String? = nil, password: String? = nil) async throws -> Mirror {
+    try await awaitStart()
     guard host.isServing.load(ordering: .relaxed) else { throw Self.notRunning }
     let targets = addresses.joined(separator: " ")
     do throws(Malformed) {

@@ -51,6 +51,7 @@ extension Node {
   private nonisolated(nonsending) func writeHere<Value>(
     _ database: Int, _ durability: Durability, wantsToken: Bool, _ site: CallSite, _ body: (borrowing Writer) throws -> Value
   ) async throws -> (value: Value, position: HistoryPosition?) {
+    try await awaitStart()
     try check(HostThread.current)
     if closures.obstacles.isOn { closures.obstacles.noteOwnData("write", at: site) }
     var options = CommitOptions(database: database, limit: .longest, durability: durability)

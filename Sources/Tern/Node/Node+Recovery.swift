@@ -19,6 +19,7 @@ extension Node {
   ///
   /// - Throws: as ``recoveryReport()``.
   public func recoverAlone() async throws {
+    try await awaitStart()
     let failure: String? = try await withCheckedThrowingContinuation { continuation in
       do throws(TernError) {
         try enterCoreTyped(refuses: false) { core in core.recover(now: host.clock.wallMilliseconds()) { continuation.resume(returning: $0) }

@@ -55,7 +55,7 @@ final class Waiters: Sendable {
       return (Array(state.waiting.values), Array(state.blocked.values))
     }
     if !blocked.isEmpty {
-      host.withCore { core in
+      host.withoutLongScripts { core in
         for end in blocked { end(core) }
       }
     }
@@ -101,6 +101,7 @@ extension Node {
   /// when this returns. After its task is cancelled or the node stops, the command pops nothing.
   func executeWaiting(_ request: KeyspaceRequest) async throws -> Reply {
     try Task.checkCancellation()
+    try await awaitStart()
     try check(HostThread.current)
     if closures.obstacles.isOn { closures.obstacles.noteOwnData(request) }
     if closures.slotCheck != .off { try checkSlots([request]) }

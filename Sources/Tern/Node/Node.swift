@@ -164,10 +164,33 @@ public final class Node: Service, Sendable {
     ProcessEnd.add(ending)
   }
 
-  /// `start` was called, and the data are still being loaded.
+  /// `start` has not been called yet, or the data are still being loaded.
   var isStarting: Bool {
     guard !host.isServing.load(ordering: .relaxed) else { return false }
-    return phase.withLock { phase in if case .running = phase { true } else { false } }
+    return phase.withLock { $0 != .stopped }
+  }
+
+  /// Returns when the node runs or never will. A `ServiceGroup` starts the node together with the services that call it.
+  ///
+  /// - Parameter deadline: by default after ``Configuration/leaderTimeout``
+  /// - Throws: `CancellationError`; at the deadline `unavailable`, or `notRunning` if nobody has started the node.
+  nonisolated(nonsending) func awaitStart(until deadline: ContinuousClock.Instant? = nil) async throws {
+    guard isStarting else { return }
+    let end: ContinuousClock.Instant = deadline ?? clock.after(leaderTimeout)
+    var pause: Duration = .milliseconds(1)
+    while isStarting {
+      guard clock.now < end else {
+        throw phase.withLock({ $0 == .idle }) ? Self.notRunning : TernError(.unavailable, "this node is still starting")
+      }
+      try await clock.sleep(for: min(pause, end - clock.now))
+      pause = min(pause * 2, .milliseconds(50))
+    }
+  }
+
+  /// Writes wait for the start in their queue, which would blame the leader if nobody has started the node.
+  func explainTimeout(of call: CommitCall) {
+    guard case .failed(let error as TernError) = call.outcome, error.code == .unavailable, phase.withLock({ $0 == .idle }) else { return }
+    commands.commits.state.locked { call.outcome = .failed(Self.notRunning) }
   }
 
   /// - Parameter step: returns an error for a library that cannot be used.
@@ -182,16 +205,28 @@ public final class Node: Service, Sendable {
       phase = .stopped
       host.isServing.store(false, ordering: .releasing)
     }
+    waiters.endAll(in: host)
     ending.ended.finish()
     ending.close()
+  }
+
+  /// Announces that the program is about to stop, so that the cluster is safe even if the process is killed before ``stop()``.
+  ///
+  /// The instance becomes unready, and hands over its leadership and its seat. Its job workers and leading tasks begin to end. Reads and
+  /// writes keep working until ``stop()``. The call returns at once, and cannot be undone.
+  ///
+  /// ``run()`` calls this on SIGTERM. Call it yourself if something else ends the program, but not inside a C signal handler.
+  public func prepareToStop() {
+    host.soon { [clock = host.clock] in Leaving($0).begin(now: clock.wallMilliseconds()) }
+    ending.notice.give(since: clock.uptime)
   }
 
   /// Stops the node as SHUTDOWN does: gives replicas time to catch up (`shutdown-timeout`), saves according to the persistence settings,
   /// and closes everything. Blocks until that is done. Inside a closure of the node it returns at once, and the node stops after the
   /// closure. A second call waits as well.
   ///
-  /// Writes that were already sent get a second for their answer, and then throw ``TernError/Code/outcomeUnknown``. All other calls throw
-  /// ``TernError/Code/notRunning``.
+  /// Writes that were already sent get their answer, or throw ``TernError/Code/outcomeUnknown`` if no leader gives it within four seconds.
+  /// All other calls throw ``TernError/Code/notRunning``.
   public func stop() {
     guard !host.isInUse(by: HostThread.current) else {
       // Otherwise it would wait for itself.
@@ -223,8 +258,13 @@ public final class Node: Service, Sendable {
   /// Runs the node as a service: starts it, unless it is running already, and stops it when graceful shutdown is triggered, the task is
   /// cancelled, or a client sends SHUTDOWN.
   ///
+  /// If the program catches SIGTERM with a `ServiceGroup` or a Dispatch source, that signal also calls ``prepareToStop()``. The node only
+  /// listens: the program's handling of the signal stays as it is.
+  ///
   /// - Throws: as ``start()``.
   public func run() async throws {
+    let endObservation: () -> Void = StopNotice.observeTermination { [self] in prepareToStop() }
+    defer { endObservation() }
     let before = phase.withLock { $0 }
     switch before {
     case .idle: try await host.onThread { [self] in try start() }
@@ -235,7 +275,7 @@ public final class Node: Service, Sendable {
       await withGracefulShutdownHandler {
         await ending.ended.value
       } onGracefulShutdown: { [self] in
-        ending.request(now: false)
+        host.elsewhere { [self] in stop() }
       }
     } onCancel: { [self] in
       ending.isRequested.store(true, ordering: .relaxed)

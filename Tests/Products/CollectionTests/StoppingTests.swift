@@ -41,4 +41,30 @@ import VirtualClock
     #expect(try await notes[leader].count(.leader) == count)
     await trio.stopAll()
   }
+
+  @Test func `a follower that stops waits for the answer of a slow leader`() async throws {
+    let trio = try await VirtualTrio(forwardsWrites: true)
+    let number = try await trio.leader()
+    let leader = try #require(trio[number])
+    let follower = try #require(trio[(number + 1) % 3])
+    let admin = try TestClient(port: try #require(leader.port))
+    let client = try TestClient(port: try #require(follower.port))
+    try admin.expectOK("CLIENT", "PAUSE", "2500", "WRITE")
+    try client.send("INCR", "theirs")
+    try await trio.clock.sleep(for: .milliseconds(100))
+    await trio.stop((number + 1) % 3)
+    #expect(try client.reply() == Array(":1\r\n".utf8))
+    await trio.stopAll()
+  }
+
+  @Test func `a leader that prepares to stop hands over, and still writes`() async throws {
+    let trio = try await VirtualTrio()
+    let number = try await trio.leader()
+    let node = try #require(trio[number])
+    node.prepareToStop()
+    try await trio.clock.wait(for: "the handover") { try node.topology.role != .primary }
+    #expect(try await node.leader.incr("n") == 1)
+    #expect(try !node.health.isReady)
+    await trio.stopAll()
+  }
 }

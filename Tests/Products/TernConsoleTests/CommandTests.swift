@@ -105,6 +105,12 @@ import Testing
     #expect(await site.get("health/ready").status == 200)
   }
 
+  @Test func `a node that has not started is live, but not ready`() async throws {
+    let site = Site(of: try Node())
+    #expect(await site.get("health/live").status == 200)
+    #expect(await site.get("health/ready").status == 503)
+  }
+
   @Test(.timeLimit(.minutes(1))) func `a node that no longer ticks is not live`() async throws {
     let time = VirtualTime()
     let node = try Node(configuration: .init(), clock: HostClock(time))

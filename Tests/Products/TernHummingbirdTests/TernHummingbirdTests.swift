@@ -43,6 +43,19 @@ private func started() throws -> Node {
     #expect(try await persist.get(key: "forever", as: Int.self) == 7)
   }
 
+  @Test func `an instance answers 503 until its node runs`() async throws {
+    let node = try Node()
+    defer { node.stop() }
+    let router = Router()
+    router.add(middleware: TernErrorMiddleware())
+    router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
+    router.get("count") { _, _ in "\(try await node.leader(within: .milliseconds(20)).incr("n"))" }
+    let client: RouterClient = RouterClient(router)
+    for uri in ["/ready", "/count"] { #expect(try await client.execute(uri: uri, method: .get).status == .serviceUnavailable) }
+    try node.start()
+    #expect(try await client.execute(uri: "/ready", method: .get).status == .ok)
+  }
+
   @Test func `a client beyond its limit gets 429, and all responses contain the remaining number`() async throws {
     let node = try started()
     defer { node.stop() }
@@ -181,6 +194,7 @@ private func started() throws -> Node {
     router.add(middleware: RateLimitMiddleware(logins) { request, _ in request.headers[.authorization] })
     router.add(middleware: SessionMiddleware(sessions))
     router.add(middleware: ReadYourWritesMiddleware(node))  // local reads include the client's writes on other instances
+    router.get("ready") { _, _ -> HTTPResponse.Status in try node.health.isReady ? .ok : .serviceUnavailable }
     router.post("login") { request, context in
       context.session.value = User(name: "ada")
       context.session.renewID()  // an id from before the login becomes useless

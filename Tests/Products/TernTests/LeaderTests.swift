@@ -397,7 +397,7 @@ import VirtualClock
 
   @Test func `a node that does not run takes nothing`() async throws {
     let node = try Node()
-    #expect(await code { try await node.leader.incr("n") } == .notRunning)
+    #expect(await code { try await node.leader(within: .milliseconds(20)).incr("n") } == .notRunning)
     try node.start()
     #expect(try await node.leader.incr("n") == 1)
     let inside = try node.read { _ in (try? node.token) == nil }

@@ -140,9 +140,11 @@ struct CollectingHandler: LogHandler {
 
   @available(*, deprecated)
   @Test func `every call on a node that is not running throws notRunning`() async throws {
-    let node = try Node()
-    for (name, call) in Self.calls { #expect(await code { try await call(node) } == .notRunning, "\(name)") }
-    try node.start()
+    var configuration = Node.Configuration()
+    configuration.leaderTimeout = .milliseconds(20)
+    let idle = try Node(configuration: configuration)
+    for (name, call) in Self.calls { #expect(await code { try await call(idle) } == .notRunning, "\(name)") }
+    let node = try started()
     for (name, call) in Self.calls { #expect(await code { try await call(node) } == nil, "\(name)") }
     let (snapshot, changes) = try node.snapshotWithChanges()
     node.stop()

@@ -12,15 +12,9 @@ import Testing
     for i in 0..<50_000 { try first.set("key:\(i)", i) }
     first.stop()
     let node = try Node(configuration: .init(directory: folder.path))
-    #expect(!node.isStarting)
     let starting = Thread { try? node.start() }
     starting.start()
-    // Until the thread has begun to start the node, calls throw `notRunning`.
-    var count: Int?
-    while count == nil {
-      do { count = try await node.leader.increment("n") } catch let error as TernError { #expect(error.code == .notRunning) }
-    }
-    #expect(count == 1)
+    #expect(try await node.leader(within: .seconds(120)).increment("n") == 1)
     #expect(try node.get("key:49999") == 49_999)
     node.stop()
   }

@@ -38,4 +38,24 @@ import Testing
     if let job { host.core.saveFinished(job, keys: 0, failure: "No space left on device", now: host.now) }
     #expect(job != nil && host.core.shutdown.phase == .over)
   }
+
+  @Test func `the wait for replicas counts from the notice of the stop`() {
+    let host = FailoverTests.Host { $0.savePoints.points = [] }
+    _ = host.attachReplica()
+    _ = host.send(host.connect(), "SET", "a", "1")
+    Leaving(host.core).begin(now: host.now)
+    host.tick(15_000)
+    host.core.beginShutdown(save: nil, now: false, force: false, session: nil, at: host.now)
+    #expect(host.core.shutdown.phase == .waitingForReplicas(until: host.now + 1000))
+  }
+
+  @Test func `a node with only snapshots saves while it waits for its stop`() {
+    let host = FailoverTests.Host { $0.savePoints = Configuration().savePoints }
+    _ = host.send(host.connect(), "SET", "a", "1")
+    Leaving(host.core).begin(now: host.now)
+    host.tick()
+    #expect(!host.core.persistence.isSaving)
+    host.tick(5000)
+    #expect(host.core.persistence.isSaving)
+  }
 }

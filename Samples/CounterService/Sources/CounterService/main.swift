@@ -93,7 +93,7 @@ router.get("/ready") { request, _ -> String in
   return health.lines.joined(separator: "\n") + "\n"
 }
 
-// The server ends first, then the node, which hands its leadership over before it does.
+// On SIGTERM, the node hands over its leadership at once, and serves until the web server has ended.
 let app = Application(
   router: router, configuration: .init(address: .hostname(environment.get("HTTP_HOST") ?? "127.0.0.1", port: httpPort)), services: [node],
   logger: logger)

@@ -1,6 +1,6 @@
 internal import TernBackup
 internal import TernEngine
-internal import TernNode
+package import TernNode
 
 /// Starts and stops the host.
 extension NodeHost {
@@ -40,7 +40,7 @@ extension NodeHost {
   }
 
   /// Like `withCore`, but stops a script that has been running for long instead of waiting for it.
-  private func withoutLongScripts(_ body: (NodeCore) -> Void) {
+  package func withoutLongScripts(_ body: (NodeCore) -> Void) {
     let request = engine._withUnsafeGuaranteedRef { $0.scripting.stopRequest }
     request.reason = .shutdown
     defer { request.reason = .none }
@@ -54,18 +54,24 @@ extension NodeHost {
     companions.mirror.stop()
     companions.stopCluster()
     listeners.closeAll()
+    LastReplies.send(of: self)
     for client in connections { client.onLoop { $0.close() } }
     effects.readers.stop()
     mainLoop.executeAndWait { self.effects.stop() }
     // They may be waiting for the main loop, so they end first.
     for loop in loops where !loop.isMain { loop.reactor.stop() }
-    endFiles()
+    closeFiles()
     effects.threads.end()
     mainLoop.stop()
   }
 
-  /// The process is about to end. Writes the rest of the log to its files. Blocks.
+  /// The process is about to end. Sends the last replies, and writes the rest of the log to its files. Blocks.
   package func endFiles() {
+    LastReplies.send(of: self)
+    closeFiles()
+  }
+
+  private func closeFiles() {
     companions.endBackup()
     withCore { $0.resignFromQuorum() }
     persistence?.shutdown()

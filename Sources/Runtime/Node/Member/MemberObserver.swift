@@ -70,7 +70,7 @@ struct MemberObserver {
     state.isImpaired = node.engine.gates.contains(.diskError)
     state.defect = defect?.text
     state.refusesWrites = defect?.refusesWrites ?? false
-    state.isLeaving = node.shutdown.phase != .none
+    state.isLeaving = node.shutdown.isLeaving
     state.isStopping = node.shutdown.isUnderWay || node.coordination?.hasResigned == true
     var local: LocalState = LocalState(state)
     local.following = node.upstream.primary

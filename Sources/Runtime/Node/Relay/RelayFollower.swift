@@ -12,6 +12,7 @@ protocol FollowerContext: AnyObject {
   var quorum: QuorumNode? { get }
   var relay: Relay? { get }
   var holding: Holding { get }
+  var shutdown: Shutdown { get }
   var primaryEndpoint: (host: String, port: Int)? { get }
   var isConnectedToPrimary: Bool { get }
   /// `UpstreamMachine.link`
@@ -134,6 +135,10 @@ final class RelayFollower<Member: FollowerContext>: NodePart {
     let isOutdated: Bool = deferral.kind == .transaction && session.gates.contains(.watchBroken)
     if deferral.kind == .rest || isOutdated || !engine.gates.contains(.notLeader) { return replay(session, with: []) }
     let isProgram: Bool = session.gates.contains(.program)
+    // This member would be gone before the answer. A worker's blocking command ends with its connection.
+    if engine.gates.contains(.paused), member.shutdown.isUnderWay, deferral.kind != .read {
+      return member.shutdown.refusesWrites && !deferral.blocks ? replay(session, with: .undeferred) : waiting.append(session)
+    }
     // CLIENT PAUSE on this member holds back its clients, and does not count as waiting for a leader.
     if engine.gates.contains(.paused), !isProgram, engine.pause.isOn(.client),
       engine.pause.allCommands || deferral.kind != .read && deferral.writes

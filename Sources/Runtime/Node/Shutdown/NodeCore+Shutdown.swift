@@ -3,7 +3,9 @@ internal import TernQuorum
 internal import TernReplication
 
 extension NodeCore {
-  /// SHUTDOWN or a signal. Waits for replicas, saves if requested or if there are save points, then stops.
+  var shutdownMilliseconds: Int64 { Int64(configuration.shutdownTimeout) * 1000 }
+
+  /// SHUTDOWN or a signal. Waits for replicas and answers, saves if requested or if there are save points, then stops.
   ///
   /// - Parameter insists: a second signal, which ends the process even if a save is under way
   package func beginShutdown(save: Bool?, now skipsWait: Bool, force: Bool, insists: Bool = false, session: Session?, at time: Int64) {
@@ -28,7 +30,7 @@ extension NodeCore {
     guard skipsWait else { return }
     switch shutdown.phase {
     case .resigning where failover == nil: proceedToShutdown(save: save, now: true, force: shutdown.isForced, session: nil)
-    case .waitingForReplicas:
+    case .waitingForReplicas, .answering:
       shutdown.phase = .waitingForSave
       advanceShutdown()
     default: break
@@ -46,11 +48,12 @@ extension NodeCore {
     // While data are being loaded, a save would replace the file with a part of them.
     shutdown.saves = loading == nil && (save ?? !configuration.savePoints.points.isEmpty)
     shutdown.isForced = force
-    let waits = !skipsWait && !isReplica && configuration.shutdownTimeout > 0
-    shutdown.phase = waits ? .waitingForReplicas(until: now + Int64(configuration.shutdownTimeout) * 1000) : .waitingForSave
+    let waits = !skipsWait && configuration.shutdownTimeout > 0
+    let until: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: now)
+    shutdown.phase = !waits ? .waitingForSave : isReplica ? .answering(until: until, quietAt: now) : .waitingForReplicas(until: until)
     // From here on, no write is acknowledged that the final save would miss.
     engine.startPause(.shutdown, until: .max, allCommands: false)
-    if waits, laggingReplicas > 0 {
+    if waits, !isReplica, laggingReplicas > 0 {
       perform(downstream.requestAcknowledgements())
       log(.notice, "Waiting for replicas before shutting down.")
     }
@@ -79,11 +82,20 @@ extension NodeCore {
     case .waitingForReplicas(let until):
       guard laggingReplicas == 0 || now >= until else { return }
       for line in Shutdown.report(downstream.replicas, logEnd: engine.log.endOffset, now: steadyTime) { effects.append(line) }
+      let end: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: now)
+      shutdown.phase = .answering(until: end, quietAt: now)
+      return advanceShutdown()
+    case .answering(let until, let quietAt):
+      let answers: LastAnswers = LastAnswers(node: self)
+      answers.endWaits()
+      if now < until, answers.areDue { return shutdown.phase = .answering(until: until, quietAt: now + Shutdown.quietMilliseconds) }
+      guard now >= min(until, quietAt) else { return }
       shutdown.phase = .waitingForSave
     case .waitingForSave: break
     }
     // The log must not grow after the last save or sync.
     resignFromQuorum()
+    LastAnswers(node: self).refuseRest()
     guard shutdown.saves == true else { return endShutdown() }
     guard !persistence.isSaving else { return }
     shutdown.phase = .saving
@@ -114,7 +126,7 @@ extension NodeCore {
 
   private func giveUpShutdown() {
     let sessions = shutdown.sessions
-    shutdown = Shutdown()
+    shutdown = Shutdown(notice: shutdown.notice)
     coordination?.hasResigned = false
     engine.endPause(.shutdown)
     for session in sessions {
@@ -135,12 +147,16 @@ extension NodeCore {
       log(.notice, "Handing over to other members before shutting down.")
       coordination?.nextStep = .min
     } else {
-      guard !isReplica, downstream.replicas.contains(where: \.isOnline), askForSuccessor() > 0 else { return false }
+      guard seekSuccessor() else { return false }
       log(.notice, "Asking the sentinels for a successor before shutting down.")
     }
-    shutdown.resign(saves: save, isForced: force, latest: now + Int64(configuration.shutdownTimeout) * 1000, now: now)
+    let latest: Int64 = shutdown.endOfPhase(timeout: shutdownMilliseconds, now: now)
+    shutdown.resign(saves: save, isForced: force, latest: latest, now: now)
     return true
   }
+
+  /// Returns whether a replica could take over, and a sentinel has heard the request.
+  func seekSuccessor() -> Bool { !isReplica && downstream.replicas.contains(where: \.isOnline) && askForSuccessor() > 0 }
 
   /// Publishes `tern-handover,<run id>` to the subscribed sentinels; each one subscribes to every node. The message is not replicated.
   /// Returns the number of sentinels.

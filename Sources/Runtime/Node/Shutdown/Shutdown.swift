@@ -3,14 +3,18 @@ internal import TernReplication
 
 /// The progress of a shutdown.
 ///
-///     none ─▶ resigning ─▶ waitingForReplicas ─▶ waitingForSave ─▶ saving ─▶ over
-///      ▲          └─────────────────┴─ SHUTDOWN ABORT, a save that fails ─┘
+///     none ─▶ resigning ─▶ waitingForReplicas ─▶ answering ─▶ waitingForSave ─▶ saving ─▶ over
+///      ▲          └─────────────────┴─ SHUTDOWN ABORT, a save that fails ──────────────┘
+///
+/// The phases before the save share one `shutdown-timeout`. It counts from the notice, if there was one: see `Leaving`.
 struct Shutdown {
   enum Phase: Hashable {
     case none
     /// Asks for a successor. After a failed attempt, this may take until `latest`.
     case resigning(until: Int64, latest: Int64)
     case waitingForReplicas(until: Int64)
+    /// Waits for `LastAnswers`. It ends at `quietAt` unless one is still due.
+    case answering(until: Int64, quietAt: Int64)
     /// Another save is under way, and the last one comes after it.
     case waitingForSave
     case saving
@@ -18,7 +22,17 @@ struct Shutdown {
     case over
   }
 
+  struct Notice {
+    let time: Int64
+    var nextSave: Int64
+  }
+
   var phase = Phase.none
+  var notice: Notice?
+  /// When `shutdown-timeout` is over. The first phase sets it.
+  var deadline: Int64?
+  /// The member has resigned, so writes no longer wait for a leader.
+  var refusesWrites: Bool = false
   /// nil: decided by the save points.
   var saves: Bool?
   var isForced = false
@@ -29,11 +43,12 @@ struct Shutdown {
   /// `stop()` of an embedded node waits for the end, so no client may abort the shutdown.
   var isAwaitedByHost = false
 
+  var isLeaving: Bool { notice != nil || phase != .none }
   /// The data no longer change.
   var isUnderWay: Bool {
     switch phase {
     case .none, .resigning: false
-    case .waitingForReplicas, .waitingForSave, .saving, .over: true
+    case .waitingForReplicas, .answering, .waitingForSave, .saving, .over: true
     }
   }
   /// The present save is the last one.
@@ -42,12 +57,25 @@ struct Shutdown {
   var nextDeadline: Int64? {
     switch phase {
     case .resigning(let until, _), .waitingForReplicas(let until): until
+    case .answering(let until, let quietAt): min(until, quietAt)
     case .none, .waitingForSave, .saving, .over: nil
     }
   }
 
   /// How long sentinels have to answer with a FAILOVER or a fence (those of Redis never do), and voters to catch up.
   private static let resignationTimeout: Int64 = 1000
+
+  /// Each phase gets this long, even if earlier ones have used up the timeout.
+  private static let phaseMillisecondsMin: Int64 = 1000
+  /// After the last answer, a client's next write has this long to arrive and be refused.
+  static let quietMilliseconds: Int64 = 20
+
+  /// The latest end of a phase that begins now.
+  mutating func endOfPhase(timeout: Int64, now: Int64) -> Int64 {
+    let end: Int64 = deadline ?? min(notice?.time ?? now, now) + timeout
+    deadline = end
+    return max(end, now + min(timeout, Self.phaseMillisecondsMin))
+  }
 
   mutating func resign(saves: Bool?, isForced: Bool, latest: Int64, now: Int64) {
     (self.saves, self.isForced, phase) = (saves, isForced, .resigning(until: now + Self.resignationTimeout, latest: latest))

@@ -102,7 +102,7 @@ package struct NodeStatus {
   /// - Parameter isStrict: for a deploy that discards the data of the instance that it stops next
   package func unreadiness(isStrict: Bool) -> String? {
     if node.loading != nil || node.quorum?.isReady == false { return "this node is loading its data" }
-    if node.shutdown.phase != .none { return "this node is stopping" }
+    if node.shutdown.isLeaving { return "this node is stopping" }
     if let coordinator = node.coordination?.coordinator, coordinator.membersElect {
       if let reason = coordinator.unreadiness(isStrict: isStrict, at: node.steadyTime) { return reason }
     } else if node.engine.gates.contains(.emptyStart) {

@@ -17,6 +17,7 @@ extension Leader: CommitHost {
 
   package nonisolated(nonsending) func perform(_ request: CommitRequest, of call: CommitCall, on driver: any CommitDriver) async {
     await node.withForwardSpan(of: call, request) { await node.commands.commits.perform(request, of: call) }
+    if !node.host.isServing.load(ordering: .relaxed) { node.explainTimeout(of: call) }
   }
 
   package func withNode(of driver: any CommitDriver, at site: CallSite?, _ body: (CommitPump) throws -> CommitRequest?) throws
@@ -51,6 +52,7 @@ extension Node {
   package nonisolated(nonsending) func whenUnlocked<Value>(until end: ContinuousClock.Instant? = nil, _ body: () throws -> Value)
     async throws -> Value
   {
+    if isStarting { try await awaitStart(until: end) }
     var waiting: CommitCall?
     defer { if let waiting { commands.commits.end(waiting) } }
     // In the first two cases, `body` throws.

@@ -5,8 +5,8 @@ internal import TernNode
 
 /// Runs the queue of a `Node`. The main loop sends the entries, so those that arrive while it is busy share a batch.
 final class NodeCommitDriver: CommitDriver {
-  /// When the node stops, calls that are under way get this long for their answer.
-  private static let closingMilliseconds: Int64 = 1000
+  /// When the node stops, calls that are under way get this long for their answer, which may take a failover.
+  private static let closingMilliseconds: Int64 = 4000
 
   /// After this many closures on the leader, their log leaves at once, so that the node works while further ones run.
   private static let closuresMax: Int = 16
@@ -46,7 +46,12 @@ final class NodeCommitDriver: CommitDriver {
   }
 
   func close() {
-    withQueue { $0.close(after: Self.closingMilliseconds) }
+    // In one step, so that no entry leaves without the time for its answer.
+    let giveUps: [@Sendable () -> Void] = update { queue in
+      queue.close(after: Self.closingMilliseconds)
+      return queue.expire()
+    }
+    for giveUp in giveUps { giveUp() }
     expire()
   }
 
@@ -178,7 +183,8 @@ final class NodeCommitDriver: CommitDriver {
     closureCount.store(0, ordering: .relaxed)
     let time: Int64 = host.clock.wallMilliseconds()
     let core: NodeCore = host.enterCore()
-    let obstacle: String? = host.isServing.load(ordering: .relaxed) ? nil : "this node is not running yet"
+    // A closed queue still asks for the receipts of lost answers.
+    let obstacle: String? = host.isServing.load(ordering: .relaxed) || withQueue({ $0.isClosed }) ? nil : "this node is not running yet"
     let done: [CommitCall] = CommitPump(self, core, time: time).run(unless: obstacle, allowsScripts: isOnMainLoop, expectsMore: expectsMore)
     // A quorum has stored the writes. Otherwise they must reach the kernel, so that they survive a crash of the process.
     let offset: Int64 = core.offersQuorum || done.isEmpty ? .min : core.answeredOffset
