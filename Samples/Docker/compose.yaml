@@ -11,7 +11,7 @@ x-server: &server
   # redis-0 builds the image. Several builds of one tag would collide.
   pull_policy: never
   # A large dataset takes a while to be saved.
-  stop_grace_period: 30s
+  stop_grace_period: 1m
 
 services:
   redis-0:

@@ -42,7 +42,7 @@ import VirtualClock
     await trio.stopAll()
   }
 
-  @Test func `a follower that stops waits for the answer of a slow leader`() async throws {
+  @Test(arguments: [false, true]) func `a follower that stops waits for the answer of a slow leader`(programWrites: Bool) async throws {
     let trio = try await VirtualTrio(forwardsWrites: true)
     let number = try await trio.leader()
     let leader = try #require(trio[number])
@@ -51,9 +51,11 @@ import VirtualClock
     let client = try TestClient(port: try #require(follower.port))
     try admin.expectOK("CLIENT", "PAUSE", "2500", "WRITE")
     try client.send("INCR", "theirs")
+    let own = Task { programWrites ? try await follower.leader.incr("own") : 1 }
     try await trio.clock.sleep(for: .milliseconds(100))
     await trio.stop((number + 1) % 3)
     #expect(try client.reply() == Array(":1\r\n".utf8))
+    #expect(try await own.value == 1)
     await trio.stopAll()
   }
 
