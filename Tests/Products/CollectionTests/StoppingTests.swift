@@ -49,7 +49,7 @@ import VirtualClock
     let follower = try #require(trio[(number + 1) % 3])
     let admin = try TestClient(port: try #require(leader.port))
     let client = try TestClient(port: try #require(follower.port))
-    try admin.expectOK("CLIENT", "PAUSE", "2500", "WRITE")
+    try admin.expectOK("CLIENT", "PAUSE", "1500", "WRITE")
     try client.send("INCR", "theirs")
     let own = Task { programWrites ? try await follower.leader.incr("own") : 1 }
     try await trio.clock.sleep(for: .milliseconds(100))

@@ -49,7 +49,7 @@ import Testing
     world.restart(3)
     try world.settle()
     announceStop(of: cluster.leader)
-    world.run(for: 20_000)
+    world.run(for: 5000)
     #expect(world.voters.count == 3 && !world.voters.contains { $0 === cluster.leader })
     #expect(cluster.leader.core?.status.unreadiness == "this node is stopping")
     #expect(cluster.direct.pipeline("INCR n", "GET n") == ["1", "1"])
@@ -60,7 +60,7 @@ import Testing
 
   @Test func `a cluster whose members have all announced their stop still takes writes`() {
     for node in cluster.members { announceStop(of: node) }
-    world.run(for: 15_000)
+    world.run(for: 3000)
     #expect(cluster.client("INCR n") == "1")
   }
 }
