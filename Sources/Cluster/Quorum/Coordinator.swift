@@ -23,6 +23,8 @@ package struct Coordinator: Sendable {
   var founding: Founding = Founding()
   var upkeep: Upkeep = Upkeep()
   var catchUp: CatchUp = CatchUp()
+  /// When this instance was asked to stop.
+  var leavingSince: Int64?
   var published: (status: PeerStatus?, view: GroupView?)
   var actions: [CoordinatorAction] = []
 
@@ -51,6 +53,9 @@ package struct Coordinator: Sendable {
     self.local = local
     own.state = local.state
     own.instance = settings.instance
+    if !own.instance.votes { own.instance.size = 0 }
+    own.isChangingVoters = discovers && state.role == .leader && state.voters.count.isMultiple(of: 2) && !local.mayChangeMembers
+    leavingSince = state.isLeaving ? leavingSince ?? now : nil
     own.uptime = now
     own.outlook = local.outlook
     findPeers()
@@ -74,6 +79,7 @@ package struct Coordinator: Sendable {
     if adoptRoster() || vote() || applyVerdict() || advanceCampaign() || followLeader() { return }
     guard membersElect, own.campaign == nil else { return }
     if state.role == .leader, !own.isOrphaned { return lead() }
+    if state.role == .leader, regainQuorum() { return }
     if isBlank { considerFounding() } else if !considerRecovery() { considerCampaign() }
   }
 

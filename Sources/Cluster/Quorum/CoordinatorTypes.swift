@@ -65,8 +65,8 @@ package enum CoordinatorAction: Hashable, Sendable {
   /// While this is on, writes wait and the log does not grow.
   case drain(Bool)
   case change(QuorumMembership.Change)
-  /// Write the present members to the log.
-  case recordMembers
+  /// Write the present members to the log, and with them a former voter, which need not follow.
+  case recordMembers(restoring: MemberName?)
   /// Continue the cluster alone, as by `TERN RECOVER FORCE`.
   case recover
   /// Continue under a new id.

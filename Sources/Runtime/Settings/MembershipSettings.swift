@@ -8,6 +8,7 @@ package struct MembershipSettings: Equatable, Sendable {
 
   package var join: JoinList = JoinList()
   package var size: Int = 3
+  package var votes: Bool = true
   package var replaceAfter: Int = 10_000
   package var electors: Electors = .auto
   /// Zero: see `Configuration.electionTimeout`.
@@ -61,7 +62,9 @@ extension Configuration {
   package var discovers: Bool { !membership.join.entries.isEmpty }
 
   /// Whether there are others from whom a member can get lost data.
-  package var hasFellowMembers: Bool { ternDurability == .quorum && (discovers ? membership.size > 1 : ternMembers.names.count > 1) }
+  package var hasFellowMembers: Bool {
+    ternDurability == .quorum && (discovers ? membership.size > 1 || !membership.votes : ternMembers.names.count > 1)
+  }
 
   /// A node whose list has only itself may be waiting to be added to another group, so it does not elect itself without `tern-cluster`.
   package var membersElect: Bool {
@@ -98,7 +101,7 @@ extension Configuration {
     if membership.electors == .members, !hasDefaultCopies {
       return ("tern-elections", "members can only elect with the default tern-copies")
     }
-    guard discovers else { return nil }
+    guard discovers else { return membership.votes ? nil : ("tern-votes", "only an instance with 'tern-join' can do without a vote") }
     if membership.size.isMultiple(of: 2) { return ("tern-size", "must be odd: \(membership.size) voters survive no more than one fewer") }
     if ternCopies != 0 { return ("tern-copies", "with 'tern-join', a majority of the voters holds each write") }
     if membership.electors == .sentinels { return ("tern-elections", "with 'tern-join', the members elect") }

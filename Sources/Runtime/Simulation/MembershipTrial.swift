@@ -36,6 +36,7 @@ package struct MembershipTrial: Sendable {
     (workload.generationPeriod, workload.timeout) = (1500, 2500)
     if draw(0...1) == 0 { workload.kinds = [.register, .counter] }
     setup.timeout = [1000, 2000, 2000, 5000][draw(0...3)]
+    setup.nonvoters = [0, 0, 1, 2][draw(0...3)]
   }
 
   package func run(keepsTranscript: Bool = false) -> Trial.Report {
@@ -76,8 +77,11 @@ package struct MembershipTrial: Sendable {
   ///
   /// - Returns: whether a cluster has formed
   private func begin(_ world: World) -> Bool {
-    let count: Int = Int.random(in: setup.size...setup.machines, using: &world.random)
-    let hosts: [Int] = Array(world.nodes.map(\.host).shuffled(using: &world.random).prefix(count))
+    let eligibleCount: Int = Int.random(in: setup.size...setup.machines, using: &world.random)
+    let order: [SimulatedNode] = world.nodes.shuffled(using: &world.random)
+    let idle: [Int] = order.filter(\.votes).dropFirst(eligibleCount).map(\.host)
+    let hosts: [Int] = order.map(\.host).filter { !idle.contains($0) }
+    let count: Int = hosts.count
     if startsPartitioned { world.partition(Array(hosts[..<(count / 2)]), from: Array(hosts[(count / 2)...])) }
     let start: Int64 = world.now
     world.discovery = { [unowned world] _ in
@@ -112,7 +116,7 @@ package struct MembershipTrial: Sendable {
     case .restart where world.mayForget([victim.host]):
       world.crash(victim.host, losesPower: world.draws(0.5))
       world.after(pause) { $0.restart(victim.host) }
-    case .move where isSpared:
+    case .move where isSpared && (free?.votes == true || !victim.votes):
       guard let free, !free.remembers || world.mayForget([free.host, victim.host], wiped: [free.host, victim.host]) else { return }
       world.crash(victim.host)
       world.moveVolume(of: victim, to: free)
@@ -146,11 +150,12 @@ package struct MembershipTrial: Sendable {
     world.run(for: 3500)
     world.heal()
     world.wakeAll()
-    func wanted(_ world: World) -> Int { world.nodes.filter(\.isUp).map(\.configuration.membership.size).max() ?? size }
+    func wanted(_ world: World) -> Int { world.nodes.filter { $0.isUp && $0.votes }.map(\.configuration.membership.size).max() ?? size }
     let isComplete: Bool = world.run(for: 60_000) { world in
       // An instance that has lost its disk does not return. Others may still be ending.
       for node in world.nodes where !node.isUp && node.remembersWhenDown { start(node, world, size) }
-      if world.nodes.count(where: \.isUp) < wanted(world), let free = world.nodes.first(where: { !$0.isUp }) { start(free, world, size) }
+      let eligible: [SimulatedNode] = world.nodes.filter(\.votes)
+      if eligible.count(where: \.isUp) < wanted(world), let free = eligible.first(where: { !$0.isUp }) { start(free, world, size) }
       return world.workingLeader != nil && world.voters.count == wanted(world) && world.voters.allSatisfy { $0?.remembers == true }
         && world.nodes.allSatisfy { !$0.isUp || $0.core?.status.unreadiness == nil }
     }

@@ -9,6 +9,7 @@ import TernReplication
 /// - everything that one leader has committed is in the log of each later one: all committed logs are prefixes of one sequence of bytes;
 /// - a node that leads or answers a fence has its promise on disk;
 /// - nobody leads while the leader of a lower epoch holds a lease, with which it answers reads;
+/// - an instance with `tern-votes no` neither leads nor gets a seat;
 /// - a node whose disk has everything that it acknowledged starts trusted;
 /// - no member has committed writes that its leader lacks, unless more have forgotten than the protocol survives.
 package struct QuorumLedger {
@@ -103,6 +104,7 @@ extension World {
       node.watched = QuorumWatch(role: machine.role, epoch: epoch)
       note("\(node.name) leads epoch \(epoch) from offset \(machine.logEnd)")
       ledger.note(leader: node.host, node.incarnation, of: epoch)
+      if !node.votes { ledger.note("\(node.name) leads, although it does not vote") }
       let promised = node.storedPromise?.epoch ?? 0
       if promised < epoch { ledger.note("\(node.name) leads epoch \(epoch), and its disk has promised \(promised)") }
       for other in nodes {
@@ -115,6 +117,10 @@ extension World {
     if node.watched.members != machine.membership.version {
       node.watched.members = machine.membership.version
       node.watched.membersEnd = machine.logEnd
+      let seated: Set<MemberName> = Set(machine.membership.names).subtracting(ledger.members?.names ?? [])
+      for other in nodes where other.isUp && !other.votes && seated.contains(other.memberName ?? "") {
+        ledger.note("\(other.name) has got a seat, although it does not vote")
+      }
     }
     if let committed = machine.committed, committed >= node.watched.membersEnd, let known = ledger.members,
       machine.membership.version > known.version

@@ -7,6 +7,8 @@ internal import TernReplication
 package struct DiscoverySetup: Sendable {
   /// Hosts on which an instance can run.
   package var machines: Int = 7
+  /// Further hosts, whose instances have `tern-votes no`.
+  package var nonvoters: Int = 0
   /// Their names are this and a number.
   package var namePrefix: String = "machine-"
   package var size: Int = 3
@@ -22,16 +24,21 @@ package struct DiscoverySetup: Sendable {
   package init() {}
 }
 
+extension SimulatedNode {
+  var votes: Bool { configuration.membership.votes }
+}
+
 /// Instances that come and go.
 extension World {
   /// Adds the machines, without starting an instance. By default, discovery names those that are up.
   package func addMachines(_ setup: DiscoverySetup) {
     ledger.members = QuorumMembership(names: [], copies: 0)
-    for index in 0..<setup.machines {
+    for index in 0..<setup.machines + setup.nonvoters {
       let text: String = """
         dir /data
         tern-join service
         tern-size \(setup.size)
+        tern-votes \(index < setup.machines ? "yes" : "no")
         tern-replace-after \(setup.replaceAfter)
         tern-quorum-timeout \(setup.timeout)
         tern-forward \(setup.forwards ? "yes" : "no")

@@ -88,5 +88,6 @@ enum DirectiveDocument {
     "tern-size": ("The number of voters with `tern-join`; must be odd", "Clusters"),
     "tern-tls-check-names": ("Which servers' certificates must match their host name or address", "Access"),
     "tern-tls-system-ca": ("Also trusts the system's authorities for servers' certificates", "Access"),
+    "tern-votes": ("Whether this instance may vote and lead", "Clusters"),
   ]
 }

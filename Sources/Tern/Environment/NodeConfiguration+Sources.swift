@@ -106,7 +106,9 @@ extension Node.Configuration.Cluster {
     zone = values.text(.zone)
     size = try values.number(.size) ?? size
     replaceAfter = try values.duration(.replaceAfter) ?? replaceAfter
-    forwardsWrites = try values.choice(.forward, ["yes": true, "no": false, "true": true, "false": false]) ?? forwardsWrites
+    let answers: KeyValuePairs<String, Bool> = ["yes": true, "no": false, "true": true, "false": false]
+    votes = try values.choice(.votes, answers) ?? votes
+    forwardsWrites = try values.choice(.forward, answers) ?? forwardsWrites
     durability = try values.choice(.durability, ["async": Node.Durability.async, "quorum": .quorum])
     downAfter = try values.duration(.downAfter) ?? downAfter
     electionTimeout = try values.duration(.electionTimeout) ?? electionTimeout

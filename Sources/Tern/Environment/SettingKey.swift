@@ -10,6 +10,7 @@ package enum SettingKey: String, CaseIterable {
   case join = "cluster.join"
   case members = "cluster.members"
   case size = "cluster.size"
+  case votes = "cluster.votes"
   case zone = "cluster.zone"
   case name = "cluster.name"
   case own = "cluster.own"
@@ -52,6 +53,7 @@ package enum SettingKey: String, CaseIterable {
     case .clientCertificates: ["TLS_AUTH_CLIENTS"]
     case .join: ["JOIN", "PEERS", "SEEDS", "CLUSTER_PEERS", "CLUSTER_SEEDS", "CLUSTER_NODES", "CLUSTER_HOSTS", "CLUSTER_DISCOVERY"]
     case .members: ["MEMBERS"]
+    case .votes: ["VOTES", "CLUSTER_VOTER", "CLUSTER_VOTING"]
     case .zone: ["AVAILABILITY_ZONE"]
     case .own: ["MEMBER"]
     default: []

@@ -1,6 +1,4 @@
-internal import TernEngine
 package import TernNode
-internal import TernQuorum
 
 /// Whether the cluster can lose an instance. Code that is suspected of crashing its process waits while the instance is `needed`.
 package enum Expendability: Hashable, Sendable {
@@ -12,17 +10,7 @@ package enum Expendability: Hashable, Sendable {
   case indispensable
 
   package init(of core: NodeCore) {
-    guard core.status.unreadiness == nil else {
-      self = .needed
-      return
-    }
-    guard let report: ClusterReport = core.clusterReport else {
-      self = core.leaderPlace == .here ? .indispensable : .expendable
-      return
-    }
-    let voters: [ClusterReport.Member] = report.members.filter { $0.role == .leader || $0.role == .voter }
-    let isSmall: Bool = voters.count < 3 && voters.allSatisfy { $0.isUp && $0.problem == nil }
-    self = report.tolerance ?? 0 > 0 ? .expendable : isSmall && report.hasLeader ? .indispensable : .needed
+    self = core.status.isExpendable ? .expendable : core.status.isIndispensable ? .indispensable : .needed
   }
 }
 

@@ -14,7 +14,7 @@ extension Node {
     public let zone: String?
     /// Whether it leads.
     public let isLeader: Bool
-    /// Whether it counts for the quorum. The others are stand-bys, or are catching up.
+    /// Whether it counts for the quorum. The others are stand-bys, are catching up, or never vote.
     public let isVoter: Bool
     /// Whether it leads or follows now.
     public let isUp: Bool

@@ -69,6 +69,9 @@ extension Node {
       public var discovery: Discovery?
       /// With ``discovery``: the number of voters, which is odd. Further instances are stand-bys.
       public var size: Int = 3
+      /// Whether this instance may vote and lead. Turn it off for workers, one-off commands and canaries: they read and write like any
+      /// other instance, and may come and go at any time. That requires ``discovery``.
+      public var votes: Bool = true
       /// With ``discovery``: a voter that has been away for this long is replaced, if a stand-by is ready.
       public var replaceAfter: Duration = .seconds(10)
       /// The availability zone of this instance. Voters are spread over the zones.

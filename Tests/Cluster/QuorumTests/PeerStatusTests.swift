@@ -17,6 +17,9 @@ import Testing
     (status.state.defect, status.state.refusesWrites) = ("is out of memory", true)
     status.instance.keepsData = false
     status.instance.copiesMin = 3
+    status.state.hasReturned = true
+    status.isChangingVoters = true
+    status.outlook.commands = "SHOP.A SHOP.B"
     status.outlook.settings = "maxmemory=100 users=#ab"
     status.outlook.exceedsLimit = true
     status.outlook.caution = "uses much memory"
@@ -28,6 +31,7 @@ import Testing
   @Test func `a status survives its words, also with keys of a later release`() {
     #expect(PeerStatus(words: Self.full.words + ["later=1"]) == Self.full)
     var blank: PeerStatus = Self.full
+    blank.instance.votes = false
     blank.state.report.membership = QuorumMembership(names: [], copies: 0)
     #expect(PeerStatus(words: blank.words) == blank)
   }

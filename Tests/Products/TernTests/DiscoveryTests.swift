@@ -203,10 +203,17 @@ import VirtualClock
   @Test func `the environment has the same settings`() throws {
     let variables: [String: String] = [
       "TERN_CLUSTER_JOIN": "desk.internal", "TERN_CLUSTER_SIZE": "5", "TERN_CLUSTER_ZONE": "a", "TERN_CLUSTER_FORWARD": "yes",
-      "TERN_CLUSTER_REPLACE_AFTER_MILLISECONDS": "3000",
+      "TERN_CLUSTER_REPLACE_AFTER_MILLISECONDS": "3000", "TERN_CLUSTER_VOTES": "no",
     ]
     var cluster: Node.Configuration.Cluster = .discovering("desk.internal", size: 5)
     (cluster.zone, cluster.forwardsWrites, cluster.replaceAfter) = ("a", true, .seconds(3))
+    cluster.votes = false
     #expect(try Node.Configuration(environment: variables).cluster == cluster)
+  }
+
+  @Test func `a member of a fixed list cannot do without its vote`() {
+    let variables = ["TERN_PORT": "7001", "TERN_CLUSTER_MEMBERS": "127.0.0.1:7001,127.0.0.1:7002", "TERN_CLUSTER_VOTES": "no"]
+    let error = #expect(throws: TernError.self) { try Node(configuration: .init(environment: variables)) }
+    #expect(error?.message.contains("without a vote") == true)
   }
 }

@@ -38,6 +38,14 @@ import Testing
     expect("SAFE")
   }
 
+  @Test(arguments: ["maxmemory-policy allkeys-lru maxmemory 1", "maxmemory 1", "min-replicas-to-write 2"])
+  func `a handover passes over a voter with a finding`(mistake: String) throws {
+    #expect(Terminal(world, to: follower)("CONFIG SET replica-priority 1 " + mistake) == "OK")
+    expect("AT RISK")
+    #expect(Terminal(world, to: leader)("TERN HANDOVER") == "OK")
+    #expect(try world.settle().leader !== follower)
+  }
+
   /// No command can make these mistakes.
   @Test(arguments: [("default on >other ~* &* +@all", "NOAUTH"), ("default on nopass ~* &* +@all -psync", "may not run 'psync'")])
   func `a configured user that locks out the other members is a risk`(line: String, finding: String) {

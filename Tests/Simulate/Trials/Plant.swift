@@ -182,6 +182,7 @@ extension MembershipTrial {
     guard let plant else { return }
     if !isKept { setup.plants = [plant] }
     (untidiness, setup.timeout) = ([], DiscoverySetup().timeout)
+    setup.nonvoters = 0
     switch plant {
     case .foundsInMinority: (setup.size, startsPartitioned, duration) = (1, true, 2000)
     case .keepsSilentLeader: (setup.size, setup.machines, period, events) = (3, 3, 1000, [.cut, .suspend])

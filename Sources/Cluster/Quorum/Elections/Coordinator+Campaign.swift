@@ -65,7 +65,7 @@ extension Coordinator {
       return
     }
     let order: [PeerStatus] = voters.filter { !$0.state.isImpaired } + voters.filter(\.state.isImpaired)
-    guard let turn = order.firstIndex(where: { $0.run == own.run }), isTurn(turn) else { return }
+    guard let turn = order.filter(\.instance.votes).firstIndex(where: { $0.run == own.run }), isTurn(turn) else { return }
     let reason: String = watch.hasHadLeader ? "The leader is gone or commits nothing" : "There is no leader yet"
     log(watch.hasHadLeader ? .warning : .notice, "\(reason); \(voters.count) of \(membership.names.count) voters agree")
     beginCampaign(favourite: state.isBlank ? membership.names.first : nil)
@@ -148,7 +148,7 @@ extension Coordinator {
       return true
     }
     guard candidacy.isDraining else {
-      let voters: [MemberState] = state.voters.compactMap { status(of: $0)?.state }
+      let voters: [MemberState] = eligible.map(\.state).filter { state.voters.contains($0.name) }
       guard age > 2000 || voters.allSatisfy({ $0.stored >= campaign.epoch || $0.isImpaired || $0.isStopping }) else { return false }
       candidacy.beginDraining(at: now)
       actions.append(.drain(true))
@@ -208,7 +208,7 @@ extension Coordinator {
         let isUnfit: Bool = status.map { $0.state.isLeaving || $0.state.isImpaired || own.barred.contains($0.run) } ?? true
         return Ballot.Candidate(
           id: name, name: name, priority: isUnfit ? 0 : status?.instance.priority ?? 0, runID: "\(100 + index)",
-          isPrimary: name == favourite, reply: reply(name))
+          isPrimary: name == favourite, reply: status?.instance.votes == false ? .refused("it has tern-votes no") : reply(name))
       }
       return Ballot.choose(
         candidates, members: membership.names.count, copies: membership.copies, version: .init(epoch: 1, number: 0), keepsPrimary: true,

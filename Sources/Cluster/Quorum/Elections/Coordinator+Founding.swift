@@ -22,7 +22,7 @@ struct Founding: Sendable {
 ///
 /// All instances that know of each other must agree on who they are, and must be more than half of the addresses that discovery names. So
 /// two foundings have an instance in common. That instance stores the first list with its promise, and only votes for lists that contain
-/// it. A second founding thus needs the leader of the first, which refuses.
+/// it. A second founding thus needs the leader of the first, which refuses. Instances that do not vote store no list, so they do not count.
 extension Coordinator {
   /// How long the instances must have been the same. Discovery is repeated meanwhile.
   private static let settlingMilliseconds: Int64 = 1000
@@ -69,7 +69,7 @@ extension Coordinator {
     }
     var digest: UInt64 = 0
     if isBlank ? foundingObjection == nil : isStranded {
-      let runs: String = statuses.map(\.run).sorted().joined(separator: ",")
+      let runs: String = eligible.map(\.run).sorted().joined(separator: ",")
       digest = runs.utf8.reduce(0xcbf2_9ce4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01b3 } >> 3 | 1
     }
     founding.noteInstances(digest, at: now)
@@ -78,12 +78,12 @@ extension Coordinator {
 
   mutating func considerFounding() {
     if let objection = foundingObjection { return wait = table.isSettled || now > timeout ? objection : nil }
-    let dissenters: [Peer] = present.filter { $0.status.view != own.view }
+    let dissenters: [Peer] = present.filter { $0.status.instance.votes && $0.status.view != own.view }
     guard own.view != 0, dissenters.isEmpty else {
       guard now - founding.since > 3 * Self.settlingMilliseconds else { return }
       return wait = "\(dissenters.map { "\($0.address)" }.joined(separator: ", ")) cannot found the cluster yet, or sees other instances"
     }
-    let names: [MemberName] = Array(statuses.map(\.state.name).sorted().prefix(MemberNames.countMax))
+    let names: [MemberName] = Array(eligible.map(\.state.name).sorted().prefix(MemberNames.countMax))
     guard names.first == state.name, isTurn(0) else { return }
     log(.notice, "Founding the cluster with \(names.count) instances")
     beginCampaign(favourite: state.name, founders: names)
@@ -110,22 +110,27 @@ extension Coordinator {
     guard let discovered = table.discovered else { return "discovery has not answered" }
     if let problem = table.discoveryProblem, now - table.answeredAt > 2 * Self.settlingMilliseconds { return "discovery fails: \(problem)" }
     if let busy = table.links.first(where: { $0.trouble == .busy }) { return "\(busy.address) is loading data" }
-    if let listed = present.first(where: { $0.status.instance.size == 0 }) { return "\(listed.address) has a fixed list of members" }
+    if let listed = present.first(where: { $0.status.instance.size == 0 && $0.status.instance.votes }) {
+      return "\(listed.address) has a fixed list of members"
+    }
+    guard own.instance.votes else { return "this instance has tern-votes no, and waits for others to found the cluster" + absences }
     let missing: [MemberName] = boundNames.filter { status(of: $0) == nil }
     guard missing.isEmpty else {
       return "this instance has begun a cluster with \(missing.joined(separator: ", ")). If those are gone for good, empty this directory"
     }
     let size: Int = statuses.map(\.instance.size).max() ?? 1
-    guard statuses.count >= size else { return "\(statuses.count) of \(size) instances are running" + absences }
+    let others: String = eligible.count < statuses.count ? ", besides those with tern-votes no" : ""
+    guard eligible.count >= size else { return "\(eligible.count) of \(size) instances are running" + others + absences }
     guard table.isSettled else { return "not all addresses have been tried" }
     guard !isMajority(of: discovered), !settings.plants.has(.foundsInMinority) else { return nil }
     return "too few of the \(discovered.count) addresses answer, and the others may have a cluster" + absences
   }
 
-  /// An instance may have an IPv4 and an IPv6 address, and listen on one of them. Addresses of other clusters do not count.
+  /// An instance may have an IPv4 and an IPv6 address, and listen on one of them. Other clusters and non-voters do not count.
   func isMajority(of discovered: [ServerAddress]) -> Bool {
     let links: [PeerLink] = table.links.filter { link in
-      discovered.contains(link.address) && !(isAlive(link) && link.status?.instance.group != settings.instance.group)
+      let isEligible: Bool = link.status?.instance.group == settings.instance.group && link.status?.instance.votes == true
+      return discovered.contains(link.address) && (isEligible || !isAlive(link))
     }
     return [true, false].contains { isIPv6 in
       let family: [PeerLink] = links.filter { $0.address.host.contains(":") == isIPv6 }

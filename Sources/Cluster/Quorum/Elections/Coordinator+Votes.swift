@@ -16,6 +16,7 @@ extension Coordinator {
   mutating func vote() -> Bool {
     let calls: [(by: PeerStatus, campaign: Campaign)] = statuses.compactMap { status in status.campaign.map { (status, $0) } }
     if calls.contains(where: { $0.by.run != own.run }) { candidacy.rivalSeenAt = now }
+    guard own.instance.votes else { return false }
     guard let (candidate, campaign) = calls.max(by: { $0.campaign.epoch < $1.campaign.epoch }), campaign.epoch > state.promise,
       campaign.epoch > own.vote?.epoch ?? 0
     else { return false }

@@ -14,6 +14,8 @@ package struct CollectionStatus: Hashable, Sendable {
   package var unreadableCount: Int = 0
   /// One of these keys may be a record.
   package var failsQueries: Bool = false
+  /// Its records refer to others, so a leader needs the type to delete those. Earlier releases do not say.
+  package var hasReferences: Bool = false
 
   package init(name: String, version: Int, storedVersion: Int, finalVersion: Int) {
     self.name = Self.shownName(name)
@@ -31,7 +33,8 @@ extension CollectionStatus {
   /// nil if it would be too long for a status.
   package static func text(of collections: [CollectionStatus]) -> String? {
     let lines: [String] = collections.map {
-      "\($0.version),\($0.storedVersion),\($0.finalVersion),\($0.unreadableCount),\($0.failsQueries ? 1 : 0) \($0.name)"
+      "\($0.version),\($0.storedVersion),\($0.finalVersion),\($0.unreadableCount),\($0.failsQueries ? 1 : 0),"
+        + "\($0.hasReferences ? 1 : 0) \($0.name)"
     }
     let text: String = lines.joined(separator: "\n")
     return text.utf8.count < PeerLink.limits.bulkBytesMax - 100 ? text : nil
@@ -42,12 +45,13 @@ extension CollectionStatus {
     var collections: [CollectionStatus] = []
     for line in text.split(separator: "\n") {
       let parts: [Substring] = line.split(separator: " ", maxSplits: 1, omittingEmptySubsequences: false)
-      guard parts.count == 2, case let numbers = parts[0].split(separator: ",").prefix(5).compactMap({ Int($0) }), numbers.count == 5 else {
+      guard parts.count == 2, case let numbers = parts[0].split(separator: ",").prefix(6).compactMap({ Int($0) }), numbers.count >= 5 else {
         return nil
       }
       var status = CollectionStatus(name: String(parts[1]), version: numbers[0], storedVersion: numbers[1], finalVersion: numbers[2])
       status.unreadableCount = numbers[3]
       status.failsQueries = numbers[4] != 0
+      status.hasReferences = numbers.count > 5 && numbers[5] != 0
       collections.append(status)
     }
     return collections

@@ -75,6 +75,9 @@ extension Coordinator {
   /// This instance and those that are present.
   var statuses: [PeerStatus] { [own] + present.map(\.status).filter { $0.state.name != state.name } }
 
+  /// Those of `statuses` that may have a seat.
+  var eligible: [PeerStatus] { statuses.filter(\.instance.votes) }
+
   func status(of name: MemberName) -> PeerStatus? { name == state.name ? own : present.first { $0.name == name }?.status }
 
   /// The id of the member with this id or address.

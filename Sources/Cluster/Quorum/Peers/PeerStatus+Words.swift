@@ -2,14 +2,14 @@ import TernWire
 
 /// The form of a status on the wire.
 extension PeerStatus {
-  static let wordsMax: Int = 33 + PeerTable.linksMax
+  static let wordsMax: Int = 34 + PeerTable.linksMax
 
   var words: [String] {
     let flags: [(String, Bool)] = [
       ("learner", state.isLearner), ("working", state.isWorking), ("impaired", state.isImpaired), ("leaving", state.isLeaving),
       ("stopping", state.isStopping), ("orphaned", isOrphaned), ("preparing", campaign?.isPreparing == true),
       ("refusing", state.refusesWrites), ("volatile", !instance.keepsData), ("exceeding", outlook.exceedsLimit),
-      ("pressed", outlook.hasSavePressure),
+      ("pressed", outlook.hasSavePressure), ("nonvoting", !instance.votes), ("returned", state.hasReturned), ("changing", isChangingVoters),
       ("mirroring", outlook.hasMirror), ("unsharded", outlook.isTargetUnsharded), ("bare", outlook.lacksProgram),
     ]
     var words: [String] = [
@@ -24,6 +24,7 @@ extension PeerStatus {
     if instance.copiesMin > 1 { words.append("copies=\(instance.copiesMin)") }
     if let caution = outlook.caution { words.append("caution=\(caution)") }
     if let collections = outlook.collections { words.append("collections=" + collections) }
+    if let commands = outlook.commands { words.append("commands=" + commands) }
     if let obstacles = outlook.obstacles { words.append("obstacles=" + obstacles) }
     if let lockout { words.append("lockout=\(lockout.runs.joined(separator: ",")) \(lockout.reason)") }
     if let campaign { words += ["campaign=\(campaign.epoch)", "founders=" + campaign.founders.joined(separator: ",")] }
@@ -82,13 +83,17 @@ extension PeerStatus {
     state.isImpaired = flags.contains("impaired")
     state.isLeaving = flags.contains("leaving")
     state.isStopping = flags.contains("stopping")
+    state.hasReturned = flags.contains("returned")
     isOrphaned = flags.contains("orphaned")
+    isChangingVoters = flags.contains("changing")
+    instance.votes = !flags.contains("nonvoting")
     state.defect = text("defect").map { printable($0.utf8, count: 200) }
     state.refusesWrites = flags.contains("refusing")
     instance.keepsData = !flags.contains("volatile")
     instance.copiesMin = integer("copies", 1...Int.max) ?? 1
     outlook.settings = text("settings") ?? ""
     outlook.collections = text("collections")
+    outlook.commands = text("commands")
     outlook.obstacles = text("obstacles")
     outlook.hasMirror = flags.contains("mirroring")
     outlook.isTargetUnsharded = flags.contains("unsharded")

@@ -10,8 +10,10 @@ package struct Instance: Hashable, Sendable {
   /// 0 without a sentinel.
   package var sentinelPort: Int = 0
   package var zone: String = ""
-  /// `tern-size`; 0 with a fixed list.
+  /// `tern-size`; 0 with a fixed list. It is also 0 in the status of an instance that does not vote, so earlier releases give it no seat.
   package var size: Int = 0
+  /// `tern-votes`
+  package var votes: Bool = true
   /// `replica-priority`
   package var priority: Int = 100
   /// Without persistence, the cluster does not wait for instances that are gone.
@@ -50,6 +52,8 @@ package struct MemberState: Hashable, Sendable {
   package var isLeaving: Bool = false
   /// It no longer votes.
   package var isStopping: Bool = false
+  /// This run began with the files of an orderly stop, so its directory outlives its processes.
+  package var hasReturned: Bool = false
 
   package init(name: MemberName, report: FenceAnswer) {
     self.name = name
@@ -73,6 +77,8 @@ package struct Outlook: Hashable, Sendable {
   package var caution: String?
   /// As `CollectionStatus.text` returns them; nil if it does not say.
   package var collections: String?
+  /// As `ProgramGap.text(ofCommands:)` returns them; nil if it does not say.
+  package var commands: String?
   /// It has a mirror, so all instances note their obstacles.
   package var hasMirror: Bool = false
   /// Its mirror has found a single server, where slots do not matter.
@@ -135,6 +141,8 @@ struct PeerStatus: Hashable, Sendable {
   var state: MemberState
   /// It has no working leader, and would welcome an election.
   var isOrphaned: Bool = false
+  /// It leads an even number of voters, and its marker or its latest change of them is not committed yet.
+  var isChangingVoters: Bool = false
   /// A digest of the instances with which it would found a cluster, or continue one without persistence; 0 if it would not.
   var view: UInt64 = 0
   var campaign: Campaign?

@@ -3,7 +3,7 @@ package import TernWire
 /// A cluster as one of its instances sees it, for people.
 package struct ClusterReport: Hashable, Sendable {
   package struct Member: Hashable, Sendable {
-    package enum Role: String, Sendable { case leader, voter, standby = "stand-by", learner }
+    package enum Role: String, Sendable { case leader, voter, standby = "stand-by", learner, nonvoter = "non-voter" }
 
     package var name: MemberName
     package var address: ServerAddress?
@@ -38,6 +38,8 @@ package struct ClusterReport: Hashable, Sendable {
   /// `tern-size`; 0 with a fixed list.
   var size: Int = 0
   var verdict: Verdict = .up(tolerance: 0)
+  /// How many more voters may fail before writes stop, whatever the `hazard`.
+  var margin: Int = 0
   /// A risk other than a stop of writes.
   var hazard: String?
   /// Other findings.

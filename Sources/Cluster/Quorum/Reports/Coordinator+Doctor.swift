@@ -3,6 +3,8 @@ import TernWire
 /// The doctor's verdict. The simulator holds it to this: if it says that the cluster can lose N voters, writes go on without any N; if it
 /// says that the cluster is down, no instance takes writes.
 extension Coordinator {
+  static let seatedNonvoterText: String = "has tern-votes no, but still has a seat. Start an instance that can take it"
+
   package var report: ClusterReport {
     var report: ClusterReport = ClusterReport(size: discovers ? size : 0)
     let (voters, leading): ([MemberName], PeerStatus?) = (newestMembership.names, leading)
@@ -10,8 +12,8 @@ extension Coordinator {
     for name in everyone {
       let other: PeerStatus? = status(of: name)
       let isUp: Bool = other.map { $0.state.isWorking && !$0.isOrphaned && $0.state.epoch == leading?.state.epoch } ?? false
-      let role: ClusterReport.Member.Role =
-        name == leading?.state.name ? .leader : voters.contains(name) ? .voter : isUp ? .standby : .learner
+      let unseated: ClusterReport.Member.Role = other?.instance.votes == false ? .nonvoter : isUp ? .standby : .learner
+      let role: ClusterReport.Member.Role = name == leading?.state.name ? .leader : voters.contains(name) ? .voter : unseated
       let place: (address: ServerAddress, status: PeerStatus?)? = place(of: name)
       var member: ClusterReport.Member = .init(
         name: name, address: place?.address, zone: place?.status?.instance.zone ?? "", role: role, isUp: isUp)
@@ -24,6 +26,7 @@ extension Coordinator {
     let rivals: [String] = rivals
     if let leading, leading.state.isWorking {
       let margin: Int = mayElectUnfitLeader ? 0 : max(0, connected - copiesNeeded)
+      report.margin = margin
       if !rivals.isEmpty {
         report.hazard = "there are instances under its name that are not part of it"
       } else if margin > 0, !evictingVoters.isEmpty {
@@ -46,6 +49,7 @@ extension Coordinator {
       return defect
     }
     if state.isLeaving { return "is stopping" }
+    if !other.instance.votes { return newestMembership.names.contains(state.name) ? Self.seatedNonvoterText : nil }
     guard state.isWorking, !state.isLearner, !state.report.isTrusted else { return nil }
     return "is catching up. Do not stop another voter before it has"
   }
@@ -95,8 +99,11 @@ extension Coordinator {
   private var notes: [String] {
     var notes: [String] = []
     if !membersElect { notes.append("The sentinels hold the elections: a member is of an earlier release, or was redirected by hand.") }
-    if Set(statuses.map(\.instance.size)).count > 1 { notes.append("The instances differ in tern-size. The largest counts.") }
-    if !settings.instance.keepsData { notes.append("This instance has no persistence. A restart of most voters loses data.") }
+    if canRegainQuorum { notes.append("Writes go on as soon as one more instance runs, even with an empty directory.") }
+    if Set(eligible.map(\.instance.size)).count > 1 { notes.append("The instances differ in tern-size. The largest counts.") }
+    if own.instance.votes, !settings.instance.keepsData {
+      notes.append("This instance has no persistence. A restart of most voters loses data.")
+    }
     if let problem = table.discoveryProblem { notes.append("Discovery fails: \(problem).") }
     let otherGroups: [PeerLink] = namedLinks.filter { isAlive($0) && $0.status?.instance.group != settings.instance.group }
     return notes + otherGroups.compactMap { link in link.status.flatMap(difference).map { "\(link.address) \($0). Check tern-join." } }

@@ -29,6 +29,31 @@ extension Coordinator {
     }.map(\.state.name)
   }
 
+  /// The voters against which the doctor has a finding that matters if they lead.
+  var doubtedVoters: Set<MemberName> {
+    let unreachable: [String] = votingStatuses.flatMap { $0.lockout?.runs ?? [] }
+    let unfit: [PeerStatus] = votingStatuses.filter {
+      $0.state.defect != nil || unreachable.contains($0.run) || $0.instance.copiesMin > state.voters.count / 2 + 1
+    }
+    // What only a canary has is missing on all voters alike.
+    let gaps: [ProgramGap] = ProgramGap.all(among: votingStatuses)
+    return Set(unfit.map(\.state.name)).union(evictingVoters).union(votersWithUnreadableRecords).union(gaps.map(\.name))
+  }
+
+  /// The cluster would take writes, and keep all data, if this process ended now. A stand-by is needed while a voter is missing.
+  package var isExpendable: Bool {
+    guard let leading, leading.state.isWorking, state.isWorking else { return false }
+    let hasSeat: Bool = newestMembership.names.contains(state.name)
+    if !hasSeat, !own.instance.votes || hasNoRedundancy { return true }
+    return report.margin > 0 && !leading.isChangingVoters && !votingStatuses.contains(where: \.state.isLearner)
+  }
+
+  /// All configured voters work, and a write needs each of them.
+  package var hasNoRedundancy: Bool {
+    let count: Int = newestMembership.names.count
+    return count >= size && count <= copiesNeeded && report.members.count { $0.votes && $0.isUp } == count
+  }
+
   var failoverNotes: [String] {
     let all: [PeerStatus] = everyone.compactMap { status(of: $0) }
     var notes: [String] = evictingVoters.map { "\($0) has more data than its maxmemory, and would evict keys as the leader. Raise it." }
@@ -40,12 +65,12 @@ extension Coordinator {
           "\(name) could not follow \(voters) after an election, since a new connection fails (\(lockout.reason)). "
             + "Check masterauth, its user, the certificates and the network.")
       }
-      if other.instance.copiesMin > newestMembership.names.count / 2 + 1 {
+      if other.instance.votes, other.instance.copiesMin > newestMembership.names.count / 2 + 1 {
         notes.append("\(name) has min-replicas-to-write \(other.instance.copiesMin - 1), so it needs more than a majority when it leads.")
       }
       if let caution = other.outlook.caution { notes.append("\(name) \(caution).") }
     }
-    return notes + differences(among: all)
+    return notes + differences(among: all.filter(\.instance.votes))
   }
 
   /// Compares each setting among the instances that name it.

@@ -60,6 +60,7 @@ extension Coordinator {
   ///   - time: as for `step`
   package func unreadiness(isStrict: Bool, at time: Int64) -> String? {
     if state.isLeaving { return "this instance is stopping" }
+    if !own.instance.votes, newestMembership.names.contains(state.name) { return "this instance \(Self.seatedNonvoterText)" }
     if state.role == .follower, clock.gap(until: time) > gapMax { return "this instance has been paused" }
     if catchUp.emptyAt != nil, knowsCluster, !settings.plants.has(.isReadyWhileEmpty) {
       return "this instance has started empty, and has not joined its cluster yet: \(unfitness ?? "it waits for a majority of the voters")"
@@ -110,6 +111,6 @@ extension Coordinator {
     let absent: [PeerLink] = namedLinks.filter { !isAlive($0) }
     // A voter that this instance has lost must have left discovery, as a deleted pod does.
     guard absent.allSatisfy({ !watch.hasHadLeader && ($0.trouble == .gone || !discovers && $0.trouble == .silent) }) else { return false }
-    return !absent.isEmpty || statuses.count < size || newestMembership.names.contains { status(of: $0) == nil }
+    return !absent.isEmpty || eligible.count < size || newestMembership.names.contains { status(of: $0) == nil }
   }
 }

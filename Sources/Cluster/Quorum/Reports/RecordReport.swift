@@ -49,6 +49,11 @@ package struct RecordReport: Sendable {
     return affected.map { "not every instance can read all records of '\($0)'" }
   }
 
+  /// The instances that cannot read all records.
+  fileprivate var failingInstances: Set<String> {
+    Set(readers.filter { $0.status.failsQueries || $0.status.version < neededVersion(of: $0.status.name) }.map(\.instance))
+  }
+
   package var notes: [String] { names.flatMap { unreadableNotes(of: $0) + versionNotes(of: $0) } }
 
   private func unreadableNotes(of name: String) -> [String] {
@@ -103,13 +108,21 @@ extension Coordinator {
     return report
   }
 
+  var votersWithUnreadableRecords: [MemberName] {
+    let failing: Set<String> = recordReport(own: own.outlook.collections.flatMap(CollectionStatus.list) ?? []).failingInstances
+    return state.voters.filter { failing.contains(title(of: $0)) }
+  }
+
   /// `report` with the findings about records.
   package func report(own collections: [CollectionStatus]) -> ClusterReport {
     var report: ClusterReport = report
     let records: RecordReport = recordReport(own: collections)
-    report.notes += records.notes
+    let gaps: [ProgramGap] = ProgramGap.all(among: statuses)
+    report.notes += records.notes + gaps.map { "\(title(of: $0.name)) \($0.finding)." }
+    let orphaning: String? = gaps.first { $0.breaksReferences && newestMembership.names.contains($0.name) }
+      .map { "\(title(of: $0.name)) ignores references between records when it leads" }
     // A cluster that is at risk anyway keeps its reason.
-    if report.tolerance ?? 0 > 0, let hazard: String = records.hazard {
+    if report.tolerance ?? 0 > 0, let hazard: String = records.hazard ?? orphaning {
       report.hazard = hazard
       report.verdict = .up(tolerance: 0)
     }

@@ -7,6 +7,9 @@ struct Upkeep: Sendable {
   /// Since when a member cannot follow before there is a new epoch.
   var stuckSince: Int64?
   var impairedSince: Int64?
+  /// Since when the majority is about to leave, and the voter that was removed for that reason.
+  var dwindlingSince: Int64?
+  var vacated: MemberName?
   /// The next change must not be ordered before.
   var restsUntil: Int64 = 0
   /// A client waits for the present campaign.
@@ -31,24 +34,27 @@ extension Coordinator {
     }
     guard local.mayChangeMembers else { return }
     // Instances with discovery have no list of their own.
-    if state.report.membership.version.number == 0, statuses.contains(where: { $0.instance.size > 0 }) { return change(.recordMembers) }
+    if state.report.membership.version.number == 0, statuses.contains(where: { $0.instance.size > 0 }) {
+      return change(.recordMembers(restoring: nil))
+    }
     if let barred = state.voters.first(where: { $0 != state.name && isBarred($0) }) { return change(.change(.remove(barred))) }
     // A new voter looks unsound until it has learned of its seat and stored that, and would be the one to go.
     let isSettled: Bool = !state.voters.contains { name in
       guard upkeep.closeness[name]?.isClose == true, let other = status(of: name)?.state else { return false }
       return other.isLearner || !other.report.isTrusted && state.voters.count > size
     }
-    guard discovers, isSettled, let next = plan.next else { return }
+    guard discovers, isSettled else { return }
+    guard let next = plan.next else { return reviewVacancy() }
     guard next == .remove(state.name) else { return change(.change(next)) }
     if let successor = successors.first { beginCampaign(favourite: successor) }
   }
 
-  private mutating func change(_ action: CoordinatorAction) {
+  mutating func change(_ action: CoordinatorAction) {
     upkeep.restsUntil = now + 20
     actions.append(action)
   }
 
-  private mutating func noteCloseness() {
+  mutating func noteCloseness() {
     let names: Set<MemberName> = Set(state.voters + present.map(\.name))
     upkeep.closeness = upkeep.closeness.filter { names.contains($0.key) }
     for name in names {
@@ -75,18 +81,22 @@ extension Coordinator {
   }
 
   /// The largest size that any instance asks for. So a deploy grows the cluster with its first instance, and shrinks it with its last.
-  var size: Int { statuses.filter { !$0.state.isLeaving }.map(\.instance.size).max() ?? settings.instance.size }
+  var size: Int { eligible.filter { !$0.state.isLeaving }.map(\.instance.size).max() ?? settings.instance.size }
 
-  private var plan: SeatPlan {
+  var plan: SeatPlan {
     let voters: [SeatPlan.Seat] = state.voters.map { name in
       let (isClose, since): (Bool, Int64) = upkeep.closeness[name] ?? (false, now)
       let other: MemberState? = status(of: name)?.state
+      let latest: PeerStatus? = place(of: name)?.status
+      let votes: Bool = latest?.instance.votes != false
       let isOverdue: Bool = !isClose && now - since >= settings.replaceAfter && !settings.plants.has(.keepsAbsentVoters)
       return SeatPlan.Seat(
-        name: name, zone: place(of: name)?.status?.instance.zone ?? "", isSound: isClose && other?.report.isTrusted == true,
-        isUnwanted: isOverdue || other?.isLeaving == true, isLeader: name == state.name)
+        name: name, zone: latest?.instance.zone ?? "",
+        isSound: isClose && votes && other?.report.isTrusted == true && other?.isStopping == false,
+        isUnwanted: isOverdue || !votes || other?.isLeaving == true, isLeader: name == state.name,
+        hasGivenNotice: latest?.state.isLeaving == true)
     }
-    let isUrgent: Bool = state.voters.contains { status(of: $0)?.state.isLeaving == true }
+    let isUrgent: Bool = own.isOrphaned || state.voters.contains { status(of: $0)?.state.isLeaving == true }
     let standbys: [SeatPlan.Seat] = spares.compactMap { peer in
       guard let (isClose, since) = upkeep.closeness[peer.name], isClose, isUrgent || now - since >= Self.steadyMilliseconds else {
         return nil
@@ -97,21 +107,25 @@ extension Coordinator {
   }
 
   /// The instances that may get a seat.
-  private var spares: [Peer] {
+  var spares: [Peer] {
     present.filter { !state.voters.contains($0.name) && $0.status.instance.size > 0 && isFit($0.status) }.sorted { $0.name < $1.name }
   }
 
-  private func isFit(_ status: PeerStatus) -> Bool {
-    !status.state.isLeaving && !status.state.isImpaired && !own.barred.contains(status.run)
+  func isFit(_ status: PeerStatus) -> Bool {
+    status.instance.votes && !status.state.isLeaving && !status.state.isImpaired && !own.barred.contains(status.run)
   }
   private func isBarred(_ name: MemberName) -> Bool { status(of: name).map { own.barred.contains($0.run) } ?? false }
 
   /// The voters that could take over now, the best first.
-  private var successors: [MemberName] {
+  var successors: [MemberName] {
     guard objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else { return [] }
     let fit: [PeerStatus] = state.voters.filter { $0 != state.name && local.close.contains($0) }.compactMap { status(of: $0) }
       .filter { isFit($0) && $0.state.report.isTrusted }
-    func rank(_ status: PeerStatus) -> (UInt, MemberName) { (UInt(status.instance.priority) &- 1, status.state.name) }
+    let doubted: Set<MemberName> = doubtedVoters
+    func rank(_ status: PeerStatus) -> (Int, UInt, Int, MemberName) {
+      let name: MemberName = status.state.name
+      return (doubted.contains(name) ? 1 : 0, UInt(status.instance.priority) &- 1, status.outlook.caution == nil ? 0 : 1, name)
+    }
     return fit.sorted { rank($0) < rank($1) }.map(\.state.name)
   }
 
@@ -121,6 +135,7 @@ extension Coordinator {
   package mutating func handOver(to name: MemberName?) -> String? {
     guard membersElect else { return "the sentinels hold the elections of this cluster: use SENTINEL FAILOVER" }
     guard own.campaign == nil, state.isWorking else { return "an election is under way" }
+    if let refusal: String = name.flatMap(refusal(toSeat:)) { return refusal }
     guard let successor = successors.first(where: { $0 == name ?? $0 }) else {
       return name.map { "\($0) is not a voter that is up to date" } ?? "no other voter is up to date"
     }
@@ -129,28 +144,14 @@ extension Coordinator {
     return nil
   }
 
+  /// Why an operator can make the instance neither a voter nor the leader.
+  package func refusal(toSeat name: MemberName) -> String? {
+    place(of: name)?.status?.instance.votes == false ? "\(name) has tern-votes no, so it neither votes nor leads" : nil
+  }
+
   /// An operator has removed or added the instance. The former lasts until it restarts.
   package mutating func setBarred(_ name: MemberName, _ isBarred: Bool) {
     guard let run = status(of: name)?.run else { return }
     own.barred = own.barred.filter { $0 != run } + (isBarred ? [run] : [])
-  }
-
-  /// This instance leads, and another voter answers that may be able to take over soon.
-  package var expectsSuccessor: Bool {
-    state.role == .leader && state.voters.contains { $0 != state.name && status(of: $0).map(isFit) == true }
-  }
-
-  /// Whether an instance that was asked to stop should wait until others have taken its leadership or its seat.
-  package var awaitsRelief: Bool {
-    guard membersElect else { return false }
-    if own.campaign != nil || state.role == .leader && !successors.isEmpty { return true }
-    guard discovers, state.voters.contains(state.name) else { return false }
-    // Between two leaders, as when the leader was asked to stop at the same time, the next one will move the seat.
-    guard leader != nil || objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else {
-      return false
-    }
-    let count: Int = state.voters.count
-    let others: Int = state.voters.count { $0 != state.name && status(of: $0).map(isFit) == true }
-    return !spares.isEmpty || others > 0 && (count > size || count > 2 && count.isMultiple(of: 2))
   }
 }

@@ -8,9 +8,11 @@ struct SeatPlan {
     var zone: String = ""
     /// It follows closely and vouches for its data.
     var isSound: Bool = true
-    /// It is leaving, or has been away for too long.
+    /// It is leaving, does not vote, or has been away for too long.
     var isUnwanted: Bool = false
     var isLeader: Bool = false
+    /// It has said that it stops, and may have done so.
+    var hasGivenNotice: Bool = false
   }
 
   /// In the order in which they became voters.
@@ -30,7 +32,17 @@ struct SeatPlan {
         && voters.contains { crowd($0.zone) >= crowd(standby.zone) + 2 }
       if hasUnwanted || grows || spreads { return .add(standby.name) }
     }
-    return hasUnwanted && count.isMultiple(of: 2) && count > 2 ? removal : nil
+    let isMajorityStaying: Bool = voters.count(where: \.hasGivenNotice) * 2 < count
+    return hasUnwanted && isMajorityStaying && count.isMultiple(of: 2) && count > 2 ? removal : nil
+  }
+
+  /// The voter to remove while there still is a quorum, if those that stay are one short of it (rule 18).
+  var vacancy: MemberName? {
+    let leaving: [Seat] = voters.filter(\.hasGivenNotice)
+    guard !voters.count.isMultiple(of: 2), leaving.count == voters.count / 2 + 1, !leaving.contains(where: \.isLeader),
+      let seat: Seat = leaving.first(where: { !$0.isSound }) ?? leaving.first
+    else { return nil }
+    return voters.count { $0 != seat && $0.isSound } > voters.count / 2 ? seat.name : nil
   }
 
   static func grows(from count: Int, to size: Int, standbys: Int) -> Bool { count < size && standbys >= (count.isMultiple(of: 2) ? 1 : 2) }

@@ -29,6 +29,7 @@ final class LeaderLinks: @unchecked Sendable {
   private var links: [Target: ServerLink] = [:]
   /// Links that take no new requests, and end after their last reply. An abandoned one also ends after `lastRepliesMilliseconds`.
   private var leaving: [(link: ServerLink, isAbandoned: Bool)] = []
+  private let chain: PrimaryChain = PrimaryChain()
   private var isClosed = false
   private var generation: Int64 = 0
   /// Those of the present generation.
@@ -41,7 +42,7 @@ final class LeaderLinks: @unchecked Sendable {
     -> ServerLink?
   {
     guard !isClosed else { return nil }
-    let target = Target(address: address, kind: kind, database: database)
+    let target = Target(address: chain.leader(behind: address), kind: kind, database: database)
     let now: Int64 = host.clock.monotonicNanoseconds()
     if needsNewGeneration(for: links[target], now: now) {
       generation += 1
@@ -55,6 +56,9 @@ final class LeaderLinks: @unchecked Sendable {
     return link
   }
 
+  /// A request for this primary has failed. The caller's next attempt may find a leader behind it.
+  func doubt(_ primary: ServerAddress, _ host: NodeHost) { if !isClosed { chain.search(from: primary, host) } }
+
   private func needsNewGeneration(for link: ServerLink?, now: Int64) -> Bool {
     if link?.isSuperseded == true { return true }
     lost.removeAll(where: \.request.isAnswered)
@@ -67,9 +71,8 @@ final class LeaderLinks: @unchecked Sendable {
     leaving.removeAll(where: \.link.isOver)
     // Links to former leaders.
     for (old, link) in links where old.address != address || link.isOver { retire(link, at: old) }
-    let (login, source, run) = host.withCore { ($0.primaryLogin, $0.configuration.bindSourceAddress, $0.process.identity.runID) }
-    var access = ServerAccess(name: "tern-forward", user: login?.user, password: login?.password, identity: host.security.linkIdentity)
-    access.source = source
+    let access: ServerAccess = host.leaderAccess
+    let run: String = host.withCore { $0.process.identity.runID }
     // Redis and earlier releases ignore this.
     let origin: ServerLink.Greeting = .optional("CLIENT", "CAPA", "tern-from", run + "/program", "\(generation)")
     let link = ServerLink(host.mainLoop, address, access, greetings: Self.greetings(target, access) + [origin])
@@ -112,11 +115,19 @@ final class LeaderLinks: @unchecked Sendable {
 
   /// Called at every tick. A former leader may have vanished silently: a power failure, a partition or a suspended process closes no
   /// connection.
-  func follow(_ leader: NodeCore.LeaderPlace) {
+  func follow(_ place: NodeCore.LeaderPlace, _ host: NodeHost) {
     for (link, _) in leaving where !link.isAwaited { link.close("nobody waits for its replies") }
     // The leader may turn out to be the same.
-    if case .unknown = leader { return }
-    func isFormer(_ link: ServerLink) -> Bool { leader != .at(host: link.address.host, port: link.address.port) }
+    if case .unknown = place { return }
+    var leader: ServerAddress?
+    if case .at(let name, let port) = place {
+      let primary = ServerAddress(host: name, port: port)
+      leader = chain.leader(behind: primary)
+      if leader != primary, (Array(links.values) + leaving.map(\.link)).contains(where: \.isAwaited) { doubt(primary, host) }
+    } else {
+      chain.close()
+    }
+    func isFormer(_ link: ServerLink) -> Bool { link.address != leader }
     for (target, link) in links where isFormer(link) { retire(link, at: target) }
     leaving.removeAll(where: \.link.isOver)
     for (i, (link, isAbandoned)) in leaving.enumerated() where !isAbandoned && isFormer(link) {
@@ -132,6 +143,7 @@ final class LeaderLinks: @unchecked Sendable {
 
   func closeAll() {
     isClosed = true
+    chain.close()
     for link in Array(links.values) + leaving.map(\.link) { link.close("the node is stopping") }
     links = [:]
     leaving = []
@@ -139,12 +151,22 @@ final class LeaderLinks: @unchecked Sendable {
 }
 
 extension NodeHost {
+  var leaderAccess: ServerAccess {
+    let (login, source) = withCore { ($0.primaryLogin, $0.configuration.bindSourceAddress) }
+    var access = ServerAccess(name: "tern-forward", user: login?.user, password: login?.password, identity: security.linkIdentity)
+    access.source = source
+    return access
+  }
+
   /// Sends commands to another node over a shared connection, and returns their replies. `completion` is called once, on any thread.
   package func forward(
     _ commands: ForwardedCommands, to address: ServerAddress, withinMilliseconds limit: Int64,
     _ completion: @escaping @Sendable (Result<[RESPValue], LeaderLinkFailure>) -> Void
   ) -> LinkRequest {
-    let request = LinkRequest(commands.bytes, replies: commands.count, completion)
+    let request = LinkRequest(commands.bytes, replies: commands.count) { [self] outcome in
+      if PrimaryChain.isDoubtful(outcome), !companions.hasStopped { mainLoop.execute { self.effects.leaderLinks.doubt(address, self) } }
+      completion(outcome)
+    }
     let stopped = companions.hasStopped
     guard !stopped else {
       request.finish(.failure(.notSent("the node is stopping")))

@@ -112,7 +112,7 @@ package final class Ticker: @unchecked Sendable {
     }
     tickedAt.store(host.clock.monotonicNanoseconds(), ordering: .relaxed)
     host.limits.isReplica = isReplica
-    if let leader { host.effects.leaderLinks.follow(leader) }
+    if let leader { host.effects.leaderLinks.follow(leader, host) }
     host.persistence?.logAdvanced()
     // A deadline that was just handled but has not changed must not make the loop spin.
     schedule(atLatest: min(nextPeriodicTick, max(next ?? .max, now + 1)))

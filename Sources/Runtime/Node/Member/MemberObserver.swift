@@ -56,6 +56,7 @@ struct MemberObserver {
     state.epoch = machine.epoch
     state.promise = machine.promise.epoch
     state.stored = machine.storedEpoch
+    state.hasReturned = quorum.loaded.hasEndedCleanly
     state.isLearner = machine.promise.isLearner
     switch machine.role {
     // REPLICAOF may have named a server without epochs.

@@ -121,7 +121,7 @@ extension NodeCore {
       holdNewOutput()
     case .change(let change):
       if case .success(let new)? = quorum.machine?.membership(after: change, now: steadyTime) { append(new) { _ in } }
-    case .recordMembers: recordMembers()
+    case .recordMembers(let former): recordMembers(restoring: former)
     case .recover: recover(now: now) { _ in }
     case .rename:
       quorum.configuration.own = Self.memberID(using: &engine.random)
@@ -159,7 +159,9 @@ extension NodeCore {
     guard leads else { return completion(engine.settings.notLeaderText) }
     func id(_ text: String) -> MemberName { coordination?.coordinator.member(called: text) ?? text }
     switch order {
-    case .add(let text): change(.add(id(text)), of: id(text), completion)
+    case .add(let text):
+      if let refusal: String = coordination?.coordinator.refusal(toSeat: id(text)) { return completion("ERR \(refusal)") }
+      change(.add(id(text)), of: id(text), completion)
     case .remove(let text) where id(text) == quorum.configuration.own && membersElect:
       // Its successor removes it.
       guard handOver(to: nil, completion) else { return }
@@ -195,11 +197,13 @@ extension NodeCore {
   }
 
   /// Writes the configured members, or the founders, to the log.
-  func recordMembers() {
+  ///
+  /// - Parameter former: a voter that gets its seat back
+  func recordMembers(restoring former: MemberName? = nil) {
     guard let machine = quorum?.machine, machine.mayChangeMembers else { return }
-    var members: QuorumMembership = machine.membership
-    members.version = .init(epoch: machine.epoch, number: members.version.number + 1)
-    append(members) { _ in }
+    let old: QuorumMembership = machine.membership
+    let version: QuorumMembership.Version = .init(epoch: machine.epoch, number: old.version.number + 1)
+    append(QuorumMembership(version: version, names: old.names + (former.map { [$0] } ?? []), copies: old.copies)) { _ in }
   }
 
   /// nil unless the members elect.

@@ -34,6 +34,7 @@ package final class QuorumNode: NodePart {
     var isPositionKnown = false
     /// How far the files once went.
     var sealed: QuorumPosition?
+    var hasEndedCleanly: Bool = false
   }
 
   package internal(set) var refusals = Refusals()

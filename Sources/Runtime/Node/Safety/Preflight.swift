@@ -39,6 +39,7 @@ struct Preflight {
     if node.steadyTime >= dueAt || followerCount != node.engine.derived.followers.count {
       followerCount = node.engine.derived.followers.count
       outlook.collections = CollectionStatus.text(of: node.status.collections)
+      outlook.commands = ProgramGap.text(ofCommands: node.engine.table.customRecords.compactMap { $0.custom?.name })
     }
     guard node.steadyTime >= dueAt else { return }
     dueAt = node.steadyTime + Self.periodMilliseconds

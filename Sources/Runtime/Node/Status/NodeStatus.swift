@@ -127,6 +127,7 @@ package struct NodeStatus {
   package func recoveryReport() throws(CommandError) -> [String] {
     guard let quorum = node.quorum, let machine = quorum.machine else { throw QuorumCommands.asynchronous }
     guard quorum.isReady, !node.shutdown.isUnderWay else { throw CommandError("LOADING this member is starting or stopping") }
+    guard node.configuration.membership.votes else { throw CommandError("ERR this instance has tern-votes no: restart it without that") }
     guard machine.isMember || node.configuration.discovers else { throw CommandError("ERR this node is not a member") }
     guard !machine.holdsLease(now: node.steadyTime), !node.upstream.isConnected else {
       throw CommandError("ERR this member leads a quorum or follows a leader, so there is nothing to recover from here")

@@ -90,6 +90,36 @@ extension Operations {
     try conclude()
   }
 
+  /// The two that have left may return with their files, where they see only each other.
+  func scaleToOne() throws(Failure) {
+    try found(instances: 3)
+    startWorkload()
+    let leaving: [SimulatedNode] = Array(shuffled(running).prefix(2))
+    for node in leaving {
+      world.stop(node)
+      world.run(for: [0, draw(0...20), draw(0...1000), 12_000][Int(draw(0...3))])
+    }
+    try require(.progress, "a voter does not stop", within: 4000) { !leaving.contains(where: \.isUp) }
+    if world.draws(0.7), takesWrites { throw Failure(kind: .claim, text: "a write was acknowledged with one copy") }
+    let former: [Int] = leaving.map(\.host)
+    let honest: (SimulatedNode) -> [Int]? = world.discovery
+    let keepsFiles: Bool = world.draws(0.4)
+    if keepsFiles {
+      world.discovery = { node in honest(node)?.filter { former.contains($0) == former.contains(node.host) } }
+      world.partition(former, from: world.nodes.map(\.host).filter { !former.contains($0) })
+    }
+    for node in leaving { if keepsFiles { world.restart(node.host) } else { node.wipe() } }
+    for host in !keepsFiles && world.draws(0.3) ? former : [3, 4] {
+      world.run(for: draw(0...3000))
+      world.restart(host)
+    }
+    try require(.progress, "writes do not go on", within: 8000) { world.workingLeader != nil }
+    world.run(for: draw(0...4000))
+    world.discovery = honest
+    world.heal()
+    try conclude()
+  }
+
   /// The ledger follows one cluster only, so this asks for the data.
   func reuseAddress() throws(Failure) {
     let leader: SimulatedNode = try found(instances: 3)

@@ -23,6 +23,8 @@ package struct OperationsTrial: Sendable {
     case deployWithoutVoter
     /// Users are removed while a member is away.
     case removedUsers
+    /// Two of three voters get SIGTERM, and empty instances start later.
+    case scaleToOne
   }
 
   package let seed: UInt64
@@ -59,6 +61,7 @@ package struct OperationsTrial: Sendable {
     case .doctor: try operations.askDoctor()
     case .deployWithoutVoter: try operations.deployWithoutVoter()
     case .removedUsers: try operations.removeUsers()
+    case .scaleToOne: try operations.scaleToOne()
     }
   }
 }

@@ -82,6 +82,7 @@ extension CollectionStatus {
       let final: Int = versions.final(in: engine)
       var status = CollectionStatus(
         name: view.set.layout.name, version: versions.current, storedVersion: versions.stored(final: final), finalVersion: final)
+      status.hasReferences = (view.set.schema as? any NamedSchema)?.hasReferences == true
       guard view.progress == nil else { return status }
       status.unreadableCount = view.unreadableCount
       status.failsQueries = view.missed() != nil

@@ -1,0 +1,36 @@
+import Tern
+import TernTesting
+import Testing
+
+/// One voter runs a program with fewer types than the others.
+@Suite struct SecondProgramTests {
+  private struct Kennel: Record { var id: Int }
+
+  private struct Hound: Record {
+    var id: Int
+    var kennel: Int
+    static let indexes = [reference(\.kennel, to: Kennel.self, onDelete: .cascade)]
+  }
+
+  private struct Feed: CustomCommand {
+    static let name = "KENNEL.FEED"
+    func run(_ db: borrowing Writer) throws -> Int { try db.increment("meals") }
+  }
+
+  @Test func `the doctor names it, and sees a risk if it would leave orphans`() throws {
+    let cluster = SimulatedCluster(seed: 1, instances: 3)
+    func diagnosis() throws -> String {
+      cluster.advance(by: .seconds(2))
+      return try cluster.instances[0].health.lines.joined(separator: "\n")
+    }
+    for instance in cluster.instances.prefix(2) {
+      _ = instance.collection(Kennel.self)
+      instance.register(Feed.self)
+    }
+    #expect(try diagnosis().hasPrefix("SAFE") && diagnosis().contains("lacks the collection 'kennel' and the command 'KENNEL.FEED'"))
+    for instance in cluster.instances.prefix(2) { _ = instance.collection(Hound.self) }
+    #expect(try diagnosis().hasPrefix("AT RISK") && diagnosis().contains("ignores references"))
+    _ = cluster.instances[2].collection(Hound.self)
+    #expect(try diagnosis().hasPrefix("SAFE"))
+  }
+}

@@ -1,0 +1,55 @@
+import TernNode
+import TernQuorum
+import Testing
+
+@testable import TernSimulation
+
+/// Most voters get SIGTERM. `OperationsTrial` has the random orders, and voters that return behind a partition.
+@Suite struct DepartureTests {
+  private func stop(_ nodes: [SimulatedNode], in world: World) {
+    for node in nodes {
+      world.stop(node)
+      #expect(world.run(for: 3000) { _ in !node.isUp })
+    }
+  }
+
+  @Test(arguments: [3, 5])
+  func `writes wait with undiminished copies, and go on with an empty instance`(size: Int) throws {
+    let world: World = .discovering(size) { $0.size = size }
+    let (leader, others) = try world.settle(voters: size)
+    #expect(Terminal(world, to: leader)("SET k v") == "OK")
+    stop(others.prefix(size / 2) + [leader], in: world)
+    world.run(for: 5000)
+    let rest = try #require(world.presentLeader)
+    #expect(rest.members.copies == size / 2 + 1 && world.workingLeader == nil)
+    #expect(Terminal(world, to: rest.node)("TERN DOCTOR").contains("as soon as one more instance runs"))
+    world.restart(6)
+    #expect(world.run(for: 5000) { $0.workingLeader != nil })
+    #expect(Terminal(world, to: world.nodes[6]).pipeline("GET k", "SET k w") == ["v", "OK"] && world.ledger.violations == [])
+  }
+
+  @Test(arguments: [0, 1], [0, 3000] as [Int64])
+  func `the last voter to stop restarts with either of the others`(other: Int, pause: Int64) throws {
+    let world: World = .discovering(3)
+    let (leader, others) = try world.settle()
+    stop(others, in: world)
+    world.run(for: pause)
+    stop([leader], in: world)
+    for node in [leader, others[other]] { world.restart(node.host) }
+    #expect(world.run(for: 5000) { $0.workingLeader != nil })
+  }
+
+  @Test func `voters that stop together, or have returned with their files before, keep their seats`() throws {
+    let world: World = .discovering(3)
+    try world.settle()
+    let members = world.presentLeader?.members
+    for node in world.nodes[0...2] { world.stop(node) }
+    #expect(world.run(for: 5000) { !$0.nodes.contains(where: \.isUp) })
+    for host in 0...2 { world.restart(host) }
+    let (leader, others) = try world.settle()
+    stop(others + [leader], in: world)
+    for node in others { world.restart(node.host) }
+    #expect(world.run(for: 5000) { $0.workingLeader != nil })
+    #expect(world.presentLeader?.members == members)
+  }
+}
