@@ -1,5 +1,6 @@
 import TernNode
 import TernQuorum
+import TernReplication
 import Testing
 
 @testable import TernSimulation
@@ -45,6 +46,7 @@ import Testing
     let members = world.presentLeader?.members
     for node in world.nodes[0...2] { world.stop(node) }
     #expect(world.run(for: 5000) { !$0.nodes.contains(where: \.isUp) })
+    #expect(world.nodes[0...2].allSatisfy { $0.storedPromise?.cleanEnd != nil }, "\(world.transcript.suffix(60).joined(separator: "\n"))")
     for host in 0...2 { world.restart(host) }
     let (leader, others) = try world.settle()
     stop(others + [leader], in: world)

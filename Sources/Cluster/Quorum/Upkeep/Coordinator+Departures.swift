@@ -91,6 +91,8 @@ extension Coordinator {
     if own.campaign != nil || state.role == .leader && !successors.isEmpty { return true }
     guard discovers, state.voters.contains(state.name) else { return false }
     if owesNotice || awaitsVacancy || voterToRestore != nil { return true }
+    // A member that ends while it stores an epoch cannot record its clean end.
+    if state.stored < max(state.promise, candidacy.preparedEpoch), state.defect == nil { return true }
     // Between two leaders, as when the leader was asked to stop at the same time, the next one will move the seat.
     guard leader != nil || objection(to: state.report.membership, among: statuses.filter { !$0.state.isStopping }) == nil else {
       return false
