@@ -45,8 +45,9 @@ package struct MemberList: SpecialSetting, Equatable {
 }
 
 extension Configuration {
-  /// Why `tern-durability quorum` is impossible with these settings; nil if it works or is not requested.
+  /// Why `tern-durability quorum` or `tern-votes no` is impossible with these settings; nil if it works or is not requested.
   package var quorumProblem: (name: String, reason: String)? {
+    guard membership.votes || discovers else { return ("tern-votes", "only an instance with 'tern-join' can do without a vote") }
     guard ternDurability == .quorum else { return nil }
     if let problem = membershipProblem { return problem }
     guard !discovers else { return nil }

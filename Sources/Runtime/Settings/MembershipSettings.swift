@@ -101,7 +101,7 @@ extension Configuration {
     if membership.electors == .members, !hasDefaultCopies {
       return ("tern-elections", "members can only elect with the default tern-copies")
     }
-    guard discovers else { return membership.votes ? nil : ("tern-votes", "only an instance with 'tern-join' can do without a vote") }
+    guard discovers else { return nil }
     if membership.size.isMultiple(of: 2) { return ("tern-size", "must be odd: \(membership.size) voters survive no more than one fewer") }
     if ternCopies != 0 { return ("tern-copies", "with 'tern-join', a majority of the voters holds each write") }
     if membership.electors == .sentinels { return ("tern-elections", "with 'tern-join', the members elect") }
