@@ -15,7 +15,6 @@ package struct SystemClock: Sendable {
   @inlinable package static var steady: SystemClock { SystemClock(TERN_STEADY) }
   @inlinable package static var coarseSteady: SystemClock { SystemClock(TERN_STEADY_COARSE) }
   /// Processor time.
-  package static var thisProcess: SystemClock { SystemClock(TERN_PROCESS_TIME) }
   package static var callingThread: SystemClock { SystemClock(TERN_THREAD_TIME) }
 
   @inlinable @inline(__always)
@@ -37,10 +36,11 @@ package struct SystemClock: Sendable {
 }
 
 /// The processor time of the thread that creates it. Any thread can read it.
-package struct ThreadClock: Sendable {
-  private let number: Int64 = tern_thread_clock()
+package struct ThreadClock: Equatable, Sendable {
+  package let number: Int64
 
-  package init() {}
+  package init() { number = tern_thread_clock() }
+  package init(number: Int64) { self.number = number }
 
   /// 0 after the thread has ended.
   package var nanoseconds: Int64 { tern_thread_time(number) }

@@ -5,12 +5,9 @@ internal import TernNode
 /// Sends a member's `BusySignal` while a long command keeps its main loop from ticking. It has a thread and connections of its own, and never
 /// takes the node's lock.
 ///
-/// Work is told from a hang by processor time: the main loop uses some, or it waits for the lock while the process does. A stopped process,
-/// a deadlock and a disk that does not answer use none, so such a leader is replaced after the election timeout.
+/// It is silent unless a `WorkSample` shows work, so a leader that hangs is replaced after the election timeout.
 final class BusyWatch: @unchecked Sendable {
   private static let periodMilliseconds: Int64 = 100
-  /// A thread that gets less of a processor is not working.
-  private static let percentMin: Int64 = 2
 
   /// Who gets the signal, and how.
   struct Audience: Sendable {
@@ -29,8 +26,7 @@ final class BusyWatch: @unchecked Sendable {
   // Used on the reactor's thread.
   private var links: [ServerAddress: ServerLink] = [:]
   private var leaseWatch: LeaseWatch?
-  /// Nanoseconds at the last look.
-  private var used: (wall: Int64, main: Int64, process: Int64) = (0, 0, 0)
+  private var lastSample: WorkSample?
 
   /// Call this on the main loop, and `stop` before the host is released.
   init(_ host: NodeHost) {
@@ -62,12 +58,11 @@ final class BusyWatch: @unchecked Sendable {
 
   private func look() {
     reactor.schedule(inMilliseconds: Self.periodMilliseconds) { self.look() }
-    let before: (wall: Int64, main: Int64, process: Int64) = used
-    used = (host.clock.monotonicNanoseconds(), mainClock.nanoseconds, SystemClock.thisProcess.nanoseconds)
+    let sample = WorkSample(host, main: mainClock)
+    let before: WorkSample = exchange(&lastSample, with: sample) ?? sample
     guard host.effects.ticker.silence > Ticker.periodMilliseconds + 50 else { return closeLinks() }
-    let work: Int64 = host.loops[0].isWaitingForLock ? used.process - before.process : used.main - before.main
-    guard work * 100 > (used.wall - before.wall) * Self.percentMin else { return }
-    workedAt.store(used.wall / 1_000_000, ordering: .relaxed)
+    guard sample.showsWork(since: before) else { return }
+    workedAt.store(sample.time / 1_000_000, ordering: .relaxed)
     let audience: Audience = audience.withLock { $0 }
     for address in audience.addresses {
       let link: ServerLink = links[address].flatMap { $0.isOver ? nil : $0 } ?? makeLink(to: address, audience)

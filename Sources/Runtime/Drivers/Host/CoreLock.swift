@@ -15,6 +15,9 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   private let mutex = HostLock()
   /// The thread that has taken the mutex with `reserve`; 0 for none.
   private let reserver: Atomic<UInt> = Atomic(0)
+  /// The thread that has last taken the lock, and the number of its clock. Only a thread itself can safely ask for that number.
+  private let ownerThread: Atomic<UInt> = Atomic(0)
+  private let ownerClock: Atomic<Int64> = Atomic(ThreadClock().number)
   private let isContested: Bool
   private let loops: [ClientLoop]
 
@@ -25,9 +28,23 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
 
   deinit { sharedReads.destroy() }
 
+  /// The processor time of the thread that has last taken the lock. Any thread may ask.
+  var owner: ThreadClock { ThreadClock(number: ownerClock.load(ordering: .relaxed)) }
+
+  /// Closures, which may compute for long, always call this: a new thread can have the number of one that has just ended.
+  @inline(never)
+  func setOwner(_ thread: UInt) {
+    ownerThread.store(thread, ordering: .relaxed)
+    ownerClock.store(ThreadClock().number, ordering: .relaxed)
+  }
+
+  @inline(__always)
+  private func noteOwner(_ thread: UInt) { if _slowPath(ownerThread.load(ordering: .relaxed) != thread) { setOwner(thread) } }
+
   @inline(__always)
   func lock() {
     lockMutex()
+    noteOwner(HostThread.current)
     sharedReads.close()
   }
 
@@ -35,16 +52,18 @@ struct CoreLock: ~Copyable, @unchecked Sendable {
   ///
   /// - Parameter reopens: see `SharedReads.close`
   @inline(__always)
-  func lockForProgram(reopens: Bool = false) {
+  func lockForProgram(on thread: UInt = HostThread.current, reopens: Bool = false) {
     if !mutex.tryLock() { _ = contend(isReader: false) }
+    noteOwner(thread)
     sharedReads.close(reopens: reopens)
   }
 
   /// For a reader. Returns false, without the lock, if the keyspace was opened to readers while it waited. Otherwise those that are already
   /// waiting would close it again each time.
   @inline(__always)
-  func lockUnlessShared() -> Bool {
+  func lockUnlessShared(on thread: UInt) -> Bool {
     guard mutex.tryLock() || contend(isReader: true) else { return false }
+    noteOwner(thread)
     guard sharedReads.isOpen else { return true }
     mutex.unlock()
     return false

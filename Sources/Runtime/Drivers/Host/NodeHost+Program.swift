@@ -41,7 +41,8 @@ extension NodeHost {
 
   /// Like `enterCore` or `enterCoreToWrite`, for a closure of the program. The caller uses `core` meanwhile.
   package func enterClosure(writes: Bool, thread: UInt) {
-    lock.lockForProgram()
+    lock.lockForProgram(on: thread)
+    lock.setOwner(thread)
     if writes, engine._withUnsafeGuaranteedRef({ $0.mayDelayWriters }) { waitForLag() }
     holder.store(thread, ordering: .relaxed)
   }
@@ -71,7 +72,7 @@ extension NodeHost {
   package func beginOperation(writes: Bool, isTimed: Bool) -> Database? {
     let thread = HostThread.current
     guard !isInUse(by: thread), isServing.load(ordering: .relaxed) else { return nil }
-    lock.lockForProgram(reopens: true)
+    lock.lockForProgram(on: thread, reopens: true)
     return beginLocked(writes: writes, isTimed: isTimed, thread: thread)
   }
 
@@ -130,7 +131,7 @@ extension NodeHost {
     let thread: UInt = HostThread.current
     if !lock.sharedReads.isOpen, !lock.sharedReads.isPaused || !lock.sharedReads.awaitReopening() {
       guard !isInUse(by: thread) else { return nil }
-      if lock.lockUnlessShared() { return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked) }
+      if lock.lockUnlessShared(on: thread) { return beginLocked(writes: false, isTimed: false, thread: thread).map(Read.locked) }
     }
     return lock.sharedReads.begin(key, type, thread: thread) { clock.coarseWallMilliseconds() }.map(Read.shared)
   }

@@ -41,6 +41,7 @@ struct SharedReads {
 
   private struct Control: ~Copyable {
     let phase = Atomic<Phase>(.closed)
+    let awaitsReader = Atomic<Bool>(false)
     /// A bit for each slot that has ever been taken.
     let usedSlots = Atomic<UInt64>(0)
   }
@@ -217,6 +218,16 @@ struct SharedReads {
     if control.pointee.phase.load(ordering: .relaxed) != .closed { waitForReaders(reopens: reopens) }
   }
 
+  /// Whether the holder waits for a slow reader. Any thread may ask.
+  var awaitsReader: Bool { control.pointee.awaitsReader.load(ordering: .relaxed) }
+
+  @inline(never)
+  private func sleep(untilFree slot: UnsafeMutablePointer<Slot>) {
+    control.pointee.awaitsReader.store(true, ordering: .relaxed)
+    while slot.pointee.load(ordering: .relaxed) != 0 { HostThread.sleep(microseconds: 20) }
+    control.pointee.awaitsReader.store(false, ordering: .relaxed)
+  }
+
   @inline(never)
   private func waitForReaders(reopens: Bool) {
     control.pointee.phase.store(reopens ? .paused : .closing, ordering: .sequentiallyConsistent)
@@ -226,7 +237,7 @@ struct SharedReads {
       while slot.pointee.load(ordering: .sequentiallyConsistent) != 0 {
         attempts &+= 1
         // A reader that takes longer has lost its processor, or runs a closure of the program.
-        if attempts < 4 * CoreLock.attemptsMax { tern_pause() } else { HostThread.sleep(microseconds: 20) }
+        if attempts < 4 * CoreLock.attemptsMax { tern_pause() } else { sleep(untilFree: slot) }
       }
       let own: Counts = counts(of: slot).pointee
       guard own.hits | own.misses != 0 else { return }
