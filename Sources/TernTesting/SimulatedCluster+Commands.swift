@@ -23,7 +23,7 @@ extension SimulatedCluster: KeyspaceWriting {
       RESPCommand.encode(request.words), writes: writes, within: commandLimit.wholeMilliseconds
     ) { line in
       // An unconfirmed read has changed nothing.
-      NotLeading.isSaid(by: line) || !writes && line.hasPrefix("UNCERTAIN")
+      NotLeading.isSaid(by: line) || line.hasPrefix("NOREPLICAS") || !writes && line.hasPrefix("UNCERTAIN")
     }
     switch outcome {
     case .reply(.error(let line)): throw request.error(line: String(decoding: line, as: UTF8.self))

@@ -88,6 +88,7 @@ extension Node {
   /// Turns a refusal because this node does not lead into an error that names the leader.
   @inline(never)
   func refusal(_ error: CommandError) -> TernError {
+    if error.code == "NOREPLICAS" { return TernError(host.withCore { $0.quorum?.explain(error) } ?? error) }
     guard error.code == "READONLY" else { return TernError(error) }
     switch host.withCore({ $0.leaderPlace }) {
     case .here: return TernError(error)

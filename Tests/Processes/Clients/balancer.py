@@ -56,7 +56,9 @@ def outcome_of(reply: Any) -> str:
         return ACKNOWLEDGED
     if isinstance(reply, (redis.ConnectionError, redis.TimeoutError, OSError)) or "UNCERTAIN" in str(reply):
         return UNKNOWN
-    if "NOLEADER" in str(reply) or isinstance(reply, (redis.exceptions.NoScriptError, redis.exceptions.ExecAbortError)):
+    if "NOLEADER" in str(reply) or "NOREPLICAS" in str(reply):
+        return REFUSED
+    if isinstance(reply, (redis.exceptions.NoScriptError, redis.exceptions.ExecAbortError)):
         return REFUSED
     raise reply
 

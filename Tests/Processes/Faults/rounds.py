@@ -284,7 +284,8 @@ class Load:
         except self.redis.RedisError as error:
             end = time.monotonic()
             text = "%s: %s" % (type(error).__name__, error)
-            if isinstance(error, (self.redis.ReadOnlyError, self.redis.sentinel.MasterNotFoundError)) or text.startswith("ResponseError: NOLEADER"):
+            if isinstance(error, (self.redis.ReadOnlyError, self.redis.sentinel.MasterNotFoundError)) or text.startswith(
+                    ("ResponseError: NOLEADER", "ResponseError: NOREPLICAS")):
                 outcome = REFUSED
             text = text.split(" 10.77")[0][:60]
             now.errors[text] = now.errors.get(text, 0) + 1

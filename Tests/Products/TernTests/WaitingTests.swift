@@ -141,6 +141,7 @@ import Testing
       tern-members a:1 b:2
       tern-member \(name)
       tern-quorum-timeout 500
+      tern-election-timeout 600000
       repl-diskless-sync-delay 0
       """
     return try started(.init(port: 0, directory: folder.path, text: text))

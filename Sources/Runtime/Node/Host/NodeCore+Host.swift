@@ -66,7 +66,8 @@ extension NodeCore {
       }
     }
     if quorum != nil { snapshotEvents.willRunCommands() }
-    return engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory)
+    guard let refusal = engine.hostRefusal(writes: writes, awaitsQuorum: awaitsQuorum, needsMemory: needsMemory) else { return nil }
+    return quorum?.explain(refusal) ?? refusal
   }
 
   /// Whether a write of the embedding program has to wait: for a slow disk or replica, or for a new lease if it does not wait for the

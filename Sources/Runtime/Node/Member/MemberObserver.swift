@@ -32,7 +32,7 @@ struct MemberObserver {
         ("has a disk that fails. Its log says why", true)
       } else if isFull {
         ("is out of memory. Delete keys, or raise maxmemory", true)
-      } else if engine.gates.contains(.tooFewReplicas) {
+      } else if engine.gates.contains(.tooFewReplicas), node.quorum?.isIsolated != true {
         ("has fewer followers than min-replicas-to-write", true)
       } else if engine.gates.contains(.paused), engine.pause.isOn(.client) {
         ("is held by CLIENT PAUSE", true)

@@ -54,6 +54,7 @@ package final class QuorumNode: NodePart {
     return membership.flatMap { $0.version > .configured ? $0.text : nil }
   }
   var hasStarted: Bool { machine?.inPlace { _ in true } ?? false }
+  var isIsolated: Bool { leadership.isolation.refusesWrites }
   /// `QuorumMachine.committed`
   var committed: Int64? { machine?.inPlace { $0.committed } }
   package var isUnloaded: Bool { machine?.isUnloaded ?? false }
@@ -89,6 +90,7 @@ struct Leadership {
   /// The time of the latest beat for reads without a lease. One per millisecond is enough.
   var barrierAt: Int64 = .min
   var needsBarrier = false
+  var isolation: Isolation = Isolation()
 }
 
 /// The state of a follower around the machine.

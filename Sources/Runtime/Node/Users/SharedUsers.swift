@@ -146,6 +146,7 @@ extension SharedUsers: UserAuthority {
 
   func commit(_ changes: [UserChange], caller: Session) throws(CommandError) {
     guard node.leads else { throw CommandError("NOLEADER only the leader can change users; nothing was applied") }
+    if node.quorum?.isIsolated == true { throw Isolation.refusal }
     if let problem: String = changes.lazy.compactMap(LockoutCheck(node: node).problem(withShared:)).first {
       throw CommandError("ERR \(problem)")
     }
